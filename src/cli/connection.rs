@@ -1,199 +1,173 @@
-//! How to connect: the properties of librdkafka, merged from the command line, the files of other clients, the
-//! environment and the configuration file.
+//! How to connect: the client's properties, merged from the command line, the files of other clients, the environment and
+//! the configuration file.
 
 use std::collections::BTreeMap;
-use std::ffi::OsString;
 use std::fs::File;
-use std::path::PathBuf;
+
+use secrecy::{ExposeSecret, SecretString};
 
 use super::args::Cluster;
-use super::client_files::ClientFile;
-use super::config::{Properties, Property};
-use super::input;
-use super::settings::{UsageError, check_servers};
+use super::client_files::{self, Overrides, pem};
+use super::error::UsageError;
+use super::input::{self, expand_home};
+use super::logging::say;
+use super::parse::check_servers;
+use super::property::{
+    ClientFile, ConnectionLayer, KafkaClient, Property, PropertyValue, canonical, is_conventional_variable,
+    is_property_name, is_secret,
+};
 use crate::model::name::safe;
 
-/// The longest file for one property, in bytes.
-const LONGEST_PROPERTY: u64 = 1 << 20;
+const MAX_PROPERTY_BYTES: u64 = 1 << 20;
 
 const SERVERS: &str = "bootstrap.servers";
+const PROTOCOL: &str = "security.protocol";
+const TOKEN_COMMAND: &str = "sasl.oauthbearer.token.command";
+const BROKER_MAP: &str = "lagtop.broker.map";
+const CLIENT: &str = "lagtop.client";
 
-/// What one place below the command line says about the cluster: the environment, or the configuration file.
-#[derive(Debug, Clone, Default)]
-pub struct Place {
-    pub(super) servers: Option<String>,
-    /// Where the servers stand.
-    pub(super) origin: String,
-    pub(super) properties: Properties,
-    pub(super) file: Option<ClientFile>,
-    /// The environment variables with secrets in the properties.
-    pub(super) hide: Vec<String>,
-}
-
-impl Place {
-    /// What the environment says about the cluster.
-    pub(super) fn of_environment(variable: &dyn Fn(&str) -> Option<OsString>) -> Result<Self, UsageError> {
-        let text = |name: &str| match variable(name).map(OsString::into_string) {
-            Some(Err(_)) => Err(UsageError::Other(format!("{name} is not UTF-8"))),
-            text => Ok(text.and_then(Result::ok)),
-        };
-        let servers = text("LAGTOP_BOOTSTRAP_SERVER")?;
-        if let Some(servers) = &servers {
-            check_servers(servers).map_err(|error| UsageError::Other(format!("LAGTOP_BOOTSTRAP_SERVER: {error}")))?;
-        }
-        let mut place = Self { servers, origin: "LAGTOP_BOOTSTRAP_SERVER".to_owned(), ..Self::default() };
-        if let Some(properties) = text("LAGTOP_PROPERTY")? {
-            let wrong = || UsageError::Other("LAGTOP_PROPERTY: write KEY=VALUE, several with blanks".to_owned());
-            for word in shlex::split(&properties).ok_or_else(wrong)? {
-                let (key, value) = word.split_once('=').ok_or_else(wrong)?;
-                place.properties.0.push(Property::written(key, value, "LAGTOP_PROPERTY"));
-            }
-            // The collector needs no copy of it.
-            place.hide.push("LAGTOP_PROPERTY".to_owned());
-        }
-        let file = |name: &str| variable(name).map(PathBuf::from);
-        let any = file("LAGTOP_COMMAND_CONFIG").map(ClientFile::Any);
-        place.file = any.or_else(|| file("LAGTOP_KCAT_CONFIG").map(ClientFile::Kcat));
-        Ok(place)
-    }
-}
-
-/// How to connect, with the secrets.
-#[derive(Default)]
+#[derive(Debug, Default)]
 pub(super) struct Connection {
-    pub properties: BTreeMap<String, String>,
-    /// Where each property comes from.
-    pub places: BTreeMap<String, String>,
+    /// The value and the origin of each property.
+    properties: BTreeMap<String, (SecretString, String)>,
     /// The environment variables that secrets came from.
-    pub hide: Vec<String>,
-    /// Names of properties in a client's file that lagtop has no use for.
+    pub secret_variables: Vec<String>,
+    /// Properties in a client's file that lagtop has no use for.
     pub unused: Vec<String>,
-    /// Whether to ask the user for secrets.
-    ask: bool,
-    /// The login is by a token, whatever a client's file says.
-    by_token: bool,
-    /// The client's file that was read. It describes a whole connection, so places below it only name servers.
+    may_prompt: bool,
+    /// The client's file that was read. It describes a whole connection, so layers below it only name servers.
     file: Option<String>,
 }
 
 impl Connection {
-    /// Merges what was typed with the places below it. The first that names a property wins.
+    /// Merges what was typed with the layers below it. The first that names a property wins.
     pub(super) fn of(cluster: &Cluster) -> Result<Self, UsageError> {
-        Self::merged(cluster, true)
+        let connection = Self::merge(cluster, true)?;
+        if connection.properties.contains_key(SERVERS) {
+            return Ok(connection);
+        }
+        Err(connection.file.map_or(UsageError::NoCluster, UsageError::NoServers))
     }
 
-    /// The same without asking for anything, to show it.
-    pub(super) fn to_show(cluster: &Cluster) -> Result<Self, UsageError> {
-        Self::merged(cluster, false)
+    /// The same for display: it asks for no password, and needs no servers.
+    pub(super) fn without_prompts(cluster: &Cluster) -> Result<Self, UsageError> {
+        Self::merge(cluster, false)
     }
 
-    fn merged(cluster: &Cluster, ask: bool) -> Result<Self, UsageError> {
-        let by_token = cluster.token_command.is_some();
-        let mut connection = Self { ask, by_token, ..Self::default() };
-        if let Some(command) = &cluster.token_command {
-            for (key, value) in [("sasl.oauthbearer.token.command", &**command), ("sasl.mechanism", "OAUTHBEARER")] {
-                connection.places.insert(key.to_owned(), "--token-command".to_owned());
-                connection.properties.insert(key.to_owned(), value.to_owned());
-            }
-        }
-        for typed in &cluster.properties {
-            let (key, value) = connection.typed(typed)?;
-            connection.places.insert(key.clone(), "-X".to_owned());
-            connection.properties.insert(key, value);
-        }
-        if let Some(servers) = &cluster.bootstrap_server {
-            connection.places.insert(SERVERS.to_owned(), "--bootstrap-server".to_owned());
-            connection.properties.insert(SERVERS.to_owned(), servers.clone());
-        }
-        if let Some(file) = cluster.client_file() {
-            connection.add_file(&file)?;
-        }
-        for place in &cluster.below {
-            connection.add(place)?;
+    /// The properties with their secrets, for the Kafka client alone.
+    pub(super) fn expose_properties(&self) -> BTreeMap<String, String> {
+        self.properties.iter().map(|(key, (value, _))| (key.clone(), value.expose_secret().to_owned())).collect()
+    }
+
+    /// Key, value and origin of each property that has no key of its own in the configuration file, without secrets.
+    pub(super) fn masked_properties(&self) -> impl Iterator<Item = (&str, String, &str)> {
+        let properties = self.properties.iter().filter(|(key, _)| ![BROKER_MAP, CLIENT].contains(&key.as_str()));
+        properties.map(|(key, (value, origin))| {
+            let value = value.expose_secret();
+            // An unknown name may be that of a password, misspelt.
+            let is_public = !is_secret(key) && (key.starts_with("lagtop.") || crate::kafka::is_known_property(key));
+            let masked = match value.split_once("-----BEGIN ") {
+                _ if !is_public => "…".to_owned(),
+                Some(_) => "-----BEGIN …".to_owned(),
+                None => value.to_owned(),
+            };
+            (key.as_str(), masked, origin.as_str())
+        })
+    }
+
+    fn merge(cluster: &Cluster, may_prompt: bool) -> Result<Self, UsageError> {
+        let mut connection = Self { may_prompt, ..Self::default() };
+        for layer in std::iter::once(&typed_layer(cluster)?).chain(&cluster.below) {
+            connection.add_layer(layer)?;
         }
         let is_open = connection.file.is_none() && !connection.properties.contains_key(SERVERS);
         if let Some(file) = cluster.last_resort.as_ref().filter(|_| is_open) {
             connection.add_file(file)?;
         }
-        if by_token {
-            connection.properties.entry("security.protocol".to_owned()).or_insert_with(|| "sasl_ssl".to_owned());
-        }
-        match (connection.properties.get(SERVERS), &connection.file) {
-            (Some(servers), _) => check_servers(servers)?,
-            (None, _) if !ask => {}
-            (None, Some(file)) => return Err(UsageError::NoServers(file.clone())),
-            (None, None) => return Err(UsageError::NoCluster),
+        if cluster.token_command.is_some() {
+            connection.add(&Property::literal(PROTOCOL, "sasl_ssl", "--token-command"))?;
         }
         Ok(connection)
     }
 
-    fn add(&mut self, place: &Place) -> Result<(), UsageError> {
-        if let (Some(servers), false) = (&place.servers, self.properties.contains_key(SERVERS)) {
-            self.properties.insert(SERVERS.to_owned(), servers.clone());
-            self.places.insert(SERVERS.to_owned(), place.origin.clone());
-        }
-        self.hide.extend(place.hide.iter().cloned());
+    fn add_layer(&mut self, layer: &ConnectionLayer) -> Result<(), UsageError> {
+        layer.servers.iter().try_for_each(|servers| self.add(servers))?;
+        self.secret_variables.extend(layer.secret_variables.iter().cloned());
         if self.file.is_some() {
             return Ok(());
         }
-        self.add_properties(&place.properties.0)?;
-        place.file.as_ref().map_or(Ok(()), |file| self.add_file(file))
+        // Within one layer the last one wins.
+        layer.properties.iter().rev().try_for_each(|property| self.add(property))?;
+        if let Some(cause) = &layer.file_error {
+            return Err(UsageError::Other(cause.clone()));
+        }
+        layer.file.iter().try_for_each(|file| self.add_file(file))
     }
 
     fn add_file(&mut self, file: &ClientFile) -> Result<(), UsageError> {
-        let client = file.read(self.by_token)?;
+        let overrides = Overrides {
+            by_token: self.properties.contains_key(TOKEN_COMMAND),
+            protocol: self.properties.get(PROTOCOL).map(|(value, _)| value.expose_secret()),
+        };
+        let client = client_files::read(file, overrides, &|name| std::env::var(name).ok())?;
+        for warning in &client.warnings {
+            say(warning);
+        }
         self.unused.extend(client.unused);
         self.file = Some(safe(&file.path().to_string_lossy()).into_owned());
-        self.add_properties(&client.properties)
+        client.properties.iter().rev().try_for_each(|property| self.add(property))
     }
 
-    fn add_properties(&mut self, properties: &[Property]) -> Result<(), UsageError> {
-        for property in properties {
-            let key = canonical(&property.key);
-            // A property from above wins, so this one is not even read.
-            if !self.properties.contains_key(key) {
-                let value = if property.literal {
-                    property.value.clone()
-                } else {
-                    let value = self.value_of(key, &property.value);
-                    value.map_err(|error| UsageError::Other(format!("{}: {error}", property.place)))?
-                };
-                self.places.insert(key.to_owned(), property.place.clone());
-                self.properties.insert(key.to_owned(), value);
-            }
+    fn add(&mut self, Property { key, value, origin }: &Property) -> Result<(), UsageError> {
+        if !is_property_name(key) {
+            // It may be a line of a key or a password.
+            return Err(UsageError::Other(format!("{origin}: a property's name has only a-z, 0-9, _ and points")));
         }
+        let key = canonical(key);
+        // A property from above wins, so this one is not even read.
+        if self.properties.contains_key(key) {
+            return Ok(());
+        }
+        let value = match value {
+            PropertyValue::Literal(value) => value.expose_secret().to_owned(),
+            PropertyValue::Reference(value) => self.dereference(key, value.expose_secret()).map_err(|error| {
+                if origin == "-X" { error } else { UsageError::Other(format!("{origin}: {error}")) }
+            })?,
+            PropertyValue::Unavailable(cause) => return Err(UsageError::Other(cause.clone())),
+        };
+        self.properties.insert(key.to_owned(), (normalize(key, value)?.into(), origin.clone()));
         Ok(())
-    }
-
-    fn typed(&mut self, typed: &str) -> Result<(String, String), UsageError> {
-        // The text after the first `=` may be a secret, so an error must not repeat it.
-        let shown = |typed: &str| safe(typed.split('=').next().unwrap_or_default()).into_owned();
-        let (key, value) = typed.split_once('=').ok_or_else(|| UsageError::Property(shown(typed)))?;
-        let key = canonical(key.trim());
-        if key.is_empty() {
-            return Err(UsageError::Property("=…".to_owned()));
-        }
-        Ok((key.to_owned(), self.value_of(key, value)?))
     }
 
     /// The value of a property: a file's contents, an environment variable, what the user types, or the text itself.
     /// `text:` stands before a text that begins like one of the others.
-    fn value_of(&mut self, key: &str, value: &str) -> Result<String, UsageError> {
+    fn dereference(&mut self, key: &str, value: &str) -> Result<String, UsageError> {
+        // A password may begin with `@`, so an error repeats only what is surely a path or a variable.
+        let printable = |name: &str, is_sure: bool| {
+            if is_sure || !is_secret(key) {
+                safe(name).into_owned()
+            } else {
+                "… (for the value itself, write text:VALUE)".to_owned()
+            }
+        };
         Ok(if let Some(file) = value.strip_prefix('@') {
-            let text = File::open(file).and_then(|file| input::read(file, LONGEST_PROPERTY));
+            let text = File::open(expand_home(file)).and_then(|file| input::read(file, MAX_PROPERTY_BYTES));
             let text = text.map_err(|cause| UsageError::PropertyFile {
                 key: key.to_owned(),
-                file: safe(file).into_owned(),
+                file: printable(file, ["/", "./", "../", "~/"].iter().any(|start| file.starts_with(start))),
                 cause,
             })?;
             // Editors end the last line of a file with a newline. It is not part of the value.
             text.strip_suffix('\n').map_or(text.as_str(), |line| line.strip_suffix('\r').unwrap_or(line)).to_owned()
         } else if let Some(variable) = value.strip_prefix("env:") {
-            let unset = || UsageError::PropertyVariable { key: key.to_owned(), variable: safe(variable).into_owned() };
+            let unset = || UsageError::PropertyVariable {
+                key: key.to_owned(),
+                variable: printable(variable, is_conventional_variable(variable)),
+            };
             let secret = std::env::var(variable).map_err(|_| unset())?;
-            self.hide.push(variable.to_owned());
+            self.secret_variables.push(variable.to_owned());
             secret
-        } else if value == "prompt" && self.ask {
+        } else if value == "prompt" && self.may_prompt {
             let wrong =
                 |error| UsageError::Other(format!("property {key}: there is no terminal to ask for it: {error}"));
             rpassword::prompt_password(format!("{}: ", safe(key))).map_err(wrong)?
@@ -203,27 +177,54 @@ impl Connection {
     }
 }
 
-impl Cluster {
-    /// The file of another Kafka client that was typed.
-    fn client_file(&self) -> Option<ClientFile> {
-        let any = self.command_config.clone().map(ClientFile::Any);
-        any.or_else(|| self.kcat_config.clone().map(ClientFile::Kcat))
-    }
+fn normalize(key: &str, value: String) -> Result<String, UsageError> {
+    Ok(match key {
+        SERVERS => {
+            check_servers(&value)?;
+            // Like the Java client, ignore the name of a listener.
+            let addresses = value.split(',').filter_map(|server| server.trim().rsplit("://").next());
+            addresses.collect::<Vec<_>>().join(",")
+        }
+        // librdkafka logs certificates, and one PEM file often holds the private key, too.
+        "ssl.ca.pem" | "ssl.certificate.pem" | "https.ca.pem" if value.contains("PRIVATE KEY") => {
+            pem::certificates(&value)
+        }
+        _ if matches!(key.rsplit('.').next(), Some("location" | "keytab")) => expand_home(&value).display().to_string(),
+        _ => value,
+    })
 }
 
-/// librdkafka has two names for some properties. With one for each, a place can replace what is below it.
-fn canonical(key: &str) -> &str {
-    match key {
-        "metadata.broker.list" => SERVERS,
-        "sasl.mechanisms" => "sasl.mechanism",
-        key => key,
+/// What the flags say about the connection.
+fn typed_layer(cluster: &Cluster) -> Result<ConnectionLayer, UsageError> {
+    let mut properties = Vec::new();
+    if let Some(command) = &cluster.token_command {
+        properties.push(Property::literal(TOKEN_COMMAND, command.as_str(), "--token-command"));
+        properties.push(Property::literal("sasl.mechanism", "OAUTHBEARER", "--token-command"));
     }
-}
-
-/// kcat's own file, if there is one. kcat reads it without being told to.
-pub(super) fn of_kcat(variable: impl Fn(&str) -> Option<PathBuf>) -> Option<ClientFile> {
-    let usual = || Some(variable("HOME")?.join(".config/kcat.conf")).filter(|path| path.is_file());
-    variable("KCAT_CONFIG").or_else(usual).map(ClientFile::Kcat)
+    if !cluster.broker_map.is_empty() {
+        properties.push(Property::literal(BROKER_MAP, cluster.broker_map.join(","), "--broker-map"));
+    }
+    if cluster.kafka_client == KafkaClient::Librdkafka {
+        properties.push(Property::literal(CLIENT, "librdkafka", "--kafka-client"));
+    }
+    for typed in &cluster.properties {
+        let Some((key, value)) = typed.split_once('=').filter(|(key, _)| is_property_name(key.trim())) else {
+            // Whatever follows the name may be a secret.
+            let name = typed.split(['=', ':', ' ']).next().filter(|name| is_property_name(name));
+            return Err(UsageError::Property(name.unwrap_or("…").to_owned()));
+        };
+        properties.push(Property::reference(key.trim(), value, "-X"));
+    }
+    let file = cluster.command_config.clone().map(ClientFile::Any);
+    Ok(ConnectionLayer {
+        servers: cluster
+            .bootstrap_server
+            .as_deref()
+            .map(|servers| Property::literal(SERVERS, servers, "--bootstrap-server")),
+        properties,
+        file: file.or_else(|| cluster.kcat_config.clone().map(ClientFile::Kcat)),
+        ..ConnectionLayer::default()
+    })
 }
 
 #[cfg(test)]
@@ -245,10 +246,10 @@ mod tests {
         writeln!(file, "a,b\"c;d=e\\").unwrap();
         let typed = format!("sasl.password=@{}", file.path().display());
         let read = Connection::of(&cluster(&[&typed, "ssl.ca.location=/ca.pem", "x=a=b", "home=env:PATH"])).unwrap();
-        assert_eq!(read.properties["sasl.password"], "a,b\"c;d=e\\");
-        assert_eq!(read.properties["x"], "a=b");
-        assert_eq!(read.properties["home"], std::env::var("PATH").unwrap());
-        assert_eq!(read.hide, ["PATH"]);
+        assert_eq!(read.expose_properties()["sasl.password"], "a,b\"c;d=e\\");
+        assert_eq!(read.expose_properties()["x"], "a=b");
+        assert_eq!(read.expose_properties()["home"], std::env::var("PATH").unwrap());
+        assert_eq!(read.secret_variables, ["PATH"]);
     }
 
     #[test]
@@ -269,11 +270,11 @@ mod tests {
     fn a_clients_file_describes_a_whole_connection() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("client.properties");
-        let property = |key: &str, value: &str| Property::literal(key.into(), value.into(), String::new());
-        let below = |servers: &str| Place {
-            servers: Some(servers.to_owned()),
-            properties: Properties(vec![property("sasl.mechanisms", "PLAIN"), property("client.id", "below")]),
-            ..Place::default()
+        let property = |key: &str, value: &str| Property::literal(key, value, "");
+        let below = |servers: &str| ConnectionLayer {
+            servers: Some(property(SERVERS, servers)),
+            properties: vec![property("sasl.mechanisms", "PLAIN"), property("client.id", "below")],
+            ..ConnectionLayer::default()
         };
         let connect = |text: &str, typed: &[&str]| {
             std::fs::write(&path, text).unwrap();
@@ -283,7 +284,7 @@ mod tests {
                 below: vec![below("one:1"), below("two:2")],
                 ..cluster(typed)
             };
-            Connection::of(&cluster).unwrap().properties.into_iter().collect::<Vec<_>>()
+            Connection::of(&cluster).unwrap().expose_properties().into_iter().collect::<Vec<_>>()
         };
         let of = |pairs: &[(&str, &str)]| -> Vec<_> {
             pairs.iter().map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect()

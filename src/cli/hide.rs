@@ -4,7 +4,7 @@
 use std::fs::{self, File};
 use std::io::{self, Seek, SeekFrom, Write};
 
-use super::show::is_secret;
+use super::property::is_secret;
 
 /// The field of `/proc/PID/stat` with the address of the arguments, counted from the one after the program's name.
 const ARG_START: usize = 45;
@@ -36,7 +36,7 @@ fn mask(arguments: &mut [u8]) -> bool {
             let key = part.trim_end_matches('=').trim_start_matches("-X").trim();
             let value = &text[at..];
             let elsewhere = value.starts_with('@') || value.starts_with("env:") || value == "prompt";
-            if part.ends_with('=') && is_secret(key) && !value.is_empty() && !elsewhere {
+            if part.ends_with('=') && (is_secret(key) || key == "--anonymize") && !value.is_empty() && !elsewhere {
                 // Bytes that are no UTF-8 make the text longer than the argument.
                 let from = at.min(argument.len());
                 argument[from..].fill(b'x');
@@ -62,6 +62,7 @@ mod tests {
         let typed = "lagtop -X sasl.password=a=b -Xssl.key.password=c --property=sasl.password=d -X sasl.username=me";
         let shown = "lagtop -X sasl.password=xxx -Xssl.key.password=x --property=sasl.password=x -X sasl.username=me";
         assert_eq!(masked(typed), (shown.to_owned(), true));
+        assert_eq!(masked("--anonymize=key").0, "--anonymize=xxx");
         for plain in ["-X sasl.password=@/run/secret", "-X sasl.password=env:P", "-X sasl.password=prompt", "-b h:1"] {
             assert_eq!(masked(plain), (plain.to_owned(), false));
         }

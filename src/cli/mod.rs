@@ -1,37 +1,36 @@
-//! The command line: arguments as typed (`args`), the configuration file (`config`), which of the two wins (`layers`),
-//! how to connect (`connection`, with the files of other clients in `client_files`), and what all of it means
-//! (`settings`). Errors name the input and the remedy, and end the program with exit code 2.
+//! The command line. Settings flow one way:
+//!
+//! ```text
+//! args, environment, config → resolve → settings → commands
+//! ```
+//!
+//! `resolve` decides which of a flag, a variable and a key of the configuration file wins, in the same way for every
+//! command. `settings` is the result. `commands` has a file for each command; they share `sources`, `recordings`,
+//! `terminal` and `logging`. An error in the input names its remedy, and the exit code is 2.
 
-mod anonymize;
 pub mod args;
 pub mod client_files;
+mod commands;
 mod config;
 mod connection;
-mod demo;
-mod doctor;
-mod environment;
+mod error;
 mod harden;
-mod hash;
 #[cfg(target_os = "linux")]
 mod hide;
 mod input;
-mod layers;
-mod moment;
+mod logging;
 mod named;
-mod order;
 mod parse;
-mod plan;
-mod record;
-mod replay;
-mod report;
+mod property;
+mod recordings;
+mod resolve;
 pub mod run;
 mod settings;
-mod shell;
-mod show;
-mod themes;
+mod sources;
+mod terminal;
 
 pub use args::Args;
+pub use error::UsageError;
 pub use harden::harden;
 #[cfg(target_os = "linux")]
 pub use hide::hide_secrets;
-pub use settings::UsageError;

@@ -1,179 +1,171 @@
-//! What the arguments mean: librdkafka properties with their secrets, and how to start a collector.
+//! The resolved settings. Every command reads what it shares with other commands from here.
 
-use std::collections::BTreeMap;
-use std::net::Ipv6Addr;
+use std::path::PathBuf;
 use std::time::Duration;
 
-use thiserror::Error;
+use jiff::tz::TimeZone;
 
-use super::args::{Cluster, Judging, Planning, Watch};
-use super::connection::Connection;
-use crate::collector::{PatternError, Selection};
-use crate::frame::order::Settings;
+use super::args::{
+    Anonymize, Args, Cluster, Command, Configuration, Dashboard, Hash, Judging, Log, Options, Plan, Recording, Screen,
+    Simulation, Watch,
+};
+use super::config::Provenance;
+use super::named;
+use crate::frame::order::{LogMode, PastMode};
 use crate::health::{Rules, Thresholds};
-use crate::model::millis;
-use crate::model::name::safe;
+use crate::model::Zone;
 use crate::monitor::Preferences;
-use crate::source::live::Launch;
 
-/// An error in the input, with its remedy. The exit code is 2.
-#[derive(Debug, Error)]
-pub enum UsageError {
-    #[error(
-        "no cluster given.
-
-  lagtop demo                   look at a simulated cluster
-  lagtop -b broker:9092         watch a cluster
-  lagtop -c client.properties   connect as the Apache tools do
-  lagtop --help                 everything else
-
-To watch the same cluster every time, write bootstrap-server = \"broker:9092\" into ~/.config/lagtop/config.toml."
-    )]
-    NoCluster,
-    #[error("{0} names no bootstrap.servers: add -b HOST:PORT")]
-    NoServers(String),
-    #[error("bad bootstrap server \"{0}\": write HOST:PORT, several with commas")]
-    Bootstrap(String),
-    #[error("bad bootstrap server \"{0}\": an IPv6 address needs brackets, such as [::1]:9092")]
-    Brackets(String),
-    #[error("bad property \"{0}\": write KEY=VALUE, KEY=@FILE or KEY=env:NAME")]
-    Property(String),
-    #[error("property {key}: the file {file} cannot be read: {cause}")]
-    PropertyFile { key: String, file: String, cause: std::io::Error },
-    #[error("property {key}: the environment variable {variable} is not set")]
-    PropertyVariable { key: String, variable: String },
-    #[error("--collector \"{0}\" is not a command: a quote is not closed")]
-    Collector(String),
-    #[error(transparent)]
-    Pattern(#[from] PatternError),
-    #[error("{0}")]
-    Other(String),
+/// What flags, environment and configuration file say together. A command without a flag has its default here.
+#[derive(Debug)]
+pub(super) struct Settings {
+    pub cluster: Cluster,
+    /// The simulated cluster that replaces `cluster`.
+    pub simulation: Option<Simulation>,
+    /// The recordings that replace `cluster`.
+    pub files: Vec<PathBuf>,
+    pub watch: Watch,
+    pub preferences: Preferences,
+    pub zone: Zone,
+    pub screen: Screen,
+    pub recording: Recording,
+    pub anonymize: Anonymize,
+    pub log: Log,
+    pub provenance: Provenance,
 }
 
-/// The settings of a collector, and the environment variables that their secrets came from.
-pub(super) fn settings(
-    connection: Connection,
-    watch: &Watch,
-    interval: Duration,
-) -> Result<(Settings, Vec<String>), UsageError> {
-    let Connection { properties, hide, unused, .. } = connection;
-    if !unused.is_empty() {
-        tracing::info!("properties that lagtop has no use for: {}", unused.join(", "));
+impl Settings {
+    pub(super) fn of(args: &mut Args) -> Self {
+        let provenance = args.provenance.clone();
+        let flags = CommonFlags::of(args);
+        let (planning, judging) = (flags.watch.planning, flags.judging.cloned().unwrap_or_default());
+        let default = Thresholds { lag: judging.lag, time_lag: judging.time_lag, ..judging.rules.default };
+        let preferences = flags.preferences.unwrap_or(Preferences {
+            reset: planning.assume_reset,
+            assignor: planning.plan_assignor,
+            storm: planning.storm,
+            thresholds: Rules { default, rules: judging.rules.rules },
+            keep: judging.keep,
+            advice: judging.advice,
+            drain_within: judging.drain_within,
+        });
+        let screen = flags.screen.cloned().unwrap_or(Screen { utc: flags.utc, ..Screen::default() });
+        Self {
+            cluster: flags.cluster.cloned().unwrap_or_default(),
+            simulation: flags.simulation,
+            files: flags.files.to_vec(),
+            watch: flags.watch,
+            preferences,
+            zone: if screen.utc { Zone::default() } else { Zone::new(TimeZone::system()) },
+            screen,
+            recording: flags.recording.cloned().unwrap_or_default(),
+            anonymize: flags.anonymize.cloned().unwrap_or_default(),
+            log: flags.log.cloned().unwrap_or_default(),
+            provenance,
+        }
     }
-    let settings = Settings {
-        properties,
-        groups: watch.groups.clone(),
-        exclude_groups: watch.exclude_groups.clone(),
-        topics: watch.topics.clone(),
-        named_topics: Vec::new(),
-        interval_ms: millis(interval),
-        log: watch.coordinator_log,
-        history: watch.log_history.unwrap_or_default(),
-        isolation: watch.isolation,
-        past: watch.past,
-        probe_time: false,
-        resume: BTreeMap::new(),
-        resume_of: None,
-    };
-    watch.selection()?;
-    Ok((settings, hide))
-}
 
-impl Watch {
-    /// The groups and topics that the user asked for.
-    pub fn selection(&self) -> Result<Selection, PatternError> {
-        Selection::new(&Settings {
-            groups: self.groups.clone(),
-            exclude_groups: self.exclude_groups.clone(),
-            topics: self.topics.clone(),
-            ..Settings::default()
-        })
+    /// The time between two polls.
+    pub(super) fn interval(&self) -> Duration {
+        self.watch.interval.unwrap_or_default()
     }
 }
 
-/// How to start a collector for these arguments. If `interval` is zero, it only polls when ordered to.
-pub(super) fn launch(cluster: &Cluster, watch: &Watch, interval: Duration) -> Result<Launch, UsageError> {
-    launch_with(Connection::of(cluster)?, cluster, watch, interval)
+/// The common flags that a command has. The mutable ones also take tables of the configuration file.
+#[derive(Default)]
+pub(super) struct CommonFlags<'a> {
+    pub cluster: Option<&'a mut Cluster>,
+    pub judging: Option<&'a mut Judging>,
+    pub screen: Option<&'a mut Screen>,
+    simulation: Option<Simulation>,
+    files: &'a [PathBuf],
+    watch: Watch,
+    /// Replaces what `judging` and `watch` say.
+    preferences: Option<Preferences>,
+    utc: bool,
+    recording: Option<&'a Recording>,
+    anonymize: Option<&'a Anonymize>,
+    log: Option<&'a Log>,
 }
 
-/// The same for properties that were read before.
-pub(super) fn launch_with(
-    connection: Connection,
-    cluster: &Cluster,
-    watch: &Watch,
-    interval: Duration,
-) -> Result<Launch, UsageError> {
-    let (settings, hide) = settings(connection, watch, interval)?;
-    let mut command = if let Some(typed) = &cluster.collector {
-        let words = shlex::split(typed).filter(|words| !words.is_empty());
-        words.ok_or_else(|| UsageError::Collector(safe(typed).into_owned()))?
-    } else {
-        let own = std::env::current_exe();
-        let own = own.map_err(|error| UsageError::Other(format!("lagtop cannot find its own program: {error}")))?;
-        vec![own.to_string_lossy().into_owned()]
-    };
-    command.extend(["collect".to_owned(), "--orders".to_owned()]);
-    Ok(Launch { command, hide, settings })
+/// Builds [`CommonFlags`] from the named fields of a command's arguments.
+macro_rules! common_flags {
+    ($args:ident: $($field:ident),+) => {{
+        let mut flags = CommonFlags::default();
+        $(common_flags!(@set flags, $args, $field);)+
+        flags
+    }};
+    (@set $flags:ident, $args:ident, demo) => { $flags.simulation = $args.demo.then_some($args.simulation) };
+    (@set $flags:ident, $args:ident, files) => { $flags.files = &$args.files };
+    (@set $flags:ident, $args:ident, watch) => { $flags.watch = $args.watch.clone() };
+    (@set $flags:ident, $args:ident, planning) => { $flags.watch.planning = $args.planning };
+    (@set $flags:ident, $args:ident, utc) => { $flags.utc = $args.utc };
+    (@set $flags:ident, $args:ident, $field:ident) => { $flags.$field = Some(&mut $args.$field) };
 }
 
-/// The monitor's preferences, from the arguments.
-pub(super) fn preferences(planning: Planning, judging: &Judging) -> Preferences {
-    let default = Thresholds { lag: judging.lag, time_lag: judging.time_lag, ..judging.rules.default };
-    Preferences {
-        reset: planning.assume_reset,
-        assignor: planning.plan_assignor,
-        storm: planning.storm,
-        thresholds: Rules { default, rules: judging.rules.rules.clone() },
-        keep: judging.keep,
-        advice: judging.advice,
-        drain_within: judging.drain_within,
+impl<'a> CommonFlags<'a> {
+    pub(super) fn of(args: &'a mut Args) -> Self {
+        let Some(command) = &mut args.command else { return Self::of_dashboard(&mut args.dashboard) };
+        match command {
+            Command::Config(Configuration::Show(dashboard)) => Self::of_dashboard(dashboard),
+            Command::Demo(args) => {
+                let simulation = Some(Simulation { scenario: args.scenario, seed: args.seed });
+                Self { simulation, ..Self::of_options(&mut args.options) }
+            }
+            Command::Snapshot(args) => common_flags!(args: cluster, demo, files, watch, judging, utc, anonymize, log),
+            Command::Report(args) => common_flags!(args: cluster, demo, files, watch, judging, utc, anonymize, log),
+            Command::Replay(args) => common_flags!(args: files, planning, judging, screen, anonymize, log),
+            Command::Record(args) => common_flags!(args: cluster, demo, watch, anonymize, log),
+            Command::Collect(args) => common_flags!(args: cluster, demo, watch),
+            Command::Plan(args) => Self::of_plan(args),
+            Command::Hash(args) => Self::of_hash(args),
+            Command::Doctor(args) => {
+                let (groups, exclude_groups) = (args.groups.clone(), args.exclude_groups.clone());
+                Self {
+                    watch: Watch { groups, exclude_groups, ..Watch::default() },
+                    ..common_flags!(args: cluster, log)
+                }
+            }
+            Command::Themes(_)
+            | Command::Completions(_)
+            | Command::Man(_)
+            | Command::Profiles
+            | Command::Config(Configuration::Example) => Self::default(),
+        }
     }
-}
 
-/// Checks that these are addresses of brokers.
-pub(super) fn check_servers(servers: &str) -> Result<(), UsageError> {
-    let bad = |server: &str| UsageError::Bootstrap(safe(server).into_owned());
-    for server in servers.split(',') {
-        let server = server.trim();
-        let address = server.rsplit_once("://").map_or(server, |(_, address)| address);
-        let (host, port) = match address.rsplit_once(':') {
-            // An IPv6 address in brackets may have no port.
-            Some((host, port)) if !port.ends_with(']') => (host, Some(port)),
-            _ => (address, None),
+    fn of_dashboard(args: &'a mut Dashboard) -> Self {
+        Self { cluster: Some(&mut args.cluster), ..Self::of_options(&mut args.options) }
+    }
+
+    fn of_options(args: &'a mut Options) -> Self {
+        common_flags!(args: watch, judging, screen, recording, log)
+    }
+
+    fn of_plan(args: &'a mut Plan) -> Self {
+        let watch = Watch {
+            groups: args.group.iter().map(|name| named::pattern(name)).collect(),
+            coordinator_log: args.coordinator_log,
+            log_history: args.log_history,
+            past: args.past,
+            isolation: args.isolation,
+            ..Watch::default()
         };
-        let bad_port = port.is_some_and(|port| port.parse::<u16>().map_or(true, |port| port == 0));
-        let bracketed = host.strip_prefix('[').and_then(|host| host.strip_suffix(']'));
-        let is_ipv6 = |host: &str| host.split('%').next().is_some_and(|host| host.parse::<Ipv6Addr>().is_ok());
-        if is_ipv6(address) || is_ipv6(host) {
-            return Err(UsageError::Brackets(safe(server).into_owned()));
-        }
-        let bad_host = bracketed.map_or(host.contains([':', '[', ']']), |host| !is_ipv6(host));
-        if host.is_empty() || bad_host || bad_port || host.contains(char::is_whitespace) {
-            return Err(bad(server));
-        }
+        let preferences = Some(Preferences { assignor: args.assignor, ..args.preferences.clone() });
+        Self { watch, preferences, ..common_flags!(args: cluster, demo, files, utc, log) }
     }
-    Ok(())
-}
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn addresses_are_checked() {
-        for servers in
-            ["", "host:port", "host:0", "host:70000", ":9092", "a b:1", "one:1,,two:2", "[::1", "[::g]:1", "a:b:1"]
-        {
-            assert!(matches!(check_servers(servers), Err(UsageError::Bootstrap(_))), "{servers}");
-        }
-        for servers in ["::1:29096", "::1:9092", "::1", "PLAINTEXT://fe80::1%eth0:9092", "a:1,2001:db8::2:9092"] {
-            let error = check_servers(servers).unwrap_err().to_string();
-            assert!(error.contains("needs brackets, such as [::1]:9092"), "{servers}: {error}");
-        }
-        for servers in
-            ["host", "host:9092", "PLAINTEXT://host:9092", "[::1]:9092", "[::1]", "[fe80::1%eth0]:1", "a:1,b:2"]
-        {
-            assert!(check_servers(servers).is_ok(), "{servers}");
-        }
+    fn of_hash(args: &'a mut Hash) -> Self {
+        // The hashes of topics need neither groups nor the log.
+        let topics_only = args.groups.is_empty() && !args.cost && args.what_if.is_empty();
+        let watch = Watch {
+            groups: args.groups.iter().map(|name| named::pattern(name)).collect(),
+            exclude_groups: if topics_only { vec!["*".to_owned()] } else { Vec::new() },
+            past: PastMode::Off,
+            coordinator_log: if topics_only { LogMode::Off } else { args.coordinator_log },
+            log_history: args.log_history,
+            ..Watch::default()
+        };
+        Self { watch, ..common_flags!(args: cluster, demo, log) }
     }
 }

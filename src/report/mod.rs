@@ -292,7 +292,7 @@ pub fn print_text(text: impl AsRef<[u8]>) -> std::io::Result<()> {
 }
 
 /// The exit code, and the message for stderr.
-fn verdict(outcome: &Outcome) -> (u8, Option<String>) {
+pub(crate) fn verdict(outcome: &Outcome) -> (u8, Option<String>) {
     let view = &outcome.view;
     if let Some((code, message)) = unread(view) {
         return (code, Some(message));

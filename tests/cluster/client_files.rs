@@ -129,13 +129,7 @@ fn stores_that_java_made() {
         written(kafka, &format!("{trust}.properties"), &text)
     };
     connects(&["-c", &client("trust.p12")]);
-    // The error has the command that makes a store which works.
-    let refused = run(&mut command(&["snapshot", "-c", &client("trust.jks")]));
-    assert_eq!(refused.code, Some(2), "{refused:?}");
-    assert!(refused.err.contains("line 3: ssl.truststore.location") && refused.err.contains("is a JKS store"));
-    let convert = &refused.err[refused.err.find("keytool").expect("a command")..];
-    shell(&format!("{} -srcstorepass storepass -deststorepass storepass -noprompt", convert.trim()));
-    connects(&["-c", &client("trust.lagtop.p12")]);
+    connects(&["-c", &client("trust.jks")]);
     let wrong = client("trust.p12");
     let text = std::fs::read_to_string(&wrong).expect("a file").replace("=storepass", "=hunter2-7Gq");
     usage(

@@ -55,7 +55,7 @@ fn rooms() -> Vec<Room> {
     rooms
 }
 
-fn files(folder: &Path) -> Vec<PathBuf> {
+pub(crate) fn files(folder: &Path) -> Vec<PathBuf> {
     let mut out = Vec::new();
     for entry in fs::read_dir(folder).unwrap() {
         let path = entry.unwrap().path();
@@ -69,7 +69,7 @@ fn files(folder: &Path) -> Vec<PathBuf> {
 }
 
 /// The rooms that a file uses as `{root}room`, outside its test module.
-fn used(text: &str, root: &str) -> BTreeSet<String> {
+pub(crate) fn used(text: &str, root: &str) -> BTreeSet<String> {
     let code = text.split("#[cfg(test)]\nmod tests {").next().unwrap();
     let mut rooms = BTreeSet::new();
     for line in code.lines().filter(|line| !line.trim_start().starts_with("//")) {

@@ -272,6 +272,7 @@ fn a_closed_port() {
     drop(listener);
     let ran = runtime(&["-b", &address, "--timeout", "2s"], &[&address, "Connection refused", "check host and port"]);
     assert_eq!(ran.out, "");
+    runtime(&["-b", &address, "--timeout", "1s", "--format", "svg"], &["could not be read"]);
     let ran = runtime(&["-b", &address, "--timeout", "1s", "--format", "json"], &["Connection refused"]);
     assert_eq!((&ran.json()["complete"], &ran.json()["problems"][0]["missing"]), (&false.into(), &"connection".into()));
 }

@@ -3,6 +3,8 @@
 
 use crate::support::{lagtop as command, refused::SECRET, run};
 
+const INCIDENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/assets/incident.lagtop");
+
 const FILE: &str = r#"
 bootstrap-server = "top:1"
 interval = "7s"
@@ -80,4 +82,72 @@ fn the_example_can_be_saved_and_used() {
 fn a_variable_is_named_in_its_error() {
     let ran = run(command(&["snapshot", "--demo"]).env("LAGTOP_INTERVAL", "soon"));
     assert!(ran.code == Some(2) && ran.err.starts_with("lagtop: LAGTOP_INTERVAL: invalid value 'soon'"), "{ran:?}");
+}
+
+/// Runs a command with this configuration file, in a zone that is not UTC.
+fn configured(text: &str, args: &[&str]) -> crate::support::Ran {
+    let home = tempfile::tempdir().expect("a folder");
+    std::fs::write(home.path().join("c.toml"), text).expect("a file");
+    std::fs::write(home.path().join("kcat.conf"), "bootstrap.servers=first:1\nbootstrap.servers=last:1\n")
+        .expect("a file");
+    run(command(args).current_dir(&home).env("HOME", home.path()).env("LAGTOP_CONFIG", "c.toml").env("TZ", "JST-9"))
+}
+
+#[test]
+fn an_unset_variable_stops_only_what_needs_it() {
+    let text = "properties.client.id = 'a${b'\n[profile.prod]\nbootstrap-server = '${PROD}'\n\
+                properties.sasl.password = '${PROD_PW}'\n[profile.test]\nbootstrap-server = 'test:1'";
+    for args in [&["profiles"][..], &["-P", "prod", "profiles"], &["-P", "prod", "snapshot", "--demo"]] {
+        let ran = configured(text, args);
+        assert_eq!(ran.code, Some(0), "{ran:?}");
+    }
+    assert!(configured(text, &["-P", "test", "config", "show"]).out.contains("client.id = \"a${b\""));
+    let ran = configured(text, &["-P", "prod", "config", "show", "-b", "a:1"]);
+    assert!(
+        ran.code == Some(2) && ran.err.contains("line 4: sasl.password: the environment variable PROD_PW"),
+        "{ran:?}"
+    );
+}
+
+#[test]
+fn a_clients_file_is_found_and_its_last_line_wins() {
+    for (text, args) in [
+        ("", &["-F", "kcat.conf", "config", "show"][..]),
+        ("\u{feff}command-config = '~/kcat.conf'\r\n", &["config", "show"]),
+    ] {
+        let ran = configured(text, args);
+        assert!(ran.out.contains("bootstrap-server = \"last:1\""), "{ran:?}");
+    }
+}
+
+#[test]
+fn utc_applies_to_the_moment_of_a_recording() {
+    let args = ["snapshot", INCIDENT, "--at", "19:06:30", "--format", "json"];
+    assert_eq!(configured("", &args).code, Some(2), "nothing was recorded at that local time");
+    let ran = configured("utc = true", &args);
+    assert!(ran.json()["taken_at"].as_str().expect("a time").contains("T19:06:"), "{ran:?}");
+}
+
+#[test]
+fn a_report_leaves_out_excluded_groups() {
+    let report = |more: &[&str]| {
+        let args = ["report", "--demo", "--scenario", "storm@end", "--observe", "0s", "--format", "markdown"];
+        let file = concat!(env!("CARGO_MANIFEST_DIR"), "/assets/tour.lagtop");
+        [&args[..], &["report", file, "--format", "markdown"]].map(|args| {
+            let ran = run(command(args).args(more));
+            assert_eq!(ran.code, Some(0), "{ran:?}");
+            ran.out.contains("fraud")
+        })
+    };
+    assert_eq!((report(&[]), report(&["--exclude-group", "fraud*"])), ([true; 2], [false; 2]));
+}
+
+#[test]
+fn anonymize_true_means_a_random_key() {
+    let name = |key: &str| {
+        let ran = run(command(&["snapshot", INCIDENT, "--format", "json"]).env("LAGTOP_ANONYMIZE", key));
+        ran.json()["groups"][0]["group"].clone()
+    };
+    assert_ne!(name("true"), name("true"));
+    assert_eq!(name("a key"), name("a key"));
 }

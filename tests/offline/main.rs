@@ -3,6 +3,7 @@
 
 mod arrows;
 mod bad_input;
+mod cli_layers;
 mod configuration;
 mod demo;
 mod documented;

@@ -2,7 +2,7 @@
 
 use clap::Args as ClapArgs;
 
-use super::Options;
+use super::common::Options;
 use crate::source::demo::Scenario;
 
 /// What the simulated cluster plays.

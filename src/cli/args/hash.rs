@@ -5,8 +5,10 @@ use std::time::Duration;
 
 use clap::Args as ClapArgs;
 
-use super::{CLUSTER, Cluster, Log, Simulation};
-use crate::cli::parse::wait;
+use super::common::{CLUSTER, Cluster, Log};
+use super::demo::Simulation;
+use crate::cli::parse::{history, wait};
+use crate::frame::order::{History, LogMode};
 use crate::monitor::metadata::Edit;
 use crate::report::Format;
 
@@ -46,6 +48,12 @@ pub struct Hash {
     /// How long to wait for all topics and groups.
     #[arg(long, value_name = "TIME", default_value = "10s", value_parser = wait)]
     pub timeout: Duration,
+    /// Whether to read the coordinator log, __consumer_offsets (needs READ on it).
+    #[arg(long, value_enum, default_value_t)]
+    pub coordinator_log: LogMode,
+    /// How far back to read the coordinator log: a time such as 6h, or `all`. A short log is always read whole.
+    #[arg(long, value_name = "TIME|all", default_value = "6h", value_parser = history)]
+    pub log_history: Option<History>,
     #[command(flatten)]
     pub log: Log,
 }

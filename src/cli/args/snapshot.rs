@@ -5,8 +5,9 @@ use std::time::Duration;
 
 use clap::{Args as ClapArgs, ValueEnum};
 
-use super::{CLUSTER, Cluster, Judging, LIVE, Log, Simulation, Watch};
-use crate::cli::anonymize::Anonymize;
+use super::anonymize::Anonymize;
+use super::common::{CLUSTER, Cluster, Judging, LIVE, Log, Watch};
+use super::demo::Simulation;
 use crate::cli::parse::{size, wait};
 use crate::frame::Pseudonyms;
 use crate::tui::picture::ShotScreen;
@@ -32,9 +33,15 @@ pub struct Snapshot {
     pub judging: Judging,
     #[arg(long, value_enum, default_value_t)]
     pub format: SnapshotFormat,
-    /// With --format json: every field, also those that are null, zero or the inner figures of a verdict.
+    /// With --format json: every field. This is the default.
     #[arg(long)]
     pub full: bool,
+    /// With --format json: leave out fields that are null, zero or the inner figures of a verdict.
+    #[arg(long, conflicts_with = "full")]
+    pub brief: bool,
+    /// Read and show times in UTC instead of the local time zone.
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_value_t = false, default_missing_value = "true")]
+    pub utc: bool,
     /// How long to wait for all selected groups.
     #[arg(long, value_name = "TIME", default_value = "10s", value_parser = wait)]
     pub timeout: Duration,

@@ -27,8 +27,13 @@ const BLANKS: [char; 3] = [' ', '\t', '\x0c'];
 pub fn read(bytes: &[u8]) -> Result<Vec<Entry>, Malformed> {
     // ISO 8859-1: each byte is the character with that number.
     let text: String = bytes.iter().copied().map(char::from).collect();
+    read_text(&text)
+}
+
+/// The same for a file whose encoding is known.
+pub(super) fn read_text(text: &str) -> Result<Vec<Entry>, Malformed> {
     let mut entries = Vec::new();
-    for (line, text) in logical_lines(&text) {
+    for (line, text) in logical_lines(text) {
         let (key, value) = split(&text);
         let unescaped = |text| unescape(text).ok_or(Malformed { line, cause: "\\u needs four hexadecimal digits" });
         let entry = Entry { key: unescaped(key)?, value: unescaped(value)?, line };
@@ -87,7 +92,7 @@ fn unescape(text: &str) -> Option<String> {
         let c = if c == '\\' {
             chars.next()?
         } else {
-            units.push(c as u16);
+            units.extend_from_slice(c.encode_utf16(&mut [0; 2]));
             continue;
         };
         units.push(match c {

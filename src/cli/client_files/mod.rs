@@ -1,56 +1,37 @@
 //! The files that other Kafka clients read: the Java client's `client.properties`, as the Apache tools take it with
-//! `--command-config`, and files with properties of librdkafka, such as `kcat.conf`.
+//! `--command-config`, Spring's `application.properties`, and files with librdkafka's properties, such as `kcat.conf`.
 
 pub mod jaas;
 mod java_client;
+mod java_login;
 pub mod java_properties;
+mod java_tls;
 mod kcat;
+mod names;
+pub(super) mod pem;
+mod providers;
+mod spring;
 mod stores;
+mod syntax;
+#[cfg(test)]
+mod tests;
+mod translation;
 
 use std::fs::File;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use java_properties::Malformed;
+use names::{is_java, is_one_of};
+use syntax::{Dialect, MAX_FILE_BYTES, Variables};
+use translation::{Client, Translation};
 
-use super::config::Property;
+use super::error::UsageError;
 use super::input::read_bytes;
-use super::settings::UsageError;
+use super::property::ClientFile;
+use crate::kafka::is_known_property;
 use crate::model::name::safe;
 
-/// The longest file, in bytes. Real ones are far shorter, also with certificates in them.
-const LONGEST: u64 = 1 << 20;
-
-/// A file that says how to connect.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum ClientFile {
-    /// `--command-config`: the Java client's properties, or librdkafka's.
-    Any(PathBuf),
-    /// `-F`: always as kcat reads it.
-    Kcat(PathBuf),
-}
-
-/// How a file says to connect, in librdkafka's words.
-#[derive(Debug, Default)]
-pub(super) struct Client {
-    pub properties: Vec<Property>,
-    /// The names of properties that lagtop has no use for.
-    pub unused: Vec<String>,
-}
-
-/// Properties that only librdkafka has, and properties that only the Java client has. They tell the two kinds of files
-/// apart. A name that ends with `.` stands for all properties that begin with it.
-const OF_LIBRDKAFKA: &[&str] = &[
-    "enable.ssl.certificate.verification",
-    "metadata.broker.list",
-    "sasl.mechanisms",
-    "sasl.password",
-    "sasl.username",
-    "ssl.ca.",
-    "ssl.certificate.",
-    "ssl.key.location",
-    "ssl.key.pem",
-];
-const OF_JAVA: &[&str] = &["sasl.jaas.config", "sasl.login.", "ssl.truststore.", "ssl.keystore.type"];
+pub(super) use translation::Overrides;
 
 /// Properties of librdkafka's clients that lagtop has no use for. It joins no group, and has no schemas.
 const UNUSED: &[&str] = &[
@@ -64,56 +45,40 @@ const UNUSED: &[&str] = &[
     "topic.",
 ];
 
-impl ClientFile {
-    pub(super) fn path(&self) -> &Path {
-        match self {
-            Self::Any(path) | Self::Kcat(path) => path,
+/// Reads a file, and translates it into librdkafka's properties.
+pub(super) fn read(
+    file: &ClientFile,
+    overrides: Overrides<'_>,
+    variables: Variables<'_>,
+) -> Result<Client, UsageError> {
+    let name = safe(&file.path().to_string_lossy()).into_owned();
+    let bytes = File::open(file.path()).and_then(|file| read_bytes(file, MAX_FILE_BYTES));
+    let bytes = bytes.map_err(|error| UsageError::Other(format!("the file {name} cannot be read: {error}")))?;
+    let malformed = |error: Malformed| UsageError::Other(format!("{name}, line {}: {}", error.line, error.cause));
+    let default = if matches!(file, ClientFile::Any(_)) { Dialect::Java } else { Dialect::Librdkafka };
+    let (mut entries, dialect) = syntax::read(&bytes, default).map_err(malformed)?;
+    let is_empty = entries.is_empty();
+    if spring::is_spring(&entries) {
+        entries =
+            spring::translate(&entries, file.path().parent().unwrap_or(Path::new("")), variables).map_err(malformed)?;
+    }
+    // Going on would mean plaintext, whatever the file says.
+    if !is_empty && !entries.iter().any(|entry| is_java(&entry.key) || is_known_property(&entry.key)) {
+        let remedy = "write lines such as bootstrap.servers=HOST:PORT and security.protocol=SSL";
+        return Err(UsageError::Other(format!("{name} has no property of a Kafka client: {remedy}")));
+    }
+    let mut translation = Translation::new(entries, &name, variables);
+    match dialect {
+        Dialect::Java => java_client::translate(&mut translation, overrides)?,
+        Dialect::Librdkafka => {
+            translation.ignore_all(|key| is_one_of(UNUSED, key) || is_java(key) && !is_known_property(key));
+            let mut entries: Vec<_> = std::mem::take(&mut translation.entries).into_values().collect();
+            // A property may have two names, and the last line wins.
+            entries.sort_by_key(|entry| entry.line);
+            for entry in &entries {
+                translation.put(&entry.key, entry.value.as_str(), entry);
+            }
         }
     }
-
-    /// Reads and translates the file. With a login `by_token`, its own login does not count.
-    pub(super) fn read(&self, by_token: bool) -> Result<Client, UsageError> {
-        let shown = safe(&self.path().to_string_lossy()).into_owned();
-        let bytes = File::open(self.path()).and_then(|file| read_bytes(file, LONGEST));
-        let bytes = bytes.map_err(|error| UsageError::Other(format!("the file {shown} cannot be read: {error}")))?;
-        let at = |error: Malformed| UsageError::Other(format!("{shown}, line {}: {}", error.line, error.cause));
-        let text = String::from_utf8_lossy(&bytes);
-        let java = match (first_of(OF_JAVA, &text), first_of(OF_LIBRDKAFKA, &text)) {
-            (Some(java), Some(other)) => {
-                let text = format!("{shown}: {java} is the Java client's, and {other} is librdkafka's: use one kind");
-                return Err(UsageError::Other(text));
-            }
-            (None, None) => matches!(self, Self::Any(_)),
-            (java, _) => java.is_some(),
-        };
-        if java {
-            let mut entries = java_properties::read(&bytes).map_err(at)?;
-            entries.retain(|entry| !by_token || !entry.key.starts_with("sasl."));
-            return java_client::translate(entries, &shown);
-        }
-        let mut client = Client::default();
-        for entry in kcat::read(&text).map_err(at)? {
-            if is_one_of(UNUSED, &entry.key) {
-                client.unused.push(safe(&entry.key).into_owned());
-            } else {
-                client.properties.push(literal(&entry.key, entry.value, &shown, entry.line));
-            }
-        }
-        Ok(client)
-    }
-}
-
-fn is_one_of(names: &[&str], key: &str) -> bool {
-    names.iter().any(|name| key == *name || name.ends_with('.') && key.starts_with(name))
-}
-
-/// The first property in the text that is one of these.
-fn first_of<'a>(names: &[&str], text: &'a str) -> Option<&'a str> {
-    let keys = text.lines().map(|line| line.split(['=', ':']).next().unwrap_or_default().trim());
-    keys.into_iter().find(|key| is_one_of(names, key))
-}
-
-/// A property whose value stands as it is: an `@` at its start names no file.
-fn literal(key: &str, value: String, file: &str, line: usize) -> Property {
-    Property::literal(key.to_owned(), value, format!("{file}, line {line}"))
+    Ok(translation.client)
 }

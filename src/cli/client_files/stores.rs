@@ -1,108 +1,180 @@
-//! Java's trust stores and key stores as PEM, which is what librdkafka takes.
+//! Java's trust stores and key stores (JKS, PKCS12, PEM) as PEM.
 
-use std::borrow::Cow;
-use std::fmt::Write;
 use std::fs::File;
-use std::path::Path;
+use std::io;
+use std::sync::LazyLock;
 
+use openssl::asn1::Asn1Time;
 use openssl::error::ErrorStack;
-use openssl::pkcs12::{ParsedPkcs12_2, Pkcs12};
-use openssl::x509::X509Ref;
+use openssl::pkcs12::Pkcs12;
+use openssl::pkey::{PKey, Private};
+use openssl::provider::Provider;
+use openssl::x509::{X509, X509VerifyResult};
+use secrecy::SecretString;
+use thiserror::Error;
 
-use crate::cli::input::read_bytes;
-use crate::model::name::safe;
+use super::pem;
+use crate::cli::input::{decode_by_bom, expand_home, read_bytes};
+use crate::kafka::pkcs12_keys;
 
-/// The longest store, in bytes. A trust store with every public authority has less than 300 KB.
-const LONGEST: u64 = 16 << 20;
+/// A trust store with every public authority has less than 300 KB.
+const MAX_STORE_BYTES: u64 = 16 << 20;
 
-/// What a store holds, as PEM.
-pub(super) enum Store {
-    /// The file has PEM itself: certificates, a key, or both.
+/// RC2, with which Java encrypted PKCS12 stores until 2021.
+static LEGACY_CIPHERS: LazyLock<Option<Provider>> = LazyLock::new(|| Provider::try_load(None, "legacy", true).ok());
+
+/// Each text follows "the file PATH".
+#[derive(Debug, Error)]
+pub(super) enum StoreError {
+    #[error("cannot be read: {0}")]
+    Unreadable(#[from] io::Error),
+    #[error("is not a JKS, PKCS12 or PEM store")]
+    UnknownFormat,
+    #[error("needs a password")]
+    NoPassword,
+    #[error("cannot be opened: the password is wrong, or the file is damaged")]
+    WrongPassword,
+    #[error("has no key that the password opens: check ssl.key.password")]
+    WrongKeyPassword,
+    #[error("is a JCEKS store with keys. Convert it: keytool -importkeystore -srckeystore OLD -destkeystore NEW.p12")]
+    Jceks,
+    #[error("is damaged: {0}")]
+    Jks(#[from] jks::KeyStoreError),
+    #[error("holds a certificate or key that OpenSSL refuses: {0}")]
+    OpenSsl(#[from] ErrorStack),
+}
+
+/// A client's certificate chain and its key, as PEM.
+pub(super) struct Identity {
+    pub chain: String,
+    pub key: SecretString,
+}
+
+enum Store {
     Pem(String),
-    /// Certificates, that of the key first.
-    Pkcs12 { certificates: String, key: Option<String> },
+    Entries { certificates: Vec<X509>, keys: Vec<PKey<Private>> },
 }
 
-/// Reads a store. The error says what to do, and never repeats the password.
-pub(super) fn read(path: &str, password: Option<&str>) -> Result<Store, String> {
-    let shown = safe(path);
-    let bytes = File::open(path).and_then(|file| read_bytes(file, LONGEST));
-    let bytes = bytes.map_err(|error| format!("the file {shown} cannot be read: {error}"))?;
-    match bytes.get(..4) {
-        Some(b"\xfe\xed\xfe\xed" | b"\xce\xce\xce\xce") => return Err(convert(path, "it is a JKS store")),
+/// The certificates of a trust store.
+pub(super) fn trusted(path: &str, password: Option<&str>) -> Result<String, StoreError> {
+    Ok(match read(path, password, None)? {
+        Store::Pem(text) => pem::certificates(&text),
+        Store::Entries { certificates, .. } => to_pem(&certificates)?,
+    })
+}
+
+/// The identity in a key store, if it has a key. Of several, it takes one that a `trusted` authority signed and that has
+/// not expired.
+pub(super) fn identity(
+    path: &str,
+    password: Option<&str>,
+    key_password: Option<&str>,
+    trusted: &str,
+) -> Result<Option<Identity>, StoreError> {
+    let (certificates, keys) = match read(path, password.or(key_password), key_password.or(password).or(Some("")))? {
+        Store::Entries { certificates, keys } => (certificates, keys),
+        Store::Pem(text) => {
+            let key = Some(pem::private_keys(&text)).filter(|key| !key.is_empty());
+            return Ok(key.map(|key| Identity { chain: pem::certificates(&text), key: key.into() }));
+        }
+    };
+    let (trusted, now) = (X509::stack_from_pem(trusted.as_bytes())?, Asn1Time::days_from_now(0)?);
+    let pairs = keys.iter().flat_map(|key| certificates.iter().map(move |leaf| (key, leaf)));
+    let pairs = pairs.filter(|(key, leaf)| leaf.public_key().is_ok_and(|public| public.public_eq(key)));
+    let best = pairs.map(|(key, leaf)| (key, chain(leaf, &certificates))).min_by_key(|(_, chain)| {
+        let is_trusted = chain.iter().any(|certificate| issuer(certificate, &trusted).is_some());
+        (!is_trusted, chain.iter().any(|certificate| certificate.not_after() < now))
+    });
+    let Some((key, chain)) = best else { return Ok(None) };
+    let key = String::from_utf8_lossy(&key.private_key_to_pem_pkcs8()?).into_owned();
+    Ok(Some(Identity { chain: to_pem(&chain)?, key: key.into() }))
+}
+
+fn issuer<'a>(certificate: &X509, among: &'a [X509]) -> Option<&'a X509> {
+    among.iter().find(|issuer| issuer.issued(certificate) == X509VerifyResult::OK)
+}
+
+fn chain(leaf: &X509, among: &[X509]) -> Vec<X509> {
+    let mut chain = vec![leaf.clone()];
+    while let Some(next) = chain.last().and_then(|last| issuer(last, among)).filter(|next| !chain.contains(next)) {
+        chain.push(next.clone());
+    }
+    chain
+}
+
+fn to_pem(certificates: &[X509]) -> Result<String, ErrorStack> {
+    certificates.iter().map(|certificate| Ok(String::from_utf8_lossy(&certificate.to_pem()?).into_owned())).collect()
+}
+
+/// Reads a store by its contents, whatever its declared type. Without a `key_password`, keys may be left out.
+fn read(path: &str, password: Option<&str>, key_password: Option<&str>) -> Result<Store, StoreError> {
+    let bytes = read_bytes(File::open(expand_home(path))?, MAX_STORE_BYTES)?;
+    match bytes[..] {
+        [0xce, 0xce, 0xce, 0xce, ..] if key_password.is_some() => Err(StoreError::Jceks),
+        [0xfe, 0xed, 0xfe, 0xed, ..] | [0xce, 0xce, 0xce, 0xce, ..] => read_jks(bytes, password, key_password),
         // A DER sequence.
-        Some([0x30, ..]) => {}
+        [0x30, ..] => read_pkcs12(&bytes, password),
         _ => {
-            let text = String::from_utf8(bytes).ok().filter(|text| text.contains("-----BEGIN "));
-            return text.map(Store::Pem).ok_or(format!("the file {shown} is neither PEM nor a PKCS12 store"));
+            let text = decode_by_bom(&bytes).unwrap_or_else(|| String::from_utf8_lossy(&bytes).into_owned());
+            if text.contains("-----BEGIN ") { Ok(Store::Pem(text)) } else { Err(StoreError::UnknownFormat) }
         }
     }
-    let store = Pkcs12::from_der(&bytes).map_err(|_| format!("the file {shown} is no PKCS12 store"))?;
-    let parsed = store.parse2(password.unwrap_or_default()).map_err(|errors| {
-        let reasons: Vec<&str> = errors.errors().iter().filter_map(openssl::error::Error::reason).collect();
-        match reasons.iter().any(|reason| reason.contains("unsupported")) {
-            true => convert(path, "it is encrypted as Java did until 2021"),
-            false if password.is_none() => format!("the store {shown} needs a password"),
-            false => format!("the store {shown} cannot be opened: the password is wrong, or the file is damaged"),
+}
+
+fn read_pkcs12(bytes: &[u8], password: Option<&str>) -> Result<Store, StoreError> {
+    LazyLock::force(&LEGACY_CIPHERS);
+    let store = Pkcs12::from_der(bytes).map_err(|_| StoreError::UnknownFormat)?;
+    let refused = if password.is_some() { StoreError::WrongPassword } else { StoreError::NoPassword };
+    let password = password.filter(|password| !password.contains('\0')).unwrap_or_default();
+    let parsed = store.parse2(password).map_err(|_| refused)?;
+    let certificates = parsed.cert.into_iter().chain(parsed.ca.into_iter().flatten()).collect();
+    Ok(Store::Entries { certificates, keys: parsed.pkey.into_iter().chain(pkcs12_keys(&store, password)).collect() })
+}
+
+fn read_jks(mut bytes: Vec<u8>, password: Option<&str>, key_password: Option<&str>) -> Result<Store, StoreError> {
+    let utf16 = |password: &str| password.encode_utf16().flat_map(u16::to_be_bytes).collect::<Vec<u8>>();
+    // The crate trusts lengths before it checks the digest, and knows only Latin-1 passwords. Java skips the check if
+    // there is no password.
+    let (contents, digest) = bytes.split_last_chunk::<20>().ok_or(StoreError::UnknownFormat)?;
+    let expected =
+        |password| openssl::sha::sha1(&[&utf16(password)[..], jks::common::WHITENER_MESSAGE, contents].concat());
+    if password.is_some_and(|password| expected(password) != *digest) {
+        return Err(StoreError::WrongPassword);
+    }
+    // JCEKS stores certificates as JKS does.
+    bytes[..4].copy_from_slice(&jks::common::MAGIC.to_be_bytes());
+    let options = jks::KeyStoreOptions {
+        password_bytes: <[u8]>::to_vec,
+        ordered_aliases: true,
+        case_exact_aliases: true,
+        ..Default::default()
+    };
+    let mut store = jks::KeyStore::with_options(options);
+    match store.load(&bytes[..], b"") {
+        Ok(()) | Err(jks::KeyStoreError::InvalidDigest) => {}
+        Err(error) => return Err(error.into()),
+    }
+    let (mut certificates, mut keys, mut is_locked) = (Vec::new(), Vec::new(), false);
+    for alias in store.aliases() {
+        if store.is_trusted_certificate_entry(&alias) {
+            certificates.push(store.get_trusted_certificate_entry(&alias)?.certificate);
+            continue;
         }
-    })?;
-    pem(&parsed).map_err(|error| format!("the store {shown} holds what cannot be written as PEM: {error}"))
-}
-
-fn pem(store: &ParsedPkcs12_2) -> Result<Store, ErrorStack> {
-    let text = |certificate: &X509Ref| Ok(String::from_utf8_lossy(&certificate.to_pem()?).into_owned());
-    let all = store.cert.iter().map(AsRef::as_ref).chain(store.ca.iter().flatten());
-    let certificates = all.map(text).collect::<Result<String, ErrorStack>>()?;
-    let key = store.pkey.as_ref().map(|key| key.private_key_to_pem_pkcs8()).transpose()?;
-    let key = key.map(|key| String::from_utf8_lossy(&key).into_owned());
-    Ok(Store::Pkcs12 { certificates, key })
-}
-
-/// The command that makes a store that lagtop can read of one that it cannot.
-fn convert(path: &str, why: &str) -> String {
-    let new = Path::new(path).with_extension("lagtop.p12").display().to_string();
-    let quoted = |path: &str| shlex::try_quote(path).map_or_else(|_| path.to_owned(), Cow::into_owned);
-    let (from, to) = (quoted(path), quoted(&new));
-    let text = format!(
-        "{path}: {why}, which lagtop does not read. Convert it, and name the new store in the file: \
-         keytool -importkeystore -srckeystore {from} -destkeystore {to} -deststoretype PKCS12"
-    );
-    safe(&text).into_owned()
-}
-
-/// PEM with line ends. Java also takes it in one line, as a properties file may hold it.
-pub(super) fn with_lines(pem: &str) -> String {
-    let mut text = String::new();
-    for block in pem.split("-----BEGIN ").skip(1) {
-        let Some((label, rest)) = block.split_once("-----") else { continue };
-        let (body, _) = rest.split_once("-----END ").unwrap_or((rest, ""));
-        // An old key begins with header lines, and needs them as they are.
-        let body = if body.contains(':') {
-            body.trim().to_owned()
-        } else {
-            let letters: Vec<char> = body.chars().filter(|c| !c.is_whitespace()).collect();
-            letters.chunks(64).map(|line| line.iter().collect::<String>()).collect::<Vec<_>>().join("\n")
+        let chain = store.get_private_key_entry_certificate_chain(&alias)?;
+        let Some(password) = key_password else {
+            // In a trust store, Java trusts a key's own certificate, and not its issuers.
+            certificates.extend(chain.into_iter().next());
+            continue;
         };
-        let _ = writeln!(text, "-----BEGIN {label}-----\n{body}\n-----END {label}-----");
+        certificates.extend(chain);
+        match store.get_private_key_entry(&alias, &utf16(password)) {
+            Ok(entry) => keys.push(PKey::private_key_from_pkcs8(&entry.private_key)?),
+            Err(_) => is_locked = true,
+        }
     }
-    text
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn pem_in_one_line_gets_its_lines() {
-        let body = "A".repeat(70);
-        let one =
-            format!("-----BEGIN CERTIFICATE----- {body} -----END CERTIFICATE----- -----BEGIN X-----B-----END X-----");
-        let lines = format!(
-            "-----BEGIN CERTIFICATE-----\n{}\n{}\n-----END CERTIFICATE-----\n-----BEGIN X-----\nB\n-----END X-----\n",
-            &body[..64],
-            &body[64..]
-        );
-        assert_eq!(with_lines(&one), lines);
-        assert_eq!(with_lines(&lines), lines);
+    if is_locked && keys.is_empty() {
+        return Err(StoreError::WrongKeyPassword);
     }
+    let certificates = certificates.iter().map(|certificate| X509::from_der(&certificate.content));
+    Ok(Store::Entries { certificates: certificates.collect::<Result<_, _>>()?, keys })
 }

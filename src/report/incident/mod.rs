@@ -116,11 +116,21 @@ impl Story {
 
 /// Reviews what happened. `play` shows the monitor after each snapshot, with the time of which polls were left out.
 pub fn review(play: impl FnOnce(&mut dyn FnMut(&Monitor, Duration)), scope: Scope<'_>) -> Incident {
+    review_among(play, scope, &|_| true)
+}
+
+/// Like [`review`], for the groups that `is_included` accepts.
+pub(crate) fn review_among(
+    play: impl FnOnce(&mut dyn FnMut(&Monitor, Duration)),
+    scope: Scope<'_>,
+    is_included: &dyn Fn(&Name) -> bool,
+) -> Incident {
     let mut timeline = Timeline::default();
     let (mut first, mut last) = (None, View::default());
     let mut all: BTreeMap<Name, Story> = BTreeMap::new();
     play(&mut |monitor, leap| {
-        let view = monitor.view();
+        let mut view = monitor.view();
+        view.groups.retain(|group| is_included(&group.id));
         timeline.look(&view, leap);
         for group in &view.groups {
             let story = all.entry(group.id.clone()).or_insert_with(|| Story::new(view.now, group));

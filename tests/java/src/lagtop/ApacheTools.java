@@ -9,6 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.tools.DumpLogSegments;
 import org.apache.kafka.tools.TransactionsCommand;
 import org.apache.kafka.tools.consumer.group.ConsumerGroupCommand;
@@ -43,6 +46,9 @@ final class ApacheTools {
         commands.put("share_groups", a -> captured(ShareGroupCommand::main, withBootstrap(a)));
         commands.put("streams_groups", a -> captured(StreamsGroupCommand::execute, withBootstrap(a)));
         commands.put("transactions", a -> captured(TransactionsCommand::main, withBootstrap(a)));
+        commands.put("consumer_groups_at", a -> captured(ConsumerGroupCommand::main, list(a.get("args"))));
+        commands.put("config_names", a -> List.of(
+            AdminClientConfig.configNames(), ConsumerConfig.configNames(), ProducerConfig.configNames()));
         commands.put("dump_log", a -> captured(DumpLogSegments::main, list(a.get("args"))));
     }
 

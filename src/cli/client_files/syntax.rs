@@ -1,0 +1,119 @@
+//! Tells the kinds of client files apart, and reads their entries.
+
+use super::java_properties::{self, Entry, Malformed};
+use super::kcat;
+use super::names::is_one_of;
+use crate::cli::input::decode_by_bom;
+
+/// Real files are far shorter, also with certificates in them.
+pub(super) const MAX_FILE_BYTES: u64 = 1 << 20;
+
+/// Looks up an environment variable.
+pub(super) type Variables<'a> = &'a dyn Fn(&str) -> Option<String>;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Dialect {
+    Java,
+    Librdkafka,
+}
+
+/// Properties that only one of the two clients has.
+const OF_LIBRDKAFKA: &[&str] = &[
+    "enable.ssl.certificate.verification",
+    "metadata.broker.list",
+    "sasl.mechanisms",
+    "sasl.password",
+    "sasl.username",
+    "ssl.ca.",
+    "ssl.certificate.",
+    "ssl.key.location",
+    "ssl.key.pem",
+];
+const OF_JAVA: &[&str] = &[
+    "sasl.jaas.config",
+    "sasl.login.",
+    "ssl.truststore.",
+    "ssl.keystore.type",
+    "ssl.keystore.key",
+    "config.providers",
+    "spring.",
+];
+
+/// Lines that mark the YAML file of another tool, and what to write instead. The first match counts.
+const YAML: &[(&[&str], &str)] = &[
+    (
+        &["spring:", "spring.kafka:"],
+        "this is Spring's YAML, and lagtop reads properties. Write the keys with points, as in application.properties: \
+         spring.kafka.bootstrap-servers, spring.kafka.security.protocol, spring.kafka.properties.sasl.mechanism, \
+         spring.kafka.properties.sasl.jaas.config, spring.kafka.ssl.trust-store-location",
+    ),
+    (
+        &["kafka_api:", "rpk:"],
+        "this is rpk's YAML, and lagtop reads properties. Write bootstrap.servers (from kafka_api.brokers), \
+         security.protocol, sasl.mechanism, sasl.username (sasl.user), sasl.password, ssl.ca.location (tls.ca_file)",
+    ),
+    (
+        &["clusters:"],
+        "this is kaf's YAML, and lagtop reads properties. Write bootstrap.servers (from brokers), \
+         security.protocol, sasl.mechanism, sasl.username, sasl.password (all under SASL), ssl.ca.location (TLS.cafile)",
+    ),
+    (
+        &["contexts:"],
+        "this is kafkactl's YAML, and lagtop reads properties. Write bootstrap.servers (from brokers), \
+         security.protocol, sasl.mechanism, sasl.username, sasl.password (all under sasl), ssl.ca.location (tls.ca)",
+    ),
+];
+
+/// The entries in the order of the file. `default` is the dialect of a file that both clients could read.
+pub(super) fn read(bytes: &[u8], default: Dialect) -> Result<(Vec<Entry>, Dialect), Malformed> {
+    let decoded = decode_by_bom(bytes);
+    let java = decoded.as_deref().map_or_else(|| java_properties::read(bytes), java_properties::read_text);
+    let text = decoded.unwrap_or_else(|| String::from_utf8_lossy(bytes).into_owned());
+    let text = text.replace("\r\n", "\n").replace('\r', "\n");
+    let lines: Vec<&str> = text.lines().map(str::trim).collect();
+    for (marks, cause) in YAML {
+        if let Some(index) = lines.iter().position(|line| marks.contains(line)) {
+            return Err(Malformed { line: index + 1, cause });
+        }
+    }
+    if let Some(entry) = java.iter().flatten().find(|entry| has_broken_pem(entry)) {
+        let cause =
+            "this PEM text continues on the next line: end each of its lines with a backslash, or name a PEM file";
+        return Err(Malformed { line: entry.line, cause });
+    }
+    let has =
+        |names| lines.iter().any(|line| is_one_of(names, line.split(['=', ':', ' ', '\t']).next().unwrap_or_default()));
+    if !has(OF_JAVA) && (has(OF_LIBRDKAFKA) || default == Dialect::Librdkafka) {
+        return Ok((kcat::read(&text)?, Dialect::Librdkafka));
+    }
+    let mut entries = java?;
+    // In a file for both clients, librdkafka reads its own keys without escapes.
+    for entry in entries.iter_mut().filter(|entry| is_one_of(OF_LIBRDKAFKA, &entry.key)) {
+        let line = lines.get(entry.line - 1).filter(|line| !line.ends_with('\\'));
+        if let Some(raw) = line.and_then(|line| kcat::read(line).ok()?.pop()).filter(|raw| raw.key == entry.key) {
+            entry.value = raw.value;
+        }
+    }
+    Ok((entries, Dialect::Java))
+}
+
+fn has_broken_pem(entry: &Entry) -> bool {
+    entry.key.contains("-----BEGIN")
+        || entry.value.matches("-----BEGIN").count() > entry.value.matches("-----END").count()
+}
+
+/// Replaces each `${…}` for which `look_up` has a value.
+pub(super) fn replace_placeholders<E>(
+    text: &str,
+    mut look_up: impl FnMut(&str) -> Result<Option<String>, E>,
+) -> Result<String, E> {
+    let (mut replaced, mut rest) = (String::new(), text);
+    while let Some((before, (name, after))) =
+        rest.split_once("${").and_then(|(before, open)| Some((before, open.split_once('}')?)))
+    {
+        replaced += before;
+        replaced += &look_up(name)?.unwrap_or_else(|| format!("${{{name}}}"));
+        rest = after;
+    }
+    Ok(replaced + rest)
+}

@@ -1,0 +1,124 @@
+use std::collections::BTreeMap;
+
+use secrecy::ExposeSecret;
+
+use super::*;
+use crate::cli::property::{PropertyValue, canonical};
+
+const SASL: &str = "security.protocol=SASL_SSL\n";
+
+fn client(bytes: impl AsRef<[u8]>, overrides: Overrides<'_>) -> Result<Client, UsageError> {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(file.path(), bytes).unwrap();
+    read(&ClientFile::Any(file.path().to_owned()), overrides, &|name| (name == "KAFKA_USER").then(|| "ann".to_owned()))
+}
+
+/// The properties except the protocol, as `KEY=VALUE` words.
+fn words(client: &Client) -> String {
+    let properties: BTreeMap<_, _> =
+        client.properties.iter().map(|property| (canonical(&property.key), &property.value)).collect();
+    let words = properties.iter().filter(|(key, _)| **key != "security.protocol").map(|(key, value)| {
+        let PropertyValue::Literal(value) = value else { panic!("{key}") };
+        format!("{key}={}", value.expose_secret())
+    });
+    words.collect::<Vec<_>>().join(" ")
+}
+
+fn translated(bytes: impl AsRef<[u8]>) -> String {
+    words(&client(bytes, Overrides::default()).unwrap())
+}
+
+#[test]
+fn each_login_is_translated() {
+    let login =
+        |module: &str, options: &str| translated(format!("{SASL}sasl.jaas.config={module} required {options};"));
+    assert_eq!(login("a.PlainLoginModule", "username=me password=\"x;y\""), "sasl.password=x;y sasl.username=me");
+    assert_eq!(login("a.ScramLoginModule", "username='a b'"), "sasl.username=a b");
+    let oidc = login("a.OAuthBearerLoginModule", "clientId=me clientSecret=x scope=kafka");
+    assert_eq!(oidc, "sasl.oauthbearer.client.id=me sasl.oauthbearer.client.secret=x sasl.oauthbearer.scope=kafka");
+    let keys = login("a.Krb5LoginModule", "useKeyTab=true keyTab=\"/k\" principal=me serviceName=kafka");
+    assert_eq!(keys, "sasl.kerberos.keytab=/k sasl.kerberos.principal=me sasl.kerberos.service.name=kafka");
+    let iam = login("software.amazon.msk.auth.iam.IAMLoginModule", "awsProfileName=prod");
+    assert_eq!(iam, "lagtop.msk.iam=true lagtop.msk.profile=prod sasl.mechanism=OAUTHBEARER");
+}
+
+#[test]
+fn extensions_survive_a_token_command() {
+    let text = format!(
+        "{SASL}sasl.jaas.config=a.OAuthBearerLoginModule required extension_logicalCluster=lkc extension_identityPoolId='a,b';"
+    );
+    for by_token in [false, true] {
+        let client = client(&text, Overrides { by_token, protocol: None }).unwrap();
+        assert_eq!(words(&client), "sasl.oauthbearer.extensions=identityPoolId=a\\,b,logicalCluster=lkc");
+    }
+}
+
+#[test]
+fn nothing_is_ignored_silently() {
+    let error = |text: &str| client(text, Overrides::default()).unwrap_err().to_string();
+    for (text, named) in [
+        (
+            "config.providers=v\nconfig.providers.v.class=a.Vault\nclient.id=${v:x}",
+            "line 4: client.id: the config provider v is Java",
+        ),
+        ("config.providers=e\nconfig.providers.e.class=EnvVarConfigProvider\nclient.id=${e:X}", "${e:X} has no value"),
+        ("sasl.login.callback.handler.class=com.example.X", "--token-command can get a token"),
+        ("sasl.jaas.config=a.LdapLoginModule required;", "no equivalent of the login module a.LdapLoginModule"),
+        ("sasl.jaas.config=a.ScramLoginModule required tokenauth=true;", "cannot log in with a delegation token"),
+        (
+            "sasl.jaas.config=a.PlainLoginModule required username=a;\nsasl.username=b",
+            "line 3: sasl.username: it contradicts",
+        ),
+        ("ssl.truststore.location=/no/such.p12", "the file /no/such.p12 cannot be read"),
+        (
+            "ssl.keystore.key=-----BEGIN PRIVATE KEY-----\nAB\n-----END PRIVATE KEY-----",
+            "line 2: this PEM text continues",
+        ),
+    ] {
+        let error = error(&format!("{SASL}{text}"));
+        assert!(error.contains(named), "{text}: {error}");
+    }
+    for (text, named) in [
+        ("client.id=a\nsecurity.protocl=SSL", "did you mean security.protocol?"),
+        ("spring:\n  kafka:\n    bootstrap-servers: a:1", "Spring's YAML"),
+        ("current-cluster: a\nclusters:\n- name: a", "kaf's YAML"),
+        ("contexts:\n  default:\n    brokers:", "kafkactl's YAML"),
+        ("profiles:\n  - name: a\n    kafka_api:", "rpk's YAML"),
+        ("KAFKA_SECURITY_PROTOCOL=SSL", "has no property of a Kafka client"),
+        ("{\"security.protocol\": \"SSL\"}", "has no property of a Kafka client"),
+        ("spring.kafka.bootstrap-servers=${a}\na=${a}", "in a circle"),
+        ("spring.kafka.bootstrap-servers=${UNSET}", "line 1: a ${…} has no value"),
+    ] {
+        assert!(error(text).contains(named), "{text}: {}", error(text));
+    }
+    let client = client(format!("{SASL}acks=all\nssl.truststore.locaton=x\nzStray"), Overrides::default()).unwrap();
+    assert_eq!(client.unused, ["acks", "ssl.truststore.locaton", "line 4"]);
+    assert!(client.warnings.concat().contains("did you mean ssl.truststore.location?"));
+}
+
+#[test]
+fn the_last_of_a_repeated_key_wins() {
+    assert_eq!(translated("bootstrap.servers=a:1\nbootstrap.servers=b:1"), "bootstrap.servers=b:1");
+    assert_eq!(translated("metadata.broker.list=a:1\nbootstrap.servers=b:1"), "bootstrap.servers=b:1");
+    assert_eq!(translated("bootstrap.servers=b:1\nmetadata.broker.list=a:1"), "bootstrap.servers=a:1");
+}
+
+#[test]
+fn files_from_windows_read_like_clean_ones() {
+    for key in ["client.id", "sasl.username"] {
+        let text = format!("\u{feff}bootstrap.servers=a:1\r\n{key}=zoë\r\n");
+        let utf16: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        for bytes in [text.into_bytes(), utf16] {
+            assert_eq!(translated(bytes), format!("bootstrap.servers=a:1 {key}=zoë"));
+        }
+    }
+}
+
+#[test]
+fn spring_properties_are_those_of_its_consumers() {
+    let text = "server.port=${UNSET}\napp.host=b\nspring.kafka.consumer.bootstrapServers=${app.host}:${PORT:2}\n\
+                spring.kafka.bootstrap-servers=a:1\nspring.kafka.security.protocol=SASL_SSL\n\
+                spring.kafka.properties[sasl.mechanism]=PLAIN\n\
+                spring.kafka.properties.sasl.jaas.config=a.PlainLoginModule required username='${kafka.user}';";
+    assert_eq!(translated(text), "bootstrap.servers=b:2 sasl.mechanism=PLAIN sasl.username=ann");
+}

@@ -1,0 +1,33 @@
+//! `lagtop demo`: the dashboard on a simulated cluster.
+
+use std::process::ExitCode;
+use std::time::Duration;
+
+use crate::cli::args::Demo;
+use crate::cli::settings::Settings;
+use crate::cli::sources::{self, Polling};
+use crate::cli::terminal::{deck, screen, show};
+use crate::journal::Journal;
+use crate::model::Name;
+use crate::model::figures::duration;
+use crate::monitor::Monitor;
+use crate::report;
+use crate::source::demo::{self, Options, Scenario};
+
+pub(in crate::cli) fn run(args: &Demo, settings: &Settings, journal: Journal) -> anyhow::Result<ExitCode> {
+    if args.list {
+        return Ok(report::print_text(list()).map(|()| ExitCode::SUCCESS)?);
+    }
+    let options = screen(settings, journal, Name::new("demo"), false)?;
+    let deck = deck(&settings.recording, &settings.preferences)?;
+    let simulation = sources::simulation(settings, Polling::every(settings.interval()))?;
+    let simulation = Options { speed: args.speed, captions: !args.no_captions, ..simulation };
+    show(|| demo::start(simulation), deck, Monitor::new(settings.preferences.clone()), options)
+}
+
+/// The scenarios, one a line.
+fn list() -> String {
+    let line = |(name, lasts, about): (&str, Duration, &str)| format!("{name:<12} {:>6}  {about}\n", duration(lasts));
+    let scenarios: String = Scenario::all().map(line).collect();
+    format!("{scenarios}\nlagtop demo --scenario NAME plays one, and NAME@30s begins 30 seconds later.\n")
+}

@@ -1,0 +1,171 @@
+//! `lagtop plan`: another assignment for one group, from a cluster, a simulation, a recording, or a saved input.
+
+use std::future::pending;
+use std::process::ExitCode;
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::anyhow;
+
+use crate::assign::what_if::WhatIfError;
+use crate::cli::args::Plan;
+use crate::cli::error::UsageError;
+use crate::cli::input::read_input;
+use crate::cli::named;
+use crate::cli::recordings::views_at;
+use crate::cli::settings::Settings;
+use crate::cli::sources::{self, Polling};
+use crate::health::Drain;
+use crate::health::verdict::Unread;
+use crate::model::figures::{and_more, plural};
+use crate::model::{Name, rfc3339};
+use crate::monitor::metadata::around;
+use crate::monitor::view::{Feed, GroupView, View};
+use crate::monitor::{Monitor, Question, QuestionError, Reset};
+use crate::report::plan::{PlanReport, Saved};
+use crate::report::{self, Outcome, Stay};
+
+/// The time between polls while the rates are not known.
+const INTERVAL: Duration = Duration::from_secs(1);
+
+pub(in crate::cli) fn run(args: &Plan, settings: &Settings) -> anyhow::Result<ExitCode> {
+    let saved = match &args.input {
+        Some(file) => read(file, args.assume_reset)?,
+        None => observed(args, settings)?,
+    };
+    let question = Question {
+        assignor: args.assignor,
+        max_moves: args.max_moves,
+        members: args.members.unwrap_or(0),
+        without: args.without.iter().map(Name::new).collect(),
+        partitions: args.partitions.iter().map(|(topic, count)| (Name::new(topic), *count)).collect(),
+    };
+    let report = PlanReport::of(&saved, &question).map_err(|error| refused(&error, &saved))?;
+    let text = report.print(args.format)?;
+    report::print_text(&text)?;
+    Ok(ExitCode::SUCCESS)
+}
+
+/// The saved input in a file, with another `auto.offset.reset` if one is given.
+fn read(file: &std::path::Path, reset: Option<Reset>) -> Result<Saved, UsageError> {
+    let (text, shown) = read_input(file)?;
+    let saved = Saved::read(&text).map_err(|error| UsageError::Other(format!("--input {shown}: {error}")))?;
+    let basis = saved.basis.clone();
+    Ok(Saved { basis: if let Some(reset) = reset { basis.with_reset(reset) } else { basis }, ..saved })
+}
+
+/// The group, as observed in a cluster or a recording.
+fn observed(args: &Plan, settings: &Settings) -> anyhow::Result<Saved> {
+    let name = args.group.as_deref().unwrap_or_default();
+    if !settings.files.is_empty() {
+        let (mut views, _) = views_at(settings, args.at.as_slice(), None)?;
+        return saved(&Outcome::of_past(views.pop().unwrap_or_default()), name);
+    }
+    let start = sources::prepare(settings, Polling::default())?;
+    let outcome = sources::block_on(async {
+        let source = start();
+        let enough = |view: &View| named::find(view, name).iter().all(|group| is_foretold(group));
+        let stay = Stay { time: args.observe, interval: INTERVAL };
+        let monitor = Monitor::new(settings.preferences.clone());
+        report::observe_longer(source, monitor, args.timeout, stay, enough, pending()).await
+    })?;
+    saved(&outcome, name)
+}
+
+/// Whether waiting longer would not help: all drain times are known, now and under the plan, or there are none.
+fn is_foretold(group: &GroupView) -> bool {
+    let drains = [group.drains, group.plan().map(|plan| plan.drains)];
+    drains.iter().flatten().all(|drains| drains.group.drain != Drain::Unknown)
+}
+
+fn saved(outcome: &Outcome, name: &str) -> anyhow::Result<Saved> {
+    let typed = Name::new(name);
+    let view = &outcome.view;
+    if let Feed::Failed { cause } = &view.feed {
+        return Err(UsageError::Other(cause.to_string()).into());
+    }
+    let Some(listing) = view.listing else {
+        let problem = view.problems.first().map_or_else(|| "no answer within --timeout".into(), ToString::to_string);
+        return Err(anyhow!("{} could not be read: {problem}", view.cluster.name));
+    };
+    let found = named::find(view, name);
+    if found.len() > 1 {
+        return Err(UsageError::Other(format!("--group {typed} matches {}; name one", list_of(&found))).into());
+    }
+    let Some(group) = found.first() else {
+        if let Some(gone) = outcome.gone.first() {
+            return Err(anyhow!("group {} expired or was deleted while lagtop watched it", gone.group.id));
+        }
+        if !listing.complete {
+            let listed = plural(listing.total, "group");
+            return Err(anyhow!("group {typed} not found among {listed} listed groups: {}", report::gap(view)));
+        }
+        return Err(anyhow!(
+            "group {typed} not found among {} visible groups; `lagtop snapshot` lists them",
+            listing.total
+        ));
+    };
+    let Some(basis) = &group.basis else {
+        return Err(anyhow!("no plan for group {}: {}", group.id, why_not(group)));
+    };
+    let mut basis = (**basis).clone();
+    if basis.pace.none.is_some() {
+        // Without a drain time now, questions about the saved file must not get one either.
+        basis.pace.capacity.clear();
+    }
+    Ok(Saved {
+        metadata: Some(around(view, group)),
+        group: group.id.clone(),
+        kind: group.kind.to_string(),
+        taken_at: rfc3339(outcome.taken_at),
+        simulated: view.cluster.simulated,
+        basis,
+    })
+}
+
+fn why_not(group: &GroupView) -> String {
+    if let Some((member, bytes)) = group.members.iter().find_map(|member| Some((&member.id, member.undecodable?))) {
+        let cause = Unread::NotDecodable { bytes };
+        return format!("owners unknown: member {member}: {cause}");
+    }
+    match (&group.problems.first(), group.kind.is_consumer()) {
+        (_, false) => format!("its type is {}; only classic and consumer groups have plans", group.kind),
+        (Some(problem), _) if group.members.is_empty() => problem.to_string(),
+        _ => "it has no members".to_owned(),
+    }
+}
+
+/// `3 groups: a, b, c`.
+fn list_of(groups: &[&Arc<GroupView>]) -> String {
+    format!(
+        "{}: {}",
+        plural(groups.len(), "group"),
+        shortened(groups.iter().map(|group| group.id.to_string()).collect())
+    )
+}
+
+/// The first ten names, and how many more there are.
+fn shortened(mut names: Vec<String>) -> String {
+    let more = names.len().saturating_sub(10);
+    names.truncate(10);
+    format!("{}{}", names.join(", "), and_more(more))
+}
+
+/// The usage error for a question that makes no sense, with a remedy.
+fn refused(error: &QuestionError, saved: &Saved) -> anyhow::Error {
+    let input = &saved.basis.input;
+    let remedy = match error {
+        QuestionError::WhatIf(WhatIfError::NoSuchMember(_)) => {
+            format!(
+                "; its members are {}",
+                shortened(input.members.iter().map(|member| member.id.to_string()).collect())
+            )
+        }
+        QuestionError::WhatIf(WhatIfError::NoSuchTopic(_)) => {
+            format!("; its topics are {}", shortened(input.topics.iter().map(|topic| topic.name.to_string()).collect()))
+        }
+        QuestionError::MaxMoves(_) => "; leave out --max-moves, or use --assignor lag-balanced".to_owned(),
+        QuestionError::WhatIf(_) | QuestionError::Assign(_) | QuestionError::Tasks => String::new(),
+    };
+    UsageError::Other(format!("{error}{remedy}")).into()
+}

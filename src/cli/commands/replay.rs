@@ -1,0 +1,51 @@
+//! `lagtop replay`: the dashboard on a recording.
+
+use std::io::{self, IsTerminal};
+use std::process::ExitCode;
+use std::time::Duration;
+
+use crate::cli::args::{Recording, Replay};
+use crate::cli::error::UsageError;
+use crate::cli::recordings::{moment, open};
+use crate::cli::settings::Settings;
+use crate::cli::sources::runtime;
+use crate::cli::terminal::{deck, finish, screen, show};
+use crate::journal::Journal;
+use crate::model::name::safe;
+use crate::model::{At, Name};
+use crate::monitor::Monitor;
+use crate::playback::{Deck, Place, Player};
+use crate::source::{Source, recording};
+use crate::tui;
+
+/// How much of a stream from a pipe is kept, to go back in it.
+const KEPT: Duration = Duration::from_secs(3600);
+
+pub(in crate::cli) fn run(args: &Replay, settings: &Settings, journal: Journal) -> anyhow::Result<ExitCode> {
+    let preferences = settings.preferences.clone();
+    let mut pseudonyms = settings.anonymize.pseudonyms()?;
+    if settings.files.iter().any(|file| file.as_os_str() == "-") {
+        let options = screen(settings, journal, Name::new("standard input"), true)?;
+        if settings.files.len() > 1 || io::stdin().is_terminal() {
+            let text = "replay - needs a pipe, with one stream, but stdin is a terminal or there are more files";
+            return Err(UsageError::Other(text.into()).into());
+        }
+        let runtime = runtime()?;
+        // Open the screen only after the first frame, so that the user can answer a password prompt of ssh.
+        let source = runtime.block_on(async { recording::start(io::stdin()).anonymous(pseudonyms).opened().await });
+        let source = source.map_err(|cause| anyhow::anyhow!("{cause}"))?;
+        let deck = deck(&Recording { keep_frames: KEPT, ..Recording::default() }, &preferences)?;
+        return finish(runtime, source, deck, Monitor::new(preferences), options);
+    }
+    let names: Vec<_> = settings.files.iter().map(|file| safe(&file.to_string_lossy()).into_owned()).collect();
+    let options = screen(settings, journal, Name::new(names.join(" ")), false)?;
+    let (tape, damage) = open(&settings.files, pseudonyms.as_mut())?;
+    let from = match args.from.as_deref() {
+        None => Place::First,
+        Some("start") => Place::Time(At::default()),
+        Some(time) => Place::Time(moment(&tape, time, &options.zone)?),
+    };
+    let deck = Deck::play(Player::new(tape, preferences.clone()), from)?;
+    let options = tui::Options { replay: true, note: damage.or(options.note), ..options };
+    show(Source::silent, deck, Monitor::new(preferences), options)
+}

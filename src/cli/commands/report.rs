@@ -1,0 +1,98 @@
+//! `lagtop report`: reviews an incident, from a recording or from what a cluster still knows of it.
+
+use std::process::ExitCode;
+use std::sync::mpsc;
+use std::time::Duration;
+
+use crate::cli::args::{Report, ReportFormat};
+use crate::cli::error::UsageError;
+use crate::cli::recordings::{moment, open, selects};
+use crate::cli::settings::Settings;
+use crate::cli::sources::{self, Polling};
+use crate::frame::{Frame, Pseudonyms};
+use crate::model::{At, Name};
+use crate::monitor::Monitor;
+use crate::playback::play_through;
+use crate::recording::{Encoder, Tape};
+use crate::report::{self, Stay, incident, print_text};
+use crate::source::Input;
+use crate::tui::{Charset, Look, Theme};
+
+/// What a cluster is asked for if the user names no time.
+const LAST: Duration = Duration::from_secs(3600);
+
+pub(in crate::cli) fn run(args: &Report, settings: &Settings) -> anyhow::Result<ExitCode> {
+    let zone = settings.zone.clone();
+    let selection = settings.watch.selection().map_err(UsageError::from)?;
+    let mut pseudonyms = settings.anonymize.pseudonyms()?;
+    let is_live = settings.files.is_empty();
+    let (tape, damage) = if is_live {
+        (recorded(watch(args, settings)?, pseudonyms.as_mut())?, None)
+    } else {
+        open(&settings.files, pseudonyms.as_mut())?
+    };
+    let time = |text: &Option<String>| text.as_deref().map(|text| moment(&tape, text, &zone)).transpose();
+    let (from, to) = (time(&args.from)?, time(&args.to)?);
+    if from.zip(to).is_some_and(|(from, to)| from > to) {
+        return Err(UsageError::Other("--from is later than --to".into()).into());
+    }
+    let last = args.last.or((is_live && from.is_none()).then_some(LAST));
+    let from = last.map(|last| tape.ends().minus(last)).or(from);
+    let selects = selects(&selection, pseudonyms.as_ref());
+    let selected: Option<&dyn Fn(&Name) -> bool> = if settings.watch.groups.is_empty() { None } else { Some(&selects) };
+    // With --group, the others still count in the totals.
+    let is_included = |group: &Name| selected.is_some() || selects(group);
+    let preferences = settings.preferences.clone();
+    let look = Look { theme: Theme::mono(), charset: Charset::Unicode, zone };
+    let scope = incident::Scope { from, selected, look };
+    let time = (from.unwrap_or_default(), to.unwrap_or(At(i64::MAX)));
+    let incident = incident::review_among(|look| play_through(&tape, preferences, time, look), scope, &is_included);
+    if incident.is_too_late() || to.is_some_and(|to| to < tape.range().0) {
+        anyhow::bail!("nothing was recorded between --from and --to");
+    }
+    match (incident.has_groups(), selected.is_some(), incident.groups()) {
+        (false, true, _) if is_live => anyhow::bail!("no group of the cluster matches the selection"),
+        (false, _, 0) => anyhow::bail!("{} has no groups", if is_live { "the cluster" } else { "the recording" }),
+        (false, true, all) => anyhow::bail!("none of the {all} groups in the recording matches the selection"),
+        _ => {}
+    }
+    let document = incident.document(damage.into_iter().collect());
+    print_text(match args.format {
+        ReportFormat::Html => document.html(),
+        ReportFormat::Markdown => document.markdown(),
+    })?;
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Watches a cluster for a while. Returns everything that it says, also about the time before.
+fn watch(args: &Report, settings: &Settings) -> anyhow::Result<Vec<Frame>> {
+    let start = sources::prepare(settings, Polling::default())?;
+    let (copies, frames) = mpsc::channel();
+    let copy = move |input: &mut Input| {
+        if let Input::Frame(frame) = input {
+            let _ = copies.send(frame.clone());
+        }
+    };
+    let monitor = Monitor::new(settings.preferences.clone());
+    let stay = Stay { time: args.observe, interval: settings.interval() };
+    let outcome = sources::block_on(async {
+        report::observe_longer(start().each(copy), monitor, args.timeout, stay, |_| false, sources::interrupted()).await
+    })?;
+    match report::unread(&outcome.view) {
+        None => Ok(frames.try_iter().collect()),
+        Some((2, cause)) => Err(UsageError::Other(cause).into()),
+        Some((_, cause)) => anyhow::bail!("{cause}"),
+    }
+}
+
+/// The frames as a recording in memory.
+fn recorded(frames: Vec<Frame>, mut pseudonyms: Option<&mut Pseudonyms>) -> std::io::Result<Tape> {
+    let (mut tape, mut encoder) = (Tape::default(), Encoder::default());
+    for mut frame in frames {
+        if let Some(pseudonyms) = &mut pseudonyms {
+            pseudonyms.hide(&mut frame);
+        }
+        encoder.push(&frame)?.iter().for_each(|piece| tape.append(piece, None));
+    }
+    Ok(tape)
+}

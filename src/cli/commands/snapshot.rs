@@ -1,0 +1,91 @@
+//! `lagtop snapshot`: the groups of a cluster now, or at a moment of a recording.
+
+use std::process::ExitCode;
+use std::sync::Arc;
+
+use crate::cli::args::{Snapshot, SnapshotFormat};
+use crate::cli::error::UsageError;
+use crate::cli::logging::say;
+use crate::cli::recordings::views_at;
+use crate::cli::settings::Settings;
+use crate::cli::sources::{self, Polling};
+use crate::monitor::Monitor;
+use crate::monitor::view::View;
+use crate::playback::Timeline;
+use crate::report::{self, Outcome, Shape, Stay};
+use crate::tui::{self, picture};
+
+pub(in crate::cli) fn run(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode> {
+    if settings.files.is_empty() { of_cluster(args, settings) } else { of_recording(args, settings) }
+}
+
+fn of_cluster(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode> {
+    let pseudonyms = settings.anonymize.pseudonyms()?;
+    let screen = args.shown(pseudonyms.as_ref());
+    let start = sources::prepare(settings, Polling { probe_time: args.probe_time, ..Polling::default() })?;
+    let outcome = sources::block_on(async {
+        let source = start().anonymous(pseudonyms);
+        let monitor = Monitor::new(settings.preferences.clone());
+        if args.observe.is_zero() {
+            return report::observe(source, monitor, args.timeout).await;
+        }
+        let stay = Stay { time: args.observe, interval: settings.interval() };
+        report::observe_longer(source, monitor, args.timeout, stay, |_| false, sources::interrupted()).await
+    })?;
+    print(&outcome, args, || draw(vec![outcome.view.clone()], screen, None, args, settings))
+}
+
+fn of_recording(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode> {
+    if args.at.len() > 1 && args.format != SnapshotFormat::Svg {
+        return Err(UsageError::Other("only --format svg takes several moments (--at)".into()).into());
+    }
+    let mut pseudonyms = settings.anonymize.pseudonyms()?;
+    let (views, mut player) = views_at(settings, &args.at, pseudonyms.as_mut())?;
+    let outcome = Outcome::of_past(views.last().cloned().unwrap_or_default());
+    let screen = args.shown(pseudonyms.as_ref());
+    print(&outcome, args, || {
+        while player.improve().is_some() {}
+        draw(views, screen, Some(Arc::new(player.timeline().clone())), args, settings)
+    })
+}
+
+/// Prints a snapshot in the requested format. The exit code is the same for all formats.
+fn print(
+    outcome: &Outcome,
+    args: &Snapshot,
+    draw: impl FnOnce() -> Result<String, UsageError>,
+) -> anyhow::Result<ExitCode> {
+    match args.format {
+        SnapshotFormat::Table => report::print(outcome, Shape::Table),
+        SnapshotFormat::Markdown => report::print(outcome, Shape::Markdown),
+        SnapshotFormat::Json => report::print(outcome, Shape::Json { full: !args.brief }),
+        SnapshotFormat::Svg => {
+            let (code, cause) = report::verdict(outcome);
+            match draw() {
+                Ok(svg) => report::print_text(svg)?,
+                Err(error) if code == 0 => return Err(error.into()),
+                // The group to draw is missing because nothing could be read.
+                Err(_) => {}
+            }
+            if let Some(cause) = cause {
+                say(&cause);
+            }
+            Ok(ExitCode::from(code))
+        }
+    }
+}
+
+/// A screen of the dashboard as a picture. `timeline` is that of a recording.
+fn draw(
+    views: Vec<View>,
+    screen: Option<picture::ShotScreen>,
+    timeline: Option<Arc<Timeline>>,
+    args: &Snapshot,
+    settings: &Settings,
+) -> Result<String, UsageError> {
+    let theme =
+        tui::Theme::load(&args.theme, tui::Depth::True).map_err(|error| UsageError::Other(error.to_string()))?;
+    let look = tui::Look { theme, charset: tui::Charset::Unicode, zone: settings.zone.clone() };
+    let shot = picture::Shot { screen, timeline, size: args.size, look };
+    picture::shoot(views, &shot).map_err(UsageError::Other)
+}

@@ -1,0 +1,195 @@
+//! Which setting wins: flags override the environment, which overrides the configuration file, which overrides defaults.
+//!
+//! Variables and keys become flags before the command line is parsed. So a command that has a flag also has its variable
+//! and its key.
+
+mod command_line;
+mod environment;
+mod order;
+#[cfg(test)]
+mod tests;
+
+use std::ffi::OsString;
+use std::path::PathBuf;
+
+use clap::{Arg, ArgMatches, CommandFactory, FromArgMatches};
+
+use super::args::{Args, Command};
+use super::config::{Arguments, Config, Environment, KEYS, Key, Kind, Provenance};
+use super::error::UsageError;
+use super::parse::months_warning;
+use super::settings::CommonFlags;
+use crate::health::Thresholds;
+use crate::model::Name;
+use crate::tui;
+use command_line::{CommandLine, innermost, is_incomplete};
+
+/// These commands help to write a configuration, so a broken one must not stop them.
+const WITHOUT_CONFIG: [&str; 4] = ["themes", "completions", "man", "example"];
+
+/// In these commands, `--group` and `--topic` name the subject. The file's selection is no default for that.
+const WITH_SUBJECT: [&str; 2] = ["plan", "hash"];
+
+#[derive(Debug, thiserror::Error)]
+enum ResolveError {
+    /// Also a request for help or for the version.
+    #[error(transparent)]
+    Clap(#[from] clap::Error),
+    #[error(transparent)]
+    Usage(#[from] UsageError),
+}
+
+impl Args {
+    /// The arguments as typed, completed from the environment and the configuration file. Ends the program where clap
+    /// does: with help, or with an error of its own.
+    pub fn read(words: Vec<OsString>) -> Result<Self, UsageError> {
+        resolve(words, &|name| std::env::var_os(name)).map_err(|error| match error {
+            ResolveError::Clap(error) => error.exit(),
+            ResolveError::Usage(error) => error,
+        })
+    }
+}
+
+fn resolve(words: Vec<OsString>, environment: Environment<'_>) -> Result<Args, ResolveError> {
+    let mut root = Args::command();
+    root.build();
+    let words = order::command_first(&root, words);
+    let typed = match root.clone().try_get_matches_from(&words) {
+        Err(error) if is_incomplete(&error) => Args::command().ignore_errors(true).try_get_matches_from(&words)?,
+        typed => typed?,
+    };
+    let mut line = CommandLine::new(&root, words, &typed);
+    // The parent has resolved everything, and sends it in orders.
+    if line.has("orders") {
+        return Ok(Args::from_arg_matches(&line.parse()?)?);
+    }
+    add_variables(&mut line, environment)?;
+    let explicit_reset = line.has("assume_reset");
+    let name = line.command.get_name();
+    let mut config = if WITHOUT_CONFIG.contains(&name) {
+        Config::default()
+    } else {
+        let profile = typed.get_one::<String>("profile").cloned().or(environment::text("LAGTOP_PROFILE", environment)?);
+        let path = typed.get_one::<PathBuf>("config").map(PathBuf::as_path);
+        Config::load(path, profile.as_deref().filter(|_| name != "profiles"), environment)?
+    };
+    add_keys(&mut line, &config, environment)?;
+    let matches = line.parse()?;
+    record_origins(&line, innermost(&root, &matches).1, &mut config.provenance);
+    let mut args = Args::from_arg_matches(&matches)?;
+    add_tables(&mut args, config, explicit_reset, environment)?;
+    Ok(args)
+}
+
+fn add_variables(line: &mut CommandLine<'_>, environment: Environment<'_>) -> Result<(), UsageError> {
+    let open: Vec<&Arg> = line.command.get_arguments().filter(|arg| line.accepts(arg)).collect();
+    for arg in open {
+        let Some(values) = environment::values(arg, environment)? else { continue };
+        let name = environment::variable_name(arg.get_long().unwrap_or_default());
+        line.add(arg, &values, name.clone());
+        if let Some(error) = line.parse().err().filter(|error| !is_incomplete(error)) {
+            let text = error.to_string();
+            let first = text.lines().next().unwrap_or_default();
+            return Err(UsageError::Other(format!("{name}: {}", first.trim_start_matches("error: "))));
+        }
+    }
+    Ok(())
+}
+
+fn add_keys(line: &mut CommandLine<'_>, config: &Config, environment: Environment<'_>) -> Result<(), UsageError> {
+    let command = line.command.get_name();
+    let is_live = command != "demo" && !["demo", "files", "input"].iter().any(|id| line.has(id));
+    let applies = |key: &&Key| match key.flag {
+        "group" | "topic" if WITH_SUBJECT.contains(&command) => false,
+        "theme" => environment("NO_COLOR").is_none_or(|value| value.is_empty()),
+        _ => is_live || !key.live_only,
+    };
+    for setting in &config.provenance.settings {
+        let Some(key) = KEYS.iter().find(|key| key.name == setting.key).filter(applies) else { continue };
+        let Some(arg) = line.flag(key.flag).filter(|arg| line.accepts(arg)) else { continue };
+        match &config.arguments[key.name] {
+            Arguments::Ready(values) => line.add(arg, values, setting.origin.clone()),
+            Arguments::Unavailable(cause) => return Err(UsageError::Other(cause.clone())),
+        }
+    }
+    Ok(())
+}
+
+/// Adds flags, variables and defaults to what the file says, and warns of times in months.
+fn record_origins(line: &CommandLine<'_>, matches: &ArgMatches, provenance: &mut Provenance) {
+    for arg in line.command.get_arguments() {
+        let raw = matches.try_get_raw(arg.get_id().as_str()).ok().flatten().into_iter().flatten();
+        let values: Vec<String> = raw.map(|value| value.to_string_lossy().into_owned()).collect();
+        let (Some(flag), Some(first)) = (arg.get_long(), values.first()) else { continue };
+        let origin = line.origin(arg).unwrap_or("default");
+        if arg.get_value_names().is_some_and(|names| names.iter().any(|name| name.starts_with("TIME"))) {
+            provenance.warnings.extend(months_warning(first).map(|warning| format!("{origin}: {warning}")));
+        }
+        let (key, kind) = match KEYS.iter().find(|key| key.flag == flag) {
+            Some(key) => (key.name, key.kind),
+            None if flag == "command-config" => (flag, Kind::Path),
+            None => continue,
+        };
+        if !provenance.settings.iter().any(|setting| setting.key == key && setting.origin == origin) {
+            let value = match (kind, first.parse::<i64>()) {
+                (Kind::List, _) => values.into(),
+                (Kind::Switch, _) => (first == "true").into(),
+                (Kind::Count, Ok(count)) => count.into(),
+                _ => first.as_str().into(),
+            };
+            provenance.set(key, value, origin.to_owned());
+        }
+    }
+    // These times have no flag.
+    for setting in &provenance.settings {
+        let times: Vec<&toml::Value> = match (setting.key.as_str(), setting.value.as_array()) {
+            ("thresholds.abandoned-after", _) => vec![&setting.value],
+            ("thresholds.group", Some(rules)) => {
+                rules.iter().flat_map(|rule| [rule.get("time-lag"), rule.get("abandoned-after")]).flatten().collect()
+            }
+            _ => continue,
+        };
+        let warnings = times.iter().filter_map(|time| months_warning(time.as_str()?));
+        provenance.warnings.extend(warnings.map(|warning| format!("{}: {warning}", setting.origin)));
+    }
+    provenance.settings.sort_by(|a, b| a.key.cmp(&b.key));
+}
+
+/// Adds what no flag stands for: the layers of the connection, rules for some groups, keys, columns and profiles.
+fn add_tables(
+    args: &mut Args,
+    config: Config,
+    explicit_reset: bool,
+    environment: Environment<'_>,
+) -> Result<(), UsageError> {
+    let mut rules = config.tables.thresholds.rules(Thresholds::default());
+    let flags = CommonFlags::of(args);
+    if let Some(cluster) = flags.cluster {
+        cluster.below = [vec![environment::connection(environment)?], config.connections].concat();
+        cluster.last_resort = environment::kcat_default(environment);
+    }
+    if let Some(judging) = flags.judging {
+        judging.rules = rules.clone();
+    }
+    if let Some(screen) = flags.screen {
+        screen.keymap = config.tables.keys.unwrap_or_default();
+        screen.columns = config.tables.columns.unwrap_or_default();
+    }
+    if let Some(Command::Plan(plan)) = &mut args.command {
+        // An explicit reset is about the one group, so it overrides the group's rule and a saved input. A default does not.
+        plan.preferences.reset = plan.assume_reset.unwrap_or_default();
+        plan.assume_reset = plan.assume_reset.filter(|_| explicit_reset);
+        for rule in rules.rules.iter_mut().filter(|_| explicit_reset) {
+            rule.reset = None;
+        }
+        plan.preferences.thresholds = rules;
+    }
+    let file = args.config.as_ref().map(|file| ["--config".into(), file.as_os_str().to_owned()]);
+    let profile = |name: &String| tui::Profile {
+        name: Name::new(name),
+        arguments: file.iter().flatten().cloned().chain(["--profile".into(), name.into()]).collect(),
+    };
+    args.dashboard.profiles = config.provenance.profiles.keys().map(profile).collect();
+    args.provenance = config.provenance;
+    Ok(())
+}

@@ -1,0 +1,114 @@
+//! Starts what the settings say to watch: a collector, or a simulated cluster.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::Context;
+
+use super::connection::Connection;
+use super::error::UsageError;
+use super::settings::Settings;
+use crate::frame::order;
+use crate::model::name::safe;
+use crate::model::{Name, millis};
+use crate::source::live::{self, Launch};
+use crate::source::{Source, demo};
+
+/// What a command asks of its source, beyond the settings.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Polling {
+    /// With zero, the source polls only on request.
+    pub interval: Duration,
+    pub probe_time: bool,
+    /// Topics to read even if no selected group uses them.
+    pub named_topics: Vec<Name>,
+}
+
+impl Polling {
+    pub(super) fn every(interval: Duration) -> Self {
+        Self { interval, ..Self::default() }
+    }
+}
+
+/// Checks the settings, and returns a function that starts the source inside a runtime.
+pub(super) fn prepare(settings: &Settings, polling: Polling) -> Result<Box<dyn FnOnce() -> Source>, UsageError> {
+    if settings.simulation.is_some() {
+        let options = simulation(settings, polling)?;
+        return Ok(Box::new(|| demo::start(options)));
+    }
+    let launch = launch(settings, &Connection::of(&settings.cluster)?, polling)?;
+    Ok(Box::new(|| live::start(launch)))
+}
+
+/// The options of the simulated cluster.
+pub(super) fn simulation(settings: &Settings, polling: Polling) -> Result<demo::Options, UsageError> {
+    let (watch, simulation) = (&settings.watch, settings.simulation.unwrap_or_default());
+    let selection = Arc::new(watch.selection()?);
+    let (groups, topics) = (Arc::clone(&selection), selection);
+    Ok(demo::Options {
+        interval: polling.interval,
+        named: polling.named_topics,
+        seed: simulation.seed,
+        scenario: simulation.scenario,
+        groups: Some(Arc::new(move |group| groups.group(group.raw()))),
+        topics: Some(Arc::new(move |topic| topics.topic(topic))),
+        log: watch.coordinator_log,
+        isolation: watch.isolation,
+        captions: true,
+        ..demo::Options::default()
+    })
+}
+
+/// How to start a collector.
+pub(super) fn launch(settings: &Settings, connection: &Connection, polling: Polling) -> Result<Launch, UsageError> {
+    let Settings { cluster, watch, .. } = settings;
+    watch.selection()?;
+    if !connection.unused.is_empty() {
+        tracing::info!("properties that lagtop has no use for: {}", connection.unused.join(", "));
+    }
+    let settings = order::Settings {
+        properties: connection.expose_properties(),
+        groups: watch.groups.clone(),
+        exclude_groups: watch.exclude_groups.clone(),
+        topics: watch.topics.clone(),
+        named_topics: polling.named_topics,
+        interval_ms: millis(polling.interval),
+        log: watch.coordinator_log,
+        history: watch.log_history.unwrap_or_default(),
+        isolation: watch.isolation,
+        past: watch.past,
+        probe_time: polling.probe_time,
+        ..order::Settings::default()
+    };
+    let mut command = if let Some(typed) = &cluster.collector {
+        let words = shlex::split(typed).filter(|words| !words.is_empty());
+        words.ok_or_else(|| UsageError::Collector(safe(typed).into_owned()))?
+    } else {
+        let own = std::env::current_exe();
+        let own = own.map_err(|error| UsageError::Other(format!("lagtop cannot find its own program: {error}")))?;
+        vec![own.to_string_lossy().into_owned()]
+    };
+    command.extend(["collect".to_owned(), "--orders".to_owned()]);
+    Ok(Launch { command, hide: connection.secret_variables.clone(), settings })
+}
+
+pub(super) fn runtime() -> anyhow::Result<tokio::runtime::Runtime> {
+    let mut builder = tokio::runtime::Builder::new_multi_thread();
+    builder.worker_threads(2).enable_all().build().context("starting the async runtime")
+}
+
+/// Runs a task on a runtime of its own.
+pub(super) fn block_on<T>(task: impl Future<Output = T>) -> anyhow::Result<T> {
+    let runtime = runtime()?;
+    let result = runtime.block_on(task);
+    runtime.shutdown_timeout(Duration::from_secs(1));
+    Ok(result)
+}
+
+/// Completes at the first Ctrl-C.
+pub(super) async fn interrupted() {
+    if let Err(error) = tokio::signal::ctrl_c().await {
+        tracing::warn!("Ctrl-C ends the program without a report: {error}");
+        std::future::pending::<()>().await;
+    }
+}
