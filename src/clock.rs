@@ -8,19 +8,19 @@ use crate::model::At;
 
 /// A clock that counts from its start.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Clock(Duration);
+pub struct Clock(Duration);
 
 impl Clock {
-    pub(crate) fn start() -> Self {
+    pub fn start() -> Self {
         Self(reading())
     }
 
-    pub(crate) fn elapsed(self) -> Duration {
+    pub fn elapsed(self) -> Duration {
         reading().saturating_sub(self.0)
     }
 
     /// The time since the start, as the time of a stream that began with the clock.
-    pub(crate) fn now(self) -> At {
+    pub fn now(self) -> At {
         At::default().plus(self.elapsed())
     }
 }

@@ -1,47 +1,95 @@
-//! `lagtop`: `top` for Apache Kafka consumer groups.
+//! Kafka's partition assignors and its metadata hash, as pure functions. They are the core of `lagtop`, a `top` for
+//! consumer groups, and are tested against the output of Kafka's own classes.
 //!
-//! This is the map of the code. Each folder or file in it is a room, and an arrow shows how facts flow:
+//! # Compare assignors
 //!
-//! ```text
-//! kafka → collector → frames → source → monitor → tui | report
+//! [`assign`] has the client-side and server-side assignors, and one that balances lag.
+//!
+//! ```
+//! use lagtop::assign::{Assignor, GroupInput, MemberInput, TopicInput, metrics::Metrics};
+//!
+//! let member = |id: &str| MemberInput { id: id.into(), topics: vec![0], ..MemberInput::default() };
+//! let lags = vec![900, 800, 10, 20];
+//! let orders = TopicInput { name: "orders".into(), partitions: Some(4), lags, ..TopicInput::default() };
+//! let group = GroupInput { members: vec![member("a"), member("b")], topics: vec![orders], ..GroupInput::default() };
+//!
+//! let range = Assignor::Range.assign(&group)?;
+//! let balanced = Assignor::LagBalanced.assign(&group)?;
+//! assert_eq!(Metrics::of(&group, &range).largest_lag, 1700);
+//! assert_eq!(Metrics::of(&group, &balanced).largest_lag, 910);
+//! # Ok::<(), lagtop::assign::AssignError>(())
 //! ```
 //!
-//! | room | what it holds | may use |
-//! | --- | --- | --- |
-//! | [`model`] | the facts as observed, plain data (pure) | nobody |
-//! | [`frame`] | the stream's format: reading, writing, versions (pure) | model |
-//! | [`journal`] | lagtop's own warnings, for the dashboard | model |
-//! | [`clock`] | the clock that measures how old facts are | model |
-//! | [`assign`] | the assignors, plan metrics, moves (pure) | model |
-//! | [`metadata`] | topic hash, group hash, metadata changes (pure) | model |
-//! | [`health`] | lag states, rates, verdicts, rebalances (pure) | assign, metadata, model |
-//! | [`kafka`] | rdkafka; the only room with `unsafe` | model |
-//! | [`collector`] | schedules Kafka calls, writes frames | clock, frame, kafka, model |
-//! | [`recording`] | recordings: frames in files, compressed | frame, model |
-//! | [`playback`] | goes back and forth in time | frame, health, model, monitor, recording |
-//! | [`source`] | the sources of frames: a live collector, a recording | clock, frame, model, recording |
-//! | [`source::demo`] | frames of a simulated cluster | assign, collector, frame, kafka, metadata, model, source |
-//! | [`monitor`] | folds frames into a view (pure) | assign, frame, health, metadata, model |
-//! | [`tui`] | shows the view | assign, clock, frame, health, journal, model, monitor, playback, recording, source |
-//! | [`report`] | table, JSON, reviews | assign, frame, health, metadata, model, monitor, playback, source, tui |
-//! | [`cli`] | the command line and the configuration file | all |
+//! # Predict a rebalance
 //!
-//! `tests/offline/arrows.rs` reads this table and the `use crate::` lines, and fails if they differ. Pure rooms have no
-//! clock, environment, randomness or I/O: time is an argument.
+//! [`metadata`] computes the hash of KIP-1101. The coordinator rebalances a group when its hash changes.
+//!
+//! ```
+//! use lagtop::metadata::{TopicInput, group_hash, topic_hash};
+//!
+//! // A topic with one partition, whose replicas are in these racks.
+//! let hash = |racks: [&str; 2]| {
+//!     let topic = TopicInput::new(uuid::Uuid::from_u128(7), "orders".into(), [racks.map(Some)]);
+//!     group_hash([(topic.name(), topic_hash(&topic))])
+//! };
+//! assert_eq!(hash(["east", "west"]), hash(["west", "east"]));
+//! assert_ne!(hash(["east", "west"]), hash(["east", "north"]));
+//! ```
+//!
+//! The other modules make up the program. They are hidden here, but their released paths keep working.
+
+// The map of the code. Data flows one way: kafka → collector → frames → source → monitor → tui | report.
+//
+// | module | what it holds | may use |
+// | --- | --- | --- |
+// | `model` | the facts as observed, plain data (pure) | nobody |
+// | `frame` | the stream's format: reading, writing, versions (pure) | model |
+// | `journal` | lagtop's own warnings, for the dashboard | model |
+// | `clock` | the clock that measures how old facts are | model |
+// | `assign` | the assignors, plan metrics, moves (pure) | model |
+// | `metadata` | topic hash, group hash, metadata changes (pure) | model |
+// | `health` | lag states, rates, verdicts, rebalances (pure) | assign, metadata, model |
+// | `kafka` | rdkafka; the only module with `unsafe` | model |
+// | `collector` | schedules Kafka calls, writes frames | clock, frame, kafka, model |
+// | `recording` | recordings: frames in files, compressed | frame, model |
+// | `playback` | goes back and forth in time | frame, health, model, monitor, recording |
+// | `source` | the sources of frames: a live collector, a recording | clock, frame, model, recording |
+// | `source::demo` | frames of a simulated cluster | assign, collector, frame, kafka, metadata, model, source |
+// | `monitor` | folds frames into a view (pure) | assign, frame, health, metadata, model |
+// | `tui` | shows the view | assign, clock, frame, health, journal, model, monitor, playback, recording, source |
+// | `report` | table, JSON, reviews | assign, frame, health, metadata, model, monitor, playback, source, tui |
+// | `cli` | the command line and the configuration file | all |
+//
+// tests/offline/arrows.rs compares this table with the `use crate::` lines. Pure modules have no clock, environment,
+// randomness or I/O: time is an argument.
 
 pub mod assign;
+#[doc(hidden)]
 pub mod cli;
-mod clock;
-mod collector;
+#[doc(hidden)]
+pub mod clock;
+#[doc(hidden)]
+pub mod collector;
+#[doc(hidden)]
 pub mod frame;
+#[doc(hidden)]
 pub mod health;
+#[doc(hidden)]
 pub mod journal;
+#[doc(hidden)]
 pub mod kafka;
 pub mod metadata;
+#[doc(hidden)]
 pub mod model;
+#[doc(hidden)]
 pub mod monitor;
+#[doc(hidden)]
 pub mod playback;
+#[doc(hidden)]
 pub mod recording;
+#[doc(hidden)]
 pub mod report;
+#[doc(hidden)]
 pub mod source;
+#[doc(hidden)]
 pub mod tui;

@@ -194,6 +194,10 @@ impl GroupInput {
     }
 }
 
+#[doc(hidden)]
+#[deprecated(note = "use `FormerMember`")]
+pub type Departed = FormerMember;
+
 #[cfg(test)]
 mod tests {
     use super::*;

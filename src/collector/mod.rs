@@ -25,8 +25,9 @@ use crate::kafka::Client;
 use crate::model::{At, Cluster, Name, Snapshot, Wall};
 use trouble::Trouble;
 
-pub(crate) use orders::read as read_orders;
-pub(crate) use selection::{PatternError, Selection, glob, leave_out};
+pub use orders::read as read_orders;
+pub use selection::{PatternError, Selection};
+pub(crate) use selection::{glob, leave_out};
 
 /// Deadline of one call to Kafka.
 const CALL: Duration = Duration::from_secs(3);
@@ -41,7 +42,7 @@ const UNWRITTEN: &str = "the stream of frames cannot be written";
 const LATELY: Duration = Duration::from_secs(120);
 
 /// Observes a cluster until the orders end or the reader closes the stream.
-pub(crate) async fn run(
+pub async fn run(
     settings: Settings,
     orders: mpsc::Receiver<Order>,
     out: impl Write + Send + 'static,

@@ -9,6 +9,8 @@ use serde::de::{
     DeserializeOwned, DeserializeSeed, Deserializer, EnumAccess, Error, MapAccess, SeqAccess, VariantAccess, Visitor,
 };
 
+use super::unknown_variant::WithFallback;
+
 /// How much memory a decoded value may take.
 #[derive(Debug)]
 pub struct Budget {
@@ -17,6 +19,8 @@ pub struct Budget {
     total: usize,
     /// The longest text in bytes.
     longest_text: usize,
+    /// Present if unknown enum values get a fallback. It becomes true at one that has none.
+    unsupported: Option<Cell<bool>>,
 }
 
 impl Budget {
@@ -27,7 +31,17 @@ impl Budget {
 
     /// A budget of `total` bytes of memory, with at most `longest_text` bytes for one text.
     pub fn new(total: usize, longest_text: usize) -> Self {
-        Self { left: Cell::new(total), total, longest_text }
+        Self { left: Cell::new(total), total, longest_text, unsupported: None }
+    }
+
+    /// Accepts the enum values of a newer writer.
+    pub(super) fn with_fallbacks(self) -> Self {
+        Self { unsupported: Some(Cell::new(false)), ..self }
+    }
+
+    /// Whether decoding failed at an unknown enum value that has no fallback.
+    pub(super) fn met_unsupported_variant(&self) -> bool {
+        self.unsupported.as_ref().is_some_and(Cell::get)
     }
 
     /// How many bytes were used so far.
@@ -110,7 +124,21 @@ impl<'de, D: Deserializer<'de>> Deserializer<'de> for Counted<'_, D> {
         deserialize_bytes() deserialize_byte_buf() deserialize_option() deserialize_unit() deserialize_seq()
         deserialize_map() deserialize_unit_struct(name: &'static str) deserialize_newtype_struct(name: &'static str)
         deserialize_tuple(length: usize) deserialize_tuple_struct(name: &'static str, length: usize)
-        deserialize_enum(name: &'static str, variants: &'static [&'static str])
+    }
+
+    fn deserialize_enum<V: Visitor<'de>>(
+        self,
+        name: &'static str,
+        variants: &'static [&'static str],
+        visitor: V,
+    ) -> Result<V::Value, Self::Error> {
+        let visitor = self.with(visitor);
+        match &self.budget.unsupported {
+            Some(unsupported) => {
+                self.inner.deserialize_enum(name, variants, WithFallback { visitor, name, variants, unsupported })
+            }
+            None => self.inner.deserialize_enum(name, variants, visitor),
+        }
     }
 
     fn deserialize_struct<V: Visitor<'de>>(

@@ -107,7 +107,7 @@ impl Decoder {
                 HELLO => Some(Frame::Hello(self.hello(payload)?)),
                 FULL => Some(Frame::Full(self.snapshot(payload)?)),
                 PARTIAL => Some(Frame::Partial(self.snapshot(payload)?)),
-                EVENT => Some(Frame::Event(self.read::<Stamped<Event>>(payload)?)),
+                EVENT => self.event(payload)?.map(Frame::Event),
                 NOTE => Some(Frame::Note(self.read::<Stamped<Note>>(payload)?)),
                 INTERRUPTED => Some(Frame::Interrupted(self.read::<Stamped<Name>>(payload)?)),
                 PAST => Some(Frame::Past(self.read::<Stamped<Past>>(payload)?)),
@@ -147,10 +147,23 @@ impl Decoder {
         Ok(snapshot)
     }
 
+    /// An event, or `None` if its kind is unknown.
+    fn event(&self, payload: &[u8]) -> Result<Option<Stamped<Event>>, FrameError> {
+        let budget = Budget::new(MEMORY, LONGEST_TEXT).with_fallbacks();
+        match self.read_within(&budget, payload) {
+            Err(_) if budget.met_unsupported_variant() => Ok(None),
+            event => event.map(Some),
+        }
+    }
+
     fn read<T: DeserializeOwned>(&self, payload: &[u8]) -> Result<T, FrameError> {
+        self.read_within(&Budget::new(MEMORY, LONGEST_TEXT).with_fallbacks(), payload)
+    }
+
+    fn read_within<T: DeserializeOwned>(&self, budget: &Budget, payload: &[u8]) -> Result<T, FrameError> {
         let mut from = rmp_serde::Deserializer::from_read_ref(payload);
         from.set_max_depth(DEEPEST);
-        Budget::new(MEMORY, LONGEST_TEXT)
+        budget
             .read(&mut from)
             .map_err(|error| if self.greeted { self.damaged(&error.to_string()) } else { self.not_a_stream() })
     }

@@ -1,13 +1,14 @@
 //! The stream between a source and the view: what a frame is, and how it is written and read.
 //!
 //! A stream is a sequence of frames: a `u32` length (big endian, of what follows), a `u8` kind, then a MessagePack map
-//! with named fields. The first frame is [`Hello`]. Readers skip unknown kinds and unknown fields, so an older reader
-//! can follow a newer writer of the same [`FORMAT`]. Frames never contain secrets.
+//! with named fields. The first frame is [`Hello`]. Readers skip unknown kinds, fields and events, and replace unknown
+//! enum values, so an older reader can follow a newer writer of the same [`FORMAT`]. Frames never contain secrets.
 
 pub mod budget;
 mod codec;
 pub mod order;
 mod pseudonyms;
+mod unknown_variant;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -114,7 +115,7 @@ pub struct Note {
     pub level: Level,
     pub text: Name,
     /// The events that are missing because of it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "crate::model::if_known::option")]
     pub gap: Option<Gap>,
     /// If this is a caption of the frames that follow: the screen that shows it, named as in `lagtop snapshot --screen`.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -133,6 +133,9 @@ impl fmt::Display for IdleReason {
     }
 }
 
+#[doc(hidden)]
+pub use AssignmentState as Standing;
+
 #[cfg(test)]
 mod tests {
     use super::*;

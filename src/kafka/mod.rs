@@ -33,3 +33,21 @@ pub(crate) use pkcs12::pkcs12_keys;
 pub use probe::{Place, Probed, probe};
 pub(crate) use property_names::is_known_property;
 pub use topics::{Metadata, TopicAnswer};
+
+#[doc(hidden)]
+pub use OffsetSpec as Spec;
+#[doc(hidden)]
+#[deprecated(note = "use `ResourceConfigs`")]
+pub type Configs = ResourceConfigs;
+#[doc(hidden)]
+#[deprecated(note = "use `GroupKind`")]
+pub type Protocol = crate::model::GroupKind;
+#[doc(hidden)]
+#[deprecated(note = "use `OldListRow`")]
+pub type TypedName = OldListRow;
+
+#[doc(hidden)]
+#[deprecated(note = "use `ErrorKind::is_login`")]
+pub fn is_login(code: i32) -> bool {
+    ErrorKind::of(code).is_login()
+}

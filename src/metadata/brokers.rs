@@ -158,6 +158,9 @@ impl Brokers {
     }
 }
 
+#[doc(hidden)]
+pub use BrokerState as Standing;
+
 #[cfg(test)]
 mod tests {
     use uuid::Uuid;

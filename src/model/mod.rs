@@ -5,6 +5,7 @@ pub mod cluster;
 pub mod event;
 pub mod figures;
 pub mod group;
+pub(crate) mod if_known;
 pub mod name;
 pub mod nearest;
 pub mod offsets;

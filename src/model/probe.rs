@@ -13,6 +13,7 @@ use crate::model::{Name, Wall};
 pub struct Probes {
     /// When reading started, by the collector's clock. Ages are relative to this time.
     pub at: Wall,
+    #[serde(deserialize_with = "super::if_known::by_partition")]
     pub topics: BTreeMap<Name, BTreeMap<i32, Probe>>,
 }
 

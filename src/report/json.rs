@@ -13,17 +13,20 @@ pub mod plans;
 mod probe;
 mod reasons;
 mod rebalances;
+mod stream;
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use serde::Serialize;
 use uuid::Uuid;
 
 use super::{Outcome, VanishedGroup};
 use crate::health::LagTotals;
-use crate::model::name;
 use crate::model::{At, GroupKind, LogProgress, Missing, Name, Problem, Scope, TopicSet, millis, print_id, rfc3339};
 use crate::monitor::view::{Feed, GroupView, MemberView, View};
+pub(crate) use stream::write;
+use stream::{Form, Rows};
 
 /// The version of the schema. It grows when a field changes its meaning or is removed, but not when one is added.
 pub const SCHEMA: u32 = 1;
@@ -42,9 +45,9 @@ pub struct Snapshot {
     groups_total: Option<usize>,
     /// How far lagtop has read the coordinator log; `null` if it does not read it.
     log: Option<Log>,
-    groups: Vec<Group>,
+    groups: Rows<Arc<GroupView>, Group>,
     /// Groups that disappeared while lagtop watched.
-    gone: Vec<GoneRow>,
+    gone: Rows<VanishedGroup, GoneRow>,
     problems: Vec<ProblemRow>,
 }
 
@@ -112,6 +115,8 @@ struct Group {
     /// Age of members and state, and of the commits, in milliseconds.
     described_age_ms: Option<u64>,
     commits_age_ms: Option<u64>,
+    /// The subscription of the first member whose subscription is known.
+    subscription: Option<TopicSet>,
     members: Vec<Member>,
     idle_members: usize,
     #[serde(flatten)]
@@ -233,21 +238,17 @@ struct ProblemRow {
 
 /// The report as text. Without `full`, it leaves out what [`brief`] lists.
 pub fn text(outcome: &Outcome, full: bool) -> serde_json::Result<String> {
-    let snapshot = snapshot(outcome);
-    let text = if full {
-        serde_json::to_string_pretty(&snapshot)?
-    } else {
-        let mut shorter = serde_json::to_value(&snapshot)?;
-        for groups in ["groups", "gone"] {
-            shorter.get_mut(groups).map(brief::shorten);
-        }
-        serde_json::to_string_pretty(&shorter)?
-    };
-    Ok(name::safe_json(&text).into_owned() + "\n")
+    let mut bytes = Vec::new();
+    write(&mut bytes, outcome, full).map_err(serde_json::Error::io)?;
+    String::from_utf8(bytes).map_err(serde::ser::Error::custom)
 }
 
 /// The JSON report of an outcome.
 pub fn snapshot(outcome: &Outcome) -> Snapshot {
+    document(outcome, Form::Full)
+}
+
+fn document(outcome: &Outcome, form: Form) -> Snapshot {
     let view = &outcome.view;
     let mut problems: Vec<ProblemRow> = view.problems.iter().map(|problem| problem_row(problem, view.now)).collect();
     if let Feed::Stale { since, cause } = &view.feed {
@@ -270,8 +271,13 @@ pub fn snapshot(outcome: &Outcome) -> Snapshot {
         },
         groups_total: view.listing.map(|listing| listing.total),
         log: view.log.as_ref().map(|log| log_row(log, view.now)),
-        groups: view.groups.iter().map(|group| group_row(group, view)).collect(),
-        gone: outcome.gone.iter().map(|gone| gone_row(gone, view)).collect(),
+        groups: Rows {
+            items: view.groups.clone(),
+            view: view.clone(),
+            build: |group, view| group_row(group, view),
+            form,
+        },
+        gone: Rows { items: outcome.gone.clone(), view: view.clone(), build: gone_row, form },
         problems,
     }
 }
@@ -316,6 +322,7 @@ fn group_row(group: &GroupView, view: &View) -> Group {
         last_generation: group.last_generation,
         described_age_ms: age(view.described_at(group)),
         commits_age_ms: age(view.commits_at(group)),
+        subscription: group.members.iter().find_map(|member| member.subscription.clone()),
         members: group.members.iter().map(|member| member_row(member, group)).collect(),
         idle_members: group.idle,
         health: health::verdict(&group.judgement, group),

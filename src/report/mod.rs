@@ -265,16 +265,15 @@ fn connection(view: &View) -> Option<&Problem> {
 /// could be read, 2 if the configuration is at fault.
 pub fn print(outcome: &Outcome, shape: Shape) -> anyhow::Result<ExitCode> {
     let (code, message) = verdict(outcome);
-    let text = match shape {
+    match shape {
         // There is nothing to report. For people the message says it all, but a program still gets what is known,
         // unless the configuration is at fault.
-        _ if matches!(outcome.view.feed, Feed::Failed { .. }) => String::new(),
-        Shape::Table | Shape::Markdown if outcome.view.listing.is_none() => String::new(),
-        Shape::Json { full } => json::text(outcome, full)?,
-        Shape::Table => table::snapshot(outcome),
-        Shape::Markdown => table::document(outcome).markdown(),
-    };
-    print_text(&text)?;
+        _ if matches!(outcome.view.feed, Feed::Failed { .. }) => {}
+        Shape::Table | Shape::Markdown if outcome.view.listing.is_none() => {}
+        Shape::Json { full } => ignore_closed_pipe(json::write(&mut std::io::stdout().lock(), outcome, full))?,
+        Shape::Table => print_text(table::snapshot(outcome))?,
+        Shape::Markdown => print_text(table::document(outcome).markdown())?,
+    }
     if let Some(message) = message {
         let _ = writeln!(std::io::stderr(), "lagtop: {message}");
     }
@@ -284,7 +283,11 @@ pub fn print(outcome: &Outcome, shape: Shape) -> anyhow::Result<ExitCode> {
 /// Prints a text to stdout.
 pub fn print_text(text: impl AsRef<[u8]>) -> std::io::Result<()> {
     let mut out = std::io::stdout().lock();
-    match out.write_all(text.as_ref()).and_then(|()| out.flush()) {
+    ignore_closed_pipe(out.write_all(text.as_ref()).and_then(|()| out.flush()))
+}
+
+fn ignore_closed_pipe(written: std::io::Result<()>) -> std::io::Result<()> {
+    match written {
         // The reader has seen enough, as in `lagtop snapshot | head`.
         Err(error) if error.kind() == std::io::ErrorKind::BrokenPipe => Ok(()),
         written => written,

@@ -35,14 +35,14 @@ struct Room {
 fn rooms() -> Vec<Room> {
     let map = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("src/lib.rs")).unwrap();
     let row = |line: &str| {
-        let cells: Vec<&str> = line.strip_prefix("//! | [`")?.trim_end_matches(" |").split(" | ").collect();
+        let cells: Vec<&str> = line.strip_prefix("// | `")?.trim_end_matches(" |").split(" | ").collect();
         let [room, what, may_use] = cells[..] else { panic!("not a row of three cells: {line}") };
         let may_use = match may_use {
             "all" => None,
             "nobody" => Some(BTreeSet::new()),
             rooms => Some(rooms.split(", ").map(str::to_owned).collect()),
         };
-        Some(Room { place: room.trim_end_matches("`]").replace("::", "/"), pure: what.contains("(pure)"), may_use })
+        Some(Room { place: room.trim_end_matches('`').replace("::", "/"), pure: what.contains("(pure)"), may_use })
     };
     let rooms: Vec<Room> = map.lines().filter_map(row).collect();
     let of_code = map.lines().filter_map(|line| line.strip_prefix("pub mod ")?.strip_suffix(';'));
@@ -68,9 +68,27 @@ pub(crate) fn files(folder: &Path) -> Vec<PathBuf> {
     out
 }
 
+/// The code of a formatted file without its `#[cfg(test)] mod … { … }` blocks.
+fn without_test_modules(text: &str) -> String {
+    let mut parts = text.split("\n#[cfg(test)]\n");
+    let mut code = parts.next().unwrap().to_owned();
+    for part in parts {
+        let is_module = part.lines().next().is_some_and(|line| line.contains("mod ") && line.ends_with('{'));
+        code.push('\n');
+        code.push_str(if is_module { part.split_once("\n}").map_or("", |(_, rest)| rest) } else { part });
+    }
+    code
+}
+
+#[test]
+fn code_after_a_test_item_is_checked() {
+    let code = without_test_modules("a\n#[cfg(test)]\nmod dice;\nb\n#[cfg(test)]\nmod tests {\n    c\n}\nd");
+    assert_eq!(code.split_whitespace().collect::<Vec<_>>(), ["a", "mod", "dice;", "b", "d"]);
+}
+
 /// The rooms that a file uses as `{root}room`, outside its test module.
 pub(crate) fn used(text: &str, root: &str) -> BTreeSet<String> {
-    let code = text.split("#[cfg(test)]\nmod tests {").next().unwrap();
+    let code = without_test_modules(text);
     let mut rooms = BTreeSet::new();
     for line in code.lines().filter(|line| !line.trim_start().starts_with("//")) {
         for rest in line.split(root).skip(1) {
@@ -175,7 +193,7 @@ fn pure_rooms_have_no_clock_environment_randomness_or_io() {
     for room in pure {
         for file in files(&src.join(room.place)).iter().filter(|file| !file.ends_with("tests.rs")) {
             let text = fs::read_to_string(file).unwrap();
-            let code = text.split("#[cfg(test)]").next().unwrap();
+            let code = without_test_modules(&text);
             for word in ["Instant::now", "SystemTime::now", "std::env", "std::fs", "std::io", "std::net", "rand::"] {
                 assert!(!code.contains(word), "{} uses {word}", file.display());
             }

@@ -12,6 +12,7 @@ mod oracle;
 mod pictures;
 mod pseudonyms;
 mod recordings;
+mod released;
 mod reviews;
 #[path = "../support/mod.rs"]
 mod support;

@@ -308,3 +308,9 @@ impl Consequence {
 
 #[cfg(test)]
 mod tests;
+
+#[doc(hidden)]
+pub use crate::metadata::has_hash;
+#[doc(hidden)]
+#[deprecated(note = "use `MetadataWatch`")]
+pub type Watch = MetadataWatch;

@@ -1,4 +1,4 @@
-//! What JSON leaves out without `--full`: fields that are null, usual values, and the inner figures of verdicts. 2,000
+//! What JSON leaves out with `--brief`: fields that are null, usual values, and the inner figures of verdicts. 2,000
 //! partitions then take two megabytes, not eight. docs/snapshot-json.md has the same lists.
 
 use serde_json::{Map, Value};
@@ -35,10 +35,12 @@ const NOTHING: [(&str, &str, &[&str]); 3] = [
 ];
 /// Fields that stay even if they are null, empty or false, because the difference matters.
 const TOLD: [&str; 4] = ["subscription", "partitions", "awaits", "lag_waiting"];
+/// Objects whose keys are the user's names, not fields. A rack may be called `stable`.
+const KEYED_BY_NAME: [&str; 7] = ["racks", "configs", "unnamed", "pending_revocation", "active", "standby", "warmup"];
 
-/// Shortens an array of groups.
-pub(super) fn shorten(groups: &mut Value) {
-    for group in groups.as_array_mut().into_iter().flatten().filter_map(Value::as_object_mut) {
+/// Shortens a group.
+pub(super) fn shorten(group: &mut Value) {
+    if let Some(group) = group.as_object_mut() {
         share_subscription(group);
         shorten_object(group);
     }
@@ -51,6 +53,7 @@ fn shorten_object(object: &mut Map<String, Value>) {
         }
         let told = TOLD.contains(&key.as_str());
         match value {
+            Value::Object(inner) if KEYED_BY_NAME.contains(&key.as_str()) => !inner.is_empty(),
             Value::Object(inner) => {
                 if key == "states" {
                     inner.retain(|_, count| count != &Value::from(0));
@@ -83,12 +86,11 @@ fn shorten_object(object: &mut Map<String, Value>) {
     }
 }
 
-/// Moves the subscription that most members share to their group. Members with another one keep theirs.
+/// Removes the group's subscription from the members that share it.
 fn share_subscription(group: &mut Map<String, Value>) {
-    let Some(members) = group.get_mut("members").and_then(Value::as_array_mut) else { return };
-    let first = members.iter().find_map(|member| member.get("subscription").filter(|topics| topics.is_array()));
-    let Some(shared) = first.cloned() else { return };
-    for member in members.iter_mut().filter_map(Value::as_object_mut) {
+    let Some(shared) = group.remove("subscription").filter(Value::is_array) else { return };
+    let members = group.get_mut("members").and_then(Value::as_array_mut);
+    for member in members.into_iter().flatten().filter_map(Value::as_object_mut) {
         if member.get("subscription") == Some(&shared) {
             member.remove("subscription");
         }
@@ -115,6 +117,7 @@ mod tests {
             "reasons": [{ "rule": "caught_up" }],
             "rates": { "written": null },
             "problems": [],
+            "subscription": ["t", "u"],
             "members": [
                 { "member": "a", "subscription": ["t", "u"], "partitions": null, "awaits": [] },
                 { "member": "b", "subscription": ["t", "u"], "partitions": [] },
@@ -131,7 +134,7 @@ mod tests {
                 "reasons": [{ "rule": "behind", "text": "behind by 3 s", "threshold_ms": 2, "topic": null }],
             }],
         }]);
-        shorten(&mut groups);
+        shorten(&mut groups[0]);
         let expected = json!([{
             "group": "g",
             "lag": 0,
@@ -153,5 +156,16 @@ mod tests {
             }],
         }]);
         assert_eq!(groups, expected);
+    }
+
+    #[test]
+    fn names_are_not_taken_for_fields() {
+        let group = json!({
+            "metadata": { "topics": [{ "racks": { "stable": 3, "raw": 1 } }] },
+            "members": [{ "log": { "pending_revocation": { "signs": [0] } } }],
+        });
+        let mut short = group.clone();
+        shorten(&mut short);
+        assert_eq!(short, group);
     }
 }

@@ -69,7 +69,7 @@ pub struct TimeLagRow {
 }
 
 #[derive(Debug, Serialize)]
-struct ThresholdsRow {
+pub struct ThresholdsRow {
     lag: Option<u64>,
     time_lag_ms: u64,
     abandoned_after_ms: u64,
@@ -159,7 +159,7 @@ pub fn time_lag(lag: TimeLag) -> TimeLagRow {
     TimeLagRow { state, ms, error_ms }
 }
 
-fn thresholds(group: &GroupView) -> ThresholdsRow {
+pub fn thresholds(group: &GroupView) -> ThresholdsRow {
     let Thresholds { lag, time_lag, abandoned_after } = group.thresholds;
     ThresholdsRow {
         lag,

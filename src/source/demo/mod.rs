@@ -16,6 +16,7 @@
 mod cast;
 mod classic;
 mod cluster;
+mod deprecated;
 mod epochs;
 mod facts;
 mod frames;
@@ -40,6 +41,8 @@ use crate::frame::order::{Isolation, LogMode};
 use crate::frame::{Frame, Order};
 use crate::model::{Name, Wall, millis};
 
+#[allow(deprecated)]
+pub use deprecated::Simulation;
 pub use frames::Frames;
 pub use scenes::Scenario;
 

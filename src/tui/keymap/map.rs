@@ -7,6 +7,9 @@ use crate::model::nearest::did_you_mean;
 use crate::tui::keymap::key::Key;
 use crate::tui::keymap::{BINDINGS, Binding, Command, Place};
 
+/// Default keys that a release left free or gave to another command. A file that binds them must stay valid.
+const YIELDING_KEYS: [Key; 2] = [Key::Char(' '), Key::Char('v')];
+
 /// The keys of each command, in the order of the table.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Keymap {
@@ -24,6 +27,9 @@ impl Keymap {
     /// key. Fails on an unknown command, and on a key that would do two things.
     pub fn with(own: &BTreeMap<String, Vec<Key>>) -> Result<Self, String> {
         let mut map = Self::default();
+        for taken in own.values().flatten().filter(|key| YIELDING_KEYS.contains(key)) {
+            map.keys.iter_mut().for_each(|keys| keys.retain(|key| key != taken));
+        }
         for (name, keys) in own {
             let place = BINDINGS.iter().position(|binding| binding.name == name);
             let place = place.ok_or_else(|| {
@@ -113,5 +119,14 @@ mod tests {
         assert!(own(&[("fliter", &["f"])]).unwrap_err().contains("did you mean filter?"));
         assert!(own(&[("interrupt", &["x"])]).unwrap_err().contains("Ctrl-C"));
         assert!(own(&[("quit", &["Ctrl-C"])]).unwrap_err().contains("interrupt"));
+    }
+
+    #[test]
+    fn space_pauses_unless_the_user_binds_it() {
+        let command = |map: &Keymap, key| map.binding(Key::Char(key)).map(|binding| binding.command);
+        assert_eq!(command(&Keymap::default(), ' '), Some(Command::Pause));
+        let map = own(&[("mark", &["v", "Space"])]).unwrap();
+        assert_eq!((command(&map, ' '), command(&map, 'p')), (Some(Command::Mark), Some(Command::Pause)));
+        assert_eq!(command(&own(&[("detail", &["v"])]).unwrap(), 'v'), Some(Command::Detail));
     }
 }

@@ -246,9 +246,9 @@ pub(super) static BINDINGS: &[Binding] = &[
         "all brokers: the groups they coordinate, the partitions they lead",
     )
     .hint("brokers", &[Groups]),
-    bind(Command::Mark, "mark", &[Char(' ')], "mark or unmark the selected group").only(&[Groups]),
+    bind(Command::Mark, "mark", &[Char('v')], "mark or unmark the selected group").only(&[Groups]),
     bind(Command::OnlyMarked, "only-marked", &[Char('M')], "show only marked groups; again: show all").only(&[Groups]),
-    bind(Command::Pause, "pause", &[Char('p')], "freeze or resume the screen; in the past: play or stop")
+    bind(Command::Pause, "pause", &[Char('p'), Char(' ')], "freeze or resume the screen; in the past: play or stop")
         .hint("pause", &[Groups, Group]),
     bind(Command::StepBack, "step-back", &[Char('[')], "go back in time, poll by poll; Esc returns to now"),
     bind(Command::StepForward, "step-forward", &[Char(']')], "go forward in time, poll by poll"),

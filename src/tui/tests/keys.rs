@@ -296,7 +296,7 @@ fn what_is_pasted_is_looked_for_and_is_never_keys() {
 fn marked_groups_can_be_shown_alone_and_copied() {
     let mut bench = Bench::new((120, 24));
     let first = bench.state.groups.selected().unwrap().0.clone();
-    bench.press(" j ");
+    bench.press("vjv");
     assert_eq!((bench.state.marked.len(), bench.state.groups.len()), (2, 10));
     assert!(bench.text().contains(&format!("+{first}")));
     bench.press("M");
@@ -304,7 +304,7 @@ fn marked_groups_can_be_shown_alone_and_copied() {
     assert!(bench.lines()[0].contains("only marked"));
     let [Effect::Copy(copied)] = &bench.press("y")[..] else { panic!() };
     assert_eq!(copied.lines().count(), 2);
-    bench.press("  ");
+    bench.press("vv");
     assert!(bench.text().contains("No marked group"), "{}", bench.text());
     bench.key(Key::Esc);
     assert_eq!(bench.state.groups.len(), 10);

@@ -1,0 +1,178 @@
+//! Guards for the promises of docs/compatibility.md.
+#![allow(clippy::unwrap_used)]
+
+mod library_paths;
+
+use std::collections::BTreeSet;
+use std::ffi::OsStr;
+use std::fs;
+use std::os::unix::ffi::OsStrExt;
+
+use serde_json::Value;
+
+use crate::support::{lagtop, run};
+
+const RECORDINGS: [&str; 3] = ["0030ae0.frames", "266deeb.frames", "266deeb.lagtop"];
+
+fn path(file: &str) -> String {
+    format!("{}/tests/data/released/{file}", env!("CARGO_MANIFEST_DIR"))
+}
+
+fn read(file: &str) -> String {
+    fs::read_to_string(path(file)).unwrap()
+}
+
+fn snapshot(file: &str, at: &str) -> Value {
+    let ran = run(&mut lagtop(&["snapshot", &path(file), "--at", at, "--format", "json"]));
+    assert_eq!((ran.code, ran.err.as_str()), (Some(0), ""), "{file}");
+    ran.json()
+}
+
+/// Every path to a value, with and without the value's type.
+fn json_paths(prefix: &str, value: &Value) -> BTreeSet<String> {
+    let mut paths: BTreeSet<String> = match value {
+        Value::Object(fields) => {
+            fields.iter().flat_map(|(key, value)| json_paths(&format!("{prefix}.{key}"), value)).collect()
+        }
+        Value::Array(items) => items.iter().flat_map(|item| json_paths(&format!("{prefix}[]"), item)).collect(),
+        Value::Null => BTreeSet::new(),
+        Value::Bool(_) => [format!("{prefix}: bool")].into(),
+        Value::Number(_) => [format!("{prefix}: number")].into(),
+        Value::String(_) => [format!("{prefix}: string")].into(),
+    };
+    paths.insert(prefix.to_owned());
+    paths
+}
+
+#[track_caller]
+fn assert_has_paths_of(file: &str, outputs: &[Value]) {
+    let current: BTreeSet<String> = outputs.iter().flat_map(|output| json_paths("", output)).collect();
+    let released = json_paths("", &serde_json::from_str(&read(file)).unwrap());
+    let missing: Vec<_> = released.difference(&current).collect();
+    assert!(missing.is_empty(), "{file} has {missing:#?}");
+}
+
+#[test]
+fn recordings_have_the_same_groups_lags_and_events() {
+    for file in RECORDINGS {
+        let mut lines = Vec::new();
+        let mut describe = |kind: &str, rows: &[Value], fields: &[&str]| {
+            // Verdicts are not stored. They follow from today's rules.
+            for row in rows.iter().filter(|row| row["event"] != "verdict") {
+                lines.push(fields.iter().fold(kind.to_owned(), |line, field| format!("{line} {}", row[field])));
+            }
+        };
+        for group in snapshot(file, "-0s")["groups"].as_array().unwrap() {
+            let rows = |pointer| group.pointer(pointer).and_then(Value::as_array).unwrap();
+            describe("group", std::slice::from_ref(group), &["group", "type", "lag"]);
+            describe("member", rows("/members"), &["member"]);
+            describe("partition", rows("/partitions"), &["topic", "partition", "commit", "end", "lag"]);
+            describe("rebalance", rows("/rebalances/newest"), &["from", "to", "ended"]);
+            describe("event", rows("/events"), &["event", "at"]);
+        }
+        assert_eq!(lines, read(&format!("{file}.expected")).lines().collect::<Vec<_>>(), "{file}");
+    }
+}
+
+#[test]
+fn the_default_snapshot_has_every_json_path() {
+    // Reasons and events have fields of their own, so this needs several moments.
+    let moments = ["+0s", "+5s", "+15s", "-0s"];
+    let mut outputs: Vec<Value> = RECORDINGS.iter().flat_map(|file| moments.map(|at| snapshot(file, at))).collect();
+    outputs.extend(moments.map(|at| snapshot("../version-1.lagtop", at)));
+    // Only this one has a group that was judged on its past.
+    outputs.push(snapshot("../damaged/intact.lagtop", "+0s"));
+    assert_has_paths_of("0030ae0.snapshot.json", &outputs);
+    assert_has_paths_of("266deeb.snapshot.json", &outputs);
+}
+
+#[test]
+fn a_saved_plan_opens_with_every_json_path() {
+    let file = "0030ae0.plan.json";
+    let plan = run(&mut lagtop(&["plan", "--input", &path(file), "--format", "json"])).json();
+    assert_eq!((&plan["group"], &plan["current"]["largest_lag"]), (&"billing".into(), &5280.into()));
+    assert_has_paths_of(file, &[plan]);
+}
+
+/// A line of flags.txt.
+struct Flag<'a> {
+    /// The long name first.
+    names: Vec<&'a str>,
+    values: Vec<&'a str>,
+    commands: Vec<Vec<&'a str>>,
+}
+
+impl<'a> Flag<'a> {
+    fn parse(line: &'a str) -> Self {
+        let (flag, commands) = line.split_once(' ').unwrap();
+        let (names, values) = flag.split_once('=').unwrap_or((flag, ""));
+        let words = |command: &'a str| command.split('/').filter(|word| *word != "dashboard").collect();
+        Self {
+            names: names.split('|').collect(),
+            values: values.split('|').collect(),
+            commands: commands.split(' ').map(words).collect(),
+        }
+    }
+}
+
+#[test]
+fn commands_take_their_flags() {
+    // The parser refuses an unknown flag or value before it gets to --help.
+    let accepts = |command: &[&str], name: &str, value: &str| {
+        let word = if value.is_empty() { name.to_owned() } else { format!("{name}={value}") };
+        lagtop(command).args([&word, "--help"]).output().unwrap().status.success()
+    };
+    assert!(!accepts(&["snapshot"], "--no-such-flag", "") && !accepts(&["snapshot"], "--format", "none"));
+    for Flag { names, values, commands } in read("flags.txt").lines().map(Flag::parse) {
+        for command in &commands {
+            assert!(names.iter().all(|name| accepts(command, name, values[0])), "{command:?} {names:?}");
+        }
+        assert!(values[1..].iter().all(|value| accepts(&commands[0], names[0], value)), "{names:?} {values:?}");
+    }
+}
+
+#[test]
+fn variables_are_read() {
+    let connection = ["--bootstrap-server", "--command-config", "--config", "--kcat-config", "--profile", "--property"];
+    let without_variable = ["--orders", "--version"];
+    let flags = read("flags.txt");
+    for Flag { names, commands, .. } in flags.lines().map(Flag::parse) {
+        let variable = format!("LAGTOP_{}", names[0][2..].replace('-', "_").to_uppercase());
+        if connection.contains(&names[0]) {
+            let value = if names[0] == "--property" { "client.id=marker:1" } else { "marker:1" };
+            let ran = run(lagtop(&["config", "show"]).env(&variable, value));
+            assert!(ran.out.contains("marker:1") || ran.err.contains("marker:1"), "{variable}: {ran:?}");
+        } else if !without_variable.contains(&names[0]) {
+            let subject: &[&str] = if commands[0] == ["plan"] && names[0] != "--input" { &["-g", "g"] } else { &[] };
+            let command = if names[0] == "--input" { &commands[1] } else { &commands[0] };
+            let ran = run(lagtop(command).args(subject).env(&variable, OsStr::from_bytes(b"\xff")));
+            assert!(ran.code == Some(2) && ran.err.contains(&variable), "{variable}: {ran:?}");
+        }
+    }
+}
+
+#[test]
+fn configuration_keys_and_themes_are_read() {
+    let folder = tempfile::tempdir().unwrap();
+    fs::write(folder.path().join("config.toml"), read("266deeb.config.toml")).unwrap();
+    fs::write(folder.path().join("client.properties"), "client.id=from-the-file").unwrap();
+    let mut show = lagtop(&["config", "show", "--config", "config.toml", "-P", "test"]);
+    let ran = run(show.current_dir(&folder).env("KAFKA_PASSWORD", "p"));
+    let expected = ["test1:9092", "from-the-file", "orders-*", "10000"];
+    assert!(ran.code == Some(0) && expected.iter().all(|text| ran.out.contains(text)), "{ran:?}");
+    let (recording, theme) = (path("266deeb.lagtop"), path("266deeb.theme.toml"));
+    let ran = run(&mut lagtop(&["snapshot", &recording, "--format", "svg", "--theme", &theme]));
+    assert!(ran.code == Some(0) && ran.out.contains("billing"), "{ran:?}");
+}
+
+#[test]
+#[allow(deprecated)]
+fn the_first_interface_of_the_simulation_works() {
+    let at = lagtop::model::At(60_000);
+    let mut simulation = lagtop::source::demo::Simulation::new(1);
+    let before = simulation.snapshot(at);
+    simulation.advance(std::time::Duration::from_secs(60));
+    let commits =
+        |snapshot: &lagtop::model::Snapshot| snapshot.groups[&lagtop::model::Name::new("billing")].commits.clone();
+    assert_ne!(commits(&before), commits(&simulation.snapshot(at)));
+}
