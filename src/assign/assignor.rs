@@ -108,6 +108,7 @@ impl Assignor {
 
     /// The assignor that a group with this protocol means by a name. `range` differs between the protocols.
     pub fn of_group(protocol: Protocol, name: &str) -> Option<Self> {
+        let name = if name == super::client::KAFKAJS_ASSIGNOR { Self::RoundRobin.name() } else { name };
         Self::ALL.into_iter().find(|assignor| assignor.protocols().contains(&protocol) && assignor.kafka_name() == name)
     }
 

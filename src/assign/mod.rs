@@ -10,6 +10,7 @@
 
 pub mod assignment;
 pub mod assignor;
+pub(crate) mod client;
 pub mod cooperative_sticky;
 mod coordinator;
 #[cfg(test)]

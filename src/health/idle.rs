@@ -76,7 +76,9 @@ impl IdleReason {
         let partitions = topics.iter().map(|topic| group.topics[*topic as usize].count() as usize).sum();
         let subscribes = |other: &&crate::assign::MemberInput| other.topics.iter().any(|topic| topics.contains(topic));
         let members = group.members.iter().filter(subscribes).count();
-        if members > partitions {
+        // Only as many as no assignor could use are surplus. The others were left out.
+        let idle_after = group.members[member + 1..].iter().filter(|other| other.owned.is_empty()).filter(subscribes);
+        if members > partitions + idle_after.count() {
             return Self::MoreMembersThanPartitions { members, partitions };
         }
         Self::LeftOut
@@ -161,6 +163,13 @@ mod tests {
         assert_eq!(of(4, &[2, 2], AssignmentState::Settled), IdleReason::LeftOut);
         assert_eq!(of(1, &[0], AssignmentState::Settled), IdleReason::NothingSubscribed);
         assert_eq!(of(1, &[], AssignmentState::Settled), IdleReason::NothingSubscribed);
+    }
+
+    #[test]
+    fn only_members_beyond_the_partitions_are_surplus() {
+        let reasons = [5, 6, 7].map(|member| IdleReason::of(&group(8, &[5, 2]), member, AssignmentState::Settled));
+        let surplus = IdleReason::MoreMembersThanPartitions { members: 8, partitions: 7 };
+        assert_eq!(reasons, [IdleReason::LeftOut, IdleReason::LeftOut, surplus]);
     }
 
     #[test]

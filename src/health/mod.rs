@@ -5,6 +5,7 @@ pub mod forecast;
 pub mod freshness;
 pub mod idle;
 pub mod lag;
+pub mod lag_rise;
 pub mod log_history;
 pub mod outlook;
 pub mod partition_history;

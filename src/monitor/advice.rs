@@ -6,12 +6,16 @@ use std::sync::OnceLock;
 use std::time::Duration;
 
 use super::Preferences;
+use super::plan::{Change, PlanOption};
 use super::view::{GroupView, PartitionView, View};
 use crate::assign::Assignor;
-use crate::health::Severity;
-use crate::health::advice::{Advice, Limit, Member, Needed, Partition, Plan, Planner, Retention, Situation, advise};
-use crate::health::rebalances::member_label;
-use crate::model::{Name, Topic, Wall};
+use crate::assign::client::Client;
+use crate::health::advice::{
+    Advice, Context, Limit, Member, Needed, Partition, Plan, Planner, Retention, Situation, advise_in,
+};
+use crate::health::rebalances::{MemberIdentity, member_label};
+use crate::health::{Drain, Severity};
+use crate::model::{MemberLog, Name, Topic, Wall};
 
 /// How long after a switch to another cluster no advice is given. Offsets that came from the old cluster, and consumers
 /// that have not followed yet, look like faults.
@@ -28,6 +32,7 @@ pub struct LazyAdvice {
     /// `None` if no advice is given.
     basis: Option<AdviceBasis>,
     made: OnceLock<Vec<Advice>>,
+    options: OnceLock<Vec<PlanOption>>,
 }
 
 /// What advice depends on besides the group's view.
@@ -35,6 +40,7 @@ pub struct LazyAdvice {
 struct AdviceBasis {
     now: Wall,
     drain_within: Duration,
+    bootstrap: Option<Name>,
     /// What the group's topics keep.
     retention: BTreeMap<Name, Retention>,
 }
@@ -51,7 +57,7 @@ impl LazyAdvice {
     pub(super) fn of(
         group: &GroupView,
         topics: &BTreeMap<Name, Topic>,
-        now: Option<Wall>,
+        view: &View,
         preferences: &Preferences,
     ) -> Self {
         if group.judgement.severity == Severity::Ok && group.rebalances.frequency.per_hour == 0 {
@@ -61,18 +67,57 @@ impl LazyAdvice {
         let retention =
             read.filter_map(|partition| Some((partition.topic.clone(), retention(topics.get(&partition.topic)?))));
         let basis = AdviceBasis {
-            now: now.unwrap_or_default(),
+            now: view.wall(view.now).unwrap_or_default(),
+            bootstrap: bootstrap(view),
             drain_within: preferences.drain_within,
             retention: retention.collect(),
         };
-        Self { basis: Some(basis), made: OnceLock::new() }
+        Self { basis: Some(basis), ..Self::default() }
     }
 }
 
+/// The address for commands: the one that the user gave, or else a broker's.
+fn bootstrap(view: &View) -> Option<Name> {
+    let cluster = &view.cluster;
+    let is_address = |text: &str| text.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
+    if cluster.name.raw().split(',').all(is_address) {
+        return Some(cluster.name.clone());
+    }
+    cluster.nodes.values().next().map(|broker| Name::new(format!("{}:{}", broker.host.raw(), broker.port)))
+}
+
 impl GroupView {
-    /// What would help, the most urgent first.
+    /// The client library of its members or, while it has none, of the last ones.
+    pub(crate) fn client(&self) -> Client {
+        let last = self.rebalances.list.first().filter(|_| self.members.is_empty());
+        let former = last.into_iter().flat_map(|last| &last.gone.list).map(|gone| &gone.who.client_id);
+        let current = self.members.iter().take(self.members_now()).map(|member| &member.client_id);
+        Client::of_group(current.chain(former), self.assignor.as_ref())
+    }
+
+    /// The changes that would drain its lag sooner, the fastest first.
+    pub(crate) fn options(&self) -> &[PlanOption] {
+        if self.advice().iter().any(Advice::rules_out_scaling) { &[] } else { self.simulated_options() }
+    }
+
+    fn simulated_options(&self) -> &[PlanOption] {
+        self.lazy_advice.options.get_or_init(|| {
+            let both = self.basis.as_ref().zip(self.lazy_advice.basis.as_ref());
+            both.map(|(basis, advice)| basis.options(self.client(), advice.drain_within)).unwrap_or_default()
+        })
+    }
+
+    /// The options that switch the assignor.
+    fn switches(&self) -> impl Iterator<Item = (Assignor, &PlanOption)> {
+        self.simulated_options().iter().filter_map(|option| match option.change {
+            Change::Assignor(assignor) => Some((assignor, option)),
+            _ => None,
+        })
+    }
+
+    /// What would help, the root cause first.
     pub fn advice(&self) -> &[Advice] {
-        let LazyAdvice { basis, made } = &self.lazy_advice;
+        let LazyAdvice { basis, made, .. } = &self.lazy_advice;
         made.get_or_init(|| basis.as_ref().map(|basis| make(self, basis)).unwrap_or_default())
     }
 }
@@ -84,15 +129,21 @@ fn make(group: &GroupView, basis: &AdviceBasis) -> Vec<Advice> {
         idle_assumed: member.idle_assumed,
         capacity: member.capacity,
     });
-    let plan = group.plan().zip(group.metrics.as_ref()).map(|(plan, metrics)| Plan {
-        assignor: plan.assignor,
-        moves: plan.moves,
-        largest: (metrics.largest_lag, plan.metrics.largest_lag),
-        drain: plan.drains.group.drain,
-        // What the group's own assignor would do instead is not known.
-        gains: group.would_gain() && !plan.if_used,
+    // A setting is easier to change than a class path, so the custom assignor must be clearly better.
+    let effect = |option: &PlanOption| (option.drain.drain, option.largest_lag);
+    let best = group.switches().next().map(|best| {
+        let built_in = group.switches().find(|(assignor, _)| assignor.is_built_in());
+        built_in.filter(|(_, option)| !super::plan::is_worthwhile(effect(option), effect(best.1))).unwrap_or(best)
     });
-    advise(&Situation {
+    let plan = best.zip(group.metrics.as_ref()).map(|((assignor, option), metrics)| Plan {
+        assignor,
+        moves: option.moves,
+        largest: (metrics.largest_lag, option.largest_lag),
+        drain: option.drain.drain,
+        gains: true,
+    });
+    let plan_is_approximate = best.is_some_and(|(_, option)| option.approximate);
+    let situation = Situation {
         kind: &group.kind,
         assignor: group.assignor.as_ref(),
         judgement: &group.judgement,
@@ -105,7 +156,35 @@ fn make(group: &GroupView, basis: &AdviceBasis) -> Vec<Advice> {
         drain_within: basis.drain_within,
         plan,
         planner: group,
-    })
+    };
+    advise_in(&situation, &Context { plan_is_approximate, ..context(group, basis) })
+}
+
+fn context(group: &GroupView, basis: &AdviceBasis) -> Context {
+    let shortest = |timeout: fn(&MemberLog) -> Option<i32>| {
+        let all = group.members.iter().filter_map(|member| timeout(member.log.as_ref()?));
+        all.filter_map(|millis| u64::try_from(millis).ok()).min()
+    };
+    let configured = group.configs.iter().flatten().find(|(key, _)| key.raw().ends_with(".session.timeout.ms"));
+    let session = shortest(|log| log.session_timeout_ms).or_else(|| configured?.1.raw().parse().ok());
+    let identities = group.members.iter().map(|member| MemberIdentity {
+        id: member.id.clone(),
+        instance_id: member.instance_id.clone(),
+        client_id: member.client_id.clone(),
+        host: member.host.clone(),
+    });
+    let without = group.simulated_options().iter().find(|option| matches!(option.change, Change::Without(_)));
+    Context {
+        group: group.id.clone(),
+        bootstrap: basis.bootstrap.clone(),
+        client: group.client(),
+        identities: identities.collect(),
+        rebalance_timeout: shortest(|log| log.rebalance_timeout_ms).map(Duration::from_millis),
+        session_timeout: session.map(Duration::from_millis),
+        plan_is_approximate: false,
+        slow_member: group.basis.as_ref().and_then(|basis| basis.slow_member()),
+        drain_without_slow: without.map_or(Drain::Unknown, |option| option.drain.drain),
+    }
 }
 
 fn retention(topic: &Topic) -> Retention {
@@ -138,8 +217,9 @@ fn partition<'a>(partition: &'a PartitionView, retention: &BTreeMap<Name, Retent
 
 impl Planner for GroupView {
     fn nearest(&self) -> Option<(&'static str, &'static str, Assignor, u128)> {
-        let way = self.way()?;
-        Some((way.property, way.value, way.assignor, way.largest_lag))
+        let (assignor, option) = self.switches().find(|(assignor, _)| assignor.is_built_in())?;
+        let (property, value) = self.client().setting(assignor)?;
+        Some((property, value, assignor, option.largest_lag))
     }
 
     fn needed(&self, within: Duration) -> Option<Needed> {

@@ -112,6 +112,7 @@ pub(super) fn build(id: &Name, group: &Group, memory: &mut GroupMemory, around: 
         let basis = Basis::of(&facts);
         judge(&mut view, memory, basis, &mut members, preferences);
     }
+    super::lag_rise::record(&mut memory.flow, &partitions, preferences.keep);
     view.members = members;
     view.partitions = partitions;
     view

@@ -6,6 +6,7 @@ mod breakdown;
 mod events;
 mod group;
 mod hidden;
+mod lag_rise;
 mod logs;
 mod members;
 pub mod metadata;
@@ -105,6 +106,7 @@ struct GroupMemory {
     summed: u64,
     /// When the description was last checked for rebalances.
     polled: Option<At>,
+    flow: crate::health::lag_rise::FlowHistory,
     progress: progress::GroupProgress,
     /// Since when the past is known that the monitor has lived through, and since when its last verdict holds.
     lived_since: Option<At>,
@@ -398,13 +400,14 @@ impl Monitor {
                 self.history.pace(name, pace);
             }
             group.lazy_advice = if advises {
-                LazyAdvice::of(group, &self.facts.topics, wall, &self.preferences)
+                LazyAdvice::of(group, &self.facts.topics, &self.view, &self.preferences)
             } else {
                 LazyAdvice::default()
             };
             group.standing = group.standing.then(group.judgement.verdict, at);
             let described = self.facts.groups.get(name).and_then(|group| group.description.as_ref());
             if let (Some(memory), Some(started)) = (self.memory.get_mut(name), self.view.started) {
+                group.lag_rise = lag_rise::explain(&memory.flow, group, started);
                 memory.events.look(group, described, at, started).for_each(|line| self.history.add(line));
             }
         }

@@ -185,6 +185,8 @@ pub struct GroupView {
     /// The longest time lag of its partitions.
     pub time_lag: TimeLag,
     pub judgement: Judgement,
+    /// Why its lag rose; `None` without a backlog, and if lagtop does not know the rise.
+    pub lag_rise: Option<crate::health::lag_rise::LagRise>,
     /// See [`Self::advice`].
     pub lazy_advice: LazyAdvice,
     /// Since when the verdict holds.
@@ -215,11 +217,14 @@ impl GroupView {
         Some(difference(now.largest_lag, plan.metrics.largest_lag))
     }
 
-    /// Whether the plan is worth its moves: the most loaded member has less lag. Without a backlog there is nothing to
-    /// gain.
+    /// Whether the plan is worth its moves: the lag drains clearly sooner or, without drain times, the most loaded
+    /// member has clearly less of it.
     pub fn would_gain(&self) -> bool {
-        let behind = self.drains.is_none_or(|drains| drains.group.drain != Drain::Done);
-        behind && self.plan().is_some_and(|plan| plan.moves > 0) && self.gain().is_some_and(|gain| gain > 0)
+        let drain = self.drains.unwrap_or_default().group.drain;
+        let plan = (drain != Drain::Done).then(|| self.plan()).flatten().filter(|plan| plan.moves > 0);
+        plan.zip(self.metrics.as_ref()).is_some_and(|(plan, now)| {
+            super::plan::is_worthwhile((drain, now.largest_lag), (plan.drains.group.drain, plan.metrics.largest_lag))
+        })
     }
 
     /// How many records less a member has under the plan. Negative if it has more; `None` without a plan.

@@ -123,6 +123,7 @@ struct Group {
     health: health::VerdictRow,
     /// What would help, the most urgent first.
     advice: Vec<advice::AdviceRow>,
+    lag_rise: Option<advice::LagRiseRow>,
     #[serde(flatten)]
     basis: health::BasisRow,
     /// The longest time lag of its partitions.
@@ -327,6 +328,7 @@ fn group_row(group: &GroupView, view: &View) -> Group {
         idle_members: group.idle,
         health: health::verdict(&group.judgement, group),
         advice: group.advice().iter().map(advice::row).collect(),
+        lag_rise: group.lag_rise.as_ref().map(advice::lag_rise),
         basis: health::basis(group, view),
         time_lag: health::time_lag(group.time_lag),
         trend: health::direction(group.direction),

@@ -35,7 +35,7 @@ const ENDS: [End; 10] = [
         scene: "skew",
         group: "billing",
         screen: "group:billing",
-        shows: &["CATCHING UP", "Lag-balanced would move 4 partitions", "Nearest built-in: roundrobin"],
+        shows: &["CATCHING UP", "Lag-balanced would move 4 partitions", "roundrobin (drains in"],
         holds: |group| {
             let drains = |of: &Value| of["drains"]["ms"].as_f64().unwrap_or(0.0);
             let times = drains(group) / drains(&group["plan"]);

@@ -1,83 +1,111 @@
 //! Other assignors: for skewed lag, for frequent rebalances, and for several small topics.
 
-use super::{Found, Setting, Situation};
+use super::absences::HOUR;
+use super::{Case, Found, Setting};
 use crate::assign::Assignor;
+use crate::assign::client::Client;
 use crate::health::{Drain, IdleReason, Severity};
-use crate::model::GroupKind;
-use crate::model::figures::{capital, count, plural};
+use crate::model::figures::{count, plural};
+use crate::model::{GroupKind, Name};
 
 /// This many rebalances an hour are frequent.
 const FREQUENT: usize = 5;
 
-/// A group in trouble whose lag another assignment would spread better.
-pub(super) fn skewed_lag(situation: &Situation<'_>) -> Option<Found> {
-    let plan = situation.plan.as_ref().filter(|plan| plan.gains && situation.judgement.severity <= Severity::Warn)?;
+/// Adds the setting that selects an assignor, and what the switch needs. An unknown client gets no value, since each
+/// library refuses the others' spelling.
+fn switching(case: &Case<'_>, found: Found, to: Assignor) -> Found {
+    let client = case.context.client;
+    let found = found.figure("assignor", &Name::new(to.kafka_name()));
+    let Some((name, value)) = client.setting(to) else { return found };
+    let setting = if client.knows_value(to) { Setting::is(name, &value) } else { Setting::named(name) };
+    let found = found.setting(setting.now(case.assignor));
+    match (client, to) {
+        (_, Assignor::LagBased) => found.adding("It is a Java class in lagtop's examples."),
+        _ if case.assignor() == Some(Assignor::CooperativeSticky) => {
+            found.adding("Stop all members first; rebalances will then pause all of them.")
+        }
+        (Client::Librdkafka, Assignor::CooperativeSticky) => {
+            found.adding("Stop all members first: librdkafka cannot mix it with other assignors.")
+        }
+        (Client::Unknown, Assignor::CooperativeSticky) => found.adding("Not every client has it."),
+        _ => found,
+    }
+}
+
+/// A group in trouble whose lag another assignor would spread better.
+pub(super) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
+    let plan = case.plan.as_ref().filter(|plan| plan.gains && case.judgement.severity <= Severity::Warn)?;
     let (now, then) = plan.largest;
-    let drains = match (situation.drain, plan.drain) {
-        (before @ (Drain::In(_) | Drain::Never), after @ Drain::In(_)) => format!(", drain time {before} to {after}"),
-        _ => String::new(),
+    let effect = match (case.drain, plan.drain) {
+        (before @ (Drain::In(_) | Drain::Never), after @ Drain::In(_)) => format!("drains in {after} (now {before})"),
+        _ => format!("largest member lag {} (now {})", count(then), count(now)),
     };
-    let nearest = situation.planner.nearest();
-    let built_in = nearest.map(|(.., assignor, _)| format!(" Closest Kafka assignor: {assignor}."));
-    let text = format!(
-        "{} would move {}: largest member lag {} to {}{drains}.{}",
-        capital(plan.assignor.name()),
-        plural(plan.moves, "partition"),
-        count(now),
-        count(then),
-        built_in.unwrap_or_default(),
-    );
-    let found = Found::new(text).figure("moves", plan.moves);
-    let found = found.figure("largest_lag", now).figure("planned_largest_lag", then);
-    Some(match nearest {
-        Some((name, value, _, lag)) => found.figure("nearest_largest_lag", lag).setting(Setting::is(name, &value)),
+    let text =
+        format!("Switch to the {} assignor: {effect}, {}.", plan.assignor.kafka_name(), plural(plan.moves, "move"));
+    let mut found = Found::new(text).figure("moves", plan.moves);
+    if case.context.plan_is_approximate {
+        found = found.adding("This is approximate: the client assigns differently than Java.");
+    }
+    let found = switching(case, found.figure("largest_lag", now).figure("planned_largest_lag", then), plan.assignor);
+    Some(match case.planner.nearest() {
+        Some((.., lag)) => found.figure("nearest_largest_lag", lag),
         None => found,
     })
 }
 
 /// A group that rebalances often, and stops all its members each time.
-pub(super) fn eager_protocol(situation: &Situation<'_>) -> Option<Found> {
+pub(super) fn eager_protocol(case: &Case<'_>) -> Option<Found> {
     let eager = [Assignor::Range, Assignor::RoundRobin, Assignor::Sticky];
-    let assignor = situation.assignor().filter(|own| *situation.kind == GroupKind::Classic && eager.contains(own))?;
-    let rebalances = situation.rebalances.frequency.per_hour;
-    if rebalances < FREQUENT || situation.members.len() < 2 {
+    case.assignor().filter(|own| *case.kind == GroupKind::Classic && eager.contains(own))?;
+    case.context.client.setting(Assignor::CooperativeSticky)?;
+    // Rebalances up to the last slow poll had another cure.
+    let cured = case.absences.iter().rfind(|absence| absence.slow_poll).map(|last| last.left.plus(last.back_after));
+    let began = case.rebalances.list.iter().map(|rebalance| rebalance.began);
+    let explained = began.filter(|began| case.now.since(*began) < HOUR && Some(*began) <= cured).count();
+    let (rebalances, members) = (case.rebalances.frequency.per_hour, case.members.len());
+    if rebalances < FREQUENT + explained || members < 2 {
         return None;
     }
-    let members = situation.members.len();
-    let cost = situation.rebalances.cost.as_ref();
-    let paused = cost.and_then(|cost| Some((cost.paused, cost.by(Assignor::CooperativeSticky)?)));
-    let found = match paused.filter(|(paused, cooperative)| paused > cooperative) {
+    let cost = case.rebalances.cost.as_ref();
+    let found = match cost.and_then(|cost| Some((cost.paused, cost.by(Assignor::CooperativeSticky)?))) {
+        Some((paused, cooperative)) if paused <= cooperative => return None,
         Some((paused, cooperative)) => Found::new(format!(
-            "With CooperativeStickyAssignor, {cooperative} partitions would have paused in the last hour, not {paused}."
+            "With the cooperative-sticky assignor, {cooperative} partitions would have paused in the last hour, not {paused}."
         ))
         .figure("paused", paused)
         .figure("cooperative_paused", cooperative),
         None => Found::new(format!(
-            "CooperativeStickyAssignor would pause only the partitions that move, not all {members} members."
+            "The cooperative-sticky assignor would pause only the partitions that move, not all {members} members."
         )),
     };
     let found = found.figure("rebalances", rebalances).figure("members", members);
-    let (name, value) = Assignor::CooperativeSticky.setting()?;
-    let found = found.setting(Setting::is(name, &value).now(Some(assignor)));
-    Some(found.setting(Setting::is("group.protocol", &"consumer").now(Some("classic"))))
+    // `group.protocol=consumer` helps too, but clients refuse it beside this setting.
+    Some(switching(case, found, Assignor::CooperativeSticky))
 }
 
-/// Members without partitions, because range deals each topic by itself.
-pub(super) fn small_topics(situation: &Situation<'_>) -> Option<Found> {
-    let assignor = situation.assignor()?;
-    let (better, other) = match assignor {
-        Assignor::Range => (Assignor::CooperativeSticky, "CooperativeStickyAssignor"),
-        Assignor::ServerRange => (Assignor::Uniform, "uniform"),
+/// Members without partitions, because the assignor deals each topic by itself.
+pub(super) fn small_topics(case: &Case<'_>) -> Option<Found> {
+    let (own, client) = (case.assignor()?, case.context.client);
+    let left_out = |member: &&super::Member| member.idle == Some(IdleReason::LeftOut) && !member.idle_assumed;
+    let idle = Some(case.members.iter().filter(left_out).count()).filter(|idle| *idle > 0)?;
+    let better = match own {
+        _ if client == Client::KafkaGo => None,
+        Assignor::Range if client != Client::Unknown && client.setting(Assignor::CooperativeSticky).is_some() => {
+            Some(Assignor::CooperativeSticky)
+        }
+        Assignor::Range => Some(Assignor::RoundRobin),
+        Assignor::ServerRange => Some(Assignor::Uniform),
         _ => return None,
     };
-    let (setting, value) = better.setting()?;
-    let left_out = |member: &&super::Member| member.idle == Some(IdleReason::LeftOut) && !member.idle_assumed;
-    let idle = situation.members.iter().filter(left_out).count();
-    if idle == 0 {
-        return None;
-    }
-    let (members, partitions) = (situation.members.len(), situation.partitions.len());
-    let text = format!("{} would also use the {} that range leaves idle.", capital(other), plural(idle, "member"));
-    let found = Found::new(text).figure("idle", idle).figure("members", members).figure("partitions", partitions);
-    Some(found.setting(Setting::is(setting, &value).now(Some(assignor.kafka_name()))))
+    let members = plural(idle, "member");
+    let found = match better {
+        Some(better) => {
+            let text = format!("The {better} assignor would also use the {members} that range leaves out.");
+            switching(case, Found::new(text), better)
+        }
+        None => Found::new(format!(
+            "kafka-go's balancers deal each topic by itself and leave {members} idle. Use one group per topic."
+        )),
+    };
+    Some(found.figure("idle", idle).figure("members", case.members.len()).figure("partitions", case.partitions.len()))
 }

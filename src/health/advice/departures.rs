@@ -2,74 +2,110 @@
 
 use std::time::Duration;
 
-use super::{Found, Setting, Situation, longer_than};
-use crate::health::rebalances::{DepartedMember, DepartureCause, DepartureEvidence};
+use super::absences::{Absence, RETURN_WINDOW};
+use super::{CAPACITY, CHURN, Case, Found, Setting, longer_than};
+use crate::assign::client::Client;
+use crate::health::rebalances::{DepartedMember, DepartureCause};
 use crate::model::figures::{and_more, duration};
 use crate::model::{GroupKind, Name, millis};
 
-/// How far back departures count.
-const HOUR: Duration = Duration::from_secs(3600);
 /// The longest absence that a session timeout should bridge. While a member that is gone for good keeps its partitions,
 /// nobody reads them.
-const BRIDGED: Duration = Duration::from_secs(300);
-/// The default of the broker's `group.consumer.max.session.timeout.ms`.
+const BRIDGED: Duration = RETURN_WINDOW;
+/// The default of the broker's `group.consumer.max.session.timeout.ms`, and of the same for share and streams groups.
 const LONGEST_SESSION: Duration = Duration::from_secs(60);
-
-/// The departures of the last hour for this reason after which the member came back. Also how long each took, which
-/// `absence` tells.
-fn returned<'a>(
-    situation: &Situation<'a>,
-    cause: DepartureCause,
-    absence: impl Fn(&DepartureEvidence, Duration) -> Option<Duration>,
-) -> Vec<(&'a DepartedMember, Duration)> {
-    let recent = situation.rebalances.list.iter().filter(|rebalance| situation.now.since(rebalance.began) < HOUR);
-    let gone = recent.flat_map(|rebalance| &rebalance.gone.list).filter(|gone| gone.why.verdict == cause);
-    gone.filter_map(|gone| Some((gone, absence(&gone.why, gone.why.back_after?)?))).collect()
-}
-
-/// The departure with the longest absence.
-fn longest<'a>(returned: &[(&'a DepartedMember, Duration)]) -> Option<(&'a DepartedMember, Duration)> {
-    returned.iter().copied().max_by_key(|(_, absence)| *absence)
-}
+/// A series of evictions goes on for at least this long after the last one.
+const SHORTEST_CALM: Duration = Duration::from_secs(90);
 
 fn names(gone: &DepartedMember) -> [&Name; 2] {
     [&gone.who.client_id, &gone.who.host]
 }
 
-/// Members that did not poll within `max.poll.interval.ms`. A member joins again with its next poll, so the time from its
-/// last commit until then is the longest time that its last batch can have taken.
-pub(super) fn slow_poll(situation: &Situation<'_>) -> Option<Found> {
-    let removed = returned(situation, DepartureCause::SlowPoll, |why, back| Some(why.quiet? + back));
-    let (gone, busy) = longest(&removed)?;
-    let limit = gone.why.rebalance_timeout?;
-    let value = longer_than(busy);
-    let text = format!(
-        "Raise max.poll.interval.ms to {} (now {}), or lower max.poll.records: {}{} probably took up to {} between two polls.",
-        duration(value),
-        duration(limit),
-        gone.who,
-        and_more(removed.len() - 1),
-        duration(busy),
-    );
-    let found = Found::new(text).naming(names(gone)).figure("removed", removed.len());
-    let found = found.figure("longest_ms", busy).figure("limit_ms", limit);
-    let interval = Setting::longer("max.poll.interval.ms", value).now(Some(millis(limit)));
-    Some(found.setting(interval).setting(Setting::named("max.poll.records")))
+/// Whether a timeout is longer now than when a member left. Then the advice was followed.
+fn was_raised(then: Option<Duration>, now: Option<Duration>) -> bool {
+    then.zip(now).is_some_and(|(then, now)| now > then)
+}
+
+/// Members that did not poll within `max.poll.interval.ms`.
+pub(super) fn slow_poll(case: &Case<'_>) -> Option<Found> {
+    let client = case.context.client;
+    // aiokafka's rebalance timeout is not its poll interval.
+    let limit_of = |absence: &Absence<'_>| absence.gone.why.rebalance_timeout.filter(|_| client != Client::Aiokafka);
+    let unfixed =
+        |absence: &&Absence<'_>| absence.slow_poll && !was_raised(limit_of(absence), case.context.rebalance_timeout);
+    let removed: Vec<&Absence<'_>> = case.absences.iter().filter(unfixed).collect();
+    let worst = removed.iter().max_by_key(|absence| absence.batch_time())?;
+    let (gone, busy, limit) = (worst.gone, worst.batch_time(), limit_of(worst));
+    let pause = removed.windows(2).map(|pair| pair[1].left.since(pair[0].left)).max().unwrap_or_default();
+    let calm = case.now.since(removed.last()?.left);
+    // Smaller batches show in no setting, only in a series that ends.
+    if removed.len() > 2 && !pause.is_zero() && calm > SHORTEST_CALM.max(3 * pause.max(busy)) {
+        return None;
+    }
+    // A KIP-848 member may need two polls to give up a partition, and the same timeout limits that.
+    let value = longer_than(if *case.kind == GroupKind::Consumer { 2 * busy } else { busy });
+    let dialect = client.dialect();
+    let (name, who) = (dialect.poll_interval, format!("{}{}", gone.who, and_more(distinct(&removed) - 1)));
+    let less = dialect.poll_records.map_or_else(|| "do less work per poll".to_owned(), |name| format!("lower {name}"));
+    let found = if let Some(limit) = limit {
+        let (to, now, took) = (duration(value), duration(limit), duration(busy));
+        Found::new(format!(
+            "Raise {name} to {to} (now {now}), or {less}: {who} probably took up to {took} between two polls."
+        ))
+        .figure("longest_ms", busy)
+        .figure("limit_ms", limit)
+        .setting(Setting::longer(name, value).now(Some(millis(limit))))
+    } else {
+        Found::new(format!(
+            "Check the log of {who} for a poll timeout, then raise {name} or {less}: members left and came back {} \
+             times. Restarts can look the same.",
+            removed.len(),
+        ))
+        .setting(Setting::named(name))
+    };
+    let mut found = found.naming(names(gone)).figure("removed", removed.len()).silencing(CHURN);
+    found.settings.extend(dialect.poll_records.map(Setting::named));
+    Some(if removed.len() > 1 && calm <= SHORTEST_CALM.max(3 * busy) {
+        // An evicted member cannot commit, so its partitions look stuck and its rates mean nothing.
+        found.silencing(CAPACITY).silencing(&["stuck_record", "commits_nothing", "first_commit"])
+    } else {
+        Found { secondary: true, ..found }
+    })
+}
+
+/// How many different clients these absences are about.
+fn distinct(absences: &[&Absence<'_>]) -> usize {
+    absences.iter().map(|absence| names(absence.gone)).collect::<std::collections::BTreeSet<_>>().len()
+}
+
+/// The absences for this reason that a session timeout could bridge, each with how long the member was silent.
+fn bridgeable<'a>(case: &Case<'a>, cause: DepartureCause) -> Vec<(&'a DepartedMember, Duration)> {
+    let absences = case.absences.iter().filter(|absence| absence.gone.why.verdict == cause && !absence.slow_poll);
+    let silent = absences.map(|absence| {
+        let unnoticed = absence.gone.why.session_timeout.filter(|_| cause == DepartureCause::Crashed);
+        (absence.gone, unnoticed.unwrap_or_default() + absence.back_after)
+    });
+    silent.filter(|(_, silent)| *silent <= BRIDGED).collect()
 }
 
 /// Members that lost their session and were back soon.
-pub(super) fn session_timeout(situation: &Situation<'_>) -> Option<Found> {
-    let expired = returned(situation, DepartureCause::Crashed, |why, back| {
-        Some(why.session_timeout? + back).filter(|absence| *absence <= BRIDGED)
-    });
-    let (gone, absence) = longest(&expired)?;
-    let (session, name) = (gone.why.session_timeout?, session_setting(situation.kind)?);
-    let value = longer_than(absence);
+pub(super) fn session_timeout(case: &Case<'_>) -> Option<Found> {
+    let mut expired = bridgeable(case, DepartureCause::Crashed);
+    expired.retain(|(gone, _)| !was_raised(gone.why.session_timeout, case.context.session_timeout));
+    let (gone, absence) = expired.iter().copied().max_by_key(|(_, absence)| *absence)?;
+    let (session, (name, _)) = (gone.why.session_timeout?, session_setting(case)?);
+    let (value, client) = (longer_than(absence), case.context.client);
     // Share and streams groups have no static members.
-    let fixed = gone.who.instance_id.is_some() || !situation.kind.is_consumer();
-    let restart = if fixed { "" } else { " A restarted member also needs a group.instance.id." };
+    let dynamic = gone.who.instance_id.is_none() && case.kind.is_consumer();
+    let instance_id = client.dialect().instance_id.filter(|_| dynamic);
+    let caveat = match instance_id {
+        Some(instance_id) => format!(" A restarted member also needs a {instance_id}."),
+        None if client == Client::KafkaJs => " kafkajs sends no heartbeat while a handler runs.".to_owned(),
+        None if dynamic => " This does not help a member that restarted.".to_owned(),
+        None => String::new(),
+    };
     let text = format!(
-        "With {name} at {} (now {}), {}{} would have stayed in the group: back after {}.{restart}",
+        "With {name} at {} (now {}), {}{} would have stayed in the group: back after {}.{caveat}",
         duration(value),
         duration(session),
         gone.who,
@@ -77,39 +113,60 @@ pub(super) fn session_timeout(situation: &Situation<'_>) -> Option<Found> {
         duration(absence),
     );
     let found = Found::new(text).naming(names(gone)).figure("expired", expired.len());
-    let mut found = found.figure("longest_ms", absence).figure("session_ms", session);
-    found = found.setting(Setting::longer(name, value).now(Some(millis(session))));
-    if *situation.kind == GroupKind::Consumer && value > LONGEST_SESSION {
-        found = found.setting(Setting::longer("group.consumer.max.session.timeout.ms", value));
-    }
-    Some(if fixed { found } else { found.setting(Setting::named("group.instance.id")) })
+    let mut found =
+        longer_session(case, found.figure("longest_ms", absence).figure("session_ms", session), gone, value)?;
+    found.settings.extend(instance_id.map(Setting::named));
+    Some(found)
 }
 
-/// The setting for the session timeout. Members of classic groups choose it, and the others get it from their group.
-fn session_setting(kind: &GroupKind) -> Option<&'static str> {
-    match kind {
-        GroupKind::Classic | GroupKind::Other(_) => Some("session.timeout.ms"),
-        GroupKind::Consumer => Some("consumer.session.timeout.ms"),
-        GroupKind::Share => Some("share.session.timeout.ms"),
-        GroupKind::Streams => Some("streams.session.timeout.ms"),
+/// The setting for the session timeout, and the broker's cap on it if that is low by default. Members of classic groups
+/// choose their timeout, and the others get it from their group.
+fn session_setting(case: &Case<'_>) -> Option<(&'static str, Option<&'static str>)> {
+    match case.kind {
+        GroupKind::Classic | GroupKind::Other(_) => Some((case.context.client.dialect().session_timeout, None)),
+        GroupKind::Consumer => Some(("consumer.session.timeout.ms", Some("group.consumer.max.session.timeout.ms"))),
+        GroupKind::Share => Some(("share.session.timeout.ms", Some("group.share.max.session.timeout.ms"))),
+        GroupKind::Streams => Some(("streams.session.timeout.ms", Some("group.streams.max.session.timeout.ms"))),
         GroupKind::ShareOrStreams | GroupKind::Unknown => None,
     }
 }
 
+/// Adds a longer session timeout, and what else must change for the broker and the client to accept it.
+fn longer_session(case: &Case<'_>, found: Found, gone: &DepartedMember, value: Duration) -> Option<Found> {
+    let (name, cap) = session_setting(case)?;
+    let found = found.setting(Setting::longer(name, value).now(gone.why.session_timeout.map(millis)));
+    let client = case.context.client;
+    let poll_interval = gone.why.rebalance_timeout.filter(|_| matches!(client, Client::Librdkafka | Client::Unknown));
+    Some(match (cap, poll_interval) {
+        (Some(cap), _) if value > LONGEST_SESSION => found
+            .adding(&format!("First raise the brokers' {cap} ({} by default).", duration(LONGEST_SESSION)))
+            .setting(Setting::longer(cap, value)),
+        (None, Some(interval)) if value > interval => {
+            let name = client.dialect().poll_interval;
+            found
+                .adding(&format!("librdkafka needs {name} to be at least as long."))
+                .setting(Setting::longer(name, value).now(Some(millis(interval))))
+        }
+        _ => found,
+    })
+}
+
 /// Members that were shut down cleanly and came back. Static members do that without a rebalance.
-pub(super) fn restarts(situation: &Situation<'_>) -> Option<Found> {
-    let mut restarted =
-        returned(situation, DepartureCause::Left, |_, back| Some(back).filter(|absence| *absence <= BRIDGED));
+pub(super) fn restarts(case: &Case<'_>) -> Option<Found> {
+    let instance_id = case.context.client.dialect().instance_id.filter(|_| case.kind.is_consumer())?;
+    if case.context.identities.iter().any(|member| member.instance_id.is_some()) {
+        return None;
+    }
+    let mut restarted = bridgeable(case, DepartureCause::Left);
     restarted.retain(|(gone, _)| gone.who.instance_id.is_none());
-    let (gone, absence) = longest(&restarted).filter(|_| restarted.len() > 1)?;
-    let value = longer_than(absence);
-    let name = session_setting(situation.kind).filter(|_| situation.kind.is_consumer())?;
+    let (gone, absence) =
+        restarted.iter().copied().max_by_key(|(_, absence)| *absence).filter(|_| restarted.len() > 1)?;
+    let (value, (name, _)) = (longer_than(absence), session_setting(case)?);
     // The session timeout that they have may be long enough.
-    let longer = gone.why.session_timeout.is_none_or(|session| session < value);
-    let and = if longer { format!(" and {name} of {}", duration(value)) } else { String::new() };
-    let text = format!("With a group.instance.id{and}, {} restarts would have caused no rebalance.", restarted.len());
+    let longer = gone.why.session_timeout.is_none_or(|session| session < value) && !value.is_zero();
+    let and = if longer { format!(" and {name} of at least {}", duration(value)) } else { String::new() };
+    let text = format!("With a {instance_id}{and}, {} restarts would have caused no rebalance.", restarted.len());
     let found = Found::new(text).figure("restarts", restarted.len()).figure("longest_ms", absence);
-    let found = found.setting(Setting::named("group.instance.id"));
-    let now = gone.why.session_timeout.map(millis);
-    Some(if longer { found.setting(Setting::longer(name, value).now(now)) } else { found })
+    let found = found.setting(Setting::named(instance_id));
+    if longer { longer_session(case, found, gone, value) } else { Some(found) }
 }

@@ -1,12 +1,13 @@
-//! Too many members, or too few.
+//! Too many members, too few, or a slow one.
 
-use super::{Found, Needed, Setting, Situation};
+use super::{CAPACITY, Case, Found, Needed, Setting, rate};
 use crate::health::{Drain, IdleReason, Verdict};
-use crate::model::figures::{duration, plural};
+use crate::model::Name;
+use crate::model::figures::{and_more, duration, plural};
 
 /// Members that can never get a partition.
-pub(super) fn surplus_members(situation: &Situation<'_>) -> Option<Found> {
-    let idle = situation.members.iter().filter(|member| !member.idle_assumed).filter_map(|member| member.idle);
+pub(super) fn surplus_members(case: &Case<'_>) -> Option<Found> {
+    let idle = case.members.iter().filter(|member| !member.idle_assumed).filter_map(|member| member.idle);
     let (members, most, thing) = idle.into_iter().find_map(|idle| match idle {
         IdleReason::MoreMembersThanPartitions { members, partitions } => Some((members, partitions, "partition")),
         IdleReason::MoreMembersThanTasks { members, tasks } => Some((members, tasks, "task")),
@@ -19,22 +20,50 @@ pub(super) fn surplus_members(situation: &Situation<'_>) -> Option<Found> {
     Some(found.setting(Setting::at_least("partitions", &members).now(Some(most))))
 }
 
+/// A member with a backlog that is much slower than its peers.
+pub(super) fn slow_member(case: &Case<'_>) -> Option<Found> {
+    let slow = case.context.slow_member.filter(|_| is_behind(case))?;
+    let (who, label) = (case.context.identities.get(slow.member)?, case.label(Some(slow.member)));
+    let host = Name::new(who.host.raw().trim_start_matches('/'));
+    let text = format!(
+        "Check or replace {label} on {host}{}: it reads {}, the others {}{}.",
+        and_more(slow.also_slow),
+        rate(slow.capacity),
+        if slow.peer_measured { "" } else { "at least " },
+        rate(slow.peer_rate),
+    );
+    let found = Found::new(text).naming([&label]).figure("member", &who.id).figure("client_id", &who.client_id);
+    let mut found = found.figure("host", &host).figure("capacity", slow.capacity).figure("peer_rate", slow.peer_rate);
+    if let drain @ Drain::In(time) = case.context.drain_without_slow
+        && !matches!(case.drain, Drain::In(now) if now <= time)
+    {
+        found = found.adding(&format!("Without it, the lag drains in {drain}.")).figure("drain_without_ms", time);
+    }
+    Some(found.silencing(if slow.peers_keep_up { CAPACITY } else { &["skewed_lag"] }))
+}
+
+fn is_behind(case: &Case<'_>) -> bool {
+    matches!(case.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp)
+}
+
 /// A group that needs more members to get rid of its lag, or to do it in time.
-pub(super) fn more_members(situation: &Situation<'_>) -> Option<Found> {
-    let behind = matches!(situation.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp);
+pub(super) fn more_members(case: &Case<'_>) -> Option<Found> {
     let late = |drain: Drain| match drain {
         Drain::Never => true,
-        Drain::In(time) => time > situation.drain_within,
+        Drain::In(time) => time > case.drain_within,
         _ => false,
     };
-    let better = situation.plan.as_ref().filter(|plan| plan.gains).map(|plan| plan.drain);
-    if !behind || !late(situation.drain) || better.is_some_and(|drain| matches!(drain, Drain::In(_)) && !late(drain)) {
+    let better = case.plan.as_ref().filter(|plan| plan.gains).map(|plan| plan.drain);
+    if !is_behind(case)
+        || !late(case.drain)
+        || better.is_some_and(|drain| matches!(drain, Drain::In(_)) && !late(drain))
+    {
         return None;
     }
-    let Needed { to_fall, in_time, most } = situation.planner.needed(situation.drain_within)?;
-    let now = situation.members.len();
-    let within = duration(situation.drain_within);
-    let text = match (to_fall.filter(|_| situation.drain == Drain::Never), in_time) {
+    let Needed { to_fall, in_time, most } = case.planner.needed(case.drain_within)?;
+    let now = case.members.len();
+    let within = duration(case.drain_within);
+    let text = match (to_fall.filter(|_| case.drain == Drain::Never), in_time) {
         (Some(fall), Some(done)) if fall < done => {
             format!("{fall} members would shrink the lag, {done} would clear it within {within} (now {now}).")
         }
@@ -45,6 +74,12 @@ pub(super) fn more_members(situation: &Situation<'_>) -> Option<Found> {
                      clears it within {within}."
             )
         }
+        (None, None) if case.drain == Drain::Never => {
+            format!(
+                "Add partitions and members, or speed up the consumers: with {}, no number of members keeps up.",
+                plural(most, "partition")
+            )
+        }
         (None, None) => {
             format!(
                 "Speed up the consumers: even one for each of the {most} partitions would not clear the lag within \
@@ -53,7 +88,7 @@ pub(super) fn more_members(situation: &Situation<'_>) -> Option<Found> {
         }
     };
     let found = Found::new(text).figure("members", now).figure("most", most);
-    let found = found.figure("drain_within_ms", situation.drain_within);
+    let found = found.figure("drain_within_ms", case.drain_within);
     let found = to_fall.into_iter().fold(found, |found, fall| found.figure("to_fall", fall));
     Some(in_time.into_iter().fold(found, |found, done| found.figure("in_time", done)))
 }

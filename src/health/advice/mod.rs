@@ -3,7 +3,9 @@
 //! [`REMEDIES`] is the table. Each of the other files has one family of remedies: when they are given, and what they
 //! say. To add a remedy, write its function in the file of its family, a row in the table, and a row in docs/advice.md.
 
+mod absences;
 mod assignment;
+mod context;
 mod departures;
 mod members;
 mod offsets;
@@ -14,8 +16,11 @@ mod tests;
 
 use std::time::Duration;
 
+use crate::assign::client::Client;
 use crate::model::{Name, millis};
 
+use context::Case;
+pub(crate) use context::{Context, SlowMember};
 pub use situation::{Limit, Member, Needed, Partition, Plan, Planner, Retention, Situation};
 
 /// A kind of advice.
@@ -26,7 +31,7 @@ pub struct Remedy {
     /// The KIP or the page of Kafka's documentation that says so.
     pub source: &'static str,
     evidence: Evidence,
-    find: fn(&Situation<'_>) -> Option<Found>,
+    find: fn(&Case<'_>) -> Option<Found>,
 }
 
 /// What a remedy follows from, which decides how long the group must have been watched.
@@ -42,29 +47,38 @@ const fn remedy(
     name: &'static str,
     evidence: Evidence,
     source: &'static str,
-    find: fn(&Situation<'_>) -> Option<Found>,
+    find: fn(&Case<'_>) -> Option<Found>,
 ) -> Remedy {
     Remedy { name, source, evidence, find }
 }
 
 const CONSUMER_CONFIGS: &str = "Kafka documentation, Consumer Configs";
 
-/// Every remedy, the most urgent first.
+/// The share of a member's capacity that advice plans with. The rest is headroom for error and for more input.
+pub(crate) const USABLE_CAPACITY: f64 = 0.85;
+
+/// Remedies that assume that members work at full speed.
+const CAPACITY: &[&str] = &["slow_member", "hot_partition", "skewed_lag", "more_members"];
+/// Remedies that make departures cheaper, and do not end them.
+const CHURN: &[&str] = &["session_timeout", "restarts", "eager_protocol"];
+
+/// Every remedy: first what loses records, then causes before their symptoms. A remedy can silence later ones.
 pub const REMEDIES: &[Remedy] = &[
     remedy("no_leader", Evidence::Facts, "Kafka documentation, Unclean leader election", partitions::no_leader),
     remedy("retention", Evidence::Rates, "Kafka documentation, Topic Configs", partitions::retention),
-    remedy("stuck_record", Evidence::Rates, "Kafka documentation, Managing Consumer Groups", offsets::stuck_record),
+    remedy("slow_poll", Evidence::Facts, "KIP-62", departures::slow_poll),
+    remedy("stuck_record", Evidence::Facts, "Kafka documentation, Managing Consumer Groups", offsets::stuck_record),
     remedy("past_end", Evidence::Facts, CONSUMER_CONFIGS, offsets::past_end),
+    remedy("open_transaction", Evidence::Facts, "KIP-664", partitions::open_transaction),
+    remedy("slow_member", Evidence::Rates, "Kafka documentation, Consumer Groups", members::slow_member),
     remedy("hot_partition", Evidence::Rates, "Kafka documentation, Consumer Groups", partitions::hot_partition),
     remedy("skewed_lag", Evidence::Rates, "KAFKA-5337", assignment::skewed_lag),
     remedy("more_members", Evidence::Rates, "Kafka documentation, Consumer Groups", members::more_members),
-    remedy("slow_poll", Evidence::Facts, "KIP-62", departures::slow_poll),
     remedy("session_timeout", Evidence::Facts, "KIP-345", departures::session_timeout),
     remedy("restarts", Evidence::Facts, "KIP-345", departures::restarts),
     remedy("eager_protocol", Evidence::Facts, "KIP-429", assignment::eager_protocol),
     remedy("small_topics", Evidence::Facts, "Kafka documentation, RangeAssignor", assignment::small_topics),
     remedy("surplus_members", Evidence::Facts, "Kafka documentation, Consumer Groups", members::surplus_members),
-    remedy("open_transaction", Evidence::Facts, "KIP-664", partitions::open_transaction),
     remedy("commits_nothing", Evidence::Rates, CONSUMER_CONFIGS, offsets::commits_nothing),
     remedy("first_commit", Evidence::Rates, CONSUMER_CONFIGS, offsets::first_commit),
     remedy("not_subscribed", Evidence::Rates, "KIP-496", offsets::not_subscribed),
@@ -91,6 +105,11 @@ pub struct Found {
     names: Vec<Name>,
     pub figures: Vec<(&'static str, Figure)>,
     pub settings: Vec<Setting>,
+    command: Option<String>,
+    /// The later remedies that this one makes pointless.
+    silences: Vec<&'static str>,
+    /// It does not explain what is wrong now, so it comes last.
+    secondary: bool,
 }
 
 /// A figure in JSON. Durations are milliseconds, and their names end in `_ms`.
@@ -105,7 +124,7 @@ pub enum Figure {
 /// A setting that would help.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Setting {
-    /// Kafka's name for it.
+    /// The name in the group's client library if that is known, or else Kafka's.
     pub name: &'static str,
     /// The value that follows from the figures; `None` if they only show the direction.
     pub value: Option<String>,
@@ -115,19 +134,40 @@ pub struct Setting {
     pub now: Option<String>,
 }
 
-/// The advice for a group, the most urgent first.
+/// The advice for a group whose client is not known, the root cause first.
 pub fn advise(situation: &Situation<'_>) -> Vec<Advice> {
+    advise_in(situation, &Context::default())
+}
+
+/// The advice for a group, the root cause first.
+pub(crate) fn advise_in(situation: &Situation<'_>, context: &Context) -> Vec<Advice> {
+    let case = Case { situation, context, absences: absences::of(situation, context.client) };
     let watched = situation.is_watched();
-    let given = REMEDIES.iter().filter(|remedy| watched || remedy.evidence == Evidence::Facts);
+    let mut given: Vec<Advice> = Vec::new();
+    for remedy in REMEDIES.iter().filter(|remedy| watched || remedy.evidence == Evidence::Facts) {
+        if !given.iter().any(|advice| advice.found.silences.contains(&remedy.name)) {
+            given.extend((remedy.find)(&case).map(|found| Advice {
+                remedy: remedy.name,
+                source: remedy.source,
+                found,
+            }));
+        }
+    }
+    given.sort_by_key(|advice| advice.found.secondary);
     given
-        .filter_map(|remedy| {
-            let found = (remedy.find)(situation)?;
-            Some(Advice { remedy: remedy.name, source: remedy.source, found })
-        })
-        .collect()
 }
 
 impl Advice {
+    /// A command of Apache's tools that carries the advice out, quoted for a POSIX shell. lagtop never runs it.
+    pub fn command(&self) -> Option<&str> {
+        self.found.command.as_deref()
+    }
+
+    /// Whether it names a cause that no change of members or assignor cures.
+    pub(crate) fn rules_out_scaling(&self) -> bool {
+        self.remedy != "slow_member" && self.found.silences.contains(&"more_members")
+    }
+
     /// The advice in a sentence or two.
     pub fn text(&self) -> &str {
         &self.found.text
@@ -143,6 +183,20 @@ impl Advice {
 impl Found {
     fn new(text: String) -> Self {
         Self { text, ..Self::default() }
+    }
+
+    /// Appends a sentence.
+    fn adding(self, sentence: &str) -> Self {
+        Self { text: format!("{} {sentence}", self.text), ..self }
+    }
+
+    fn silencing(mut self, remedies: &[&'static str]) -> Self {
+        self.silences.extend(remedies);
+        self
+    }
+
+    fn command(self, command: Option<String>) -> Self {
+        Self { command, ..self }
     }
 
     /// Adds names that are in the text.
@@ -187,7 +241,9 @@ impl Setting {
 
     /// Whether its current value can be seen from outside.
     pub fn is_seen(&self) -> bool {
-        !UNSEEN.contains(&self.name)
+        let mut dialects = Client::DIALECTS.into_iter().map(Client::dialect);
+        !dialects
+            .any(|names| [names.poll_records, names.auto_commit, Some(names.offset_reset)].contains(&Some(self.name)))
     }
 }
 
@@ -247,6 +303,9 @@ fn longer_than(observed: Duration) -> Duration {
 }
 
 /// Records per second, such as `5.9k/s`.
-fn rate(per_second: f64) -> String {
+pub(super) fn rate(per_second: f64) -> String {
+    if (0.05..2.95).contains(&per_second) {
+        return format!("{per_second:.1}/s");
+    }
     format!("{}/s", crate::model::figures::count(per_second.max(0.0).round() as u64))
 }

@@ -2,25 +2,34 @@
 //!
 //! Advice that moves an offset says what is read again or never read.
 
-use super::{Found, Partition, Setting, Situation};
+use super::{CAPACITY, CHURN, Case, Found, Partition, Setting};
 use crate::health::PartitionLag;
 use crate::model::figures::{and_more, count};
 
-/// A consumer that is alive and does not get past an offset.
-pub(super) fn stuck_record(situation: &Situation<'_>) -> Option<Found> {
-    let (_, partition) = situation.finding("repeats").or_else(|| situation.finding("stuck"))?;
-    let (name, offset, label) = (partition.name(), partition.commit?, situation.label(partition.owner));
-    let text = format!(
-        "{label} does not get past offset {offset} of {name}. Check that record; a reset to {} would skip it.",
-        offset.saturating_add(1),
-    );
-    let found = Found::new(text).naming([&partition.topic, &label]).figure("topic", &partition.topic);
-    Some(found.figure("partition", partition.number).figure("offset", offset))
+/// A consumer that is alive and does not get past an offset, or successive owners that stop there.
+pub(super) fn stuck_record(case: &Case<'_>) -> Option<Found> {
+    let crashes = case.finding("crash_loop");
+    let (_, partition) = crashes.or_else(|| case.finding("repeats")).or_else(|| case.finding("stuck"))?;
+    let (name, offset, label) = (partition.name(), partition.commit?, case.label(partition.owner));
+    let who = if crashes.is_some() { "every owner stops at".to_owned() } else { format!("{label} does not get past") };
+    let found = Found::new(format!("Check the consumer's log: {who} offset {offset} of {name}."));
+    let found = found.naming([&partition.topic, &label]).figure("topic", &partition.topic);
+    let found =
+        found.figure("partition", partition.number).figure("offset", offset).silencing(CAPACITY).silencing(CHURN);
+    // A consumer commits whole batches, so the record that fails may be a later one.
+    let next = offset.saturating_add(1).to_string();
+    let found = found.adding(&format!("Only if the log blames that record, a reset to {next} would skip it."));
+    Some(found.command(reset_command(case, partition, &["--to-offset", &next])))
+}
+
+fn reset_command(case: &Case<'_>, partition: &Partition<'_>, target: &[&str]) -> Option<String> {
+    let topic = format!("{}:{}", partition.topic.raw(), partition.number);
+    case.group_command(&[&["--reset-offsets", "--topic", &topic], target, &["--execute"]].concat())
 }
 
 /// A commit past the end of the log.
-pub(super) fn past_end(situation: &Situation<'_>) -> Option<Found> {
-    let (finding, partition) = situation.finding("past_end")?;
+pub(super) fn past_end(case: &Case<'_>) -> Option<Found> {
+    let (finding, partition) = case.finding("past_end")?;
     let held = held(partition)?;
     let name = partition.name();
     let text = match held {
@@ -31,7 +40,8 @@ pub(super) fn past_end(situation: &Situation<'_>) -> Option<Found> {
         ),
     };
     let found = Found::new(text).naming([&partition.topic]).figure("partitions", finding.count);
-    Some(found.figure("held", held).setting(Setting::named("auto.offset.reset")))
+    let found = found.figure("held", held).command(reset_command(case, partition, &["--to-earliest"]));
+    Some(found.setting(Setting::named(case.context.client.dialect().offset_reset)))
 }
 
 /// Records in the log.
@@ -40,42 +50,46 @@ fn held(partition: &Partition<'_>) -> Option<u128> {
 }
 
 /// Members that read, as it seems, and commit nothing.
-pub(super) fn commits_nothing(situation: &Situation<'_>) -> Option<Found> {
-    let (finding, _) = situation.finding("commits_nothing")?;
-    let written: f64 = situation.partitions.iter().filter_map(|partition| partition.written).sum();
-    if situation.members.is_empty() || written <= 0.0 {
+pub(super) fn commits_nothing(case: &Case<'_>) -> Option<Found> {
+    let (finding, _) = case.finding("commits_nothing")?;
+    let written: f64 = case.partitions.iter().filter_map(|partition| partition.written).sum();
+    if case.members.is_empty() || written <= 0.0 {
         return None;
     }
-    let text = "Check enable.auto.commit: no member commits, so the group's progress is unknown.";
-    let found = Found::new(text.to_owned()).figure("partitions", finding.count);
-    Some(found.setting(Setting::is("enable.auto.commit", &true)))
+    let auto_commit = case.context.client.dialect().auto_commit;
+    let check = auto_commit.unwrap_or("how the application commits");
+    let mut found = Found::new(format!("Check {check}: no member commits, so the group's progress is unknown."));
+    found.settings.extend(auto_commit.map(|name| Setting::is(name, &true)));
+    Some(found.figure("partitions", finding.count))
 }
 
 /// Partitions with records and an owner, but without a commit.
-pub(super) fn first_commit(situation: &Situation<'_>) -> Option<Found> {
+pub(super) fn first_commit(case: &Case<'_>) -> Option<Found> {
     let waits = |partition: &&Partition<'_>| {
         let held = matches!(partition.lag, PartitionLag::NoCommit { held: Some(held) } if held > 0);
         held && partition.owner.is_some()
     };
-    let waiting: Vec<&Partition<'_>> = situation.partitions.iter().filter(waits).collect();
-    let first = waiting.first().filter(|_| waiting.len() < situation.partitions.len())?;
+    let waiting: Vec<&Partition<'_>> = case.partitions.iter().filter(waits).collect();
+    let first = waiting.first().filter(|_| waiting.len() < case.partitions.len())?;
     let records: u128 = waiting.iter().filter_map(|partition| held(partition)).sum();
+    let reset = case.context.client.dialect().offset_reset;
     let text = format!(
-        "auto.offset.reset decides where the consumer of {}{} starts: latest skips {} records, earliest reads them.",
+        "{reset} decides where the consumer of {}{} starts: latest skips {} records, earliest reads them.",
         first.name(),
         and_more(waiting.len() - 1),
         count(records),
     );
     let found = Found::new(text).naming([&first.topic]).figure("partitions", waiting.len()).figure("held", records);
-    Some(found.setting(Setting::named("auto.offset.reset")))
+    Some(found.setting(Setting::named(reset)))
 }
 
 /// Commits of a topic that no member subscribes to.
-pub(super) fn not_subscribed(situation: &Situation<'_>) -> Option<Found> {
-    let (finding, partition) = situation.finding("not_subscribed")?;
+pub(super) fn not_subscribed(case: &Case<'_>) -> Option<Found> {
+    let (finding, partition) = case.finding("not_subscribed")?;
     let text = format!(
         "If the group no longer needs {}, delete its offsets there. The group then forgets its progress.",
         partition.topic
     );
-    Some(Found::new(text).naming([&partition.topic]).figure("partitions", finding.count))
+    let command = case.group_command(&["--delete-offsets", "--topic", partition.topic.raw()]);
+    Some(Found::new(text).naming([&partition.topic]).figure("partitions", finding.count).command(command))
 }

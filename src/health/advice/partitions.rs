@@ -3,18 +3,20 @@
 
 use std::time::Duration;
 
-use super::{Found, Limit, Partition, Retention, Setting, Situation, longer_than, rate};
+use super::{CAPACITY, Case, Found, Limit, Partition, Retention, Setting, longer_than, rate};
 use crate::health::{Drain, Severity};
 use crate::model::figures::{count, duration};
 
-/// The least share of the group's lag that makes a partition hot.
-const HOT: f64 = 0.5;
+/// A hot partition receives this many times the mean of the group's other partitions.
+const HOT: f64 = 1.5;
+/// It also has at least this share of the lag.
+const HOT_LAG_SHARE: f64 = 0.2;
 /// The default of the broker's `transaction.max.timeout.ms`. A transaction that is open for longer hangs.
 const LONGEST_TRANSACTION: Duration = Duration::from_secs(900);
 
 /// Nobody can read a partition without a leader.
-pub(super) fn no_leader(situation: &Situation<'_>) -> Option<Found> {
-    let (finding, partition) = situation.finding("no_leader")?;
+pub(super) fn no_leader(case: &Case<'_>) -> Option<Found> {
+    let (finding, partition) = case.finding("no_leader")?;
     let name = partition.name();
     let text = format!(
         "Bring back a broker with an in-sync replica of {name}. An unclean leader election would lose records."
@@ -23,40 +25,44 @@ pub(super) fn no_leader(situation: &Situation<'_>) -> Option<Found> {
     Some(found.setting(Setting::is("unclean.leader.election.enable", &true)))
 }
 
-/// A partition that has most of the lag and receives more than its consumer can read.
-pub(super) fn hot_partition(situation: &Situation<'_>) -> Option<Found> {
-    let totals = situation.totals;
-    if situation.judgement.severity > Severity::Warn || totals.lag == 0 || totals.at_least() || totals.at_most() {
+/// A partition that receives much more than the others, and more than its consumer can read.
+pub(super) fn hot_partition(case: &Case<'_>) -> Option<Found> {
+    let totals = case.totals;
+    if case.judgement.severity > Severity::Warn || totals.lag == 0 || totals.at_least() || totals.at_most() {
         return None;
     }
-    let hot = situation.partitions.iter().max_by_key(|partition| partition.lag.readable())?;
+    // If the consumer could keep up with a partition alone, another assignment may help.
+    let overloaded = case.partitions.iter().filter_map(|partition| {
+        let (written, capacity) = (partition.written?, case.members.get(partition.owner?)?.capacity?);
+        (written > capacity && capacity > 0.0).then_some((partition, written, capacity))
+    });
+    let (hot, written, capacity) = overloaded.max_by_key(|(partition, ..)| partition.lag.readable())?;
     let share = hot.lag.readable()? as f64 / totals.lag as f64;
-    let (written, capacity) = (hot.written?, situation.members.get(hot.owner?)?.capacity?);
-    // If the consumer could keep up with this partition alone, another assignment may help.
-    if share < HOT || written <= capacity || capacity <= 0.0 || situation.partitions.len() < 2 {
+    let others = case.partitions.iter().filter_map(|partition| partition.written).sum::<f64>() - written;
+    if share < HOT_LAG_SHARE || written * (case.partitions.len() - 1) as f64 <= HOT * others {
         return None;
     }
-    let spread = (written / capacity).floor() as usize + 1;
+    let spread = (written / (capacity * super::USABLE_CAPACITY)).ceil() as usize;
     let name = hot.name();
     let text = format!(
-        "No assignment helps: {name} has {:.0} % of the lag and receives {}; its consumer's peak is {}. Spread its keys \
+        "No assignment helps: {name} has {:.0} % of the lag and receives {}; its consumer reads {}. Spread its keys \
          over {spread} partitions.",
         share * 100.0,
         rate(written),
         rate(capacity),
     );
     let found = Found::new(text).naming([&hot.topic]).figure("topic", &hot.topic);
-    let found = found.figure("partition", hot.number).figure("share_of_lag", share);
+    let found = found.figure("partition", hot.number).figure("share_of_lag", share).silencing(CAPACITY);
     Some(found.figure("written", written).figure("capacity", capacity).figure("spread_over", spread))
 }
 
 /// A partition whose unread records retention deletes, or will soon.
-pub(super) fn retention(situation: &Situation<'_>) -> Option<Found> {
-    let near = situation.finding("near_loss");
-    let (_, partition) = near.or_else(|| situation.finding("lost"))?;
+pub(super) fn retention(case: &Case<'_>) -> Option<Found> {
+    let near = case.finding("near_loss");
+    let (_, partition) = near.or_else(|| case.finding("lost"))?;
     let name = partition.name();
     let consumed = partition.consumed.unwrap_or(0.0);
-    let limits = limits(partition, situation.drain);
+    let limits = limits(partition, case.drain);
     let raised: Vec<&str> = limits.iter().map(|(words, _)| words.as_str()).collect();
     let raised = raised.join(" and ");
     let time = near.and(partition.time_to_loss);
@@ -127,19 +133,30 @@ fn round(value: f64) -> u64 {
 }
 
 /// A transaction that has been open for long. Consumers that read committed records cannot go past it.
-pub(super) fn open_transaction(situation: &Situation<'_>) -> Option<Found> {
-    let (finding, partition) = situation.finding("open_transaction")?;
+pub(super) fn open_transaction(case: &Case<'_>) -> Option<Found> {
+    let (finding, partition) = case.finding("open_transaction")?;
     let (open_for, offset) = (partition.open_for.at_least()?, partition.stable?);
     if finding.severity == Severity::Ok {
         return None;
     }
     let name = partition.name();
-    let text = if open_for > LONGEST_TRANSACTION {
-        format!("A transaction on {name} hangs. To end it: kafka-transactions.sh abort --start-offset {offset}.")
+    let (number, start) = (partition.number.to_string(), offset.to_string());
+    let place = ["--topic", partition.topic.raw(), "--partition", &number];
+    let (text, arguments) = if open_for > LONGEST_TRANSACTION {
+        let arguments = [&["abort"], &place[..], &["--start-offset", &start]].concat();
+        (format!("Abort the transaction that hangs at offset {offset} of {name}"), arguments)
     } else {
-        format!("To find the producer that blocks {name} at offset {offset}: kafka-transactions.sh describe-producers.")
+        (
+            format!("Find the producer that blocks {name} at offset {offset}"),
+            [&["describe-producers"], &place[..]].concat(),
+        )
     };
-    let found = Found::new(text).naming([&partition.topic]).figure("topic", &partition.topic);
+    let command = case.command("kafka-transactions.sh", &arguments);
+    // No name is shortened and no full stop follows, so that the command can be copied.
+    let text = command.as_ref().map_or_else(|| format!("{text}."), |command| format!("{text}: {command}"));
+    let blocks = partition.commit.is_none_or(|commit| commit <= offset) && finding.severity <= Severity::Warn;
+    let found = Found { secondary: !blocks, ..Found::new(text) }.silencing(if blocks { CAPACITY } else { &[] });
+    let found = found.command(command).figure("topic", &partition.topic);
     let found = found.figure("partition", partition.number).figure("open_ms", open_for);
     let found = found.figure("start_offset", offset);
     Some(found.setting(Setting::named("transaction.timeout.ms")))

@@ -35,7 +35,7 @@ pub struct Member {
     pub idle: Option<IdleReason>,
     /// Whether that assumes that all members subscribe to the same topics.
     pub idle_assumed: bool,
-    /// Its highest rate seen while it had a backlog, in records per second.
+    /// Its throughput while it had a backlog, in records per second.
     pub capacity: Option<f64>,
 }
 
@@ -93,7 +93,7 @@ impl Limit {
     }
 }
 
-/// The assignment that is shown beside the current one.
+/// The best other assignment that the group can have.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Plan {
     pub assignor: Assignor,

@@ -38,6 +38,7 @@ struct Scene {
     plan: Option<Plan>,
     nearest: Option<(&'static str, &'static str, Assignor, u128)>,
     needed: Option<Needed>,
+    context: Context,
 }
 
 impl Planner for Scene {
@@ -78,6 +79,12 @@ impl Scene {
             plan: None,
             nearest: None,
             needed: None,
+            context: Context {
+                group: "my group".into(),
+                bootstrap: Some("b:9092".into()),
+                client: Client::Java,
+                ..Context::default()
+            },
         }
     }
 
@@ -107,7 +114,7 @@ impl Scene {
         let totals: LagTotals = lags.iter().collect();
         let watched =
             |partition: &Partition<'static>| Partition { judgement: Some(&self.of_partitions), ..partition.clone() };
-        advise(&Situation {
+        let situation = Situation {
             kind: &self.kind,
             assignor: self.assignor.as_ref(),
             judgement: &self.judgement,
@@ -120,7 +127,12 @@ impl Scene {
             drain_within: seconds(1800),
             plan: self.plan.clone(),
             planner: self,
-        })
+        };
+        advise_in(&situation, &self.context)
+    }
+
+    fn remedies(&self) -> Vec<&'static str> {
+        self.advice().iter().map(|advice| advice.remedy).collect()
     }
 
     /// The text of this remedy, if it is given. Its figures, settings and source must be in docs/advice.md.
@@ -128,7 +140,8 @@ impl Scene {
     fn says(&self, remedy: &str) -> Option<String> {
         let given = self.advice().into_iter().find(|advice| advice.remedy == remedy)?;
         let row = row(remedy);
-        let named = given.found.settings.iter().map(|setting| setting.name);
+        let named =
+            given.found.settings.iter().map(|setting| setting.name).filter(|_| self.context.client == Client::Java);
         for name in given.found.figures.iter().map(|(name, _)| *name).chain(named) {
             assert!(row.contains(&format!("`{name}`")), "{name} is not in the row of {remedy}: {row}");
         }
@@ -158,6 +171,7 @@ fn the_documentation_has_the_table() {
         assert!(row.contains(by) && row.contains(remedy.source), "{row}");
     }
     for setting in UNSEEN {
+        assert!(!Setting::named(setting).is_seen());
         assert!(DOCS.contains(&format!("`{setting}`")), "{setting}");
     }
 }

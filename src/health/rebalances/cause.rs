@@ -309,8 +309,8 @@ impl DepartureEvidence {
         // The last commit may come after the last heartbeat, or up to an auto-commit interval before it.
         let earliest = |timeout: Duration| if self.held_up { timeout } else { earliest_end(timeout) };
         let session = self.session_timeout.map(|timeout| (earliest(timeout), timeout + SLACK.max(timeout / 2)));
-        // A member makes its last commit no later than in its last poll.
-        let poll = self.rebalance_timeout.map(|timeout| (timeout / 20 * 19, timeout + SLACK.max(timeout / 2)));
+        // A member makes its last commit in its last poll or, with librdkafka, a little later.
+        let poll = self.rebalance_timeout.map(|timeout| (timeout / 10 * 9, timeout + SLACK.max(timeout / 2)));
         let too_soon = |range: (Duration, Duration)| quiet < range.0;
         if quiet <= RIGHT_BEFORE && self.was_alive() && poll.is_none_or(too_soon) {
             return DepartureCause::Left;

@@ -60,7 +60,8 @@ impl fmt::Display for Storm {
 pub struct Frequency {
     pub per_5min: usize,
     pub per_hour: usize,
-    /// The number of rebalances within the window of a storm, if they make one.
+    /// The number of rebalances within the window of a storm, if they make one. The second round of a cooperative
+    /// rebalance does not count.
     pub storm: Option<usize>,
     /// Classic: the rounds of the last hour that never synced.
     pub missed_per_hour: u32,
@@ -88,11 +89,11 @@ impl Frequency {
         let hour_ago = now.minus(HOUR);
         let span = now.since(since.max(hour_ago));
         let mut busy = Duration::ZERO;
-        let mut count = |began: Wall, ended: Wall| {
+        let mut count = |began: Wall, ended: Wall, follow_up: bool| {
             let age = now.since(began);
             frequency.per_5min += usize::from(age < FIVE_MINUTES);
             frequency.per_hour += usize::from(age < HOUR);
-            within_storm += usize::from(age < storm.window);
+            within_storm += usize::from(age < storm.window && !follow_up);
             busy += ended.min(now).since(began.max(hour_ago));
             let back = now.0.div_euclid(SLOT) - began.0.div_euclid(SLOT);
             if let Some(slot) = usize::try_from(back).ok().and_then(|back| (SLOTS - 1).checked_sub(back)) {
@@ -100,15 +101,19 @@ impl Frequency {
             }
         };
         let (mut missed, mut at_least) = (0, false);
+        let mut newest: Option<&Rebalance> = None;
         for rebalance in list {
-            count(rebalance.began, rebalance.ended);
+            count(rebalance.began, rebalance.ended, rebalance.is_second_round() && rebalance.causes.len() == 1);
+            newest = newest.filter(|newest| newest.ended > rebalance.ended).or(Some(rebalance));
             if rebalance.ended > hour_ago {
                 missed += rebalance.missed;
                 at_least |= rebalance.took.is_lower_bound();
             }
         }
         if let Some(began) = ongoing {
-            count(began.min(now), now);
+            // Partitions that the last round took away are about to be assigned.
+            let moves = newest.filter(|newest| !newest.emptied).and_then(|newest| newest.moves.as_ref());
+            count(began.min(now), now, moves.is_some_and(|moves| moves.dropped > 0));
         }
         frequency.storm = (within_storm >= storm.count).then_some(within_storm);
         (frequency.missed_per_hour, frequency.not_stable_at_least) = (missed, at_least);

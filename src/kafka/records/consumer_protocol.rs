@@ -46,7 +46,12 @@ impl Subscription {
         Ok(Self {
             topics: Field::read(&mut r)?,
             user_data: Field::read(&mut r)?,
-            owned_partitions: if version >= 1 { Field::read(&mut r)? } else { Vec::new() },
+            // kafka-go says version 1, and ends after the user data.
+            owned_partitions: if version > 1 || (version == 1 && r.remaining() > 0) {
+                Field::read(&mut r)?
+            } else {
+                Vec::new()
+            },
             generation_id: if version >= 2 { Field::read(&mut r)? } else { None },
             rack_id: if version >= 3 { Field::read(&mut r)? } else { None },
         })
@@ -132,6 +137,13 @@ mod tests {
         let read = StickyUserData::decode(&v1);
         assert_eq!(read, Ok(StickyUserData { owned_partitions: owned, generation: Some(18) }));
         assert!(StickyUserData::decode(&v0[..15]).is_err());
+    }
+
+    #[test]
+    fn a_subscription_of_kafka_go_ends_after_the_user_data() {
+        let bytes = b"\0\x01\0\0\0\x02\0\x02wa\0\x02wb\xff\xff\xff\xff";
+        assert_eq!(Subscription::decode(bytes).map(|read| read.topics), Ok(vec!["wa".into(), "wb".into()]));
+        assert!(Subscription::decode(&[&bytes[..], &[0, 0]].concat()).is_err());
     }
 
     #[test]

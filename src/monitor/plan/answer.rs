@@ -121,11 +121,13 @@ impl Basis {
         let mut drains = DrainView::of(&forecast, rebalance, ahead);
         drains.last = drains.last.and_then(place);
         let pauses = self.pauses(question.assignor, moves.count());
+        let doubt = self.approximation(question.assignor).map(|why| format!("approximate: {why}"));
         let plan = PlanView {
+            approximate: doubt.is_some(),
             assignor: question.assignor,
             question: question.clone(),
             if_used: self.unknown_assignor().is_some(),
-            notes: self.notes(question.assignor, &asked, &metrics, pauses),
+            notes: doubt.into_iter().chain(self.notes(question.assignor, &asked, &metrics, pauses)).collect(),
             pauses,
             fit: self.fit(question.assignor),
             hash_order: question.assignor.depends_on_hash_order(),
@@ -145,7 +147,8 @@ impl Basis {
         match self.protocol {
             Some(protocol) if !assignor.protocols().contains(&protocol) => Fit::NotThisProtocol,
             None => Fit::NotThisProtocol,
-            Some(_) if assignor.is_built_in() => Fit::BuiltIn,
+            Some(_) if assignor == Assignor::Simple => Fit::BuiltIn,
+            Some(_) if assignor.is_built_in() && self.client().setting(assignor).is_some() => Fit::BuiltIn,
             Some(_) => Fit::OwnClass,
         }
     }

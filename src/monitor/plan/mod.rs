@@ -8,16 +8,19 @@ mod answer;
 mod basis;
 mod lazy;
 mod needed;
+mod options;
 mod pauses;
+mod slow_member;
 pub mod view;
 mod ways;
 mod what_if;
 
 use std::time::Duration;
 
+use crate::assign::client::Client;
 use crate::assign::what_if::WhatIfError;
 use crate::assign::{AssignError, Assignor, GroupInput, Protocol, TopicPartition};
-use crate::health::{Forecast, Outlook, Pace};
+use crate::health::{Forecast, NoDrain, Outlook, Pace};
 use crate::model::Name;
 use view::DrainView;
 
@@ -25,6 +28,7 @@ pub use crate::health::Reset;
 pub use answer::{Answer, Answered};
 pub use basis::{Facts, rounded};
 pub use lazy::LazyPlan;
+pub(crate) use options::{Change, PlanOption, is_worthwhile};
 pub use what_if::what_if;
 
 /// The input of a plan.
@@ -91,6 +95,21 @@ impl Basis {
     /// plan.
     pub fn assigns_tasks(&self) -> bool {
         self.protocol == Some(Protocol::Classic) && self.assignor.as_ref().is_some_and(|name| name.raw() == "stream")
+    }
+
+    /// The group's assignor, if lagtop knows it.
+    fn own_assignor(&self) -> Option<Assignor> {
+        Assignor::of_group(self.protocol?, self.assignor.as_ref()?.raw())
+    }
+
+    /// The client library, as far as the member ids reveal it.
+    pub(crate) fn client(&self) -> Client {
+        Client::of_group(self.input.members.iter().map(|member| &member.id), self.assignor.as_ref())
+    }
+
+    /// Whether consumers have stopped or are stuck, which no assignment cures.
+    fn is_blocked(&self) -> bool {
+        matches!(self.pace.none, Some(NoDrain::Stopped | NoDrain::Stalled))
     }
 
     /// The group's assignor, if lagtop does not know what it does.

@@ -5,12 +5,35 @@ use std::time::Duration;
 use super::{Basis, Question};
 use crate::assign::Assignor;
 use crate::health::Drain;
-use crate::health::advice::Needed;
+use crate::health::advice::{Needed, USABLE_CAPACITY};
 
 impl Basis {
     /// The numbers of members that would be enough, if the group's own assignor deals them their partitions. `None` if
     /// the rates or the capacities of its members are not known.
+    ///
+    /// The numbers leave headroom, unless the partitions allow no number that does.
     pub fn needed(&self, within: Duration) -> Option<Needed> {
+        if self.assigns_tasks() {
+            // Like range, a task keeps partitions with the same number together.
+            let by_range = Self { assignor: Some(Assignor::Range.name().into()), ..self.clone() };
+            return by_range.needed(within).filter(|needed| needed.to_fall.is_some());
+        }
+        let cautious = self.with_headroom().needed_at_capacity(within)?;
+        if cautious.in_time.is_some() {
+            return Some(cautious);
+        }
+        let Needed { to_fall, in_time, most } = self.needed_at_capacity(within)?;
+        Some(Needed { to_fall: cautious.to_fall.or(to_fall.and(Some(most))), in_time: in_time.and(Some(most)), most })
+    }
+
+    /// The same group with only the capacity that advice plans with.
+    pub(super) fn with_headroom(&self) -> Self {
+        let mut cautious = self.clone();
+        cautious.pace.capacity.values_mut().for_each(|capacity| *capacity *= USABLE_CAPACITY);
+        cautious
+    }
+
+    fn needed_at_capacity(&self, within: Duration) -> Option<Needed> {
         let capacity = self.pace.typical().filter(|capacity| *capacity > 0.0 && self.pace.none.is_none())?;
         let written: f64 = self.pace.written.iter().flatten().copied().sum::<Option<f64>>()?;
         let backlog: u128 = self.pace.backlog.iter().flatten().map(|backlog| u128::from(*backlog)).sum();
@@ -51,9 +74,12 @@ impl Basis {
 
     /// When the lag would be gone with this many members.
     fn drain_with(&self, members: usize) -> Option<Drain> {
-        let own = self.protocol.zip(self.assignor.as_ref());
-        let assignor = own.and_then(|(protocol, name)| Assignor::of_group(protocol, name.raw())).unwrap_or_default();
+        self.drain(&self.question_for(members)?).ok()
+    }
+
+    /// The question for this many members in all, under the group's own assignor.
+    pub(super) fn question_for(&self, members: usize) -> Option<Question> {
         let more = i32::try_from(members.checked_sub(self.input.members.len())?).ok()?;
-        self.drain(&Question { members: more, ..Question::of(assignor) }).ok()
+        Some(Question { members: more, ..Question::of(self.own_assignor().unwrap_or_default()) })
     }
 }

@@ -240,3 +240,48 @@ fn a_plan_says_what_pauses_on_the_way() {
     assert_eq!(pauses(Protocol::Classic, "mine", by_lag), None, "lagtop does not know how it works");
     assert_eq!(pauses(Protocol::Classic, "range", Assignor::Range), None, "nothing moves");
 }
+
+fn changes(basis: &Basis, client: Client) -> Vec<Change> {
+    basis.options(client, Duration::from_secs(1800)).into_iter().map(|option| option.change).collect()
+}
+
+#[test]
+fn options_are_what_the_client_and_the_protocol_have() {
+    let [lag_based, round_robin] = [Assignor::LagBased, Assignor::RoundRobin].map(Change::Assignor);
+    let classic = basis(Protocol::Classic);
+    assert_eq!(changes(&classic, Client::Java), [lag_based, round_robin.clone()]);
+    assert_eq!(changes(&classic, Client::Librdkafka), [round_robin]);
+    assert_eq!(changes(&classic, Client::KafkaGo), []);
+    assert_eq!(changes(&basis(Protocol::Consumer), Client::Java), []);
+}
+
+#[test]
+fn a_member_count_has_headroom() {
+    let mut basis = basis(Protocol::Classic);
+    basis.input.members.truncate(2);
+    // Three members would get 11.8 records a second each, and can read 12.
+    basis.pace.written = vec![vec![Some(5.9); 6]];
+    assert_eq!(basis.needed(Duration::from_secs(86_400)).unwrap().to_fall, Some(6));
+}
+
+#[test]
+fn a_slow_member_is_stopped_only_if_the_others_have_room() {
+    let mut basis = basis(Protocol::Classic);
+    let mut with = |capacities: [f64; 3]| {
+        basis.pace.capacity = ["m0", "m1", "m2"].map(Name::new).into_iter().zip(capacities).collect();
+        changes(&basis, Client::Java)
+    };
+    let (replace, stop) = (Change::Replace("m0".into()), Change::Without("m0".into()));
+    assert!(!with([10.0, 12.0, 12.0]).contains(&replace));
+    assert_eq!(with([1.0, 12.0, 12.0]), [replace.clone(), stop]);
+    assert_eq!(with([1.0, 3.0, 3.0]), [replace]);
+}
+
+#[test]
+fn a_what_if_is_approximate_if_the_current_assignment_is_not_reproduced() {
+    let mut basis = basis(Protocol::Classic);
+    let approximate = |basis: &Basis, assignor| basis.answer(&asked(assignor)).unwrap().plan.approximate;
+    assert!(!approximate(&basis, Assignor::Range));
+    basis.assignor = Some("roundrobin".into());
+    assert!(approximate(&basis, Assignor::Range) && !approximate(&basis, Assignor::LagBalanced));
+}

@@ -35,6 +35,8 @@ pub struct PlanView {
     /// lagtop does not know the group's own assignor. This is the plan that the group would have if it used
     /// [`Self::assignor`].
     pub if_used: bool,
+    /// The group's client may assign differently than lagtop predicts. A note says why.
+    pub approximate: bool,
     /// Which partitions pause on the way to it; `None` if nothing moves, or if that is not known.
     pub pauses: Option<Pauses>,
     /// Notes for the user.
@@ -121,14 +123,14 @@ impl Fit {
 }
 
 impl DrainView {
-    /// Why the drain time is never or unknown, such as `m3 receives more than its peak rate`. `called` names a member.
+    /// Why the drain time is never or unknown, such as `m3 receives more than its capacity`. `called` names a member.
     pub fn why(&self, called: impl Fn(usize) -> String) -> Option<String> {
         let last = self.last.map(called);
         match (self.group.drain, last) {
             (Drain::Never, Some(member)) if self.group.assumed => {
-                Some(format!("{member} receives more than similar members ever consumed"))
+                Some(format!("{member} receives more than similar members can consume"))
             }
-            (Drain::Never, Some(member)) => Some(format!("{member} receives more than its peak rate")),
+            (Drain::Never, Some(member)) => Some(format!("{member} receives more than its capacity")),
             (Drain::Unknown, _) if self.measured == 0 => Some("no member had a backlog for long enough".into()),
             (Drain::Unknown, Some(member)) => Some(format!("how much {member} receives is unknown")),
             (Drain::Unknown, None) => Some("a partition with lag is unassigned".into()),

@@ -3,7 +3,7 @@
 use super::view::{PlanView, Way};
 use super::{Basis, Question};
 use crate::assign::metrics::Metrics;
-use crate::assign::{Assignor, GroupInput, Protocol};
+use crate::assign::{Assignment, Assignor, GroupInput, Protocol};
 
 impl Basis {
     /// How to get the plan, or come close to it, with a built-in assignor. `None` if none is better than the current
@@ -16,8 +16,9 @@ impl Basis {
         let question = &plan.question;
         let candidates = Assignor::ALL.into_iter().filter(|assignor| assignor.is_built_in());
         let usable = candidates.filter(|assignor| self.protocol.is_some_and(|p| assignor.protocols().contains(&p)));
+        let client = self.client();
         let way = |assignor: Assignor| {
-            let (property, value) = assignor.setting()?;
+            let (property, value) = client.setting(assignor).filter(|_| assignor.is_built_in())?;
             let asked = Question { assignor, max_moves: None, ..question.clone() };
             let built_in = self.answer(&asked).ok()?.plan;
             let exact = assignor == question.assignor;
@@ -33,13 +34,37 @@ impl Basis {
             return Some(own);
         }
         let key = |way: &Way| (!way.same, way.largest_lag, way.moves, way.assignor.depends_on_hash_order());
-        let nearest = usable.filter_map(way).min_by_key(key)?;
+        let nearest = usable.filter(|assignor| !client.differs(*assignor)).filter_map(way).min_by_key(key)?;
         let current = self.current();
         let now = Metrics::of(&self.input, &current).largest_lag;
         // The lag of unassigned partitions is in no member's total. Such an assignment cannot be compared with the
         // plan.
         let complete = current.len() >= plan.metrics.loads.iter().map(|load| load.partitions as usize).sum();
         (nearest.same || !complete || nearest.largest_lag < now).then_some(nearest)
+    }
+
+    /// Why the group's client may assign differently than lagtop's copy of Java's assignor.
+    pub(super) fn approximation(&self, assignor: Assignor) -> Option<String> {
+        if self.protocol != Some(Protocol::Classic)
+            || !assignor.is_built_in()
+            || assignor.protocols() != [Protocol::Classic]
+        {
+            return None;
+        }
+        let client = self.client();
+        if client.differs(assignor) {
+            return Some(format!("{} does not assign like Java's {assignor}, which lagtop computes", client.name()));
+        }
+        // Clients may order their members differently. That gives the same sets of partitions.
+        let sets = |mut assignment: Assignment| {
+            assignment.members.iter_mut().for_each(|partitions| partitions.sort_unstable());
+            assignment.members.sort_unstable();
+            assignment.members
+        };
+        let own = self.own_assignor().filter(|own| own.is_built_in())?;
+        let (current, predicted) = (self.current(), own.assign(&self.input).ok()?);
+        (current.len() == predicted.len() && sets(current) != sets(predicted))
+            .then(|| format!("lagtop's {own} does not reproduce the group's current assignment"))
     }
 }
 

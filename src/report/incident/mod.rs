@@ -12,6 +12,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::health::lag_rise::LagRise;
 use crate::health::rebalances::Rebalance;
 use crate::health::{Judgement, Severity};
 use crate::model::{At, Name, Wall};
@@ -47,6 +48,8 @@ pub struct Incident {
 struct Story {
     id: Name,
     lag: Curve,
+    /// The largest rise of its lag, as it was last explained.
+    rise: Option<LagRise>,
     /// Its verdicts, oldest first.
     spans: Vec<Span>,
     /// Since when its past is known from before the first view, and the verdict that has held since then.
@@ -77,7 +80,7 @@ impl Story {
         let moment = Moment { at, group: Arc::clone(group) };
         let (first, worst, last) = (moment.clone(), moment.clone(), moment);
         let (lag, spans) = (Curve::default(), Vec::new());
-        Self { id: group.id.clone(), lag, spans, lived_since: None, standing: None, first, worst, last }
+        Self { id: group.id.clone(), lag, rise: None, spans, lived_since: None, standing: None, first, worst, last }
     }
 
     fn look(&mut self, monitor: &Monitor, at: At, group: &Arc<GroupView>) {
@@ -93,6 +96,14 @@ impl Story {
         }
         let lag = group.totals.behind().map(|lag| u64::try_from(lag).unwrap_or(u64::MAX));
         self.lag.push(at, lag);
+        if let Some(rise) = &group.lag_rise
+            && self
+                .rise
+                .as_ref()
+                .is_none_or(|known| rise.records >= known.records || rise.began < known.began.plus(known.lasted))
+        {
+            self.rise = Some(rise.clone());
+        }
         self.last = Moment { at, group: Arc::clone(group) };
         if self.last.weight() > self.worst.weight() {
             self.worst = self.last.clone();

@@ -81,7 +81,7 @@ impl Incident {
         all.collect::<Vec<_>>().join(", ")
     }
 
-    /// What happened to a group, in up to three sentences.
+    /// What happened to a group, in a few sentences.
     pub(super) fn sentence(&self, story: &Story) -> Item {
         let first = story.spans.iter().find(|span| span.severity <= Severity::Warn).map(|span| span.at.max(self.from));
         let end = story.last.group.judgement.verdict;
@@ -96,6 +96,9 @@ impl Incident {
             let end = story.last.group.totals.behind().map_or_else(|| "unknown".to_owned(), count);
             // Writing to a string cannot fail.
             let _ = write!(says, " Its lag peaked at {} at {}, and was {end} at the end.", count(most), self.time(at));
+        }
+        if let Some(rise) = &story.rise {
+            let _ = write!(says, " {}", rise.describe(&self.look.zone, Some(self.wall(self.last.now))));
         }
         match self.rebalances(story).as_slice() {
             [] => {}

@@ -1,9 +1,13 @@
-//! Advice as JSON. docs/advice.md lists the remedies with their figures.
+//! Advice, and why the lag rose, as JSON. docs/advice.md lists the remedies with their figures.
 
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
 use crate::health::advice::{Advice, Figure, Setting};
+use crate::health::lag_rise::LagRise;
+use crate::model::calendar::rfc3339;
+use crate::model::millis;
+use crate::monitor::plan::rounded;
 
 #[derive(Debug, Serialize)]
 pub(super) struct AdviceRow {
@@ -11,6 +15,7 @@ pub(super) struct AdviceRow {
     /// In words.
     text: String,
     settings: Vec<SettingRow>,
+    command: Option<String>,
     source: &'static str,
     /// The figures that it follows from, by name.
     #[serde(flatten)]
@@ -34,7 +39,7 @@ pub(super) fn row(advice: &Advice) -> AdviceRow {
     let figure = |(name, figure): &(&'static str, Figure)| {
         let value = match figure {
             Figure::Count(count) => super::reasons::number(*count),
-            Figure::Rate(rate) => json!((rate * 1000.0).round() / 1000.0),
+            Figure::Rate(rate) => json!(rounded(*rate)),
             Figure::Name(name) => json!(name),
         };
         ((*name).to_owned(), value)
@@ -43,6 +48,7 @@ pub(super) fn row(advice: &Advice) -> AdviceRow {
         remedy: advice.remedy,
         text: advice.text().to_owned(),
         settings: advice.found.settings.iter().map(setting).collect(),
+        command: advice.command().map(str::to_owned),
         source: advice.source,
         figures: advice.found.figures.iter().map(figure).collect(),
     }
@@ -51,4 +57,37 @@ pub(super) fn row(advice: &Advice) -> AdviceRow {
 fn setting(setting: &Setting) -> SettingRow {
     let Setting { name, value, at_least, now } = setting;
     SettingRow { setting: name, value: value.clone(), at_least: *at_least, now: now.clone(), seen: setting.is_seen() }
+}
+
+/// Rates are records per second.
+#[derive(Debug, Serialize)]
+pub(super) struct LagRiseRow {
+    cause: &'static str,
+    text: String,
+    began: Option<String>,
+    lasted_ms: u64,
+    records: u64,
+    input_before: Option<f64>,
+    output_before: Option<f64>,
+    input: f64,
+    output: f64,
+    event: Option<String>,
+    event_at: Option<String>,
+}
+
+pub(super) fn lag_rise(rise: &LagRise) -> LagRiseRow {
+    let (event_at, event) = rise.event.clone().unzip();
+    LagRiseRow {
+        cause: rise.cause.name(),
+        text: rise.describe_with(|wall| rfc3339(wall).unwrap_or_default()),
+        began: rfc3339(rise.began),
+        lasted_ms: millis(rise.lasted),
+        records: rise.records,
+        input_before: rise.before.map(|flow| rounded(flow.input)),
+        output_before: rise.before.map(|flow| rounded(flow.output)),
+        input: rounded(rise.during.input),
+        output: rounded(rise.during.output),
+        event,
+        event_at: event_at.and_then(rfc3339),
+    }
 }

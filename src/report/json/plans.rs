@@ -83,6 +83,7 @@ pub struct Plan {
     hash_order: bool,
     /// lagtop does not know the group's own assignor. This is the plan that the group would have if it used `assignor`.
     if_used: bool,
+    approximate: bool,
     pauses: Option<PausesRow>,
     notes: Vec<String>,
     assumptions: Vec<String>,
@@ -207,6 +208,7 @@ pub fn plan(plan: &PlanView) -> Plan {
         },
         hash_order: plan.hash_order,
         if_used: plan.if_used,
+        approximate: plan.approximate,
         pauses: plan.pauses.map(|pauses| PausesRow {
             partitions: pauses.partitions,
             of: pauses.of,

@@ -4,8 +4,9 @@ use serde::Serialize;
 
 use super::input::{Input, Saved};
 use super::{Moved, PlanReport};
+use crate::assign::client::Client;
 use crate::model::Name;
-use crate::monitor::plan::Question;
+use crate::monitor::plan::{Change, PlanOption, Question};
 use crate::report::hash::GroupRow;
 use crate::report::json::plans::{self, DrainRow, GroupDrainRow, Judged, Plan, WayRow};
 
@@ -20,6 +21,7 @@ pub(super) struct Report<'a> {
     plan: Plan,
     moves: Vec<Move<'a>>,
     way: Option<WayRow>,
+    options: Vec<OptionRow<'a>>,
     /// With more partitions: what the group does by itself once they are there.
     by_itself: Option<GroupRow>,
     input: Input,
@@ -102,7 +104,44 @@ pub(super) fn plan<'a>(report: &'a PlanReport<'a>) -> Report<'a> {
             .map(|Moved { topic, partition, from, to }| Move { topic, partition, from, to })
             .collect(),
         way: report.way.as_ref().map(plans::way),
+        options: report.options.iter().map(|option| option_row(option, basis.client())).collect(),
         by_itself: report.by_itself.as_ref().map(GroupRow::of),
         input: Input::of(report.saved),
+    }
+}
+
+#[derive(Debug, Serialize)]
+struct OptionRow<'a> {
+    change: &'static str,
+    assignor: Option<&'static str>,
+    members: Option<usize>,
+    member: Option<&'a Name>,
+    property: Option<&'static str>,
+    /// `null` if it depends on a client library that is not known.
+    value: Option<&'static str>,
+    drains: DrainRow,
+    largest_lag: u128,
+    moves: usize,
+    approximate: bool,
+}
+
+fn option_row(option: &PlanOption, client: Client) -> OptionRow<'_> {
+    let (assignor, members, member) = match &option.change {
+        Change::Assignor(assignor) => (Some(*assignor), None, None),
+        Change::Members(members) => (None, Some(*members), None),
+        Change::Without(member) | Change::Replace(member) => (None, None, Some(member)),
+    };
+    let (property, value) = assignor.and_then(|assignor| client.setting(assignor)).unzip();
+    OptionRow {
+        change: option.change.name(),
+        assignor: assignor.map(crate::assign::Assignor::name),
+        members,
+        member,
+        property,
+        value: value.filter(|_| assignor.is_some_and(|assignor| client.knows_value(assignor))),
+        drains: plans::drain(option.drain),
+        largest_lag: option.largest_lag,
+        moves: option.moves,
+        approximate: option.approximate,
     }
 }

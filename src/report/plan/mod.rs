@@ -8,7 +8,7 @@ mod text;
 use crate::metadata::edit::{Count, Edit};
 use crate::metadata::what_if::{Foreseen, foresee};
 use crate::model::{Name, name};
-use crate::monitor::plan::{Answer, Answered, Question, QuestionError};
+use crate::monitor::plan::{Answer, Answered, PlanOption, Question, QuestionError};
 use crate::monitor::view::{PlanView, Way};
 
 pub use input::{InputError, Saved};
@@ -32,6 +32,8 @@ pub struct PlanReport<'a> {
     now: Answered,
     answer: Answer,
     way: Option<Way>,
+    /// What the group can do, whatever the question.
+    options: Vec<PlanOption>,
     /// What the partitions that the question adds would do by themselves.
     by_itself: Option<Foreseen>,
 }
@@ -60,7 +62,8 @@ impl<'a> PlanReport<'a> {
             let edits: Vec<Edit> = question.partitions.iter().map(count).collect();
             foresee(observation, [reader.clone()], &edits).ok()?.groups.pop()
         });
-        Ok(Self { saved, now: basis.now(), way: basis.way(&answer.plan), answer, by_itself })
+        let options = basis.options(basis.client(), crate::monitor::DRAIN_WITHIN);
+        Ok(Self { saved, options, now: basis.now(), way: basis.way(&answer.plan), answer, by_itself })
     }
 
     /// The report as text.

@@ -13,7 +13,8 @@ use crate::metadata::what_if::Foreseen;
 use crate::model::Name;
 use crate::model::figures::{duration, plural};
 use crate::model::name::safe;
-use crate::monitor::view::{DrainView, MemberChange, PlannedMember};
+use crate::monitor::plan::Change;
+use crate::monitor::view::{DrainView, Fit, MemberChange, PlannedMember};
 use crate::report::document::escape_markdown;
 
 /// The most moves that are listed.
@@ -88,6 +89,7 @@ pub(super) fn print(report: &PlanReport<'_>, markdown: bool) -> String {
     page.title("How to get there");
     let way = how(report);
     page.item(&way);
+    options(&mut page, report);
     let plan = report.plan();
     if !plan.notes.is_empty() || report.by_itself.is_some() {
         page.title("Notes");
@@ -121,6 +123,9 @@ fn head(page: &mut Page, report: &PlanReport<'_>) {
         words.push(format!("{} now", page.name(assignor)));
     }
     words.push(format!("{} then ({})", plan.assignor, plan.fit.words()));
+    if plan.approximate {
+        words.push("APPROXIMATE".to_owned());
+    }
     if *simulated {
         words.push("SIMULATED".to_owned());
     }
@@ -239,19 +244,32 @@ fn frontier(page: &mut Page, report: &PlanReport<'_>) {
 
 /// The setting that gives the plan, or comes closest to it.
 fn how(report: &PlanReport<'_>) -> String {
-    match &report.way {
-        None => "no built-in assignor beats the current assignment".to_owned(),
-        Some(way) if way.exact => format!("{}={}", way.property, way.value),
-        Some(way) if way.same => format!(
-            "{}={} gives the same (largest member lag {}, {}, equal partition counts)",
-            way.property,
-            way.value,
-            way.largest_lag,
-            plural(way.moves, "move")
-        ),
-        Some(way) => format!(
-            "nearest: {}={} (largest member lag {}, {} moves)",
-            way.property, way.value, way.largest_lag, way.moves
-        ),
+    let client = report.saved.basis.client();
+    if report.plan().fit != Fit::NotThisProtocol
+        && let Some(setting) = Change::Assignor(report.plan().assignor).instruction(client)
+    {
+        return setting;
+    }
+    let Some((way, setting)) = report.way.as_ref().and_then(|way| Some((way, client.instruction(way.assignor)?)))
+    else {
+        return "no built-in assignor beats the current assignment".to_owned();
+    };
+    let effect = format!("largest member lag {}, {}", way.largest_lag, plural(way.moves, "move"));
+    if way.same {
+        format!("{setting} gives the same ({effect}, equal partition counts)")
+    } else {
+        format!("nearest: {setting} ({effect})")
+    }
+}
+
+/// The changes that would help, each with its effect and its setting.
+fn options(page: &mut Page, report: &PlanReport<'_>) {
+    if !report.options.is_empty() {
+        page.title("What this group can do, best first");
+    }
+    for option in &report.options {
+        let setting = option.change.instruction(report.saved.basis.client()).map(|setting| format!("; set {setting}"));
+        let change = page.escaped(option.change.to_string().into());
+        page.item(&format!("{change}: {}{}", option.effect(), setting.unwrap_or_default()));
     }
 }

@@ -166,8 +166,8 @@ fn of_plan(group: &GroupView, plan: &PlanView) -> Vec<Entry> {
         entries.push(Entry::new("largest lag by moves", points.join(", ")));
     }
     entries.push(Entry::new("availability", plan.fit.words()));
-    entries.extend(group.way().map(|way| {
-        let setting = format!("{}={}", way.property, way.value);
+    let way = group.way().and_then(|way| Some((way, group.client().instruction(way.assignor)?)));
+    entries.extend(way.map(|(way, setting)| {
         let figures = format!("largest {}, {}", way.largest_lag, plural(way.moves, "move"));
         Entry::new(
             match way {

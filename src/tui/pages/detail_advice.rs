@@ -17,7 +17,15 @@ pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
         entries.extend(
             advice.found.settings.iter().map(|setting| Entry::new(format!("  {}", setting.name), value(setting))),
         );
+        entries.extend(advice.command().map(|command| Entry::new("  command", command)));
         entries.push(Entry::new("  source", advice.source));
+    }
+    for (rank, option) in group.options().iter().enumerate() {
+        if rank == 0 {
+            entries.push(Entry::title("What this group can do, best first"));
+        }
+        entries.push(Entry::new(format!("option {}", rank + 1), format!("{}: {}", option.change, option.effect())));
+        entries.extend(option.change.instruction(group.client()).map(|setting| Entry::new("  set", setting)));
     }
     entries
 }

@@ -141,7 +141,11 @@ fn the_sentence_says_what_is_wrong_where_and_what_stands_beside_it() {
     let expected = "No commit for 6m despite a backlog (payments-3 of pay-9c1 and 4 more). Based on 12s of data. \
                     Committed offset moved back from 90 to 10, 1m ago (payments-2). pay-7f3 has";
     assert!(say(&group).starts_with(expected), "{}", say(&group));
-    assert!(say(&group).contains("3 of 8 members idle: 8 members, only 6 partitions. "), "{}", say(&group));
+    assert!(
+        say(&group).contains("3 of 8 members idle: the assignor gave it nothing; 8 members, only 6"),
+        "{}",
+        say(&group)
+    );
 }
 
 #[test]

@@ -55,6 +55,7 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
     }
     let urgent = group.rebalances.frequency.storm.is_some() || verdict == Verdict::Rebalancing;
     facts.extend(past.clone().filter(|_| urgent));
+    facts.extend(group.lag_rise.as_ref().map(|rise| rise.describe(&look.zone, now)));
     facts.extend(others(group, lead, past.is_some(), look));
     facts.extend(most);
     facts.extend(idle(group));

@@ -1,6 +1,8 @@
 //! A plan in one line: what was asked, how to get there, and what each number of moves achieves.
 
+use crate::assign::Assignor;
 use crate::monitor::Question;
+use crate::monitor::plan::{Change, PlanOption};
 use crate::monitor::view::{Fit, GroupView, PlanView};
 use crate::tui::words::figures::{capital, count, plural};
 
@@ -24,13 +26,16 @@ pub(crate) fn question(question: &Question) -> String {
 
 /// How to get to the planned assignment and, if there is room, what each number of moves achieves.
 pub(crate) fn way(group: &GroupView, plan: &PlanView, room: usize) -> String {
+    if plan.question == Question::of(Assignor::default()) && !group.options().is_empty() {
+        return options(group.options());
+    }
     let mut words = match group.way() {
         None if plan.moves == 0 => "No moves needed.".to_owned(),
         None => "No built-in assignor beats the current assignment.".to_owned(),
-        Some(way) if way.exact => {
-            let class = way.value.rsplit('.').next().unwrap_or(way.value);
-            format!("Set {}={class}.", way.property)
-        }
+        Some(way) if way.exact => match group.client().setting(way.assignor) {
+            Some((property, value)) if group.client().knows_value(way.assignor) => format!("Set {property}={value}."),
+            _ => format!("Select the client's {} assignor.", way.assignor),
+        },
         Some(way) if way.same => {
             format!("Built-in {} gives the same result.", way.assignor)
         }
@@ -42,6 +47,9 @@ pub(crate) fn way(group: &GroupView, plan: &PlanView, room: usize) -> String {
     if plan.fit == Fit::NotThisProtocol {
         words.insert_str(0, "Not available for this group's protocol. ");
     }
+    if plan.approximate {
+        words.insert_str(0, "Approximate. ");
+    }
     let points = plan.frontier.len();
     let fits = |line: &String| words.len() + 1 + line.len() <= room;
     if points > 1
@@ -51,6 +59,17 @@ pub(crate) fn way(group: &GroupView, plan: &PlanView, room: usize) -> String {
         words.push_str(&line);
     }
     words
+}
+
+/// What the group can do, best first. The details page has the settings.
+fn options(options: &[PlanOption]) -> String {
+    let one = |option: &PlanOption| match option.change {
+        Change::Without(_) => format!("stop the slow member ({})", option.effect()),
+        Change::Replace(_) => format!("replace the slow member ({})", option.effect()),
+        Change::Assignor(assignor) => format!("{assignor} ({})", option.effect()),
+        Change::Members(_) => format!("{} ({})", option.change, option.effect()),
+    };
+    format!("Options: {}.", options.iter().map(one).collect::<Vec<_>>().join(", "))
 }
 
 /// `shown` points of the frontier, including the first and the last, such as `Largest by moves: 0: 107k, 2: 59k,

@@ -16,6 +16,13 @@ pub(super) fn check(case: &Json) -> Result<(), String> {
     let future = case["kind"] == "future_version";
     for end in 1..bytes.len() {
         match decode(case, &bytes[..end]) {
+            // kafka-go's form: version 1 with exactly the fields of version 0.
+            Ok(_) if case["type"] == "ConsumerProtocolSubscription" && case["version"] == 1 => {
+                let as_version_0 = |end: usize| Subscription::decode(&[&[0, 0], &bytes[2..end]].concat());
+                if as_version_0(end).is_err() || as_version_0(end - 1).is_ok() {
+                    return Err(format!("cut at {end} decodes, and is not the end of the user data"));
+                }
+            }
             Ok(read) if !future => return Err(format!("cut at {end} reads as {read}")),
             Ok(read) => same("cut", &as_kafka_writes_it(read, kafka)?, kafka)?,
             Err(_) => {}

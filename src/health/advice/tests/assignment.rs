@@ -12,14 +12,16 @@ fn a_skewed_lag_needs_another_assignment() {
         largest: (107_000, 48_000),
         drain: Drain::In(seconds(160)),
         gains: true,
-        ..Plan::default()
+        assignor: Assignor::RoundRobin,
     });
     scene.nearest = Some(("partition.assignment.strategy", "Sticky", Assignor::Sticky, 59_000));
     let said = scene.says("skewed_lag").unwrap();
-    let expected = "Lag-balanced would move 2 partitions: largest member lag 107k to 48k, drain time never to 2m40s. \
-                    Closest Kafka assignor: sticky.";
+    let expected = "Switch to the roundrobin assignor: drains in 2m40s (now never), 2 moves.";
     assert_eq!(said, expected);
-    assert_eq!(scene.value("partition.assignment.strategy").as_deref(), Some("Sticky"));
+    assert_eq!(
+        scene.value("partition.assignment.strategy").as_deref(),
+        Some("org.apache.kafka.clients.consumer.RoundRobinAssignor")
+    );
     scene.judgement.severity = Severity::Note;
     assert_eq!(scene.says("skewed_lag"), None, "moving partitions of a group that is fine helps nobody");
 }
@@ -30,7 +32,7 @@ fn frequent_rebalances_need_another_protocol() {
     scene.rebalances.frequency.per_hour = 8;
     let said = scene.says("eager_protocol").unwrap();
     assert!(
-        said == "CooperativeStickyAssignor would pause only the partitions that move, not all 2 members.",
+        said == "The cooperative-sticky assignor would pause only the partitions that move, not all 2 members.",
         "{said}"
     );
     let cost = HourlyCost { moved: 20, paused: 48, would_move: Some([20, 30, 8, 9, 8]), ..HourlyCost::default() };
@@ -50,10 +52,27 @@ fn several_small_topics_need_an_assignor_over_all() {
     let mut scene = Scene::new();
     scene.members[1].idle = Some(IdleReason::LeftOut);
     let said = scene.says("small_topics").unwrap();
-    assert!(said == "CooperativeStickyAssignor would also use the 1 member that range leaves idle.", "{said}");
+    assert!(said == "The cooperative-sticky assignor would also use the 1 member that range leaves out.", "{said}");
     (scene.kind, scene.assignor) = (GroupKind::Consumer, Some("range".into()));
     assert!(scene.says("small_topics").is_some());
     assert_eq!(scene.value("group.remote.assignor").as_deref(), Some("uniform"));
     scene.assignor = Some("uniform".into());
     assert_eq!(scene.says("small_topics"), None);
+}
+
+#[test]
+fn an_assignor_is_named_as_the_client_spells_it_and_only_if_it_has_it() {
+    let mut scene = Scene::new();
+    scene.rebalances.frequency.per_hour = 8;
+    scene.context.client = Client::Librdkafka;
+    assert_eq!(scene.value("partition.assignment.strategy").as_deref(), Some("cooperative-sticky"));
+    assert!(scene.says("eager_protocol").unwrap().contains("Stop all members first"));
+    scene.context.client = Client::FranzGo;
+    assert_eq!(scene.value("kgo.Balancers").as_deref(), Some("kgo.CooperativeStickyBalancer()"));
+    scene.context.client = Client::Unknown;
+    assert_eq!((scene.remedies(), scene.value("partition.assignment.strategy")), (vec!["eager_protocol"], None));
+    for client in [Client::KafkaGo, Client::KafkaJs, Client::Aiokafka, Client::KafkaPython { major: 2 }] {
+        scene.context.client = client;
+        assert_eq!(scene.advice(), [], "{client:?}");
+    }
 }

@@ -23,10 +23,17 @@ fn who_polls_too_late_needs_a_longer_interval_or_fewer_records() {
     let hidden =
         |advice: &Advice| advice.found.settings.iter().any(|setting| !setting.is_seen() && setting.now.is_none());
     assert!(scene.advice().iter().any(hidden), "max.poll.records is named, and its value is not known");
+    scene.kind = GroupKind::Consumer;
+    assert_eq!(scene.value("max.poll.interval.ms").as_deref(), Some("900000"), "two batches");
+    scene.context.rebalance_timeout = Some(seconds(900));
+    assert_eq!(scene.advice(), [], "the advice was followed");
     // A crash fits the times as well.
     let mut scene = Scene::new();
     scene.went("pay-1", DepartureCause::CrashedOrSlowPoll, &slow());
     assert_eq!(scene.says("slow_poll"), None);
+    scene.went("pay-1", DepartureCause::CrashedOrSlowPoll, &slow());
+    scene.context.client = Client::Librdkafka;
+    assert!(!scene.says("slow_poll").unwrap().contains("max.poll.records"), "librdkafka has none");
 }
 
 #[test]
@@ -46,7 +53,7 @@ fn a_short_absence_needs_a_longer_session() {
     );
     assert!(said.ends_with("back after 52s. A restarted member also needs a group.instance.id."), "{said}");
     scene.kind = GroupKind::Consumer;
-    assert!(scene.says("session_timeout").is_some());
+    assert!(scene.says("session_timeout").unwrap().contains("First raise the brokers'"));
     assert_eq!(scene.value("consumer.session.timeout.ms").as_deref(), Some("90000"));
     assert_eq!(scene.value("group.consumer.max.session.timeout.ms").as_deref(), Some("90000"), "the default is 1m");
     scene.kind = GroupKind::Streams;
@@ -69,9 +76,24 @@ fn restarts_need_static_members() {
     assert_eq!(scene.says("restarts"), None, "once");
     scene.went("pay-2", DepartureCause::Left, &left(45));
     let said = scene.says("restarts").unwrap();
-    assert!(said.starts_with("With a group.instance.id and session.timeout.ms of 50s, 2 restarts"), "{said}");
+    assert!(said.starts_with("With a group.instance.id and session.timeout.ms of at least 50s, 2 restarts"), "{said}");
     let mut scene = Scene::new();
     scene.went("pay-1", DepartureCause::Left, &left(60));
     scene.went("pay-2", DepartureCause::Left, &left(60));
     assert!(!scene.says("restarts").unwrap().contains("session.timeout.ms"), "it is long enough");
+}
+
+#[test]
+fn a_longer_session_is_one_that_the_client_accepts() {
+    let mut scene = Scene::new();
+    let (session_timeout, rebalance_timeout) = (Some(seconds(10)), Some(seconds(60)));
+    scene.went("a", DepartureCause::Crashed, &DepartureEvidence { rebalance_timeout, session_timeout, ..slow() });
+    scene.context.client = Client::Librdkafka;
+    assert_eq!(scene.value("session.timeout.ms").as_deref(), Some("120000"));
+    assert_eq!(scene.value("max.poll.interval.ms").as_deref(), Some("120000"));
+    scene.context.client = Client::KafkaJs;
+    let said = scene.says("session_timeout").unwrap();
+    assert!(said.contains("sessionTimeout") && !said.contains("instance"), "{said}");
+    scene.context.session_timeout = Some(seconds(120));
+    assert_eq!(scene.advice(), [], "the advice was followed");
 }

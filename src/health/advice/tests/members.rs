@@ -25,7 +25,7 @@ fn a_lag_that_grows_needs_more_members() {
     scene.needed = Some(Needed { to_fall: Some(6), in_time: None, most: 6 });
     assert!(scene.says("more_members").unwrap().contains("With only 6 partitions, no number of members clears it"));
     scene.needed = Some(Needed { to_fall: None, in_time: None, most: 6 });
-    assert!(scene.says("more_members").unwrap().starts_with("Speed up the consumers"));
+    assert!(scene.says("more_members").unwrap().starts_with("Add partitions and members, or speed up"));
     // Another assignment is enough.
     scene.plan = Some(Plan { drain: Drain::In(seconds(600)), gains: true, ..Plan::default() });
     assert_eq!(scene.says("more_members"), None);
@@ -35,4 +35,21 @@ fn a_lag_that_grows_needs_more_members() {
     scene.drain = Drain::In(seconds(7200));
     scene.needed = Some(Needed { to_fall: Some(3), in_time: Some(4), most: 6 });
     assert_eq!(scene.says("more_members").unwrap(), "4 members would clear the lag within 30m (now 2).");
+}
+
+#[test]
+fn a_slow_member_is_named_instead_of_asking_for_more() {
+    let mut scene = Scene::new();
+    scene.in_trouble();
+    (scene.drain, scene.needed) = (Drain::Never, Some(Needed { to_fall: Some(6), in_time: Some(12), most: 12 }));
+    scene.context.identities = vec![MemberIdentity { host: "/10.0.0.7".into(), ..MemberIdentity::default() }];
+    let slow = SlowMember { capacity: 4.0, peer_rate: 8.0, peers_keep_up: true, ..SlowMember::default() };
+    scene.context.slow_member = Some(slow);
+    assert_eq!(
+        scene.says("slow_member").unwrap(),
+        "Check or replace a on 10.0.0.7: it reads 4/s, the others at least 8/s."
+    );
+    assert_eq!(scene.remedies(), ["slow_member"]);
+    scene.context.slow_member = Some(SlowMember { peers_keep_up: false, ..slow });
+    assert_eq!(scene.remedies(), ["slow_member", "more_members"]);
 }

@@ -7,8 +7,16 @@ fn a_record_that_nobody_gets_past_is_named() {
     let (silent, patience) = (seconds(600), seconds(60));
     scene.finds(Verdict::Stalled, Severity::Critical, Silence::Repeats { silent, patience }, 1);
     let said = scene.says("stuck_record").unwrap();
-    assert!(said.starts_with("b does not get past offset 1000 of t-1."), "{said}");
+    assert!(said.starts_with("Check the consumer's log: b does not get past offset 1000 of t-1."), "{said}");
     assert!(said.ends_with("a reset to 1001 would skip it."), "{said}");
+    let command = "kafka-consumer-groups.sh --bootstrap-server b:9092 --group 'my group' --reset-offsets --topic t:1 \
+                   --to-offset 1001 --execute";
+    assert_eq!(scene.advice()[0].command(), Some(command));
+    scene.context.group = "a\x1b[2J".into();
+    assert_eq!(scene.advice()[0].command(), None, "the escaped name would be another group");
+    scene.rebalances.frequency.per_hour = 20;
+    scene.plan = Some(Plan { gains: true, ..Plan::default() });
+    assert_eq!(scene.remedies(), ["stuck_record"], "no assignor gets past it");
     scene.judgement.reasons.clear();
     scene.finds(Verdict::Stopped, Severity::Critical, Silence::Silent { silent, patience }, 1);
     assert_eq!(scene.says("stuck_record"), None, "the consumer itself does not run");

@@ -108,3 +108,11 @@ fn a_rolling_restart_is_no_storm() {
     let again = restarting(&[("a", "a2"), ("a2", "a3"), ("a3", "a4")]);
     assert_eq!((again.frequency.storm, again.restart), (Some(6), None));
 }
+
+#[test]
+fn second_rounds_make_no_storm() {
+    let cause = Cause { kind: CauseKind::SecondRound, certainty: Certainty::Likely, wall: Wall(NOW) };
+    let rounds = [from_to(NOW, NOW), Rebalance { causes: vec![cause], ..from_to(NOW, NOW) }];
+    let of = |count: usize| as_of_now(&rounds.iter().cycle().take(count).cloned().collect::<Vec<_>>(), 0);
+    assert_eq!((of(8).per_5min, of(8).storm, of(10).storm), (8, None, Some(5)));
+}

@@ -1,0 +1,243 @@
+//! Kafka client libraries: how to recognise one, which assignors it has, and what it calls its settings.
+//!
+//! No API reports a member's library. Its default client id does, so a custom id gives [`Client::Unknown`].
+
+use super::{Assignor, Protocol};
+use crate::model::Name;
+
+/// The class in examples/lag-based-assignor.
+const LAG_BASED_CLASS: &str = "lagtop.assignor.LagBasedAssignor";
+/// kafkajs's name for its round-robin assignor.
+pub(super) const KAFKAJS_ASSIGNOR: &str = "RoundRobinAssigner";
+
+/// The client library of a group's members.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Client {
+    /// The client ids are custom, or the members use several libraries.
+    #[default]
+    Unknown,
+    Java,
+    Librdkafka,
+    Sarama,
+    FranzGo,
+    KafkaGo,
+    KafkaJs,
+    KafkaPython {
+        major: u32,
+    },
+    Aiokafka,
+}
+
+/// A library's names for the consumer settings that advice mentions. `None` if it has no such setting.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Dialect {
+    pub strategy: &'static str,
+    /// The setting that the member sends as its rebalance timeout, or that limits the time between polls.
+    pub poll_interval: &'static str,
+    pub poll_records: Option<&'static str>,
+    pub session_timeout: &'static str,
+    pub instance_id: Option<&'static str>,
+    pub offset_reset: &'static str,
+    pub auto_commit: Option<&'static str>,
+}
+
+const JAVA: Dialect = Dialect {
+    strategy: "partition.assignment.strategy",
+    poll_interval: "max.poll.interval.ms",
+    poll_records: Some("max.poll.records"),
+    session_timeout: "session.timeout.ms",
+    instance_id: Some("group.instance.id"),
+    offset_reset: "auto.offset.reset",
+    auto_commit: Some("enable.auto.commit"),
+};
+
+impl Client {
+    /// One client for each set of names.
+    pub(crate) const DIALECTS: [Self; 6] =
+        [Self::Java, Self::Aiokafka, Self::Sarama, Self::FranzGo, Self::KafkaGo, Self::KafkaJs];
+
+    /// The library of a group, from its members' client ids and its name for its assignor. The member ids of a classic
+    /// group work too, since they begin with the client id.
+    pub(crate) fn of_group<'a>(ids: impl IntoIterator<Item = &'a Name>, assignor: Option<&Name>) -> Self {
+        match assignor.map(Name::raw) {
+            Some(KAFKAJS_ASSIGNOR) => return Self::KafkaJs,
+            Some("stream") => return Self::Java,
+            _ => {}
+        }
+        let clients = ids.into_iter().map(|id| Self::of_client_id(without_uuid(id.raw())));
+        clients.reduce(|a, b| if a == b { a } else { Self::Unknown }).unwrap_or_default()
+    }
+
+    fn of_client_id(id: &str) -> Self {
+        let major = |prefix: &str| id.strip_prefix(prefix)?.split_once('.')?.0.parse::<u32>().ok();
+        // consumer-GROUP-N, and connector-consumer-NAME-TASK in Kafka Connect.
+        let numbered = id.trim_start_matches("connector-").strip_prefix("consumer-").and_then(|id| id.rsplit_once('-'));
+        match id {
+            "rdkafka" => Self::Librdkafka,
+            "sarama" => Self::Sarama,
+            "kgo" => Self::FranzGo,
+            "kafkajs" => Self::KafkaJs,
+            _ if id.ends_with("(github.com/segmentio/kafka-go)") => Self::KafkaGo,
+            _ if major("aiokafka-").is_some() => Self::Aiokafka,
+            _ if id == "console-consumer" || id.contains("-StreamThread-") => Self::Java,
+            _ if numbered.is_some_and(|(_, number)| number.parse::<u32>().is_ok()) => Self::Java,
+            _ => major("kafka-python-").map_or(Self::Unknown, |major| Self::KafkaPython { major }),
+        }
+    }
+
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::Unknown => "the client",
+            Self::Java => "Java",
+            Self::Librdkafka => "librdkafka",
+            Self::Sarama => "sarama",
+            Self::FranzGo => "franz-go",
+            Self::KafkaGo => "kafka-go",
+            Self::KafkaJs => "kafkajs",
+            Self::KafkaPython { .. } => "kafka-python",
+            Self::Aiokafka => "aiokafka",
+        }
+    }
+
+    /// Its names for settings. An unknown client gets those that Java and librdkafka share.
+    pub(crate) fn dialect(self) -> Dialect {
+        match self {
+            Self::Java => JAVA,
+            Self::Unknown | Self::Librdkafka => Dialect { poll_records: None, ..JAVA },
+            Self::KafkaPython { .. } | Self::Aiokafka => Dialect {
+                strategy: "partition_assignment_strategy",
+                poll_interval: "max_poll_interval_ms",
+                poll_records: Some("max_poll_records"),
+                session_timeout: "session_timeout_ms",
+                instance_id: (!matches!(self, Self::KafkaPython { major: ..3 })).then_some("group_instance_id"),
+                offset_reset: "auto_offset_reset",
+                auto_commit: Some("enable_auto_commit"),
+            },
+            Self::Sarama => Dialect {
+                strategy: "Consumer.Group.Rebalance.GroupStrategies",
+                poll_interval: "Consumer.Group.Rebalance.Timeout",
+                poll_records: None,
+                session_timeout: "Consumer.Group.Session.Timeout",
+                instance_id: Some("Consumer.Group.InstanceId"),
+                offset_reset: "Consumer.Offsets.Initial",
+                auto_commit: Some("Consumer.Offsets.AutoCommit.Enable"),
+            },
+            Self::FranzGo => Dialect {
+                strategy: "kgo.Balancers",
+                poll_interval: "kgo.RebalanceTimeout",
+                poll_records: None,
+                session_timeout: "kgo.SessionTimeout",
+                instance_id: Some("kgo.InstanceID"),
+                offset_reset: "kgo.ConsumeResetOffset",
+                auto_commit: None,
+            },
+            Self::KafkaGo => Dialect {
+                strategy: "GroupBalancers",
+                poll_interval: "RebalanceTimeout",
+                poll_records: None,
+                session_timeout: "SessionTimeout",
+                instance_id: None,
+                offset_reset: "StartOffset",
+                auto_commit: None,
+            },
+            Self::KafkaJs => Dialect {
+                strategy: "partitionAssigners",
+                poll_interval: "rebalanceTimeout",
+                poll_records: None,
+                session_timeout: "sessionTimeout",
+                instance_id: None,
+                offset_reset: "fromBeginning",
+                auto_commit: Some("autoCommit"),
+            },
+        }
+    }
+
+    /// Whether a member leaves its group by itself when the application does not poll in time.
+    pub(crate) fn limits_poll_interval(self) -> bool {
+        !matches!(self, Self::Sarama | Self::FranzGo | Self::KafkaGo | Self::KafkaJs)
+    }
+
+    /// The setting that selects an assignor, and its value; `None` if the library lacks it. An unknown client gets
+    /// Java's value: see [`Self::knows_value`].
+    pub(crate) fn setting(self, assignor: Assignor) -> Option<(&'static str, &'static str)> {
+        use Assignor::{CooperativeSticky, LagBased, Range, RoundRobin, ServerRange, Sticky, Uniform};
+        let value = match (self, assignor) {
+            (Self::Java | Self::Unknown, LagBased) => LAG_BASED_CLASS,
+            (Self::Java | Self::Unknown, _) | (Self::Librdkafka, Uniform | ServerRange) => return assignor.setting(),
+            (Self::Librdkafka, Range | RoundRobin | CooperativeSticky) => assignor.kafka_name(),
+            (Self::Sarama, Range) => "sarama.NewBalanceStrategyRange()",
+            (Self::Sarama, RoundRobin) => "sarama.NewBalanceStrategyRoundRobin()",
+            (Self::Sarama, Sticky) => "sarama.NewBalanceStrategySticky()",
+            (Self::FranzGo, Range) => "kgo.RangeBalancer()",
+            (Self::FranzGo, RoundRobin) => "kgo.RoundRobinBalancer()",
+            (Self::FranzGo, Sticky) => "kgo.StickyBalancer()",
+            (Self::FranzGo, CooperativeSticky) => "kgo.CooperativeStickyBalancer()",
+            (Self::KafkaGo, Range) => "kafka.RangeGroupBalancer{}",
+            (Self::KafkaGo, RoundRobin) => "kafka.RoundRobinGroupBalancer{}",
+            (Self::KafkaJs, RoundRobin) => "[PartitionAssigners.roundRobin]",
+            (Self::KafkaPython { .. } | Self::Aiokafka, Range) => "[RangePartitionAssignor]",
+            (Self::KafkaPython { .. } | Self::Aiokafka, RoundRobin) => "[RoundRobinPartitionAssignor]",
+            (Self::KafkaPython { .. } | Self::Aiokafka, Sticky) => "[StickyPartitionAssignor]",
+            (Self::KafkaPython { major: 3.. }, CooperativeSticky) => "[CooperativeStickyAssignor]",
+            _ => return None,
+        };
+        Some((self.dialect().strategy, value))
+    }
+
+    /// Whether the value of [`Self::setting`] is sure to be accepted. Libraries spell client-side assignors differently.
+    pub(crate) fn knows_value(self, assignor: Assignor) -> bool {
+        self != Self::Unknown || assignor.protocols() != [Protocol::Classic]
+    }
+
+    /// The setting for people to copy; `None` if the library lacks the assignor.
+    pub(crate) fn instruction(self, assignor: Assignor) -> Option<String> {
+        let (name, value) = self.setting(assignor)?;
+        Some(match Self::Librdkafka.setting(assignor) {
+            _ if self.knows_value(assignor) => format!("{name}={value}"),
+            Some((_, other)) => format!("{name}={value} (Java) or {other} (librdkafka)"),
+            None => format!("{name}={value} (Java only)"),
+        })
+    }
+
+    /// Whether its assignor of this name is known to give other results than Java's, which lagtop reproduces.
+    pub(crate) fn differs(self, assignor: Assignor) -> bool {
+        match assignor {
+            Assignor::Range | Assignor::RoundRobin => self == Self::KafkaGo,
+            Assignor::Sticky | Assignor::CooperativeSticky => !matches!(self, Self::Java | Self::Unknown),
+            _ => false,
+        }
+    }
+}
+
+/// An id without the `-UUID` that a coordinator appends to a client id.
+fn without_uuid(id: &str) -> &str {
+    let parts = id.len().checked_sub(uuid::fmt::Hyphenated::LENGTH).and_then(|at| id.split_at_checked(at));
+    let client = parts.filter(|(_, suffix)| uuid::Uuid::try_parse(suffix).is_ok());
+    client.and_then(|(client, _)| client.strip_suffix('-')).unwrap_or(id)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn default_client_ids_reveal_the_library() {
+        let cases = [
+            ("rdkafka", Client::Librdkafka),
+            ("rdkafka-0b9e3c52-5f0a-4b53-9d56-0d6f4f2f7a11", Client::Librdkafka),
+            ("consumer-pay-1", Client::Java),
+            ("connector-consumer-s3-sink-0", Client::Java),
+            ("app@vm (github.com/segmentio/kafka-go)", Client::KafkaGo),
+            ("kafka-python-3.0.13", Client::KafkaPython { major: 3 }),
+            ("aiokafka-0.15.0", Client::Aiokafka),
+            ("consumer-1", Client::Unknown),
+            ("kgo-shop", Client::Unknown),
+        ];
+        for (id, client) in cases {
+            assert_eq!(Client::of_group([&id.into()], None), client, "{id}");
+        }
+        assert_eq!(Client::of_group([&"rdkafka".into(), &"sarama".into()], None), Client::Unknown);
+        assert_eq!(Client::of_group([&"shop".into()], Some(&KAFKAJS_ASSIGNOR.into())), Client::KafkaJs);
+        assert_eq!(Assignor::of_group(Protocol::Classic, KAFKAJS_ASSIGNOR), Some(Assignor::RoundRobin));
+    }
+}

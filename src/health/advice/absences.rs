@@ -1,0 +1,127 @@
+//! Members that left and came back within the last hour. One departure often fits several causes; a series narrows
+//! them down.
+
+use std::collections::HashMap;
+use std::time::Duration;
+
+use super::Situation;
+use crate::assign::client::Client;
+use crate::health::rebalances::{CauseKind, DepartedMember, DepartureCause, Rebalance};
+use crate::model::{Name, Wall};
+
+pub(super) const HOUR: Duration = Duration::from_secs(3600);
+/// The longest absence that counts as a return, unless the rebalance history knows of a longer one.
+pub(super) const RETURN_WINDOW: Duration = Duration::from_secs(300);
+/// A member that leaves sooner after it joined did not wait for any timeout.
+const SHORTEST_TIMEOUT: Duration = Duration::from_secs(6);
+
+/// The default of `auto.commit.interval.ms`.
+const AUTO_COMMIT: Duration = Duration::from_secs(5);
+
+/// A member that left and came back.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Absence<'a> {
+    pub gone: &'a DepartedMember,
+    pub left: Wall,
+    pub back_after: Duration,
+    /// How long it had been a member, if its arrival is known.
+    pub tenure: Option<Duration>,
+    /// It came back under the same member id, so its process lived on (KIP-848).
+    pub same_process: bool,
+    /// It probably took too long between two polls.
+    pub slow_poll: bool,
+}
+
+/// The absences of the last hour, oldest first.
+pub(super) fn of<'a>(situation: &Situation<'a>, client: Client) -> Vec<Absence<'a>> {
+    let mut absences = pair_up(situation);
+    let stands_still = situation.partitions.iter().all(|partition| partition.consumed.unwrap_or(0.0) <= 0.0);
+    let needed = |absence: &Absence<'_>| absence.repeats_needed(client, stands_still, situation.members.len());
+    let suspects = absences.iter().filter_map(needed).count();
+    for absence in &mut absences {
+        absence.slow_poll = needed(absence).is_some_and(|needed| suspects >= needed);
+    }
+    absences
+}
+
+/// Matches each departure with the next arrival of the same client id on the same host.
+fn pair_up<'a>(situation: &Situation<'a>) -> Vec<Absence<'a>> {
+    let mut departures: Vec<(Absence<'a>, Option<Duration>)> = Vec::new();
+    let mut joined: HashMap<&Name, Wall> = HashMap::new();
+    let mut away: HashMap<(&Name, &Name), Vec<usize>> = HashMap::new();
+    let recent = situation.rebalances.list.iter().rev().filter(|rebalance| situation.now.since(rebalance.began) < HOUR);
+    for rebalance in recent {
+        let (left, arrived) = times(rebalance);
+        for gone in &rebalance.gone.list {
+            away.entry((&gone.who.client_id, &gone.who.host)).or_default().push(departures.len());
+            let tenure = joined.remove(&gone.who.id).map(|joined| left.since(joined));
+            let absence =
+                Absence { gone, left, back_after: Duration::ZERO, tenure, same_process: false, slow_poll: false };
+            departures.push((absence, gone.why.back_after));
+        }
+        for who in rebalance.joined.list.iter().filter(|who| !who.client_id.is_empty()) {
+            joined.insert(&who.id, arrived);
+            if let Some(index) = away.get_mut(&(&who.client_id, &who.host)).and_then(Vec::pop) {
+                let (absence, back) = &mut departures[index];
+                // Within one rebalance, the member may have joined first and then left for good.
+                if arrived >= absence.left || back.is_some() {
+                    absence.same_process = absence.gone.who.id == who.id && who.instance_id.is_none();
+                    *back = back.or(Some(arrived.since(absence.left)).filter(|back| *back <= RETURN_WINDOW));
+                }
+            }
+        }
+    }
+    departures.into_iter().filter_map(|(absence, back)| Some(Absence { back_after: back?, ..absence })).collect()
+}
+
+/// When members left in a rebalance, and when members joined. Polls only know when it began and ended.
+fn times(rebalance: &Rebalance) -> (Wall, Wall) {
+    let recorded = |is_kind: fn(&CauseKind) -> bool| {
+        rebalance.log.and(rebalance.causes.iter().find(|cause| is_kind(&cause.kind))).map(|cause| cause.wall)
+    };
+    (
+        recorded(|kind| matches!(kind, CauseKind::Left { .. })).unwrap_or(rebalance.began),
+        recorded(|kind| matches!(kind, CauseKind::Joined { .. })).unwrap_or(rebalance.ended),
+    )
+}
+
+impl Absence<'_> {
+    /// How many absences like this one it takes to blame slow polls; `None` if it does not look like one.
+    fn repeats_needed(&self, client: Client, stands_still: bool, members: usize) -> Option<usize> {
+        let why = &self.gone.why;
+        // librdkafka commits in the background, up to an auto-commit interval after the last poll.
+        let committed_late = why.quiet.zip(why.rebalance_timeout).is_some_and(|(quiet, limit)| {
+            client == Client::Librdkafka && quiet <= limit && limit <= quiet + AUTO_COMMIT
+        });
+        match why.verdict {
+            DepartureCause::SlowPoll => Some(1),
+            _ if why.idle || why.lag_waiting == Some(false) || !client.limits_poll_interval() => None,
+            DepartureCause::CrashedOrSlowPoll => Some(2),
+            _ if committed_late => Some(2),
+            // aiokafka goes on committing while its handler is busy, and then leaves cleanly. In a rolling restart, each
+            // member would do so only once.
+            DepartureCause::Left if client == Client::Aiokafka => Some(members + 1).max(Some(2)),
+            DepartureCause::Left | DepartureCause::Crashed => None,
+            DepartureCause::CannotTell if self.same_process => Some(2),
+            DepartureCause::CannotTell => {
+                let tenure = self.tenure?;
+                let never_committed = why.quiet.is_none_or(|quiet| quiet >= tenure);
+                match why.rebalance_timeout {
+                    // Its first batch already took too long.
+                    Some(limit) => {
+                        let expected = limit.mul_f64(0.9)..=limit.mul_f64(1.5) + SHORTEST_TIMEOUT;
+                        (never_committed && expected.contains(&tenure)).then_some(2)
+                    }
+                    None => (never_committed && stands_still && tenure >= SHORTEST_TIMEOUT).then_some(3),
+                }
+            }
+        }
+    }
+
+    /// The longest that its last batch can have taken: a member joins again with its next poll.
+    pub(super) fn batch_time(&self) -> Duration {
+        let why = &self.gone.why;
+        let timed = why.quiet.filter(|_| why.verdict != DepartureCause::CannotTell);
+        timed.max(why.rebalance_timeout).or(self.tenure).unwrap_or_default() + self.back_after
+    }
+}

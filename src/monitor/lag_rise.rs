@@ -1,0 +1,26 @@
+//! Feeds a group's [`FlowHistory`], and asks it why the lag rose.
+
+use std::time::Duration;
+
+use super::view::{GroupView, PartitionView};
+use crate::health::lag_rise::{FlowHistory, LagRise};
+use crate::health::{Drain, Verdict};
+use crate::model::Wall;
+
+/// Adds the offsets of a poll.
+pub(super) fn record(history: &mut FlowHistory, partitions: &[PartitionView], keep: Duration) {
+    if let Some(at) = partitions.iter().filter_map(|partition| partition.end_at).max() {
+        let known = partitions.iter().filter_map(|partition| partition.end.zip(partition.lag.records()));
+        history.record(at, known, keep);
+    }
+}
+
+/// Why the lag of a judged group rose. Records in flight between two commits need no explanation.
+pub(super) fn explain(history: &FlowHistory, group: &GroupView, started: Wall) -> Option<LagRise> {
+    let has_backlog = match group.judgement.verdict {
+        Verdict::Lagging | Verdict::CatchingUp | Verdict::Stalled | Verdict::Stopped => true,
+        Verdict::Unknown | Verdict::Empty => false,
+        _ => group.drains.is_some_and(|drains| !matches!(drains.group.drain, Drain::Done | Drain::Unknown)),
+    };
+    has_backlog.then(|| history.explain(started, &group.rebalances)).flatten()
+}

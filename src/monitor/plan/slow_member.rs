@@ -1,0 +1,75 @@
+//! Finds a member that is much slower than its peers.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::Basis;
+use crate::assign::MemberInput;
+use crate::health::advice::SlowMember;
+
+/// A member is slow below this share of its peers' measured capacity.
+const SLOW: f64 = 0.65;
+/// The same for peers that keep up. Their throughput is a lower bound, so the real difference is larger.
+const SLOW_BESIDE_BOUND: f64 = 0.8;
+
+/// How fast a member is known to be, in records per second.
+struct Speed {
+    member: usize,
+    rate: f64,
+    /// Measured under a backlog. Otherwise the rate is the input that the member keeps up with.
+    measured: bool,
+    behind: bool,
+    input: f64,
+}
+
+impl Basis {
+    /// The slowest member with a backlog, if its median peer is much faster. Peers read the same topics, since records
+    /// of another topic may cost more.
+    pub(crate) fn slow_member(&self) -> Option<SlowMember> {
+        let mut by_topics: BTreeMap<BTreeSet<u32>, Vec<Speed>> = BTreeMap::new();
+        for (index, member) in self.input.members.iter().enumerate() {
+            if let Some((topics, speed)) = self.speed(index, member) {
+                by_topics.entry(topics).or_default().push(speed);
+            }
+        }
+        by_topics.into_values().filter_map(slowest).min_by(|a, b| a.capacity.total_cmp(&b.capacity))
+    }
+
+    /// The topics that keep a member busy, and its speed.
+    fn speed(&self, index: usize, member: &MemberInput) -> Option<(BTreeSet<u32>, Speed)> {
+        let (mut topics, mut input, mut behind) = (BTreeSet::new(), 0.0, false);
+        for tp in &member.owned {
+            let (topic, partition) = (tp.topic as usize, tp.partition as usize);
+            let written = (*self.pace.written.get(topic)?.get(partition)?)?;
+            let backlog = *self.pace.backlog.get(topic)?.get(partition)?;
+            // Without a commit, nothing shows that the member keeps up.
+            if (written > 0.0 || backlog > 0) && self.uncommitted.binary_search_by_key(tp, |(tp, _)| *tp).is_err() {
+                topics.insert(tp.topic);
+                input += written;
+                behind |= backlog > 0;
+            }
+        }
+        let capacity = self.pace.capacity.get(&member.id).copied();
+        if topics.is_empty() {
+            topics.extend(member.owned.iter().map(|tp| tp.topic));
+        }
+        let rate = capacity.or((!behind).then_some(input)).filter(|rate| *rate > 0.0)?;
+        Some((topics, Speed { member: index, rate, measured: capacity.is_some(), behind, input }))
+    }
+}
+
+fn slowest(mut peers: Vec<Speed>) -> Option<SlowMember> {
+    peers.sort_by(|a, b| a.rate.total_cmp(&b.rate));
+    let slow = peers.remove(peers.iter().position(|speed| speed.behind)?);
+    // A peer with little input says nothing about how fast members can be.
+    peers.retain(|peer| peer.measured || peer.rate > slow.rate);
+    let median = peers.get(peers.len() / 2)?;
+    let limit = median.rate * if median.measured { SLOW } else { SLOW_BESIDE_BOUND };
+    (slow.rate <= limit).then(|| SlowMember {
+        member: slow.member,
+        capacity: slow.rate,
+        peer_rate: median.rate,
+        peer_measured: median.measured,
+        also_slow: peers.iter().filter(|peer| peer.behind && peer.rate <= limit).count(),
+        peers_keep_up: peers.iter().all(|peer| !peer.behind || peer.rate <= limit || peer.rate > peer.input),
+    })
+}
