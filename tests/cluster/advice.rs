@@ -39,7 +39,7 @@ fn an_open_transaction_ends_where_the_advice_says() {
     let advice = given(&mut collector, id, "open_transaction");
     let offset = advice["start_offset"].to_string();
     let partition = ["--topic", id, "--partition", "0"];
-    let producers = kafka.transactions(&[&["describe-producers"], &partition[..]].concat());
+    let producers = kafka.as_printed(advice["command"].as_str().unwrap());
     assert!(producers.out.contains("ProducerEpoch") && producers.out.contains(&offset), "{producers:?}\n{advice:#}");
     assert_eq!(kafka.last_stable_offset(id, 0).to_string(), offset);
     let aborted = kafka.transactions(&[&["abort"], &partition[..], &["--start-offset", &offset]].concat());
@@ -49,4 +49,17 @@ fn an_open_transaction_ends_where_the_advice_says() {
         _ => Ok(()),
     });
     transaction.abort();
+}
+
+#[test]
+fn a_reset_runs_as_printed() {
+    let (kafka, id, topic) = (shared(), "a.past the end's", "a.past");
+    kafka.create_topic(topic, 1);
+    kafka.produce(topic, 0, 10);
+    kafka.commit_standalone(id, &[(topic, 0, 50)]);
+    let settings = Settings { groups: vec![id.to_owned()], ..Settings::default() };
+    let mut collector = Collector::watching(&kafka.bootstrap(), settings, Preferences::default());
+    let printed = kafka.as_printed(given(&mut collector, id, "past_end")["command"].as_str().unwrap());
+    assert_eq!(printed.code, 0, "{printed:?}");
+    collector.until("the reset", |view| view.groups[0].partitions[0].commit == Some(0));
 }

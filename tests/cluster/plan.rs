@@ -191,3 +191,55 @@ fn people_get_a_table_or_markdown() {
     let markdown = run(lagtop(&args).args(["--format", "markdown"]));
     assert!(markdown.out.starts_with("## checkout") && markdown.out.contains("| MEMBER"), "{}", markdown.out);
 }
+
+#[test]
+fn the_java_assignor_passes_the_vectors() {
+    let vectors =
+        std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/vectors/lag_based.jsonl")).unwrap();
+    assert!(!vectors.is_empty());
+    for line in vectors.lines() {
+        let vector: Value = serde_json::from_str(line).unwrap();
+        assert_eq!(shared().call("lag_based", vector.clone()), vector["expected"], "{line}");
+    }
+}
+
+/// The partitions of each member of a group with one topic, after `moves`. Member ids change in a restart.
+fn partition_sets(report: &Value, moves: &[Value]) -> Vec<Vec<u64>> {
+    let topic = report["group"].as_str().unwrap();
+    let of_member = |member: &Value| {
+        let stays = |partition: &&Value| moves.iter().all(|moved| moved["partition"] != **partition);
+        let gained = moves.iter().filter(|moved| moved["to"] == member["member"]).map(|moved| &moved["partition"]);
+        let all = rows(&member["owned"][topic]).iter().filter(stays).chain(gained);
+        let mut partitions: Vec<u64> = all.filter_map(Value::as_u64).collect();
+        partitions.sort_unstable();
+        partitions
+    };
+    let mut sets: Vec<_> = rows(&report["input"]["members"]).iter().map(of_member).collect();
+    sets.sort();
+    sets
+}
+
+#[test]
+fn a_group_that_switches_to_the_java_assignor_gets_the_predicted_partitions() {
+    let id = "p.switch";
+    // Client ids like Java's default ones.
+    let spec = |assignor: &str| GroupSpec::classic(id, assignor).client_id("consumer-p.switch-{}").topics(&[id]);
+    let members = lagging(&spec("range"), id);
+    let before = plan(id, &["--assignor", "lag-based"]);
+    let predicted = partition_sets(&before, rows(&before["moves"]));
+    assert_ne!(predicted, partition_sets(&before, &[]));
+    let best = &before["options"][0];
+    assert_eq!(best["assignor"], "lag-based", "{before:#}");
+    members.into_iter().for_each(Member::close);
+
+    let switched = |timeout_ms: &str| {
+        let spec = spec(best["value"].as_str().unwrap()).config("lag.assignor.timeout.ms", timeout_ms);
+        let members = shared().start_group(&spec.config("session.timeout.ms", "45000"), 3);
+        let after = plan(id, &[]);
+        assert_eq!((&after["current"]["assignor"], &after["plan"]["if_used"]), (&json!("lag-based"), &json!(false)));
+        members.into_iter().for_each(Member::close);
+        partition_sets(&after, &[])
+    };
+    assert_eq!(switched("30000"), predicted);
+    assert_eq!(switched("0"), [vec![0, 3, 6], vec![1, 4, 7], vec![2, 5]], "an even split without the lags");
+}

@@ -175,3 +175,19 @@ fn words(line: &str) -> Vec<(usize, &str)> {
     let start = line.as_ptr() as usize;
     line.split(' ').filter(|word| !word.is_empty()).map(|word| (word.as_ptr() as usize - start, word)).collect()
 }
+
+impl super::Cluster {
+    /// Runs a command line that lagtop printed, split into words as a shell would.
+    #[track_caller]
+    pub(crate) fn as_printed(&self, command: &str) -> Printed {
+        let words = shlex::split(command).expect("a command line");
+        let words: Vec<&str> = words.iter().map(String::as_str).collect();
+        // The tool process puts the same two arguments first.
+        assert_eq!(words[1..3], ["--bootstrap-server", &self.bootstrap()]);
+        match words[0] {
+            "kafka-consumer-groups.sh" => self.consumer_groups(&words[3..]),
+            "kafka-transactions.sh" => self.transactions(&words[3..]),
+            other => panic!("{other} is not one of Apache's tools"),
+        }
+    }
+}

@@ -108,7 +108,8 @@ impl Java {
         let lib = home.join("lib");
         let jars_wanted = fetch(&project.join("pom.xml"), &lib, &[]);
         let jars = jars(&lib);
-        let sources = files(&project.join("src/lagtop"));
+        let mut sources = files(&project.join("src/lagtop"));
+        sources.push(project.join("../../examples/lag-based-assignor/LagBasedAssignor.java"));
         let jar = home.join("harness.jar");
         let classes_wanted = hash(&sources, &jars_wanted);
         make(&home.join("classes.stamp"), &classes_wanted, || {

@@ -54,6 +54,8 @@ public final class Tool {
         new Producing(clients).addTo(commands);
         new Members(clients, dir).addTo(commands);
         new ApacheTools(clients).addTo(commands);
+        Worker.addTo(commands, dir);
+        commands.put("lag_based", AssignorVectors::assign);
         commands.put("watch", a -> PROCESSES.add(a.get("pid").asLong()));
         commands.put("unwatch", a -> PROCESSES.remove(a.get("pid").asLong()));
         commands.put("ping", a -> true);

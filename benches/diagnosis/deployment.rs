@@ -1,0 +1,140 @@
+//! A running workload, and an operator who does what the first piece of advice says. The operator does not know the truth.
+
+use std::collections::BTreeSet;
+use std::sync::Mutex;
+
+use lagtop::assign::Assignor;
+use lagtop::health::Drain;
+use lagtop::health::advice::{Advice, Figure};
+use lagtop::monitor::view::GroupView;
+use lagtop::monitor::{Question, what_if};
+use serde::{Deserialize, Serialize};
+
+use crate::now_ms;
+use crate::support::Cluster;
+use crate::worker::{Worker, WorkerSpec};
+use crate::workloads::{Truth, Workload};
+
+/// What the operator did.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(crate) struct Treatment {
+    pub at_ms: i64,
+    pub action: String,
+    /// The drain time that the what-if predicted for it.
+    pub predicted_s: Option<f64>,
+}
+
+/// What happened to a workload, as its applications and its operator know it.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub(crate) struct Outcome {
+    pub treatment: Option<Treatment>,
+    /// The Unix seconds in which a member processed a late record.
+    pub late_seconds: BTreeSet<i64>,
+}
+
+pub(crate) struct Deployment<'a> {
+    kafka: &'a Cluster,
+    workload: &'a Workload,
+    /// The producer's rates after the onset.
+    input: &'a Mutex<Vec<f64>>,
+    spec: WorkerSpec,
+    workers: Vec<Worker>,
+    outcome: Outcome,
+}
+
+impl<'a> Deployment<'a> {
+    pub(crate) fn start(kafka: &'a Cluster, workload: &'a Workload, input: &'a Mutex<Vec<f64>>, onset_ms: i64) -> Self {
+        let mut spec = WorkerSpec { onset_ms, ..workload.worker.clone() };
+        spec.config.insert("bootstrap.servers".to_owned(), kafka.bootstrap());
+        let slow = workload.slow_member_ms.map(|later_cost_ms| WorkerSpec { later_cost_ms, ..spec.clone() });
+        let workers = slow.map(|spec| Worker::start(kafka, spec)).into_iter().collect();
+        let mut deployment = Self { kafka, workload, input, spec, workers, outcome: Outcome::default() };
+        deployment.scale_to(workload.members);
+        deployment
+    }
+
+    pub(crate) fn onset(&mut self) {
+        let Workload { truth, members, joining, .. } = self.workload;
+        self.scale_to(if *truth == Truth::Stopped { 0 } else { members + joining });
+    }
+
+    pub(crate) fn finish(mut self) -> Outcome {
+        self.scale_to(0);
+        self.outcome
+    }
+
+    fn scale_to(&mut self, members: usize) {
+        std::thread::scope(|scope| {
+            for worker in self.workers.drain(members.min(self.workers.len())..) {
+                self.outcome.late_seconds.extend(worker.state().late_seconds);
+                scope.spawn(|| worker.stop());
+            }
+        });
+        for number in self.workers.len()..members {
+            let mut spec = self.spec.clone();
+            spec.config.entry("group.instance.id".to_owned()).and_modify(|id| *id = format!("instance-{number}"));
+            self.workers.push(Worker::start(self.kafka, spec));
+        }
+    }
+
+    /// Follows the first piece of advice, if there is one that can be followed.
+    pub(crate) fn treat(&mut self, group: &GroupView) {
+        let at_ms = now_ms();
+        let Some((action, question)) = group.advice().first().and_then(|advice| self.follow(advice, group)) else {
+            return;
+        };
+        let drain = question.and_then(|question| Some(what_if(group, &question).ok()?.plan()?.drains.group.drain));
+        let predicted_s = if let Some(Drain::In(time)) = drain { Some(time.as_secs_f64()) } else { None };
+        self.outcome.treatment = Some(Treatment { at_ms, action, predicted_s });
+    }
+
+    /// Returns what was done, and the what-if question that describes it.
+    fn follow(&mut self, advice: &Advice, group: &GroupView) -> Option<(String, Option<Question>)> {
+        let figure = |name: &str| advice.found.figures.iter().find(|(key, _)| *key == name).map(|(_, figure)| figure);
+        let count = |name: &str| if let Figure::Count(count) = figure(name)? { Some(*count as usize) } else { None };
+        let name = |name: &str| if let Figure::Name(name) = figure(name)? { Some(name) } else { None };
+        let members = self.workers.len();
+        Some(match advice.remedy {
+            "more_members" | "surplus_members" => {
+                let wanted = count("in_time").or(count("to_fall")).or(count("surplus").and(count("most")))?;
+                self.scale_to(wanted);
+                let own = group.assignor.as_ref().and_then(|name| name.raw().parse().ok());
+                let question = own.map(|own| Question { members: wanted as i32 - members as i32, ..Question::of(own) });
+                (format!("{wanted} members"), question)
+            }
+            "slow_member" => {
+                let member = group.members.iter().find(|member| Some(&member.id) == name("member"))?;
+                let owned: Vec<i32> =
+                    member.partitions.iter().flatten().map(|at| group.partitions[*at].partition).collect();
+                let named = self.workers.iter().position(|worker| owned.contains(&worker.state().last_partition))?;
+                self.workers.swap(named, members - 1);
+                self.scale_to(members - 1);
+                self.scale_to(members);
+                ("replaced the member".to_owned(), None)
+            }
+            "hot_partition" => {
+                let (hot, over) = (count("partition")?, count("spread_over")?);
+                let mut input = self.input.lock().unwrap();
+                let (share, partitions) = (std::mem::take(&mut input[hot]) / over as f64, input.len());
+                (hot..hot + over).for_each(|partition| input[partition % partitions] += share);
+                (format!("keys over {over} partitions"), None)
+            }
+            "stuck_record" => {
+                let command = advice.command()?;
+                self.scale_to(0);
+                let printed = self.kafka.as_printed(command);
+                self.scale_to(members);
+                (format!("ran the command (exit code {})", printed.code), None)
+            }
+            _ => {
+                let setting = advice.found.settings.first()?;
+                let value = setting.value.clone().or((setting.name == "group.instance.id").then(|| "ID".to_owned()))?;
+                let action = format!("{}={}", setting.name, value.rsplit('.').next()?);
+                self.scale_to(0);
+                self.spec.config.insert(setting.name.to_owned(), value);
+                self.scale_to(members);
+                (action, name("assignor").and_then(|name| name.raw().parse::<Assignor>().ok()).map(Question::of))
+            }
+        })
+    }
+}

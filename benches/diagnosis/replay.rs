@@ -1,0 +1,61 @@
+//! What lagtop said during a run, from its recording.
+
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::path::Path;
+
+use lagtop::health::{Drain, Severity, Verdict};
+use lagtop::monitor::view::View;
+use lagtop::monitor::{Monitor, Preferences};
+use lagtop::recording::Stream;
+
+/// What lagtop said about a group after one poll.
+#[derive(Debug, Clone)]
+pub(crate) struct Sample {
+    /// Seconds since the start of the run.
+    pub second: i64,
+    pub verdict: Verdict,
+    pub severity: Severity,
+    pub remedies: Vec<&'static str>,
+    pub drain: Drain,
+    pub rise: Option<&'static str>,
+    pub lag: Option<u128>,
+    pub idle: usize,
+    pub rebalances: usize,
+}
+
+/// Calls `after_poll` with each poll's view. The recorder may still be writing, so the file may end anywhere.
+pub(crate) fn play(recording: &Path, mut after_poll: impl FnMut(View)) {
+    let mut stream = Stream::open(File::open(recording).expect("a recording")).expect("a recording");
+    let (mut monitor, mut polls) = (Monitor::new(Preferences::default()), 0);
+    while let Ok(Some(frame)) = stream.next_frame() {
+        monitor.fold(frame);
+        let view = monitor.view();
+        if view.progress.polls != polls {
+            polls = view.progress.polls;
+            after_poll(view);
+        }
+    }
+}
+
+/// The samples of each group, oldest first.
+pub(crate) fn samples(recording: &Path, started_ms: i64) -> BTreeMap<String, Vec<Sample>> {
+    let mut samples: BTreeMap<String, Vec<Sample>> = BTreeMap::new();
+    play(recording, |view| {
+        let second = (view.wall(view.now).expect("a clock").0 - started_ms) / 1000;
+        for group in view.groups.iter().filter(|_| second < crate::END_S) {
+            samples.entry(group.id.to_string()).or_default().push(Sample {
+                second,
+                verdict: group.judgement.verdict,
+                severity: group.judgement.severity,
+                remedies: group.advice().iter().map(|advice| advice.remedy).collect(),
+                drain: group.drains.unwrap_or_default().group.drain,
+                rise: group.lag_rise.as_ref().map(lagtop::health::lag_rise::LagRise::cause),
+                lag: group.totals.behind(),
+                idle: group.idle,
+                rebalances: group.rebalances.total,
+            });
+        }
+    });
+    samples
+}
