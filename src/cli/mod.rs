@@ -26,6 +26,7 @@ mod recordings;
 mod resolve;
 pub mod run;
 mod settings;
+mod signals;
 mod sources;
 mod terminal;
 

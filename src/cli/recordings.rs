@@ -1,8 +1,8 @@
 //! Recordings as commands use them: starting one, opening some, and the views at given moments.
 
 use std::fs::File;
-use std::io::{self, IsTerminal, Read};
-use std::path::{Path, PathBuf};
+use std::io::{self, IsTerminal};
+use std::path::Path;
 use std::time::Duration;
 
 use super::error::UsageError;
@@ -14,7 +14,7 @@ use crate::model::name::safe;
 use crate::model::{At, Name, Zone};
 use crate::monitor::view::View;
 use crate::playback::Player;
-use crate::recording::{Encoder, Recorder, RecordingError, Stream, Tape, Target, blocks};
+use crate::recording::{Block, Loaded, Recorder, Tape, Target, Verify, anonymize, load, load_stream};
 
 /// A view that is this much older than the requested moment gets a warning.
 const MAX_VIEW_AGE: Duration = Duration::from_secs(30);
@@ -28,70 +28,41 @@ pub(super) fn start_recorder(path: &Path, max_size: Option<u64>) -> Result<Recor
     // Only a file of our own can make room by taking another name.
     let max_size = max_size.filter(|_| !is_stdout);
     let target = Target { path: if is_stdout { "/dev/stdout".into() } else { path.to_owned() }, max_size };
-    Recorder::start(target).map_err(|error| {
-        UsageError::Other(format!("the recording {} cannot be written: {error}", safe(&path.to_string_lossy())))
-    })
+    Recorder::start(target).map_err(|error| cannot_record(path, &error))
 }
 
-/// Opens recordings and plain streams. Returns what is missing from them, too. With pseudonyms, all of it is read into
-/// memory, so that no name is left.
+pub(super) fn cannot_record(path: &Path, error: &io::Error) -> UsageError {
+    UsageError::Other(format!("the recording {} cannot be written: {error}", safe(&path.to_string_lossy())))
+}
+
+/// Opens the recordings and plain streams of the settings. Returns a sentence for each time span that they have lost.
+/// With pseudonyms, all of it is read into memory, so that no name is left.
 pub(super) fn open(
-    files: &[PathBuf],
-    mut pseudonyms: Option<&mut Pseudonyms>,
-) -> Result<(Tape, Option<String>), UsageError> {
-    let (mut all, mut damage) = (Vec::new(), None);
-    for path in files {
+    settings: &Settings,
+    pseudonyms: Option<&mut Pseudonyms>,
+    depth: Verify,
+) -> Result<(Tape, Vec<String>), UsageError> {
+    let (mut all, mut warnings) = (Vec::new(), Vec::new());
+    for (number, path) in (1..).zip(&settings.files) {
         let name = safe(&path.to_string_lossy()).into_owned();
-        let failed = |error: RecordingError| UsageError::Other(format!("{name}: {error}"));
-        let file = || File::open(path).map_err(|error| failed(error.into()));
-        let is_stdin = path.as_os_str() == "-";
-        if !is_stdin
-            && pseudonyms.is_none()
-            && let Some(blocks) = blocks(file()?).map_err(failed)?
-        {
-            if blocks.last().is_some_and(|last| !last.is_finished()) {
-                let text = "has no end: lagtop was killed, or still writes it. Nothing before that is missing.";
-                damage = Some(format!("{name} {text}"));
-            }
-            all.extend(blocks);
-            continue;
-        }
-        let mut tape = Tape::default();
-        let input: Box<dyn Read + Send> = if is_stdin { Box::new(io::stdin()) } else { Box::new(file()?) };
-        match read(input, &mut tape, pseudonyms.as_deref_mut()) {
-            Err(error) if tape.size() == 0 => return Err(failed(error)),
-            Err(error) => damage = Some(format!("{name}: {error}")),
-            Ok(()) => {}
-        }
-        all.extend(tape.into_blocks());
+        let loaded = if path.as_os_str() == "-" {
+            load_stream(io::stdin())
+        } else {
+            File::open(path).map_err(Into::into).and_then(|file| load(file, depth))
+        };
+        let Loaded { blocks, losses } = loaded.map_err(|error| UsageError::Other(format!("{name}: {error}")))?;
+        // Warnings become part of a report, and a path may name a cluster or a user.
+        let is_anonymous =
+            pseudonyms.is_some() || blocks.iter().find_map(Block::hello).is_some_and(|hello| hello.pseudonyms);
+        let name = if is_anonymous { format!("recording {number}") } else { name };
+        warnings.extend(losses.iter().map(|loss| loss.describe(&name, &settings.zone)));
+        all.extend(blocks);
     }
-    Ok((Tape::of(all), damage))
-}
-
-/// Reads a stream into memory.
-fn read(
-    input: Box<dyn Read + Send>,
-    tape: &mut Tape,
-    mut pseudonyms: Option<&mut Pseudonyms>,
-) -> Result<(), RecordingError> {
-    let (mut stream, mut encoder) = (Stream::open(input)?, Encoder::default());
-    let read = loop {
-        match stream.next_frame() {
-            Ok(Some(mut frame)) => {
-                if let Some(pseudonyms) = &mut pseudonyms {
-                    pseudonyms.hide(&mut frame);
-                }
-                for piece in encoder.push(&frame)? {
-                    tape.append(&piece, None);
-                }
-            }
-            end => break end,
-        }
-    };
-    if let Some(piece) = encoder.finish()? {
-        tape.append(&piece, None);
+    let mut tape = Tape::of(all);
+    if let Some(pseudonyms) = pseudonyms {
+        tape = anonymize(&tape, pseudonyms).map_err(|error| UsageError::Other(format!("--anonymize: {error}")))?;
     }
-    read.map(|_| ())
+    Ok((tape, warnings))
 }
 
 /// The time of a recording that a text means: a time of day, or one relative to the beginning (`+5m`) or the end (`-5m`).
@@ -118,7 +89,10 @@ pub(super) fn views_at(
     mut pseudonyms: Option<&mut Pseudonyms>,
 ) -> Result<(Vec<View>, Player), UsageError> {
     let (selection, zone) = (settings.watch.selection()?, &settings.zone);
-    let (tape, damage) = open(&settings.files, pseudonyms.as_deref_mut())?;
+    let (tape, damage) = open(settings, pseudonyms.as_deref_mut(), Verify::Fully)?;
+    for warning in &damage {
+        say(warning);
+    }
     let (begins, ends) = (tape.range().0, tape.ends());
     let started = tape.started();
     let time = |at: At| zone.moment(started.at(at));
@@ -129,9 +103,6 @@ pub(super) fn views_at(
     }
     if moments.is_empty() {
         moments.push(ends);
-    }
-    if let Some(text) = damage {
-        say(&text);
     }
     let mut player = Player::new(tape, settings.preferences.clone());
     player.be_patient();

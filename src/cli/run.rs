@@ -10,6 +10,7 @@ use crate::journal::Journal;
 
 /// Runs the command that was typed.
 pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
+    super::signals::survive_file_size_limit()?;
     let settings = &Settings::of(&mut args);
     for warning in &settings.provenance.warnings {
         say(warning);

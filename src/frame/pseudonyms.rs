@@ -4,6 +4,8 @@
 //! Every field of the facts is listed here, so that a new one cannot be forgotten. Figures and times stay. Topic ids
 //! and group hashes become others, too.
 
+mod text;
+
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -162,35 +164,6 @@ impl Pseudonyms {
         let mut all: Vec<Name> = topics.iter().cloned().collect();
         self.names("topic", &mut all);
         *topics = all.into();
-    }
-
-    /// Replaces the names in a text.
-    pub fn text(&self, text: &mut Name) {
-        *text = Name::new(self.words(text.raw()));
-    }
-
-    /// The text with codes for names. Of the rest, only plain words and numbers stay.
-    fn words(&self, text: &str) -> String {
-        let mut text = text.to_owned();
-        for (name, code) in &self.spaced {
-            text = text.replace(name, code);
-        }
-        text.split(' ').map(|word| self.word(word)).collect::<Vec<_>>().join(" ")
-    }
-
-    fn word(&self, word: &str) -> String {
-        let bare = word.trim_matches(|c: char| !c.is_alphanumeric() && c != '_');
-        let is_number = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
-        // A partition ends in its number, and an address in its port.
-        let numbered = bare.rsplit_once(['-', ':']).filter(|(_, number)| is_number(number)).map(|(name, _)| name);
-        let known = [Some(bare), numbered].into_iter().flatten().find_map(|name| Some((name, self.known.get(name)?)));
-        let is_plain = bare.bytes().all(|byte| byte.is_ascii_alphabetic()) || is_number(bare);
-        let is_code = self.spaced.iter().any(|(_, code)| code == bare);
-        match known {
-            Some((name, code)) => word.replacen(name, code, 1),
-            None if is_plain || is_code || OF_KAFKA.contains(&bare) => word.to_owned(),
-            None => "...".to_owned(),
-        }
     }
 
     fn note(&mut self, note: &mut Note) {

@@ -285,16 +285,7 @@ impl Runner {
     fn obey(&mut self, request: Request) {
         match request {
             Request::Control(control) => self.control(control),
-            Request::Frame(frame) => match self.player.add(&frame) {
-                Ok(pieces) => {
-                    if let Some(recorder) = &mut self.recorder {
-                        for piece in pieces {
-                            recorder.write(piece);
-                        }
-                    }
-                }
-                Err(error) => tracing::warn!("a frame is not kept: {error}"),
-            },
+            Request::Frame(frame) => self.add(&frame),
             Request::Look(view) => {
                 self.player.look(*view);
                 self.is_timeline_new = true;
@@ -319,18 +310,42 @@ impl Runner {
             Control::Faster(faster) => self.set_speed(self.speed.changed(faster)),
             Control::Rest => (self.shown, self.playing) = (None, None),
             Control::Record(None) => self.end_recording(),
-            Control::Record(Some(target)) => match Recorder::start(target) {
-                Ok(mut recorder) => {
-                    self.player.begin_recording().for_each(|piece| recorder.write(piece));
-                    self.recorder = Some(recorder);
+            Control::Record(Some(target)) => {
+                self.end_recording();
+                if let Err(error) = self.begin_recording(target) {
+                    self.refuse_recording(&error);
                 }
-                Err(error) => {
-                    self.recorder = None;
-                    let status = Status { failure: Some(error.to_string()), ..Status::default() };
-                    let _ = self.answer.send(Answer::Recording(Some(status)));
-                }
-            },
+            }
         }
+    }
+
+    fn add(&mut self, frame: &Frame) {
+        if let (Frame::Hello(hello), Some(recorder)) = (frame, &self.recorder)
+            && let Err(error) = recorder.check_source(hello)
+        {
+            self.refuse_recording(&error);
+        }
+        match (self.player.add(frame), &mut self.recorder) {
+            (Ok(pieces), Some(recorder)) => pieces.into_iter().for_each(|piece| recorder.write(piece)),
+            (Ok(_), None) => {}
+            (Err(error), _) => tracing::warn!("a frame is not kept: {error}"),
+        }
+    }
+
+    fn begin_recording(&mut self, target: Target) -> std::io::Result<()> {
+        let mut recorder = Recorder::start(target)?;
+        if let Some(hello) = self.player.hello() {
+            recorder.check_source(hello)?;
+        }
+        self.player.begin_recording().for_each(|piece| recorder.write(piece));
+        self.recorder = Some(recorder);
+        Ok(())
+    }
+
+    fn refuse_recording(&mut self, error: &std::io::Error) {
+        (self.recorder, self.status) = (None, None);
+        let status = Status { failure: Some(error.to_string()), ..Status::default() };
+        let _ = self.answer.send(Answer::Recording(Some(status)));
     }
 
     fn set_speed(&mut self, speed: Speed) {

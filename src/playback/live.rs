@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use super::cursor::Cursor;
 use super::{MOST_COPIES, Player, affordable, keep};
-use crate::frame::Frame;
+use crate::frame::{Frame, Hello};
 use crate::model::At;
 use crate::monitor::view::View;
 use crate::monitor::{Monitor, Preferences};
@@ -99,6 +99,11 @@ impl Player {
             live.encoder.begin_late();
         }
         self.tape.pieces()
+    }
+
+    /// The newest hello of the live source.
+    pub(super) fn hello(&self) -> Option<&Hello> {
+        self.live.as_ref()?.encoder.hello()
     }
 
     /// The time of the newest view.

@@ -2,7 +2,7 @@
 
 use std::io;
 
-use xxhash_rust::xxh3::xxh3_64;
+use xxhash_rust::xxh3::{Xxh3Default, xxh3_64};
 
 use super::columns::Columns;
 use super::zstd::Compressor;
@@ -40,6 +40,9 @@ pub struct Encoder {
     /// The number of blocks that were begun, and the length of the last finished one.
     begun: u32,
     before: u64,
+    previous_checksum: u64,
+    /// When the newest block begins.
+    begins: At,
 }
 
 /// The block that is being written.
@@ -51,6 +54,7 @@ struct Open {
     /// Whether the next unit is the first one.
     fresh: bool,
     length: u64,
+    checksum: Box<Xxh3Default>,
 }
 
 impl Encoder {
@@ -95,8 +99,15 @@ impl Encoder {
         let mut end = block.zstd.take();
         // The length already has what was flushed.
         self.before = block.length + end.len() as u64;
+        block.checksum.update(&end);
+        self.previous_checksum = block.checksum.digest();
         bytes.append(&mut end);
         Ok(Some(Piece { begins: None, bytes }))
+    }
+
+    /// The newest hello.
+    pub(crate) fn hello(&self) -> Option<&Hello> {
+        self.hello.as_ref()
     }
 
     fn started(&self) -> Option<Wall> {
@@ -104,20 +115,33 @@ impl Encoder {
     }
 
     fn begin(&mut self, at: At) -> io::Result<Piece> {
+        // A snapshot may be stamped earlier than the events before it, but readers sort blocks by time.
+        let at = if self.begun == 0 { at } else { at.max(self.begins) };
+        self.begins = at;
         let head = Head {
             version: VERSION,
             started: self.started().unwrap_or_default(),
             at,
             number: self.begun,
             back: self.before,
+            previous: Some(self.previous_checksum),
         };
         let mut bytes = Vec::new();
         head.write(&mut bytes).map_err(io::Error::other)?;
         let mut waiting = Vec::new();
         encode(&Frame::Hello(self.hello.clone().unwrap_or_default()), &mut waiting).map_err(io::Error::other)?;
         let zstd = Compressor::new(LEVEL)?;
+        let mut checksum = Box::new(Xxh3Default::new());
+        checksum.update(&bytes);
         self.begun += 1;
-        self.block = Some(Open { zstd, columns: Columns::default(), waiting, fresh: true, length: bytes.len() as u64 });
+        self.block = Some(Open {
+            zstd,
+            columns: Columns::default(),
+            waiting,
+            fresh: true,
+            length: bytes.len() as u64,
+            checksum,
+        });
         Ok(Piece { begins: Some(at), bytes })
     }
 }
@@ -145,6 +169,7 @@ impl Open {
         }
         self.zstd.flush()?;
         let bytes = self.zstd.take();
+        self.checksum.update(&bytes);
         self.length += bytes.len() as u64;
         Ok(bytes)
     }
@@ -167,5 +192,16 @@ mod tests {
         let second = pieces.iter().rposition(|piece| piece.begins.is_some()).unwrap();
         let length: usize = pieces[..second].iter().map(|piece| piece.bytes.len()).sum();
         assert_eq!(Head::read(&pieces[second].bytes).unwrap().0.back, length as u64);
+        let block: Vec<u8> = pieces[..second].iter().flat_map(|piece| piece.bytes.clone()).collect();
+        assert_eq!(Head::read(&pieces[second].bytes).unwrap().0.previous, Some(xxh3_64(&block)));
+    }
+
+    #[test]
+    fn no_block_begins_before_the_previous_one() {
+        let mut encoder = Encoder::default();
+        let frames = [7, 6, 8].map(|at| Frame::Full(Stamped { at: At(at), body: Snapshot::default() }));
+        let pieces = frames.iter().flat_map(|frame| encoder.push(frame).unwrap());
+        let times: Vec<At> = pieces.filter_map(|piece| Some(Head::read(&piece.bytes)?.0.at)).collect();
+        assert_eq!(times, [7, 7, 8].map(At));
     }
 }

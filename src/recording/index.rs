@@ -8,9 +8,14 @@ use std::io::{self, Cursor, Read};
 use std::os::unix::fs::FileExt;
 use std::sync::Arc;
 
+use xxhash_rust::xxh3::{Xxh3Default, xxh3_64};
+
 use super::parts::heads;
 use super::zstd::is_whole;
-use super::{Head, LONGEST_HEAD, Piece, Reached, RecordingError, SKIPPABLE, Stream, TAG, VERSION};
+use super::{
+    Head, LONGEST_HEAD, Piece, Reached, RecordingError, SIGNATURE_BYTES, Stream, VERSION, is_recording, unreadable,
+};
+use crate::frame::{Frame, Hello};
 use crate::model::{At, Wall};
 
 /// How much of a file is searched at once.
@@ -24,7 +29,9 @@ pub struct Block {
     /// When it begins, by the clock of its stream.
     pub at: At,
     /// The number of blocks before it in its stream.
-    number: u32,
+    pub(super) number: u32,
+    /// The checksum of the block before it, unless an older lagtop wrote it.
+    pub(super) previous: Option<u64>,
     data: Data,
 }
 
@@ -42,7 +49,43 @@ impl Block {
     }
 
     fn of(head: &Head, data: Data) -> Self {
-        Self { started: head.started, at: head.at, number: head.number, data }
+        Self { started: head.started, at: head.at, number: head.number, previous: head.previous, data }
+    }
+
+    /// Whether its writer began this block right after `other`.
+    pub(super) fn follows(&self, other: &Self) -> bool {
+        (self.started, self.number) == (other.started, other.number.wrapping_add(1))
+    }
+
+    /// Whether both are copies of one block. One of them may be longer.
+    pub(super) fn is_same(&self, other: &Self) -> bool {
+        (self.started, self.number, self.at) == (other.started, other.number, other.at)
+    }
+
+    /// Whether it is the first thing in its file.
+    pub(super) fn begins_file(&self) -> bool {
+        matches!(self.data, Data::File { from: 0, .. })
+    }
+
+    /// Who wrote it; `None` if that cannot be read.
+    pub(crate) fn hello(&self) -> Option<Hello> {
+        match self.open(None).ok()?.next_frame() {
+            Ok(Some(Frame::Hello(hello))) => Some(hello),
+            _ => None,
+        }
+    }
+
+    /// The XXH3 of its bytes.
+    pub(super) fn checksum(&self) -> io::Result<u64> {
+        let mut part = match &self.data {
+            Data::Memory(bytes) => return Ok(xxh3_64(bytes)),
+            Data::File { file, from, to } => Part { file: Arc::clone(file), at: *from, end: *to },
+        };
+        let (mut hash, mut buffer) = (Xxh3Default::new(), vec![0; CHUNK.min(self.size()) as usize]);
+        while let length @ 1.. = part.read(&mut buffer)? {
+            hash.update(&buffer[..length]);
+        }
+        Ok(hash.digest())
     }
 
     /// What was read before this block if nothing is missing there.
@@ -124,8 +167,10 @@ impl Read for Part {
 pub fn blocks(file: File) -> Result<Option<Vec<Block>>, RecordingError> {
     let file = Arc::new(file);
     let mut end = file.metadata()?.len();
-    let mut first = [0; 4];
-    if file.read_at(&mut first, 0)? < 4 || first != SKIPPABLE.to_le_bytes() {
+    let mut first = vec![0; LONGEST_HEAD];
+    let length = file.read_at(&mut first, 0)?;
+    first.truncate(length);
+    if !is_recording(&first) {
         return Ok(None);
     }
     let mut blocks = Vec::new();
@@ -142,10 +187,20 @@ pub fn blocks(file: File) -> Result<Option<Vec<Block>>, RecordingError> {
         end = from;
     }
     if blocks.is_empty() {
-        return Err(RecordingError::NotOurs);
+        return Err(unreadable(&first));
     }
     blocks.reverse();
     Ok(Some(blocks))
+}
+
+/// The blocks of a recording in memory, oldest first.
+pub(super) fn split(bytes: &[u8]) -> Result<Vec<Block>, RecordingError> {
+    let mut starts: Vec<usize> = heads(bytes).filter(|start| Head::read(&bytes[*start..]).is_some()).collect();
+    if starts.is_empty() {
+        return Err(unreadable(bytes));
+    }
+    starts.push(bytes.len());
+    Ok(starts.windows(2).filter_map(|range| Block::in_memory(bytes[range[0]..range[1]].to_vec())).collect())
 }
 
 /// The head that begins at this place of a file.
@@ -160,7 +215,7 @@ fn last_head(file: &File, mut end: u64) -> io::Result<Option<(u64, Head)>> {
     while end > 0 {
         let from = end.saturating_sub(CHUNK);
         // A head that begins just before `end` ends behind it.
-        let mut bytes = vec![0; (end - from) as usize + 8 + TAG.len()];
+        let mut bytes = vec![0; (end - from) as usize + SIGNATURE_BYTES];
         let length = file.read_at(&mut bytes, from)?;
         let places = heads(&bytes[..length]).map(|place| from + place as u64).filter(|place| *place < end);
         if let Some(found) = places.rev().find_map(|place| Some((place, head_at(file, place)?))) {

@@ -3,35 +3,37 @@
 
 use std::io::{self, ErrorKind, Read};
 
-use super::{Head, LONGEST_HEAD, SKIPPABLE, TAG};
+use super::{Head, LONGEST_HEAD, SIGNATURE_BYTES, SKIPPABLE, TAG};
 
 /// How much is read at once.
 const CHUNK: usize = 64 << 10;
-/// The length of the magic number, the length and the tag, with which each head begins.
-const KNOWN: usize = 8 + TAG.len();
 
 /// Reads one block after the other: each ends like a file.
 pub(super) struct Parts {
     input: Box<dyn Read + Send>,
     /// What was read, but not passed on yet.
     buffer: Vec<u8>,
+    /// Whether the last search for a head passed over any bytes.
+    pub skipped: bool,
 }
 
 impl Parts {
     pub(super) fn new(input: Box<dyn Read + Send>) -> Self {
-        Self { input, buffer: Vec::new() }
+        Self { input, buffer: Vec::new(), skipped: false }
     }
 
     /// Goes to the next block and returns its head; `None` at the end.
     pub(super) fn next_head(&mut self) -> io::Result<Option<Head>> {
+        self.skipped = false;
         loop {
             let place = heads(&self.buffer).next().unwrap_or(self.buffer.len());
+            self.skipped |= place > 0;
             self.buffer.drain(..place);
             if let Some((head, length)) = Head::read(&self.buffer) {
                 self.buffer.drain(..length);
                 return Ok(Some(head));
             }
-            let may_be_cut = self.buffer.len() < KNOWN + LONGEST_HEAD;
+            let may_be_cut = self.buffer.len() < SIGNATURE_BYTES + LONGEST_HEAD;
             if may_be_cut && self.fill()? {
                 continue;
             }
@@ -40,6 +42,7 @@ impl Parts {
             }
             // It only looks like a head.
             self.buffer.remove(0);
+            self.skipped = true;
         }
     }
 
@@ -63,7 +66,7 @@ impl Read for Parts {
         loop {
             let mut end = heads(&self.buffer).next().unwrap_or(self.buffer.len());
             if end == 0 {
-                if self.buffer.len() >= KNOWN {
+                if self.buffer.len() >= SIGNATURE_BYTES {
                     return Ok(0);
                 }
                 if self.fill()? {
@@ -87,6 +90,6 @@ pub(super) fn heads(bytes: &[u8]) -> impl DoubleEndedIterator<Item = usize> {
         let rest = &bytes[*place..];
         rest[0] == magic[0]
             && magic.starts_with(&rest[..rest.len().min(magic.len())])
-            && TAG.starts_with(&rest[rest.len().min(8)..rest.len().min(KNOWN)])
+            && TAG.starts_with(&rest[rest.len().min(8)..rest.len().min(SIGNATURE_BYTES)])
     })
 }

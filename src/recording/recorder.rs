@@ -1,14 +1,16 @@
 //! Writes a recording to a file, on a thread of its own. Neither a slow disk nor a full one holds up who records.
 
 use std::fs::{self, File, Metadata};
-use std::io::{self, Read, Write};
-use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
+use std::io::{self, Write};
+use std::os::unix::fs::MetadataExt;
 use std::path::PathBuf;
 use std::sync::mpsc::{self, Receiver, SyncSender};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use super::{Head, LONGEST_HEAD, Piece};
+use super::Piece;
+use super::files::{self, Conflict, Rotated};
+use crate::frame::Hello;
 
 /// The most pieces that wait for a slow disk.
 const WAITING: usize = 1000;
@@ -47,13 +49,21 @@ pub struct Recorder {
     incomplete: bool,
     /// Whether the last piece belongs to a block that goes on.
     within: bool,
+    found: Found,
+}
+
+/// What was on disk before the recorder started.
+#[derive(Debug, Clone, Default)]
+struct Found {
+    continued: Option<Hello>,
+    rotated: Option<Rotated>,
 }
 
 impl Recorder {
-    /// Opens the file and starts the thread. An existing recording is continued, and any other file is refused.
+    /// Locks the file and starts the thread. An existing recording is continued, and any other file is refused.
     pub fn start(target: Target) -> io::Result<Self> {
         let mut writer = Writer::new(target)?;
-        let status = Arc::clone(&writer.status);
+        let (status, found) = (Arc::clone(&writer.status), writer.found.clone());
         let (pieces, received) = mpsc::sync_channel(WAITING);
         let (alive, ended) = mpsc::channel::<()>();
         std::thread::Builder::new().name("recording".into()).spawn(move || {
@@ -61,8 +71,16 @@ impl Recorder {
             for piece in received {
                 writer.take(&piece);
             }
+            // The next recorder may start as soon as this one is known to have ended.
+            let _ = writer.file.unlock();
         })?;
-        Ok(Self { pieces: Some(pieces), ended, status, left_out: None, incomplete: false, within: false })
+        Ok(Self { pieces: Some(pieces), ended, status, left_out: None, incomplete: false, within: false, found })
+    }
+
+    /// Fails if the frames of this source do not belong with those on disk. Call it before the first write.
+    pub(crate) fn check_source(&self, hello: &Hello) -> io::Result<()> {
+        self.found.continued.iter().try_for_each(|existing| files::check_same_kind(existing, hello))?;
+        self.found.rotated.iter().try_for_each(|rotated| rotated.check_same_source(hello))
     }
 
     pub fn status(&self) -> Status {
@@ -119,25 +137,11 @@ fn lock(status: &Mutex<Status>) -> MutexGuard<'_, Status> {
     status.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Opens the file to append to it.
-fn open(target: &Target) -> io::Result<File> {
-    // It names groups and hosts, so only its owner may read it.
-    // A pipe that was also open to read from would never fail when its reader ends.
-    let file = File::options().create(true).append(true).mode(0o600).open(&target.path)?;
-    if file.metadata()?.is_file() {
-        let mut first = Vec::new();
-        File::open(&target.path)?.take(2 * LONGEST_HEAD as u64).read_to_end(&mut first)?;
-        if !first.is_empty() && Head::read(&first).is_none() {
-            return Err(io::Error::new(io::ErrorKind::AlreadyExists, "it exists and is not a recording"));
-        }
-    }
-    Ok(file)
-}
-
 /// The part that runs on the thread.
 struct Writer {
     target: Target,
     file: File,
+    found: Found,
     status: Arc<Mutex<Status>>,
     /// Writing failed within the current block.
     broken: bool,
@@ -145,7 +149,9 @@ struct Writer {
 
 impl Writer {
     fn new(target: Target) -> io::Result<Self> {
-        Ok(Self { file: open(&target)?, target, status: Arc::default(), broken: false })
+        let rotated = target.max_size.map(|_| Rotated::inspect(&target.path)).transpose()?;
+        let (file, continued) = files::open(&target.path)?;
+        Ok(Self { file, found: Found { continued, rotated }, target, status: Arc::default(), broken: false })
     }
 
     fn take(&mut self, piece: &Piece) {
@@ -179,13 +185,12 @@ impl Writer {
         let is_same = |there: Metadata| (there.dev(), there.ino()) == (about.dev(), about.ino());
         let is_there = fs::metadata(path).is_ok_and(is_same);
         let is_full = self.target.max_size.is_some_and(|most| about.len() >= most / 2);
-        if is_full && is_there {
-            let mut older = path.clone().into_os_string();
-            older.push(".1");
-            fs::rename(path, older)?;
+        if let Some(rotated) = self.found.rotated.as_mut().filter(|_| is_full && is_there) {
+            rotated.replace_with(path)?;
         }
         if is_full || !is_there {
-            self.file = open(&self.target)?;
+            let (file, None) = files::open(path)? else { return Err(Conflict::Replaced.into()) };
+            self.file = file;
         }
         Ok(())
     }
@@ -194,7 +199,7 @@ impl Writer {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::frame::{FORMAT, Frame, Hello, Stamped};
+    use crate::frame::{FORMAT, Frame, Stamped};
     use crate::model::{At, Group, Name, Snapshot};
     use crate::recording::{Encoder, Stream};
     use std::path::Path;
@@ -286,6 +291,7 @@ mod tests {
             left_out: None,
             incomplete: false,
             within: false,
+            found: Found::default(),
         };
         let piece = |begins: Option<i64>| Piece { begins: begins.map(At), bytes: vec![0] };
         recorder.write(piece(Some(1)));
@@ -306,5 +312,16 @@ mod tests {
     fn a_full_disk_is_told() {
         let status = record(&Target { path: "/dev/full".into(), max_size: None }, 0..2);
         assert!(status.incomplete && status.failure.unwrap().contains("No space left"));
+    }
+
+    #[test]
+    fn rotation_spares_a_file_that_appears_later() {
+        let folder = tempfile::tempdir().unwrap();
+        let mut writer = Writer::new(Target { path: folder.path().join("r"), max_size: Some(1000) }).unwrap();
+        fs::write(folder.path().join("r.1"), "my thesis").unwrap();
+        let mut encoder = Encoder::default();
+        frames(0..10).flat_map(|frame| encoder.push(&frame).unwrap()).for_each(|piece| writer.take(&piece));
+        assert!(lock(&writer.status).failure.as_ref().unwrap().contains("would replace"));
+        assert_eq!(fs::read(folder.path().join("r.1")).unwrap(), b"my thesis");
     }
 }

@@ -8,7 +8,7 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::columns::Columns;
 use super::parts::Parts;
 use super::zstd::Decompressor;
-use super::{Head, RecordingError, SKIPPABLE, VERSION};
+use super::{Head, RecordingError, SIGNATURE_BYTES, VERSION, is_recording, unreadable};
 use crate::frame::{Decoder, Frame, Gap, Hello, Level, Note, Stamped};
 use crate::model::figures::duration;
 use crate::model::{At, Wall};
@@ -112,8 +112,9 @@ impl Stream {
         before: Option<Reached>,
     ) -> Result<Self, RecordingError> {
         let mut first = Vec::new();
-        input.by_ref().take(4).read_to_end(&mut first)?;
-        let (is_recording, is_compressed) = (first == SKIPPABLE.to_le_bytes(), first == ZSTD);
+        input.by_ref().take(SIGNATURE_BYTES as u64).read_to_end(&mut first)?;
+        let (is_recording, is_compressed) = (is_recording(&first), first.starts_with(&ZSTD));
+        let no_head = unreadable(&first);
         let input: Box<dyn Read + Send> = Box::new(Cursor::new(first).chain(input));
         let mut stream = Self {
             input: Input::Ended,
@@ -125,7 +126,8 @@ impl Stream {
         };
         stream.input = if is_recording {
             let mut parts = Parts::new(input);
-            stream.begin(&parts.next_head()?.ok_or(RecordingError::NotOurs)?)?;
+            let head = parts.next_head()?.ok_or(no_head)?;
+            stream.begin(&head, parts.skipped)?;
             Input::Blocks(Box::new(Units { zstd: Decompressor::new(parts), columns: Columns::default() }))
         } else if is_compressed {
             Input::Plain(Box::new(Decompressor::new(input)))
@@ -193,7 +195,11 @@ impl Stream {
                     Ok(Some(frames)) => self.decoder.push(&frames),
                     end => {
                         // Whatever is wrong with a block, the next one can be read.
-                        let next = units.next_head()?;
+                        units.columns = Columns::default();
+                        let parts = units.zstd.restart();
+                        let next = parts.next_head()?;
+                        // What follows the end of a block and is no head belongs to a block whose head is lost.
+                        let end = if parts.skipped { end.and(Err(RecordingError::Damaged)) } else { end };
                         if let Some(reached) = &mut self.reached {
                             reached.whole = end.is_ok();
                         }
@@ -202,7 +208,7 @@ impl Stream {
                             end?;
                             continue;
                         };
-                        self.begin(&head)?;
+                        self.begin(&head, false)?;
                     }
                 },
             }
@@ -210,7 +216,7 @@ impl Stream {
     }
 
     /// Begins a block, and finds out whether frames are missing before it.
-    fn begin(&mut self, head: &Head) -> Result<(), RecordingError> {
+    fn begin(&mut self, head: &Head, start_is_lost: bool) -> Result<(), RecordingError> {
         if head.version > VERSION {
             return Err(RecordingError::Newer(head.version));
         }
@@ -221,25 +227,23 @@ impl Stream {
             return Ok(());
         }
         let pause = before.map_or(Duration::ZERO, |before| begins.since(before.until));
-        let (level, text) = if pause >= PAUSE {
+        let (level, text) = if start_is_lost {
+            (Level::Warning, "the beginning of the recording is damaged".to_owned())
+        } else if before.is_some_and(|before| !before.whole) {
+            (Level::Warning, format!("the recording is damaged or cut off here: {} are missing", duration(pause)))
+        } else if pause >= PAUSE {
             (Level::Warning, format!("nothing was recorded for {}", duration(pause)))
         } else {
             (Level::Info, "the recording begins later than its stream".to_owned())
         };
         // A stream that begins here reads its history again.
         let gap = (head.number > 0).then_some(Gap::Before { until: begins });
-        self.missing = (gap.is_some() || pause >= PAUSE).then(|| Note { gap, ..Note::new(level, text) });
+        self.missing = (gap.is_some() || level == Level::Warning).then(|| Note { gap, ..Note::new(level, text) });
         Ok(())
     }
 }
 
 impl Units {
-    /// Goes to the next block.
-    fn next_head(&mut self) -> io::Result<Option<Head>> {
-        self.columns = Columns::default();
-        self.zstd.restart().next_head()
-    }
-
     /// The frames of the next unit; `None` at the end of the block.
     fn next(&mut self) -> Result<Option<Vec<u8>>, RecordingError> {
         let mut begins = [0];
@@ -280,7 +284,7 @@ fn cause(error: io::Error) -> RecordingError {
 mod tests {
     use super::*;
     use crate::model::Wall;
-    use crate::recording::Encoder;
+    use crate::recording::{Encoder, SKIPPABLE};
     use crate::source::demo::{Frames, Options, Selected};
     use std::sync::Arc;
 
@@ -354,7 +358,11 @@ mod tests {
             // The hello is written with the first snapshot.
             assert!(back.len() >= all || all == 1, "{} of {all} frames at {cut}", back.len());
             assert!(frames.starts_with(&back), "at {cut}");
-            assert!(!matches!(end, Some(RecordingError::Damaged | RecordingError::Io(_))), "{end:?} at {cut}");
+            let in_head = (cut.saturating_sub(120)..cut).any(|start| Head::read(&bytes[start..]).is_some());
+            assert!(
+                in_head || !matches!(end, Some(RecordingError::Damaged | RecordingError::Io(_))),
+                "{end:?} at {cut}"
+            );
         }
     }
 
@@ -387,7 +395,7 @@ mod tests {
             .iter()
             .filter_map(|frame| if let Frame::Note(note) = frame { Some(note.body.text.to_string()) } else { None })
             .collect();
-        assert_eq!(notes, ["nothing was recorded for 10m20s"]);
+        assert_eq!(notes, ["the recording is damaged or cut off here: 10m20s are missing"]);
         let times: Vec<i64> = back
             .iter()
             .filter(|frame| matches!(frame, Frame::Full(_) | Frame::Partial(_)))
@@ -421,7 +429,7 @@ mod tests {
     #[test]
     fn newer_and_other_files_are_named() {
         let mut newer = Vec::new();
-        Head { version: 2, ..Head::default() }.write(&mut newer).unwrap();
+        Head { version: 2, previous: Some(0), ..Head::default() }.write(&mut newer).unwrap();
         assert!(matches!(read(newer).1, Some(RecordingError::Newer(2))));
         let other = [&SKIPPABLE.to_le_bytes()[..], &[200, 0, 0, 0], &[7; 300]].concat();
         assert!(matches!(read(other).1, Some(RecordingError::NotOurs)));

@@ -1,5 +1,6 @@
 //! The blocks that can be gone back to: those of recordings, or those that a dashboard keeps of what it sees.
 
+use std::cmp::Reverse;
 use std::collections::VecDeque;
 use std::ops::Range;
 use std::time::Duration;
@@ -27,7 +28,15 @@ pub struct Tape {
 impl Tape {
     /// The blocks of recordings of one cluster, in any order.
     pub fn of(mut blocks: Vec<Block>) -> Self {
-        blocks.sort_by_key(|block| block.started.at(block.at));
+        // Older writers could stamp a block earlier than the one before it.
+        for next in 1..blocks.len() {
+            if blocks[next].follows(&blocks[next - 1]) {
+                blocks[next].at = blocks[next].at.max(blocks[next - 1].at);
+            }
+        }
+        // A dashboard that records to one file twice repeats what it has kept. The longest copy stays.
+        blocks.sort_by_key(|block| (block.started.at(block.at), block.number, Reverse(block.size())));
+        blocks.dedup_by(|later, earlier| later.is_same(earlier));
         let started = blocks.first().map(|block| block.started).unwrap_or_default();
         Self { blocks: blocks.into(), dropped: 0, started }
     }

@@ -1,6 +1,7 @@
 //! The sources of frames: `live` runs a collector as a child process, `recording` reads a pipe, and `demo` simulates an
 //! incident. They all look the same behind [`Source`].
 
+pub(crate) mod availability;
 mod backoff;
 pub mod demo;
 pub mod live;

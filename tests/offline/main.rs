@@ -11,6 +11,7 @@ mod hostile_text;
 mod oracle;
 mod pictures;
 mod pseudonyms;
+mod recording_safety;
 mod recordings;
 mod released;
 mod reviews;

@@ -15,6 +15,7 @@ use crate::model::name::safe;
 use crate::model::{At, Name};
 use crate::monitor::Monitor;
 use crate::playback::{Deck, Place, Player};
+use crate::recording::Verify;
 use crate::source::{Source, recording};
 use crate::tui;
 
@@ -39,13 +40,16 @@ pub(in crate::cli) fn run(args: &Replay, settings: &Settings, journal: Journal) 
     }
     let names: Vec<_> = settings.files.iter().map(|file| safe(&file.to_string_lossy()).into_owned()).collect();
     let options = screen(settings, journal, Name::new(names.join(" ")), false)?;
-    let (tape, damage) = open(&settings.files, pseudonyms.as_mut())?;
+    let (tape, damage) = open(settings, pseudonyms.as_mut(), Verify::Quickly)?;
     let from = match args.from.as_deref() {
         None => Place::First,
         Some("start") => Place::Time(At::default()),
         Some(time) => Place::Time(moment(&tape, time, &options.zone)?),
     };
     let deck = Deck::play(Player::new(tape, preferences.clone()), from)?;
-    let options = tui::Options { replay: true, note: damage.or(options.note), ..options };
+    for warning in &damage {
+        tracing::warn!("{warning}");
+    }
+    let options = tui::Options { replay: true, note: damage.into_iter().next().or(options.note), ..options };
     show(Source::silent, deck, Monitor::new(preferences), options)
 }

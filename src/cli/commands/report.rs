@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use crate::cli::args::{Report, ReportFormat};
 use crate::cli::error::UsageError;
+use crate::cli::logging::say;
 use crate::cli::recordings::{moment, open, selects};
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
@@ -13,7 +14,7 @@ use crate::frame::{Frame, Pseudonyms};
 use crate::model::{At, Name};
 use crate::monitor::Monitor;
 use crate::playback::play_through;
-use crate::recording::{Encoder, Tape};
+use crate::recording::{Encoder, Tape, Verify};
 use crate::report::{self, Stay, incident, print_text};
 use crate::source::Input;
 use crate::tui::{Charset, Look, Theme};
@@ -27,10 +28,13 @@ pub(in crate::cli) fn run(args: &Report, settings: &Settings) -> anyhow::Result<
     let mut pseudonyms = settings.anonymize.pseudonyms()?;
     let is_live = settings.files.is_empty();
     let (tape, damage) = if is_live {
-        (recorded(watch(args, settings)?, pseudonyms.as_mut())?, None)
+        (recorded(watch(args, settings)?, pseudonyms.as_mut())?, Vec::new())
     } else {
-        open(&settings.files, pseudonyms.as_mut())?
+        open(settings, pseudonyms.as_mut(), Verify::Fully)?
     };
+    for warning in &damage {
+        say(warning);
+    }
     let time = |text: &Option<String>| text.as_deref().map(|text| moment(&tape, text, &zone)).transpose();
     let (from, to) = (time(&args.from)?, time(&args.to)?);
     if from.zip(to).is_some_and(|(from, to)| from > to) {
@@ -56,7 +60,7 @@ pub(in crate::cli) fn run(args: &Report, settings: &Settings) -> anyhow::Result<
         (false, true, all) => anyhow::bail!("none of the {all} groups in the recording matches the selection"),
         _ => {}
     }
-    let document = incident.document(damage.into_iter().collect());
+    let document = incident.document(damage);
     print_text(match args.format {
         ReportFormat::Html => document.html(),
         ReportFormat::Markdown => document.markdown(),

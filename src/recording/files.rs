@@ -1,0 +1,120 @@
+//! Which files a recorder may append to or replace.
+
+use std::fs::{self, File, TryLockError};
+use std::io::{self, ErrorKind};
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::{Path, PathBuf};
+
+use thiserror::Error;
+
+use super::{Block, RecordingError, blocks};
+use crate::frame::Hello;
+use crate::model::Name;
+
+/// Why a file is left alone.
+#[derive(Debug, Error)]
+pub(super) enum Conflict {
+    #[error("another lagtop is recording to it")]
+    Locked,
+    #[error("another recording has taken its place")]
+    Replaced,
+    #[error("it exists and is not a recording")]
+    NotARecording,
+    #[error("it is {existing}, and this would be {new}")]
+    OtherKind { existing: &'static str, new: &'static str },
+    #[error("--max-size would replace {0}, which is not an earlier part of this recording")]
+    UnrelatedRotation(Name),
+}
+
+impl From<Conflict> for io::Error {
+    fn from(conflict: Conflict) -> Self {
+        Self::new(ErrorKind::AlreadyExists, format!("{conflict}; choose another file"))
+    }
+}
+
+/// Opens and locks a file to append to it. Returns the hello of the recording that it already has.
+pub(super) fn open(path: &Path) -> io::Result<(File, Option<Hello>)> {
+    // It names groups and hosts, so only its owner may read it.
+    // A pipe that was also open to read from would never fail when its reader ends.
+    let file = File::options().create(true).append(true).mode(0o600).open(path)?;
+    if !file.metadata()?.is_file() {
+        return Ok((file, None));
+    }
+    match file.try_lock() {
+        Ok(()) => {}
+        Err(TryLockError::WouldBlock) => return Err(Conflict::Locked.into()),
+        // Some network file systems have no locks.
+        Err(TryLockError::Error(error)) => tracing::warn!("the recording cannot be locked: {error}"),
+    }
+    let hello = if file.metadata()?.len() == 0 { None } else { blocks_of(path)?.iter().find_map(Block::hello) };
+    Ok((file, hello))
+}
+
+fn blocks_of(path: &Path) -> io::Result<Vec<Block>> {
+    match blocks(File::open(path)?) {
+        Ok(Some(blocks)) => Ok(blocks),
+        Ok(None) | Err(RecordingError::NotOurs) => Err(Conflict::NotARecording.into()),
+        Err(error) => Err(io::Error::other(error)),
+    }
+}
+
+/// Fails if frames of `new` would make a recording of `existing` look like what it is not.
+pub(super) fn check_same_kind(existing: &Hello, new: &Hello) -> Result<(), Conflict> {
+    let [existing, new] = [existing, new].map(|hello| match (hello.simulated, hello.pseudonyms) {
+        (false, false) => "a recording of a cluster with real names",
+        (false, true) => "an anonymized recording of a cluster",
+        (true, false) => "a recording of the demo",
+        (true, true) => "an anonymized recording of the demo",
+    });
+    if existing == new { Ok(()) } else { Err(Conflict::OtherKind { existing, new }) }
+}
+
+/// `FILE.1`, which a rotation replaces.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Rotated {
+    path: PathBuf,
+    /// Its last hello; `None` if the file does not exist.
+    hello: Option<Hello>,
+}
+
+impl Rotated {
+    /// Fails if the file exists and is no recording, or is being written.
+    pub(super) fn inspect(current: &Path) -> io::Result<Self> {
+        let mut rotated = Self { path: current.to_owned(), hello: None };
+        rotated.path.as_mut_os_string().push(".1");
+        let is_locked = |file: File| matches!(file.try_lock_shared(), Err(TryLockError::WouldBlock));
+        match fs::symlink_metadata(&rotated.path) {
+            Err(error) if error.kind() == ErrorKind::NotFound => return Ok(rotated),
+            Ok(about) if about.is_file() && !File::open(&rotated.path).is_ok_and(is_locked) => {
+                rotated.hello = last_hello(&rotated.path);
+            }
+            _ => {}
+        }
+        if rotated.hello.is_some() { Ok(rotated) } else { Err(rotated.conflict()) }
+    }
+
+    /// Fails if it has another source than `new`.
+    pub(super) fn check_same_source(&self, new: &Hello) -> io::Result<()> {
+        // Each random key gives the cluster another pseudonym.
+        let is_same = |old: &Hello| check_same_kind(old, new).is_ok() && (new.pseudonyms || old.cluster == new.cluster);
+        if self.hello.as_ref().is_none_or(is_same) { Ok(()) } else { Err(self.conflict()) }
+    }
+
+    /// Renames `current` to this file, unless another file has taken its place.
+    pub(super) fn replace_with(&mut self, current: &Path) -> io::Result<()> {
+        if self.path.exists() && (self.hello.is_none() || last_hello(&self.path) != self.hello) {
+            return Err(self.conflict());
+        }
+        fs::rename(current, &self.path)?;
+        self.hello = last_hello(&self.path);
+        Ok(())
+    }
+
+    fn conflict(&self) -> io::Error {
+        Conflict::UnrelatedRotation(self.path.display().to_string().into()).into()
+    }
+}
+
+fn last_hello(path: &Path) -> Option<Hello> {
+    blocks_of(path).ok()?.iter().rev().find_map(Block::hello)
+}
