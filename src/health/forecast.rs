@@ -1,8 +1,8 @@
 //! How long the lag takes to drain, now and under a plan. For a member that is its backlog ÷ (capacity − write rate).
 //!
-//! A member's capacity is its highest rate seen while it had a backlog. Members that never had one are assumed to have
-//! the median capacity of the others. The drain time is `unknown` if no member ever had a backlog, or if the write rate
-//! is not known.
+//! A member's capacity is its recent throughput with a backlog. Members without one are assumed to have the median
+//! capacity of the others, but never less than they keep up with now. The drain time is `unknown` if no capacity or no
+//! write rate is known.
 
 use std::collections::{BTreeMap, HashSet};
 use std::fmt;
@@ -39,6 +39,8 @@ pub enum NoDrain {
     NotKnown,
     /// The lag is an upper bound.
     UpperBound,
+    /// The rates vary too much, or have just changed.
+    Uncertain,
 }
 
 /// How long a lag takes to drain.
@@ -56,6 +58,16 @@ pub enum Drain {
 }
 
 impl Drain {
+    /// The time for a backlog at these rates, in records per second.
+    pub(crate) fn of(backlog: f64, capacity: f64, written: f64) -> Self {
+        // Rates are rounded, so a smaller surplus means nothing.
+        if capacity <= written * 1.002 {
+            return Self::Never;
+        }
+        let time = Duration::try_from_secs_f64(backlog / (capacity - written)).unwrap_or(Duration::MAX);
+        if time > LONGEST { Self::Never } else { Self::In(time) }
+    }
+
     /// The same drain time, or [`Drain::None`] if there is a reason to withhold it. `Unknown` never changes. `Done`
     /// changes only if part of the lag is not known.
     #[must_use]
@@ -76,6 +88,7 @@ impl NoDrain {
             Self::Rewound => "rewound",
             Self::NotKnown => "not_known",
             Self::UpperBound => "upper_bound",
+            Self::Uncertain => "uncertain",
         }
     }
 }
@@ -88,6 +101,7 @@ impl fmt::Display for NoDrain {
             Self::Rewound => "a commit moved back; its rate since then is not known yet",
             Self::NotKnown => "part of the lag is unknown",
             Self::UpperBound => "the lag is an upper bound",
+            Self::Uncertain => "the rates are not steady enough for a forecast",
         })
     }
 }
@@ -141,7 +155,8 @@ impl Pace {
         for (member, held) in group.members.iter().zip(&plan.members) {
             let own = self.capacity.get(&member.id).copied();
             forecast.measured += usize::from(own.is_some());
-            let drain = self.drain(held, own.or(typical));
+            let handled = self.keeps_up_with(&member.owned).unwrap_or(0.0);
+            let drain = self.drain(held, own.or(typical).map(|capacity| capacity.max(handled)));
             let assumed = own.is_none() && matches!(drain, Drain::In(_) | Drain::Never);
             forecast.members.push(MemberForecast { drain, assumed });
         }
@@ -175,6 +190,14 @@ impl Pace {
         forecast
     }
 
+    /// The lower bound on the capacity of the owner of these partitions: their write rate, or 0 if it has a backlog.
+    pub(super) fn keeps_up_with(&self, owned: &[TopicPartition]) -> Option<f64> {
+        if owned.iter().any(|tp| self.backlog(*tp) > 0) {
+            return Some(0.0);
+        }
+        owned.iter().map(|tp| self.written(*tp)).sum()
+    }
+
     fn drain(&self, held: &[TopicPartition], capacity: Option<f64>) -> Drain {
         let backlog = held.iter().map(|tp| u128::from(self.backlog(*tp))).sum::<u128>();
         if backlog == 0 {
@@ -182,11 +205,7 @@ impl Pace {
         }
         let written: Option<f64> = held.iter().map(|tp| self.written(*tp)).sum();
         let (Some(capacity), Some(written)) = (capacity, written) else { return Drain::Unknown };
-        if capacity <= written {
-            return Drain::Never;
-        }
-        let time = Duration::try_from_secs_f64(backlog as f64 / (capacity - written)).unwrap_or(Duration::MAX);
-        if time > LONGEST { Drain::Never } else { Drain::In(time) }
+        Drain::of(backlog as f64, capacity, written)
     }
 
     /// The first partition with a backlog that a member subscribes to but the plan does not assign.

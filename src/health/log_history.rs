@@ -73,6 +73,11 @@ impl LogHistory {
         }
     }
 
+    /// Drops the ends before `at`, because the timestamps that they came from are wrong.
+    pub(crate) fn forget_before(&mut self, at: At) {
+        self.ends.forget_before(at);
+    }
+
     /// Adds the log start offset that was read at `at`.
     pub fn start(&mut self, at: At, start: i64, keep: Duration) {
         if self.starts.newest().is_none_or(|(last, _)| at > last) {

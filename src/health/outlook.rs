@@ -51,8 +51,7 @@ impl Pace {
         let (mut loads, mut assumed) = (Vec::with_capacity(plan.members.len()), false);
         for (member, held) in group.members.iter().zip(&plan.members) {
             let (backlog, written) = (self.behind(held), self.arriving(held)?);
-            // A member without a backlog reads at least as fast as records arrive.
-            let keeps_up = if self.behind(&member.owned) > 0.0 { 0.0 } else { self.arriving(&member.owned)? };
+            let keeps_up = self.keeps_up_with(&member.owned)?;
             if backlog <= 0.0 && written <= keeps_up * 1.001 {
                 loads.push(Load { backlog: 0.0, written: 0.0, capacity: 0.0 });
                 continue;

@@ -1,26 +1,14 @@
-//! The history of a group at one partition. It shows how fast the group reads, whether its lag rises or falls, how long
-//! it pauses between commits, and whether a commit moved back.
-//!
-//! A consume rate is measured over the newest commits, in the shortest window that has [`STEPS`] steps from commit to
-//! commit and lasts [`SHORTEST`]. The times are those of the commits' records if lagtop can read `__consumer_offsets`,
-//! and otherwise those of the polls. A window never mixes the two.
-//!
-//! Memory: at most [`COMMITS`] commits of 32 bytes and [`LAGS`] lags of 16 bytes, about 2 KB for each partition of a
-//! group.
+//! The history of a group at one partition: when its commit moved, how long it pauses, and whether it moved back. It has
+//! a fixed size. Rates and trends belong to the partition's consumer: see `health::progress`.
 
-use std::collections::VecDeque;
+mod single;
+
 use std::time::Duration;
 
-use super::rate::SHORTEST;
-use super::{Direction, Rate, Samples, TimeLag, trend};
+use super::progress::Neglect;
+use super::purge::PurgeEvidence;
+use super::{Direction, TimeLag};
 use crate::model::{At, Name, Wall};
-
-/// The fewest steps from commit to commit in a window.
-const STEPS: usize = 3;
-/// The shortest pause after which the consume rate is 0. The pause must also be longer than the window before it.
-const AT_REST: Duration = Duration::from_secs(60);
-/// The number of steps from commit to commit that a lag may span and still count as in flight, not as backlog.
-const IN_FLIGHT: u64 = 2;
 
 /// When a commit is overdue if the group's rhythm is not known. This is the default of `max.poll.interval.ms`.
 pub const PATIENCE: Duration = Duration::from_secs(300);
@@ -28,12 +16,6 @@ pub const PATIENCE: Duration = Duration::from_secs(300);
 const LEAST_PATIENCE: Duration = Duration::from_secs(60);
 /// A commit is overdue after this many times the longest pause that the group came back from.
 const PAUSES: u32 = 2;
-
-const COMMITS: usize = 32;
-const LAGS: usize = 48;
-/// Commits closer together than this (in milliseconds) count as one. Otherwise the ring could hold less than the
-/// shortest window.
-const CLOSE: i64 = 500;
 
 /// A commit as lagtop saw it.
 #[derive(Debug, Clone, Copy)]
@@ -53,20 +35,6 @@ pub struct Between {
     pub count: u32,
     /// The longest time that it took to move on.
     pub pause: Duration,
-}
-
-/// A commit in the ring. Counting begins at the first one.
-#[derive(Debug, Clone, Copy)]
-struct Step {
-    /// Milliseconds, by the one clock that the whole ring uses.
-    time: i64,
-    /// When lagtop first saw it.
-    seen: At,
-    offset: i64,
-    /// The lag at that time, or 0 if it is not known. It is only compared with the size of a step.
-    lag: u32,
-    /// The number of commits since the step before.
-    count: u32,
 }
 
 /// A commit that is past the end of its log.
@@ -100,15 +68,11 @@ pub struct Away {
 pub struct PartitionHistory {
     /// The log that this history is about. See [`super::LogHistory::life`].
     life: u32,
-    /// Oldest first.
-    commits: VecDeque<Step>,
-    /// Whether the times in [`Self::commits`] come from records, not from polls.
-    recorded: bool,
-    /// Whether the newest commit is new. The next lag then belongs to it.
-    weighs: bool,
+    /// The newest commit.
+    last: Option<Committed>,
+    /// When lagtop last saw a new commit record, with whatever offset.
+    recommitted: Option<At>,
     past_end: Option<PastEnd>,
-    /// When lagtop last saw that the newest commit is still the newest.
-    seen: Option<At>,
     /// When lagtop began to watch the partition.
     since: Option<At>,
     /// When lagtop last saw the offset change; `None` if it never did.
@@ -118,25 +82,27 @@ pub struct PartitionHistory {
     rewound: Option<Rewound>,
     /// When the last outage ended, and how long it was.
     away: Option<(At, Duration)>,
-    lags: Samples,
     /// The last known lag, and when the log end offset was read for it.
     last_lag: Option<(u64, At)>,
     /// Since when there is lag; `None` if there is none.
     lagging: Option<At>,
     /// The last member that had the partition, and since when it had it.
     owner: Option<Name>,
-    owned_since: Option<At>,
+    pub(crate) owned_since: Option<At>,
     /// Since when the partition is unassigned; `None` if it is assigned.
     unheld: Option<At>,
     /// The last two times at which the commit moved forward, newest first.
     moved_on: [Option<At>; 2],
-}
-
-/// The window of a consume rate.
-struct Window {
-    first: Step,
-    last: Step,
-    steps: usize,
+    /// When the owner last worked on another backlog instead.
+    in_turn: Option<At>,
+    pub(crate) neglect: Neglect,
+    pub(crate) purge: PurgeEvidence,
+    /// The last known trend of the owner's backlog.
+    pub(crate) owner_trend: Direction,
+    /// Whether retention had passed the commit in the last poll.
+    pub(crate) expired: bool,
+    /// Only [`Self::commit`] and [`Self::lag`] fill this.
+    single: Option<Box<single::SinglePartition>>,
 }
 
 impl PartitionHistory {
@@ -160,10 +126,7 @@ impl PartitionHistory {
         if owner.is_some() && self.owner.as_ref() != owner {
             self.owned_since = Some(now);
             if self.owner.is_some() {
-                let newest = self.commits.pop_back();
-                self.commits.clear();
-                // The new owner begins here. The time that the hand-over took does not count against it.
-                self.commits.extend(newest.map(|step| Step { seen: self.seen.unwrap_or(step.seen), ..step }));
+                self.single = None;
             }
             self.owner = owner.cloned();
         }
@@ -176,7 +139,7 @@ impl PartitionHistory {
         let times = [&mut self.since, &mut self.moved, &mut self.lagging, &mut self.unheld, &mut self.owned_since];
         times.into_iter().flatten().chain(self.moved_on.iter_mut().flatten()).for_each(shift);
         self.away = Some((now, away));
-        self.lags.clear();
+        (self.single, self.owner_trend) = (None, Direction::Unknown);
     }
 
     /// The part of the last outage that is within the last `window`, and how long ago the outage ended.
@@ -187,47 +150,26 @@ impl PartitionHistory {
         Some(Away { time: away.min(within), since })
     }
 
-    /// Adds the newest commit. [`Self::lag`] then adds the lag behind it. If the commit moved back, the window starts
-    /// over.
-    pub fn commit(&mut self, commit: Committed) {
-        let Committed { offset, recorded, seen, since } = commit;
-        let time = recorded.map_or(seen.0, |wall| wall.0);
-        let step = Step { time, seen, offset, lag: 0, count: since.map_or(1, |since| since.count) };
-        self.moves(step, since.map(|since| since.pause));
-        self.seen = self.seen.max(Some(seen));
-        // Never compare the times of two clocks.
-        if self.recorded != recorded.is_some() {
-            self.commits.clear();
-            self.recorded = recorded.is_some();
+    /// Adds the newest commit, and returns the one from the poll before.
+    pub(crate) fn record_commit(&mut self, commit: Committed) -> Option<Committed> {
+        self.moves(commit, commit.since.map(|since| since.pause));
+        let last = self.last.replace(commit);
+        if last.and_then(|last| last.recorded).zip(commit.recorded).is_some_and(|(last, new)| new > last) {
+            self.recommitted = Some(commit.seen);
         }
-        self.weighs = true;
-        match self.commits.back().copied() {
-            Some(last) if offset < last.offset => {
-                self.commits.clear();
-                self.commits.push_back(step);
-            }
-            // The same commit again. Records show this by their time, polls by their offset.
-            Some(last) if time <= last.time || (offset == last.offset && !self.recorded) => self.weighs = false,
-            Some(last) if time - last.time < CLOSE && self.commits.len() > 1 => {
-                self.commits.pop_back();
-                self.commits.push_back(step);
-            }
-            _ => {
-                if self.commits.len() == COMMITS {
-                    self.commits.pop_front();
-                }
-                self.commits.push_back(step);
-            }
-        }
+        last
     }
 
     /// Notes whether the commit moved, how long that took (at most `pause`), and whether it moved back.
-    fn moves(&mut self, step: Step, pause: Option<Duration>) {
+    fn moves(&mut self, step: Committed, pause: Option<Duration>) {
         self.since.get_or_insert(step.seen);
         if self.rewound.is_some_and(|rewound| step.offset >= rewound.from) {
             self.rewound = None;
         }
-        let Some(last) = self.commits.back().copied() else { return };
+        let Some(last) = self.last else {
+            self.neglect = Neglect::default();
+            return;
+        };
         if step.offset == last.offset {
             return;
         }
@@ -235,16 +177,19 @@ impl PartitionHistory {
             let from = self.rewound.map_or(last.offset, |before| before.from.max(last.offset));
             self.rewound = Some(Rewound { from, to: step.offset, at: step.seen });
             // The old lag says nothing about the trend from here on.
-            self.lags.clear();
+            self.owner_trend = Direction::Unknown;
         } else {
             self.moved_on = [Some(step.seen), self.moved_on[0]];
             let waited = self.waiting(step.seen).unwrap_or_default().min(pause.unwrap_or(Duration::MAX));
+            // Waiting for its turn is no pause of the consumer.
+            let waited = self.in_turn.map_or(waited, |at| waited.min(step.seen.since(at)));
             // lagtop may have missed the beginning of the wait for the first step.
             if self.moved.is_some() && self.pause.is_none_or(|(_, longest)| waited >= longest) {
                 self.pause = Some((step.seen, waited));
             }
         }
         self.moved = Some(step.seen);
+        self.neglect = Neglect::default();
     }
 
     /// Whether the commit is past the end of its log, and was also past an end that was read earlier. One read is not
@@ -267,19 +212,14 @@ impl PartitionHistory {
 
     /// Notes that there is no commit, or that it has expired.
     pub fn uncommitted(&mut self, seen: At) {
-        self.commits.clear();
+        (self.last, self.recommitted, self.single) = (None, None, None);
         self.since.get_or_insert(seen);
         self.rewound = None;
     }
 
-    /// Adds the lag at a time, and drops lags older than `keep`.
-    pub fn lag(&mut self, at: At, lag: u64, keep: Duration) {
-        if let Some(step) = self.commits.back_mut().filter(|_| self.weighs) {
-            step.lag = u32::try_from(lag).unwrap_or(u32::MAX);
-        }
-        self.weighs = false;
+    /// Adds the lag at a time, and forgets pauses and rewinds older than `keep`.
+    pub(crate) fn record_lag(&mut self, at: At, lag: u64, keep: Duration) {
         self.lagging = if lag > 0 { self.lagging.or(Some(at)) } else { None };
-        self.lags.push(at, i64::try_from(lag).unwrap_or(i64::MAX), keep, LAGS);
         let old = |at: At, now: At| now.since(at) > keep;
         self.pause = self.pause.filter(|(ended, _)| !old(*ended, at));
         // At the end of the log there is nothing to read again. A reset of a commit that was past the end leads there.
@@ -296,15 +236,23 @@ impl PartitionHistory {
         self.last_lag
     }
 
-    /// The direction of the total lag of several partitions over the last minute.
-    pub fn direction_of(all: &[&Self]) -> Direction {
-        let lags: Vec<&Samples> = all.iter().map(|history| &history.lags).collect();
-        Direction::of_sum(&lags, trend::WINDOW)
+    /// How long the commit has been the same, as far as lagtop has watched.
+    pub(crate) fn unmoved_for(&self, now: At) -> Duration {
+        self.moved.or(self.since).map_or(Duration::ZERO, |at| now.since(at))
     }
 
-    /// The direction of the lag over the last minute.
-    pub fn direction(&self) -> Direction {
-        Direction::of(&self.lags, trend::WINDOW)
+    /// How long the commit has been the same although records wait, under whatever owner.
+    pub(crate) fn stalled_for(&self, now: At) -> Duration {
+        self.lagging.map_or(Duration::ZERO, |at| now.since(at).min(self.unmoved_for(now)))
+    }
+
+    /// The part of [`Self::stalled_for`] since an owner last worked on another backlog.
+    pub(crate) fn stalled_out_of_turn(&self, now: At) -> Duration {
+        self.stalled_for(now).min(self.in_turn.map_or(Duration::MAX, |at| now.since(at)))
+    }
+
+    pub(crate) fn waited_its_turn(&mut self, now: At) {
+        self.in_turn = Some(now);
     }
 
     /// How long lagtop has watched the partition.
@@ -340,8 +288,7 @@ impl PartitionHistory {
     /// Whether the group committed within the last `window`, even if it was the same offset again. Only the records of
     /// `__consumer_offsets` show this.
     pub fn repeated_within(&self, window: Duration, now: At) -> bool {
-        let repeats = self.recorded && self.commits.len() > 1;
-        repeats && self.commits.back().is_some_and(|last| now.since(last.seen) <= window)
+        self.recommitted.is_some_and(|at| now.since(at) <= window)
     }
 
     /// How long the next commit has been due at `now`; `None` if there is no lag. This counts from when the commit last
@@ -369,64 +316,6 @@ impl PartitionHistory {
     pub fn patience(&self) -> Duration {
         self.pause.map_or(PATIENCE, |(_, longest)| LEAST_PATIENCE.max(longest * PAUSES))
     }
-
-    fn window(&self) -> Option<Window> {
-        let last = *self.commits.back()?;
-        let mut steps = 0;
-        let begins = self.commits.iter().rev().find(|first| {
-            let enough = steps >= STEPS && span(last.time - first.time) >= SHORTEST;
-            steps += if enough { 0 } else { first.count as usize };
-            enough
-        });
-        Some(Window { first: *begins?, last, steps })
-    }
-
-    /// How fast the group commits here; `None` if there are too few commits yet.
-    pub fn consumed(&self) -> Option<Rate> {
-        let last = self.commits.back()?;
-        let pause = self.seen.map_or(Duration::ZERO, |seen| seen.since(last.seen));
-        let Some(window) = self.window() else {
-            let gaps = self.commits.iter().zip(self.commits.iter().skip(1));
-            let longest = gaps.map(|(a, b)| span(b.time - a.time)).max().unwrap_or_default();
-            return (pause > AT_REST.max(2 * longest)).then(|| Rate::of(0, pause));
-        };
-        let length = span(window.last.time - window.first.time);
-        let records = window.last.offset - window.first.offset;
-        Some(match pause {
-            _ if pause > AT_REST.max(length) => Rate::of(0, pause),
-            // The next commit is overdue, so the time without it counts.
-            _ if pause > length => Rate::of(records, length + pause),
-            _ => Rate::of(records, length),
-        })
-    }
-
-    /// The most records that can be in flight between two commits; `None` if there are too few commits yet.
-    pub fn two_steps(&self) -> Option<u64> {
-        self.window().map(|window| window.two_steps())
-    }
-
-    /// Whether a lag is only in flight between two commits, so that the group is not behind.
-    pub fn in_flight(&self, lag: u64) -> bool {
-        self.two_steps().is_some_and(|most| lag <= most)
-    }
-
-    /// Whether there was a backlog at both ends of the window. If so, the rate shows how much the consumer can do.
-    pub fn was_backlogged(&self) -> bool {
-        let behind = |window: &Window| u64::from(window.first.lag.min(window.last.lag)) > window.two_steps();
-        self.window().is_some_and(|window| behind(&window))
-    }
-}
-
-impl Window {
-    /// The records in [`IN_FLIGHT`] steps of average size.
-    fn two_steps(&self) -> u64 {
-        u64::try_from(self.last.offset - self.first.offset).unwrap_or(0) * IN_FLIGHT / self.steps.max(1) as u64
-    }
-}
-
-/// The time between two times in milliseconds of the same clock.
-fn span(ms: i64) -> Duration {
-    Duration::from_millis(u64::try_from(ms).unwrap_or(0))
 }
 
 #[cfg(test)]

@@ -61,6 +61,15 @@ impl Samples {
         }
     }
 
+    /// Drops the samples before `at`.
+    pub(crate) fn forget_before(&mut self, at: At) {
+        let value = self.backwards(at, Duration::ZERO).next().flatten();
+        self.ring.retain(|(sampled, _)| *sampled > at);
+        if let Some(value) = value {
+            self.ring.push_front((at, value as i64));
+        }
+    }
+
     pub fn clear(&mut self) {
         self.ring.clear();
     }

@@ -38,10 +38,15 @@ impl TimeLag {
         }
     }
 
-    /// The longest of several. Of two equal ones, the lower bound wins. Unknown ones count only if all are unknown.
+    /// The longest of several. It is only a lower bound if any of them is one, or is unknown.
     pub fn longest(all: impl IntoIterator<Item = Self>) -> Self {
-        let open = |lag: &Self| (lag.at_least(), matches!(lag, Self::MoreThan(_)));
-        all.into_iter().max_by_key(open).unwrap_or_default()
+        let mut open = false;
+        let all = all.into_iter().inspect(|lag| open |= matches!(lag, Self::MoreThan(_) | Self::Unknown));
+        match all.max_by_key(|lag| lag.at_least()).unwrap_or_default() {
+            Self::Known { time, .. } if open => Self::MoreThan(time),
+            Self::None if open => Self::Unknown,
+            longest => longest,
+        }
     }
 }
 
@@ -65,7 +70,8 @@ mod tests {
         let known = |seconds| TimeLag::Known { time: Duration::from_secs(seconds), error: Duration::ZERO };
         let more = |seconds| TimeLag::MoreThan(Duration::from_secs(seconds));
         assert_eq!(TimeLag::longest([TimeLag::None, known(5), TimeLag::Unknown, more(5), known(4)]), more(5));
-        assert_eq!(TimeLag::longest([TimeLag::Unknown, TimeLag::None]), TimeLag::None);
+        assert_eq!(TimeLag::longest([TimeLag::Unknown, TimeLag::None]), TimeLag::Unknown);
+        assert_eq!(TimeLag::longest([known(9), more(5)]), more(9));
         assert_eq!(TimeLag::longest([]), TimeLag::Unknown);
         assert_eq!(
             [TimeLag::None, known(130), more(3), TimeLag::Unknown].map(|lag| lag.to_string()),

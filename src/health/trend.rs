@@ -16,34 +16,38 @@ pub enum Direction {
     Rising,
     Falling,
     Flat,
-    /// The lag is known for less than [`LEAST`].
+    /// There are too few commits or polls to tell.
     #[default]
     Unknown,
 }
 
 impl Direction {
+    /// The direction of a lag that changes by `change`, give or take `error`.
+    pub(crate) fn of_change(change: f64, error: f64) -> Self {
+        if change > error {
+            Self::Rising
+        } else if change < -error {
+            Self::Falling
+        } else {
+            Self::Flat
+        }
+    }
+
     /// The direction of the lag over the last `window`.
     ///
     /// This compares the median of the newer half with the median of the older half. They must differ by more than 2 %
     /// of the larger one. Lag goes up and down with each commit, so a single step must not decide.
+    #[deprecated(note = "takes the commit sawtooth for a trend; use `GroupView::direction`")]
+    #[allow(deprecated)]
     pub fn of(lag: &Samples, window: Duration) -> Self {
-        // Most partitions have no lag. A value that stays needs two samples.
-        match (lag.iter().len(), lag.oldest(), lag.newest()) {
-            (2, Some((since, before)), Some((at, now))) if before == now => {
-                if at.since(since) < LEAST {
-                    Self::Unknown
-                } else {
-                    Self::Flat
-                }
-            }
-            _ => Self::of_sum(&[lag], window),
-        }
+        Self::of_sum(&[lag], window)
     }
 
     /// The direction of the sum of several lags, over the time in which all of them are known.
     ///
     /// A consumer that commits rarely may hide the direction for a moment. If the lag seems flat, twice the window
     /// decides.
+    #[deprecated(note = "takes the commit sawtooth for a trend; use `MemberView::direction`")]
     pub fn of_sum(lags: &[&Samples], window: Duration) -> Self {
         match Self::within(lags, window) {
             Self::Flat => Self::within(lags, 2 * window),
@@ -107,6 +111,7 @@ pub fn spark(lag: &Samples, window: Duration, cells: u32) -> Vec<u64> {
 }
 
 #[cfg(test)]
+#[allow(deprecated)]
 mod tests {
     use super::*;
     use crate::model::At;

@@ -11,10 +11,10 @@ use super::past::Since;
 use super::plan::{Answered, Basis, Facts, LazyPlan, Question};
 use super::progress::News;
 use super::view::{GroupView, MemberView, PartitionView};
-use super::{GroupMemory, Preferences, hidden, partitions, progress};
+use super::{GroupMemory, Preferences, forecasts, hidden, partitions, progress};
 use crate::health::idle::AssignmentState;
-use crate::health::{Direction, IdleReason, LagTotals, trend};
-use crate::model::{At, Description, Evidence, Group, GroupKind, GroupState, Name, Problem, Scope, Snapshot};
+use crate::health::{IdleReason, LagTotals, trend};
+use crate::model::{At, Description, Evidence, Group, GroupKind, GroupState, Name, Problem, Scope, Snapshot, Wall};
 
 /// The number of points in a group's trend, and the time that they span.
 const TREND: u32 = 60;
@@ -28,6 +28,8 @@ pub(super) struct Around<'a> {
     pub facts: &'a Snapshot,
     pub logs: &'a Logs,
     pub now: At,
+    /// The wall clock at the stream's time 0.
+    pub started: Option<Wall>,
     /// How long the facts that every poll reads stay fresh.
     pub fresh: Duration,
     /// How long the group's rebalances take.
@@ -44,7 +46,7 @@ pub(super) fn build(id: &Name, group: &Group, memory: &mut GroupMemory, around: 
     let (mut partitions, known) = partitions::gather(group, description, around);
     let mut members = members(description, &mut partitions);
     let abandoned_after = preferences.thresholds.of(id).abandoned_after;
-    memory.progress.take(&News { group, around, abandoned_after }, known, &mut partitions, &mut members);
+    memory.progress.take(&News { id, group, around, abandoned_after }, known, &mut partitions, &mut members);
     let totals = totals(&partitions);
     for member in &mut members {
         let held = member.partitions.iter().flatten().filter_map(|place| partitions.get(*place));
@@ -86,7 +88,7 @@ pub(super) fn build(id: &Name, group: &Group, memory: &mut GroupMemory, around: 
         trend: trend::spark(&memory.lags, SPAN, TREND),
         lived_since: memory.lived_since,
         trend_span: trend::known(&memory.lags, SPAN),
-        direction: Direction::of(&memory.lags, trend::WINDOW),
+        last_commit_age: memory.progress.last_commit_age,
         problems: problems(id, &partitions, facts),
         ..GroupView::default()
     };
@@ -115,6 +117,9 @@ pub(super) fn build(id: &Name, group: &Group, memory: &mut GroupMemory, around: 
     super::lag_rise::record(&mut memory.flow, &partitions, preferences.keep);
     view.members = members;
     view.partitions = partitions;
+    if let Some(progress) = memory.progress.standalone().filter(|_| view.members.is_empty()) {
+        forecasts::of_standalone(&mut view, progress, around.now);
+    }
     view
 }
 

@@ -6,7 +6,7 @@ use std::time::Duration;
 use uuid::Uuid;
 
 use crate::health::LogHistory;
-use crate::model::{Column, Name, PastEnds, Snapshot};
+use crate::model::{At, Column, Name, PastEnds, Snapshot};
 
 /// The history of every partition of the topics that groups read.
 #[derive(Debug, Clone, Default)]
@@ -60,6 +60,12 @@ impl Logs {
                 }
             }
         }
+    }
+
+    /// Drops a topic's ends before `at`.
+    pub(super) fn forget_before(&mut self, topic: &Name, at: At) {
+        let logs = self.topics.get_mut(topic).into_iter().flat_map(|topic| &mut topic.partitions);
+        logs.for_each(|log| log.forget_before(at));
     }
 
     /// Forgets topics that are no longer read.

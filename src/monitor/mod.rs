@@ -4,6 +4,7 @@
 mod advice;
 mod breakdown;
 mod events;
+mod forecasts;
 mod group;
 mod hidden;
 mod lag_rise;
@@ -16,6 +17,7 @@ pub mod plan;
 mod progress;
 mod rebalances;
 mod standing;
+mod timestamps;
 mod verdicts;
 pub mod view;
 
@@ -89,6 +91,7 @@ pub struct Monitor {
     past: Past,
     /// Topics whose past is not known, and why.
     no_past: BTreeMap<Name, NoPast>,
+    timestamps: timestamps::TimestampCheck,
     history: History,
     watch: metadata::MetadataWatch,
     /// How far back the coordinator log was read by the time lagtop had caught up with it.
@@ -250,8 +253,12 @@ impl Monitor {
 
     /// Takes in what is known of the past, as of `now`. Returns the groups that it is about.
     fn recall(&mut self, now: At) -> BTreeSet<Name> {
-        let Past { ends, unknown, groups, coordinators } = std::mem::take(&mut self.past);
-        let mut touched: BTreeSet<Name> = self.readers(&ends.keys().collect()).cloned().collect();
+        let mut past = std::mem::take(&mut self.past);
+        past.ends.retain(|topic, _| self.no_past.get(topic) != Some(&NoPast::Older));
+        let disproved = self.timestamps.review(&mut past, &self.logs, now);
+        let mut touched = self.retract(&disproved);
+        let Past { ends, unknown, groups, coordinators } = past;
+        touched.extend(self.readers(&ends.keys().collect()).cloned());
         self.logs.recall(&ends, self.preferences.keep);
         self.no_past.retain(|topic, _| !ends.contains_key(topic));
         self.no_past.extend(unknown);
@@ -260,6 +267,21 @@ impl Monitor {
             touched.insert(name);
         }
         touched
+    }
+
+    /// Forgets what followed from the timestamps of these topics, each up to a time. Returns the groups that read them.
+    fn retract(&mut self, topics: &[(Name, At)]) -> BTreeSet<Name> {
+        for (topic, watched_since) in topics {
+            self.logs.forget_before(topic, *watched_since);
+        }
+        let readers: BTreeSet<Name> = self.readers(&topics.iter().map(|(topic, _)| topic).collect()).cloned().collect();
+        for reader in &readers {
+            if let Some(memory) = self.memory.get_mut(reader).filter(|memory| memory.lived_since.is_some()) {
+                let standing = Some(VerdictSince::default());
+                *memory = GroupMemory { polled: memory.polled, standing, ..GroupMemory::default() };
+            }
+        }
+        readers
     }
 
     /// Lives through the past of a group.
@@ -358,7 +380,7 @@ impl Monitor {
             self.history.set_session_timeout(name, group.session_timeout_ms());
             let memory = self.memory.entry(name.clone()).or_default();
             let rebalance = progress::rebalance_time(before.map(|group| &**group));
-            let around = Around { facts, logs: &self.logs, now, fresh, rebalance, preferences, past: None };
+            let around = Around { facts, logs: &self.logs, now, started, fresh, rebalance, preferences, past: None };
             let mut view = group::build(name, group, memory, &around);
             if let Some(poll) = rebalances::poll(group, &view, memory, self.polls, now, started) {
                 self.history.poll(&poll);
@@ -395,7 +417,7 @@ impl Monitor {
             }
             let group = Arc::make_mut(group);
             group.rebalances = summary;
-            verdicts::judge_all(group, at, storm, self.preferences.thresholds.of(name));
+            verdicts::judge_all(group, at, wall, storm, self.preferences.thresholds.of(name));
             if let Some(pace) = rebalances::pace(group, at) {
                 self.history.pace(name, pace);
             }

@@ -23,7 +23,7 @@ pub(super) type Since = BTreeMap<Name, BTreeMap<i32, Between>>;
 
 /// A log that is known for less has no past that lagtop asked for.
 const LEAST: Duration = Duration::from_secs(30);
-/// A group that commits less often than this is not taken to move evenly between two commits.
+/// A group that commits less often than this gets a moment for each commit.
 const STEADY: Duration = Duration::from_secs(60);
 
 /// The topics of these partitions whose past is not known, and why.
@@ -56,7 +56,7 @@ impl Life<'_> {
         let begin = self.begin().filter(|begin| missed.is_none_or(|missed| *begin < missed));
         let Some(begin) = begin else { return };
         let mut standing = standing.held_at(begin);
-        let capacity = std::mem::take(&mut memory.progress).capacity;
+        let watched = std::mem::take(&mut memory.progress);
         (memory.lags, memory.lived_since) = (Samples::default(), Some(begin));
         let known = |topic: &Name| Some((topic.clone(), self.facts.topics.get(topic)?.clone()));
         let topics = self.past.commits.keys().filter_map(known).collect();
@@ -80,6 +80,7 @@ impl Life<'_> {
                 facts: &facts,
                 logs: &logs,
                 now,
+                started: Some(self.coordinators),
                 fresh: self.fresh,
                 rebalance: None,
                 preferences: self.preferences,
@@ -87,15 +88,12 @@ impl Life<'_> {
             };
             let mut view = group::build(self.id, &group, memory, &around);
             let thresholds = self.preferences.thresholds.of(self.id);
-            verdicts::judge_all(&mut view, now, self.preferences.storm, thresholds);
+            verdicts::judge_all(&mut view, now, None, self.preferences.storm, thresholds);
             standing = standing.then(view.judgement.verdict, now);
             before = now;
         }
         memory.standing = Some(standing);
-        for (member, rate) in capacity {
-            let known = memory.progress.capacity.entry(member).or_default();
-            *known = known.max(rate);
-        }
+        memory.progress.inherit(&watched, self.now);
     }
 
     /// Since when the commits and the log ends of the partitions with lag are known. Those without a past do not count.
@@ -128,6 +126,8 @@ impl Life<'_> {
             times.extend(happened.range((Excluded(from), Excluded(until))).next_back());
             until = from;
         }
+        times.retain(|at| *at > begin);
+        times.push(begin);
         times.reverse();
         times
     }
@@ -212,8 +212,8 @@ fn goes_on(commit: &PastCommit, next: &PastCommit) -> bool {
     next.offset >= commit.offset && (next.count > 1 || next.at.since(commit.at) <= 2 * usual)
 }
 
-/// The newest commit at a time, and how many there were by then. Where the group went on, it is taken to have moved
-/// evenly. Otherwise the lag would seem to jump, since the moments of the past are further apart than most commits.
+/// The newest commit at a time, and how many there were by then. Commits that were thinned out are taken to have been
+/// evenly spaced.
 fn position(trail: &[PastCommit], at: At) -> Option<(PastCommit, u32)> {
     let count = trail.partition_point(|commit| commit.at <= at);
     let newest = *trail.get(count.checked_sub(1)?)?;
@@ -222,8 +222,14 @@ fn position(trail: &[PastCommit], at: At) -> Option<(PastCommit, u32)> {
         return Some((newest, sum));
     };
     let part = at.since(newest.at).as_secs_f64() / next.at.since(newest.at).as_secs_f64();
+    let commits = (f64::from(next.count) * part) as u32;
+    if commits == 0 {
+        return Some((newest, sum));
+    }
+    let part = f64::from(commits) / f64::from(next.count);
+    let at = newest.at.plus(next.at.since(newest.at).mul_f64(part));
     let offset = newest.offset + ((next.offset - newest.offset) as f64 * part) as i64;
-    Some((PastCommit { at, offset, ..*next }, sum.saturating_add((f64::from(next.count) * part) as u32)))
+    Some((PastCommit { at, offset, ..*next }, sum.saturating_add(commits)))
 }
 
 #[cfg(test)]

@@ -1,23 +1,46 @@
 //! The progress of a group. Folds new facts into the history of each partition, and derives rates, time lag and more.
 
-use std::collections::BTreeMap;
+mod consumer;
+
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use super::group::Around;
 use super::plan::rounded;
-use super::view::{GroupView, MemberView, PartitionRates, PartitionView, Rates, seen_at};
+use super::view::{GroupView, MemberView, PartitionView, Rates, seen_at};
 use crate::health::freshness::Looks;
+use crate::health::progress::{CommitTime, ConsumerProgress};
+use crate::health::purge::is_repartition_topic;
 use crate::health::rate::SHORTEST;
-use crate::health::verdict::{CommitPast, CommitSigns, Held, compare_held};
+use crate::health::verdict::{CommitPast, CommitSigns};
 use crate::health::{Committed, LogHistory, PartitionFacts, PartitionHistory, PartitionLag, Rate, Rewound, TimeLag};
 use crate::model::{At, Description, Group, GroupKind, Name, Wall};
+use consumer::{Consumer, Reader, Reading};
 
-/// What the monitor remembers about a group's progress: about 2 KB a partition.
+/// How far a commit's timestamp may lie before the poll that did not see it yet, or after the one that did. Otherwise
+/// the coordinator's clock differs from ours, and the time of the poll counts.
+const MAX_COMMIT_DELAY: Duration = Duration::from_secs(3);
+const MAX_CLOCK_LEAD: Duration = Duration::from_millis(250);
+/// How long after an outage consumers may still be reconnecting.
+const RECOVERY: Duration = Duration::from_secs(60);
+
+/// What the monitor remembers about a group's progress.
 #[derive(Debug, Clone, Default)]
 pub(super) struct GroupProgress {
     /// By topic; index = partition number.
     topics: BTreeMap<Name, Vec<PartitionHistory>>,
-    /// The highest rate at which each member was seen to work on a backlog, in records per second.
+    /// The estimates, by member id, and for the partitions without an owner.
+    members: BTreeMap<Name, Consumer>,
+    unassigned: Consumer,
+    /// The commit cycle that was last measured for any member.
+    cycle: Option<Duration>,
+    /// When the commits were current in the poll before.
+    seen: Option<At>,
+    /// The first and the last moment of the latest time in which lagtop polled, but the brokers did not answer.
+    broker_outage: Option<(At, At)>,
+    /// How long ago the group last committed, at least.
+    pub last_commit_age: Duration,
+    /// The measured capacities of the members, in records per second.
     pub capacity: BTreeMap<Name, f64>,
     /// When the commits, or a share group's progress, were looked at.
     looks: Looks,
@@ -32,6 +55,7 @@ pub(super) struct GroupProgress {
 
 /// The newest facts.
 pub(super) struct News<'a> {
+    pub id: &'a Name,
     pub group: &'a Group,
     pub around: &'a Around<'a>,
     /// How long a topic without subscribers must be without a commit to count as abandoned.
@@ -43,6 +67,7 @@ struct Fold<'a> {
     news: &'a News<'a>,
     /// When the commits were last known to be current.
     seen: Option<At>,
+    seen_before: Option<At>,
     /// How long lagtop had not looked before.
     away: Option<Duration>,
     stale_since: Option<At>,
@@ -67,35 +92,84 @@ impl GroupProgress {
         let outage = seen.zip(away).map(|(seen, away)| seen.minus(away));
         self.missed = outage.or(self.missed).or(seen);
         let stale_since = self.looks.stale_since(now, fresh);
-        let fold = Fold { news, seen, away, stale_since, newest: news.newest_commit() };
-        self.topics.retain(|name, _| facts.topics.contains_key(name));
+        self.broker_outage = stale_since.map(|since| (since, now)).or(self.broker_outage);
+        let seen_before = std::mem::replace(&mut self.seen, seen);
+        let fold = Fold { news, seen, seen_before, away, stale_since, newest: news.newest_commit() };
         (self.begins, self.unconfirmed) = (away.is_some(), false);
-        let mut backlogged = vec![false; members.len()];
-        let mut known = known.into_iter();
+        let mut topics = std::mem::take(&mut self.topics);
+        topics.retain(|name, _| facts.topics.contains_key(name));
+        for same_topic in partitions.chunk_by(|a, b| a.topic == b.topic) {
+            let name = &same_topic[0].topic;
+            let count = facts.topics.get(name).map_or(0, |topic| topic.partitions.len());
+            topics.entry(name.clone()).or_default().resize_with(count, PartitionHistory::default);
+        }
+        let mut readings = Vec::with_capacity(partitions.len());
+        // Partitions and histories are both sorted by topic and number.
+        let (mut known, mut by_topic) = (known.into_iter(), topics.iter_mut());
         for same_topic in partitions.chunk_by_mut(|a, b| a.topic == b.topic) {
-            let name = same_topic[0].topic.clone();
-            let count = facts.topics.get(&name).map_or(0, |topic| topic.partitions.len());
-            let logs = logs.of(&name);
-            let histories = self.topics.entry(name).or_default();
-            histories.resize_with(count, PartitionHistory::default);
+            let Some((name, histories)) = by_topic.find(|(name, _)| **name == same_topic[0].topic) else { break };
+            let purged = is_repartition_topic(name, news.id);
+            let mut histories = (0..).zip(histories.iter_mut().zip(logs.of(name))).peekable();
             for (partition, known) in same_topic.iter_mut().zip(known.by_ref()) {
-                let number = usize::try_from(partition.partition).ok();
-                let past = number.and_then(|number| histories.get_mut(number).zip(logs.get(number)));
-                let Some((history, log)) = past else {
+                let Some((_, (history, log))) = histories.next_if(|(number, _)| *number == partition.partition) else {
                     partition.lag = PartitionLag::of(&known, now, fresh);
                     continue;
                 };
                 let owner = partition.owner.and_then(|owner| members.get(owner)).map(|member| &member.id);
                 history.of_log(log.life());
                 history.owned_by(owner, now);
-                self.begins |= fold.follow(partition, known, history, log);
-                self.unconfirmed |= history.may_be_past_end();
-                if let Some(backlogged) = partition.owner.and_then(|owner| backlogged.get_mut(owner)) {
-                    *backlogged |= history.was_backlogged();
-                }
+                history.purge.by_name = purged;
+                let rewound = history.rewound();
+                let reading = fold.follow(partition, known, history, log);
+                self.begins |= reading.view.signs.rewound.is_some_and(|new| Some(new) != rewound);
+                self.unconfirmed |= reading.history.may_be_past_end();
+                readings.push(reading);
             }
         }
-        self.members(partitions, members, &backlogged);
+        let unmoved = readings.iter().map(|reading| reading.history.unmoved_for(now)).min();
+        let recorded = news.around.started.zip(fold.newest).map(|(started, newest)| started.at(now).since(newest));
+        self.last_commit_age = unmoved.max(recorded).unwrap_or_default();
+        self.estimate(news, &mut readings, members);
+        self.topics = topics;
+        self.describe_members(partitions, members, now);
+    }
+
+    /// Updates the estimate of each consumer with its partitions.
+    fn estimate(&mut self, news: &News<'_>, readings: &mut [Reading<'_>], members: &[MemberView]) {
+        let now = news.around.now;
+        let seen = self.seen.unwrap_or(now);
+        let shared = news.group.kind == GroupKind::Share;
+        let owner = |reading: &Reading<'_>| reading.view.owner.filter(|_| !shared);
+        readings.sort_by_key(|reading| (owner(reading), reading.offset.is_none()));
+        if readings.first().is_none_or(|reading| owner(reading).is_some()) {
+            self.unassigned = Consumer::with_cycle(self.cycle);
+        }
+        for owned in readings.chunk_by_mut(|a, b| owner(a) == owner(b)) {
+            if let Some(member) = owner(&owned[0]).and_then(|owner| members.get(owner)) {
+                let consumer =
+                    self.members.entry(member.id.clone()).or_insert_with(|| Consumer::with_cycle(self.cycle));
+                let reader = if member.instance_id.is_some() { Reader::StaticMember } else { Reader::Member };
+                consumer.update(owned, reader, seen, now);
+                self.cycle = consumer.progress.cycle().or(self.cycle);
+            } else {
+                let read = news.is_simple()
+                    || owned.iter().any(|reading| reading.view.signs.alone || reading.view.owner.is_some())
+                    || members.iter().any(|member| member.partitions.is_none());
+                self.unassigned.update(owned, if read { Reader::Group } else { Reader::Nobody }, seen, now);
+            }
+        }
+    }
+
+    /// Keeps what a backfill cannot know from the history that it replaces: capacities, and that the brokers were away
+    /// just now, so that nobody could commit.
+    pub(super) fn inherit(&mut self, earlier: &Self, now: At) {
+        self.broker_outage = earlier.broker_outage.filter(|(_, until)| now.since(*until) <= RECOVERY);
+        if let Some((since, until)) = self.broker_outage {
+            self.topics.values_mut().flatten().for_each(|history| history.looked_away(until.since(since), now));
+        }
+        for (id, consumer) in &earlier.members {
+            self.members.entry(id.clone()).or_default().progress.inherit_capacity(&consumer.progress);
+        }
     }
 
     /// Since when the monitor has missed something, as of `now`. `None` before its first look.
@@ -103,37 +177,30 @@ impl GroupProgress {
         self.looks.stale_since(now, fresh).or(self.missed)
     }
 
-    fn members(&mut self, partitions: &mut [PartitionView], members: &mut [MemberView], backlogged: &[bool]) {
-        let mut known = std::mem::take(&mut self.capacity);
-        for (member, backlogged) in members.iter_mut().zip(backlogged) {
-            let held = || member.partitions.iter().flatten().filter_map(|place| partitions.get(*place));
-            let rates = rates(held());
-            member.time_lag = TimeLag::longest(held().map(|partition| partition.time_lag));
-            member.rates = rates;
-            let mut compared: Vec<Held<'_>> = held().map(|partition| self.held(partition)).collect();
-            compare_held(&mut compared);
-            for (place, held) in member.partitions.iter().flatten().zip(compared) {
-                if let Some(partition) = partitions.get_mut(*place) {
-                    partition.signs = held.signs;
-                }
-            }
-            let mut capacity = known.remove(&member.id);
-            if let Some(rate) = rates.consumed.filter(|rate| *backlogged && rate.per_second > 0.0) {
-                let rate = rounded(rate.per_second);
-                capacity = Some(capacity.map_or(rate, |before| before.max(rate)));
-            }
-            member.capacity = capacity;
-            self.capacity.extend(capacity.map(|capacity| (member.id.clone(), capacity)));
-        }
+    /// The estimate for a group without members, if consumers that assign themselves work on a backlog.
+    pub(super) fn standalone(&self) -> Option<&ConsumerProgress> {
+        Some(&self.unassigned.progress).filter(|progress| progress.is_saturated())
     }
 
-    fn held(&self, partition: &PartitionView) -> Held<'_> {
-        let number = usize::try_from(partition.partition).ok();
-        Held {
-            signs: partition.signs,
-            history: self.topics.get(&partition.topic).zip(number).and_then(|(topic, number)| topic.get(number)),
-            lag: partition.lag.records(),
-            in_flight: partition.rates.in_flight,
+    /// Fills in the members' figures, and forgets members that have left.
+    fn describe_members(&mut self, partitions: &[PartitionView], members: &mut [MemberView], now: At) {
+        self.capacity.clear();
+        let mut estimated = 0;
+        for member in members.iter_mut() {
+            let held = || member.partitions.iter().flatten().filter_map(|place| partitions.get(*place));
+            let with_lag = held().filter(|partition| partition.lag.records().is_some());
+            member.time_lag = TimeLag::longest(with_lag.map(|partition| partition.time_lag));
+            member.rates = rates(held());
+            let Some(Consumer { progress, .. }) = self.members.get(&member.id) else { continue };
+            estimated += 1;
+            member.capacity = progress.capacity(now).map(rounded);
+            member.capacity_at_least = progress.throughput().filter(|_| member.capacity.is_none()).map(rounded);
+            member.drain_error = progress.relative_error().filter(|_| progress.is_saturated());
+            self.capacity.extend(member.capacity.map(|capacity| (member.id.clone(), capacity)));
+        }
+        if estimated < self.members.len() {
+            let present: BTreeSet<&Name> = members.iter().map(|member| &member.id).collect();
+            self.members.retain(|id, _| present.contains(id));
         }
     }
 }
@@ -167,31 +234,32 @@ impl News<'_> {
 
 impl Fold<'_> {
     /// Takes a partition's newest facts into its history, decides its state, and fills in what follows from the
-    /// history. Returns whether its lag starts a new trend.
-    fn follow(
+    /// history.
+    fn follow<'a>(
         &self,
-        partition: &mut PartitionView,
+        partition: &'a mut PartitionView,
         known: PartitionFacts,
-        history: &mut PartitionHistory,
-        log: &LogHistory,
-    ) -> bool {
+        history: &'a mut PartitionHistory,
+        log: &'a LogHistory,
+    ) -> Reading<'a> {
         let Around { facts, now, fresh, preferences, .. } = *self.news.around;
         if let Some(away) = self.away {
             history.looked_away(away, now);
         }
-        let before = history.rewound();
         let committed = self.committed(partition);
-        match committed {
-            Some(committed) => history.commit(committed),
-            None => history.uncommitted(self.seen.unwrap_or(now)),
+        let last = committed.and_then(|committed| history.record_commit(committed));
+        if committed.is_none() {
+            history.uncommitted(self.seen.unwrap_or(now));
         }
-        // Read this before `history.lag` clears it, so that a commit that moved back to the log end is reported once,
-        // too.
+        // Read this before the lag clears it, so that a commit that moved back to the log end is reported once, too.
         let rewound = history.rewound();
         let recorded = committed.and_then(|committed| committed.recorded);
         let behind = self.newest.zip(recorded).map(|(newest, recorded)| newest.since(recorded)).unwrap_or_default();
         let abandoned_after = self.news.abandoned_after;
+        let purging = history.purge.by_name && partition.owner.is_some();
         let known = PartitionFacts {
+            // A purge can pass a commit that lagtop read a moment earlier.
+            start: known.start.map(|start| known.commit.filter(|_| purging).map_or(start, |commit| commit.min(start))),
             before: history.last_lag(),
             past_end_before: history.past_end(known.commit, known.end),
             stale_since: self.stale_since,
@@ -201,21 +269,51 @@ impl Fold<'_> {
         };
         partition.lag = PartitionLag::of(&known, now, fresh);
         let lag = partition.lag.behind();
+        let probed = without_records(self.news.group, partition);
+        let record_found = probed == Some(0);
+        partition.without_records = probed.unwrap_or(0);
+        partition.control_record = lag == Some(1)
+            && !record_found
+            && self.news.group.kind != GroupKind::Share
+            && !log.grew_within(SHORTEST, now);
         if let Some(lag) = lag {
-            history.lag(now, lag, preferences.keep);
+            let unreadable = partition.control_record || partition.without_records >= lag;
+            history.record_lag(now, if unreadable { 0 } else { lag }, preferences.keep);
             history.known(lag, partition.end_at.unwrap_or(now));
         }
-        partition.without_records = without_records(self.news.group, partition);
-        partition.control_record =
-            lag == Some(1) && self.news.group.kind != GroupKind::Share && !log.grew_within(SHORTEST, now);
         let compacted = facts.topics.get(&partition.topic).is_some_and(|topic| topic.compacted == Some(true));
         partition.doubtful = match partition.lag.records() {
             Some(lag) if compacted => lag,
             Some(lag) if partition.without_records > 0 => partition.without_records.min(lag),
             lag => u64::from(lag.is_some() && partition.control_record),
         };
-        self.tell(partition, history, log, committed.map(|committed| committed.offset), rewound);
-        rewound.is_some() && rewound != before
+        let (offset, before) = (committed.map(|new| new.offset), last.map(|last| last.offset));
+        self.tell(partition, history, log, offset, rewound);
+        partition.signs.record_found = record_found;
+        let expired = matches!(partition.lag, PartitionLag::Expired { lost: 2.., .. });
+        let leapt = std::mem::replace(&mut history.expired, expired) && offset != before;
+        Reading {
+            offset: offset.filter(|_| partition.lag.records().is_some()),
+            advanced: committed.filter(|_| offset > before).and_then(|new| self.commit_time(new)),
+            discontinuous: self.away.is_some() || before.is_none() || offset < before || leapt,
+            backfilled: self.news.around.past.is_some(),
+            view: partition,
+            history,
+            log,
+        }
+    }
+
+    /// When a commit was made that this poll is the first to see; `None` if it may be of any age.
+    fn commit_time(&self, commit: Committed) -> Option<CommitTime> {
+        let commits = commit.since.map_or(1, |since| since.count);
+        let before = self.seen_before.filter(|_| self.away.is_none());
+        let plausible = before.unwrap_or(commit.seen).minus(MAX_COMMIT_DELAY)..=commit.seen.plus(MAX_CLOCK_LEAD);
+        let recorded =
+            commit.recorded.zip(self.news.around.started).map(|(wall, zero)| At(wall.0.saturating_sub(zero.0)));
+        match recorded.filter(|at| plausible.contains(at)) {
+            Some(at) => Some(CommitTime { at, error: Duration::ZERO, commits }),
+            None => Some(CommitTime { at: commit.seen, error: commit.seen.since(before?), commits }),
+        }
     }
 
     /// The newest commit of a partition. Share groups commit nothing. The first record that is not done takes its place.
@@ -242,14 +340,6 @@ impl Fold<'_> {
         let Around { now, fresh, past, .. } = *self.news.around;
         let gap = if past.is_some() { Duration::MAX } else { fresh };
         let lag = partition.lag.behind();
-        let consumed = history.consumed();
-        let window = consumed.map_or(Duration::ZERO, |rate| rate.window);
-        partition.rates = PartitionRates {
-            written: log.produced(window).or_else(|| log.produced(Duration::ZERO)),
-            consumed,
-            in_flight: lag.is_some_and(|lag| history.in_flight(lag)),
-            two_steps: history.two_steps(),
-        };
         partition.time_lag = match (lag, offset) {
             (Some(0), _) => TimeLag::None,
             // The time lag counts from the first record that the group can read.
@@ -260,15 +350,15 @@ impl Fold<'_> {
         };
         partition.open_transaction = log.open_transaction(fresh);
         partition.open_for = if partition.open_transaction > 0 { log.open_for(now, fresh) } else { TimeLag::None };
-        partition.direction = history.direction();
         partition.signs = CommitSigns::of(CommitPast {
             history,
             log,
             now,
             fresh,
-            offset,
+            // The time to loss needs the consumer's estimate, and follows with it.
+            offset: None,
             time_lag: partition.time_lag,
-            consumed,
+            consumed: None,
             rewound,
             is_share: partition.share.is_some(),
             simple: self.news.is_simple(),
@@ -277,11 +367,12 @@ impl Fold<'_> {
 }
 
 /// How many offsets have no committed record, from the commit on, or from the log start if that has passed the commit.
-fn without_records(group: &Group, partition: &PartitionView) -> u64 {
+/// `None` if lagtop has not read there.
+fn without_records(group: &Group, partition: &PartitionView) -> Option<u64> {
     let known = || group.no_records.as_ref()?.get(&partition.topic)?.get(&partition.partition);
     let from = partition.commit.map(|commit| partition.start.map_or(commit, |start| start.max(commit)));
     let known = known().filter(|known| Some(known.from) == from);
-    known.and_then(|known| u64::try_from(known.until.checked_sub(known.from)?).ok()).unwrap_or(0)
+    known.and_then(|known| u64::try_from(known.until.checked_sub(known.from)?).ok())
 }
 
 /// The sum of the known rates of these partitions.

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use crate::health::{Rate, Severity, Verdict};
-use crate::model::At;
+use crate::model::{At, Name};
 
 use super::view::{GroupView, Rates};
 
@@ -73,8 +73,10 @@ pub struct Tally {
     pub lag: Option<u128>,
     /// The sum is a lower bound: it lacks groups, or partitions of them.
     pub at_least: bool,
-    /// The sum over all groups.
+    /// Records written to the topics, each counted once, and records consumed by all groups.
     pub rates: Rates,
+    /// The number of dormant groups. They count in no other figure.
+    pub dormant: usize,
 }
 
 /// What one group adds to a [`Tally`].
@@ -83,17 +85,25 @@ pub struct TallyPart {
     rank: (Severity, Verdict),
     lag: Option<u128>,
     at_least: bool,
-    rates: Rates,
+    dormant: bool,
+    /// The write rate of each of its topics.
+    written: Vec<(Name, Rate)>,
+    consumed: Option<Rate>,
 }
 
 impl TallyPart {
     pub fn of(group: &GroupView) -> Self {
         let rank = group.judgement.rank();
-        if !group.kind.reads_partitions() {
-            return Self { rank, ..Self::default() };
+        let dormant = group.is_dormant();
+        if dormant || !group.kind.reads_partitions() {
+            return Self { rank, dormant, ..Self::default() };
         }
         let lag = group.totals.has_known().then_some(group.totals.lag);
-        Self { rank, lag, at_least: group.totals.at_least(), rates: group.rates }
+        let written = group.partitions.chunk_by(|a, b| a.topic == b.topic).filter_map(|topic| {
+            Some((topic[0].topic.clone(), Rate::sum(topic.iter().map(|partition| partition.rates.written))?))
+        });
+        let (at_least, consumed) = (group.totals.at_least(), group.rates.consumed);
+        Self { rank, lag, at_least, dormant, written: written.collect(), consumed }
     }
 
     /// Whether someone has to act on the group.
@@ -105,8 +115,12 @@ impl TallyPart {
 impl<'a> FromIterator<&'a TallyPart> for Tally {
     fn from_iter<I: IntoIterator<Item = &'a TallyPart>>(parts: I) -> Self {
         let mut tally = Self::default();
-        let Rates { written, consumed } = &mut tally.rates;
-        for TallyPart { rank: (severity, verdict), lag, at_least, rates } in parts {
+        let mut topics: BTreeMap<&Name, Rate> = BTreeMap::new();
+        for TallyPart { rank: (severity, verdict), lag, at_least, dormant, written, consumed } in parts {
+            if *dormant {
+                tally.dormant += 1;
+                continue;
+            }
             let (worst, count) = tally.verdicts.entry(*verdict).or_insert((*severity, 0));
             *worst = (*severity).min(*worst);
             *count += 1;
@@ -114,9 +128,16 @@ impl<'a> FromIterator<&'a TallyPart> for Tally {
                 *tally.lag.get_or_insert(0) += lag;
             }
             tally.at_least |= at_least;
-            *written = Rate::sum([*written, rates.written]);
-            *consumed = Rate::sum([*consumed, rates.consumed]);
+            for (topic, rate) in written {
+                // The shortest window is the most current.
+                let known = topics.entry(topic).or_insert(*rate);
+                if rate.window < known.window {
+                    *known = *rate;
+                }
+            }
+            tally.rates.consumed = Rate::sum([tally.rates.consumed, *consumed]);
         }
+        tally.rates.written = Rate::sum(topics.into_values().map(Some));
         tally
     }
 }

@@ -260,10 +260,10 @@ fn rates_and_forecast_come_with_time() {
     assert_eq!(group.members[0].drain.drain, Drain::In(Duration::from_secs_f64(4700.0 / 30.0)));
     assert_eq!((group.members[1].drain.drain, group.drains.unwrap().measured), (Drain::Done, 1));
 
-    // The partition gets another owner, so its window starts again. The window of the other partition goes on.
+    // The partition gets another owner, whose window starts again. Its capacity stays.
     monitor.fold(poll(6, "a"));
     let group = monitor.view().groups[0].clone();
-    assert_eq!((group.partitions[1].rates.consumed, group.partitions[0].rates.consumed), (None, per(50.0)));
+    assert_eq!((group.partitions[1].rates.consumed, group.partitions[0].rates.consumed), (None, None));
     assert_eq!(group.members[0].capacity, Some(50.0));
 }
 

@@ -2,24 +2,30 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
-use std::sync::Arc;
 use std::time::Duration;
 
+use super::forecasts;
 use super::view::{GroupView, MemberView, PartitionView};
+use crate::health::membership::{self, DORMANT_AFTER, StalledPartition};
 use crate::health::rebalances::Storm;
 use crate::health::verdict::{
-    GroupSigns, Grouped, Hidden, Owner, PartitionSigns, Remark, Unread, is_quiet, judge, judge_group, judge_member,
+    GroupSigns, Grouped, Hidden, Owner, PartitionSigns, Readers, Remark, Unread, is_quiet, judge, judge_group,
+    judge_member,
 };
-use crate::health::{Judgement, LagTotals, NoDrain, Reason, Thresholds, TimeLag, Verdict};
-use crate::model::{At, GroupKind, GroupState, Name};
+use crate::health::{Finding, Judgement, Reason, Records, Severity, Thresholds, TimeLag, Verdict};
+use crate::model::{At, GroupKind, GroupState, Name, Wall};
 
 /// How long a rebalance has lasted, and whether it may have lasted longer.
 type Lasting = Option<(Duration, bool)>;
 
 /// Judges a group as of `now`: its partitions, then its members, then the whole group.
-pub(super) fn judge_all(group: &mut GroupView, now: At, storm: Storm, thresholds: Thresholds) {
+pub(super) fn judge_all(group: &mut GroupView, now: At, wall: Option<Wall>, storm: Storm, thresholds: Thresholds) {
     (group.thresholds, group.storm) = (thresholds, storm);
     let rebalancing = rebalancing(group);
+    let wall = wall.map(|wall| wall.plus(group.rebalances.clock_ahead.unwrap_or_default()));
+    if let Some(wall) = wall {
+        add_membership_signs(group, wall);
+    }
     let commits = |partition: &PartitionView| partition.commit.is_some() || partition.share.is_some();
     let common = Common { now, rebalancing, group_commits: group.partitions.iter().any(commits) };
     let judged = group.partitions.iter().map(|partition| judge(&partition_signs(group, partition, common)));
@@ -27,6 +33,7 @@ pub(super) fn judge_all(group: &mut GroupView, now: At, storm: Storm, thresholds
     for (partition, judgement) in group.partitions.iter_mut().zip(judged) {
         partition.judgement = judgement;
     }
+    mark_dormant(group, wall);
     let judged: Vec<Judgement> = group.members.iter().map(|member| of_member(group, member, rebalancing)).collect();
     for (member, judgement) in group.members.iter_mut().zip(judged) {
         member.judgement = judgement;
@@ -48,7 +55,52 @@ pub(super) fn judge_all(group: &mut GroupView, now: At, storm: Storm, thresholds
     }
     let counts = |partition: &&PartitionView| partition.lag.records().is_some();
     group.time_lag = TimeLag::longest(group.partitions.iter().filter(counts).map(|partition| partition.time_lag));
-    withhold_drains(group);
+    if let (TimeLag::Known { time, .. }, true) = (group.time_lag, group.totals.at_least()) {
+        group.time_lag = TimeLag::MoreThan(time);
+    }
+    forecasts::finish(group);
+}
+
+/// Adds to the signs of the partitions what the group's rebalances show: a crash loop, or runs on a schedule.
+fn add_membership_signs(group: &mut GroupView, now: Wall) {
+    let rebalances = &group.rebalances.list;
+    let period = membership::run_period(rebalances, now);
+    for partition in &mut group.partitions {
+        let stalled_for = partition.signs.stalled_for;
+        let stalled = StalledPartition { topic: &partition.topic, partition: partition.partition, stalled_for };
+        let suspect = !partition.rates.in_flight && group.rebalances.restart.is_none();
+        let owners = suspect.then(|| membership::crash_loop(&stalled, rebalances, now)).flatten();
+        partition.signs.crash_loop = partition.signs.crash_loop.max(owners);
+        // Runs that commit nothing are failed starts.
+        partition.signs.run_period = period.filter(|period| stalled_for <= *period + *period / 2);
+    }
+    // Partitions that stopped later only share their owners with the one that is to blame.
+    let most = group.partitions.iter().filter_map(|partition| partition.signs.crash_loop).max();
+    for partition in group.partitions.iter_mut().filter(|partition| partition.signs.crash_loop != most) {
+        partition.signs.crash_loop = None;
+    }
+}
+
+/// Replaces the verdicts on the unread partitions of a group that nobody uses any more.
+fn mark_dormant(group: &mut GroupView, now: Option<Wall>) {
+    let in_use = |partition: &PartitionView| partition.signs.unheld || partition.signs.run_period.is_some();
+    if !group.members.is_empty() || group.state != GroupState::Empty || group.partitions.iter().any(in_use) {
+        return;
+    }
+    let emptied = now.zip(group.rebalances.list.first()).map(|(now, newest)| now.since(newest.ended));
+    let unused_for =
+        Some(group.last_commit_age.min(emptied.unwrap_or(Duration::MAX))).filter(|it| *it >= DORMANT_AFTER);
+    if unused_for.is_none() && !membership::is_throwaway(&group.id) {
+        return;
+    }
+    let (verdict, severity) = (Verdict::Stopped, Severity::Note);
+    for partition in group.partitions.iter_mut().filter(|partition| partition.judgement.verdict != Verdict::Ok) {
+        let Some(lag) = partition.lag.records() else { continue };
+        let lag = Records { count: lag.into(), doubtful: partition.doubtful.into() };
+        let reason = Readers::Dormant { lag, unused_for }.into();
+        let reasons = vec![Finding { verdict, severity, reason, partition: None, count: 1 }];
+        partition.judgement = Judgement { verdict, severity, reasons, ..partition.judgement };
+    }
 }
 
 /// What all partitions of a group have in common.
@@ -62,6 +114,7 @@ struct Common {
 
 fn partition_signs(group: &GroupView, partition: &PartitionView, common: Common) -> PartitionSigns {
     let Common { now, rebalancing, group_commits } = common;
+    let until_next_run = partition.signs.run_period.map_or(Duration::ZERO, |period| period + period / 2);
     PartitionSigns {
         now,
         lag: partition.lag,
@@ -75,11 +128,17 @@ fn partition_signs(group: &GroupView, partition: &PartitionView, common: Common)
         time_lag: partition.time_lag,
         direction: partition.direction,
         written: partition.rates.written,
-        in_flight: partition.rates.two_steps.filter(|_| partition.rates.in_flight),
+        in_flight: partition
+            .rates
+            .in_flight
+            .then(|| partition.rates.two_steps.max(partition.lag.records()).unwrap_or(0)),
         commit: partition.signs,
         group_commits,
         rebalancing,
-        thresholds: group.thresholds,
+        thresholds: Thresholds {
+            time_lag: group.thresholds.time_lag.saturating_add(until_next_run),
+            ..group.thresholds
+        },
     }
 }
 
@@ -115,6 +174,7 @@ fn group_signs(group: &GroupView, quiet: &[usize], rebalancing: Lasting) -> Grou
     // In a share group, several members can have the same partition.
     let counted = group.members.iter().map(owned).enumerate().filter(|_| group.kind != GroupKind::Share);
     let (largest, most) = counted.max_by_key(|(place, owned)| (*owned, Reverse(*place))).unwrap_or_default();
+    let scheduled = !group.partitions.is_empty() && group.partitions.iter().all(|it| it.signs.run_period.is_some());
     GroupSigns {
         described: is_read(group),
         reads_partitions: group.kind.reads_partitions(),
@@ -126,44 +186,10 @@ fn group_signs(group: &GroupView, quiet: &[usize], rebalancing: Lasting) -> Grou
         largest,
         owned: group.members.iter().map(owned).sum(),
         rebalancing,
-        storm: group.rebalances.frequency.storm.map(|count| (count, group.storm.window)),
+        storm: group.rebalances.frequency.storm.filter(|_| !scheduled).map(|count| (count, group.storm.window)),
         undecodable: group.members.iter().filter(|member| member.undecodable.is_some()).count(),
         problems: group.problems.len(),
         hidden: group.hidden,
-    }
-}
-
-/// Removes drain times that have no basis. They need a known lag and a consumer that makes progress.
-fn withhold_drains(group: &mut GroupView) {
-    let rated = |places: &mut dyn Iterator<Item = &PartitionView>| {
-        places.filter(|partition| partition.signs.rewound.is_some()).all(|partition| partition.rates.consumed.is_some())
-    };
-    let all = no_drain(&group.judgement, &group.totals, rated(&mut group.partitions.iter()));
-    let (partitions, members) = (&group.partitions, &mut group.members);
-    for member in members {
-        let held = member.partitions.iter().flatten().filter_map(|place| partitions.get(*place));
-        let own = no_drain(&member.judgement, &member.totals, rated(&mut held.into_iter()));
-        member.drain = member.drain.withheld(own);
-    }
-    let Some(why) = all else { return };
-    if let Some(drains) = &mut group.drains {
-        drains.group = drains.group.withheld(all);
-    }
-    // This is for the plan and for what-if questions.
-    if let Some(basis) = &mut group.basis {
-        Arc::make_mut(basis).pace.none = Some(why);
-        group.lazy_plan.forget();
-    }
-}
-
-/// Why there is no drain time. `rated` is false if the rate is not known yet after a commit moved back.
-fn no_drain(judgement: &Judgement, totals: &LagTotals, rated: bool) -> Option<NoDrain> {
-    match judgement.verdict {
-        Verdict::Stopped => Some(NoDrain::Stopped),
-        Verdict::Stalled => Some(NoDrain::Stalled),
-        _ if !rated => Some(NoDrain::Rewound),
-        _ if totals.at_least() => Some(NoDrain::NotKnown),
-        _ => totals.at_most().then_some(NoDrain::UpperBound),
     }
 }
 

@@ -27,8 +27,8 @@ pub use super::metadata::view::{
 pub use super::plan::view::{DrainView, Fit, MemberChange, Pauses, PlanView, PlannedMember, Way};
 pub use super::standing::{Tally, TallyPart, VerdictSince};
 pub use crate::health::rebalances::Summary as RebalanceView;
-use crate::health::verdict::Remark;
 pub use crate::health::verdict::{CommitSigns, Hidden};
+use crate::health::verdict::{Readers, Remark};
 
 /// What to say if brokers list no groups at all.
 pub const NO_GROUPS: &str = "No visible groups. To list a group, you need DESCRIBE on it.";
@@ -176,11 +176,16 @@ pub struct GroupView {
     pub rates: Rates,
     /// When the current assignment drains the lag; `None` if there is none to judge.
     pub drains: Option<DrainView>,
+    /// The shortest and the longest likely drain time, if there is one.
+    pub drain_range: Option<(Duration, Duration)>,
+    /// How long ago the group last committed, at least.
+    pub last_commit_age: Duration,
     /// The total lag over the last 10 minutes, or as much of them as is known. The samples are evenly spaced, oldest
     /// first.
     pub trend: Vec<u64>,
     /// The time from the first sample to the last.
     pub trend_span: Duration,
+    /// The trend of the consumer that is worst off.
     pub direction: Direction,
     /// The longest time lag of its partitions.
     pub time_lag: TimeLag,
@@ -234,10 +239,15 @@ impl GroupView {
         Some(difference(now, then))
     }
 
-    /// Whether the group is OK but will not stay so: its lag grows, and it receives more than its peak rate.
+    /// Whether the group is OK but will not stay so: its lag grows, and it receives more than its capacity.
     pub fn is_falling_behind(&self) -> bool {
         let never = self.drains.is_some_and(|drains| drains.group.drain == Drain::Never);
         never && self.judgement.verdict == Verdict::Ok && self.direction == Direction::Rising
+    }
+
+    /// Whether nobody uses the group any more, so that its lag does not matter.
+    pub fn is_dormant(&self) -> bool {
+        self.judgement.lead().is_some_and(|lead| matches!(lead.reason, Reason::Readers(Readers::Dormant { .. })))
     }
 
     /// Why the group can have no plan, in a few words. `None` if it only lacks an assignment.
@@ -295,8 +305,16 @@ pub struct MemberView {
     pub judgement: Judgement,
     /// The sum over its partitions.
     pub rates: Rates,
-    /// Its highest rate seen while it had a backlog, in records per second.
+    /// Its recent throughput while it had a backlog, in records per second.
     pub capacity: Option<f64>,
+    /// The throughput of a member without a measured capacity. It can do at least this much.
+    pub capacity_at_least: Option<f64>,
+    /// The trend of its total lag.
+    pub direction: Direction,
+    /// The relative error of the rate at which it gains on its backlog, if that is measured now.
+    pub drain_error: Option<f64>,
+    /// The shortest and the longest likely drain time, if there is one.
+    pub drain_range: Option<(Duration, Duration)>,
     /// When it drains its lag under the current assignment.
     pub drain: MemberForecast,
     /// What only the log knows about it.
@@ -354,7 +372,7 @@ pub struct PartitionView {
     /// The lag is one record, which may be a transaction marker: nothing was written for 10 s.
     pub control_record: bool,
     pub time_lag: TimeLag,
-    /// Whether its lag rose or fell within the last minute.
+    /// Whether its lag rose or fell within its owner's window.
     pub direction: Direction,
     /// How its committed offset moves.
     pub signs: CommitSigns,
@@ -386,8 +404,10 @@ pub struct PartitionRates {
     pub consumed: Option<Rate>,
     /// The lag is in flight between two commits: there is no backlog.
     pub in_flight: bool,
-    /// The most records that count as in flight: two mean steps from commit to commit. `None` if no rhythm is known.
+    /// The records in two mean steps from commit to commit. `None` if no rhythm is known.
     pub two_steps: Option<u64>,
+    /// The records of a backlog that the consumer has probably processed since its last commit.
+    pub uncommitted: u64,
 }
 
 impl PartitionView {

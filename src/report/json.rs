@@ -137,6 +137,8 @@ struct Group {
     rates: plans::RatesRow,
     /// The forecast for the current assignment.
     drains: Option<plans::GroupDrainRow>,
+    drain_range: Option<health::DrainRangeRow>,
+    dormant: bool,
     current: Option<plans::Judged>,
     plan: Option<plans::Plan>,
     no_plan: Option<&'static str>,
@@ -213,7 +215,10 @@ struct Member {
     rates: plans::RatesRow,
     /// Its highest rate seen while it had a backlog, in records per second.
     capacity: Option<f64>,
+    capacity_at_least: Option<f64>,
+    trend: &'static str,
     drains: plans::DrainRow,
+    drain_range: Option<health::DrainRangeRow>,
     /// KIP-848: its assignment differs from its target.
     reconciling: bool,
     /// What only the coordinator log knows about it.
@@ -336,6 +341,8 @@ fn group_row(group: &GroupView, view: &View) -> Group {
         totals: totals(&group.totals),
         rates: plans::rates(group.rates),
         drains: group.drains.as_ref().map(|drains| plans::group_drain(drains, called)),
+        drain_range: group.drain_range.map(health::drain_range),
+        dormant: group.is_dormant(),
         current: group.metrics.as_ref().map(plans::judged),
         plan: group.plan().map(plans::plan),
         no_plan: group.no_plan(),
@@ -404,7 +411,10 @@ fn member_row(member: &MemberView, group: &GroupView) -> Member {
         idle_assumed: member.idle_assumed,
         rates: plans::rates(member.rates),
         capacity: member.capacity,
+        capacity_at_least: member.capacity_at_least,
+        trend: health::direction(member.direction),
         drains: plans::drain(member.drain),
+        drain_range: member.drain_range.map(health::drain_range),
         reconciling: member.reconciling,
         log: member.log.as_deref().map(rebalances::member_log),
     }

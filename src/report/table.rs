@@ -97,7 +97,7 @@ fn titles(view: &View) -> [&'static str; 13] {
 /// The groups, the worst first, as on the screen, and then those that are gone.
 fn rows(outcome: &Outcome) -> Vec<Vec<String>> {
     let mut groups: Vec<&GroupView> = outcome.view.groups.iter().map(|group| &**group).collect();
-    groups.sort_by_key(|group| (group.judgement.rank(), Reverse(group.shown_lag())));
+    groups.sort_by_key(|group| (group.is_dormant(), group.judgement.rank(), Reverse(group.shown_lag())));
     let gone = outcome.gone.iter().map(|gone| gone_row(gone, &outcome.view));
     groups.into_iter().map(row).chain(gone).collect()
 }
@@ -119,6 +119,10 @@ fn head_line(outcome: &Outcome) -> String {
     }
     if let Some(listing) = listing {
         parts.push(format!("{} of {} groups", groups.len(), listing.total));
+    }
+    let dormant = groups.iter().filter(|group| group.is_dormant()).count();
+    if dormant > 0 {
+        parts.push(format!("{dormant} dormant"));
     }
     if !outcome.gone.is_empty() {
         parts.push(format!("{} gone", outcome.gone.len()));

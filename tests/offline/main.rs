@@ -6,6 +6,7 @@ mod bad_input;
 mod cli_layers;
 mod configuration;
 mod demo;
+mod diagnosis;
 mod documented;
 mod hostile_text;
 mod oracle;

@@ -156,7 +156,8 @@ impl Standstill {
         let mut topics: BTreeMap<Name, BTreeMap<i32, NoRecords>> = BTreeMap::new();
         for place in of {
             let until = self.stands.get(place).map_or(place.2, |stand| stand.until);
-            if until > place.2 {
+            // An empty range says that a record waits at the commit itself.
+            if until > place.2 || self.stands.get(place).is_some_and(|stand| stand.found) {
                 topics.entry(place.0.clone()).or_default().insert(place.1, NoRecords { from: place.2, until });
             }
         }

@@ -12,8 +12,8 @@ use crate::model::millis;
 /// A shorter time counts as a single sample.
 const MOMENT: Duration = Duration::from_secs(1);
 
-/// How far behind a partition is. `estimate` is how long it took to write the records that are behind. It is set if the
-/// time lag is not known exactly.
+/// How far behind a partition is. `estimate` is the lag divided by the write rate. It is set if the time lag is not known
+/// exactly, and is no age: the records may have come in one burst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Distance {
     /// Behind for longer than the threshold.
@@ -34,7 +34,7 @@ pub enum Distance {
         estimate: Option<Duration>,
     },
     CaughtUp,
-    /// In flight: no more records than two average steps from commit to commit.
+    /// In flight: the lag is what arrives between the commits of a consumer that keeps up.
     InFlight {
         lag: Records,
         threshold: u128,
@@ -70,7 +70,7 @@ pub(super) fn find(signs: &PartitionSigns) -> Finding {
     let severity = if growing { Severity::Critical } else { Severity::Warn };
     // Retention alone also makes a lag fall, so the commit must move. A share group may finish records while its start
     // stays.
-    let goes_on = signs.commit.moves || matches!(signs.lag, PartitionLag::Backlog(_));
+    let goes_on = signs.commit.moves || signs.commit.owner_moves || matches!(signs.lag, PartitionLag::Backlog(_));
     let falling = direction == Direction::Falling && goes_on;
     let catching_up = || Finding::new(Severity::Note, Verdict::CatchingUp, Distance::CatchingUp { time, estimate });
     if let Some(threshold) = most.map(u128::from).filter(|most| lag.count > *most) {
@@ -84,10 +84,11 @@ pub(super) fn find(signs: &PartitionSigns) -> Finding {
         // No consumer could commit during an outage. Only the time since then shows whether this one lags.
         let seen = |away: &Away| time.at_least().map(|time| time.saturating_sub(away.time)).max(estimate);
         let excused = signs.commit.away.filter(|away| seen(away) <= Some(longest));
+        let awaits_trend = signs.commit.owner_trend == Some(Direction::Unknown);
         return match excused {
             _ if falling => catching_up(),
             Some(away) => watched_shortly(away.since),
-            None if signs.commit.watched < SHORTEST => {
+            None if signs.commit.watched < SHORTEST || awaits_trend => {
                 let reason = Distance::NoTrend { time, threshold: longest, watched: signs.commit.watched };
                 Finding::new(Severity::Warn, Verdict::Unknown, reason)
             }
@@ -105,7 +106,7 @@ pub(super) fn find(signs: &PartitionSigns) -> Finding {
     watched_shortly(signs.commit.watched)
 }
 
-/// How long it took to write the records that are behind, if the time lag is not known exactly.
+/// The lag divided by the write rate, if the time lag is not known exactly.
 fn estimate(signs: &PartitionSigns) -> Option<Duration> {
     let known = matches!(signs.time_lag, TimeLag::Known { .. });
     let writing = signs.written.filter(|rate| rate.per_second > 0.0 && !known)?;
@@ -151,7 +152,7 @@ impl Explains for Distance {
     }
 }
 
-/// `behind for 12m`, `behind for more than 4.0s`, or `about 9m behind` if that is estimated from the write rate.
+/// `behind for 12m`, `behind for more than 4.0s`, or `backlog equals 9m of input` if that says more.
 fn behind(time: TimeLag, estimate: Option<Duration>) -> String {
     // Use the estimate if the time is not known, or if the estimate is longer than its lower bound.
     let tells_more = |estimate: &Duration| match time {
@@ -160,7 +161,7 @@ fn behind(time: TimeLag, estimate: Option<Duration>) -> String {
         TimeLag::None | TimeLag::Unknown => true,
     };
     match (estimate.filter(tells_more), time.lasting()) {
-        (Some(estimate), _) => format!("about {} behind", duration(estimate)),
+        (Some(estimate), _) => format!("backlog equals {} of input", duration(estimate)),
         (None, Some(lasting)) => format!("behind {lasting}"),
         (None, None) => "behind".to_owned(),
     }

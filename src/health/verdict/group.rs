@@ -134,7 +134,9 @@ fn decided(findings: &[Finding], signs: &GroupSigns) -> (Verdict, Severity) {
     };
     let gravest = findings.iter().filter(counts).min_by_key(|finding| (finding.severity, finding.verdict));
     let unknown = findings.iter().any(|finding| finding.verdict == Verdict::Unknown);
-    let standalone = findings.iter().any(|finding| finding.reason == Readers::Standalone.into());
+    let standalone = findings
+        .iter()
+        .any(|finding| matches!(finding.reason, Reason::Readers(Readers::Standalone | Readers::BetweenRuns { .. })));
     match gravest {
         Some(finding) if finding.verdict != Verdict::Ok => (finding.verdict, finding.severity),
         None if unknown => (Verdict::Unknown, Severity::Unknown),

@@ -33,7 +33,9 @@ use reason::Explains;
 pub use reason::{Reason, Records};
 pub use rebalancing::Rebalancing;
 pub use remarks::Remark;
-pub use signs::{ARRIVES, CommitPast, CommitSigns, Held, Owner, PartitionSigns, compare_held, is_quiet};
+#[allow(deprecated)]
+pub use signs::compare_held;
+pub use signs::{ARRIVES, CommitPast, CommitSigns, Held, Owner, PartitionSigns, is_quiet};
 pub use silence::Silence;
 pub use uncommitted::Uncommitted;
 pub use unread::{Hidden, Unread};

@@ -35,8 +35,14 @@ fn behind(signs: &PartitionSigns) -> Vec<Finding> {
         return findings;
     }
     findings.extend(position::near_loss(signs));
+    if let Some(finding) = readers::between_runs(signs) {
+        findings.push(finding);
+        findings.push(unreadable::find(signs).unwrap_or_else(|| distance::find(signs)));
+        return findings;
+    }
+    let decisive = [unreadable::find, silence::last_record, silence::crash_loop, readers::nobody];
     // How far behind it is says nothing if there is nothing to read, or no consumer.
-    if let Some(finding) = unreadable::find(signs).or_else(|| readers::nobody(signs)) {
+    if let Some(finding) = decisive.iter().find_map(|find| find(signs)) {
         findings.push(finding);
         return findings;
     }

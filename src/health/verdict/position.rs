@@ -21,6 +21,8 @@ pub enum Position {
     NearLoss { time: Duration },
     /// The commit moved back, this long ago.
     Rewound { from: i64, to: i64, ago: Duration },
+    /// One offset expired. It may have been a transaction marker, or a record that was read and committed one too low.
+    MaybeLost,
 }
 
 pub(super) fn past_end(signs: &PartitionSigns) -> Option<Finding> {
@@ -30,12 +32,15 @@ pub(super) fn past_end(signs: &PartitionSigns) -> Option<Finding> {
 
 pub(super) fn lost(signs: &PartitionSigns) -> Option<Finding> {
     let PartitionLag::Expired { lost, .. } = signs.lag else { return None };
+    if lost == 1 {
+        return Some(Finding::new(Severity::Note, Verdict::Ok, Position::MaybeLost));
+    }
     Some(Finding::new(Severity::Critical, Verdict::Lagging, Position::Lost { records: lost.into() }))
 }
 
 pub(super) fn near_loss(signs: &PartitionSigns) -> Option<Finding> {
     let time = signs.commit.time_to_loss.filter(|time| *time < NEAR_LOSS)?;
-    if u128::from(signs.without_records) >= signs.waiting().count {
+    if signs.control_record || u128::from(signs.without_records) >= signs.waiting().count {
         return None;
     }
     Some(Finding::new(Severity::Critical, Verdict::Lagging, Position::NearLoss { time }))
@@ -52,6 +57,7 @@ impl Explains for Position {
         match self {
             Self::PastEnd { .. } => "past_end",
             Self::Lost { .. } => "lost",
+            Self::MaybeLost => "maybe_lost",
             Self::NearLoss { .. } => "near_loss",
             Self::Rewound { .. } => "rewound",
         }
@@ -64,6 +70,7 @@ impl Explains for Position {
     fn size(&self) -> u128 {
         match self {
             Self::PastEnd { by } => *by,
+            Self::MaybeLost => 1,
             Self::Lost { records } => records.count,
             Self::NearLoss { time } => u128::from(u64::MAX - millis(*time)),
             Self::Rewound { from, to, .. } => from.abs_diff(*to).into(),
@@ -76,6 +83,7 @@ impl fmt::Display for Position {
         match *self {
             Self::PastEnd { by } => write!(f, "committed offset is {} past the end of the log", count(by)),
             Self::Lost { records } => write!(f, "{records} records were deleted before they were read"),
+            Self::MaybeLost => f.write_str("one offset expired: a transaction marker, or at most one unread record"),
             Self::NearLoss { time } => write!(f, "retention deletes unread records in about {}", duration(time)),
             Self::Rewound { from, to, ago } => {
                 write!(f, "committed offset moved back from {from} to {to}, {} ago", duration(ago))

@@ -6,6 +6,7 @@ use std::time::Duration;
 use super::distance::Distance;
 use super::{Explains, Finding, Owner, PartitionSigns, Records, Severity, Verdict};
 use crate::health::TimeLag;
+use crate::model::figures::duration;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Readers {
@@ -18,6 +19,16 @@ pub enum Readers {
     NotSubscribed { lag: Records },
     /// The group has no members, but commits move: a standalone consumer.
     Standalone,
+    /// A job that runs once per `period` has no members now, and its next run is not overdue.
+    BetweenRuns { period: Duration },
+    /// Nobody uses the group any more. `unused_for` is `None` if its name shows that a tool made it for one run.
+    Dormant { lag: Records, unused_for: Option<Duration> },
+}
+
+/// The finding if records wait for the next run of a job.
+pub(super) fn between_runs(signs: &PartitionSigns) -> Option<Finding> {
+    let period = signs.commit.run_period.filter(|_| matches!(signs.owner, Owner::NoMembers { .. }))?;
+    Some(Finding::new(Severity::Note, Verdict::Ok, Readers::BetweenRuns { period }))
 }
 
 /// The finding if records wait and there is no consumer.
@@ -69,20 +80,28 @@ impl Explains for Readers {
             Self::NoOwner { .. } => "no_owner",
             Self::NotSubscribed { .. } => "not_subscribed",
             Self::Standalone => "standalone",
+            Self::BetweenRuns { .. } => "between_runs",
+            Self::Dormant { .. } => "dormant",
         }
     }
 
     fn records(&mut self) -> Option<&mut Records> {
         match self {
-            Self::NoMembers { lag, .. } | Self::NoOwner { lag } | Self::NotSubscribed { lag } => Some(lag),
-            Self::Standalone => None,
+            Self::NoMembers { lag, .. }
+            | Self::NoOwner { lag }
+            | Self::NotSubscribed { lag }
+            | Self::Dormant { lag, .. } => Some(lag),
+            Self::Standalone | Self::BetweenRuns { .. } => None,
         }
     }
 
     fn size(&self) -> u128 {
         match self {
-            Self::NoMembers { lag, .. } | Self::NoOwner { lag } | Self::NotSubscribed { lag } => lag.count,
-            Self::Standalone => 0,
+            Self::NoMembers { lag, .. }
+            | Self::NoOwner { lag }
+            | Self::NotSubscribed { lag }
+            | Self::Dormant { lag, .. } => lag.count,
+            Self::Standalone | Self::BetweenRuns { .. } => 0,
         }
     }
 }
@@ -97,6 +116,11 @@ impl fmt::Display for Readers {
             Self::NoOwner { lag } => write!(f, "unassigned although the group is Stable; backlog {lag}"),
             Self::NotSubscribed { lag: Records { count: 0, .. } } => f.write_str("no member subscribes to its topic"),
             Self::NotSubscribed { lag } => write!(f, "no member subscribes to its topic; backlog {lag}"),
+            Self::BetweenRuns { period } => write!(f, "between runs; it runs about every {}", duration(*period)),
+            Self::Dormant { lag, unused_for: None } => write!(f, "dormant: left behind by a tool; backlog {lag}"),
+            Self::Dormant { lag, unused_for: Some(time) } => {
+                write!(f, "dormant: no members or commits for {}; backlog {lag}", duration(*time))
+            }
             Self::Standalone => f.write_str("no members, but commits move: a standalone consumer"),
         }
     }

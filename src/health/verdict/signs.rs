@@ -46,9 +46,18 @@ pub struct CommitSigns {
     pub unheld: bool,
     /// The same, at any time since the partition is unassigned.
     pub alone: bool,
-    /// Whether this partition waits its turn. Its owner works through a backlog in another partition, and the total lag
-    /// of all that the owner has is falling.
+    /// Whether this partition waits its turn: its owner advances others, and was not seen with time to spare.
     pub in_turn: bool,
+    /// The trend of its owner's total lag; `None` if this partition has no backlog.
+    pub owner_trend: Option<Direction>,
+    /// How long the commit has stood still although records wait, under whatever owner. Waiting in turn does not count.
+    pub stalled_for: Duration,
+    /// How many owners in a row left the group at this commit, if they are in a crash loop.
+    pub crash_loop: Option<usize>,
+    /// The time from run to run, if the group is a job that comes and goes.
+    pub run_period: Option<Duration>,
+    /// Whether lagtop read at the commit and found a record.
+    pub record_found: bool,
     /// The outage within the time lag, if there was one.
     pub away: Option<Away>,
     /// Whether records arrived in the log within [`ARRIVES`].
@@ -96,14 +105,13 @@ impl CommitSigns {
             patience,
             moves,
             repeats: history.repeated_within(patience, now),
-            owner_moves: false,
             unheld: alone && moves,
             alone,
-            in_turn: false,
             away: time_lag.at_least().and_then(|time| history.away_within(time, now)),
             arrives: log.grew_within(ARRIVES, now),
             rewound,
             time_to_loss: offset.and_then(|offset| log.time_to_loss(offset, pace)),
+            ..Self::default()
         }
     }
 }
@@ -119,40 +127,16 @@ pub struct Held<'a> {
     pub in_flight: bool,
 }
 
-impl Held<'_> {
-    fn has_backlog(&self) -> bool {
-        self.lag.is_some_and(|lag| lag > 0) && !self.in_flight
-    }
-
-    fn is_worked_on(&self) -> bool {
-        self.signs.moves && self.has_backlog()
-    }
-}
-
-/// Adds to the signs of each partition what the owner's other partitions show. An owner that moves any commit is alive,
-/// and may be busy.
-///
-/// A consumer reads one fetch to its end, `max.poll.records` at a time, before it goes on to the next partition. So if
-/// several partitions have a backlog, it reads them in turn. A partition that waits its turn is not stalled. It is not
-/// lagging either, as long as the total lag falls.
+/// Adds to the signs of each partition what the owner's other partitions show: whether the owner is alive, and whether
+/// it works on another backlog.
+#[deprecated(note = "the monitor sets these signs from its estimate for the member; use `PartitionView::signs`")]
 pub fn compare_held(held: &mut [Held<'_>]) {
-    if held.iter().any(|partition| partition.signs.moves) {
-        for partition in held.iter_mut() {
-            partition.signs.owner_moves = true;
-        }
-    }
-    let worked_on = held.iter().filter(|partition| partition.is_worked_on()).count();
-    if worked_on == 0 || held.len() < 2 {
-        return;
-    }
-    let behind = held.iter().filter(|partition| partition.lag.is_some()).filter_map(|partition| partition.history);
-    let falls = PartitionHistory::direction_of(&behind.collect::<Vec<_>>()) == Direction::Falling;
+    let has_backlog = |partition: &Held<'_>| partition.lag.is_some_and(|lag| lag > 0) && !partition.in_flight;
+    let moves = held.iter().any(|partition| partition.signs.moves);
+    let worked_on = held.iter().filter(|partition| partition.signs.moves && has_backlog(partition)).count();
     for partition in held {
-        let others = worked_on - usize::from(partition.is_worked_on());
-        if others > 0 && partition.has_backlog() {
-            partition.signs.in_turn = falls;
-            partition.signs.patience = partition.signs.patience.max(PATIENCE);
-        }
+        partition.signs.owner_moves |= moves;
+        partition.signs.in_turn = has_backlog(partition) && worked_on > usize::from(partition.signs.moves);
     }
 }
 
@@ -193,9 +177,9 @@ impl PartitionSigns {
         Records { count: self.lag.records().unwrap_or(0).into(), doubtful: self.doubtful.into() }
     }
 
-    /// The direction of the lag. A partition that waits its turn counts as falling, like the total lag of its owner.
+    /// The trend that decides: the owner's, since a single partition's lag rises and falls with its turns.
     pub(super) fn direction(&self) -> Direction {
-        if self.commit.in_turn { Direction::Falling } else { self.direction }
+        self.commit.owner_trend.unwrap_or(self.direction)
     }
 }
 

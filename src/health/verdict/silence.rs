@@ -3,7 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use super::{Explains, Finding, PartitionSigns, Severity, Verdict};
+use super::{Explains, Finding, Owner, PartitionSigns, Severity, Verdict};
 use crate::model::figures::duration;
 use crate::model::millis;
 
@@ -12,16 +12,35 @@ use crate::model::millis;
 pub enum Silence {
     /// Nothing shows that the owner is alive.
     Silent { silent: Duration, patience: Duration },
-    /// The owner's other partitions move, but this commit does not.
+    /// The owner keeps up with its other partitions and has time to spare, but this commit does not move.
     Stuck { silent: Duration, patience: Duration },
     /// The same offset is committed again and again. Commits do not show why: the consumer may not fetch (paused, or
     /// cut off from the leader), or it may fail at a record.
     Repeats { silent: Duration, patience: Duration },
+    /// This many owners in a row left the group without getting past this commit.
+    CrashLoop { silent: Duration, owners: usize },
+    /// The only unread offset is a real record. The consumer is stuck there, or commits the offset of the last record
+    /// that it read instead of the next one.
+    LastRecord { silent: Duration },
+}
+
+pub(super) fn crash_loop(signs: &PartitionSigns) -> Option<Finding> {
+    let reason = Silence::CrashLoop { silent: signs.commit.stalled_for, owners: signs.commit.crash_loop? };
+    Some(Finding::new(Severity::Critical, Verdict::Stalled, reason))
+}
+
+pub(super) fn last_record(signs: &PartitionSigns) -> Option<Finding> {
+    let commit = &signs.commit;
+    let unread = commit.record_found && signs.waiting().count == 1 && signs.in_flight.is_none();
+    let overdue = commit.silent > commit.patience && !commit.in_turn;
+    let (severity, verdict) = if overdue { (Severity::Warn, Verdict::Stalled) } else { (Severity::Note, Verdict::Ok) };
+    let reason = Silence::LastRecord { silent: commit.silent };
+    (unread && signs.owner == Owner::Member).then(|| Finding::new(severity, verdict, reason))
 }
 
 pub(super) fn find(signs: &PartitionSigns) -> Option<Finding> {
     let (silent, patience) = (signs.commit.silent, signs.commit.patience);
-    if silent <= patience {
+    if silent <= patience || signs.commit.in_turn {
         return None;
     }
     let (verdict, reason) = if signs.commit.owner_moves {
@@ -40,11 +59,17 @@ impl Explains for Silence {
             Self::Silent { .. } => "silent",
             Self::Stuck { .. } => "stuck",
             Self::Repeats { .. } => "repeats",
+            Self::CrashLoop { .. } => "crash_loop",
+            Self::LastRecord { .. } => "last_record",
         }
     }
 
     fn size(&self) -> u128 {
-        let (Self::Silent { silent, .. } | Self::Stuck { silent, .. } | Self::Repeats { silent, .. }) = self;
+        let (Self::Silent { silent, .. }
+        | Self::Stuck { silent, .. }
+        | Self::Repeats { silent, .. }
+        | Self::CrashLoop { silent, .. }
+        | Self::LastRecord { silent }) = self;
         millis(*silent).into()
     }
 }
@@ -53,6 +78,12 @@ impl fmt::Display for Silence {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Silent { silent, .. } => write!(f, "no commit for {} despite a backlog", duration(*silent)),
+            Self::CrashLoop { silent, owners } => {
+                write!(f, "{owners} owners in a row stopped at the same offset within {}", duration(*silent))
+            }
+            Self::LastRecord { .. } => {
+                f.write_str("the last record stays unread: the consumer is stuck there, or commits one too low")
+            }
             Self::Stuck { silent, .. } => {
                 write!(f, "commit stuck for {} while its owner's other partitions move", duration(*silent))
             }

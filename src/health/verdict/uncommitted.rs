@@ -45,7 +45,8 @@ pub(super) fn find(signs: &PartitionSigns) -> Option<Finding> {
 
 /// Whether the partition has an owner and new records, was watched for long enough, and still has no commit.
 fn is_never_consumed(signs: &PartitionSigns) -> bool {
-    signs.owner == Owner::Member && signs.commit.arrives && signs.commit.watched > signs.commit.patience
+    let commit = &signs.commit;
+    signs.owner == Owner::Member && commit.arrives && commit.watched > commit.patience && !commit.in_turn
 }
 
 impl Explains for Uncommitted {

@@ -70,7 +70,8 @@ impl Basis {
                 uncommitted.push((tp, held.unwrap_or(0)));
             }
             pace.written[at][number] = partition.rates.written.map(|rate| rounded(rate.per_second));
-            pace.backlog[at][number] = if partition.rates.in_flight { 0 } else { *lag };
+            pace.backlog[at][number] =
+                if partition.rates.in_flight { 0 } else { lag.saturating_sub(partition.rates.uncommitted) };
         }
         // A subscribed topic without partitions does not exist, or lagtop may not see it.
         for topic in facts.description.subscriptions().flatten() {

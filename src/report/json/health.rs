@@ -1,5 +1,7 @@
 //! Verdicts, time lags and the figures behind them, as JSON. docs/health-rules.md has the rules.
 
+use std::time::Duration;
+
 use serde::Serialize;
 use serde_json::{Map, Value};
 
@@ -76,6 +78,17 @@ pub struct ThresholdsRow {
     /// This many rebalances within `storm_window_ms` are a storm.
     storm_count: usize,
     storm_window_ms: u64,
+}
+
+/// The shortest and the longest likely drain time.
+#[derive(Debug, Serialize)]
+pub(super) struct DrainRangeRow {
+    low_ms: u64,
+    high_ms: u64,
+}
+
+pub(super) fn drain_range((low, high): (Duration, Duration)) -> DrainRangeRow {
+    DrainRangeRow { low_ms: millis(low), high_ms: millis(high) }
 }
 
 /// The facts that the rules go by.
@@ -206,8 +219,6 @@ pub fn signs(partition: &PartitionView, now: At) -> SignsRow {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
     use serde_json::json;
 
     use super::*;

@@ -49,6 +49,7 @@ fn of_position(reason: Position) -> Value {
     match reason {
         Position::PastEnd { by } => json!({ "by": number(by) }),
         Position::Lost { records } => json!({ "records": number(records.count) }),
+        Position::MaybeLost => Value::Null,
         Position::NearLoss { time } => json!({ "time_to_loss_ms": millis(time) }),
         Position::Rewound { from, to, ago } => json!({ "from": from, "to": to, "ago_ms": millis(ago) }),
     }
@@ -61,6 +62,10 @@ fn of_readers(reason: Readers) -> Value {
         }
         Readers::NoOwner { lag } | Readers::NotSubscribed { lag } => {
             json!({ "lag": number(lag.count), "at_most": lag.at_most() })
+        }
+        Readers::BetweenRuns { period } => json!({ "period_ms": millis(period) }),
+        Readers::Dormant { lag, unused_for } => {
+            json!({ "lag": number(lag.count), "at_most": lag.at_most(), "unused_ms": unused_for.map(millis) })
         }
         Readers::Standalone => Value::Null,
     }
@@ -87,6 +92,8 @@ fn of_rebalancing(reason: Rebalancing) -> Value {
 
 fn of_silence(reason: Silence) -> Value {
     match reason {
+        Silence::CrashLoop { silent, owners } => json!({ "silent_ms": millis(silent), "owners": owners }),
+        Silence::LastRecord { silent } => json!({ "silent_ms": millis(silent) }),
         Silence::Silent { silent, patience }
         | Silence::Stuck { silent, patience }
         | Silence::Repeats { silent, patience } => {

@@ -12,7 +12,7 @@ use crate::tui::pages::detail_log;
 use crate::tui::pages::detail_verdict;
 use crate::tui::state::event_rows;
 use crate::tui::state::{Page, State};
-use crate::tui::words::figures::{duration, outlook, plural, rate as rate_words, ratio, variation};
+use crate::tui::words::figures::{drain_range, duration, outlook, plural, rate as rate_words, ratio, variation};
 use crate::tui::words::group_summary;
 use crate::tui::words::member;
 use crate::tui::words::rebalance;
@@ -114,6 +114,7 @@ fn of_group(state: &State, group: &GroupView, look: &Look) -> Vec<Entry> {
         entries.push(Entry::title("Assignment now"));
         entries.extend(of_metrics(metrics));
         entries.extend(group.drains.iter().flat_map(|drains| of_drains(group, drains)));
+        entries.extend(group.drain_range.map(of_drain_range));
     }
     if let Some(plan) = group.plan() {
         entries.extend(of_plan(group, plan));
@@ -191,6 +192,10 @@ fn of_metrics(metrics: &Metrics) -> Vec<Entry> {
         Entry::new("idle members", metrics.idle.to_string()),
         Entry::new("lower bound", format!("{}: no assignment can do better", metrics.lower_bound)),
     ]
+}
+
+fn of_drain_range(range: (std::time::Duration, std::time::Duration)) -> Entry {
+    Entry::new("drain range", drain_range(range))
 }
 
 /// The time until the lag is gone, what the forecast is based on, and how even the lags are until then.
@@ -292,11 +297,15 @@ fn held(state: &State, group: &GroupView, member: &MemberView, look: &Look) -> V
     }
     entries.extend(of_rates(member.rates));
     let capacity = member.capacity.map_or_else(
-        || "unknown: it had no backlog yet".to_owned(),
-        |capacity| format!("{capacity:.0} records per second, its highest rate while it had a backlog"),
+        || match member.capacity_at_least {
+            Some(least) => format!("at least {least:.0} records per second; only a backlog shows how much more"),
+            None => "unknown: it had no backlog yet".to_owned(),
+        },
+        |capacity| format!("{capacity:.0} records per second, its recent throughput while it had a backlog"),
     );
     entries.push(Entry::new("capacity", capacity));
     entries.push(Entry::new("drains", member.drain.to_string()));
+    entries.extend(member.drain_range.map(of_drain_range));
     for partition in places.iter().filter_map(|place| group.partitions.get(*place)) {
         let name = format!("  {}-{}", look.name(&partition.topic, 60), partition.partition);
         entries.push(Entry::new(name, figure(state, partition)));

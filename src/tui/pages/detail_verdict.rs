@@ -100,7 +100,7 @@ pub(super) fn of_signs(partition: &PartitionView, now: At) -> Vec<Entry> {
         entries.push(Entry::new("owner", alive));
     }
     if signs.in_turn {
-        let turn = "its owner is working through another partition; its total lag falls";
+        let turn = "its owner is working through another partition";
         entries.push(Entry::new("in turn", turn));
     }
     let arrives = if signs.arrives { "some" } else { "none" };

@@ -67,7 +67,7 @@ const LEGEND: &[(&str, &str)] = &[
     ("12k*", "backlog of a share group: records not acknowledged yet; not part of any sum"),
     ("BEHIND", "age of the oldest unread record"),
     ("IN/s OUT/s", "records written, and committed by the group, per second; - until 10 s and 3 commits are known"),
-    ("DRAINS", "time until the lag is gone; ~ assumes a capacity; never: more arrives than was ever consumed"),
+    ("DRAINS", "time until the lag is gone; ~ assumes a capacity; never: more arrives than it can consume"),
     ("REBAL/h", "rebalances in the last hour; STORM: too many in a short time (--storm)"),
     ("SKEW", "largest member lag divided by the mean; 1.0 is even"),
     ("BY LAG", "what balancing by lag would do to the drain time, or else to the largest member's lag"),

@@ -10,7 +10,7 @@ use crate::monitor::view::{DrainView, GroupView, PlanView};
 use crate::tui::look::canvas::Canvas;
 use crate::tui::look::text;
 use crate::tui::look::theme::Role;
-use crate::tui::words::figures::{count, drain, outlook, plural, ratio, variation};
+use crate::tui::words::figures::{count, drain, drain_range, outlook, plural, ratio, variation};
 use crate::tui::words::member;
 use crate::tui::words::plan;
 use crate::tui::words::verdict;
@@ -66,7 +66,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, group: &GroupView, middl
     let (left, other) = (middle.saturating_sub(area.x), right.saturating_sub(middle + 3));
     let now = evenness(current, group.drains.as_ref(), if plan.is_some() { left } else { area.width });
     line(1, &now, plan.map(|plan| evenness(&plan.metrics, Some(&plan.drains), other)));
-    let now: Vec<String> = group.drains.as_ref().and_then(why).into_iter().collect();
+    let range = group.drain_range.map(|range| format!("likely drains in {}", drain_range(range)));
+    let now: Vec<String> = group.drains.as_ref().and_then(why).or(range).into_iter().collect();
     line(2, &now, plan.map(|plan| why(&plan.drains).into_iter().collect()));
     let Some(plan) = plan else { return };
     let mut below = Rect { y: area.y + 3, height: area.height.saturating_sub(3), ..area };

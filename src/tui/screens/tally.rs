@@ -56,12 +56,15 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     }
     let mut x = area.x;
     let fresh = state.is_fresh();
-    for (verdict, (severity, groups)) in &state.tally.verdicts {
-        let words = format!("{groups} {verdict}");
+    let verdicts = state.tally.verdicts.iter().map(|(verdict, (severity, groups))| {
+        let role = if fresh { ShownVerdict { severity: *severity, verdict: *verdict }.role() } else { Role::Muted };
+        (format!("{groups} {verdict}"), role)
+    });
+    let dormant = (state.tally.dormant > 0).then(|| (format!("{} dormant", state.tally.dormant), Role::Muted));
+    for (words, role) in verdicts.chain(dormant) {
         if x + words.len() as u16 > right {
             return;
         }
-        let role = if fresh { ShownVerdict { severity: *severity, verdict: *verdict }.role() } else { Role::Muted };
         x = canvas.put(x, area.y, right - x, &words, look.style(role)) + 2;
     }
     let least = if state.tally.at_least { look.glyphs().at_least } else { "" };

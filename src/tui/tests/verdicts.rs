@@ -191,9 +191,9 @@ fn ok_and_never_drained_is_said_in_one_sentence() {
     let never = MemberForecast { drain: Drain::Never, assumed: false };
     group.drains = Some(DrainView { group: never, ..DrainView::default() });
     group.direction = Direction::Rising;
-    assert!(say(&group).starts_with("OK, but falling behind: about 30s behind"), "{}", say(&group));
+    assert!(say(&group).starts_with("OK, but falling behind: backlog equals 30s of input"), "{}", say(&group));
     group.direction = Direction::Flat;
-    assert!(say(&group).starts_with("About 30s behind"), "{}", say(&group));
+    assert!(say(&group).starts_with("Backlog equals 30s of input"), "{}", say(&group));
 }
 
 #[test]

@@ -19,6 +19,11 @@ pub(crate) fn drain(forecast: MemberForecast) -> String {
     if forecast.drain == Drain::Unknown { "?".to_owned() } else { forecast.to_string() }
 }
 
+/// The range of a drain time, such as `2m10s to 2m40s`.
+pub(crate) fn drain_range((low, high): (Duration, Duration)) -> String {
+    format!("{} to {}", Drain::In(low), Drain::In(high))
+}
+
 /// The largest lag of a member some time ahead, such as `~4.5M, max/mean 5.0`. The `~` marks an assumed capacity.
 pub(crate) fn outlook(ahead: Outlook) -> String {
     let sign = if ahead.assumed { "~" } else { "" };

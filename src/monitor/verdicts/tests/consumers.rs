@@ -106,7 +106,7 @@ fn one_that_commits_rarely_has_not_stopped() {
     });
     assert_eq!(worst, Verdict::Ok, "its rhythm is known by then");
     let early = Scene::new(&[&[0]]).for_seconds(250, |scene, _| scene.write(10));
-    assert_eq!(early.judgement.verdict, Verdict::Lagging, "before, it is behind, and not stopped");
+    assert_eq!(verdict(&early), (Verdict::Unknown, Severity::Warn), "before, it is behind, and not stopped");
     // When it really stops, twice its usual pause is too long.
     let group = scene.for_seconds(1400, |scene, _| scene.write(10));
     assert_eq!(verdict(&group), (Verdict::Stopped, Severity::Critical));
@@ -197,7 +197,7 @@ fn retention_does_not_catch_up() {
     let mut scene = Scene::new(&[&[0]]);
     (scene.commits, scene.ends) = (vec![Some(100)], vec![10_000]);
     let group = scene.for_seconds(120, |scene, _| scene.starts[0] += 100);
-    assert_eq!(group.partitions[0].direction, Direction::Falling);
+    assert_eq!(group.partitions[0].direction, Direction::Flat);
     assert!(!rules(&group).contains(&"catching_up"), "{:?}", group.judgement);
 }
 
@@ -267,10 +267,10 @@ fn one_that_takes_its_partitions_in_turn_leaves_none_of_them() {
     let less = look(&mut scene, 5);
     let verdicts: Vec<_> = less[40..].iter().map(verdict).collect();
     assert!(verdicts.iter().all(|now| *now == (Verdict::CatchingUp, Severity::Note)), "{verdicts:?}");
-    // A partition that waits for longer than any turn takes is stuck.
+    // A partition that is left out once its owner has time to spare is stuck.
     let group = scene.for_seconds(400, |scene, _| {
         scene.write(200);
-        scene.commits[0] = scene.commits[0].map(|commit| commit + 200);
+        scene.commits[0] = Some(scene.ends[0]);
     });
     assert_eq!((verdict(&group).0, rules(&group)[0]), (Verdict::Stalled, "stuck"), "{:?}", group.judgement);
 }

@@ -50,6 +50,16 @@ fn a_transactions_marker_is_at_most_one_record() {
     assert_eq!(rules(&group), ["control_record"]);
 }
 
+#[test]
+fn a_record_that_lagtop_has_read_is_no_marker() {
+    let mut scene = Scene::new(&[&[0]]);
+    (scene.commits, scene.ends, scene.no_records) = (vec![Some(100)], vec![101], Some((100, 100)));
+    let group = scene.for_seconds(40, |_, _| {});
+    assert_eq!((verdict(&group), rules(&group)), ((Verdict::Ok, Severity::Note), vec!["last_record"]));
+    let group = scene.for_seconds(300, |_, _| {});
+    assert_eq!((verdict(&group), group.totals.at_most()), ((Verdict::Stalled, Severity::Warn), false));
+}
+
 /// A consumer that reads only committed records gets none of an aborted transaction, so it has nothing to commit.
 #[test]
 fn who_has_nothing_to_read_has_not_stopped() {

@@ -89,6 +89,7 @@ impl TableColumn for GroupColumn {
 fn key(group: &GroupView, column: GroupColumn) -> SortKey {
     let lag = group.shown_lag();
     match column {
+        GroupColumn::Verdict if group.is_dormant() => SortKey::number(Some(i32::MIN)).then(lag),
         GroupColumn::Verdict => by_judgement(&group.judgement).then(lag),
         // The oldest has held the longest.
         GroupColumn::Since => SortKey::number(group.standing.since().map(|(at, _)| -i128::from(at.0))),

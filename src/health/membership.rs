@@ -1,0 +1,101 @@
+//! What the comings and goings of members show: a job that runs on a schedule, owners that all stop at one offset, and
+//! a group that nobody uses any more.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::rebalances::{DepartedMember, DepartureCause, Move, Rebalance};
+use crate::model::{Name, Wall};
+
+/// A group without members or commits for this long is dormant. A service that died last night is not.
+pub(crate) const DORMANT_AFTER: Duration = Duration::from_secs(24 * 3600);
+/// How the group ids begin that tools generate for one run.
+const THROWAWAY_PREFIXES: [&str; 5] =
+    ["console-consumer-", "perf-consumer-", "spark-kafka-source-", "spark-kafka-relation-", "anonymous."];
+/// A shorter absence is a restart, not the time between two runs.
+const MIN_ABSENCE: Duration = Duration::from_secs(30);
+/// How many owners must stop at one offset, and for how long, to make a crash loop.
+pub(crate) const CRASH_LOOP_OWNERS: usize = 3;
+pub(crate) const CRASH_LOOP_TIME: Duration = Duration::from_secs(30);
+/// No sensible `max.poll.interval.ms` is shorter.
+const MIN_POLL_INTERVAL: Duration = Duration::from_secs(5);
+
+/// Whether a tool generated this group id, so that no consumer will come back to it.
+pub(crate) fn is_throwaway(group: &Name) -> bool {
+    let id = group.raw();
+    let generated = |rest: &str| {
+        let first = rest.split('-').next().unwrap_or_default();
+        !first.is_empty() && first.bytes().all(|byte| byte.is_ascii_hexdigit())
+    };
+    THROWAWAY_PREFIXES.iter().any(|prefix| id.strip_prefix(prefix).is_some_and(generated))
+        || (id.starts_with("_confluent-ksql-") && id.contains("transient_"))
+}
+
+/// The time from run to run of a job that has come back at least twice at similar intervals, and is not overdue.
+/// `rebalances` are newest first.
+pub(crate) fn run_period(rebalances: &[Arc<Rebalance>], now: Wall) -> Option<Duration> {
+    // For each absence: when the run before it ended, and when the next one began.
+    let absences = rebalances.windows(2).filter(|pair| pair[1].emptied && !pair[0].emptied);
+    let absences: Vec<(Wall, Wall)> = absences.map(|pair| (pair[1].ended, pair[0].began)).take(3).collect();
+    let period = absences.windows(2).map(|pair| pair[0].1.since(pair[1].1)).max()?;
+    let lengths = || absences.iter().map(|(left, back)| back.since(*left));
+    let (shortest, longest) = (lengths().min()?, lengths().max()?);
+    let regular = shortest >= MIN_ABSENCE && longest <= shortest + shortest / 2 && period <= 4 * longest;
+    let evicted = rebalances.iter().take(4).flat_map(|rebalance| &rebalance.gone.list).any(polled_slowly);
+    (regular && !evicted && now.since(absences[0].1) <= period + period / 2).then_some(period)
+}
+
+fn polled_slowly(member: &DepartedMember) -> bool {
+    member.why.verdict == DepartureCause::SlowPoll
+}
+
+/// A partition whose commit stands still although records wait.
+pub(crate) struct StalledPartition<'a> {
+    pub topic: &'a Name,
+    pub partition: i32,
+    pub stalled_for: Duration,
+}
+
+/// How many owners in a row have left the group at this partition's commit, if that is a crash loop and it goes on.
+///
+/// Members that are evicted for slow polls also stop at one offset, but no record is to blame. So a departure counts
+/// only if it cannot have been such an eviction.
+pub(crate) fn crash_loop(stalled: &StalledPartition<'_>, rebalances: &[Arc<Rebalance>], now: Wall) -> Option<usize> {
+    if stalled.stalled_for < CRASH_LOOP_TIME {
+        return None;
+    }
+    let (mut owners, mut evicted, mut newest) = (0_usize, 0, None);
+    let recent = rebalances.iter().take_while(|rebalance| now.since(rebalance.ended) <= stalled.stalled_for);
+    for (index, rebalance) in recent.enumerate() {
+        let Some(owner) = departed_owner(rebalance, stalled) else { continue };
+        let assigned =
+            rebalances[index + 1..].iter().find(|earlier| earlier.emptied || move_of(earlier, stalled).is_some());
+        let crashed = match (owner.why.verdict, owner.why.rebalance_timeout.zip(assigned)) {
+            (DepartureCause::SlowPoll, _) => false,
+            (_, Some((poll_interval, assigned))) => rebalance.ended.since(assigned.began) < poll_interval,
+            (DepartureCause::Left | DepartureCause::Crashed, None) => true,
+            (_, None) => {
+                let brief = |it: &Arc<Rebalance>| it.emptied || rebalance.ended.since(it.ended) < MIN_POLL_INTERVAL;
+                assigned.is_some_and(brief)
+            }
+        };
+        *if crashed { &mut owners } else { &mut evicted } += 1;
+        newest = newest.or(Some(rebalance.ended));
+    }
+    let interval = stalled.stalled_for / owners.max(1) as u32;
+    let goes_on = now.since(newest?) <= 3 * interval.max(CRASH_LOOP_TIME);
+    (owners >= CRASH_LOOP_OWNERS && owners > 2 * evicted && goes_on).then_some(owners)
+}
+
+fn move_of<'a>(rebalance: &'a Rebalance, stalled: &StalledPartition<'_>) -> Option<&'a Move> {
+    let moves = &rebalance.moves.as_ref()?.list;
+    moves.get(moves.binary_search_by(|it| (&it.topic, it.partition).cmp(&(stalled.topic, stalled.partition))).ok()?)
+}
+
+fn departed_owner<'a>(rebalance: &'a Rebalance, stalled: &StalledPartition<'_>) -> Option<&'a DepartedMember> {
+    match move_of(rebalance, stalled).and_then(|moved| moved.from.as_ref()) {
+        Some(owner) => rebalance.gone.list.iter().find(|gone| gone.who.is(owner)),
+        // Polls miss the assignment of a member that dies at once.
+        None => rebalance.gone.list.first().filter(|_| rebalance.emptied && rebalance.log.is_none()),
+    }
+}

@@ -1,0 +1,201 @@
+//! The model of progress: one estimate per consumer, from which its rates, trend, capacity and drain time follow.
+//!
+//! A consumer is a member, or all unassigned partitions of a group. Clients work through one partition's fetch before
+//! the next, so only the sum over a consumer's partitions is steady. That sum is sampled at commits, never between them,
+//! which removes the sawtooth from the lag.
+//!
+//! `series` keeps the samples, `window` chooses which of them count, and this file draws the conclusions.
+
+mod series;
+mod window;
+
+use std::time::Duration;
+
+use super::rate::SHORTEST;
+use super::{Direction, Rate};
+use crate::model::At;
+use series::Series;
+pub(crate) use series::{CommitTime, Offsets};
+use window::Window;
+
+/// A consumer that commits this rarely is judged at its commits only.
+const LONG_CYCLE: Duration = Duration::from_secs(25);
+/// A commit is late after two cycles and this long.
+const COMMIT_GRACE: Duration = Duration::from_secs(15);
+/// How long a capacity counts after the backlog that showed it.
+const CAPACITY_LIFETIME: Duration = Duration::from_secs(1800);
+
+/// The progress of one consumer. Partitions are addressed by their index in the offsets that it is given.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct ConsumerProgress {
+    series: Series,
+    window: Option<Window>,
+    /// The usual time from commit to commit.
+    cycle: Option<Duration>,
+    /// Records per second, and when that was measured.
+    capacity: Option<(f64, At)>,
+    behind: bool,
+}
+
+/// One partition's part of the estimate.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct PartitionEstimate {
+    pub written: Rate,
+    pub consumed: Rate,
+    /// The records in two commits of average size.
+    pub two_steps: u64,
+    pub direction: Direction,
+}
+
+impl ConsumerProgress {
+    /// A new consumer that is expected to commit once per `cycle`, as the others of its group do.
+    pub(crate) fn with_cycle(cycle: Option<Duration>) -> Self {
+        Self { cycle, ..Self::default() }
+    }
+
+    /// Starts a new series, because the old offsets cannot be compared with these. Capacity and cycle stay. `at_commit`
+    /// says whether the offsets were committed at `at`, not at some time before.
+    pub(crate) fn restart(&mut self, at: At, at_commit: bool, offsets: &[Offsets]) {
+        self.series.restart(at, at_commit, offsets);
+        self.window = None;
+    }
+
+    /// Adds a commit that advanced at least one partition, and renews the estimate.
+    pub(crate) fn commit(&mut self, time: CommitTime, offsets: &[Offsets]) {
+        self.series.push(time, offsets, self.cycle.map(late_after));
+        self.cycle = self.series.cycle().or(self.cycle);
+        self.behind = self.series.newest().is_some_and(|sample| sample.behind);
+        self.window = Window::choose(self.series.samples());
+        let Some(window) = self.window else { return };
+        if window.saturated {
+            // A surplus within the noise would give a drain time to a lag that does not fall.
+            let level = window.direction() == Direction::Flat && window.throughput < 1.1 * window.input;
+            let capacity = if level { window.throughput.min(window.input) } else { window.throughput };
+            self.capacity = Some((capacity, time.at));
+        } else if self.capacity.is_some_and(|(capacity, _)| window.throughput > 1.1 * capacity) {
+            self.capacity = None;
+        }
+    }
+
+    /// Keeps the capacity of an earlier estimate for the same consumer, unless this one has its own.
+    pub(crate) fn inherit_capacity(&mut self, earlier: &Self) {
+        self.capacity = self.capacity.or(earlier.capacity);
+    }
+
+    pub(crate) fn cycle(&self) -> Option<Duration> {
+        self.cycle
+    }
+
+    pub(crate) fn commits_rarely(&self) -> bool {
+        self.cycle.is_some_and(|cycle| cycle >= LONG_CYCLE)
+    }
+
+    /// How long after a commit the next one is late; `None` before the second commit.
+    pub(crate) fn late_after(&self) -> Option<Duration> {
+        let pause = self.window.map_or(Duration::ZERO, |window| window.usual_pause);
+        self.cycle.map(|cycle| late_after(cycle).max(pause + pause / 2))
+    }
+
+    /// The time since the last commit, or since the series began.
+    pub(crate) fn since_commit(&self, now: At) -> Duration {
+        self.series.newest().map_or(Duration::ZERO, |sample| now.since(sample.at))
+    }
+
+    /// Whether its last commit left a backlog.
+    pub(crate) fn is_behind(&self) -> bool {
+        self.behind
+    }
+
+    /// Whether it worked on a backlog up to its last commit, so that it had no time for other partitions.
+    pub(crate) fn is_busy(&self) -> bool {
+        self.series.newest().is_some_and(|sample| sample.busy)
+    }
+
+    /// Whether it has worked on a backlog for the whole window.
+    pub(crate) fn is_saturated(&self) -> bool {
+        self.window.is_some_and(|window| window.saturated)
+    }
+
+    /// Records per second that it consumes.
+    pub(crate) fn throughput(&self) -> Option<f64> {
+        self.window.map(|window| window.throughput)
+    }
+
+    /// Its most recent throughput with a backlog, in records per second.
+    pub(crate) fn capacity(&self, now: At) -> Option<f64> {
+        self.capacity.filter(|(_, at)| now.since(*at) <= CAPACITY_LIFETIME).map(|(capacity, _)| capacity)
+    }
+
+    /// The trend of its total lag; `None` if there are too few commits.
+    pub(crate) fn direction(&self) -> Option<Direction> {
+        self.window.map(|window| window.direction())
+    }
+
+    /// The uncertainty of the rate at which its lag changes, as a fraction of that rate.
+    pub(crate) fn relative_error(&self) -> Option<f64> {
+        self.window.map(|window| window.error / (window.throughput - window.input).abs().max(f64::EPSILON))
+    }
+
+    /// The lag that the last commit left in a partition; `None` if the series has no commit yet.
+    pub(crate) fn lag_at_commit(&self, partition: usize) -> Option<u64> {
+        let newest = self.series.samples().len().checked_sub(1)?;
+        Some(self.series.offsets(newest, partition)?.lag().unsigned_abs())
+    }
+
+    /// A partition's rates over the consumer's window. They add up to the consumer's.
+    pub(crate) fn partition(&self, partition: usize) -> Option<PartitionEstimate> {
+        let window = self.window?;
+        let at = |sample| self.series.offsets(sample, partition);
+        let records = at(window.output_span.last)?.commit.saturating_sub(at(window.output_span.first)?.commit);
+        let arrived = at(window.input_span.last)?.end.saturating_sub(at(window.input_span.first)?.end);
+        let consumed = Rate::of(records, window.output_span.length);
+        let written = Rate::of(arrived.max(0), window.input_span.length);
+        let share = (written.per_second + consumed.per_second) / (window.input + window.throughput).max(f64::EPSILON);
+        Some(PartitionEstimate {
+            written,
+            consumed,
+            two_steps: records.unsigned_abs().saturating_mul(2) / u64::from(window.commits.max(1)),
+            direction: Direction::of_change(written.per_second - consumed.per_second, window.error * share),
+        })
+    }
+}
+
+fn late_after(cycle: Duration) -> Duration {
+    cycle.saturating_mul(2).saturating_add(COMMIT_GRACE)
+}
+
+/// Evidence that an owner with time to spare leaves a partition unread.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Neglect {
+    /// The first of the owner's commits in a row that left the partition out, and their number.
+    streak: Option<(At, u8)>,
+    proven: bool,
+    /// How many static owners kept up elsewhere and left the partition out, and when the last of them got it.
+    owners: (u8, Option<At>),
+}
+
+impl Neglect {
+    /// Adds a commit of the owner that did not advance this partition although it has lag. Proof outlasts a later
+    /// backlog elsewhere.
+    pub(crate) fn passed_over(&mut self, at: At, owner_busy: bool) {
+        let (since, commits) = self.streak.unwrap_or((at, 0));
+        self.streak = (!owner_busy).then_some((since, commits.saturating_add(1)));
+        self.proven |= !owner_busy && commits >= 2 && at.since(since) >= 3 * SHORTEST;
+    }
+
+    /// Counts the static owner that has had the partition since `owned_since`. Its restarts cause no rebalance.
+    pub(crate) fn passed_over_by(&mut self, owned_since: Option<At>) {
+        if self.owners.1 != owned_since {
+            self.owners = (self.owners.0.saturating_add(1), owned_since);
+        }
+    }
+
+    /// How many of those owners have been replaced.
+    pub(crate) fn former_owners(self) -> usize {
+        self.owners.0.saturating_sub(1).into()
+    }
+
+    pub(crate) fn is_proven(self) -> bool {
+        self.proven
+    }
+}

@@ -1,0 +1,172 @@
+//! The window of whole commit cycles that a consumer's rates are measured over.
+//!
+//! A short window follows a change quickly, and a long one is exact. So the window starts short, and reaches back for as
+//! long as the rates were the same. If bursts or pauses recur, it covers whole periods of them.
+
+use std::time::Duration;
+
+use super::series::Sample;
+use crate::health::Direction;
+use crate::health::rate::SHORTEST;
+
+/// The length of a window after a change, and the length at which it stops growing.
+const RECENT: Duration = Duration::from_secs(28);
+const LONGEST: Duration = Duration::from_secs(180);
+/// The fewest commits in a window that is shorter than [`RECENT`].
+const MIN_COMMITS: u32 = 3;
+/// How many bursts of input, or pauses of the consumer, make a pattern.
+const MIN_BURSTS: usize = 2;
+const MIN_PAUSES: usize = 3;
+
+/// A range of samples, by index.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Span {
+    pub first: usize,
+    pub last: usize,
+    pub length: Duration,
+}
+
+impl Span {
+    fn new(samples: &[Sample], first: usize, last: usize) -> Self {
+        Self { first, last, length: samples[last].at.since(samples[first].at) }
+    }
+
+    fn seconds(self) -> f64 {
+        self.length.as_secs_f64().max(0.001)
+    }
+
+    fn input(self, samples: &[Sample]) -> f64 {
+        (samples[self.last].written - samples[self.first].written).max(0.0) / self.seconds()
+    }
+
+    fn throughput(self, samples: &[Sample]) -> f64 {
+        (samples[self.last].consumed - samples[self.first].consumed) / self.seconds()
+    }
+
+    fn commits(self, samples: &[Sample]) -> u32 {
+        samples[self.last].commits.wrapping_sub(samples[self.first].commits)
+    }
+
+    fn is_enough(self, samples: &[Sample]) -> bool {
+        self.length >= RECENT || (self.length >= SHORTEST && self.commits(samples) >= MIN_COMMITS)
+    }
+
+    /// Whether its rates are those of `other`, within `tolerance` and what timing and random arrivals explain.
+    fn agrees(self, other: Self, samples: &[Sample], tolerance: f64, with_input: bool) -> bool {
+        let slack = tolerance + (1.0 + samples[self.last].error) / self.seconds();
+        let (input, throughput) = (other.input(samples), other.throughput(samples));
+        let chance = 3.0 * (input / self.seconds()).sqrt();
+        (self.throughput(samples) - throughput).abs() <= slack * throughput
+            && (!with_input || (self.input(samples) - input).abs() <= slack * input + chance)
+    }
+
+    /// The root mean square of how far a figure strays from a straight line through the span.
+    fn scatter(self, samples: &[Sample], figure: impl Fn(&Sample) -> f64) -> f64 {
+        let (first, within) = (&samples[self.first], &samples[self.first..=self.last]);
+        let slope = (figure(&samples[self.last]) - figure(first)) / self.seconds();
+        let residual = |sample| figure(sample) - figure(first) - slope * sample.at.since(first.at).as_secs_f64();
+        (within.iter().map(|sample| residual(sample).powi(2)).sum::<f64>() / within.len() as f64).sqrt()
+    }
+}
+
+/// A consumer's rates in records per second.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Window {
+    pub output_span: Span,
+    /// The same span, unless the input comes in recurring bursts.
+    pub input_span: Span,
+    pub commits: u32,
+    pub input: f64,
+    pub throughput: f64,
+    /// The uncertainty of `input − throughput`.
+    pub error: f64,
+    /// The consumer worked on a backlog all the time.
+    pub saturated: bool,
+    /// The longest of its recurring pauses.
+    pub usual_pause: Duration,
+}
+
+impl Window {
+    /// The window that ends at the newest sample; `None` if there are too few commits.
+    pub(super) fn choose(samples: &[Sample]) -> Option<Self> {
+        let newest = samples.last()?;
+        let backlog_from = samples.iter().rposition(|sample| !sample.behind).unwrap_or(0);
+        let pauses: Vec<usize> =
+            (backlog_from + 1..samples.len()).filter(|index| samples[*index].after_pause).collect();
+        let paused = whole_periods(samples, &pauses, MIN_PAUSES);
+        let bursts = whole_periods(samples, &burst_starts(samples, backlog_from), MIN_BURSTS);
+        let output_span = paused.or_else(|| steady_span(samples, bursts.is_none()))?;
+        let input_span = bursts.unwrap_or(output_span);
+        let (input, throughput) = (input_span.input(samples), output_span.throughput(samples));
+        let step = |first: usize| Span::new(samples, first, first + 1);
+        // A burst began somewhere between two samples.
+        let burst_error = bursts.map_or(0.0, |span| input * step(span.last).seconds() / 2.0 / span.seconds());
+        let scatter = output_span
+            .scatter(samples, |sample| sample.consumed - if bursts.is_some() { 0.0 } else { sample.written });
+        let timing = throughput * (0.5 + newest.error / 2.0);
+        let usual_pause = paused.and_then(|_| pauses.iter().map(|pause| step(pause - 1).length).max());
+        Some(Self {
+            output_span,
+            input_span,
+            commits: output_span.commits(samples),
+            input,
+            throughput,
+            error: (2.0 * scatter).max(timing).max(1.0) / output_span.seconds() + burst_error + 0.01 * throughput,
+            saturated: samples[output_span.first + 1..=output_span.last].iter().all(|sample| sample.saturated),
+            usual_pause: usual_pause.unwrap_or_default(),
+        })
+    }
+
+    pub(super) fn direction(&self) -> Direction {
+        Direction::of_change(self.input - self.throughput, self.error)
+    }
+}
+
+/// The span up to the newest sample in which the rates did not change. It never includes a pause.
+fn steady_span(samples: &[Sample], with_input: bool) -> Option<Span> {
+    let last = samples.len().checked_sub(1)?;
+    let mut span = Span::new(samples, last, last);
+    let mut recent = None;
+    while span.first > 0 && span.length < LONGEST && !samples[span.first].after_pause {
+        let (longer, added) =
+            (Span::new(samples, span.first - 1, last), Span::new(samples, span.first - 1, span.first));
+        let backlog_began = samples[last].saturated && !samples[span.first].saturated;
+        let burst = with_input && added.input(samples) > 3.0 * span.input(samples).max(span.throughput(samples));
+        if (backlog_began || burst) && span.is_enough(samples) {
+            break;
+        }
+        if span.length >= RECENT {
+            // The added step shows an abrupt change, and the recent part a gradual one.
+            let recent = *recent.get_or_insert(span);
+            if !samples[last].behind
+                || !added.agrees(span, samples, 0.15, with_input)
+                || !recent.agrees(longer, samples, 0.03, with_input)
+            {
+                break;
+            }
+        }
+        span = longer;
+    }
+    span.is_enough(samples).then_some(span)
+}
+
+/// The samples since `from` after which the input went from well below its mean to well above it.
+fn burst_starts(samples: &[Sample], from: usize) -> Vec<usize> {
+    let last = samples.len() - 1;
+    let mean = Span::new(samples, from, last).input(samples);
+    let input = |index: usize| Span::new(samples, index, index + 1).input(samples);
+    let mut quiet = false;
+    let starts = (from..last).filter(|index| {
+        quiet |= input(*index) < 0.7 * mean;
+        input(*index) > 1.4 * mean && std::mem::take(&mut quiet)
+    });
+    starts.collect()
+}
+
+/// The span from the first to the last of at least `least` events, unless the next one is overdue.
+fn whole_periods(samples: &[Sample], events: &[usize], least: usize) -> Option<Span> {
+    let span = Span::new(samples, *events.first()?, *events.last()?);
+    let period = events.windows(2).map(|pair| Span::new(samples, pair[0], pair[1]).length).max()?;
+    let since = Span::new(samples, span.last, samples.len() - 1).length;
+    (events.len() >= least && since <= period + period / 4 + 2 * SHORTEST).then_some(span)
+}

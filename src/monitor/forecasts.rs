@@ -1,0 +1,110 @@
+//! The trends of members and groups, and which drain times are shown. A drain time never contradicts its trend.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::view::{DrainView, GroupView, MemberView, PartitionView};
+use crate::health::progress::ConsumerProgress;
+use crate::health::{Direction, Drain, Judgement, LagTotals, MemberForecast, NoDrain, Severity, Verdict};
+use crate::model::At;
+
+/// The least relative error of a drain time, and the largest that still helps: a range from 0.67 to 2 times the figure.
+const MIN_ERROR: f64 = 0.05;
+const MAX_ERROR: f64 = 0.5;
+/// The relative error of a drain time that rests on another member's capacity, or on an earlier one.
+const ASSUMED_ERROR: f64 = 0.4;
+
+/// Sets the trends and the ranges of drain times in a group that was just judged, and removes drain times without a basis.
+pub(super) fn finish(group: &mut GroupView) {
+    let partitions = &group.partitions;
+    group.direction = trend(partitions.iter());
+    let mut uncertain = false;
+    for member in &mut group.members {
+        let held = member.partitions.iter().flatten().filter_map(|index| partitions.get(*index));
+        member.direction = trend(held.clone());
+        member.drain = member.drain.withheld(no_drain(&member.judgement, &member.totals, held));
+        let too_wide = matches!(member.drain.drain, Drain::In(_)) && relative_error(member) > MAX_ERROR;
+        member.drain = checked(member.drain, member.direction, too_wide);
+        member.drain_range = range(member.drain.drain, relative_error(member));
+        uncertain |= member.drain.drain == Drain::None(NoDrain::Uncertain);
+    }
+    let why = no_drain(&group.judgement, &group.totals, partitions.iter());
+    if let Some(drains) = &mut group.drains {
+        let too_wide = uncertain && matches!(drains.group.drain, Drain::In(_));
+        drains.group = checked(drains.group.withheld(why), group.direction, too_wide);
+        let ranges = group.members.iter().filter_map(|member| member.drain_range);
+        let slowest = ranges.reduce(|a, b| (a.0.max(b.0), a.1.max(b.1))).or(group.drain_range);
+        group.drain_range = slowest.filter(|_| matches!(drains.group.drain, Drain::In(_)));
+    }
+    // This is for the plan and for what-if questions.
+    if let Some(basis) = group.basis.as_mut().filter(|_| why.is_some()) {
+        Arc::make_mut(basis).pace.none = why;
+        group.lazy_plan.forget();
+    }
+}
+
+/// Sets the forecast of a group whose consumers assign themselves.
+pub(super) fn of_standalone(group: &mut GroupView, progress: &ConsumerProgress, now: At) {
+    let running = group.partitions.iter().any(|partition| partition.signs.unheld);
+    let Some((capacity, written)) = progress.capacity(now).zip(group.rates.written).filter(|_| running) else { return };
+    let backlog = |it: &PartitionView| it.lag.records().unwrap_or(0).saturating_sub(it.rates.uncommitted) as f64;
+    let error = progress.relative_error().unwrap_or(ASSUMED_ERROR).max(MIN_ERROR);
+    let drain = match Drain::of(group.partitions.iter().map(backlog).sum(), capacity, written.per_second) {
+        Drain::In(_) if error > MAX_ERROR => Drain::None(NoDrain::Uncertain),
+        drain => drain,
+    };
+    group.drains = Some(DrainView { group: MemberForecast { drain, assumed: false }, ..DrainView::default() });
+    group.drain_range = range(drain, error);
+}
+
+/// The trend of the consumer that is worst off. One that catches up does not make up for one that falls behind.
+fn trend<'a>(partitions: impl Iterator<Item = &'a PartitionView>) -> Direction {
+    let ranked = partitions.filter(|partition| partition.lag.records().is_some()).map(|partition| {
+        let (judgement, backlog) = (&partition.judgement, partition.signs.owner_trend);
+        let direction = backlog.unwrap_or(partition.direction);
+        let severity = if judgement.verdict == Verdict::Ok { Severity::Ok } else { judgement.severity };
+        let order = match direction {
+            Direction::Rising => 0,
+            Direction::Falling => 1,
+            Direction::Flat => 2,
+            Direction::Unknown => 3,
+        };
+        ((severity, judgement.verdict, order), direction)
+    });
+    ranked.min_by_key(|(rank, _)| *rank).map(|(_, direction)| direction).unwrap_or_default()
+}
+
+/// The forecast, unless its range is too wide or the lag does not move as it predicts.
+fn checked(forecast: MemberForecast, trend: Direction, too_wide: bool) -> MemberForecast {
+    let contradicted = match forecast.drain {
+        Drain::In(_) => trend != Direction::Falling,
+        Drain::Never => matches!(trend, Direction::Falling | Direction::Unknown),
+        _ => false,
+    };
+    forecast.withheld((too_wide || contradicted).then_some(NoDrain::Uncertain))
+}
+
+fn relative_error(member: &MemberView) -> f64 {
+    member.drain_error.unwrap_or(ASSUMED_ERROR).max(MIN_ERROR)
+}
+
+fn range(drain: Drain, error: f64) -> Option<(Duration, Duration)> {
+    let Drain::In(time) = drain else { return None };
+    Some((time.div_f64(1.0 + error), time.div_f64(1.0 - error)))
+}
+
+/// Why there is no drain time. It needs a known lag and a consumer that makes progress.
+fn no_drain<'a>(
+    judgement: &Judgement,
+    totals: &LagTotals,
+    mut partitions: impl Iterator<Item = &'a PartitionView>,
+) -> Option<NoDrain> {
+    let rewound = partitions.any(|partition| partition.signs.rewound.is_some() && partition.rates.consumed.is_none());
+    match judgement.verdict {
+        Verdict::Stopped => Some(NoDrain::Stopped),
+        Verdict::Stalled => Some(NoDrain::Stalled),
+        _ if rewound => Some(NoDrain::Rewound),
+        _ if totals.at_least() => Some(NoDrain::NotKnown),
+        _ => totals.at_most().then_some(NoDrain::UpperBound),
+    }
+}

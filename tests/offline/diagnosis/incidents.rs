@@ -1,0 +1,151 @@
+//! Recordings of real clients on Kafka 4.4. The truth is how each workload was set up, or what happened next. The
+//! conditions are model-labelled. A recording whose name ends in `-off` has no `__consumer_offsets`.
+
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::sync::{Arc, LazyLock};
+
+use lagtop::frame::Frame;
+use lagtop::health::{Direction, Drain, Severity, Verdict};
+use lagtop::monitor::Monitor;
+use lagtop::monitor::view::{GroupView, Tally, TallyPart};
+use lagtop::recording::Stream;
+
+use super::{assert_consistent, capacity, describe, drain, remedies, rule};
+use crate::support::{lagtop as command, run};
+
+const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/incidents");
+const END: &str = "24:00:00";
+
+/// Every group after every poll, with the UTC time of day in milliseconds.
+type Moments = Vec<(i64, Arc<GroupView>)>;
+
+static RECORDINGS: LazyLock<BTreeMap<String, Moments>> = LazyLock::new(|| {
+    let paths = std::fs::read_dir(FOLDER).expect("the recordings").map(|entry| entry.expect("a file").path());
+    let replayed = paths.map(|path| {
+        let mut stream = Stream::open(File::open(&path).expect("a file")).expect("a recording");
+        let (mut monitor, mut moments) = (Monitor::default(), Moments::new());
+        // Some recorders were killed, so their last block has no end.
+        while let Ok(Some(frame)) = stream.next_frame() {
+            let is_poll = matches!(frame, Frame::Full(_) | Frame::Partial(_));
+            monitor.fold(frame);
+            let view = monitor.view();
+            let time = view.wall(view.now).expect("a clock").0 % 86_400_000;
+            moments.extend(view.groups.into_iter().filter(|_| is_poll).map(|group| (time, group)));
+        }
+        (path.file_stem().expect("a name").to_string_lossy().into_owned(), moments)
+    });
+    replayed.collect()
+});
+
+fn millis(time: &str) -> i64 {
+    1000 * time.split(':').fold(0, |sum, part| 60 * sum + part.parse::<i64>().expect("a time"))
+}
+
+/// The moments of `recording/group` between two times. The group has the recording's name unless it is given.
+fn moments(name: &str, from: &str, until: &str) -> Vec<(i64, &'static GroupView)> {
+    let (recording, id) = name.split_once('/').unwrap_or((name, name));
+    let times = millis(from)..=millis(until);
+    let all = RECORDINGS[recording].iter().filter(|(time, group)| group.id.raw() == id && times.contains(time));
+    let moments: Vec<_> = all.map(|(time, group)| (*time, &**group)).collect();
+    assert!(!moments.is_empty(), "{name} has nothing from {from} to {until}");
+    moments
+}
+
+#[track_caller]
+fn at(name: &str, time: &str, holds: impl Fn(&GroupView) -> bool) {
+    let (_, group) = moments(name, "0", time).pop().expect("a moment");
+    assert!(holds(group), "{name} at {time}: {} {:?}", describe(group), remedies(group));
+}
+
+#[track_caller]
+fn throughout(name: &str, from: &str, until: &str, holds: impl Fn(&GroupView) -> bool) {
+    for (time, group) in moments(name, from, until) {
+        assert!(holds(group), "{name} at minute {}:{:02}: {}", time / 60_000, time / 1000 % 60, describe(group));
+    }
+}
+
+fn is(group: &GroupView, verdict: Verdict) -> bool {
+    group.judgement.verdict == verdict
+}
+
+fn is_calm(group: &GroupView) -> bool {
+    matches!(group.judgement.severity, Severity::Ok | Severity::Note)
+}
+
+fn advises(group: &GroupView, remedy: &str) -> bool {
+    remedies(group).contains(&remedy)
+}
+
+#[test]
+fn verdict_trend_and_drain_time_always_agree() {
+    RECORDINGS.values().flatten().for_each(|(_, group)| assert_consistent(group));
+}
+
+/// Each of these members reads 20 records a second.
+#[test]
+fn capacity_is_what_a_member_reads() {
+    let right = |group: &GroupView| (18.0..=22.0).contains(&capacity(group));
+    throughout("turn-batch", "00:32:30", END, |group| right(group) && drain(group) == Drain::Never);
+    at("turn-batch", "00:36:30", |group| advises(group, "more_members"));
+    at("need-classic-off/need-classic", "00:29:11", |group| right(group) && drain(group) == Drain::Never);
+    at("need-848-first/need-848", "00:42:55", right);
+    // The broker was away twice.
+    throughout("hot", "00:27:00", END, right);
+}
+
+#[test]
+fn only_a_partition_that_is_stuck_is_stalled() {
+    for (name, moments) in RECORDINGS.iter().filter(|(name, _)| !name.starts_with("pill-")) {
+        for (time, group) in moments {
+            assert!(!is(group, Verdict::Stalled), "{name}/{} at {time}: {}", group.id, describe(group));
+        }
+    }
+    let waits = |group: &GroupView| !advises(group, "stuck_record");
+    at("waits-its-turn-1kb/parcel-worker", END, |group| is(group, Verdict::CatchingUp) && waits(group));
+    at("slowb-plan", "00:35:00", waits);
+    let blames_offset_150 = |group: &GroupView| {
+        let blamed = group.judgement.lead().and_then(|lead| lead.partition);
+        is(group, Verdict::Stalled) && blamed.is_some_and(|index| group.partitions[index].commit == Some(150))
+    };
+    throughout("pill-exit", "00:27:10", "00:34:00", blames_offset_150);
+    throughout("pill-retry", "00:33:50", "00:53:00", blames_offset_150);
+    at("pill-retry", END, |group| blames_offset_150(group) && advises(group, "stuck_record"));
+}
+
+#[test]
+fn ordinary_situations_raise_no_alarm() {
+    throughout("streams-repartition/tally-app", "00:41:11", END, |it| is(it, Verdict::Ok) && remedies(it).is_empty());
+    at("lost-marker/marker-expired", END, |group| is_calm(group) && !advises(group, "retention"));
+    at("bursts/burst-worker", "00:43:56", |group| is(group, Verdict::CatchingUp));
+    // Two commits fell into outages of the broker.
+    throughout("ok-commit60", "0", END, |it| it.judgement.severity != Severity::Critical || rule(it) == "no_leader");
+    throughout("ok-steady", "0", END, |group| group.judgement.severity != Severity::Critical);
+    at("ok-steady", "00:51:00", |group| group.direction == Direction::Flat);
+    throughout("ok-steady", "0", "00:53:00", |group| matches!(group.direction, Direction::Flat | Direction::Unknown));
+}
+
+#[test]
+fn jobs_are_judged_from_checkpoint_to_checkpoint() {
+    for healthy in ["checkpoints/ckpt-1m", "checkpoints/ckpt-3m", "checkpoints/ckpt-10m"] {
+        at(healthy, END, |group| is(group, Verdict::Ok) && is_calm(group) && group.direction == Direction::Flat);
+    }
+    at("checkpoints/ckpt-half", END, |group| is(group, Verdict::Lagging) && drain(group) == Drain::Never);
+    at("checkpoints/ckpt-dead", END, |group| group.judgement.rank() == (Severity::Critical, Verdict::Stopped));
+}
+
+#[test]
+fn closed_console_consumers_are_dormant() {
+    at("abandoned-groups/console-consumer-10007", END, |group| is_calm(group) && group.is_dormant());
+    let table = run(&mut command(&["snapshot", &format!("{FOLDER}/abandoned-groups.lagtop")])).out;
+    let dormant = table.matches("dormant: ").count();
+    assert!(dormant > 30 && table.contains(&format!("  {dormant} dormant")), "{table}");
+}
+
+#[test]
+fn the_header_counts_a_topic_once() {
+    let newest = RECORDINGS["checkpoints"].iter().rev().take(5);
+    let parts: Vec<TallyPart> = newest.map(|(_, group)| TallyPart::of(group)).collect();
+    let written = parts.iter().collect::<Tally>().rates.written.expect("a rate").per_second;
+    assert!((9.0..11.0).contains(&written), "five groups read one topic of 10 records a second: {written}");
+}
