@@ -1,11 +1,12 @@
 //! Why the Kafka client cannot start or log in, and what to do.
 
 use std::collections::BTreeMap;
+use std::fmt::Display;
 
 use rdkafka::error::KafkaError;
 use thiserror::Error;
 
-use super::dial::Obstacle;
+use super::obstacle::Obstacle;
 use crate::model::Name;
 
 #[derive(Debug, Error)]
@@ -20,6 +21,7 @@ pub enum ConnectError {
     Client(Name),
 }
 
+pub(super) const WITHOUT_PASSWORD: &str = "set sasl.username and sasl.password, such as sasl.password=prompt";
 const WITHOUT_MECHANISM: &str =
     "set sasl.mechanism to PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER: without it, the login is by Kerberos";
 
@@ -33,14 +35,19 @@ const MEANINGS: [(&str, &str); 4] = [
         "depends on libcurl",
         "this lagtop has no OIDC: build it with `--features oidc`, or use --token-command (docs/connect.md)",
     ),
-    (
-        "sasl.username and sasl.password must be set",
-        "set sasl.username and sasl.password, such as sasl.password=prompt",
-    ),
+    ("sasl.username and sasl.password must be set", WITHOUT_PASSWORD),
     ("ssl.key.location failed", "no PEM key can be read from ssl.key.location: check the file and ssl.key.password"),
 ];
 
 impl ConnectError {
+    pub(super) fn property(name: &str, cause: impl Display) -> Self {
+        Self::Property { name: name.to_owned(), cause: Name::from(cause.to_string()) }
+    }
+
+    pub(super) fn client(cause: impl Display) -> Self {
+        Self::Client(Name::from(cause.to_string()))
+    }
+
     /// Explains an error of the client with these properties. The text never repeats a value, which may be a secret.
     pub(super) fn of(error: KafkaError, properties: &BTreeMap<String, String>) -> Self {
         let meaning = |text: &str| MEANINGS.iter().find(|(told, _)| text.contains(told)).map(|(_, meaning)| *meaning);

@@ -8,6 +8,21 @@ use thiserror::Error;
 
 use crate::model::Name;
 
+/// Error codes. Those of the protocol are positive. For its own failures, the native client uses librdkafka's.
+pub(super) mod code {
+    pub(in crate::kafka) const BAD_MESSAGE: i32 = -199;
+    pub(in crate::kafka) const TRANSPORT: i32 = -195;
+    pub(in crate::kafka) const RESOLVE: i32 = -193;
+    pub(in crate::kafka) const TIMED_OUT: i32 = -185;
+    pub(in crate::kafka) const SSL: i32 = -181;
+    pub(in crate::kafka) const AUTHENTICATION: i32 = -169;
+    pub(in crate::kafka) const UNSUPPORTED_FEATURE: i32 = -165;
+    pub(in crate::kafka) const UNKNOWN_TOPIC_OR_PARTITION: i32 = 3;
+    pub(in crate::kafka) const INVALID_TOPIC: i32 = 17;
+    pub(in crate::kafka) const UNSUPPORTED_VERSION: i32 = 35;
+    pub(in crate::kafka) const GROUP_ID_NOT_FOUND: i32 = 69;
+}
+
 /// The meaning of an error code, in the categories that lagtop distinguishes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ErrorKind {
@@ -55,8 +70,8 @@ impl ErrorKind {
             // COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR
             15 | 16 => Self::CoordinatorMoved,
             // UNKNOWN_TOPIC_OR_PARTITION, LEADER_NOT_AVAILABLE, NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_ID,
-            // _UNKNOWN_TOPIC, _UNKNOWN_PARTITION
-            3 | 5 | 6 | 100 | -188 | -190 => Self::LeaderMoved,
+            // OFFSET_NOT_AVAILABLE, _UNKNOWN_TOPIC, _UNKNOWN_PARTITION
+            3 | 5 | 6 | 100 | 78 | -188 | -190 => Self::LeaderMoved,
             _ => Self::Other,
         }
     }
@@ -89,6 +104,28 @@ impl CallError {
     /// Returns `None` if the code means that there is no error.
     pub(super) fn from_code(code: rd::rd_kafka_resp_err_t) -> Option<Self> {
         (code as i32 != 0).then(|| Self::new(code, None))
+    }
+
+    /// A failure that the client found itself.
+    pub(super) fn local(code: i32, text: impl AsRef<str>) -> Self {
+        if code == code::TIMED_OUT { Self::Timeout } else { Self::Code { code, text: Name::new(text) } }
+    }
+
+    pub(super) fn unsupported(text: impl AsRef<str>) -> Self {
+        Self::local(code::UNSUPPORTED_FEATURE, text)
+    }
+
+    /// Fails if the error code of a response is not 0. Both clients have the same text for a code.
+    pub(super) fn check(error_code: i16) -> Result<(), Self> {
+        let Some(error) = kafka_protocol::ResponseError::try_from_code(error_code) else { return Ok(()) };
+        let code = i32::from(error_code);
+        let text = rd::rd_kafka_resp_err_t::try_from(code).map_or_else(|_| format!("Broker: {error}").into(), text_of);
+        Err(Self::Code { code, text })
+    }
+
+    /// Whether the broker or the client lacks the request, so that asking again is pointless.
+    pub(crate) fn is_unsupported(&self) -> bool {
+        matches!(self, Self::Code { code: code::UNSUPPORTED_FEATURE | code::UNSUPPORTED_VERSION, .. })
     }
 
     /// The error when no partition of a topic has a leader: LEADER_NOT_AVAILABLE.

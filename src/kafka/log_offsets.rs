@@ -63,7 +63,7 @@ impl Admin {
             OffsetSpec::Stable | OffsetSpec::Latest => rd::rd_kafka_OffsetSpec_t::RD_KAFKA_OFFSET_SPEC_LATEST,
         };
         let asked = partitions.iter().map(|(topic, partition)| Ok((c_string(topic)?, *partition, offset as i64)));
-        let answers = self.ask_offsets(asked.collect::<Result<_, _>>()?, spec == OffsetSpec::Stable).await?;
+        let answers = self.ask_offsets(asked.collect::<Result<_, CallError>>()?, spec == OffsetSpec::Stable).await?;
         Ok(answers.into_iter().map(|answer| (answer.partition, told(answer.offset, answer.error))).collect())
     }
 
@@ -77,7 +77,7 @@ impl Admin {
             };
             Ok((c_string(topic)?, *partition, spec))
         });
-        let answers = self.ask_offsets(asked.collect::<Result<_, _>>()?, false).await?;
+        let answers = self.ask_offsets(asked.collect::<Result<_, CallError>>()?, false).await?;
         Ok(answers.into_iter().map(|answer| (answer.partition.clone(), found(answer))).collect())
     }
 

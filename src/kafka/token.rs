@@ -1,167 +1,256 @@
-//! Tokens for OAUTHBEARER: one that never changes, or one that a command prints, such as the signer of a cloud.
+//! Tokens for OAUTHBEARER: a fixed one, or one that a command prints. All clients of a process share the newest.
 
-use std::collections::BTreeMap;
 use std::io::Read;
-use std::process::{Command, Stdio};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::process::{Command, ExitStatus, Stdio};
+use std::sync::{Arc, Mutex, Weak, mpsc};
 use std::time::{Duration, Instant, SystemTime};
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use rdkafka::client::OAuthToken;
+use secrecy::SecretString;
 use serde_json::Value;
 
-use crate::model::Wall;
-use crate::model::name::safe;
+use super::connect_error::ConnectError;
+use super::lock;
+use super::properties::{Properties, TOKEN, TOKEN_COMMAND};
+use crate::model::{Name, Wall};
 
-/// Properties of lagtop, which librdkafka does not know.
-const TOKEN: &str = "sasl.oauthbearer.token";
-const COMMAND: &str = "sasl.oauthbearer.token.command";
+/// The lifetime of a token that does not state one.
+const DEFAULT_LIFETIME_MS: i64 = 300_000;
+/// The shortest time between two runs of the command, and the same after a failure.
+const MIN_REFRESH_MS: i64 = 1000;
+const RETRY_MS: i64 = 5000;
+const COMMAND_TIMEOUT: Duration = Duration::from_secs(30);
+const MAX_OUTPUT_BYTES: u64 = 64 << 10;
 
-/// How long a token counts whose end is not known. Then the command runs again.
-const UNKNOWN_LIFE: Duration = Duration::from_secs(300);
-/// The longest time for the command.
-const PATIENCE: Duration = Duration::from_secs(30);
-/// The longest output of the command, in bytes.
-const LONGEST: u64 = 64 << 10;
+/// Why there is no token. The text never contains one.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub(super) enum TokenError {
+    #[error("set --token-command, or {TOKEN}: OAUTHBEARER needs a token")]
+    NoSource,
+    #[error("the token has expired")]
+    Expired,
+    #[error("this is no token: give the token alone, or JSON with access_token")]
+    Malformed,
+    #[error("the token command cannot run: {0}")]
+    NotStarted(Name),
+    #[error("the token command did not end within {}s", COMMAND_TIMEOUT.as_secs())]
+    TimedOut,
+    #[error("the token command failed ({status}): {last_line}")]
+    Failed { status: ExitStatus, last_line: Name },
+}
 
-/// Where tokens come from. All handles of a collector share the newest token.
-#[derive(Clone, Default)]
+impl TokenError {
+    pub(super) fn remedy(&self) -> &'static str {
+        match self {
+            Self::Expired => "check --token-command or the token, and this machine's clock",
+            _ => "check --token-command, or the token",
+        }
+    }
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct Token {
+    pub text: SecretString,
+    pub principal: String,
+    pub expires_at: Wall,
+}
+
+#[derive(PartialEq, Eq)]
+enum Source {
+    Missing,
+    Fixed(String),
+    Command(String),
+}
+
+/// A source of tokens, and its newest result.
 pub(super) struct Tokens {
-    token: Option<String>,
-    command: Option<String>,
-    newest: Arc<Mutex<Option<Token>>>,
+    source: Source,
+    cached: Mutex<Option<Cached>>,
 }
 
-#[derive(Clone, PartialEq, Eq)]
-struct Token {
-    text: String,
-    principal: String,
-    /// Milliseconds since the Unix epoch.
-    until: i64,
-}
-
-/// Whether lagtop reads this property itself.
-pub(super) fn is_own(property: &str) -> bool {
-    [TOKEN, COMMAND].contains(&property)
+struct Cached {
+    token: Result<Token, TokenError>,
+    refresh_at: Wall,
 }
 
 impl Tokens {
-    pub(super) fn of(properties: &BTreeMap<String, String>) -> Self {
-        let get = |name: &str| properties.get(name).filter(|value| !value.is_empty()).cloned();
-        Self { token: get(TOKEN), command: get(COMMAND), newest: Arc::default() }
+    /// The one instance for the source in these properties.
+    pub(super) fn shared(properties: Properties<'_>) -> Result<Arc<Self>, ConnectError> {
+        static INSTANCES: Mutex<Vec<Weak<Tokens>>> = Mutex::new(Vec::new());
+        let source = match (properties.get(TOKEN), properties.get(TOKEN_COMMAND)) {
+            (Some(token), _) => Source::Fixed(token.to_owned()),
+            (None, Some(command)) => Source::Command(command.to_owned()),
+            (None, None) if properties.flag("lagtop.msk.iam") == Some(true) => msk_source(properties)?,
+            (None, None) => Source::Missing,
+        };
+        let mut instances = lock(&INSTANCES);
+        instances.retain(|tokens| tokens.strong_count() > 0);
+        let known = instances.iter().filter_map(Weak::upgrade).find(|tokens| tokens.source == source);
+        Ok(known.unwrap_or_else(|| {
+            let tokens = Arc::new(Self { source, cached: Mutex::default() });
+            instances.push(Arc::downgrade(&tokens));
+            tokens
+        }))
     }
 
-    /// A token that is valid for a while. Blocks while the command runs. The error never has a token in it.
-    pub(super) fn get(&self) -> Result<OAuthToken, String> {
-        let now = now();
-        let mut newest = self.newest.lock().unwrap_or_else(PoisonError::into_inner);
-        // A token near its end would end before the broker has read it.
-        let token = match newest.clone().filter(|token| token.until > now + 10_000) {
-            Some(token) => token,
-            None => match (&self.token, &self.command) {
-                (Some(token), _) => read(token, now)?,
-                (None, Some(command)) => read(&output(command)?, now)?,
-                (None, None) => {
-                    return Err(format!("set --token-command, or {TOKEN}: OAUTHBEARER needs a token"));
-                }
-            },
-        };
-        if token.until <= now {
-            return Err("the token has expired".to_owned());
+    /// A valid token. Blocks while it is refreshed, which happens after 80 % of its lifetime.
+    pub(super) fn get(&self) -> Result<Token, TokenError> {
+        self.get_by(|| Wall::from(SystemTime::now()))
+    }
+
+    /// Runs [`Self::get`] on a blocking thread.
+    pub(super) async fn get_async(self: &Arc<Self>) -> Result<Token, TokenError> {
+        let tokens = Arc::clone(self);
+        let outcome = tokio::task::spawn_blocking(move || tokens.get()).await;
+        outcome.map_err(|error| TokenError::NotStarted(error.to_string().into()))?
+    }
+
+    fn get_by(&self, clock: impl Fn() -> Wall) -> Result<Token, TokenError> {
+        let mut cached = lock(&self.cached);
+        if let Some(cached) = cached.as_ref().filter(|cached| clock() < cached.refresh_at) {
+            return cached.token.clone();
         }
-        *newest = Some(token.clone());
-        Ok(OAuthToken { token: token.text, principal_name: token.principal, lifetime_ms: token.until })
+        let fetched = self.fetch(clock());
+        let now = clock();
+        let unexpired = |token: Token| if token.expires_at > now { Ok(token) } else { Err(TokenError::Expired) };
+        let (pause, token) = match fetched.and_then(unexpired) {
+            Ok(token) => (((token.expires_at.0 - now.0) / 5 * 4).max(MIN_REFRESH_MS), Ok(token)),
+            Err(error) => {
+                tracing::warn!("no new OAUTHBEARER token: {error}");
+                let previous = cached.take().and_then(|cached| cached.token.and_then(unexpired).ok());
+                (RETRY_MS, previous.ok_or(error))
+            }
+        };
+        let due = Wall(now.0.saturating_add(pause));
+        let refresh_at = token.as_ref().map_or(due, |token| due.min(token.expires_at));
+        cached.insert(Cached { token, refresh_at }).token.clone()
+    }
+
+    fn fetch(&self, now: Wall) -> Result<Token, TokenError> {
+        match &self.source {
+            Source::Missing => Err(TokenError::NoSource),
+            Source::Fixed(text) => parse(text, now),
+            Source::Command(command) => parse(&run(command)?, now),
+        }
     }
 }
 
-fn now() -> i64 {
-    Wall::from(SystemTime::now()).0
+fn msk_source(_: Properties<'_>) -> Result<Source, ConnectError> {
+    Err(ConnectError::client(
+        "this lagtop has no MSK IAM login: build it with `--features msk-iam`, or use --token-command (docs/connect.md)",
+    ))
 }
 
 /// Reads a token, or JSON with one in it, as token endpoints answer.
-fn read(text: &str, now: i64) -> Result<Token, String> {
+fn parse(text: &str, now: Wall) -> Result<Token, TokenError> {
     let text = text.trim();
     let json: Option<Value> = serde_json::from_str(text).ok().filter(Value::is_object);
     let field = |names: &[&str]| names.iter().find_map(|name| json.as_ref()?.get(name));
     let of_json = field(&["access_token", "accessToken", "token"]).and_then(Value::as_str);
     let token = if json.is_some() { of_json.unwrap_or_default() } else { text };
     if token.is_empty() || token.contains(|c: char| c.is_whitespace() || c.is_control()) {
-        return Err("this is no token: give the token alone, or JSON with access_token".to_owned());
+        return Err(TokenError::Malformed);
     }
     let claims = token.split('.').nth(1).and_then(|part| URL_SAFE_NO_PAD.decode(part.trim_end_matches('=')).ok());
     let claims: Value = claims.and_then(|claims| serde_json::from_slice(&claims).ok()).unwrap_or_default();
-    let of_claims = claims["exp"].as_f64().map(|seconds| (seconds * 1000.0) as i64);
-    let life = field(&["expires_in", "expiresIn"]).and_then(Value::as_i64).map(|seconds| now + seconds * 1000);
-    let unknown = now + i64::try_from(UNKNOWN_LIFE.as_millis()).unwrap_or_default();
+    let millis = |seconds: &Value| seconds.as_f64().map(|seconds| (seconds * 1000.0) as i64);
+    let lifetime = field(&["expires_in", "expiresIn"]).and_then(millis).unwrap_or(DEFAULT_LIFETIME_MS);
     Ok(Token {
-        text: token.to_owned(),
+        text: token.into(),
         principal: claims["sub"].as_str().unwrap_or("lagtop").to_owned(),
-        until: of_claims.or(life).unwrap_or(unknown),
+        expires_at: Wall(millis(&claims["exp"]).unwrap_or(now.0.saturating_add(lifetime))),
     })
 }
 
-/// What the command prints. The error has the last line of its stderr.
-fn output(command: &str) -> Result<String, String> {
+/// What the command prints.
+fn run(command: &str) -> Result<String, TokenError> {
     let mut shell = Command::new("sh");
     shell.args(["-c", command]).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
-    let mut child = shell.spawn().map_err(|error| format!("the token command cannot run: {error}"))?;
-    let reader = |pipe: Option<Box<dyn Read + Send>>| {
-        std::thread::spawn(move || {
-            let mut text = Vec::new();
-            let _ = pipe.map(|pipe| pipe.take(LONGEST).read_to_end(&mut text));
-            String::from_utf8_lossy(&text).into_owned()
-        })
-    };
-    let out = reader(child.stdout.take().map(|pipe| Box::new(pipe) as _));
-    let err = reader(child.stderr.take().map(|pipe| Box::new(pipe) as _));
-    let begun = Instant::now();
+    let mut child = shell.spawn().map_err(|error| TokenError::NotStarted(error.to_string().into()))?;
+    let (out, err) = (drain(child.stdout.take()), drain(child.stderr.take()));
+    let started = Instant::now();
+    let time_left = || COMMAND_TIMEOUT.saturating_sub(started.elapsed());
     let status = loop {
         match child.try_wait() {
             Ok(Some(status)) => break status,
-            Ok(None) if begun.elapsed() < PATIENCE => std::thread::sleep(Duration::from_millis(20)),
+            Ok(None) if !time_left().is_zero() => std::thread::sleep(Duration::from_millis(20)),
             _ => {
                 let _ = child.kill();
                 let _ = child.wait();
-                return Err(format!("the token command did not end within {}s", PATIENCE.as_secs()));
+                return Err(TokenError::TimedOut);
             }
         }
     };
+    // A process that the command left behind may keep the pipes open.
     if status.success() {
-        return out.join().map_err(|_| "the token command's output cannot be read".to_owned());
+        return out.recv_timeout(time_left()).map_err(|_| TokenError::TimedOut);
     }
-    let words = err.join().unwrap_or_default();
-    let last = words.lines().rev().find(|line| !line.trim().is_empty()).unwrap_or("no message");
-    Err(format!("the token command failed ({status}): {}", safe(last.trim())))
+    let stderr = err.recv_timeout(time_left()).unwrap_or_default();
+    let last_line = stderr.lines().map(str::trim).rfind(|line| !line.is_empty()).unwrap_or("no message").into();
+    Err(TokenError::Failed { status, last_line })
+}
+
+/// Reads a pipe to its end on another thread.
+fn drain(pipe: Option<impl Read + Send + 'static>) -> mpsc::Receiver<String> {
+    let (sender, receiver) = mpsc::channel();
+    std::thread::spawn(move || {
+        let mut text = Vec::new();
+        let _ = pipe.map(|pipe| pipe.take(MAX_OUTPUT_BYTES).read_to_end(&mut text));
+        let _ = sender.send(String::from_utf8_lossy(&text).into_owned());
+    });
+    receiver
 }
 
 #[cfg(test)]
 mod tests {
+    use secrecy::ExposeSecret;
+
     use super::*;
+
+    fn of_command(command: &str) -> Arc<Tokens> {
+        Tokens::shared(Properties(&[(TOKEN_COMMAND.to_owned(), command.to_owned())].into())).unwrap()
+    }
 
     #[test]
     fn tokens_are_read_in_each_form() {
         let claims = URL_SAFE_NO_PAD.encode(r#"{"sub":"ann","exp":1700000000}"#);
         let jwt = format!("e30.{claims}.x");
-        let told = |text: &str| read(text, 1000).map(|token| (token.text, token.principal, token.until));
-        assert_eq!(told(&format!("{jwt}\n")), Ok((jwt.clone(), "ann".to_owned(), 1_700_000_000_000)));
+        let read = |text: &str| {
+            let token = parse(text, Wall(1000))?;
+            Ok((token.text.expose_secret().to_owned(), token.principal, token.expires_at.0))
+        };
+        assert_eq!(read(&format!("{jwt}\n")), Ok((jwt.clone(), "ann".to_owned(), 1_700_000_000_000)));
         let opaque = |until| Ok(("abc".to_owned(), "lagtop".to_owned(), until));
-        assert_eq!(told("abc"), opaque(301_000));
-        assert_eq!(told(r#"{"access_token":"abc","expires_in":60}"#), opaque(61_000));
+        assert_eq!(read("abc"), opaque(301_000));
+        assert_eq!(read(r#"{"access_token":"abc","expires_in":60}"#), opaque(61_000));
         for bad in ["", "two words", r#"{"error":"hunter2"}"#] {
-            assert!(told(bad).is_err_and(|error| !error.contains("hunter2")), "{bad}");
+            assert_eq!(read(bad), Err(TokenError::Malformed), "{bad}");
         }
     }
 
     #[test]
-    fn a_command_gives_a_token_or_its_last_words() {
-        let of = |command: &str| {
-            let properties = BTreeMap::from([(COMMAND.to_owned(), command.to_owned())]);
-            Tokens::of(&properties).get().map(|token| token.token)
-        };
-        assert_eq!(of("echo abc"), Ok("abc".to_owned()));
-        let error = of("echo first >&2; echo 'no credentials' >&2; exit 3").unwrap_err();
+    fn a_failed_command_gives_its_last_words() {
+        let error = of_command("echo first >&2; echo 'no credentials' >&2; exit 3").get().unwrap_err().to_string();
         assert!(error.contains("exit status: 3") && error.ends_with("no credentials"), "{error}");
-        assert!(Tokens::default().get().is_err_and(|error| error.contains("--token-command")));
+        assert_eq!(of_command("").get().unwrap_err(), TokenError::NoSource);
+    }
+
+    #[test]
+    fn all_clients_share_one_refresh_at_four_fifths_of_the_lifetime() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let command = format!("cat {}", file.path().display());
+        let (one, other) = (of_command(&command), of_command(&command));
+        let get = |tokens: &Tokens, printed: &str, seconds: i64| {
+            std::fs::write(&file, printed).unwrap();
+            tokens.get_by(|| Wall(seconds * 1000)).map(|token| token.text.expose_secret().to_owned())
+        };
+        assert_eq!(get(&one, "a", 0).unwrap(), "a");
+        assert_eq!(get(&other, "b", 239).unwrap(), "a");
+        assert_eq!(get(&other, "b", 240).unwrap(), "b");
+        assert_eq!(get(&one, "c", 241).unwrap(), "b");
+        assert_eq!(get(&one, "", 539).unwrap(), "b", "a failed refresh keeps a valid token");
+        assert_eq!(get(&one, "", 540), Err(TokenError::Malformed));
+        assert_eq!(get(&one, "d", 545).unwrap(), "d");
     }
 }

@@ -1,4 +1,7 @@
-//! A proxy between a client and a broker. It records the API key of every request.
+//! A proxy between a client and a broker. It records the API key of every request, and imitates distance, packet
+//! loss and the quirks of managed services. TLS passes unread, so only delay and loss apply to it.
+//!
+//! `Proxy::tunnel` works with any running cluster, through `--broker-map`.
 //!
 //! `Proxy::before` starts a cluster with a proxy in front of it. For other listeners, the broker has to advertise the
 //! proxy's address. So start the proxy first, then the cluster with `ClusterSpec::advertise(listener, proxy.port())`, and
@@ -8,7 +11,8 @@ use std::{
     collections::{BTreeMap, BTreeSet},
     io::{self, Read, Write},
     net::{Shutdown, TcpListener, TcpStream},
-    sync::{Arc, Mutex},
+    sync::{Arc, Mutex, mpsc},
+    time::{Duration, Instant},
 };
 
 use super::{
@@ -26,16 +30,30 @@ pub(crate) struct Proxy {
     seen: Arc<Mutex<Seen>>,
 }
 
+/// Changes a response, from after its correlation id. It gets the version of the request.
+type Rewrite = Box<dyn FnMut(i16, &mut Vec<u8>) + Send>;
+
 #[derive(Default)]
 struct Seen {
+    broker: String,
+    accepted: usize,
+    response_bytes: usize,
+    round_trip: Duration,
+    drops_packets: bool,
+    hides_offsets_topic: bool,
+    rewrites: BTreeMap<i16, Rewrite>,
+    /// The API key and the version of all requests.
+    versions: BTreeSet<(i16, i16)>,
+    /// The SaslAuthenticate requests, each with the number of its connection.
+    logins: Vec<(usize, String)>,
     requests: Requests,
     swallowed: BTreeSet<i16>,
     /// Whether nobody gets through.
     cut: bool,
     /// Both ends of all connections.
     connections: Vec<TcpStream>,
-    /// The API keys of forwarded requests without an answer, by connection and correlation id.
-    unanswered: BTreeMap<(usize, [u8; 4]), i16>,
+    /// The API keys and versions of forwarded requests without an answer, by connection and correlation id.
+    unanswered: BTreeMap<(usize, [u8; 4]), (i16, i16)>,
 }
 
 impl Proxy {
@@ -45,6 +63,18 @@ impl Proxy {
         let kafka = Cluster::start(&spec.listener("PROXIED", "PLAINTEXT").advertise("PROXIED", proxy.port()));
         proxy.forward(kafka.address_of(1, "PROXIED"));
         (proxy, kafka)
+    }
+
+    /// Starts a proxy to a broker that does not advertise it. Clients need [`Self::broker_map`].
+    pub(crate) fn tunnel(broker: String) -> Self {
+        let proxy = Self::bind();
+        proxy.forward(broker);
+        proxy
+    }
+
+    /// The flag that sends all connections to the broker through this proxy.
+    pub(crate) fn broker_map(&self) -> String {
+        format!("--broker-map={}={}", lock(&self.seen).broker, self.address())
     }
 
     pub(crate) fn bind() -> Self {
@@ -65,36 +95,78 @@ impl Proxy {
     pub(crate) fn forward(&self, to: String) {
         let listener = self.listener.try_clone().expect("a second handle");
         let seen = Arc::clone(&self.seen);
+        lock(&seen).broker.clone_from(&to);
         std::thread::spawn(move || {
             for (connection, client) in listener.incoming().flatten().enumerate() {
+                lock(&seen).accepted += 1;
                 let Ok(broker) = TcpStream::connect(&to) else { continue };
-                let (Ok(from_broker), Ok(to_client)) = (broker.try_clone(), client.try_clone()) else { continue };
-                {
-                    let mut seen = lock(&seen);
-                    if seen.cut {
-                        continue;
-                    }
-                    seen.connections.extend([&broker, &client].into_iter().flat_map(TcpStream::try_clone));
+                let mut state = lock(&seen);
+                if !state.cut {
+                    state.connections.extend([&broker, &client].into_iter().flat_map(TcpStream::try_clone));
+                    let seen = Arc::clone(&seen);
+                    std::thread::spawn(move || serve(&client, &broker, connection, &seen));
                 }
-                let (asked, answered) = (Arc::clone(&seen), Arc::clone(&seen));
-                std::thread::spawn(move || {
-                    let _ = pass_requests(&client, &broker, connection, &asked);
-                    let _ = broker.shutdown(Shutdown::Both);
-                });
-                std::thread::spawn(move || {
-                    let _ = pass_answers(&from_broker, &to_client, connection, &answered);
-                    lock(&answered).unanswered.retain(|(of, _), _| *of != connection);
-                    let _ = to_client.shutdown(Shutdown::Both);
-                });
             }
         });
+    }
+
+    /// Adds this round trip to everything, and once more to a new connection, for its TCP handshake.
+    pub(crate) fn delay(&self, round_trip: Duration) {
+        lock(&self.seen).round_trip = round_trip;
+    }
+
+    /// Drops everything without closing a connection, as a firewall does. A connection that lost a packet stays silent.
+    pub(crate) fn drop_packets(&self, drops: bool) {
+        lock(&self.seen).drops_packets = drops;
+    }
+
+    /// Makes `__consumer_offsets` a topic that does not exist.
+    pub(crate) fn hide_offsets_topic(&self) {
+        lock(&self.seen).hides_offsets_topic = true;
+    }
+
+    /// Changes each response with this API key from now on.
+    pub(crate) fn rewrite(&self, key: i16, rewrite: impl FnMut(i16, &mut Vec<u8>) + Send + 'static) {
+        lock(&self.seen).rewrites.insert(key, Box::new(rewrite));
+    }
+
+    /// Makes the broker offer only these API keys, each from its lowest to its highest version.
+    pub(crate) fn offer_only(&self, ranges: &'static [[i16; 3]]) {
+        self.rewrite(18, move |version, body| {
+            assert!(version >= 3, "ApiVersions v{version} has another layout");
+            *body = vec![0, 0, ranges.len() as u8 + 1];
+            for range in ranges {
+                body.extend(range.iter().flat_map(|number| number.to_be_bytes()).chain([0]));
+            }
+            body.extend([0; 5]);
+        });
+    }
+
+    /// The number of connections that clients have opened.
+    pub(crate) fn connections(&self) -> usize {
+        lock(&self.seen).accepted
+    }
+
+    /// The size of all responses so far.
+    pub(crate) fn response_bytes(&self) -> usize {
+        lock(&self.seen).response_bytes
+    }
+
+    /// The API key and the version of all requests so far.
+    pub(crate) fn versions(&self) -> BTreeSet<(i16, i16)> {
+        lock(&self.seen).versions.clone()
+    }
+
+    /// The SaslAuthenticate requests so far, each with the number of its connection.
+    pub(crate) fn logins(&self) -> Vec<(usize, String)> {
+        lock(&self.seen).logins.clone()
     }
 
     /// Drops requests with this API key from now on. Returns once all earlier ones are answered.
     pub(crate) fn swallow(&self, key: i16) {
         lock(&self.seen).swallowed.insert(key);
         wait_until("the requests before to be answered", DEADLINE, || {
-            let waiting = lock(&self.seen).unanswered.values().filter(|waiting| **waiting == key).count();
+            let waiting = lock(&self.seen).unanswered.values().filter(|waiting| waiting.0 == key).count();
             if waiting == 0 { Ok(()) } else { Err(waiting.to_string()) }
         });
     }
@@ -124,42 +196,92 @@ impl Proxy {
     }
 }
 
-/// Reads one message, including its length.
-fn message(mut from: &TcpStream) -> io::Result<Vec<u8>> {
-    let mut length = [0; 4];
-    from.read_exact(&mut length)?;
-    let mut message = length.to_vec();
-    from.take(u64::from(u32::from_be_bytes(length))).read_to_end(&mut message)?;
-    Ok(message)
-}
-
-/// Forwards requests until one side hangs up. A request starts with its key, version and correlation id.
-fn pass_requests(from: &TcpStream, mut to: &TcpStream, connection: usize, seen: &Mutex<Seen>) -> io::Result<()> {
-    loop {
-        let message = message(from)?;
-        let Some([_, _, _, _, a, b, _, _, correlation @ ..]) = message.first_chunk::<12>().copied() else {
-            return Err(io::ErrorKind::UnexpectedEof.into());
-        };
-        let key = i16::from_be_bytes([a, b]);
-        let mut seen = lock(seen);
-        *seen.requests.entry(key).or_default() += 1;
-        if seen.swallowed.contains(&key) {
-            continue;
+impl Seen {
+    /// What the broker gets for a request. After its length, a request has its key, version and correlation id.
+    fn request(&mut self, connection: usize, mut message: Vec<u8>) -> Option<Vec<u8>> {
+        let [_, _, _, _, a, b, c, d, correlation @ ..] = *message.first_chunk::<12>()?;
+        let (key, version) = (i16::from_be_bytes([a, b]), i16::from_be_bytes([c, d]));
+        *self.requests.entry(key).or_default() += 1;
+        self.versions.insert((key, version));
+        if key == 36 {
+            self.logins.push((connection, String::from_utf8_lossy(&message).into_owned()));
         }
-        seen.unanswered.insert((connection, correlation), key);
-        drop(seen);
-        to.write_all(&message)?;
+        if self.swallowed.contains(&key) {
+            return None;
+        }
+        self.unanswered.insert((connection, correlation), (key, version));
+        self.hide(&mut message);
+        Some(message)
+    }
+
+    /// What the client gets for a response. After its length, a response has the correlation id of its request.
+    fn response(&mut self, connection: usize, mut message: Vec<u8>) -> Option<Vec<u8>> {
+        let [_, _, _, _, correlation @ ..] = *message.first_chunk::<8>()?;
+        let (key, version) = self.unanswered.remove(&(connection, correlation))?;
+        self.response_bytes += message.len();
+        self.hide(&mut message);
+        let Some(rewrite) = self.rewrites.get_mut(&key) else { return Some(message) };
+        let mut body = message.split_off(8);
+        rewrite(version, &mut body);
+        Some([&(body.len() as u32 + 4).to_be_bytes()[..], &correlation, &body].concat())
+    }
+
+    /// Swaps the name of the offsets topic with that of a topic that does not exist.
+    fn hide(&self, message: &mut [u8]) {
+        const NAMES: [&[u8]; 2] = [b"__consumer_offsets", b"__no_such_topic___"];
+        for at in (0..message.len()).take_while(|_| self.hides_offsets_topic) {
+            if let Some(found) = NAMES.iter().position(|name| message[at..].starts_with(name)) {
+                message[at..at + NAMES[0].len()].copy_from_slice(NAMES[1 - found]);
+            }
+        }
     }
 }
 
-/// Forwards answers. An answer starts with the correlation id of its request.
-fn pass_answers(from: &TcpStream, mut to: &TcpStream, connection: usize, seen: &Mutex<Seen>) -> io::Result<()> {
-    loop {
-        let message = message(from)?;
-        let Some([_, _, _, _, correlation @ ..]) = message.first_chunk::<8>().copied() else {
-            return Err(io::ErrorKind::UnexpectedEof.into());
-        };
-        to.write_all(&message)?;
-        lock(seen).unanswered.remove(&(connection, correlation));
-    }
+/// Runs one connection until a side hangs up.
+fn serve(client: &TcpStream, broker: &TcpStream, connection: usize, seen: &Mutex<Seen>) {
+    const TLS_HANDSHAKE: u8 = 22;
+    let round_trip = lock(seen).round_trip;
+    std::thread::sleep(round_trip);
+    let mut first = [0];
+    let is_tls = client.peek(&mut first).is_ok() && first == [TLS_HANDSHAKE];
+    let direction = |from: &TcpStream, to: &TcpStream, change: fn(&mut Seen, usize, Vec<u8>) -> Option<Vec<u8>>| {
+        let (sender, receiver) = mpsc::channel();
+        std::thread::scope(|scope| {
+            scope.spawn(|| deliver(receiver, to));
+            let mut is_lost = false;
+            while let Ok(bytes) = read(from, is_tls) {
+                let mut seen = lock(seen);
+                is_lost |= seen.drops_packets;
+                let bytes = if is_tls { Some(bytes) } else { change(&mut seen, connection, bytes) };
+                if let Some(bytes) = bytes.filter(|_| !is_lost) {
+                    let _ = sender.send((Instant::now() + seen.round_trip / 2, bytes));
+                }
+            }
+            drop(sender);
+        });
+    };
+    std::thread::scope(|scope| {
+        scope.spawn(|| direction(client, broker, Seen::request));
+        direction(broker, client, Seen::response);
+    });
+    lock(seen).unanswered.retain(|(of, _), _| *of != connection);
+}
+
+/// Writes each piece when it is due, and hangs up after the last.
+fn deliver(pieces: mpsc::Receiver<(Instant, Vec<u8>)>, mut to: &TcpStream) {
+    let _ = to.set_nodelay(true);
+    let _ = pieces.into_iter().try_for_each(|(due, bytes)| {
+        std::thread::sleep(due.saturating_duration_since(Instant::now()));
+        to.write_all(&bytes)
+    });
+    let _ = to.shutdown(Shutdown::Both);
+}
+
+/// Reads one Kafka message or one TLS record, including its header.
+fn read(mut from: &TcpStream, is_tls: bool) -> io::Result<Vec<u8>> {
+    let mut bytes = vec![0; if is_tls { 5 } else { 4 }];
+    from.read_exact(&mut bytes)?;
+    let length = bytes[if is_tls { 3 } else { 0 }..].iter().fold(0, |length, byte| length << 8 | u64::from(*byte));
+    from.take(length).read_to_end(&mut bytes)?;
+    Ok(bytes)
 }

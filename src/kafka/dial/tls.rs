@@ -1,17 +1,22 @@
-//! A TLS handshake that goes on where librdkafka's ends, to find out what is wrong with a certificate.
+//! TLS with the `ssl.*` properties of librdkafka.
 
-use std::collections::BTreeMap;
-use std::net::{IpAddr, TcpStream};
+use std::net::IpAddr;
 use std::path::Path;
-use std::sync::{Arc, Mutex, PoisonError};
 
 use openssl::asn1::{Asn1Time, Asn1TimeRef};
 use openssl::error::ErrorStack;
 use openssl::nid::Nid;
 use openssl::pkcs12::Pkcs12;
 use openssl::pkey::{PKey, Private};
-use openssl::ssl::{HandshakeError, Ssl, SslContext, SslContextBuilder, SslMethod, SslStream, SslVerifyMode};
+use openssl::ssl::{Ssl, SslContext, SslContextBuilder, SslMethod, SslMode, SslRef, SslVerifyMode, SslVersion};
+use openssl::x509::verify::{X509CheckFlags, X509VerifyFlags};
 use openssl::x509::{X509, X509NameRef, X509Ref, X509VerifyResult};
+use tokio::net::TcpStream;
+use tokio_openssl::SslStream;
+
+use crate::kafka::connect_error::ConnectError;
+use crate::kafka::properties::Properties;
+use crate::model::Name;
 
 /// A certificate that a broker shows.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -48,23 +53,6 @@ impl Fault {
     }
 }
 
-/// A connection with TLS, and what it showed.
-pub(super) struct Encrypted {
-    pub stream: SslStream<TcpStream>,
-    /// The broker's own certificate first.
-    pub chain: Vec<Certificate>,
-    pub faults: Vec<Fault>,
-}
-
-/// Why there is no connection with TLS.
-#[derive(Debug)]
-pub(super) enum Failure {
-    /// The user's certificates or keys cannot be used.
-    Own(String),
-    /// The other side ended it, or does not speak TLS.
-    Handshake(String),
-}
-
 /// Where the system keeps the certificates of public authorities: a file or a folder. librdkafka's own search fails
 /// with an OpenSSL that is linked statically.
 pub(in crate::kafka) fn public_authorities() -> Option<String> {
@@ -73,107 +61,165 @@ pub(in crate::kafka) fn public_authorities() -> Option<String> {
     Some(path.to_string_lossy().into_owned())
 }
 
-/// Connects as these properties of librdkafka say, and checks the certificate, but goes on in any case.
-pub(super) fn connect(
-    stream: TcpStream,
-    host: &str,
-    properties: &BTreeMap<String, String>,
-) -> Result<Encrypted, Failure> {
-    let own = |error: ErrorStack| Failure::Own(reason(&error));
-    let faults = Arc::new(Mutex::new(Vec::new()));
-    let seen = Arc::clone(&faults);
-    let mut context = SslContext::builder(SslMethod::tls_client()).map_err(own)?;
-    context.set_verify_callback(SslVerifyMode::PEER, move |_, checked| {
-        let mut seen = seen.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(fault) = Fault::of(checked.error()).filter(|fault| !seen.contains(fault)) {
-            seen.push(fault);
-        }
-        true
-    });
-    trust(&mut context, properties)?;
-    identify(&mut context, properties).map_err(own)?;
-    let mut ssl = Ssl::new(&context.build()).map_err(own)?;
-    let named = properties.get("ssl.endpoint.identification.algorithm").is_none_or(|value| value != "none");
-    match host.parse::<IpAddr>() {
-        Ok(address) if named => ssl.param_mut().set_ip(address).map_err(own)?,
-        Ok(_) => {}
-        Err(_) => {
-            ssl.set_hostname(host).map_err(own)?;
-            if named {
-                ssl.param_mut().set_host(host).map_err(own)?;
-            }
-        }
-    }
-    let stream = ssl.connect(stream).map_err(|error| {
-        Failure::Handshake(match error {
-            HandshakeError::SetupFailure(error) => reason(&error),
-            HandshakeError::Failure(failed) | HandshakeError::WouldBlock(failed) => failed.error().to_string(),
-        })
-    })?;
-    let chain = stream.ssl().peer_cert_chain().into_iter().flatten().map(certificate).collect();
-    let unchecked = properties.get("enable.ssl.certificate.verification").is_some_and(|value| value == "false");
-    let mut faults = std::mem::take(&mut *faults.lock().unwrap_or_else(PoisonError::into_inner));
-    faults.retain(|_| !unchecked);
-    Ok(Encrypted { stream, chain, faults })
+/// The authorities, the client certificate and the checks of all connections.
+pub(super) struct Tls {
+    context: SslContext,
+    verifies_host: bool,
 }
 
-fn trust(context: &mut SslContextBuilder, properties: &BTreeMap<String, String>) -> Result<(), Failure> {
+impl Tls {
+    pub(super) fn new(properties: Properties<'_>) -> Result<Self, ConnectError> {
+        type Setter = fn(&mut SslContextBuilder, &str) -> Result<(), ErrorStack>;
+        let mut context = builder().map_err(blame("security.protocol"))?;
+        if properties.flag("enable.ssl.certificate.verification") == Some(false) {
+            context.set_verify(SslVerifyMode::NONE);
+        }
+        let lists: [(&str, Setter); 3] = [
+            ("ssl.cipher.suites", SslContextBuilder::set_cipher_list),
+            ("ssl.curves.list", SslContextBuilder::set_groups_list),
+            ("ssl.sigalgs.list", SslContextBuilder::set_sigalgs_list),
+        ];
+        for (name, set) in lists {
+            properties.get(name).map_or(Ok(()), |list| set(&mut context, list)).map_err(blame(name))?;
+        }
+        load_authorities(&mut context, properties)?;
+        load_identity(&mut context, properties)?;
+        let verifies_host = !properties.is("ssl.endpoint.identification.algorithm", "none");
+        Ok(Self { context: context.build(), verifies_host })
+    }
+
+    /// A client that trusts nobody. Its handshake shows whether a port speaks TLS.
+    pub(super) fn without_authorities() -> Result<Self, ErrorStack> {
+        Ok(Self { context: builder()?.build(), verifies_host: true })
+    }
+
+    /// A stream that is ready for its handshake with `host`.
+    pub(super) fn wrap(&self, stream: TcpStream, host: &Name) -> Result<SslStream<TcpStream>, ErrorStack> {
+        // OpenSSL takes an empty name as "check nothing" and a leading dot as "any subdomain", and cannot take a NUL.
+        let host = host.safe();
+        let host = Some(host.trim_matches('.')).filter(|host| !host.is_empty()).unwrap_or("invalid");
+        let mut ssl = Ssl::new(&self.context)?;
+        let address = host.parse::<IpAddr>().ok();
+        if address.is_none() {
+            ssl.set_hostname(host)?;
+        }
+        if self.verifies_host {
+            let checks = ssl.param_mut();
+            checks.set_hostflags(X509CheckFlags::NO_PARTIAL_WILDCARDS);
+            match address {
+                Some(address) => checks.set_ip(address)?,
+                None => checks.set_host(host)?,
+            }
+        }
+        SslStream::new(ssl, stream)
+    }
+
+    pub(super) fn client_certificate(&self) -> Option<Certificate> {
+        self.context.certificate().map(certificate)
+    }
+}
+
+/// The certificates that a broker showed, its own first.
+pub(super) fn peer_chain(ssl: &SslRef) -> Vec<Certificate> {
+    ssl.peer_cert_chain().into_iter().flatten().map(certificate).collect()
+}
+
+/// Why the broker's certificate was refused, if it was.
+pub(super) fn fault(ssl: &SslRef) -> Option<Fault> {
+    Fault::of(ssl.verify_result()).filter(|_| ssl.verify_mode() != SslVerifyMode::NONE)
+}
+
+fn builder() -> Result<SslContextBuilder, ErrorStack> {
+    let mut context = SslContext::builder(SslMethod::tls_client())?;
+    context.set_min_proto_version(Some(SslVersion::TLS1_2))?;
+    // The send buffer may grow and move between two attempts to write it.
+    context.set_mode(SslMode::ACCEPT_MOVING_WRITE_BUFFER | SslMode::ENABLE_PARTIAL_WRITE);
+    context.set_verify(SslVerifyMode::PEER);
+    // As in Java, every certificate of a trust store is an anchor: also an intermediate, or the broker's own.
+    context.verify_param_mut().set_flags(X509VerifyFlags::PARTIAL_CHAIN)?;
+    Ok(context)
+}
+
+fn load_authorities(context: &mut SslContextBuilder, properties: Properties<'_>) -> Result<(), ConnectError> {
     let pem = properties.get("ssl.ca.pem");
-    let location = properties.get("ssl.ca.location").filter(|location| *location != "probe").cloned();
-    let location = location.or_else(|| if pem.is_none() { public_authorities() } else { None });
+    let location = match properties.get("ssl.ca.location") {
+        None if pem.is_some() => None,
+        None | Some("probe") => public_authorities(),
+        Some(location) => Some(location.to_owned()),
+    };
     if let Some(location) = location {
         let path = Path::new(&location);
         let (file, folder) = if path.is_dir() { (None, Some(path)) } else { (Some(path), None) };
-        let loaded = context.load_verify_locations(file, folder);
-        loaded.map_err(|error| Failure::Own(format!("ssl.ca.location {location}: {}", reason(&error))))?;
+        path.metadata().map_err(|error| ConnectError::property("ssl.ca.location", error))?;
+        context.load_verify_locations(file, folder).map_err(blame("ssl.ca.location"))?;
     }
-    let own = |error: ErrorStack| Failure::Own(format!("ssl.ca.pem: {}", reason(&error)));
-    for certificate in X509::stack_from_pem(pem.map_or(&[], |pem| pem.as_bytes())).map_err(own)? {
-        context.cert_store_mut().add_cert(certificate).map_err(own)?;
+    if let Some(pem) = pem {
+        for authority in certificates("ssl.ca.pem", pem.as_bytes())? {
+            context.cert_store_mut().add_cert(authority).map_err(blame("ssl.ca.pem"))?;
+        }
     }
     Ok(())
 }
 
-/// Shows the client's own certificate.
-fn identify(context: &mut SslContextBuilder, properties: &BTreeMap<String, String>) -> Result<(), ErrorStack> {
-    let (certificates, key) = identity(properties)?;
-    if let Some(key) = key {
-        context.set_private_key(&key)?;
-    }
-    let mut certificates = certificates.into_iter();
-    if let Some(own) = certificates.next() {
+fn load_identity(context: &mut SslContextBuilder, properties: Properties<'_>) -> Result<(), ConnectError> {
+    let (chain, key) = identity(properties)?;
+    let mut chain = chain.into_iter();
+    let (own, key) = match (chain.next(), key) {
+        (None, None) => return Ok(()),
+        (Some(own), Some(key)) => (own, key),
+        (Some(_), None) => {
+            return Err(ConnectError::client("a client certificate needs its key: set ssl.key.location"));
+        }
+        (None, Some(_)) => {
+            return Err(ConnectError::client("a client key needs its certificate: set ssl.certificate.location"));
+        }
+    };
+    let mut install = || {
         context.set_certificate(&own)?;
-    }
-    certificates.try_for_each(|certificate| context.add_extra_chain_cert(certificate))
-}
-
-/// The client's own certificate, if the properties have one.
-pub(super) fn own_certificate(properties: &BTreeMap<String, String>) -> Option<Certificate> {
-    let (certificates, _) = identity(properties).ok()?;
-    certificates.first().map(|own| certificate(own))
+        context.set_private_key(&key)?;
+        context.check_private_key()?;
+        chain.try_for_each(|issuer| context.add_extra_chain_cert(issuer))
+    };
+    install().map_err(|error| {
+        ConnectError::client(format!("the client certificate and its key cannot be used: {}", reason(&error)))
+    })
 }
 
 /// The certificates that the client shows, its own first, and its key.
-fn identity(properties: &BTreeMap<String, String>) -> Result<(Vec<X509>, Option<PKey<Private>>), ErrorStack> {
-    let get = |key: &str| properties.get(key).map(String::as_str);
-    let password = get("ssl.key.password").unwrap_or_default().as_bytes();
-    let read = |pem: &str, location: &str| {
-        get(pem).map(|text| text.as_bytes().to_vec()).or_else(|| std::fs::read(get(location)?).ok())
+fn identity(properties: Properties<'_>) -> Result<(Vec<X509>, Option<PKey<Private>>), ConnectError> {
+    let file = |name: &'static str| {
+        let content = properties.get(name).map(std::fs::read).transpose();
+        content.map(|bytes| Some(name).zip(bytes)).map_err(|error| ConnectError::property(name, error))
     };
-    let (mut certificates, mut key) = (Vec::new(), None);
-    if let Some(pem) = read("ssl.certificate.pem", "ssl.certificate.location") {
-        certificates = X509::stack_from_pem(&pem)?;
+    let pem = |inline: &'static str, location| match properties.get(inline) {
+        Some(text) => Ok(Some((inline, text.as_bytes().to_vec()))),
+        None => file(location),
+    };
+    let unreadable = |what: &str, name: &str, password: &str| {
+        ConnectError::client(format!("no {what} can be read from {name}: check the file and {password}"))
+    };
+    if let Some((name, bytes)) = file("ssl.keystore.location")? {
+        let password = properties.get("ssl.keystore.password").unwrap_or_default();
+        let store = Pkcs12::from_der(&bytes).and_then(|store| store.parse2(password));
+        let store = store.map_err(|_| unreadable("PKCS12 store", name, "ssl.keystore.password"))?;
+        return Ok((store.cert.into_iter().chain(store.ca.into_iter().flatten()).collect(), store.pkey));
     }
-    if let Some(pem) = read("ssl.key.pem", "ssl.key.location") {
-        key = Some(PKey::private_key_from_pem_passphrase(&pem, password)?);
-    }
-    if let Some(store) = get("ssl.keystore.location").and_then(|path| std::fs::read(path).ok()) {
-        let store = Pkcs12::from_der(&store)?.parse2(get("ssl.keystore.password").unwrap_or_default())?;
-        certificates.extend(store.cert);
-        certificates.extend(store.ca.into_iter().flatten());
-        key = store.pkey.or(key);
-    }
-    Ok((certificates, key))
+    let key = pem("ssl.key.pem", "ssl.key.location")?.map(|(name, bytes)| {
+        let password = properties.get("ssl.key.password").unwrap_or_default();
+        PKey::private_key_from_pem_passphrase(&bytes, password.as_bytes())
+            .map_err(|_| unreadable("PEM key", name, "ssl.key.password"))
+    });
+    let chain = pem("ssl.certificate.pem", "ssl.certificate.location")?.map(|(name, bytes)| certificates(name, &bytes));
+    Ok((chain.transpose()?.unwrap_or_default(), key.transpose()?))
+}
+
+fn certificates(property: &str, pem: &[u8]) -> Result<Vec<X509>, ConnectError> {
+    let found = X509::stack_from_pem(pem).map_err(blame(property))?;
+    if found.is_empty() { Err(ConnectError::property(property, "it holds no PEM certificate")) } else { Ok(found) }
+}
+
+fn blame(property: &str) -> impl Fn(ErrorStack) -> ConnectError {
+    move |error| ConnectError::property(property, reason(&error))
 }
 
 /// The most telling words of an error of OpenSSL.

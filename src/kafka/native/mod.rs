@@ -1,0 +1,111 @@
+//! lagtop's own client. It batches requests by coordinator and leader, and pipelines them.
+//!
+//! From the socket up: `pipeline` shares one connection, `endpoint` keeps it open, `pool` picks the broker, and
+//! `coordinators` routes groups. The other files each hold one kind of request.
+
+mod batch;
+mod configs;
+mod coordinators;
+mod describe;
+mod description;
+mod endpoint;
+mod group_offsets;
+mod log_offsets;
+mod metadata;
+mod pipeline;
+mod pool;
+mod timing;
+
+use std::collections::HashMap;
+use std::sync::Arc;
+
+pub(super) use timing::BASE_TIMEOUT;
+
+use super::{
+    Batch, ClientErrors, ClusterClient, ClusterMetadata, CommittedOffset, ConnectError, DescribedGroup, GroupList,
+    Limits, OffsetSpec, Offsets, Properties, Resource, ResourceConfigs, ShareOffset, Single, Timed, TimedRecord, lock,
+};
+use crate::model::{GroupKind, Name};
+use coordinators::Coordinators;
+use describe::Descriptions;
+use pool::Pool;
+
+pub(super) struct NativeClient {
+    pool: Pool,
+    coordinators: Coordinators,
+    descriptions: Descriptions,
+}
+
+impl NativeClient {
+    pub(super) fn new(properties: Properties<'_>) -> Result<Self, ConnectError> {
+        let pool = Pool::new(endpoint::Context::new(properties)?);
+        Ok(Self { pool, coordinators: Coordinators::default(), descriptions: Descriptions::default() })
+    }
+}
+
+impl ClusterClient for NativeClient {
+    fn metadata<'a>(&'a self, topics: Option<&'a [Name]>) -> Single<'a, ClusterMetadata> {
+        Box::pin(self.pool.metadata(topics))
+    }
+
+    fn list_groups(&self) -> Single<'_, GroupList> {
+        Box::pin(async {
+            let list = self.coordinators.list_groups(&self.pool).await?;
+            self.descriptions.retain(|group| self.coordinators.knows(group));
+            Ok(list)
+        })
+    }
+
+    fn coordinators<'a>(&'a self, groups: &'a [Name]) -> Batch<'a, Option<i32>> {
+        Box::pin(async {
+            self.coordinators.find(&self.pool, groups).await.into_iter().map(|id| id.map(Some)).collect()
+        })
+    }
+
+    fn describe_groups<'a>(&'a self, groups: &'a [(Name, GroupKind)]) -> Batch<'a, Arc<DescribedGroup>> {
+        let names: Vec<Name> = groups.iter().map(|(group, _)| group.clone()).collect();
+        let hints: HashMap<_, _> = groups.iter().map(|(group, kind)| (group, kind)).collect();
+        Box::pin(async move {
+            let describe = |connection, broker, groups| self.descriptions.describe(connection, broker, groups, &hints);
+            self.coordinators.route(&self.pool, &names, describe).await
+        })
+    }
+
+    fn committed_offsets<'a>(&'a self, groups: &'a [Name]) -> Batch<'a, Offsets<CommittedOffset>> {
+        let fetch = |connection, _, groups| group_offsets::committed(connection, groups);
+        Box::pin(self.coordinators.route(&self.pool, groups, fetch))
+    }
+
+    fn share_offsets<'a>(&'a self, groups: &'a [Name]) -> Batch<'a, Offsets<ShareOffset>> {
+        let fetch = |connection, _, groups| group_offsets::of_share_groups(connection, groups);
+        Box::pin(self.coordinators.route(&self.pool, groups, fetch))
+    }
+
+    fn list_offsets<'a>(&'a self, leader: i32, partitions: &'a [(Name, i32)], spec: OffsetSpec) -> Batch<'a, i64> {
+        Box::pin(log_offsets::list(&self.pool, leader, partitions, spec))
+    }
+
+    fn local_log_starts<'a>(&'a self, leader: i32, partitions: &'a [(Name, i32)]) -> Batch<'a, i64> {
+        Box::pin(log_offsets::local_starts(&self.pool, leader, partitions))
+    }
+
+    fn find_records<'a>(&'a self, leader: i32, wanted: &'a [((Name, i32), Timed)]) -> Batch<'a, Option<TimedRecord>> {
+        Box::pin(log_offsets::find(&self.pool, leader, wanted))
+    }
+
+    fn describe_configs<'a>(&'a self, wanted: &'a [(Resource, &'a [&'a str])]) -> Single<'a, ResourceConfigs> {
+        Box::pin(configs::describe(&self.pool, wanted))
+    }
+
+    fn cluster_id(&self) -> Option<Name> {
+        lock(&self.pool.context.directory).cluster_id.clone()
+    }
+
+    fn errors(&self) -> &ClientErrors {
+        &self.pool.context.errors
+    }
+
+    fn limits(&self) -> Limits {
+        self.pool.limits()
+    }
+}
