@@ -247,6 +247,7 @@ impl Fold<'_> {
             history.looked_away(away, now);
         }
         let committed = self.committed(partition);
+        let stalled_for = history.stalled_for(now);
         let last = committed.and_then(|committed| history.record_commit(committed));
         if committed.is_none() {
             history.uncommitted(self.seen.unwrap_or(now));
@@ -294,7 +295,7 @@ impl Fold<'_> {
         let leapt = std::mem::replace(&mut history.expired, expired) && offset != before;
         Reading {
             offset: offset.filter(|_| partition.lag.records().is_some()),
-            advanced: committed.filter(|_| offset > before).and_then(|new| self.commit_time(new)),
+            advanced: committed.filter(|_| offset > before).and_then(|new| self.commit_time(new, stalled_for)),
             discontinuous: self.away.is_some() || before.is_none() || offset < before || leapt,
             backfilled: self.news.around.past.is_some(),
             view: partition,
@@ -304,15 +305,17 @@ impl Fold<'_> {
     }
 
     /// When a commit was made that this poll is the first to see; `None` if it may be of any age.
-    fn commit_time(&self, commit: Committed) -> Option<CommitTime> {
+    fn commit_time(&self, commit: Committed, stalled_for: Duration) -> Option<CommitTime> {
         let commits = commit.since.map_or(1, |since| since.count);
         let before = self.seen_before.filter(|_| self.away.is_none());
+        // The poll that saw the last commit may have seen no lag.
+        let waited = stalled_for + 2 * commit.seen.since(before.unwrap_or(commit.seen));
         let plausible = before.unwrap_or(commit.seen).minus(MAX_COMMIT_DELAY)..=commit.seen.plus(MAX_CLOCK_LEAD);
         let recorded =
             commit.recorded.zip(self.news.around.started).map(|(wall, zero)| At(wall.0.saturating_sub(zero.0)));
         match recorded.filter(|at| plausible.contains(at)) {
-            Some(at) => Some(CommitTime { at, error: Duration::ZERO, commits }),
-            None => Some(CommitTime { at: commit.seen, error: commit.seen.since(before?), commits }),
+            Some(at) => Some(CommitTime { at, error: Duration::ZERO, commits, waited }),
+            None => Some(CommitTime { at: commit.seen, error: commit.seen.since(before?), commits, waited }),
         }
     }
 

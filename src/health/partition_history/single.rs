@@ -47,7 +47,8 @@ impl PartitionHistory {
         if last.is_none_or(|last| last.offset < commit.offset) {
             let at = commit.recorded.map_or(commit.seen, |wall| At(wall.0));
             let commits = commit.since.map_or(1, |since| since.count);
-            single.pending = Some((CommitTime { at, error: Duration::ZERO, commits }, commit.offset));
+            single.pending =
+                Some((CommitTime { at, error: Duration::ZERO, commits, waited: Duration::MAX }, commit.offset));
         }
     }
 

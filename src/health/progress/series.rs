@@ -37,6 +37,8 @@ pub(crate) struct CommitTime {
     pub error: Duration,
     /// The number of commits since the last one that was seen, this one included.
     pub commits: u32,
+    /// How long records had waited for it, at most.
+    pub waited: Duration,
 }
 
 /// A consumer at one of its commits.
@@ -50,6 +52,8 @@ pub(super) struct Sample {
     pub commits: u32,
     pub consumed: f64,
     pub written: f64,
+    /// The seconds since then in which there was something to commit.
+    active: f64,
     /// The commit left more lag than a consumer that keeps up would.
     pub behind: bool,
     /// The partitions that advanced had a backlog.
@@ -174,6 +178,7 @@ impl Series {
             commits,
             consumed: base.consumed + consumed,
             written: base.written + written,
+            active: last.active + at.since(last.at).min(time.waited).as_secs_f64(),
             behind,
             busy,
             saturated: busy && behind && (base.behind || lag_before > normal_lag),
@@ -181,12 +186,13 @@ impl Series {
         }
     }
 
-    /// The median time from commit to commit.
+    /// The median time from commit to commit. Time without lag does not count, or a quiet topic would hide a hang.
     pub(super) fn cycle(&self) -> Option<Duration> {
         let mut cycles = [Duration::ZERO; CYCLE_SAMPLES];
         let mut count = 0;
         for (cycle, pair) in cycles.iter_mut().zip(self.samples().windows(2).rev()) {
-            *cycle = pair[1].at.since(pair[0].at) / pair[1].commits.wrapping_sub(pair[0].commits).max(1);
+            *cycle = Duration::from_secs_f64(pair[1].active - pair[0].active)
+                / pair[1].commits.wrapping_sub(pair[0].commits).max(1);
             count += 1;
         }
         cycles[..count].sort_unstable();
@@ -203,7 +209,8 @@ mod tests {
         for (lag, most) in [(0, MAX_SAMPLES_CAUGHT_UP), (10_000, MAX_SAMPLES)] {
             let mut series = Series::default();
             for second in 0..2000 {
-                let time = CommitTime { at: At(1000 * second), error: Duration::ZERO, commits: 1 };
+                let time =
+                    CommitTime { at: At(1000 * second), error: Duration::ZERO, commits: 1, waited: Duration::MAX };
                 series.push(time, &[Offsets { commit: 10 * second, end: 10 * second + lag }; 3], None);
             }
             assert_eq!((series.samples.len(), series.offsets.len()), (most, 3 * most));

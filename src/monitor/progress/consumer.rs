@@ -92,7 +92,10 @@ impl Consumer {
                 && (reading.view.partition, &reading.view.topic) == (covered.partition, &covered.topic)
         };
         let continues = readings.len() == self.covered.len() && readings.iter().zip(&self.covered).all(continues);
-        let time = readings.iter().filter_map(|reading| reading.advanced).max_by_key(|time| time.at);
+        let time = readings
+            .iter()
+            .filter_map(|reading| reading.advanced)
+            .reduce(|a, b| CommitTime { waited: a.waited.max(b.waited), ..if a.at > b.at { a } else { b } });
         if continues && time.is_none() {
             return false;
         }

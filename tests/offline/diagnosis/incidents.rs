@@ -89,7 +89,7 @@ fn capacity_is_what_a_member_reads() {
     throughout("turn-batch", "00:32:30", END, |group| right(group) && drain(group) == Drain::Never);
     at("turn-batch", "00:36:30", |group| advises(group, "more_members"));
     at("need-classic-off/need-classic", "00:29:11", |group| right(group) && drain(group) == Drain::Never);
-    at("need-848-first/need-848", "00:42:55", right);
+    at("need-848-first/need-848", "00:42:55", |group| right(group) && !advises(group, "skewed_lag"));
     // The broker was away twice.
     throughout("hot", "00:27:00", END, right);
 }
@@ -111,6 +111,35 @@ fn only_a_partition_that_is_stuck_is_stalled() {
     throughout("pill-exit", "00:27:10", "00:34:00", blames_offset_150);
     throughout("pill-retry", "00:33:50", "00:53:00", blames_offset_150);
     at("pill-retry", END, |group| blames_offset_150(group) && advises(group, "stuck_record"));
+}
+
+#[test]
+fn the_root_cause_is_the_first_remedy() {
+    let first = |group: &GroupView, remedy: &str| remedies(group).first() == Some(&remedy);
+    at("pill-exit", "00:29:08", |group| first(group, "stuck_record"));
+    at("pill-retry", "00:59:50", |group| is(group, Verdict::Stalled) && remedies(group) == ["stuck_record"]);
+    // c1 reads 4 records a second and the others 20. Without it, the lag drained in 146 s.
+    at("slow-drop", "00:42:20", |group| first(group, "slow_member"));
+    at("hot", "00:27:07", |group| first(group, "hot_partition") && !advises(group, "skewed_lag"));
+    // The advice was followed by then.
+    at("poll-auto", "00:37:00", |group| !advises(group, "slow_poll"));
+    // Its members are evicted before their first automatic commit.
+    at("poll-nocommit", "00:46:25", |group| advises(group, "slow_poll") && !advises(group, "commits_nothing"));
+    // Eight members on 5 + 2 partitions: range leaves out two of the three that are idle.
+    at("idle-members/c-rd-range", END, |group| advises(group, "small_topics"));
+}
+
+#[test]
+fn settings_work_with_the_groups_client() {
+    let says = |group: &GroupView, words: &str| format!("{:?}", group.advice()).contains(words);
+    // Batches take 15 s. The storm went on at 20 s and ended at 40 s.
+    at("poll-848", "00:29:08", |group| {
+        let advice = group.advice().iter().find(|advice| advice.remedy == "slow_poll");
+        advice.and_then(|advice| advice.found.settings[0].value.as_ref()?.parse::<u64>().ok()) >= Some(30_000)
+    });
+    at("leave-and-crash/c-rd-range", END, |it| says(it, "cooperative-sticky") && !says(it, "org.apache.kafka"));
+    at("leave-and-crash/c-kafkago-rr", END, |group| !says(group, "CooperativeSticky"));
+    at("slow-rd-watched/slow-rd", END, |group| says(group, "max.poll.interval.ms"));
 }
 
 #[test]

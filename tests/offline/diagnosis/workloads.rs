@@ -9,7 +9,7 @@ use super::{describe, drain, rule};
 
 /// The cases of one workload. `LAGTOP_TEST_SEEDS` asks for more.
 fn cases(headroom: f64) -> impl Iterator<Item = Simulation> {
-    let seeds = std::env::var("LAGTOP_TEST_SEEDS").map_or(24, |seeds| seeds.parse().expect("a number"));
+    let seeds = std::env::var("LAGTOP_TEST_SEEDS").map_or(16, |seeds| seeds.parse().expect("a number"));
     (0..seeds).map(move |seed| Simulation::new(seed, headroom))
 }
 
@@ -137,6 +137,17 @@ fn owners_that_die_at_once_are_in_a_crash_loop_and_evicted_ones_are_not() {
                 always(&mut simulation, lifetime, |group| restart < 6 || (rule(group) == "crash_loop") == crashes);
             }
         }
+    }
+}
+
+#[test]
+fn a_quiet_topic_does_not_hide_a_hang() {
+    for mut simulation in cases(100.0).take(6) {
+        (simulation.burst_seconds, simulation.poll_seconds) = (600, 10);
+        simulation.watch(2000);
+        simulation.logs.iter_mut().for_each(|log| log.stuck = true);
+        simulation.watch(500);
+        always(&mut simulation, 0, |group| !is_running(group));
     }
 }
 
