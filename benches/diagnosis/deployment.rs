@@ -20,8 +20,18 @@ use crate::workloads::{Truth, Workload};
 pub(crate) struct Treatment {
     pub at_ms: i64,
     pub action: String,
-    /// The drain time that the what-if predicted for it.
-    pub predicted_s: Option<f64>,
+    /// The what-if that describes it: an assignor, and how many more members.
+    pub what_if: Option<(String, i32)>,
+}
+
+impl Treatment {
+    /// The drain time in seconds that lagtop predicts for it.
+    pub(crate) fn prediction(&self, group: &GroupView) -> Option<f64> {
+        let (assignor, members) = self.what_if.as_ref()?;
+        let question = Question { members: *members, ..Question::of(assignor.parse().ok()?) };
+        let Drain::In(time) = what_if(group, &question).ok()?.plan()?.drains.group.drain else { return None };
+        Some(time.as_secs_f64())
+    }
 }
 
 /// What happened to a workload, as its applications and its operator know it.
@@ -83,9 +93,8 @@ impl<'a> Deployment<'a> {
         let Some((action, question)) = group.advice().first().and_then(|advice| self.follow(advice, group)) else {
             return;
         };
-        let drain = question.and_then(|question| Some(what_if(group, &question).ok()?.plan()?.drains.group.drain));
-        let predicted_s = if let Some(Drain::In(time)) = drain { Some(time.as_secs_f64()) } else { None };
-        self.outcome.treatment = Some(Treatment { at_ms, action, predicted_s });
+        let what_if = question.map(|question| (question.assignor.to_string(), question.members));
+        self.outcome.treatment = Some(Treatment { at_ms, action, what_if });
     }
 
     /// Returns what was done, and the what-if question that describes it.

@@ -18,6 +18,8 @@ pub(crate) struct Sample {
     pub severity: Severity,
     pub remedies: Vec<&'static str>,
     pub drain: Drain,
+    /// Shortly before a treatment: the drain time that the what-if predicts for it, in seconds.
+    pub predicted_s: Option<f64>,
     pub rise: Option<&'static str>,
     pub lag: Option<u128>,
     pub idle: usize,
@@ -39,17 +41,21 @@ pub(crate) fn play(recording: &Path, mut after_poll: impl FnMut(View)) {
 }
 
 /// The samples of each group, oldest first.
-pub(crate) fn samples(recording: &Path, started_ms: i64) -> BTreeMap<String, Vec<Sample>> {
+pub(crate) fn samples(recording: &Path, run: &crate::Run) -> BTreeMap<String, Vec<Sample>> {
     let mut samples: BTreeMap<String, Vec<Sample>> = BTreeMap::new();
     play(recording, |view| {
-        let second = (view.wall(view.now).expect("a clock").0 - started_ms) / 1000;
+        let now_ms = view.wall(view.now).expect("a clock").0;
+        let second = (now_ms - run.started_ms) / 1000;
         for group in view.groups.iter().filter(|_| second < crate::END_S) {
+            let treatment = run.outcomes.get(group.id.raw()).and_then(|outcome| outcome.treatment.as_ref());
+            let imminent = treatment.filter(|treatment| (0..10_000).contains(&(treatment.at_ms - now_ms)));
             samples.entry(group.id.to_string()).or_default().push(Sample {
                 second,
                 verdict: group.judgement.verdict,
                 severity: group.judgement.severity,
                 remedies: group.advice().iter().map(|advice| advice.remedy).collect(),
                 drain: group.drains.unwrap_or_default().group.drain,
+                predicted_s: imminent.and_then(|treatment| treatment.prediction(group)),
                 rise: group.lag_rise.as_ref().map(lagtop::health::lag_rise::LagRise::cause),
                 lag: group.totals.behind(),
                 idle: group.idle,

@@ -93,6 +93,12 @@ impl Trial<'_> {
         };
         match expected {
             None => {
+                let reads = self.at(END_S).verdict == Verdict::Ok && self.at(END_S).lag.is_some();
+                scores.add(
+                    "healthy groups that are OK at the end",
+                    self,
+                    (!reads).then(|| format!("{} at the end", self.at(END_S).verdict)),
+                );
                 let critical = |sample: &Sample| {
                     (sample.severity == Severity::Critical).then(|| format!("critical {}", sample.verdict))
                 };
@@ -175,7 +181,7 @@ impl Trial<'_> {
         );
         let left = self.at(END_S).remedies.first();
         scores.add("no advice left at the end", self, left.map(|remedy| format!("`{remedy}` at the end")));
-        let times = treatment.predicted_s.map(|predicted| {
+        let times = self.samples.iter().rev().find_map(|sample| sample.predicted_s).map(|predicted| {
             let real = self.drained_s(at).map(|drained| drained - at);
             let shown = real.map_or_else(|| format!("over {}", END_S - at), |real| real.to_string());
             let times = format!("{predicted:.0} s, {shown} s");
@@ -196,7 +202,7 @@ fn is_close(predicted_s: f64, real_s: i64) -> bool {
 }
 
 pub(crate) fn print(folder: &Path, workloads: &[Workload], run: &Run) {
-    let samples = MODES.map(|(mode, _)| replay::samples(&crate::recording(folder, mode), run.started_ms));
+    let samples = MODES.map(|(mode, _)| replay::samples(&crate::recording(folder, mode), run));
     let mut scores = Scores::default();
     println!(
         "| fault | log | polling | done | cured | drain time: what-if, real |\n| --- | --- | --- | --- | --- | --- |"

@@ -168,6 +168,7 @@ impl Client {
             (Self::Sarama, Range) => "sarama.NewBalanceStrategyRange()",
             (Self::Sarama, RoundRobin) => "sarama.NewBalanceStrategyRoundRobin()",
             (Self::Sarama, Sticky) => "sarama.NewBalanceStrategySticky()",
+            (Self::Sarama, CooperativeSticky) => "sarama.NewBalanceStrategyCooperativeSticky()",
             (Self::FranzGo, Range) => "kgo.RangeBalancer()",
             (Self::FranzGo, RoundRobin) => "kgo.RoundRobinBalancer()",
             (Self::FranzGo, Sticky) => "kgo.StickyBalancer()",

@@ -191,7 +191,7 @@ impl Pace {
     }
 
     /// The lower bound on the capacity of the owner of these partitions: their write rate, or 0 if it has a backlog.
-    pub(super) fn keeps_up_with(&self, owned: &[TopicPartition]) -> Option<f64> {
+    pub(crate) fn keeps_up_with(&self, owned: &[TopicPartition]) -> Option<f64> {
         if owned.iter().any(|tp| self.backlog(*tp) > 0) {
             return Some(0.0);
         }

@@ -18,6 +18,8 @@ const SMALLEST_RISE: f64 = 20.0;
 const SIGNIFICANT: f64 = 0.25;
 /// In a burst, input is this many times the usual rate.
 const BURST_FACTOR: f64 = 4.0;
+/// A burst is over once the input has been low for this long.
+const BURST_OVER: Duration = Duration::from_secs(5);
 /// How long before and after the start of a rise an event counts as at that time. A crash shows a session timeout later.
 const COINCIDENT: (Duration, Duration) = (Duration::from_secs(15), Duration::from_secs(60));
 
@@ -128,14 +130,10 @@ impl FlowHistory {
         let (start, end) = burst.unwrap_or(rise);
         let (first, last) = (self.samples[start], self.samples[end]);
         let during = first.flow_to(last);
-        let earlier = &self.samples[..start];
-        let baseline = earlier.iter().rfind(|old| first.at.since(old.at) >= BASELINE.1).or(earlier.first());
-        let before = baseline.filter(|old| first.at.since(old.at) >= BASELINE.0).map(|old| old.flow_to(first));
+        let before = self.baseline(start);
         let least = SIGNIFICANT * (during.input - during.output);
-        let changed = before.map(|before| {
-            // Output beyond the input only drained an earlier backlog.
-            (during.input - before.input >= least, before.output.min(before.input) - during.output >= least)
-        });
+        let changed =
+            before.map(|before| (during.input - before.input >= least, before.output - during.output >= least));
         let cause = match changed {
             _ if -during.output >= least => RiseCause::Rewind,
             _ if burst.is_some() => RiseCause::Burst,
@@ -150,6 +148,18 @@ impl FlowHistory {
         let event = event.filter(|_| cause != RiseCause::Deficit);
         let (lasted, records) = (last.at.since(first.at), (last.lag - first.lag) as u64);
         Some(LagRise { cause, began, lasted, records, before, during, event })
+    }
+
+    /// The usual rates before the sample with this index.
+    fn baseline(&self, start: usize) -> Option<Flow> {
+        let (earlier, first) = (&self.samples[..start], self.samples[start]);
+        let oldest = *earlier.iter().rfind(|old| first.at.since(old.at) >= BASELINE.1).or(earlier.first())?;
+        let span = Some(first.at.since(oldest.at)).filter(|span| *span >= BASELINE.0)?;
+        // A change of the input can precede the start of the rise by a commit cycle.
+        let unchanged = earlier.iter().rfind(|old| old.at > oldest.at && first.at.since(old.at) >= span / 4);
+        let input = oldest.flow_to(unchanged.copied().unwrap_or(first)).input;
+        // Output beyond the input only drained an earlier backlog.
+        Some(Flow { input, output: oldest.flow_to(first).output.min(input) })
     }
 
     /// The indexes where the lag left its floor for the last time, and where it stopped rising.
@@ -182,7 +192,12 @@ impl FlowHistory {
         let is_calm = |index: &usize| input(*index) * BURST_FACTOR < input(steepest);
         let from = (0..steepest).rfind(is_calm).map_or(0, |calm| calm + 1);
         let to = (steepest..samples.len() - 1).find(is_calm)?;
-        (samples[to].lag - samples[from].lag >= 0.5 * (samples[end].lag - samples[start].lag)).then_some((from, to))
+        // One calm poll does not end a burst: producers write in batches.
+        let newest = *samples.last()?;
+        let is_over = newest.at.since(samples[to].at) >= BURST_OVER
+            && 2.0 * samples[to].flow_to(newest).input < samples[from].flow_to(samples[to]).input;
+        (is_over && samples[to].lag - samples[from].lag >= 0.5 * (samples[end].lag - samples[start].lag))
+            .then_some((from, to))
     }
 }
 
@@ -293,6 +308,8 @@ mod tests {
     #[test]
     fn no_change_is_claimed_that_was_not_seen() {
         let cause = |history: FlowHistory| history.explain(Wall(0), &Summary::default()).map(|rise| rise.cause);
+        let hiccup = |second| if second < 600 || (1000..1004).contains(&second) { 5 } else { 90 };
+        assert_eq!(cause(watch(|second| (hiccup(second), 50))), Some(RiseCause::InputUp));
         assert_eq!(cause(watch(|_| (30, 20))), Some(RiseCause::Deficit));
         assert_eq!(cause(watch(|second| (if second == 0 { 90_000 } else { 10 }, 20))), None, "it only fell");
     }

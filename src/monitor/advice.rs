@@ -14,7 +14,7 @@ use crate::health::advice::{
     Advice, Context, Limit, Member, Needed, Partition, Plan, Planner, Retention, Situation, advise_in,
 };
 use crate::health::rebalances::{MemberIdentity, member_label};
-use crate::health::{Drain, Severity};
+use crate::health::{Direction, Drain, NoDrain, Severity};
 use crate::model::{MemberLog, Name, Topic, Wall};
 
 /// How long after a switch to another cluster no advice is given. Offsets that came from the old cluster, and consumers
@@ -60,7 +60,8 @@ impl LazyAdvice {
         view: &View,
         preferences: &Preferences,
     ) -> Self {
-        if group.judgement.severity == Severity::Ok && group.rebalances.frequency.per_hour == 0 {
+        if group.is_dormant() || (group.judgement.severity == Severity::Ok && group.rebalances.frequency.per_hour == 0)
+        {
             return Self::default();
         }
         let read = group.partitions.chunk_by(|a, b| a.topic == b.topic).filter_map(|same| same.first());
@@ -89,7 +90,8 @@ fn bootstrap(view: &View) -> Option<Name> {
 impl GroupView {
     /// The client library of its members or, while it has none, of the last ones.
     pub(crate) fn client(&self) -> Client {
-        let last = self.rebalances.list.first().filter(|_| self.members.is_empty());
+        let last =
+            self.rebalances.list.iter().find(|rebalance| rebalance.gone.count > 0).filter(|_| self.members.is_empty());
         let former = last.into_iter().flat_map(|last| &last.gone.list).map(|gone| &gone.who.client_id);
         let current = self.members.iter().take(self.members_now()).map(|member| &member.client_id);
         Client::of_group(current.chain(former), self.assignor.as_ref())
@@ -140,7 +142,8 @@ fn make(group: &GroupView, basis: &AdviceBasis) -> Vec<Advice> {
         moves: option.moves,
         largest: (metrics.largest_lag, option.largest_lag),
         drain: option.drain.drain,
-        gains: true,
+        // Without capacities, a skew cannot be told from a slow member.
+        gains: matches!(option.drain.drain, Drain::In(_)),
     });
     let plan_is_approximate = best.is_some_and(|(_, option)| option.approximate);
     let situation = Situation {
@@ -152,12 +155,20 @@ fn make(group: &GroupView, basis: &AdviceBasis) -> Vec<Advice> {
         now: basis.now,
         members: members.collect(),
         partitions: group.partitions.iter().map(|partition| self::partition(partition, &basis.retention)).collect(),
-        drain: group.drains.unwrap_or_default().group.drain,
+        drain: drain(group),
         drain_within: basis.drain_within,
         plan,
         planner: group,
     };
     advise_in(&situation, &Context { plan_is_approximate, ..context(group, basis) })
+}
+
+/// The current drain time. A group whose capacity about equals its input has none that could be shown, and still needs
+/// advice.
+fn drain(group: &GroupView) -> Drain {
+    let shown = group.drains.unwrap_or_default().group.drain;
+    let stagnates = shown == Drain::None(NoDrain::Uncertain) && group.direction == Direction::Flat;
+    group.basis.as_ref().filter(|_| stagnates).map_or(shown, |basis| basis.now().drains.group.drain)
 }
 
 fn context(group: &GroupView, basis: &AdviceBasis) -> Context {

@@ -15,6 +15,8 @@ pub(super) const RETURN_WINDOW: Duration = Duration::from_secs(300);
 /// A member that leaves sooner after it joined did not wait for any timeout.
 const SHORTEST_TIMEOUT: Duration = Duration::from_secs(6);
 
+/// See [`Absence::is_crash_loop`].
+const SHORTEST_RUN: Duration = Duration::from_secs(30);
 /// The default of `auto.commit.interval.ms`.
 const AUTO_COMMIT: Duration = Duration::from_secs(5);
 
@@ -30,6 +32,8 @@ pub(super) struct Absence<'a> {
     pub same_process: bool,
     /// It probably took too long between two polls.
     pub slow_poll: bool,
+    /// A slow poll fits, even if this one absence does not prove it.
+    pub suspect: bool,
 }
 
 /// The absences of the last hour, oldest first.
@@ -39,6 +43,7 @@ pub(super) fn of<'a>(situation: &Situation<'a>, client: Client) -> Vec<Absence<'
     let needed = |absence: &Absence<'_>| absence.repeats_needed(client, stands_still, situation.members.len());
     let suspects = absences.iter().filter_map(needed).count();
     for absence in &mut absences {
+        absence.suspect = needed(absence).is_some();
         absence.slow_poll = needed(absence).is_some_and(|needed| suspects >= needed);
     }
     absences
@@ -55,8 +60,15 @@ fn pair_up<'a>(situation: &Situation<'a>) -> Vec<Absence<'a>> {
         for gone in &rebalance.gone.list {
             away.entry((&gone.who.client_id, &gone.who.host)).or_default().push(departures.len());
             let tenure = joined.remove(&gone.who.id).map(|joined| left.since(joined));
-            let absence =
-                Absence { gone, left, back_after: Duration::ZERO, tenure, same_process: false, slow_poll: false };
+            let absence = Absence {
+                gone,
+                left,
+                back_after: Duration::ZERO,
+                tenure,
+                same_process: false,
+                slow_poll: false,
+                suspect: false,
+            };
             departures.push((absence, gone.why.back_after));
         }
         for who in rebalance.joined.list.iter().filter(|who| !who.client_id.is_empty()) {
@@ -116,6 +128,11 @@ impl Absence<'_> {
                 }
             }
         }
+    }
+
+    /// Whether the member failed soon after it joined. Nobody restarts a member that quickly on purpose.
+    pub(super) fn is_crash_loop(&self) -> bool {
+        self.tenure.is_some_and(|tenure| tenure < SHORTEST_RUN)
     }
 
     /// The longest that its last batch can have taken: a member joins again with its next poll.

@@ -27,6 +27,7 @@ fn switching(case: &Case<'_>, found: Found, to: Assignor) -> Found {
         (Client::Librdkafka, Assignor::CooperativeSticky) => {
             found.adding("Stop all members first: librdkafka cannot mix it with other assignors.")
         }
+        (Client::Sarama, Assignor::CooperativeSticky) => found.adding("Older versions of sarama lack it."),
         (Client::Unknown, Assignor::CooperativeSticky) => found.adding("Not every client has it."),
         _ => found,
     }
@@ -58,8 +59,12 @@ pub(super) fn eager_protocol(case: &Case<'_>) -> Option<Found> {
     let eager = [Assignor::Range, Assignor::RoundRobin, Assignor::Sticky];
     case.assignor().filter(|own| *case.kind == GroupKind::Classic && eager.contains(own))?;
     case.context.client.setting(Assignor::CooperativeSticky)?;
-    // Rebalances up to the last slow poll had another cure.
-    let cured = case.absences.iter().rfind(|absence| absence.slow_poll).map(|last| last.left.plus(last.back_after));
+    // Rebalances up to the last slow poll or crash loop had another cure.
+    let cured = case
+        .absences
+        .iter()
+        .rfind(|absence| absence.slow_poll || absence.is_crash_loop())
+        .map(|last| last.left.plus(last.back_after));
     let began = case.rebalances.list.iter().map(|rebalance| rebalance.began);
     let explained = began.filter(|began| case.now.since(*began) < HOUR && Some(*began) <= cured).count();
     let (rebalances, members) = (case.rebalances.frequency.per_hour, case.members.len());
@@ -90,7 +95,10 @@ pub(super) fn small_topics(case: &Case<'_>) -> Option<Found> {
     let idle = Some(case.members.iter().filter(left_out).count()).filter(|idle| *idle > 0)?;
     let better = match own {
         _ if client == Client::KafkaGo => None,
-        Assignor::Range if client != Client::Unknown && client.setting(Assignor::CooperativeSticky).is_some() => {
+        Assignor::Range
+            if !matches!(client, Client::Unknown | Client::Sarama)
+                && client.setting(Assignor::CooperativeSticky).is_some() =>
+        {
             Some(Assignor::CooperativeSticky)
         }
         Assignor::Range => Some(Assignor::RoundRobin),

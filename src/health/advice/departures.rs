@@ -80,7 +80,8 @@ fn distinct(absences: &[&Absence<'_>]) -> usize {
 
 /// The absences for this reason that a session timeout could bridge, each with how long the member was silent.
 fn bridgeable<'a>(case: &Case<'a>, cause: DepartureCause) -> Vec<(&'a DepartedMember, Duration)> {
-    let absences = case.absences.iter().filter(|absence| absence.gone.why.verdict == cause && !absence.slow_poll);
+    let explained = |absence: &Absence<'_>| absence.slow_poll || (absence.suspect && cause == DepartureCause::Crashed);
+    let absences = case.absences.iter().filter(|absence| absence.gone.why.verdict == cause && !explained(absence));
     let silent = absences.map(|absence| {
         let unnoticed = absence.gone.why.session_timeout.filter(|_| cause == DepartureCause::Crashed);
         (absence.gone, unnoticed.unwrap_or_default() + absence.back_after)
@@ -154,7 +155,12 @@ fn longer_session(case: &Case<'_>, found: Found, gone: &DepartedMember, value: D
 /// Members that were shut down cleanly and came back. Static members do that without a rebalance.
 pub(super) fn restarts(case: &Case<'_>) -> Option<Found> {
     let instance_id = case.context.client.dialect().instance_id.filter(|_| case.kind.is_consumer())?;
-    if case.context.identities.iter().any(|member| member.instance_id.is_some()) {
+    let is_static = case.context.identities.iter().any(|member| member.instance_id.is_some());
+    // One stop of the whole group is no habit, and an instance id would only hide a crash loop.
+    let (first, last) = case.absences.first().zip(case.absences.last())?;
+    let emptied = case.rebalances.list.iter().any(|rebalance| rebalance.emptied && rebalance.ended >= first.left);
+    let stopped_once = emptied && last.left <= first.left.plus(first.back_after);
+    if is_static || stopped_once || case.absences.iter().any(Absence::is_crash_loop) {
         return None;
     }
     let mut restarted = bridgeable(case, DepartureCause::Left);

@@ -2,20 +2,31 @@
 //!
 //! Advice that moves an offset says what is read again or never read.
 
+use std::time::Duration;
+
 use super::{CAPACITY, CHURN, Case, Found, Partition, Setting};
 use crate::health::PartitionLag;
 use crate::model::figures::{and_more, count};
 
+/// How long a new group may take for its first commit.
+const FIRST_COMMIT: Duration = Duration::from_secs(180);
+
 /// A consumer that is alive and does not get past an offset, or successive owners that stop there.
 pub(super) fn stuck_record(case: &Case<'_>) -> Option<Found> {
     let crashes = case.finding("crash_loop");
-    let (_, partition) = crashes.or_else(|| case.finding("repeats")).or_else(|| case.finding("stuck"))?;
+    let (finding, partition) = crashes.or_else(|| case.finding("repeats")).or_else(|| case.finding("stuck"))?;
     let (name, offset, label) = (partition.name(), partition.commit?, case.label(partition.owner));
     let who = if crashes.is_some() { "every owner stops at".to_owned() } else { format!("{label} does not get past") };
     let found = Found::new(format!("Check the consumer's log: {who} offset {offset} of {name}."));
     let found = found.naming([&partition.topic, &label]).figure("topic", &partition.topic);
     let found =
         found.figure("partition", partition.number).figure("offset", offset).silencing(CAPACITY).silencing(CHURN);
+    let found = found.figure("partitions", finding.count);
+    if finding.count > 1 {
+        return Some(
+            found.adding(&format!("{} partitions stand still, so the cause may not be a record.", finding.count)),
+        );
+    }
     // A consumer commits whole batches, so the record that fails may be a later one.
     let next = offset.saturating_add(1).to_string();
     let found = found.adding(&format!("Only if the log blames that record, a reset to {next} would skip it."));
@@ -49,11 +60,16 @@ fn held(partition: &Partition<'_>) -> Option<u128> {
     u128::try_from(partition.end?.checked_sub(partition.start?)?).ok()
 }
 
+/// Whether the group is known for so short a time that its first commit may still come.
+fn is_new(case: &Case<'_>) -> bool {
+    case.rebalances.since.is_some_and(|since| case.now.since(since) < FIRST_COMMIT)
+}
+
 /// Members that read, as it seems, and commit nothing.
 pub(super) fn commits_nothing(case: &Case<'_>) -> Option<Found> {
     let (finding, _) = case.finding("commits_nothing")?;
     let written: f64 = case.partitions.iter().filter_map(|partition| partition.written).sum();
-    if case.members.is_empty() || written <= 0.0 {
+    if case.members.is_empty() || is_new(case) || written <= 0.0 {
         return None;
     }
     let auto_commit = case.context.client.dialect().auto_commit;
@@ -70,7 +86,7 @@ pub(super) fn first_commit(case: &Case<'_>) -> Option<Found> {
         held && partition.owner.is_some()
     };
     let waiting: Vec<&Partition<'_>> = case.partitions.iter().filter(waits).collect();
-    let first = waiting.first().filter(|_| waiting.len() < case.partitions.len())?;
+    let first = waiting.first().filter(|_| waiting.len() < case.partitions.len() && !is_new(case))?;
     let records: u128 = waiting.iter().filter_map(|partition| held(partition)).sum();
     let reset = case.context.client.dialect().offset_reset;
     let text = format!(

@@ -27,7 +27,7 @@ impl Basis {
     }
 
     /// The same group with only the capacity that advice plans with.
-    pub(super) fn with_headroom(&self) -> Self {
+    fn with_headroom(&self) -> Self {
         let mut cautious = self.clone();
         cautious.pace.capacity.values_mut().for_each(|capacity| *capacity *= USABLE_CAPACITY);
         cautious

@@ -7,7 +7,7 @@ use std::time::Duration;
 use super::{Basis, Question};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
-use crate::health::advice::SlowMember;
+use crate::health::advice::{SlowMember, USABLE_CAPACITY};
 use crate::health::{Drain, MemberForecast};
 use crate::model::Name;
 
@@ -80,16 +80,32 @@ impl Basis {
         Some(PlanOption { change, drain, largest_lag, moves: plan.moves, approximate: plan.approximate })
     }
 
+    /// Whether some member would be left without headroom, even one that gets no backlog.
+    fn overloads(&self, question: &Question) -> bool {
+        let (Ok(answer), Some(typical)) = (self.answer(question), self.pace.typical()) else { return false };
+        let mut inputs = vec![0.0; answer.plan.members.len()];
+        for (topic, rates) in self.pace.written.iter().enumerate() {
+            for (partition, rate) in (0..).zip(rates) {
+                if let Some(owner) = answer.owner(topic, partition) {
+                    inputs[owner] += rate.unwrap_or(0.0);
+                }
+            }
+        }
+        self.input.members.iter().zip(inputs).any(|(member, input)| {
+            let capacity = self.pace.capacity.get(&member.id).copied().unwrap_or(typical);
+            input > (USABLE_CAPACITY * capacity).max(self.pace.keeps_up_with(&member.owned).unwrap_or(0.0))
+        })
+    }
+
     fn assignor_options(&self, client: Client) -> Vec<PlanOption> {
         // An application with an assignor of its own probably depends on it.
         let Some((own, protocol)) = self.own_assignor().zip(self.protocol) else { return Vec::new() };
-        let cautious = self.with_headroom();
         let usable = CANDIDATES.into_iter().filter(|assignor| {
             *assignor != own
                 && assignor.protocols().contains(&protocol)
                 && client.setting(*assignor).is_some()
                 && !client.differs(*assignor)
-                && cautious.drain(&Question::of(*assignor)) != Ok(Drain::Never)
+                && !self.overloads(&Question::of(*assignor))
         });
         usable.filter_map(|assignor| self.option(Change::Assignor(assignor), &Question::of(assignor))).collect()
     }
@@ -114,7 +130,7 @@ impl Basis {
             approximate: false,
         };
         let question = Question { without: vec![id.clone()], ..Question::of(self.own_assignor().unwrap_or_default()) };
-        let has_room = healthy.with_headroom().drain(&question) != Ok(Drain::Never);
+        let has_room = !healthy.overloads(&question);
         let without = healthy.option(Change::Without(id.clone()), &question).filter(|_| has_room);
         std::iter::once(replace).chain(without).collect()
     }

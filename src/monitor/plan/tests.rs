@@ -285,3 +285,13 @@ fn a_what_if_is_approximate_if_the_current_assignment_is_not_reproduced() {
     basis.assignor = Some("roundrobin".into());
     assert!(approximate(&basis, Assignor::Range) && !approximate(&basis, Assignor::LagBalanced));
 }
+
+#[test]
+fn no_assignor_is_offered_that_would_overload_a_member_without_a_backlog() {
+    let mut basis = basis(Protocol::Classic);
+    basis.pace.backlog = vec![vec![600, 300, 0, 0, 0, 0]];
+    assert!(changes(&basis, Client::Librdkafka).contains(&Change::Assignor(Assignor::RoundRobin)));
+    // Roundrobin puts these two together.
+    (basis.pace.written[0][2], basis.pace.written[0][5]) = (Some(8.0), Some(8.0));
+    assert!(!changes(&basis, Client::Librdkafka).contains(&Change::Assignor(Assignor::RoundRobin)));
+}

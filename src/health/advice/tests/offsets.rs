@@ -17,6 +17,8 @@ fn a_record_that_nobody_gets_past_is_named() {
     scene.rebalances.frequency.per_hour = 20;
     scene.plan = Some(Plan { gains: true, ..Plan::default() });
     assert_eq!(scene.remedies(), ["stuck_record"], "no assignor gets past it");
+    scene.judgement.reasons[0].count = 2;
+    assert!(!scene.says("stuck_record").unwrap().contains("reset"), "no single record is proven");
     scene.judgement.reasons.clear();
     scene.finds(Verdict::Stopped, Severity::Critical, Silence::Silent { silent, patience }, 1);
     assert_eq!(scene.says("stuck_record"), None, "the consumer itself does not run");
@@ -37,6 +39,9 @@ fn members_that_commit_nothing_may_have_switched_it_off() {
     let mut scene = Scene::new();
     scene.finds(Verdict::Unknown, Severity::Unknown, Uncommitted::CommitsNothing, 0);
     assert!(scene.says("commits_nothing").unwrap().starts_with("Check enable.auto.commit"));
+    scene.rebalances.since = Some(Wall(NOW - 30_000));
+    assert_eq!(scene.advice(), [], "its first commit may still come");
+    scene.rebalances.since = None;
     scene.members.clear();
     assert_eq!(scene.says("commits_nothing"), None, "nobody could commit");
 }

@@ -77,6 +77,8 @@ final class Worker extends Thread {
 
     /** Runs one consumer until it is stopped, exits at the poison record, or has reached its lifetime. */
     private void consume() {
+        // The default client id of the first consumer in a process. Here all of them share a JVM.
+        config.put("client.id", "consumer-" + config.get("group.id") + "-1");
         long lifetime = spec.get("lifetime_ms").asLong();
         long ends = lifetime > 0 ? System.currentTimeMillis() + lifetime : Long.MAX_VALUE;
         try (var consumer = new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
@@ -114,10 +116,12 @@ final class Worker extends Thread {
         properties.putAll(config);
         properties.put("application.id", properties.remove("group.id"));
         properties.put("state.dir", stateDir.toString());
+        properties.put("default.key.serde", Serdes.ByteArraySerde.class);
+        properties.put("default.value.serde", Serdes.ByteArraySerde.class);
         StreamsBuilder builder = new StreamsBuilder();
         var records = builder.stream(Clients.list(spec.get("topics")), Consumed.with(Serdes.ByteArray(), Serdes.ByteArray()));
         if (spec.get("library").asText().equals("streams_repartition")) {
-            records = records.repartition();
+            records = records.selectKey((key, value) -> value).repartition();
         }
         records.process(() -> new Processor<byte[], byte[], Void, Void>() {
             @Override
