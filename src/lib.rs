@@ -56,8 +56,10 @@
 // | `source` | the sources of frames: a live collector, a recording | clock, frame, model, recording |
 // | `source::demo` | frames of a simulated cluster | assign, collector, frame, kafka, metadata, model, source |
 // | `monitor` | folds frames into a view (pure) | assign, frame, health, metadata, model |
-// | `tui` | shows the view | assign, clock, frame, health, journal, model, monitor, playback, recording, source |
-// | `report` | table, JSON, reviews | assign, frame, health, metadata, model, monitor, playback, source, tui |
+// | `look` | themes, characters, text that fits | model |
+// | `wording` | the sentences of screens and reports (pure) | assign, health, look, model, monitor |
+// | `tui` | screens | assign, clock, frame, health, journal, look, model, monitor, playback, recording, source, wording |
+// | `report` | table, JSON, reviews | assign, frame, health, look, metadata, model, monitor, playback, source, wording |
 // | `cli` | the command line and the configuration file | all |
 //
 // tests/offline/arrows.rs compares this table with the `use crate::` lines. Pure modules have no clock, environment,
@@ -78,6 +80,7 @@ pub mod health;
 pub mod journal;
 #[doc(hidden)]
 pub mod kafka;
+mod look;
 pub mod metadata;
 #[doc(hidden)]
 pub mod model;
@@ -93,3 +96,4 @@ pub mod report;
 pub mod source;
 #[doc(hidden)]
 pub mod tui;
+mod wording;

@@ -16,7 +16,7 @@ use crate::journal::Journal;
 
 /// Prints a message on stderr.
 pub(super) fn say(text: &str) {
-    let _ = writeln!(io::stderr(), "lagtop: {text}");
+    let _ = crate::report::progress::suspend(|| writeln!(io::stderr(), "lagtop: {text}"));
 }
 
 /// Starts the log: to a file if the user wants one, and warnings also to the journal that the dashboard shows.

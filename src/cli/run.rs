@@ -7,6 +7,7 @@ use super::commands;
 use super::logging::{log_to_file, log_to_stderr, say};
 use super::settings::Settings;
 use crate::journal::Journal;
+use crate::report::progress;
 
 /// Runs the command that was typed.
 pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
@@ -22,6 +23,9 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
         log_to_file(&settings.log)?
     };
     let Some(command) = &args.command else { return commands::dashboard::run(&args.dashboard, settings, journal) };
+    let is_report = matches!(command, Command::Hash(_) | Command::Plan(_) | Command::Report(_) | Command::Snapshot(_));
+    // A live source shows nothing until its collector runs: ssh may ask for a password first.
+    let _progress = is_report.then(|| progress::start((!settings.files.is_empty()).then_some("reading the recording")));
     match command {
         Command::Collect(args) => commands::collect::run(args, settings),
         Command::Config(args) => commands::config::run(args, settings),

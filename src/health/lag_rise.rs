@@ -110,6 +110,13 @@ impl FlowHistory {
         self.samples.push(sample);
     }
 
+    /// The mean rates at the start and the end of successive spans, which are long enough to even out commits.
+    pub(crate) fn flows(&self) -> Vec<(At, Flow)> {
+        let mut ends = self.samples.clone();
+        ends.dedup_by(|next, kept| next.at.since(kept.at) < Duration::from_secs(60));
+        ends.windows(2).flat_map(|span| [span[0].at, span[1].at].map(|at| (at, span[0].flow_to(span[1])))).collect()
+    }
+
     /// Drops the sample that its neighbours predict best (Visvalingam's algorithm).
     fn thin(&mut self) {
         let area = |three: &[Sample]| {

@@ -7,6 +7,7 @@ pub mod idle;
 pub mod lag;
 pub mod lag_rise;
 pub mod log_history;
+pub mod member_name;
 pub(crate) mod membership;
 pub mod outlook;
 pub mod partition_history;

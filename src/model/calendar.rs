@@ -34,7 +34,8 @@ impl Zone {
 
     /// The zone's offset from UTC at that time, such as `+02`, `-03:30` or `UTC`.
     pub fn offset(&self, wall: Wall) -> String {
-        if self.0 == TimeZone::UTC { "UTC".to_owned() } else { self.at(wall).offset().to_string() }
+        let offset = self.at(wall).offset();
+        if offset.seconds() == 0 { "UTC".to_owned() } else { offset.to_string() }
     }
 
     /// The time that a person means: a date with a time, or a time of day, which is the one nearest to `near`.
@@ -129,7 +130,7 @@ mod tests {
             ("CET-1CEST,M3.5.0,M10.5.0/3", "2023-11-14 23:13:20 +01"),
             ("NST3:30NDT,M3.2.0,M11.1.0", "2023-11-14 18:43:20 -03:30"),
             ("JST-9", "2023-11-15 07:13:20 +09"),
-            ("GMT0BST,M3.5.0/1,M10.5.0", "2023-11-14 22:13:20 +00"),
+            ("GMT0BST,M3.5.0/1,M10.5.0", "2023-11-14 22:13:20 UTC"),
         ] {
             assert_eq!(zone(posix).moment(NIGHT), written);
         }

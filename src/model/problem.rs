@@ -163,7 +163,10 @@ impl Problem {
 
 impl fmt::Display for Problem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: no {}: {}", self.scope, self.missing(), self.cause)?;
+        match self.missing {
+            Missing::Topic => write!(f, "cannot describe {}: {}", self.scope, self.cause)?,
+            _ => write!(f, "{}: no {}: {}", self.scope, self.missing(), self.cause)?,
+        }
         match self.remedy() {
             Some(remedy) => write!(f, " ({remedy})"),
             None => Ok(()),

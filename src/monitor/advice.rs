@@ -13,7 +13,7 @@ use crate::assign::client::Client;
 use crate::health::advice::{
     Advice, Context, Limit, Member, Needed, Partition, Plan, Planner, Retention, Situation, advise_in,
 };
-use crate::health::rebalances::{MemberIdentity, member_label};
+use crate::health::rebalances::MemberIdentity;
 use crate::health::{Direction, Drain, NoDrain, Severity};
 use crate::model::{MemberLog, Name, Topic, Wall};
 
@@ -126,7 +126,7 @@ impl GroupView {
 
 fn make(group: &GroupView, basis: &AdviceBasis) -> Vec<Advice> {
     let members = group.members.iter().map(|member| Member {
-        label: member_label(&member.id, member.instance_id.as_ref(), &member.client_id),
+        label: member.name(),
         idle: member.idle,
         idle_assumed: member.idle_assumed,
         capacity: member.capacity,

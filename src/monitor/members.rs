@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::view::{MemberView, PartitionView};
+use crate::health::member_name::unique_forms;
 use crate::model::{Description, Member, Name, TopicPartitions};
 
 /// The members of the group. Also sets the owner of each partition.
@@ -38,7 +39,12 @@ pub(super) fn members(description: &Description, partitions: &mut [PartitionView
             ..MemberView::default()
         }
     };
-    description.members.iter().enumerate().map(member).collect()
+    let mut members: Vec<MemberView> = description.members.iter().enumerate().map(member).collect();
+    let forms = unique_forms(&members.iter().map(MemberView::name_parts).collect::<Vec<_>>());
+    for (member, form) in members.iter_mut().zip(forms) {
+        member.name_form = form;
+    }
+    members
 }
 
 /// The indexes of `topics` in the group's list of partitions.

@@ -145,6 +145,11 @@ impl Monitor {
         self.memory.get(group).into_iter().flat_map(|memory| memory.lags.iter())
     }
 
+    /// The input and output rates of a group over time, oldest first.
+    pub(crate) fn flows(&self, group: &Name) -> Vec<(At, crate::health::lag_rise::Flow)> {
+        self.memory.get(group).map(|memory| memory.flow.flows()).unwrap_or_default()
+    }
+
     /// Takes in one frame.
     pub fn fold(&mut self, frame: Frame) {
         match frame {

@@ -7,6 +7,7 @@ use std::time::Duration;
 use super::plan::{Basis, LazyPlan};
 use crate::assign::Assignor;
 use crate::assign::metrics::Metrics;
+use crate::health::member_name::{NameForm, NameParts};
 use crate::health::rebalances::{GroupEvent, Storm};
 use crate::health::{
     Direction, Drain, IdleReason, Judgement, LagTotals, MemberForecast, PartitionLag, Rate, Reason, Thresholds,
@@ -279,6 +280,8 @@ pub struct MemberView {
     pub instance_id: Option<Name>,
     pub client_id: Name,
     pub host: Name,
+    /// See [`Self::name`].
+    pub name_form: NameForm,
     pub rack: Option<Name>,
     /// The subscribed topics; `None` if they are not known.
     pub subscription: Option<TopicSet>,
@@ -322,6 +325,15 @@ pub struct MemberView {
 }
 
 impl MemberView {
+    /// The shortest name that is unique in its group.
+    pub fn name(&self) -> Name {
+        self.name_parts().name(self.name_form)
+    }
+
+    pub(crate) fn name_parts(&self) -> NameParts<'_> {
+        NameParts::new(&self.id, self.instance_id.as_ref(), &self.client_id, &self.host)
+    }
+
     /// Whether the member is known to hold nothing. A streams member with an active task is not idle: only the topology
     /// says which partitions the task reads, and it may be missing.
     pub fn is_idle(&self) -> bool {

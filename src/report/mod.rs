@@ -5,6 +5,7 @@ pub mod hash;
 pub mod incident;
 pub mod json;
 pub mod plan;
+pub(crate) mod progress;
 pub mod table;
 
 use std::collections::BTreeMap;
@@ -157,6 +158,10 @@ pub async fn observe_longer(
             None => {}
         }
         let view = monitor.view();
+        progress::set(|| match over {
+            Some(_) => format!("measuring rates for up to {}s", stay.time.as_secs()),
+            None => progress::reading(&view),
+        });
         note_gone(&mut gone, &before, &view);
         before = view.clone();
         if matches!(view.feed, Feed::Failed { .. }) {
@@ -190,6 +195,7 @@ pub async fn observe_longer(
             let _ = source.orders.send(Order::PollNow).await;
         }
     }
+    progress::set(|| "preparing the output".to_owned());
     source.end().await;
     let complete = progress == Completeness::All && !monitor.unconfirmed_past_end();
     let gone = gone.into_values().collect();
@@ -270,18 +276,29 @@ pub fn print(outcome: &Outcome, shape: Shape) -> anyhow::Result<ExitCode> {
         // unless the configuration is at fault.
         _ if matches!(outcome.view.feed, Feed::Failed { .. }) => {}
         Shape::Table | Shape::Markdown if outcome.view.listing.is_none() => {}
-        Shape::Json { full } => ignore_closed_pipe(json::write(&mut std::io::stdout().lock(), outcome, full))?,
-        Shape::Table => print_text(table::snapshot(outcome))?,
+        Shape::Json { full } => {
+            progress::finish();
+            ignore_closed_pipe(json::write(&mut std::io::stdout().lock(), outcome, full))?;
+        }
+        Shape::Table => print_text(table::within(outcome, terminal_width()))?,
         Shape::Markdown => print_text(table::document(outcome).markdown())?,
     }
+    progress::finish();
     if let Some(message) = message {
         let _ = writeln!(std::io::stderr(), "lagtop: {message}");
     }
     Ok(ExitCode::from(code))
 }
 
+/// The width of stdout, if it is a terminal that knows its size.
+fn terminal_width() -> Option<usize> {
+    let size = rustix::termios::tcgetwinsize(std::io::stdout()).ok()?;
+    Some(usize::from(size.ws_col)).filter(|width| *width > 0)
+}
+
 /// Prints a text to stdout.
 pub fn print_text(text: impl AsRef<[u8]>) -> std::io::Result<()> {
+    progress::finish();
     let mut out = std::io::stdout().lock();
     ignore_closed_pipe(out.write_all(text.as_ref()).and_then(|()| out.flush()))
 }

@@ -1,6 +1,8 @@
 //! The snapshot for people, as text or for a ticket: a summary, a table of groups, what would help those in trouble,
 //! then problems. Control characters in names are escaped.
 
+mod fitted;
+
 use std::cmp::Reverse;
 use std::fmt::Write;
 
@@ -9,15 +11,22 @@ use comfy_table::{CellAlignment, Table, presets};
 use super::document::{self, Document, Item, Part, Title};
 use super::{Outcome, VanishedGroup};
 use crate::health::Severity;
-use crate::model::figures::{and_more, duration};
+use crate::health::advice::Advice;
+use crate::model::figures::{and_more, duration, plural};
 use crate::model::{GroupKind, Probe};
 use crate::monitor::view::{GroupView, NO_GROUPS, View};
+use crate::wording::group_summary;
 
 /// The columns with figures.
 const FIGURES: [usize; 4] = [5, 6, 8, 9];
 
 /// The report of an outcome, as text.
 pub fn snapshot(outcome: &Outcome) -> String {
+    within(outcome, None)
+}
+
+/// The same for a terminal of this width. Without one, every group is one line with all columns.
+pub(super) fn within(outcome: &Outcome, width: Option<usize>) -> String {
     let view = &outcome.view;
     let mut out = String::new();
     // Writing to a string cannot fail.
@@ -25,7 +34,11 @@ pub fn snapshot(outcome: &Outcome) -> String {
     if is_empty(outcome) {
         let _ = writeln!(out, "{NO_GROUPS}");
     }
-    if !view.groups.is_empty() || !outcome.gone.is_empty() {
+    let has_rows = !view.groups.is_empty() || !outcome.gone.is_empty();
+    if let Some(width) = width.filter(|_| has_rows) {
+        let titles = titles(view).map(str::to_owned).to_vec();
+        out.push_str(&fitted::table(&std::iter::once(titles).chain(rows(outcome)).collect::<Vec<_>>(), width));
+    } else if has_rows {
         let mut table = Table::new();
         table.load_style(presets::NOTHING);
         table.set_header(titles(view));
@@ -39,11 +52,16 @@ pub fn snapshot(outcome: &Outcome) -> String {
             let _ = writeln!(out, "{}", line.trim_end());
         }
     }
+    let mut paragraph = |words: String, width: Option<usize>| {
+        let _ = writeln!(out, "{}", width.map(|width| fitted::paragraph(&words, width)).unwrap_or(words));
+    };
     for (group, advice) in advice(view) {
-        let _ = writeln!(out, "advice for {}: {advice}", group.id);
+        // A command stays on one line, so that it can be copied.
+        let has_command = advice.command().is_some_and(|command| advice.text().contains(command));
+        paragraph(format!("advice for {}: {}", group.id, advice.text()), width.filter(|_| !has_command));
     }
     for problem in view.problems.iter() {
-        let _ = writeln!(out, "problem: {problem}");
+        paragraph(format!("problem: {problem}"), width);
     }
     out
 }
@@ -63,8 +81,10 @@ pub fn document(outcome: &Outcome) -> Document {
             parts.extend([Part::Heading(2, title.to_owned()), Part::List(items)]);
         }
     };
-    let of_group =
-        |(group, text): (&GroupView, &str)| Item { about: Some(group.id.to_string()), text: text.to_owned() };
+    let of_group = |(group, advice): (&GroupView, &Advice)| Item {
+        about: Some(group.id.to_string()),
+        text: advice.text().to_owned(),
+    };
     list("Advice", advice(view).map(of_group).collect());
     list("Problems", view.problems.iter().map(|problem| problem.to_string().into()).collect());
     Document { title: head_line(outcome), parts }
@@ -103,9 +123,9 @@ fn rows(outcome: &Outcome) -> Vec<Vec<String>> {
 }
 
 /// What would help the groups in trouble.
-fn advice(view: &View) -> impl Iterator<Item = (&GroupView, &str)> {
+fn advice(view: &View) -> impl Iterator<Item = (&GroupView, &Advice)> {
     let troubled = view.groups.iter().filter(|group| group.judgement.severity <= Severity::Warn);
-    troubled.flat_map(|group| group.advice().iter().map(move |advice| (&**group, advice.text())))
+    troubled.flat_map(|group| group.advice().iter().map(move |advice| (&**group, advice)))
 }
 
 fn head_line(outcome: &Outcome) -> String {
@@ -210,6 +230,9 @@ fn behind(group: &GroupView) -> String {
 
 /// The gravest reason for the verdict, with the partition that shows it most. Remarks are left out.
 fn why(group: &GroupView) -> String {
+    if let Some(words) = group_summary::overall_lag(group, bound(group)) {
+        return words;
+    }
     let Some(finding) = group.judgement.lead() else { return "-".to_owned() };
     let Some(partition) = finding.partition.and_then(|place| group.partitions.get(place)) else {
         return finding.reason.to_string();
@@ -224,7 +247,7 @@ fn would(group: &GroupView) -> String {
             let (now, then) = (metrics.largest_lag, plan.metrics.largest_lag);
             let bound = bound(group);
             let if_used = if plan.if_used { format!("if it used {}: ", plan.assignor) } else { String::new() };
-            format!("{if_used}{} moves, largest {bound}{now} -> {bound}{then}", plan.moves)
+            format!("{if_used}{}, largest {bound}{now} -> {bound}{then}", plural(plan.moves, "move"))
         }
         (Some(_), _) => "would not help".to_owned(),
         (None, _) if group.kind == GroupKind::ShareOrStreams => "needs the coordinator log".to_owned(),

@@ -4,8 +4,8 @@
 
 use ratatui::layout::Rect;
 
+use crate::look::text;
 use crate::monitor::view::GroupView;
-use crate::tui::look::text;
 use crate::tui::pages;
 use crate::tui::state::{Pane, Screen, State};
 
@@ -15,6 +15,8 @@ pub(super) const SMALLEST: (u16, u16) = (20, 5);
 const WITH_CHART: u16 = 99;
 /// The least height below the text and the chart that has room for both members and partitions.
 const BOTH_PANES: u16 = 11;
+/// Until they get the focus, partitions shrink to this height on a small screen, or if all members fit then.
+const FEWEST_PARTITION_ROWS: u16 = 3;
 /// The least height of a screen with a timeline.
 const WITH_TIMELINE: u16 = 8;
 /// The height of a caption, and the least height of a screen with one.
@@ -123,8 +125,8 @@ fn above(body: Rect, lines: u16, rows: usize) -> TablePlaces {
     let tally = cut(&mut rest, lines);
     let share = match rest.height {
         0..9 => 0,
-        9..16 => 3,
-        16..26 => rest.height * 2 / 5,
+        9..16 => 4,
+        16..26 => rest.height / 2,
         _ => rest.height * 11 / 20,
     };
     let wanted = u16::try_from(rows.max(1)).unwrap_or(u16::MAX).saturating_add(1);
@@ -157,14 +159,16 @@ pub(super) fn group(state: &State, shown: Option<&GroupView>, area: Rect) -> Gro
     let wants_metrics = match (&group.metrics, rest.height) {
         (None, _) | (_, 0..8) => 0,
         (_, 8..16) => 1,
-        (_, 16..26) => 3,
-        _ => 5,
+        (_, 16..26) => 2,
+        _ => 4,
     };
     let with_chart = area.width >= WITH_CHART && rest.height >= 8 && !group.trend.is_empty();
     let text = match rest.height {
         height @ 0..4 => height,
-        4..12 => 3,
-        12..20 => 5,
+        // The summary has three lines. It may wrap into the rows that the members leave.
+        height @ 4..8 => height.saturating_sub(wants_members.max(3)).max(3),
+        height @ 8..12 => height.saturating_sub(wants_members.max(4)).clamp(4, 5),
+        12..26 => 5,
         _ => 6,
     };
     let mut chart = nothing;
@@ -188,11 +192,10 @@ pub(super) fn group(state: &State, shown: Option<&GroupView>, area: Rect) -> Gro
         chart = Rect { x: area.right() - width, width, ..why };
         why.width -= width + 3;
     }
+    let has_partition_focus = *state.screen() != Screen::Groups && state.pane == Pane::Partitions;
     let both = wants_members > 0 && wants_partitions > 0;
     if !both || rest.height < BOTH_PANES {
-        let partitions_alone =
-            wants_members == 0 || (*state.screen() != Screen::Groups && state.pane == Pane::Partitions);
-        if partitions_alone {
+        if wants_members == 0 || has_partition_focus {
             return GroupPlaces {
                 title,
                 why,
@@ -203,13 +206,15 @@ pub(super) fn group(state: &State, shown: Option<&GroupView>, area: Rect) -> Gro
                 rule: nothing,
             };
         }
-        let rows = wants_members.min(rest.height.saturating_sub(wants_metrics));
-        let members = cut(&mut rest, rows);
+        let members = cut(&mut rest, wants_members);
         return GroupPlaces { title, why, chart, members, metrics: rest, rule: nothing, partitions: nothing };
     }
     // Members and partitions share the rest. Each gets the rows that the other does not need.
     let rows = rest.height - wants_metrics - 1;
-    let members = cut(&mut rest, wants_members.min((rows / 2).max(rows.saturating_sub(wants_partitions))));
+    let most = rows.saturating_sub(FEWEST_PARTITION_ROWS.min(wants_partitions));
+    let members_first = !has_partition_focus && (wants_members <= most || rows < 2 * BOTH_PANES);
+    let share = if members_first { most } else { (rows / 2).max(rows.saturating_sub(wants_partitions)) };
+    let members = cut(&mut rest, wants_members.min(share));
     let metrics = cut(&mut rest, wants_metrics);
     let rule = cut(&mut rest, 1);
     GroupPlaces { title, why, chart, members, metrics, rule, partitions: rest }
@@ -278,9 +283,9 @@ fn heights(state: &State) -> Heights {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::look::theme::Theme;
+    use crate::look::{Charset, Look};
     use crate::model::{Name, Zone};
-    use crate::tui::look::theme::Theme;
-    use crate::tui::look::{Charset, Look};
     use crate::tui::tests::fixtures::incident;
     use crate::tui::update::{Action, update};
     use std::time::Duration;

@@ -10,12 +10,12 @@ use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
 use ratatui::style::{Color, Modifier};
 
+use crate::look::theme::Theme;
+use crate::look::{Look, text};
 use crate::model::Name;
 use crate::monitor::view::View;
 use crate::playback::{Answer, Moment, Speed, Timeline};
 use crate::tui::keymap::key::Key;
-use crate::tui::look::theme::Theme;
-use crate::tui::look::{Look, text};
 use crate::tui::screens;
 use crate::tui::state::State;
 use crate::tui::state::narration::Narration;
@@ -386,7 +386,7 @@ fn escaped(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tui::look::colour::Depth;
+    use crate::look::colour::Depth;
 
     #[test]
     fn a_theme_for_a_light_background_gets_one() {

@@ -7,18 +7,17 @@ use std::path::{Path, PathBuf};
 
 /// The sub-rooms of `tui` (folders or files of src/tui/), and the sub-rooms that each may use.
 const TUI_ARROWS: &[(&str, &[&str])] = &[
-    ("look", &[]),
-    ("words", &["look"]),
+    ("canvas", &[]),
     ("keymap", &[]),
-    ("state", &["keymap", "words", "look"]),
-    ("pages", &["state", "keymap", "words", "look"]),
-    ("layout", &["pages", "state", "look"]),
-    ("widgets", &["state", "words", "look"]),
-    ("screens", &["layout", "widgets", "pages", "state", "keymap", "words", "look"]),
-    ("update", &["screens", "layout", "state", "keymap", "words", "look"]),
-    ("picture", &["update", "screens", "state", "keymap", "look"]),
-    ("terminal", &["keymap", "look"]),
-    ("run", &["terminal", "picture", "update", "screens", "state", "keymap", "look"]),
+    ("state", &["keymap"]),
+    ("pages", &["state", "keymap", "canvas"]),
+    ("layout", &["pages", "state"]),
+    ("widgets", &["state", "canvas"]),
+    ("screens", &["layout", "widgets", "pages", "state", "keymap", "canvas"]),
+    ("update", &["screens", "layout", "state", "keymap"]),
+    ("picture", &["update", "screens", "state", "keymap"]),
+    ("terminal", &["keymap"]),
+    ("run", &["terminal", "picture", "update", "screens", "state", "keymap"]),
 ];
 
 /// A row of the table in src/lib.rs.

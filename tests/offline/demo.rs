@@ -35,7 +35,7 @@ const ENDS: [End; 10] = [
         scene: "skew",
         group: "billing",
         screen: "group:billing",
-        shows: &["CATCHING UP", "Lag-balanced would move 4 partitions", "roundrobin (drains in"],
+        shows: &["CATCHING UP", "4 moves, drains in", "roundrobin (drains in"],
         holds: |group| {
             let drains = |of: &Value| of["drains"]["ms"].as_f64().unwrap_or(0.0);
             let times = drains(group) / drains(&group["plan"]);
@@ -53,7 +53,7 @@ const ENDS: [End; 10] = [
         scene: "storm",
         group: "fraud-check",
         screen: "group:fraud-check",
-        shows: &["6 rebalances within 5m", "Raise max.poll.interval.ms"],
+        shows: &["What 6 rebalances in 5m", "Do Raise max.poll.interval.ms"],
         holds: |group| {
             let newest = group["rebalances"]["newest"].as_array().into_iter().flatten();
             let texts = newest.filter_map(|rebalance| rebalance["causes"][0]["text"].as_str());
@@ -101,14 +101,14 @@ const ENDS: [End; 10] = [
         scene: "crash",
         group: "shipping",
         screen: "rebalances:shipping",
-        shows: &["shipping-2 @10.0.11.18 left (probably crashed", "second round of a cooperative rebalance"],
+        shows: &["probably crashed", "second round of a cooperative rebalance"],
         holds: |group| group["advice"][0]["remedy"] == "session_timeout" && group["lag"].as_u64() < Some(3000),
     },
     End {
         scene: "retention",
         group: "reports",
-        screen: "group:reports",
-        shows: &["reports-2 @10.0.10.18 and 2"],
+        screen: "rebalances:reports",
+        shows: &["reports-2 and 2"],
         holds: |group| group["drains"]["drain"] == "in" && group["lost"].as_u64().is_none(),
     },
     End {

@@ -27,7 +27,7 @@ fn an_incident_is_one_page() {
         assert!(!page.contains(part), "{part}: {page}");
     }
     let text = report(&file, &["--group", "audit", "--format", "markdown"]);
-    assert!(text.contains("- **audit** had no trouble.") && !text.contains("**billing**"), "{text}");
+    assert!(text.contains("### audit\n\n- **Impact:** No trouble.") && !text.contains("### billing"), "{text}");
     let last = report(&file, &["--last", "10m", "--format", "markdown"]);
     assert!(last.contains("· 10m ·"), "{last}");
     // From a pipe, it is the same.
@@ -51,15 +51,51 @@ fn a_cluster_tells_what_happened_lately() {
         |args: &[&str]| run(command(&["report", "--demo", "--observe", "0s", "--format", "markdown"]).args(args));
     let hour = live(&[]);
     assert!(
-        hour.code == Some(0) && hour.out.contains("· 1h ·") && hour.out.contains("**billing** was LAGGING"),
+        hour.code == Some(0) && hour.out.contains("· 1h ·") && hour.out.contains("**Impact:** LAGGING for"),
         "{hour:?}"
     );
     let short = live(&["--last", "5m", "--group", "audit"]);
-    assert!(short.out.contains("· 5m ·") && short.out.contains("**audit** had no trouble."), "{short:?}");
+    assert!(short.out.contains("· 5m ·") && short.out.contains("**Impact:** No trouble."), "{short:?}");
     let unknown = live(&["--group", "nobody"]);
     assert!(unknown.code == Some(1) && unknown.err.contains("no group of the cluster matches"), "{unknown:?}");
     let nobody = run(&mut command(&["report", "-b", "127.0.0.1:1", "--timeout", "1s"]));
     assert!(nobody.code == Some(1) && nobody.out.is_empty() && nobody.err.contains("could not be read"), "{nobody:?}");
     let nothing = run(&mut command(&["report"]));
     assert!(nothing.code == Some(2) && nothing.err.contains("no cluster given"), "{nothing:?}");
+}
+
+fn incident(name: &str) -> String {
+    format!("{}/tests/data/incidents/{name}.lagtop", env!("CARGO_MANIFEST_DIR"))
+}
+
+#[test]
+fn it_begins_with_cause_impact_and_remedy_and_draws_rates_under_the_lag() {
+    let page = report(&incident("pill-exit"), &[]);
+    let mut rest = page.as_str();
+    for part in [
+        "Cause:",
+        "offset 150 of tick-1",
+        "Impact:",
+        "STALLED for",
+        "Remedy:",
+        "Check the",
+        "<h2>Groups",
+        "Lag of pill-exit",
+        "Input and output of",
+        "curve input\" d=\"M",
+        "h.5",
+        "What:",
+        "Why:",
+        "Do:",
+    ] {
+        assert!(rest.contains(part), "{part}: {rest}");
+        rest = rest.split_once(part).map_or("", |(_, after)| after);
+    }
+}
+
+#[test]
+fn the_cause_is_not_taken_from_the_peak_after_the_fix() {
+    // The slow member was stopped, and the lag peaked six seconds later on a healthy one.
+    let text = report(&incident("slow-drop"), &["--format", "markdown"]);
+    assert!(text.contains("**Cause:** c1 reads 4/s") && text.contains("**Remedy:** Check or replace c1"), "{text}");
 }

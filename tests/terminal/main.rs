@@ -1,6 +1,8 @@
 //! Tests of `lagtop` in a pseudo-terminal, on the simulated cluster. They need neither Kafka nor Java.
 
 mod dashboard;
+mod glance;
+mod reports;
 #[path = "../support/mod.rs"]
 mod support;
 mod tasks;

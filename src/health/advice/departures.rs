@@ -5,6 +5,7 @@ use std::time::Duration;
 use super::absences::{Absence, RETURN_WINDOW};
 use super::{CAPACITY, CHURN, Case, Found, Setting, longer_than};
 use crate::assign::client::Client;
+use crate::health::member_name::NameParts;
 use crate::health::rebalances::{DepartedMember, DepartureCause};
 use crate::model::figures::{and_more, duration};
 use crate::model::{GroupKind, Name, millis};
@@ -19,6 +20,10 @@ const SHORTEST_CALM: Duration = Duration::from_secs(90);
 
 fn names(gone: &DepartedMember) -> [&Name; 2] {
     [&gone.who.client_id, &gone.who.host]
+}
+
+fn member_name(case: &Case<'_>, gone: &DepartedMember) -> Name {
+    NameParts::of(&gone.who).name_among(case.context.identities.iter().map(NameParts::of))
 }
 
 /// Whether a timeout is longer now than when a member left. Then the advice was followed.
@@ -45,13 +50,18 @@ pub(super) fn slow_poll(case: &Case<'_>) -> Option<Found> {
     // A KIP-848 member may need two polls to give up a partition, and the same timeout limits that.
     let value = longer_than(if *case.kind == GroupKind::Consumer { 2 * busy } else { busy });
     let dialect = client.dialect();
-    let (name, who) = (dialect.poll_interval, format!("{}{}", gone.who, and_more(distinct(&removed) - 1)));
+    let (name, who) =
+        (dialect.poll_interval, format!("{}{}", member_name(case, gone), and_more(distinct(&removed) - 1)));
     let less = dialect.poll_records.map_or_else(|| "do less work per poll".to_owned(), |name| format!("lower {name}"));
     let found = if let Some(limit) = limit {
         let (to, now, took) = (duration(value), duration(limit), duration(busy));
         Found::new(format!(
             "Raise {name} to {to} (now {now}), or {less}: {who} probably took up to {took} between two polls."
         ))
+        .brief(
+            format!("{who} probably took up to {took} between polls; limit {now}"),
+            format!("Raise {name} to {to}, or {less}"),
+        )
         .figure("longest_ms", busy)
         .figure("limit_ms", limit)
         .setting(Setting::longer(name, value).now(Some(millis(limit))))
@@ -61,6 +71,10 @@ pub(super) fn slow_poll(case: &Case<'_>) -> Option<Found> {
              times. Restarts can look the same.",
             removed.len(),
         ))
+        .brief(
+            format!("{who} left and came back {} times: slow polls or restarts", removed.len()),
+            format!("If the log shows a poll timeout, raise {name} or {less}"),
+        )
         .setting(Setting::named(name))
     };
     let mut found = found.naming(names(gone)).figure("removed", removed.len()).silencing(CHURN);
@@ -109,7 +123,7 @@ pub(super) fn session_timeout(case: &Case<'_>) -> Option<Found> {
         "With {name} at {} (now {}), {}{} would have stayed in the group: back after {}.{caveat}",
         duration(value),
         duration(session),
-        gone.who,
+        member_name(case, gone),
         and_more(expired.len() - 1),
         duration(absence),
     );

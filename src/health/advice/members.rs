@@ -25,14 +25,15 @@ pub(super) fn slow_member(case: &Case<'_>) -> Option<Found> {
     let slow = case.context.slow_member.filter(|_| is_behind(case))?;
     let (who, label) = (case.context.identities.get(slow.member)?, case.label(Some(slow.member)));
     let host = Name::new(who.host.raw().trim_start_matches('/'));
-    let text = format!(
-        "Check or replace {label} on {host}{}: it reads {}, the others {}{}.",
-        and_more(slow.also_slow),
-        rate(slow.capacity),
-        if slow.peer_measured { "" } else { "at least " },
-        rate(slow.peer_rate),
-    );
-    let found = Found::new(text).naming([&label]).figure("member", &who.id).figure("client_id", &who.client_id);
+    let least = if slow.peer_measured { "" } else { "at least " };
+    let reads = format!("reads {}, the others {least}{}", rate(slow.capacity), rate(slow.peer_rate));
+    let action = format!("Check or replace {label} on {host}{}", and_more(slow.also_slow));
+    let (text, cause) = (format!("{action}: it {reads}."), format!("{label} {reads}"));
+    let found = Found::new(text)
+        .brief(cause, action)
+        .naming([&label])
+        .figure("member", &who.id)
+        .figure("client_id", &who.client_id);
     let mut found = found.figure("host", &host).figure("capacity", slow.capacity).figure("peer_rate", slow.peer_rate);
     if let drain @ Drain::In(time) = case.context.drain_without_slow
         && !matches!(case.drain, Drain::In(now) if now <= time)

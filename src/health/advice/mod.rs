@@ -101,6 +101,8 @@ pub struct Advice {
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Found {
     text: String,
+    /// The cause and the action apart, for the summary of a group.
+    brief: Option<(String, String)>,
     /// The names in the text. A screen may shorten them.
     names: Vec<Name>,
     pub figures: Vec<(&'static str, Figure)>,
@@ -175,12 +177,30 @@ impl Advice {
 
     /// The same with shorter names.
     pub fn shortened(&self, short: impl Fn(&Name) -> String) -> String {
-        let shorten = |text: String, name: &Name| text.replace(&*name.safe(), &short(name));
-        self.found.names.iter().fold(self.found.text.clone(), shorten)
+        self.found.shorten(&self.found.text, &short)
+    }
+
+    /// The cause of the group's trouble and the action that removes it, if the advice names both.
+    pub(crate) fn brief(&self, short: impl Fn(&Name) -> String) -> Option<(String, String)> {
+        let (cause, action) = self.found.brief.as_ref()?;
+        Some((self.found.shorten(cause, &short), self.found.shorten(action, &short)))
+    }
+
+    /// Whether it is about something other than what is wrong now.
+    pub(crate) fn is_secondary(&self) -> bool {
+        self.found.secondary
     }
 }
 
 impl Found {
+    fn shorten(&self, text: &str, short: &impl Fn(&Name) -> String) -> String {
+        self.names.iter().fold(text.to_owned(), |text, name| text.replace(&*name.safe(), &short(name)))
+    }
+
+    fn brief(self, cause: String, action: String) -> Self {
+        Self { brief: Some((cause, action)), ..self }
+    }
+
     fn new(text: String) -> Self {
         Self { text, ..Self::default() }
     }

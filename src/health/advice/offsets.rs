@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use super::{CAPACITY, CHURN, Case, Found, Partition, Setting};
 use crate::health::PartitionLag;
-use crate::model::figures::{and_more, count};
+use crate::model::figures::{and_more, capital, count};
 
 /// How long a new group may take for its first commit.
 const FIRST_COMMIT: Duration = Duration::from_secs(180);
@@ -30,6 +30,9 @@ pub(super) fn stuck_record(case: &Case<'_>) -> Option<Found> {
     // A consumer commits whole batches, so the record that fails may be a later one.
     let next = offset.saturating_add(1).to_string();
     let found = found.adding(&format!("Only if the log blames that record, a reset to {next} would skip it."));
+    let who = if crashes.is_some() { capital(&who) } else { who };
+    let action = format!("Check the consumer's log. Only if it blames that record, skip it with a reset to {next}");
+    let found = found.brief(format!("{who} offset {offset} of {name}"), action);
     Some(found.command(reset_command(case, partition, &["--to-offset", &next])))
 }
 

@@ -11,7 +11,8 @@ use crate::model::Name;
 use crate::model::figures::{and_more, count};
 use crate::monitor::view::GroupView;
 use crate::report::document::{Cell, Table, Title};
-use crate::tui::words::member;
+use crate::wording::member;
+use crate::wording::plan_effect::shown_plan;
 
 /// The most partitions that are listed for a member.
 const LISTED: usize = 12;
@@ -25,9 +26,14 @@ pub(super) fn table(incident: &Incident, story: &Story) -> Option<Table> {
     let mut moments = vec![&story.first, &story.worst, &story.last];
     moments.retain(|moment| moment.at == story.worst.at || differs(moment, &story.worst));
     moments.dedup_by_key(|moment| moment.at);
+    // A name depends on who else is in the group. A member keeps one row all the same.
+    let names: BTreeMap<&Name, Name> =
+        story.worst.group.members.iter().map(|member| (&member.id, member.name())).collect();
     let places = |moment: &&Moment| -> BTreeMap<Name, usize> {
         let members = moment.group.members.iter().enumerate();
-        members.map(|(place, member)| (member::label(member), place)).collect()
+        members
+            .map(|(place, member)| (names.get(&member.id).cloned().unwrap_or_else(|| member.name()), place))
+            .collect()
     };
     let places: Vec<BTreeMap<Name, usize>> = moments.iter().map(places).collect();
     let labels: BTreeSet<&Name> = places.iter().flat_map(BTreeMap::keys).collect();
@@ -83,7 +89,7 @@ struct Planned(Vec<Vec<usize>>);
 
 impl Planned {
     fn of(group: &GroupView) -> Option<Self> {
-        let mut members = vec![Vec::new(); group.plan()?.members.len()];
+        let mut members = vec![Vec::new(); shown_plan(group)?.members.len()];
         for place in 0..group.partitions.len() {
             if let Some(partitions) = group.planned_owner(place).and_then(|owner| members.get_mut(owner)) {
                 partitions.push(place);

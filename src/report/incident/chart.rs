@@ -1,5 +1,5 @@
-//! The drawings of an incident: the lag of a group over time, and its verdicts as a band. The style sheet has the
-//! colours.
+//! The drawings of an incident: the lag and the rates of a group over time, and its verdicts as a band. The style
+//! sheet has the colours.
 
 use std::fmt::Write;
 use std::time::Duration;
@@ -32,6 +32,9 @@ pub(super) struct Mark {
 /// The size of the chart of a lag, without its labels.
 const WIDTH: f64 = 940.0;
 const HEIGHT: f64 = 150.0;
+const RATES_HEIGHT: f64 = 90.0;
+/// A curve has whole numbers, so rates are multiplied by this.
+pub(super) const RATE_SCALE: u64 = 100;
 /// The room for labels to the left and above.
 const LEFT: f64 = 56.0;
 const TOP: f64 = 32.0;
@@ -72,13 +75,7 @@ pub(super) fn lag(
     range: Range<'_>,
 ) -> String {
     let most = round_up(points.iter().filter_map(|(_, lag)| *lag).max().unwrap_or(0));
-    let y = |lag: u64| HEIGHT - lag as f64 / most as f64 * HEIGHT;
-    let (wide, high) = (LEFT + WIDTH + 4.0, TOP + HEIGHT + BAND + 42.0);
-    let title = escape_html(title);
-    let mut out = format!(
-        "<svg viewBox=\"0 0 {wide} {high}\" width=\"{wide}\" height=\"{high}\" role=\"img\" aria-label=\"{title}\">\n\
-         <g transform=\"translate({LEFT} {TOP})\">\n"
-    );
+    let mut out = open(title, TOP, HEIGHT + BAND + 42.0);
     // Writing to a string cannot fail.
     for (from, to) in range.gaps {
         let (x, end) = (range.x(*from, WIDTH), range.x(*to, WIDTH));
@@ -89,24 +86,8 @@ pub(super) fn lag(
              <title>no data</title></rect>"
         );
     }
-    for lag in [0, most / 2, most] {
-        let (y, label) = (y(lag), count(lag));
-        let _ = writeln!(
-            out,
-            "<path class=\"grid\" d=\"M0 {y:.1}H{WIDTH}\"/>\
-             <text x=\"-8\" y=\"{:.1}\" text-anchor=\"end\">{label}</text>",
-            y + 4.0
-        );
-    }
-    // A new line begins where the lag is not known, or where nothing was seen.
-    let joined =
-        |a: &(At, Option<u64>), b: &(At, Option<u64>)| a.1.is_some() && b.1.is_some() && !range.is_gap(a.0, b.0);
-    for run in points.chunk_by(joined) {
-        let place = |(at, lag): &(At, Option<u64>)| Some((range.x(*at, WIDTH), y((*lag)?)));
-        let places: Vec<(f64, f64)> = run.iter().filter_map(place).collect();
-        let (Some((first, _)), Some((last, _))) = (places.first(), places.last()) else { continue };
-        let line: Vec<String> = places.iter().map(|(x, y)| format!("{x:.1} {y:.1}")).collect();
-        let line = line.join("L");
+    grid(&mut out, most, HEIGHT, count);
+    for (first, last, line) in lines(points, most, HEIGHT, range) {
         let _ = writeln!(out, "<path class=\"area\" d=\"M{first:.1} {HEIGHT}L{line}L{last:.1} {HEIGHT}Z\"/>");
         let _ = writeln!(out, "<path class=\"curve\" d=\"M{line}h.5\"/>");
     }
@@ -116,6 +97,66 @@ pub(super) fn lag(
     let legend = "lag in records · R rebalance · M metadata change · below: the verdict";
     let _ = writeln!(out, "<text x=\"0\" y=\"{}\">{legend}</text>\n</g></svg>", HEIGHT + BAND + 36.0);
     out
+}
+
+/// The input and output rates, on the time axis of [`lag`]. The values are in units of 1 / [`RATE_SCALE`] per second.
+pub(super) fn rates(
+    title: &str,
+    input: &[(At, Option<u64>)],
+    output: &[(At, Option<u64>)],
+    range: Range<'_>,
+) -> String {
+    let most = round_up(input.iter().chain(output).filter_map(|(_, rate)| *rate).max().unwrap_or(0).max(RATE_SCALE));
+    let mut out = open(title, 10.0, RATES_HEIGHT + 40.0);
+    grid(&mut out, most, RATES_HEIGHT, |rate| match rate % RATE_SCALE {
+        0 => format!("{}/s", count(rate / RATE_SCALE)),
+        _ => format!("{}/s", rate as f64 / RATE_SCALE as f64),
+    });
+    let y = RATES_HEIGHT + 34.0;
+    for (class, legend, x, points) in
+        [("input", "input: records written", 0, input), ("output", "output: records committed", 200, output)]
+    {
+        for (_, _, line) in lines(points, most, RATES_HEIGHT, range) {
+            let _ = writeln!(out, "<path class=\"curve {class}\" d=\"M{line}h.5\"/>");
+        }
+        let _ = writeln!(out, "<path class=\"curve {class}\" d=\"M{x} {}h24\"/>", y - 4.0);
+        let _ = writeln!(out, "<text x=\"{}\" y=\"{y}\">{legend}</text>", x + 30);
+    }
+    axis(&mut out, RATES_HEIGHT + 15.0, range);
+    out + "</g></svg>\n"
+}
+
+/// The start of a chart with this much room above and below its origin.
+fn open(title: &str, above: f64, below: f64) -> String {
+    let (wide, high, title) = (LEFT + WIDTH + 4.0, above + below, escape_html(title));
+    format!(
+        "<svg viewBox=\"0 0 {wide} {high}\" width=\"{wide}\" height=\"{high}\" role=\"img\" aria-label=\"{title}\">\n\
+         <g transform=\"translate({LEFT} {above})\">\n"
+    )
+}
+
+fn y_of(value: u64, most: u64, height: f64) -> f64 {
+    height - value as f64 / most as f64 * height
+}
+
+fn grid(out: &mut String, most: u64, height: f64, label: impl Fn(u64) -> String) {
+    for value in [0, most / 2, most] {
+        let (y, label) = (y_of(value, most, height), label(value));
+        let _ = write!(out, "<path class=\"grid\" d=\"M0 {y:.1}H{WIDTH}\"/>");
+        let _ = writeln!(out, "<text x=\"-8\" y=\"{:.1}\" text-anchor=\"end\">{label}</text>", y + 4.0);
+    }
+}
+
+/// The first x, the last x and the path of each line. A line ends where a value is not known or nothing was seen.
+fn lines(points: &[(At, Option<u64>)], most: u64, height: f64, range: Range<'_>) -> Vec<(f64, f64, String)> {
+    let runs = points.chunk_by(|a, b| a.1.is_some() && b.1.is_some() && !range.is_gap(a.0, b.0));
+    let place = |(at, value): &(At, Option<u64>)| Some((range.x(*at, WIDTH), y_of((*value)?, most, height)));
+    let lines = runs.filter_map(|run| {
+        let places: Vec<(f64, f64)> = run.iter().filter_map(place).collect();
+        let path: Vec<String> = places.iter().map(|(x, y)| format!("{x:.1} {y:.1}")).collect();
+        Some((places.first()?.0, places.last()?.0, path.join("L")))
+    });
+    lines.collect()
 }
 
 fn draw_marks(out: &mut String, marks: &[Mark], range: Range<'_>) {

@@ -2,33 +2,48 @@
 //! rebalances.
 
 use super::chart::{self, Mark};
-use super::summary::{ROWS, folded};
+use super::summary::{ROWS, folded, labelled};
 use super::{Incident, Story, assignment};
-use crate::health::rebalances::{GroupEventKind, Rebalance, in_words};
-use crate::model::figures::capital;
+use crate::health::rebalances::{GroupEventKind, Rebalance};
+use crate::model::figures::{capital, count};
 use crate::report::document::{Figure, Item, Part, Table, Title};
-use crate::tui::words::{cost, group_summary, rebalance};
+use crate::wording::{cause, cost, rebalance};
 
 pub(super) fn parts(incident: &Incident, story: &Story) -> Vec<Part> {
     let title = format!("Lag of {} over time", story.id);
     let svg = chart::lag(&title, &story.lag.points, &story.spans, &marks(incident, story), incident.range());
-    let mut parts = vec![Part::Figure(Figure { svg, words: incident.sentence(story).text })];
-    let worst = &story.worst;
-    let summary = group_summary::summary(&worst.group, true, Some(incident.wall(worst.at)), &incident.look);
-    // A key of the dashboard, which shows more, is of no use here.
-    let is_useful = |text: &String| !text.ends_with("(d).");
-    let facts: Vec<String> = summary.facts.into_iter().filter(is_useful).collect();
-    let verdict = worst.group.judgement.verdict;
-    parts.push(Part::Text(format!("At {}: {verdict}. {}", incident.time(worst.at), facts.join(" "))));
-    let advice: Vec<Item> = summary.advice.into_iter().filter(is_useful).map(Item::from).collect();
-    if !advice.is_empty() {
-        parts.extend([Part::Heading(3, "What would have helped then".to_owned()), Part::List(advice)]);
-    }
+    let mut parts = vec![Part::Figure(Figure { svg, words: incident.impact(story) })];
+    parts.extend(rates(incident, story));
+    let moment = &story.worst;
+    let summary = incident.summary(moment);
+    let mut items: Vec<Item> = summary.fields().map(|(label, text)| labelled(label, text)).collect();
+    let advice = moment.group.advice();
+    let further = advice.iter().skip(advice.len().saturating_sub(summary.more_advice));
+    items.extend(further.map(|advice| labelled("Also", advice.text())));
+    let heading = format!("At {}: {}", incident.time(moment.at), moment.group.judgement.verdict);
+    parts.extend([Part::Heading(3, heading), Part::List(items)]);
     if let Some(table) = assignment::table(incident, story) {
         parts.extend([Part::Heading(3, "Assignments".to_owned()), folded("member", table)]);
     }
     parts.extend(rebalances(incident, story));
     parts
+}
+
+/// The input and output rates over time, if any were measured.
+fn rates(incident: &Incident, story: &Story) -> Option<Part> {
+    let peaks = [("input", &story.input), ("output", &story.output)].into_iter().filter_map(|(name, curve)| {
+        let (at, rate) = curve.peak()?;
+        let rate = count(rate.saturating_add(chart::RATE_SCALE / 2) / chart::RATE_SCALE);
+        Some(format!("Highest {name}: {rate}/s at {}.", incident.time(at)))
+    });
+    let words = peaks.collect::<Vec<_>>().join(" ");
+    let title = format!("Input and output of {} over time", story.id);
+    let svg = chart::rates(&title, &story.input.points, &story.output.points, incident.range());
+    (!words.is_empty()).then_some(Part::Figure(Figure { svg, words }))
+}
+
+pub(super) fn causes(incident: &Incident, story: &Story, rebalance: &Rebalance) -> String {
+    cause::fitted(&story.worst.group, &rebalance.causes, &rebalance.beside, usize::MAX, &incident.look)
 }
 
 /// When the group rebalanced, and when its metadata changed.
@@ -40,7 +55,7 @@ fn marks(incident: &Incident, story: &Story) -> Vec<Mark> {
     let rebalances = incident.rebalances(story).into_iter().map(|rebalance| Mark {
         at: started.when(rebalance.began),
         letter: 'R',
-        text: in_words(&rebalance.causes, &rebalance.beside),
+        text: causes(incident, story, rebalance),
     });
     rebalances.chain(changes).filter(|mark| mark.at >= incident.from && mark.at <= incident.last.now).collect()
 }
@@ -62,7 +77,7 @@ fn rebalances(incident: &Incident, story: &Story) -> Vec<Part> {
             rebalance::took(rebalance.took, look).into(),
             rebalance::epochs(rebalance.from, rebalance.to, look).into(),
             rebalance::moved(rebalance).into(),
-            in_words(&rebalance.causes, &rebalance.beside).into(),
+            causes(incident, story, rebalance).into(),
             cost::notes(rebalance).join("; ").into(),
         ]
     };

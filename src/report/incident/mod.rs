@@ -6,6 +6,7 @@ mod chart;
 mod curve;
 mod group;
 mod summary;
+mod trouble;
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -14,14 +15,21 @@ use std::time::Duration;
 
 use crate::health::lag_rise::LagRise;
 use crate::health::rebalances::Rebalance;
-use crate::health::{Judgement, Severity};
+use crate::health::{Judgement, Severity, Verdict};
+use crate::look::Look;
 use crate::model::{At, Name, Wall};
 use crate::monitor::Monitor;
 use crate::monitor::view::{GroupView, View};
 use crate::playback::{Span, Timeline};
-use crate::tui::Look;
 use chart::Range;
 use curve::Curve;
+use trouble::Trouble;
+
+/// A shorter rebalance is routine, unless it is part of a storm.
+const LONG_REBALANCE: Duration = Duration::from_secs(30);
+
+/// While owners change, the view has no output rate. Then the chart shows how far commits moved within this time.
+const COMMIT_RATE_SPAN: Duration = Duration::from_secs(20);
 
 /// What to review.
 pub struct Scope<'a> {
@@ -41,6 +49,8 @@ pub struct Incident {
     timeline: Timeline,
     /// The groups that were in trouble or that were asked for, the worst first.
     stories: Vec<Story>,
+    /// How many of the groups at the end were in trouble.
+    troubled: usize,
     look: Look,
 }
 
@@ -48,6 +58,14 @@ pub struct Incident {
 struct Story {
     id: Name,
     lag: Curve,
+    /// Records written and committed per second, times [`chart::RATE_SCALE`].
+    input: Curve,
+    output: Curve,
+    /// It was seen in a storm of rebalances, or in a long one.
+    rebalanced_badly: bool,
+    trouble: Trouble,
+    /// The end of the last [`COMMIT_RATE_SPAN`], and the commit rate within it.
+    commit_rate: (Moment, Option<f64>),
     /// The largest rise of its lag, as it was last explained.
     rise: Option<LagRise>,
     /// Its verdicts, oldest first.
@@ -56,7 +74,7 @@ struct Story {
     lived_since: Option<At>,
     standing: Option<(At, Span)>,
     first: Moment,
-    /// When its verdict was worst and, among those times, its lag highest.
+    /// When its verdict was worst and, among those times, its lag highest. In the end, [`Trouble::typical`].
     worst: Moment,
     last: Moment,
 }
@@ -69,6 +87,18 @@ struct Moment {
 }
 
 impl Moment {
+    /// Records committed per second; `None` if a commit is stale or moved back, or if the partitions changed.
+    fn commit_rate_since(&self, earlier: &Self) -> Option<f64> {
+        let pairs = earlier.group.partitions.iter().zip(&self.group.partitions);
+        let steps = pairs.filter(|(before, _)| before.commit.is_some()).map(|(before, now)| {
+            let is_same = (&before.topic, before.partition) == (&now.topic, now.partition);
+            before.raw().and(now.raw()).filter(|_| is_same)?;
+            now.commit?.checked_sub(before.commit?).filter(|step| *step >= 0).map(|step| step as f64)
+        });
+        let records = steps.reduce(|sum, step| Some(sum? + step?))??;
+        Some(records / self.at.since(earlier.at).as_secs_f64())
+    }
+
     /// How much it shows of what was wrong. During a rebalance, there is no assignment to show.
     fn weight(&self) -> (bool, Reverse<Severity>, Option<u128>) {
         (self.group.metrics.is_some(), Reverse(self.group.judgement.severity), self.group.totals.behind())
@@ -80,10 +110,26 @@ impl Story {
         let moment = Moment { at, group: Arc::clone(group) };
         let (first, worst, last) = (moment.clone(), moment.clone(), moment);
         let (lag, spans) = (Curve::default(), Vec::new());
-        Self { id: group.id.clone(), lag, rise: None, spans, lived_since: None, standing: None, first, worst, last }
+        Self {
+            id: group.id.clone(),
+            lag,
+            input: Curve::default(),
+            output: Curve::default(),
+            rebalanced_badly: false,
+            trouble: Trouble::default(),
+            commit_rate: (first.clone(), None),
+            rise: None,
+            spans,
+            lived_since: None,
+            standing: None,
+            first,
+            worst,
+            last,
+        }
     }
 
     fn look(&mut self, monitor: &Monitor, at: At, group: &Arc<GroupView>) {
+        let scaled = |per_second: f64| (per_second.max(0.0) * chart::RATE_SCALE as f64).round() as i64;
         // At first, the members are not known yet.
         if self.first.group.described_at.is_none() {
             self.first = Moment { at, group: Arc::clone(group) };
@@ -91,11 +137,25 @@ impl Story {
         if group.lived_since != self.lived_since {
             self.lived_since = group.lived_since;
             self.lag.begin_with(monitor.lags(&self.id));
+            let flows = monitor.flows(&self.id);
+            self.input.begin_with(flows.iter().map(|(at, flow)| (*at, scaled(flow.input))));
+            self.output.begin_with(flows.iter().map(|(at, flow)| (*at, scaled(flow.output))));
             let Judgement { verdict, severity, .. } = group.judgement;
             self.standing = group.standing.since().map(|(since, _)| (at, Span { at: since, verdict, severity }));
         }
         let lag = group.totals.behind().map(|lag| u64::try_from(lag).unwrap_or(u64::MAX));
         self.lag.push(at, lag);
+        self.input.push(at, group.rates.written.map(|rate| scaled(rate.per_second).unsigned_abs()));
+        let moment = Moment { at, group: Arc::clone(group) };
+        self.trouble.sample(&moment);
+        if at.since(self.commit_rate.0.at) >= COMMIT_RATE_SPAN {
+            let rate = moment.commit_rate_since(&self.commit_rate.0);
+            self.commit_rate = (moment, rate);
+        }
+        let output = group.rates.consumed.map(|rate| rate.per_second).or(self.commit_rate.1);
+        self.output.push(at, output.map(|rate| scaled(rate).unsigned_abs()));
+        self.rebalanced_badly |= group.rebalances.frequency.storm.is_some()
+            || group.rebalances.ongoing.as_ref().is_some_and(|ongoing| ongoing.lasting >= LONG_REBALANCE);
         if let Some(rise) = &group.lag_rise
             && self
                 .rise
@@ -115,6 +175,13 @@ impl Story {
         let known = self.standing.filter(|(_, standing)| seen.first().is_some_and(|first| standing.at < first.at));
         let later = known.map_or(0, |(at, _)| seen.partition_point(|span| span.at <= at));
         self.spans = known.into_iter().map(|(_, standing)| standing).chain(seen[later..].iter().copied()).collect();
+        let mut until = self.last.at;
+        for span in self.spans.iter_mut().rev() {
+            if span.verdict == Verdict::Rebalancing && !self.rebalanced_badly && until.since(span.at) < LONG_REBALANCE {
+                span.severity = span.severity.max(Severity::Note);
+            }
+            until = span.at;
+        }
     }
 
     /// When the first thing is known that happened at `from` or later.
@@ -161,6 +228,8 @@ pub(crate) fn review_among(
         Some(selected) => selected(&story.id),
         None => severity(story) <= Severity::Warn,
     };
+    let at_the_end = last.groups.iter().filter_map(|group| all.get(&group.id));
+    let troubled = at_the_end.filter(|story| severity(story) <= Severity::Warn).count();
     let mut stories: Vec<Story> = all.into_values().filter(wanted).collect();
     let from = match scope.from {
         Some(from) if from < first.now => {
@@ -174,10 +243,15 @@ pub(crate) fn review_among(
         from => from.unwrap_or(first.now),
     };
     for story in &mut stories {
-        story.lag.begin_at(from.min(first.now));
+        for curve in [&mut story.lag, &mut story.input, &mut story.output] {
+            curve.begin_at(from.min(first.now));
+        }
     }
     stories.sort_by_key(|story| (severity(story), Reverse(story.lag.peak().map(|(_, lag)| lag))));
-    Incident { from, first, last, timeline, stories, look: scope.look }
+    for story in stories.iter_mut().take(summary::SECTIONS) {
+        story.worst = story.trouble.typical(&story.worst).clone();
+    }
+    Incident { from, first, last, timeline, stories, troubled, look: scope.look }
 }
 
 impl Incident {
@@ -221,5 +295,28 @@ impl Incident {
         let time = self.wall(self.from)..=self.wall(self.last.now);
         let list = story.last.group.rebalances.list.iter().rev();
         list.filter(|rebalance| time.contains(&rebalance.began)).map(|rebalance| &**rebalance).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_long_rebalance_or_a_storm_is_trouble() {
+        let severity = |seconds: i64, storm| {
+            let mut group = GroupView::default();
+            group.rebalances.frequency.storm = storm;
+            let group = Arc::new(group);
+            let mut story = Story::new(At(0), &group);
+            story.look(&Monitor::default(), At(600_000), &group);
+            story.judge(&[
+                Span { at: At(0), verdict: Verdict::Rebalancing, severity: Severity::Warn },
+                Span { at: At(seconds * 1000), verdict: Verdict::Ok, severity: Severity::Ok },
+            ]);
+            story.spans[0].severity
+        };
+        assert_eq!(severity(1, None), Severity::Note);
+        assert_eq!([severity(90, None), severity(1, Some(6))], [Severity::Warn; 2]);
     }
 }

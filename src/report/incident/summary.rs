@@ -1,4 +1,4 @@
-//! An incident as a document: a few sentences that can be read out, all groups in trouble, what happened to them in its
+//! An incident as a document: the cause, the impact and the remedy, all groups in trouble, what happened to them in its
 //! order, each group by itself, and what is missing.
 
 use std::collections::BTreeMap;
@@ -6,19 +6,21 @@ use std::fmt::Write;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::{Incident, Story, chart, group};
-use crate::health::rebalances::{CauseKind, DepartureCause, GroupEvent, GroupEventKind, Rebalance, in_words};
+use super::{Incident, Moment, Story, chart, group};
+use crate::health::lag_rise::LagRise;
+use crate::health::rebalances::{CauseKind, DepartureCause, GroupEvent, GroupEventKind, Rebalance};
 use crate::health::{Severity, Verdict};
 use crate::model::At;
 use crate::model::figures::{and_more, count, duration, plural};
 use crate::report::document::{Cell, Document, Figure, Item, Part, Table, Title};
-use crate::tui::words::event;
+use crate::wording::event;
+use crate::wording::group_summary::{self, Summary};
 
 /// A longer table is folded.
 const OPEN: usize = 12;
 /// The most groups in the summary, the most with a section of their own, and the most rows of a table.
 const SENTENCES: usize = 10;
-const SECTIONS: usize = 30;
+pub(super) const SECTIONS: usize = 30;
 pub(super) const ROWS: usize = 500;
 
 impl Incident {
@@ -38,7 +40,7 @@ impl Incident {
         let mut parts = vec![Part::Text(about.join(" · ")), Part::Text(self.lead())];
         if !self.stories.is_empty() {
             let shown = self.stories.iter().take(SENTENCES);
-            parts.push(Part::List(shown.map(|story| self.sentence(story)).collect()));
+            parts.extend(shown.flat_map(|story| [Part::Heading(3, story.id.to_string()), self.opening(story)]));
             parts.extend([Part::Heading(2, "Groups".to_owned()), Part::Table(self.table())]);
         }
         parts.extend(self.events());
@@ -56,8 +58,7 @@ impl Incident {
 
     fn lead(&self) -> String {
         let groups = &self.last.groups;
-        let was_troubled = |id| self.timeline.verdicts(id).iter().any(|span| span.severity <= Severity::Warn);
-        match groups.iter().filter(|group| was_troubled(&group.id)).count() {
+        match self.troubled {
             0 => "No group was in trouble.".to_owned(),
             1 => format!("1 of {} was in trouble.", plural(groups.len(), "group")),
             troubled => format!("{troubled} of {} groups were in trouble.", groups.len()),
@@ -81,34 +82,55 @@ impl Incident {
         all.collect::<Vec<_>>().join(", ")
     }
 
+    pub(super) fn summary(&self, moment: &Moment) -> Summary {
+        group_summary::summary(&moment.group, true, Some(self.wall(moment.at)), &self.look)
+    }
+
+    /// The cause, the impact and the remedy of a group's trouble.
+    fn opening(&self, story: &Story) -> Part {
+        let impact = labelled("Impact", &self.impact(story));
+        if self.troubles(story).is_empty() {
+            return Part::List(vec![impact]);
+        }
+        let moment = &story.worst;
+        let Summary { what, why, action, .. } = self.summary(moment);
+        let describe = |rise: &LagRise, now| rise.describe(&self.look.zone, Some(self.wall(now)));
+        // The story knows the whole rise, and the moment only its beginning.
+        let begun = moment.group.lag_rise.as_ref().map(|rise| describe(rise, moment.at)).unwrap_or_default();
+        let why = why.filter(|why| !begun.starts_with(why.as_str()));
+        let rise = story.rise.as_ref().map(|rise| describe(rise, self.last.now));
+        // That a group is behind is the impact, and no cause.
+        let is_explained = moment.group.judgement.verdict == Verdict::Lagging && (why.is_some() || rise.is_some());
+        let cause: Vec<String> = (!is_explained).then_some(what).into_iter().chain(why).chain(rise).collect();
+        let remedy = action.unwrap_or_else(|| "No advice".to_owned());
+        Part::List(vec![labelled("Cause", &cause.join(". ")), impact, labelled("Remedy", &remedy)])
+    }
+
     /// What happened to a group, in a few sentences.
-    pub(super) fn sentence(&self, story: &Story) -> Item {
+    pub(super) fn impact(&self, story: &Story) -> String {
         let first = story.spans.iter().find(|span| span.severity <= Severity::Warn).map(|span| span.at.max(self.from));
         let end = story.last.group.judgement.verdict;
         let mut says = match first {
             Some(first) if first > self.from => {
-                format!("was {}, first at {}; {end} at the end.", self.troubles_in_words(story), self.time(first))
+                format!("{}, first at {}; {end} at the end.", self.troubles_in_words(story), self.time(first))
             }
-            Some(_) => format!("was {}, from the beginning; {end} at the end.", self.troubles_in_words(story)),
-            None => "had no trouble.".to_owned(),
+            Some(_) => format!("{}, from the beginning; {end} at the end.", self.troubles_in_words(story)),
+            None => "No trouble.".to_owned(),
         };
         if let Some((at, most)) = story.lag.peak().filter(|(_, most)| *most > 0) {
             let end = story.last.group.totals.behind().map_or_else(|| "unknown".to_owned(), count);
             // Writing to a string cannot fail.
             let _ = write!(says, " Its lag peaked at {} at {}, and was {end} at the end.", count(most), self.time(at));
         }
-        if let Some(rise) = &story.rise {
-            let _ = write!(says, " {}", rise.describe(&self.look.zone, Some(self.wall(self.last.now))));
-        }
         match self.rebalances(story).as_slice() {
             [] => {}
-            [only] => _ = write!(says, " One rebalance: {}.", in_words(&only.causes, &only.beside)),
+            [only] => _ = write!(says, " One rebalance: {}.", group::causes(self, story, only)),
             all => {
                 let least = if story.last.group.rebalances.lower_bound { " At least" } else { "" };
                 let _ = write!(says, "{least} {} rebalances: {}.", all.len(), causes(all));
             }
         }
-        Item { about: Some(story.id.to_string()), text: says }
+        says
     }
 
     fn table(&self) -> Table {
@@ -158,7 +180,10 @@ impl Incident {
                 self.look.zone.time(event.wall, Some(self.wall(self.last.now))).into(),
                 event.group.to_string().into(),
                 Cell::Word(event::kind(&event.what).to_owned(), severity),
-                event.what.to_string().into(),
+                match (&event.what, self.stories.iter().find(|story| story.id == event.group)) {
+                    (GroupEventKind::Rebalance(rebalance), Some(story)) => group::causes(self, story, rebalance).into(),
+                    (what, _) => what.to_string().into(),
+                },
             ]
         };
         let head = ["TIME", "GROUP", "EVENT", "WHAT"].map(|title| Title::Text(title.to_owned())).into();
@@ -192,6 +217,10 @@ impl Incident {
         }
         missing
     }
+}
+
+pub(super) fn labelled(label: &str, text: &str) -> Item {
+    Item { about: Some(format!("{label}:")), text: text.trim_end_matches('.').to_owned() }
 }
 
 /// The table, folded if it is long.

@@ -2,9 +2,9 @@
 
 use crate::assign::metrics::Metrics;
 use crate::health::AHEAD;
+use crate::look::Look;
 use crate::model::{At, Evidence, GroupKind, Name};
 use crate::monitor::view::{DrainView, GroupView, MemberView, PartitionRates, PartitionView, PlanView, Rates, Way};
-use crate::tui::look::Look;
 use crate::tui::pages::Entry;
 use crate::tui::pages::detail_advice;
 use crate::tui::pages::detail_event;
@@ -12,11 +12,11 @@ use crate::tui::pages::detail_log;
 use crate::tui::pages::detail_verdict;
 use crate::tui::state::event_rows;
 use crate::tui::state::{Page, State};
-use crate::tui::words::figures::{drain_range, duration, outlook, plural, rate as rate_words, ratio, variation};
-use crate::tui::words::group_summary;
-use crate::tui::words::member;
-use crate::tui::words::rebalance;
-use crate::tui::words::verdict::{self, lag_words};
+use crate::wording::figures::{drain_range, duration, outlook, plural, rate as rate_words, ratio, variation};
+use crate::wording::group_summary;
+use crate::wording::member;
+use crate::wording::rebalance;
+use crate::wording::verdict::{self, lag_words};
 
 /// The entries of a page.
 pub(super) fn entries(state: &State, page: &Page) -> Vec<Entry> {
@@ -74,14 +74,9 @@ fn of_group(state: &State, group: &GroupView, look: &Look) -> Vec<Entry> {
         Evidence::Log => "the coordinator log",
     };
     let coordinator = group.coordinator.map_or_else(|| "unknown".to_owned(), |id| format!("broker {id}"));
-    let mut entries = vec![
-        Entry::title("Group"),
-        Entry::new("id", group.id.to_string()),
-        Entry::new(
-            "summary",
-            group_summary::summary(group, state.is_fresh_group(group), state.wall(), look).to_string(),
-        ),
-    ];
+    let mut entries = vec![Entry::title("Group"), Entry::new("id", group.id.to_string())];
+    let summary = group_summary::summary(group, state.is_fresh_group(group), state.wall(), look);
+    entries.extend(summary.fields().map(|(label, text)| Entry::new(label.to_lowercase(), text)));
     entries.extend(detail_verdict::of_judgement(group, &group.judgement, state.is_fresh_group(group), look));
     entries.extend(detail_verdict::of_history(group, state.view.now));
     entries.push(detail_verdict::of_thresholds(group));
@@ -231,6 +226,7 @@ fn of_member(state: &State, group: &GroupView, place: usize, look: &Look) -> Vec
     let mut entries = vec![
         Entry::title("Member"),
         Entry::new("group", group.id.to_string()),
+        Entry::new("name", member.name().to_string()),
         Entry::new("id", member.id.to_string()),
     ];
     if let Some(instance) = &member.instance_id {
@@ -256,6 +252,7 @@ fn of_member(state: &State, group: &GroupView, place: usize, look: &Look) -> Vec
         return entries;
     }
     entries.extend(detail_verdict::of_judgement(group, &member.judgement, state.is_fresh_group(group), look));
+    entries.extend(detail_advice::of_group(group, look));
     entries.push(Entry::title("Now"));
     entries.extend(held(state, group, member, look));
     if let Some((plan, planned)) = group.plan().and_then(|plan| Some((plan, plan.members.get(place)?))) {
@@ -363,5 +360,6 @@ fn of_partition(state: &State, group: &GroupView, place: usize, look: &Look) -> 
     entries.push(detail_verdict::of_thresholds(group));
     entries.push(detail_verdict::of_time_lag(partition.time_lag));
     entries.extend(detail_verdict::of_signs(partition, state.view.now));
+    entries.extend(detail_advice::of_group(group, look));
     entries
 }

@@ -1,17 +1,17 @@
 //! Details of advice: each piece with the settings that it is about, and its source.
 
 use crate::health::advice::Setting;
+use crate::look::Look;
 use crate::monitor::view::GroupView;
-use crate::tui::look::Look;
 use crate::tui::pages::Entry;
-use crate::tui::words::advice;
+use crate::wording::advice;
 
 /// What would help the group.
 pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
     let mut entries = Vec::new();
     for advice in group.advice() {
         if entries.is_empty() {
-            entries.push(Entry::title("What would help"));
+            entries.push(Entry::title("What would help the group"));
         }
         entries.push(Entry::new(advice.remedy, advice::sentence(advice, look)));
         entries.extend(

@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use crate::health::rebalances::{Cause, MemberIdentity, Rebalance};
+use crate::look::Look;
 use crate::model::{Evidence, Zone};
-use crate::tui::look::Look;
 use crate::tui::pages::Entry;
 use crate::tui::state::State;
-use crate::tui::words::event::{self, Event, EventLine};
-use crate::tui::words::figures::duration;
-use crate::tui::words::rebalance;
+use crate::wording::event::{self, Event, EventLine};
+use crate::wording::figures::duration;
+use crate::wording::rebalance;
 
 /// The entries of an event's page.
 pub(super) fn entries(state: &State, event: &Event<'_>) -> Vec<Entry> {

@@ -7,8 +7,8 @@ use crate::model::{Evidence, GroupKind, LogGap, LogProgress, MemberEpoch, Member
 use crate::monitor::view::{GroupView, MemberView, View};
 use crate::tui::pages::Entry;
 use crate::tui::state::State;
-use crate::tui::words::figures::duration;
-use crate::tui::words::member;
+use crate::wording::figures::duration;
+use crate::wording::member;
 
 /// A short reason why the log cannot describe a group at the moment.
 pub(crate) fn gap_word(gap: LogGap) -> &'static str {

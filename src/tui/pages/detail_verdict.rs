@@ -2,13 +2,13 @@
 
 use crate::health::verdict::{ARRIVES, COMPLETE, Finding};
 use crate::health::{Judgement, Rewound, TimeLag};
+use crate::look::Look;
 use crate::model::{At, Name, NoPast};
 use crate::monitor::view::{GroupView, PartitionView};
-use crate::tui::look::Look;
 use crate::tui::pages::Entry;
-use crate::tui::words::figures::{and_more, duration, plural};
-use crate::tui::words::group_summary;
-use crate::tui::words::verdict;
+use crate::wording::figures::{and_more, duration, plural};
+use crate::wording::group_summary;
+use crate::wording::verdict;
 
 /// The verdict, its findings, and how complete the evidence is.
 pub(super) fn of_judgement(group: &GroupView, judgement: &Judgement, fresh: bool, look: &Look) -> Vec<Entry> {

@@ -5,16 +5,16 @@ use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 use ratatui::text::{Line, Span};
 
+use crate::look::text;
+use crate::look::theme::Role;
 use crate::model::{Name, Presence, Wall, print_id};
 use crate::monitor::metadata::{Edit, Impact, examples};
 use crate::monitor::view::{
     Consequence, Effect, Explanation, GroupMetadata, GroupView, HashState, MetadataChange, Noticed, TopicMetadata,
 };
-use crate::tui::look::canvas::Canvas;
-use crate::tui::look::text;
-use crate::tui::look::theme::Role;
+use crate::tui::canvas::Canvas;
 use crate::tui::state::State;
-use crate::tui::words::figures::{duration, plural};
+use crate::wording::figures::{duration, plural};
 
 /// The least width at which ids and hashes are shown in full.
 const WIDE: usize = 110;
@@ -376,7 +376,7 @@ pub(crate) fn news(state: &State, group: &GroupView) -> Option<String> {
     let change = &outcome.change;
     let became = became(state, outcome.consequence, change);
     let subject = state.look.name(&change.what.subject(), 40);
-    Some(format!("CHANGED {subject}: {}, {became} (m).", change.what))
+    Some(format!("CHANGED {subject}: {}, {became} (m)", change.what))
 }
 
 /// The replicas by rack, or why they are unknown.

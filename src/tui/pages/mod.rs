@@ -9,10 +9,10 @@ pub(super) mod metadata;
 mod what_if;
 
 use crate::journal::Logged;
+use crate::look::Look;
+use crate::look::text;
 use crate::tui::keymap::key::Key;
 use crate::tui::keymap::{Binding, Place};
-use crate::tui::look::Look;
-use crate::tui::look::text;
 use crate::tui::state::{Page, State};
 
 /// A title, a sentence, or a key with its value.
@@ -71,9 +71,8 @@ const LEGEND: &[(&str, &str)] = &[
     ("REBAL/h", "rebalances in the last hour; STORM: too many in a short time (--storm)"),
     ("SKEW", "largest member lag divided by the mean; 1.0 is even"),
     ("BY LAG", "what balancing by lag would do to the drain time, or else to the largest member's lag"),
-    ("optimal", "no assignment can lower the largest member's lag further"),
     ("idle", "members without partitions"),
-    ("M", "a metadata change made the group rebalance, or will; m shows it"),
+    ("HASH META M", "a metadata change made the group rebalance, or will; m shows it"),
 ];
 
 /// The terms of a filter.

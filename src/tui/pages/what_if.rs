@@ -3,7 +3,7 @@
 use crate::monitor::metadata::{FORMS, Foreseen, Foresight, Impact};
 use crate::tui::pages::Entry;
 use crate::tui::state::State;
-use crate::tui::words::figures::{count, plural};
+use crate::wording::figures::{count, plural};
 
 pub(super) fn entries(state: &State) -> Vec<Entry> {
     let Some(foreseen) = &state.foreseen else { return Vec::new() };

@@ -3,10 +3,10 @@
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 
+use crate::look::text;
+use crate::look::theme::Role;
+use crate::tui::canvas::Canvas;
 use crate::tui::keymap::Command;
-use crate::tui::look::canvas::Canvas;
-use crate::tui::look::text;
-use crate::tui::look::theme::Role;
 use crate::tui::state::State;
 use crate::tui::state::narration::Narration;
 

@@ -5,21 +5,21 @@ use ratatui::style::{Modifier, Style};
 use ratatui::text::Line;
 
 use crate::health::rebalances::{GroupEvent, GroupEventKind};
+use crate::look::Look;
+use crate::look::text;
+use crate::look::theme::Role;
 use crate::monitor::view::View;
+use crate::tui::canvas::Canvas;
 use crate::tui::layout;
-use crate::tui::look::Look;
-use crate::tui::look::canvas::Canvas;
-use crate::tui::look::text;
-use crate::tui::look::theme::Role;
-use crate::tui::screens::page;
+use crate::tui::screens::{page, rebalances};
 use crate::tui::state::State;
 use crate::tui::state::columns::{Table, TableColumn};
 use crate::tui::state::event_rows::EventColumn;
 use crate::tui::widgets::table::{self, Column, Fit, cell};
-use crate::tui::words::event::{self, Event};
-use crate::tui::words::figures::plural;
-use crate::tui::words::time;
-use crate::tui::words::verdict::ShownVerdict;
+use crate::wording::event::{self, Event};
+use crate::wording::figures::plural;
+use crate::wording::time;
+use crate::wording::verdict::ShownVerdict;
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     let places = layout::events(state, area);
@@ -65,7 +65,7 @@ pub(super) fn columns(state: &State, width: u16) -> Fit<EventColumn> {
     let ranked = vec![
         column(EventColumn::Time, time).titled(title).stays(),
         column(EventColumn::Group, needs(EventColumn::Group).max(6)).or(16).stays(),
-        column(EventColumn::What, width).or(14),
+        column(EventColumn::What, width).or(rebalances::cause_width(width.saturating_sub(4))),
         column(EventColumn::Event, 14),
     ];
     table::fit(ranked, Table::Events, &state.columns, width)
@@ -80,8 +80,7 @@ fn content(state: &State, event: &GroupEvent, id: EventColumn, width: usize) -> 
         EventColumn::Group => cell(look.name(&event.group, width), Style::new()),
         EventColumn::Event => cell(event::kind(&event.what), style(look, &event.what)),
         EventColumn::What => {
-            let what = event::what(&Event::of(event));
-            let what = text::head(&look.text(&what), width, look.glyphs().ellipsis).into_owned();
+            let what = rebalances::what(state, &Event::of(event), width);
             cell(what, style(look, &event.what))
         }
     }

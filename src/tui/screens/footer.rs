@@ -3,14 +3,14 @@
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 
+use crate::look::text;
+use crate::look::theme::Role;
+use crate::tui::canvas::Canvas;
 use crate::tui::keymap::Command;
 use crate::tui::keymap::key::Key;
-use crate::tui::look::canvas::Canvas;
-use crate::tui::look::text;
-use crate::tui::look::theme::Role;
 use crate::tui::screens::hidden;
 use crate::tui::state::State;
-use crate::tui::words::figures::plural;
+use crate::wording::figures::plural;
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     if area.height == 0 {

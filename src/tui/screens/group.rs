@@ -6,20 +6,19 @@ use ratatui::style::{Modifier, Style};
 
 use super::partitions;
 use crate::health::rebalances::GroupEventKind;
+use crate::look::text;
+use crate::look::theme::Role;
 use crate::model::{GroupKind, Name, Wall};
 use crate::monitor::view::GroupView;
+use crate::tui::canvas::Canvas;
 use crate::tui::layout::{self, GroupPlaces};
-use crate::tui::look::canvas::Canvas;
-use crate::tui::look::text;
-use crate::tui::look::theme::Role;
-use crate::tui::pages::{detail_log, metadata};
-use crate::tui::screens::{group_members, group_metrics};
+use crate::tui::pages::detail_log;
+use crate::tui::screens::{group_members, group_metrics, group_summary};
 use crate::tui::state::{Freshness, Screen, State};
 use crate::tui::widgets::chart::Chart;
-use crate::tui::words::figures::{duration, plural};
-use crate::tui::words::group_summary::{self, Summary};
-use crate::tui::words::plan;
-use crate::tui::words::verdict;
+use crate::wording::figures::{duration, plural};
+use crate::wording::plan;
+use crate::wording::verdict;
 
 /// Draws the screen of the open group.
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, id: &Name) {
@@ -40,7 +39,7 @@ pub(super) fn draw_in(canvas: &mut Canvas<'_>, places: &GroupPlaces, state: &Sta
         return;
     }
     title(canvas, places, state, group);
-    why(canvas, places.why, state, group);
+    group_summary::draw(canvas, places.why, state, group);
     lag_chart(canvas, places.chart, state, group);
     if !group.kind.reads_partitions() && !group.members.is_empty() {
         group_members::draw_without_partitions(canvas, places.members, state, group);
@@ -51,53 +50,6 @@ pub(super) fn draw_in(canvas: &mut Canvas<'_>, places: &GroupPlaces, state: &Sta
     canvas.rule(places.rule);
     if !group.partitions.is_empty() {
         partitions::draw(canvas, places.partitions, state, group);
-    }
-}
-
-/// Draws the facts, then the advice. Each gets its own line if there is room.
-fn why(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView) {
-    let look = canvas.look;
-    let fresh = state.is_fresh_group(group);
-    let Summary { mut facts, mut advice } = group_summary::summary(group, fresh, state.wall(), look);
-    if let Some(nobody) = nobody(group) {
-        facts.push(nobody);
-    }
-    if let Some(news) = metadata::news(state, group) {
-        facts.insert(1.min(facts.len()), news);
-    }
-    let to = look.glyphs().to;
-    for advice in &mut advice {
-        *advice = format!("{to} {advice}");
-    }
-    let (width, rows) = (usize::from(area.width), usize::from(area.height));
-    let needed: usize = facts.iter().chain(&advice).map(|words| text::wrap(words, width).len()).sum();
-    if needed > rows {
-        // The first sentence matters most. Advice and the other facts take turns, so that neither is cut off alone.
-        let first = facts.first().cloned().unwrap_or_default();
-        let turns = facts.len().max(advice.len());
-        let rest = (0..turns).flat_map(|turn| advice.get(turn).into_iter().chain(facts.get(turn + 1)));
-        let rest = rest.cloned().collect::<Vec<_>>().join(" ");
-        let lead = text::wrap(&first, width).len().min(rows) as u16;
-        canvas.paragraph(Rect { height: lead, ..area }, &first, Style::new());
-        let below = Rect { y: area.y + lead, height: area.height - lead, ..area };
-        return canvas.paragraph(below, &rest, look.style(Role::Muted));
-    }
-    let mut y = area.y;
-    let styled = facts.iter().map(|fact| (fact, Style::new()));
-    for (words, style) in styled.chain(advice.iter().map(|advice| (advice, look.style(Role::Accent)))) {
-        let height = text::wrap(words, width).len() as u16;
-        canvas.paragraph(Rect { y, height, ..area }, words, style);
-        y += height;
-    }
-}
-
-/// Why there are no members, unless the verdict says so.
-fn nobody(group: &GroupView) -> Option<String> {
-    match (verdict::needs(&group.kind), group.described_at) {
-        _ if !group.members.is_empty() => None,
-        (Some(_), _) => Some("Its members and lag are only in __consumer_offsets.".to_owned()),
-        (None, None) if group.problems.is_empty() => Some("Members not read yet.".to_owned()),
-        _ => None,
     }
 }
 
@@ -155,7 +107,11 @@ pub(super) fn headings(canvas: &mut Canvas<'_>, area: Rect, parts: Vec<(String, 
         let room = area.right().saturating_sub(x + 5);
         if room > 3 {
             canvas.rule(Rect { x, width: 2, ..area });
-            let words = text::head(&words, usize::from(room), canvas.look.glyphs().ellipsis).into_owned();
+            // A list loses whole items.
+            let ends = std::iter::once(words.len()).chain(words.rmatch_indices(", ").map(|(end, _)| end));
+            let whole = ends.map(|end| &words[..end]).find(|items| text::width(items) <= usize::from(room));
+            let words = whole.filter(|_| style == canvas.look.style(Role::Muted)).unwrap_or(&words);
+            let words = text::head(words, usize::from(room), canvas.look.glyphs().ellipsis).into_owned();
             x = canvas.put(x + 3, area.y, room, &words, style) + 1;
         }
     }

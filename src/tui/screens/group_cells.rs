@@ -6,12 +6,12 @@ use ratatui::style::{Modifier, Style};
 use ratatui::text::{Line, Span};
 
 use crate::health::{Direction, Drain, Severity, TimeLag, Verdict};
+use crate::look::Look;
+use crate::look::text;
+use crate::look::theme::Role;
 use crate::model::{GroupKind, GroupState};
 use crate::monitor::view::GroupView;
-use crate::tui::look::Look;
-use crate::tui::look::canvas::Canvas;
-use crate::tui::look::text;
-use crate::tui::look::theme::Role;
+use crate::tui::canvas::Canvas;
 use crate::tui::screens::found;
 use crate::tui::state::columns::{Table, TableColumn};
 use crate::tui::state::filter::Field;
@@ -19,10 +19,10 @@ use crate::tui::state::rows::groups::GroupColumn;
 use crate::tui::state::{Focus, State};
 use crate::tui::widgets::bar::spark;
 use crate::tui::widgets::table::{self, Column, Fit, cell};
-use crate::tui::words::figures::{drain, rate, ratio};
-use crate::tui::words::plan_effect::{self, PlanEffect};
-use crate::tui::words::rebalance;
-use crate::tui::words::verdict::{self, WORD};
+use crate::wording::figures::{drain, rate, ratio};
+use crate::wording::plan_effect::{self, PlanEffect};
+use crate::wording::rebalance;
+use crate::wording::verdict::{self, WORD};
 
 /// The least width with room for the verdict's word.
 const WITH_WORD: u16 = 59;
@@ -30,6 +30,9 @@ const WITH_WORD: u16 = 59;
 const NAME: u16 = 60;
 /// The least and the greatest width of the trend: an arrow and a sparkline.
 const TREND: (u16, u16) = (9, 13);
+
+/// The sparkline of a healthy group is full at this many seconds of input, so that records in flight look flat.
+const QUIET_SCALE_SECONDS: f64 = 60.0;
 
 /// The columns whose width depends on their cells.
 const MEASURED: [GroupColumn; 7] = [
@@ -180,6 +183,7 @@ fn plan(look: &Look, group: &GroupView, room: usize) -> Line<'static> {
         (None, Some(effect @ PlanEffect::Gain { .. })) if group.judgement.severity < Severity::Ok => {
             cell(effect.words(room, look), look.style(Role::Accent))
         }
+        (None, Some(PlanEffect::Nothing)) if verdict::is_quiet(group) => cell("-", muted),
         (None, Some(effect)) => cell(effect.words(room, look), muted),
         (None, None) => cell("-", muted),
     }
@@ -220,7 +224,7 @@ fn idle(look: &Look, group: &GroupView) -> (String, Style) {
     }
 }
 
-/// The rebalances of the last hour. `M` means that a metadata change bumped the group and the user has not looked at it.
+/// The rebalances of the last hour. `HASH` or, without a group hash, `META` marks an unseen metadata change.
 fn rebalances(state: &State, group: &GroupView) -> Line<'static> {
     let look = &state.look;
     let style = match group.rebalances.frequency.storm.is_some() {
@@ -230,7 +234,8 @@ fn rebalances(state: &State, group: &GroupView) -> Line<'static> {
     };
     let mut spans = vec![Span::styled(rebalance::per_hour(group, look), style)];
     if state.has_metadata_news(group) {
-        spans.push(Span::styled(" M", look.style(Role::Accent).add_modifier(Modifier::BOLD)));
+        let mark = if group.stored_hash.is_some() { " HASH" } else { " META" };
+        spans.push(Span::styled(mark, look.style(Role::Accent).add_modifier(Modifier::BOLD)));
     }
     Line::from(spans)
 }
@@ -244,7 +249,7 @@ fn drains(look: &Look, group: &GroupView) -> Line<'static> {
         Some(drains) => match drains.group.drain {
             Drain::Done => cell("-", look.style(Role::Muted)),
             Drain::Unknown => cell("?", look.style(Role::Unknown)),
-            Drain::None(_) => cell("none", look.style(Role::Unknown)),
+            Drain::None(_) => cell(drain(drains.group), look.style(Role::Unknown)),
             // Red is only for groups that need someone to act.
             Drain::Never if group.judgement.severity <= Severity::Warn => {
                 cell(drain(drains.group), look.style(Role::Critical))
@@ -257,12 +262,17 @@ fn drains(look: &Look, group: &GroupView) -> Line<'static> {
 
 fn trend(look: &Look, group: &GroupView, room: usize) -> Line<'static> {
     let glyphs = look.glyphs();
+    if verdict::is_quiet(group) {
+        let top = group.rates.written.map_or(0.0, |rate| rate.per_second * QUIET_SCALE_SECONDS);
+        let line = spark(&group.trend, top as u64, room.saturating_sub(1), glyphs);
+        return cell(format!(" {line}"), look.style(Role::Muted));
+    }
     let (arrow, role) = match group.direction {
         Direction::Rising => (glyphs.rising, Role::Warn),
         Direction::Falling => (glyphs.falling, Role::Ok),
         Direction::Flat | Direction::Unknown => (" ", Role::Muted),
     };
-    let line = spark(&group.trend, room.saturating_sub(1), glyphs);
+    let line = spark(&group.trend, 0, room.saturating_sub(1), glyphs);
     Line::from(vec![Span::styled(arrow, look.style(role)), Span::styled(line, look.style(Role::Chart))])
 }
 

@@ -6,20 +6,21 @@ use ratatui::style::{Modifier, Style};
 use ratatui::text::{Line, Span};
 
 use crate::health::Drain;
+use crate::look::Look;
+use crate::look::text;
+use crate::look::theme::Role;
 use crate::model::GroupKind;
 use crate::monitor::view::{GroupView, MemberChange, MemberView, PlannedMember};
-use crate::tui::look::Look;
-use crate::tui::look::canvas::Canvas;
-use crate::tui::look::text;
-use crate::tui::look::theme::Role;
+use crate::tui::canvas::Canvas;
 use crate::tui::state::columns::{Spec, TableColumn};
 use crate::tui::state::rows::members::MemberColumn;
 use crate::tui::state::{Focus, State};
 use crate::tui::widgets::bar::bar;
 use crate::tui::widgets::table::{self, Fitted, cell};
-use crate::tui::words::figures::{count, drain};
-use crate::tui::words::member::{self, label, lag_now};
-use crate::tui::words::verdict::{self, WORD};
+use crate::wording::figures::{count, drain};
+use crate::wording::member::{self, lag_now};
+use crate::wording::plan_effect::shown_plan;
+use crate::wording::verdict::{self, WORD};
 
 /// The columns of the current assignment, in screen order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -79,14 +80,14 @@ impl Tables {
         let (partitions, moves) = match width {
             0..59 => (0, if planned { 6 } else { 0 }),
             _ if !planned => (5, 0),
-            59..99 => (5, 6),
+            59..99 => (4, 6),
             _ => (5, 8),
         };
         let host = if width >= 109 { 15 } else { 0 };
         let drains = match width {
             _ if !planned => 0,
             0..71 => 0,
-            71..99 => 6,
+            71..99 => 7,
             _ => BOTH_DRAINS,
         };
         let verdict = if width >= if planned { 139 } else { 79 } { 2 + WORD } else { 1 };
@@ -96,12 +97,13 @@ impl Tables {
         let plan = if planned { 4 + both + gap(moves) + gap(drains) } else { 0 };
         let fixed = gap(verdict) + gap(host) + gap(behind) + both + plan;
         let rest = width.saturating_sub(fixed + 1);
-        let longest = group.members.iter().map(|member| text::width(&label(member).safe())).max().unwrap_or(0);
+        let longest = group.members.iter().map(|member| text::width(&member.name().safe())).max().unwrap_or(0);
         let longest = u16::try_from(longest).unwrap_or(u16::MAX).clamp(8, 44);
         let bars = if planned { 2 } else { 1 };
         let bar = match width {
             0..59 => 0,
-            _ => (rest.saturating_sub(longest) / bars).max(rest * 3 / (3 * bars + 4)).min(48),
+            // A whole name matters more than a long bar.
+            _ => (rest.saturating_sub(longest) / bars).max(rest / 8).min(48),
         };
         let name = rest.saturating_sub(bars * bar).min(if bar == 0 { rest } else { longest });
         let middle = area.x + gap(verdict) + name + 1 + gap(host) + gap(behind) + both + bar;
@@ -221,23 +223,23 @@ fn head(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView, t
     let bold = Style::new().add_modifier(Modifier::BOLD);
     titles(canvas, (area.x, area.y), &tables.now, state, Now::sorts);
     let bar = tables.bar;
-    let now = match &group.assignor {
-        Some(assignor) => format!("NOW {}", look.full(assignor)),
-        None => "NOW".to_owned(),
-    };
-    let now = text::shorten(&now, usize::from(bar), look.glyphs().ellipsis).into_owned();
+    let named = group.assignor.iter().map(|assignor| format!("NOW {}", look.full(assignor)));
+    let now = text::first_fitting(named.chain(["NOW".to_owned()]), usize::from(bar));
     canvas.put_right(tables.middle - bar, area.y, bar, &now, bold);
     let Some(plan) = group.plan() else { return };
     tables.line(canvas, area.y);
+    if shown_plan(group).is_none() {
+        let room = area.right().saturating_sub(tables.then_x);
+        let wordings = ["Balancing by lag would not help", "By lag: no gain"].map(str::to_owned);
+        let words = text::first_fitting(wordings, usize::from(room));
+        canvas.put(tables.then_x, area.y, room, &words, look.style(Role::Muted));
+        return;
+    }
     titles(canvas, (tables.then_x, area.y), &tables.then, state, Then::sorts);
     // `LAG` does not fill its column. The rest of the column is free for this title.
     let room = (bar + LAG).saturating_sub(5);
-    let then = match format!("THEN {}", plan.assignor) {
-        _ if bar == 0 => String::new(),
-        then if then.len() <= usize::from(room) => then,
-        _ => plan.assignor.to_string(),
-    };
-    let then = text::head(&then, usize::from(room), look.glyphs().ellipsis).into_owned();
+    let wordings = [format!("THEN {}", plan.assignor), plan.assignor.to_string(), "THEN".to_owned()];
+    let then = text::first_fitting(wordings, usize::from(room));
     canvas.put(tables.then_x, area.y, room, &then, bold);
 }
 
@@ -251,8 +253,10 @@ fn rows(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView, t
             break;
         }
         now(canvas, (area.x, y), group, (member, place), tables, fresh);
-        if let Some(planned) = group.plan().and_then(|plan| plan.members.get(place)) {
+        if let Some(planned) = shown_plan(group).and_then(|plan| plan.members.get(place)) {
             then(canvas, y, member, planned, tables);
+        } else if group.plan().is_some() {
+            tables.line(canvas, y);
         }
         let row = Rect { y, height: 1, ..area };
         table::mark(canvas, row, &tables.now, &Now::Member, (selected && focused, fresh));
@@ -311,7 +315,7 @@ fn now(
         id if first.is_some_and(|first| id >= first) => cell("", style),
         Now::Verdict if is_new => cell("", style),
         Now::Verdict => cell(shown.words(width), look.style(shown.role())),
-        Now::Member => cell(look.name(&label(member), usize::from(width)), style),
+        Now::Member => cell(look.name(&member.name(), usize::from(width)), style),
         Now::Host => cell(look.name(&member::host(member), usize::from(width)), style),
         Now::Partitions => cell(member.partitions.as_ref().map_or(0, Vec::len).to_string(), style),
         Now::Lag if shared => cell("- ", style),
@@ -327,11 +331,17 @@ fn now(
         Now::Bar if member.is_quiet() => {
             cell(text::head("no writes", usize::from(width), look.glyphs().ellipsis), look.style(Role::Accent))
         }
-        Now::Bar => cell(bar(lag, tables.largest, width, look.glyphs()), look.style(Role::Chart)),
+        Now::Bar => {
+            let role = if verdict::is_quiet(group) { Role::Muted } else { Role::Chart };
+            cell(bar(lag, tables.largest, width, look.glyphs()), look.style(role))
+        }
     });
     if let Some((first, words, style)) = instead {
         let (x, room) = tables.now_from(x, first);
-        canvas.put(x, y, room, &text::head(&words, usize::from(room), look.glyphs().ellipsis), style);
+        // The summary has the reason, too.
+        let is_cut = member.idle.is_some() && text::width(&words) > usize::from(room);
+        let words = if is_cut { "IDLE" } else { &words };
+        canvas.put(x, y, room, &text::head(words, usize::from(room), look.glyphs().ellipsis), style);
     }
 }
 
@@ -385,7 +395,7 @@ fn drain_role(drain: Drain) -> Option<Role> {
 /// Draws the members of a group that commits no offsets: their names, hosts and client ids.
 pub(super) fn draw_without_partitions(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView) {
     let widest = |of: &dyn Fn(&MemberView) -> usize| group.members.iter().map(of).max().unwrap_or(0).min(60) as u16;
-    let name = widest(&|member| text::width(&label(member).safe())).max(7);
+    let name = widest(&|member| text::width(&member.name().safe())).max(7);
     let host = widest(&|member| text::width(&member::host(member).safe())).max(5);
     let room = area.width.saturating_sub(2);
     let (name, host) = (name.min(room / 2), host.min(room / 4));
@@ -406,7 +416,7 @@ pub(super) fn draw_without_partitions(canvas: &mut Canvas<'_>, area: Rect, state
         let look = canvas.look;
         table::row(canvas, (area.x, y), &columns, |id, width| {
             let name = match id {
-                Some(MemberColumn::Member) => label(member),
+                Some(MemberColumn::Member) => member.name(),
                 Some(_) => member::host(member),
                 None => member.client_id.clone(),
             };

@@ -5,8 +5,8 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 
 use crate::monitor::view::NO_GROUPS;
+use crate::tui::canvas::Canvas;
 use crate::tui::layout;
-use crate::tui::look::canvas::Canvas;
 use crate::tui::screens::{group, group_cells, start, tally};
 use crate::tui::state::{Freshness, State};
 

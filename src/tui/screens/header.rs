@@ -3,15 +3,15 @@
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 
+use crate::look::text;
+use crate::look::theme::Role;
 use crate::recording::Status;
-use crate::tui::look::canvas::Canvas;
-use crate::tui::look::text;
-use crate::tui::look::theme::Role;
+use crate::tui::canvas::Canvas;
 use crate::tui::screens::timeline;
 use crate::tui::state::columns::TableColumn;
 use crate::tui::state::sorting::Sort;
 use crate::tui::state::{Freshness, Screen, State};
-use crate::tui::words::figures::{duration, interval, megabytes, plural};
+use crate::wording::figures::{duration, interval, megabytes, plural};
 
 /// A part of the header. If there is no room, the parts with the highest rank are dropped first.
 struct Part {

@@ -4,8 +4,8 @@
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 
-use crate::tui::look::canvas::Canvas;
-use crate::tui::look::theme::Role;
+use crate::look::theme::Role;
+use crate::tui::canvas::Canvas;
 use crate::tui::pages::{self, Line};
 use crate::tui::state::{Page, State};
 

@@ -3,9 +3,9 @@
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 
-use crate::tui::look::canvas::Canvas;
-use crate::tui::look::text;
-use crate::tui::look::theme::Role;
+use crate::look::text;
+use crate::look::theme::Role;
+use crate::tui::canvas::Canvas;
 use crate::tui::state::palette::Palette;
 
 /// The most lines that the palette shows.

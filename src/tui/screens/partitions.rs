@@ -3,19 +3,20 @@
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 
+use crate::look::Look;
+use crate::look::text;
+use crate::look::theme::Role;
 use crate::model::GroupKind;
 use crate::monitor::view::{GroupView, PartitionView};
-use crate::tui::look::Look;
-use crate::tui::look::canvas::Canvas;
-use crate::tui::look::text;
-use crate::tui::look::theme::Role;
+use crate::tui::canvas::Canvas;
 use crate::tui::state::columns::{Table, TableColumn};
 use crate::tui::state::rows::partitions::PartitionColumn;
 use crate::tui::state::{Focus, State};
 use crate::tui::widgets::table::{self, Column, Fit, cell};
-use crate::tui::words::figures::rate;
-use crate::tui::words::member;
-use crate::tui::words::verdict::{self, WORD, lag_role, lag_words};
+use crate::wording::figures::rate;
+use crate::wording::member;
+use crate::wording::plan_effect::shown_plan;
+use crate::wording::verdict::{self, WORD, lag_role, unusual_state};
 
 /// The least width with a column for the state. On a narrower screen, an unusual state replaces the lag.
 const WITH_STATE: u16 = 99;
@@ -40,8 +41,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
         }
         let look = canvas.look;
         let planned = group.planned_owner(place);
-        let moved = group.plan().is_some() && planned != partition.owner;
-        let words = lag_words(partition, state.view.now);
+        let moved = planned != partition.owner;
+        let words = unusual_state(partition, state.view.now);
         let shown = verdict::shown(&partition.judgement, fresh);
         let style = lag_role(&partition.lag).map_or_else(Style::new, |role| look.style(role));
         let offset = |offset: Option<i64>| {
@@ -98,7 +99,7 @@ fn holders(group: &GroupView, place: usize, look: &Look, room: usize) -> String 
         0 => String::new(),
         more => format!(" +{more}"),
     };
-    format!("{}{more}", look.name(&member::label(first), room.saturating_sub(more.len())))
+    format!("{}{more}", look.name(&first.name(), room.saturating_sub(more.len())))
 }
 
 /// The partition's name. A long topic is shortened in the middle, the number never.
@@ -130,7 +131,7 @@ pub(super) fn needed(state: &State, group: &GroupView) -> Vec<(&'static str, u16
         PartitionColumn::Commit => digits(partition.commit),
         PartitionColumn::End => digits(partition.end),
         PartitionColumn::Lag => verdict::lag(partition, &state.look).map_or(1, |lag| text::width(&lag)),
-        PartitionColumn::State => lag_words(partition, state.view.now).len(),
+        PartitionColumn::State => unusual_state(partition, state.view.now).len(),
         // Several members of a share group may hold the partition.
         PartitionColumn::Owner => owner(partition.owner) + if shared { 3 } else { 0 },
         PartitionColumn::Planned => owner(group.planned_owner(place)) + 3,
@@ -150,7 +151,8 @@ pub(super) fn columns(state: &State, group: &GroupView, width: u16) -> Fit<Parti
     let shared = group.kind == GroupKind::Share;
     let verdict = column(PartitionColumn::Verdict, if width >= WITH_WORD { 2 + WORD } else { 1 }).stays();
     let verdict = if width >= WITH_WORD { verdict } else { verdict.titled("") };
-    let own_column = width >= WITH_STATE || state.columns.of(Table::Partitions).is_some();
+    let own_column =
+        (width >= WITH_STATE && needs(PartitionColumn::State) > 0) || state.columns.of(Table::Partitions).is_some();
     let words = needs(PartitionColumn::State).clamp(6, 24);
     // Without a column for the state, an unusual one takes the place of the lag.
     let lag = if own_column { needs(PartitionColumn::Lag) } else { needs(PartitionColumn::Lag).max(words) };
@@ -160,17 +162,24 @@ pub(super) fn columns(state: &State, group: &GroupView, width: u16) -> Fit<Parti
         Some(column(PartitionColumn::Partition, needs(PartitionColumn::Partition).max(10)).or(16).stays()),
         Some(column(PartitionColumn::Lag, lag).right().titled(if shared { "BACKLOG" } else { "LAG" })),
         own_column.then(|| column(PartitionColumn::State, words)),
+        Some(column(PartitionColumn::Owner, needs(PartitionColumn::Owner).clamp(4, 44)).or(if width < 79 {
+            10
+        } else {
+            20
+        })),
+        shown_plan(group).is_some().then(|| {
+            column(PartitionColumn::Planned, needs(PartitionColumn::Planned).clamp(5, 47)).or(if width < 79 {
+                10
+            } else {
+                23
+            })
+        }),
         Some(column(PartitionColumn::Commit, needs(PartitionColumn::Commit).clamp(7, 20)).right().titled(if shared {
             "START"
         } else {
             "COMMIT"
         })),
         Some(column(PartitionColumn::End, needs(PartitionColumn::End).clamp(6, 20)).right()),
-        Some(column(PartitionColumn::Owner, needs(PartitionColumn::Owner).clamp(4, 44)).or(10)),
-        group
-            .plan()
-            .is_some()
-            .then(|| column(PartitionColumn::Planned, needs(PartitionColumn::Planned).clamp(5, 47)).or(10)),
         (!shared).then(|| column(PartitionColumn::Behind, 8).right()),
         (!shared).then(|| column(PartitionColumn::In, 5).right()),
         (!shared).then(|| column(PartitionColumn::Out, 5).right()),

@@ -5,17 +5,17 @@ use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 use ratatui::text::Line;
 
+use crate::look::text;
+use crate::look::theme::Role;
 use crate::model::Problem;
+use crate::tui::canvas::Canvas;
 use crate::tui::layout;
-use crate::tui::look::canvas::Canvas;
-use crate::tui::look::text;
-use crate::tui::look::theme::Role;
 use crate::tui::screens::page;
 use crate::tui::state::columns::{Table, TableColumn};
 use crate::tui::state::rows::problems::ProblemColumn;
 use crate::tui::state::{Freshness, State};
 use crate::tui::widgets::table::{self, Column, Fit, cell};
-use crate::tui::words::figures::{duration, plural};
+use crate::wording::figures::{duration, plural};
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     let places = layout::problems(state, area);

@@ -6,13 +6,13 @@ use ratatui::style::{Modifier, Style};
 use ratatui::text::{Line, Span};
 
 use crate::health::rebalances::{CauseKind, Rebalance};
+use crate::look::Look;
+use crate::look::text;
+use crate::look::theme::Role;
 use crate::model::{GroupKind, Name};
 use crate::monitor::view::GroupView;
+use crate::tui::canvas::Canvas;
 use crate::tui::layout;
-use crate::tui::look::Look;
-use crate::tui::look::canvas::Canvas;
-use crate::tui::look::text;
-use crate::tui::look::theme::Role;
 use crate::tui::screens::group::headings;
 use crate::tui::screens::page;
 use crate::tui::state::State;
@@ -20,13 +20,13 @@ use crate::tui::state::columns::{Table, TableColumn};
 use crate::tui::state::event_rows::{self, RebalanceColumn};
 use crate::tui::widgets::bar::strip;
 use crate::tui::widgets::table::{self, Column, Fit, cell};
-use crate::tui::words::cost;
-use crate::tui::words::event::{self, Event, EventLine};
-use crate::tui::words::figures::duration;
-use crate::tui::words::member;
-use crate::tui::words::rebalance;
-use crate::tui::words::time;
-use crate::tui::words::verdict;
+use crate::wording::event::{self, Event, EventLine};
+use crate::wording::figures::duration;
+use crate::wording::member;
+use crate::wording::rebalance;
+use crate::wording::time;
+use crate::wording::verdict;
+use crate::wording::{cause, cost};
 
 /// The indentation of unfolded lines.
 const INDENT: u16 = 2;
@@ -58,7 +58,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, id: &Name
                 let look = canvas.look;
                 table::row(canvas, (area.x, y), &columns, |id, width| content(look, event, id, width, state));
             }
-            Some(detail) => unfolded(canvas, row, detail, names),
+            Some(detail) => unfolded(canvas, row, group, detail, names),
         }
         table::mark(canvas, row, &columns, &RebalanceColumn::Time, (*selected, state.is_fresh()));
     }
@@ -170,6 +170,30 @@ fn title(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView) 
     }
 }
 
+/// The least width of the causes in a table of this width. Other columns give way to them.
+pub(super) fn cause_width(table: u16) -> u16 {
+    table.saturating_sub(31).clamp(14, 48)
+}
+
+/// What happened to a group, in at most `width` cells.
+pub(super) fn what(state: &State, event: &Event<'_>, width: usize) -> String {
+    let look = &state.look;
+    let what = match (event, state.view.group(event.group())) {
+        (Event::Rebalance(_, rebalance), Some(group)) => {
+            cause::fitted(group, &rebalance.causes, &rebalance.beside, width, look)
+        }
+        (Event::Ongoing(_, ongoing), Some(group)) => {
+            let prefix = "rebalancing; ";
+            match cause::of_ongoing(group, ongoing, width.saturating_sub(prefix.len()), look) {
+                why if why.is_empty() => event::what(event),
+                why => format!("{prefix}{why}"),
+            }
+        }
+        _ => event::what(event),
+    };
+    text::head(&look.text(&what), width, look.glyphs().ellipsis).into_owned()
+}
+
 pub(super) fn columns(state: &State, group: &GroupView, width: u16) -> Fit<RebalanceColumn> {
     let needs = |column: RebalanceColumn| state.widths.of(Table::Rebalances, column.spec().name);
     let column = |id, width| Column::new(id, state.rebalance_sort, width);
@@ -178,7 +202,7 @@ pub(super) fn columns(state: &State, group: &GroupView, width: u16) -> Fit<Rebal
     let title = time::title(&state.look, state.wall());
     let ranked = vec![
         column(RebalanceColumn::Time, needs(RebalanceColumn::Time).max(title.len() as u16 + 1)).titled(title).stays(),
-        column(RebalanceColumn::Why, width).or(14),
+        column(RebalanceColumn::Why, width).or(cause_width(width)),
         column(RebalanceColumn::Took, needs(RebalanceColumn::Took).max(5)).right(),
         column(RebalanceColumn::Moved, needs(RebalanceColumn::Moved).max(6)),
         column(RebalanceColumn::Epochs, needs(RebalanceColumn::Epochs).max(epochs.len() as u16 + 1)).titled(epochs),
@@ -209,11 +233,7 @@ fn content(look: &Look, event: &Event<'_>, id: RebalanceColumn, width: u16, stat
         (RebalanceColumn::Epochs | RebalanceColumn::Took, Event::Other(_)) | (RebalanceColumn::Moved, _) => {
             cell("", plain)
         }
-        (RebalanceColumn::Why, _) => {
-            let what = event::what(event);
-            let what = look.text(&what);
-            cell(text::head(&what, usize::from(width), look.glyphs().ellipsis).into_owned(), style(look, event))
-        }
+        (RebalanceColumn::Why, _) => cell(what(state, event, usize::from(width)), style(look, event)),
     }
 }
 
@@ -230,7 +250,7 @@ fn style(look: &Look, event: &Event<'_>) -> Style {
     }
 }
 
-fn unfolded(canvas: &mut Canvas<'_>, area: Rect, detail: &EventLine<'_>, names: u16) {
+fn unfolded(canvas: &mut Canvas<'_>, area: Rect, group: &GroupView, detail: &EventLine<'_>, names: u16) {
     let look = canvas.look;
     let ellipsis = look.glyphs().ellipsis;
     let (x, room) = (area.x + INDENT, area.width.saturating_sub(INDENT));
@@ -240,12 +260,15 @@ fn unfolded(canvas: &mut Canvas<'_>, area: Rect, detail: &EventLine<'_>, names: 
         let room = usize::from(room).saturating_sub(label.len());
         Line::from(vec![Span::styled(label, look.style(role)), Span::raw(head(what, room))])
     };
+    let fitted = |one| cause::fitted(group, std::slice::from_ref(one), &[], usize::from(room.saturating_sub(8)), look);
     let line = match detail {
         EventLine::Waits(waiting) => labelled("waits", Role::Warn, &event::waiting(waiting)),
-        EventLine::Cause(cause) => labelled("cause", Role::Muted, &cause.to_string()),
-        EventLine::Beside(cause) => labelled("also", Role::Muted, &cause.to_string()),
-        EventLine::Joined(who) => labelled("joined", Role::Ok, &who.to_string()),
-        EventLine::Left(gone) => labelled("left", Role::Warn, &format!("{} ({})", gone.who, gone.why)),
+        EventLine::Cause(cause) => labelled("cause", Role::Muted, &fitted(*cause)),
+        EventLine::Beside(cause) => labelled("also", Role::Muted, &fitted(*cause)),
+        EventLine::Joined(who) => labelled("joined", Role::Ok, &member::name_in(group, who).safe()),
+        EventLine::Left(gone) => {
+            labelled("left", Role::Warn, &format!("{} ({})", member::name_in(group, &gone.who), gone.why))
+        }
         EventLine::Note(note) => cell(head(note, usize::from(room)), look.style(Role::Muted)),
         EventLine::Moved(moved) => {
             let number = format!("-{}", moved.partition);
@@ -253,14 +276,12 @@ fn unfolded(canvas: &mut Canvas<'_>, area: Rect, detail: &EventLine<'_>, names: 
             let partition = format!("{topic}{number}");
             let gap = usize::from(names).saturating_sub(text::width(&partition)) + 2;
             let each = usize::from(room).saturating_sub(usize::from(names) + 5) / 2;
-            let who = |who: &Option<std::sync::Arc<_>>| match who {
-                Some(who) => look.name(&member::label_of(who), each),
-                None => "unassigned".to_owned(),
-            };
+            let [from, to] = member::owners(group, moved)
+                .map(|name| name.map_or_else(|| "unassigned".to_owned(), |name| look.name(&name, each)));
             Line::from(vec![
                 Span::raw(format!("{partition}{}", " ".repeat(gap))),
-                Span::raw(format!("{} ", who(&moved.from))),
-                Span::styled(format!("{} {}", look.glyphs().to, who(&moved.to)), look.style(Role::Accent)),
+                Span::raw(format!("{from} ")),
+                Span::styled(format!("{} {to}", look.glyphs().to), look.style(Role::Accent)),
             ])
         }
     };

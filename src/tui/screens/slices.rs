@@ -4,18 +4,18 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::Line;
 
+use crate::look::text;
+use crate::look::theme::Role;
 use crate::monitor::view::{Breakdown, Slice};
+use crate::tui::canvas::Canvas;
 use crate::tui::layout;
-use crate::tui::look::canvas::Canvas;
-use crate::tui::look::text;
-use crate::tui::look::theme::Role;
 use crate::tui::screens::{found, group_cells, tally};
 use crate::tui::state::State;
 use crate::tui::state::columns::{Table, TableColumn};
 use crate::tui::state::rows::slices::{SliceColumn, kind};
 use crate::tui::widgets::table::{self, Column, Fit, cell};
-use crate::tui::words::figures::{plural, rate};
-use crate::tui::words::verdict::{self, ShownVerdict, WORD};
+use crate::wording::figures::{plural, rate};
+use crate::wording::verdict::{self, ShownVerdict, WORD};
 
 /// The least width with room for the verdict's word.
 const WITH_WORD: u16 = 59;

@@ -3,11 +3,11 @@
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 
-use crate::tui::look::canvas::Canvas;
-use crate::tui::look::theme::Role;
+use crate::look::theme::Role;
+use crate::tui::canvas::Canvas;
 use crate::tui::state::State;
 use crate::tui::widgets::bar::bar;
-use crate::tui::words::figures::plural;
+use crate::wording::figures::plural;
 
 /// The width of the progress bar.
 const BAR: u16 = 30;

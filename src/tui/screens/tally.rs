@@ -3,13 +3,13 @@
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 
+use crate::look::text;
+use crate::look::theme::Role;
+use crate::tui::canvas::Canvas;
 use crate::tui::keymap::Command;
-use crate::tui::look::canvas::Canvas;
-use crate::tui::look::text;
-use crate::tui::look::theme::Role;
 use crate::tui::state::State;
-use crate::tui::words::figures::{count, plural, rate};
-use crate::tui::words::verdict::ShownVerdict;
+use crate::wording::figures::{count, plural, rate};
+use crate::wording::verdict::ShownVerdict;
 
 /// The width that is reserved for the verdicts.
 const VERDICTS: u16 = 30;

@@ -5,16 +5,16 @@ use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 
 use crate::health::Severity;
+use crate::look::text;
+use crate::look::theme::Role;
+use crate::look::{Charset, Look};
 use crate::model::{At, Name};
 use crate::playback::{MarkKind, Span, Timeline};
-use crate::tui::look::canvas::Canvas;
-use crate::tui::look::text;
-use crate::tui::look::theme::Role;
-use crate::tui::look::{Charset, Look};
+use crate::tui::canvas::Canvas;
 use crate::tui::state::State;
 use crate::tui::state::travel::Shown;
-use crate::tui::words::figures::duration;
-use crate::tui::words::verdict::ShownVerdict;
+use crate::wording::figures::duration;
+use crate::wording::verdict::ShownVerdict;
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     let timeline = &state.travel.timeline;

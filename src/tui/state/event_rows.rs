@@ -9,7 +9,7 @@ use crate::monitor::view::{GroupView, View};
 use crate::tui::state::columns::{Spec, TableColumn};
 use crate::tui::state::filter::Filter;
 use crate::tui::state::sorting::{Sort, SortKey, sorted};
-use crate::tui::words::event::{self, Event};
+use crate::wording::event::{self, Event};
 
 /// The columns of the events screen, in screen order.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]

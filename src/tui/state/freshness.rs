@@ -5,7 +5,7 @@ use std::time::Duration;
 use crate::model::{At, Missing, Name, Problem, Scope, Wall};
 use crate::monitor::view::{Feed, GroupView, Switched};
 use crate::tui::state::State;
-use crate::tui::words::figures::duration;
+use crate::wording::figures::duration;
 
 /// Data of a group counts as old only after this time, however short the poll interval is.
 const IN_TURN: Duration = Duration::from_secs(30);

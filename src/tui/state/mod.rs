@@ -25,13 +25,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use crate::journal::Logged;
+use crate::look::Look;
 use crate::model::{At, Name};
 use crate::monitor::view::{Breakdown, GroupView, Slice, Tally, View};
 use crate::recording::Status;
 use crate::tui::Profile;
 use crate::tui::keymap::Place;
 use crate::tui::keymap::map::Keymap;
-use crate::tui::look::Look;
 use crate::tui::state::columns::{Columns, Table};
 use crate::tui::state::event_rows::{EventColumn, EventKey, EventLineKey, RebalanceColumn};
 use crate::tui::state::filter::Filter;

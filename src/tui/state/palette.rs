@@ -6,15 +6,15 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use crate::assign::Assignor;
+use crate::look::theme::Theme;
 use crate::model::{At, Name, millis};
 use crate::monitor::metadata::{FORMS, edits};
 use crate::playback::Speed;
 use crate::tui::keymap::{Command, Place};
-use crate::tui::look::theme::Theme;
 use crate::tui::state::State;
 use crate::tui::state::columns::names_of;
 use crate::tui::state::travel::moment;
-use crate::tui::words::figures::interval;
+use crate::wording::figures::interval;
 
 /// The most lines that are listed. Another letter narrows them down.
 const LISTED: usize = 50;
@@ -247,8 +247,8 @@ fn fits(line: &str, help: &str, wanted: &[String]) -> Option<u32> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::look::{Charset, Look};
     use crate::model::Zone;
-    use crate::tui::look::{Charset, Look};
 
     #[test]
     fn the_beginning_of_a_word_fits_best() {

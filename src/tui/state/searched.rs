@@ -8,8 +8,8 @@ use crate::model::{GroupKind, Name, Problem, Scope};
 use crate::monitor::view::{Breakdown, GroupView, MemberView, PartitionView, Slice};
 use crate::tui::state::filter::{Field, Searched};
 use crate::tui::state::rows::slices;
-use crate::tui::words::event::{self, Event};
-use crate::tui::words::member;
+use crate::wording::event::{self, Event};
+use crate::wording::member;
 
 /// The texts that `idle:` and `storm:` search.
 const IDLE: &str = "idle";
@@ -60,7 +60,7 @@ impl Searched for MemberRow<'_> {
     fn has(&self, field: Field, is: &dyn Fn(&str) -> bool) -> bool {
         let Self(group, member) = self;
         match field {
-            Field::Member => is(&member::label(member).safe()) || is_name(&member.id, is),
+            Field::Member => is(&member.name().safe()) || is_name(&member.id, is),
             Field::Host => is_host(&member.host, is),
             Field::Client => is_name(&member.client_id, is),
             Field::Topic => {

@@ -3,9 +3,9 @@
 
 use std::io::IsTerminal;
 
-use crate::tui::look::Charset;
-use crate::tui::look::colour::Depth;
-use crate::tui::look::theme::AUTO;
+use crate::look::Charset;
+use crate::look::colour::Depth;
+use crate::look::theme::AUTO;
 
 /// The facts that the decision is based on.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -9,7 +9,7 @@ use crate::health::{
 };
 use crate::monitor::view::{DrainView, GroupView};
 use crate::tui::tests::fixtures::coordinator_log;
-use crate::tui::words::group_summary;
+use crate::wording::group_summary;
 
 /// All verdicts that a screen may show.
 const WORDS: [&str; 9] =
@@ -51,7 +51,7 @@ fn a_verdict_is_one_of_nine_words() {
                     let tables = lines.iter().enumerate().filter(|(_, line)| line.starts_with("VERDICT "));
                     for (head, _) in tables {
                         let rows = lines[head + 1..].iter().take_while(|line| {
-                            !line.is_empty() && !line.starts_with("largest") && !line.starts_with(['─', 'A'])
+                            !line.is_empty() && !line.contains("largest lag") && !line.starts_with(['─', 'A'])
                         });
                         for line in rows {
                             assert!(is_verdict(&start(line)), "{width}: {line}");
@@ -70,7 +70,10 @@ fn the_worst_is_first() {
         let bench = Bench::with(view, (120, 50));
         let rank = |place: usize| {
             let group = &bench.state.view.groups[place];
-            (group.judgement.rank(), std::cmp::Reverse(group.shown_lag()))
+            (
+                group.judgement.rank(),
+                std::cmp::Reverse(group.shown_lag().filter(|_| !crate::wording::verdict::is_quiet(group))),
+            )
         };
         let order: Vec<_> = bench.state.groups.visible().map(|(_, place, _)| rank(place)).collect();
         assert!(order.is_sorted(), "{order:?}");
@@ -118,7 +121,8 @@ fn finding(verdict: Verdict, severity: Severity, reason: Reason, partition: Opti
 }
 
 fn say(group: &GroupView) -> String {
-    group_summary::summary(group, true, None, &Bench::new((80, 24)).state.look).to_string()
+    let summary = group_summary::summary(group, true, None, &Bench::new((80, 24)).state.look);
+    summary.fields().flat_map(|(_, text)| [text, ". "]).collect()
 }
 
 const MINUTE: Duration = Duration::from_secs(60);
@@ -138,8 +142,8 @@ fn the_sentence_says_what_is_wrong_where_and_what_stands_beside_it() {
             finding(Verdict::Ok, Severity::Ok, Reason::from(Distance::CaughtUp), Some(5), 1),
         ],
     );
-    let expected = "No commit for 6m despite a backlog (payments-3 of pay-9c1 and 4 more). Based on 12s of data. \
-                    Committed offset moved back from 90 to 10, 1m ago (payments-2). pay-7f3 has";
+    let expected = "No commit for 6m despite a backlog (payments-3 and 4 more). Based on 12s of data. ";
+    assert!(say(&group).contains("Committed offset moved back from 90 to 10, 1m ago (payments-2). "));
     assert!(say(&group).starts_with(expected), "{}", say(&group));
     assert!(
         say(&group).contains("3 of 8 members idle: the assignor gave it nothing; 8 members, only 6"),
@@ -166,9 +170,8 @@ fn what_is_only_worth_a_word_is_no_reason_of_a_verdict() {
         1.0,
         vec![flight, caught_up.clone(), note(uneven), note(Remark::Problems { count: 1 })],
     );
-    let expected = "7 in flight (payments-1 and 1 more). \
-                    pay-8aa, one of 3 members, owns 5 of 6 partitions. ";
-    assert!(say(&group).starts_with(expected), "{}", say(&group));
+    assert!(say(&group).starts_with("Lag 1.99M"), "{}", say(&group));
+    assert!(say(&group).contains("pay-8aa, one of 3 members, owns 5 of 6 partitions. "), "{}", say(&group));
     for (members, expected) in [
         (1, "pay-9c1 owns only partitions without new records. "),
         (3, "pay-9c1 and 2 more own only partitions without new records. "),
@@ -177,7 +180,8 @@ fn what_is_only_worth_a_word_is_no_reason_of_a_verdict() {
         let group = judged(Verdict::Ok, Severity::Note, 1.0, vec![caught_up.clone(), quiet]);
         assert!(say(&group).contains(expected), "{}", say(&group));
     }
-    let group = judged(Verdict::Ok, Severity::Ok, 1.0, vec![caught_up]);
+    let mut group = judged(Verdict::Ok, Severity::Ok, 1.0, vec![caught_up]);
+    group.totals.lag = 0;
     assert!(say(&group).starts_with("Caught up. "), "{}", say(&group));
     let group = judged(Verdict::Empty, Severity::Ok, 1.0, Vec::new());
     assert!(say(&group).starts_with("No members and nothing to read. "), "{}", say(&group));
@@ -191,9 +195,9 @@ fn ok_and_never_drained_is_said_in_one_sentence() {
     let never = MemberForecast { drain: Drain::Never, assumed: false };
     group.drains = Some(DrainView { group: never, ..DrainView::default() });
     group.direction = Direction::Rising;
-    assert!(say(&group).starts_with("OK, but falling behind: backlog equals 30s of input"), "{}", say(&group));
+    assert!(say(&group).starts_with("Falling behind: lag 1.99M and growing"), "{}", say(&group));
     group.direction = Direction::Flat;
-    assert!(say(&group).starts_with("Backlog equals 30s of input"), "{}", say(&group));
+    assert!(say(&group).starts_with("Lag 1.99M, backlog equals 30s of input"), "{}", say(&group));
 }
 
 #[test]
@@ -245,7 +249,7 @@ fn a_group_that_is_silent_alone_has_no_verdict() {
 fn figures_that_are_not_of_now_are_told_as_what_they_were() {
     let group = judged(Verdict::Lagging, Severity::Warn, 1.0, Vec::new());
     let look = Bench::new((80, 24)).state.look;
-    let text = group_summary::summary(&group, false, None, &look).to_string();
+    let text = group_summary::summary(&group, false, None, &look).what;
     assert!(text.starts_with("Old data. Was LAGGING"), "{text}");
 }
 

@@ -1,11 +1,11 @@
 //! The commands.
 
 use crate::frame::Order;
+use crate::look::theme::Theme;
 use crate::model::Name;
 use crate::monitor::metadata::FORMS;
 use crate::playback::{Control, Place};
 use crate::tui::keymap::{Change, Command};
-use crate::tui::look::theme::Theme;
 use crate::tui::state::cursor::{end, page, step};
 use crate::tui::state::narration::Narration;
 use crate::tui::state::palette::{INTERVALS, Palette, Run};
@@ -16,8 +16,7 @@ use crate::tui::update::go::{
     show_metadata,
 };
 use crate::tui::update::{Effect, adopt, arrange, travel};
-use crate::tui::words::figures::{self, plural};
-use crate::tui::words::member;
+use crate::wording::figures::{self, plural};
 
 /// Runs the action of a palette line.
 pub(super) fn run(state: &mut State, run: Run, effects: &mut Vec<Effect>) {
@@ -249,7 +248,7 @@ fn copy(state: &mut State, effects: &mut Vec<Effect>) {
         Focus::Groups => state.groups.selected().map(|(id, _)| id.clone()),
         Focus::Members => {
             let member = state.members.selected().and_then(|(_, place)| state.open_group()?.members.get(*place));
-            member.map(member::label)
+            member.map(|member| member.id.clone())
         }
         Focus::Partitions => state.partitions.selected().map(|((topic, _), _)| topic.clone()),
         Focus::Problems => state.problems.selected().map(|((scope, _), _)| Name::new(scope.to_string())),

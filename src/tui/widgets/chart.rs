@@ -3,10 +3,10 @@
 use ratatui::layout::Rect;
 use ratatui::style::Modifier;
 
-use crate::tui::look::canvas::Canvas;
-use crate::tui::look::text;
-use crate::tui::look::theme::Role;
-use crate::tui::words::figures::count;
+use crate::look::text;
+use crate::look::theme::Role;
+use crate::tui::canvas::Canvas;
+use crate::wording::figures::count;
 
 /// The data of a chart.
 pub(crate) struct Chart<'a> {

@@ -6,9 +6,9 @@ use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 use ratatui::text::Line;
 
-use crate::tui::look::canvas::Canvas;
-use crate::tui::look::text;
-use crate::tui::look::theme::Role;
+use crate::look::text;
+use crate::look::theme::Role;
+use crate::tui::canvas::Canvas;
 use crate::tui::state::columns::{Columns, Table, TableColumn};
 use crate::tui::state::sorting::Sort;
 

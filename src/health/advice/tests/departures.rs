@@ -16,7 +16,7 @@ fn who_polls_too_late_needs_a_longer_interval_or_fewer_records() {
     let shorter = DepartureEvidence { back_after: Some(seconds(5)), ..slow() };
     scene.went("pay-2", DepartureCause::SlowPoll, &shorter);
     let said = scene.says("slow_poll").unwrap();
-    let expected = "Raise max.poll.interval.ms to 7m30s (now 5m), or lower max.poll.records: pay-1 @10.0.0.1 and 1 more \
+    let expected = "Raise max.poll.interval.ms to 7m30s (now 5m), or lower max.poll.records: pay-1 and 1 more \
                     probably took up to 6m12s between two polls.";
     assert_eq!(said, expected);
     assert_eq!(scene.value("max.poll.interval.ms").as_deref(), Some("450000"));
@@ -48,7 +48,7 @@ fn a_short_absence_needs_a_longer_session() {
     scene.went("pay-1", DepartureCause::Crashed, &crashed(7));
     let said = scene.says("session_timeout").unwrap();
     assert!(
-        said.starts_with("With session.timeout.ms at 1m30s (now 45s), pay-1 @10.0.0.1 would have stayed in the group"),
+        said.starts_with("With session.timeout.ms at 1m30s (now 45s), pay-1 would have stayed in the group"),
         "{said}"
     );
     assert!(said.ends_with("back after 52s. A restarted member also needs a group.instance.id."), "{said}");

@@ -12,6 +12,7 @@ use crate::monitor::view::{GroupView, Tally, TallyPart};
 use crate::tui::state::columns::{Spec, TableColumn};
 use crate::tui::state::filter::{self, Filter};
 use crate::tui::state::sorting::{Sort, SortKey};
+use crate::wording::verdict::is_quiet;
 
 /// The columns, in screen order.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -90,6 +91,8 @@ fn key(group: &GroupView, column: GroupColumn) -> SortKey {
     let lag = group.shown_lag();
     match column {
         GroupColumn::Verdict if group.is_dormant() => SortKey::number(Some(i32::MIN)).then(lag),
+        // Healthy groups keep the order of their names, whatever is in flight.
+        GroupColumn::Verdict if is_quiet(group) => by_judgement(&group.judgement).then(Some(0)),
         GroupColumn::Verdict => by_judgement(&group.judgement).then(lag),
         // The oldest has held the longest.
         GroupColumn::Since => SortKey::number(group.standing.since().map(|(at, _)| -i128::from(at.0))),

@@ -1,13 +1,13 @@
 //! The members of a group.
 
-use super::{by_drain, by_judgement};
+use super::{by_drain, by_judgement, is_in_flight};
 use crate::model::Name;
 use crate::monitor::view::{GroupView, MemberView};
 use crate::tui::state::columns::{Spec, TableColumn};
 use crate::tui::state::filter::Filter;
 use crate::tui::state::searched::MemberRow;
 use crate::tui::state::sorting::{Sort, SortKey, sorted};
-use crate::tui::words::member;
+use crate::wording::member;
 
 /// The columns: those of the current assignment, then those of the plan.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -59,10 +59,13 @@ impl TableColumn for MemberColumn {
 fn key(group: &GroupView, member: &MemberView, place: usize, column: MemberColumn) -> SortKey {
     let planned = || group.plan()?.members.get(place);
     let held = member.partitions.as_ref().map_or(0, Vec::len);
-    let lag = member::lag_now(group, member, place);
+    let partitions = member.partitions.iter().flatten().filter_map(|index| group.partitions.get(*index));
+    let in_flight =
+        partitions.filter(|partition| is_in_flight(partition)).filter_map(|partition| partition.lag.records());
+    let lag = member::lag_now(group, member, place).saturating_sub(in_flight.map(u128::from).sum());
     match column {
         MemberColumn::Verdict => by_judgement(&member.judgement).then(Some(lag)),
-        MemberColumn::Member => SortKey::text(&member::label(member)),
+        MemberColumn::Member => SortKey::text(&member.name()),
         MemberColumn::Host => SortKey::text(&member::host(member)),
         MemberColumn::Partitions => SortKey::number(Some(held)),
         MemberColumn::Lag => SortKey::number(Some(lag)).then(Some(held)),
@@ -79,7 +82,7 @@ pub(crate) fn rows(group: &GroupView, sort: Sort<MemberColumn>, filter: &Filter)
     let all = group.members.iter().enumerate();
     let shown = all.filter(|(_, member)| filter.is_empty() || filter.accepts(&MemberRow(group, member)));
     let mut shown: Vec<(Name, &MemberView, usize)> =
-        shown.map(|(place, member)| (member::label(member), member, place)).collect();
+        shown.map(|(place, member)| (member.name(), member, place)).collect();
     shown.sort_by(|(a, ..), (b, ..)| a.cmp(b));
     let rows = shown.into_iter().map(|(_, member, place)| {
         let key = key(group, member, place, sort.by);

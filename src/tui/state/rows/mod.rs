@@ -7,6 +7,7 @@ pub(crate) mod problems;
 pub(crate) mod slices;
 
 use crate::health::{Drain, Judgement, MemberForecast, Severity, Verdict};
+use crate::monitor::view::PartitionView;
 use crate::tui::state::sorting::SortKey;
 
 /// Sorts by severity, then by verdict. The worst counts as the largest.
@@ -26,4 +27,10 @@ fn by_drain(forecast: MemberForecast) -> SortKey {
         Drain::Never => Some(u128::MAX),
         Drain::Unknown | Drain::None(_) => None,
     })
+}
+
+/// Whether a partition's lag is only what is in flight between two commits. That changes with every poll, so it does not
+/// decide the order of rows.
+fn is_in_flight(partition: &PartitionView) -> bool {
+    partition.rates.in_flight && partition.judgement.verdict == Verdict::Ok
 }

@@ -1,6 +1,6 @@
 //! The partitions of a group.
 
-use super::by_judgement;
+use super::{by_judgement, is_in_flight};
 use crate::health::PartitionLag;
 use crate::model::Name;
 use crate::monitor::view::{GroupView, PartitionView};
@@ -8,7 +8,7 @@ use crate::tui::state::columns::{Spec, TableColumn};
 use crate::tui::state::filter::Filter;
 use crate::tui::state::searched::PartitionRow;
 use crate::tui::state::sorting::{Sort, SortKey, sorted};
-use crate::tui::words::member;
+use crate::wording::member;
 
 /// The columns, in screen order.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -64,7 +64,7 @@ impl TableColumn for PartitionColumn {
 }
 
 fn key(group: &GroupView, partition: &PartitionView, place: usize, column: PartitionColumn) -> SortKey {
-    let lag = partition.lag.records().map(u128::from);
+    let lag = partition.lag.records().map(|lag| if is_in_flight(partition) { 0 } else { lag });
     let owner = |place| member::label_at(group, place).map_or_else(SortKey::default, |label| SortKey::text(&label));
     match column {
         PartitionColumn::Verdict => by_judgement(&partition.judgement).then(lag),

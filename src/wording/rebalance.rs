@@ -4,13 +4,12 @@
 use std::fmt::Write as _;
 use std::time::Duration;
 
-use crate::health::rebalances::{Rebalance, Took, in_words};
+use crate::health::rebalances::{Rebalance, Took};
+use crate::look::Look;
 use crate::model::{Evidence, GroupKind, Wall, Zone};
 use crate::monitor::view::{GroupView, RebalanceView};
-use crate::tui::look::Look;
-use crate::tui::look::text;
-use crate::tui::words::event;
-use crate::tui::words::figures::{duration, plural};
+use crate::wording::cause;
+use crate::wording::figures::{duration, plural};
 
 /// A lower bound shorter than this is useless.
 const SHORTEST: Duration = Duration::from_millis(100);
@@ -138,7 +137,7 @@ pub(crate) fn counts(known: &RebalanceView, now: Option<Wall>, look: &Look) -> V
 
 /// The group's rebalances in a sentence, or `None` if there were none in the last hour.
 pub(crate) fn sentence(group: &GroupView, now: Option<Wall>, look: &Look) -> Option<String> {
-    const LONGEST: usize = 100;
+    const LONGEST: usize = 70;
     let known = &group.rebalances;
     let count = known.frequency.per_hour;
     if count == 0 {
@@ -151,13 +150,13 @@ pub(crate) fn sentence(group: &GroupView, now: Option<Wall>, look: &Look) -> Opt
     }
     let (when, why) = match (&known.ongoing, known.list.first()) {
         (Some(ongoing), _) => {
-            (format!("one ongoing for {}", duration(ongoing.lasting)), event::ongoing(ongoing).join("; "))
+            (format!("one ongoing for {}", duration(ongoing.lasting)), cause::of_ongoing(group, ongoing, LONGEST, look))
         }
         (None, Some(last)) => {
             let ago = now.map(|now| u64::try_from(now.0.saturating_sub(last.began.0)).unwrap_or(0));
             let ago =
                 ago.map_or_else(String::new, |ago| format!("the last {} ago", duration(Duration::from_millis(ago))));
-            (ago, in_words(&last.causes, &last.beside))
+            (ago, cause::fitted(group, &last.causes, &last.beside, LONGEST, look))
         }
         (None, None) => return Some(format!("{says}.")),
     };
@@ -167,7 +166,7 @@ pub(crate) fn sentence(group: &GroupView, now: Option<Wall>, look: &Look) -> Opt
     }
     if !why.is_empty() {
         says.push_str(": ");
-        says.push_str(&text::head(&why, LONGEST, look.glyphs().ellipsis));
+        says.push_str(&why);
     }
     says.push('.');
     Some(says)

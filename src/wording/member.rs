@@ -1,18 +1,21 @@
 //! Names and figures of members.
 
-use crate::health::rebalances::{MemberIdentity, member_label};
+use crate::health::member_name::{NameForm, NameParts, SHORTEST_SUFFIX};
+use crate::health::rebalances::{MemberIdentity, Move};
 use crate::health::verdict::Unread;
 use crate::model::Name;
 use crate::monitor::view::{GroupView, MemberView};
 
-/// The name that distinguishes a member from the others.
-pub(crate) fn label(member: &MemberView) -> Name {
-    member_label(&member.id, member.instance_id.as_ref(), &member.client_id)
+/// The name of a member from the group's history.
+pub(crate) fn name_in(group: &GroupView, who: &MemberIdentity) -> Name {
+    NameParts::of(who).name_among(group.members.iter().map(MemberView::name_parts))
 }
 
-/// The same name for a member from the group's history.
-pub(crate) fn label_of(who: &MemberIdentity) -> Name {
-    member_label(&who.id, who.instance_id.as_ref(), &who.client_id)
+/// The old and the new owner of a partition. If both have the same name, the old one gets a suffix.
+pub(crate) fn owners(group: &GroupView, moved: &Move) -> [Option<Name>; 2] {
+    let [from, to] = [&moved.from, &moved.to].map(|who| who.as_ref().map(|who| name_in(group, who)));
+    let namesake = moved.from.as_ref().filter(|_| from == to);
+    [namesake.map(|who| NameParts::of(who).name(NameForm::WithSuffix(SHORTEST_SUFFIX))).or(from), to]
 }
 
 /// The member's host, without the slash that Java puts before an address.
@@ -20,9 +23,9 @@ pub(crate) fn host(member: &MemberView) -> Name {
     member.host.raw().strip_prefix('/').map_or_else(|| member.host.clone(), Name::new)
 }
 
-/// The label of the member with this index.
+/// The name of the member with this index.
 pub(crate) fn label_at(group: &GroupView, place: Option<usize>) -> Option<Name> {
-    place.and_then(|place| group.members.get(place)).map(label)
+    place.and_then(|place| group.members.get(place)).map(MemberView::name)
 }
 
 /// Why a member has no partitions, and whether that is based on assumed subscriptions.
@@ -46,24 +49,5 @@ pub(crate) fn lag_now(group: &GroupView, member: &MemberView, place: usize) -> u
 /// The largest lag of any member, now or under the plan. It fills the longest bar.
 pub(crate) fn largest(group: &GroupView) -> u128 {
     let now = group.metrics.as_ref().map_or(0, |metrics| metrics.largest_lag);
-    now.max(group.plan().map_or(0, |plan| plan.metrics.largest_lag))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn labels_tell_members_apart() {
-        let member = |id: &str, client: &str, instance: Option<&str>| MemberView {
-            id: Name::new(id),
-            client_id: Name::new(client),
-            instance_id: instance.map(Name::new),
-            ..MemberView::default()
-        };
-        assert_eq!(label(&member("pay-1-3f", "pay-1", None)).raw(), "pay-1-3f");
-        assert_eq!(label(&member("Zk9-uuid", "pay-1", None)).raw(), "pay-1/Zk9-uuid");
-        assert_eq!(label(&member("Zk9-uuid", "", None)).raw(), "Zk9-uuid");
-        assert_eq!(label(&member("i-1-3f", "pay", Some("i-1"))).raw(), "i-1");
-    }
+    now.max(super::plan_effect::shown_plan(group).map_or(0, |plan| plan.metrics.largest_lag))
 }

@@ -7,8 +7,8 @@ use std::str::FromStr;
 
 use ratatui::style::{Color, Modifier, Style};
 
+use crate::look::colour::{self, Depth};
 use crate::model::nearest::did_you_mean;
-use crate::tui::look::colour::{self, Depth};
 
 /// What a thing on the screen means. The theme decides how it looks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -48,16 +48,12 @@ const fn embedded(name: &'static str, what: &'static str, source: &'static str) 
 
 /// The built-in themes, in the order in which the key switches them.
 const EMBEDDED: [Embedded; 6] = [
-    embedded(
-        "default",
-        "the terminal's own colours, for a dark background",
-        include_str!("../../../themes/default.toml"),
-    ),
-    embedded("light", "for a light background", include_str!("../../../themes/light.toml")),
-    embedded("colour-blind", "blue and orange, no red or green", include_str!("../../../themes/colour-blind.toml")),
-    embedded("high-contrast", "bright on black", include_str!("../../../themes/high-contrast.toml")),
-    embedded("ansi16", "only the sixteen basic colours", include_str!("../../../themes/ansi16.toml")),
-    embedded("mono", "no colours", include_str!("../../../themes/mono.toml")),
+    embedded("default", "the terminal's own colours, for a dark background", include_str!("../../themes/default.toml")),
+    embedded("light", "for a light background", include_str!("../../themes/light.toml")),
+    embedded("colour-blind", "blue and orange, no red or green", include_str!("../../themes/colour-blind.toml")),
+    embedded("high-contrast", "bright on black", include_str!("../../themes/high-contrast.toml")),
+    embedded("ansi16", "only the sixteen basic colours", include_str!("../../themes/ansi16.toml")),
+    embedded("mono", "no colours", include_str!("../../themes/mono.toml")),
 ];
 
 /// The name that stands for the theme that fits the terminal's background.

@@ -1,13 +1,12 @@
-//! A plan in one line: what was asked, how to get there, and what each number of moves achieves.
+//! A plan in one line: what was asked, and how to get there.
 
 use crate::assign::Assignor;
+use crate::look::text;
 use crate::monitor::Question;
 use crate::monitor::plan::{Change, PlanOption};
 use crate::monitor::view::{Fit, GroupView, PlanView};
-use crate::tui::words::figures::{capital, count, plural};
-
-/// The most points of the frontier that are shown.
-const POINTS: usize = 7;
+use crate::wording::figures::{capital, count, plural};
+use crate::wording::plan_effect::shown_plan;
 
 /// The what-if question, such as `sticky, 2 more members`.
 pub(crate) fn question(question: &Question) -> String {
@@ -24,10 +23,14 @@ pub(crate) fn question(question: &Question) -> String {
     words.join(", ")
 }
 
-/// How to get to the planned assignment and, if there is room, what each number of moves achieves.
+/// How to get to the planned assignment.
 pub(crate) fn way(group: &GroupView, plan: &PlanView, room: usize) -> String {
     if plan.question == Question::of(Assignor::default()) && !group.options().is_empty() {
-        return options(group.options());
+        let wordings = (1..=group.options().len()).rev().map(|shown| options(&group.options()[..shown]));
+        return text::first_fitting(wordings, room);
+    }
+    if shown_plan(group).is_none() {
+        return String::new();
     }
     let mut words = match group.way() {
         None if plan.moves == 0 => "No moves needed.".to_owned(),
@@ -50,38 +53,22 @@ pub(crate) fn way(group: &GroupView, plan: &PlanView, room: usize) -> String {
     if plan.approximate {
         words.insert_str(0, "Approximate. ");
     }
-    let points = plan.frontier.len();
-    let fits = |line: &String| words.len() + 1 + line.len() <= room;
-    if points > 1
-        && let Some(line) = (2..=points.min(POINTS)).rev().map(|shown| frontier(plan, shown)).find(fits)
-    {
-        words.push(' ');
-        words.push_str(&line);
-    }
     words
 }
 
-/// What the group can do, best first. The details page has the settings.
-fn options(options: &[PlanOption]) -> String {
-    let one = |option: &PlanOption| match option.change {
+/// A change and its effect.
+pub(crate) fn option(option: &PlanOption) -> String {
+    match option.change {
         Change::Without(_) => format!("stop the slow member ({})", option.effect()),
         Change::Replace(_) => format!("replace the slow member ({})", option.effect()),
         Change::Assignor(assignor) => format!("{assignor} ({})", option.effect()),
         Change::Members(_) => format!("{} ({})", option.change, option.effect()),
-    };
-    format!("Options: {}.", options.iter().map(one).collect::<Vec<_>>().join(", "))
+    }
 }
 
-/// `shown` points of the frontier, including the first and the last, such as `Largest by moves: 0: 107k, 2: 59k,
-/// [4: 48k]`.
-fn frontier(plan: &PlanView, shown: usize) -> String {
-    let points = &plan.frontier;
-    let places = (0..shown).map(|place| place * (points.len() - 1) / (shown - 1));
-    let points = places.filter_map(|place| points.get(place)).map(|point| {
-        let words = format!("{}: {}", point.moves, count(point.largest_lag));
-        if point.moves as usize == plan.moves { format!("[{words}]") } else { words }
-    });
-    format!("Largest by moves: {}.", points.collect::<Vec<_>>().join(", "))
+/// What the group can do, best first. The details page has the settings.
+fn options(options: &[PlanOption]) -> String {
+    format!("Options: {}.", options.iter().map(option).collect::<Vec<_>>().join(", "))
 }
 
 /// The plan's notes and assumptions.

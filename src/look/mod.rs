@@ -1,17 +1,16 @@
-//! The look of the dashboard: its theme, its characters and its time zone.
+//! The look of screens and reports: theme, characters, time zone, and text that fits.
 
-pub(super) mod canvas;
-pub(super) mod colour;
-pub(super) mod text;
-pub(super) mod theme;
+pub(crate) mod colour;
+pub(crate) mod text;
+pub(crate) mod theme;
 
 use std::borrow::Cow;
 
 use ratatui::style::Style;
 
+use crate::look::theme::{Role, Theme};
 use crate::model::name::safe;
 use crate::model::{Name, Zone};
-use crate::tui::look::theme::{Role, Theme};
 
 /// Which characters the terminal can show.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

@@ -1,11 +1,11 @@
 //! Verdicts as the screens show them: a glyph, a colour and a word. The screens use no other words for a verdict.
 
 use crate::health::{Judgement, LagTotals, PartitionLag, Severity, TimeLag, Verdict};
+use crate::look::Look;
+use crate::look::theme::Role;
 use crate::model::{At, GroupKind};
 use crate::monitor::view::{GroupView, PartitionView};
-use crate::tui::look::Look;
-use crate::tui::look::theme::Role;
-use crate::tui::words::figures::{count, duration};
+use crate::wording::figures::{count, duration};
 
 /// The verdict that a row shows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -54,6 +54,12 @@ impl ShownVerdict {
     pub(crate) fn words(self, room: u16) -> String {
         if room < 2 + WORD { self.glyph().to_owned() } else { format!("{} {}", self.glyph(), self.verdict) }
     }
+}
+
+/// Whether the lag of a group needs nobody's attention.
+pub(crate) fn is_quiet(group: &GroupView) -> bool {
+    group.is_dormant()
+        || (matches!(group.judgement.verdict, Verdict::Ok | Verdict::Empty) && !group.is_falling_behind())
 }
 
 /// The missing right that hides the details of a group of this kind.
@@ -124,6 +130,12 @@ pub(crate) fn lag_words(partition: &PartitionView, now: At) -> String {
     }
 }
 
+/// The same, but empty for a partition whose lag is simply known.
+pub(crate) fn unusual_state(partition: &PartitionView, now: At) -> String {
+    let is_usual = lag_role(&partition.lag).is_none() && partition.open_transaction == 0 && partition.doubtful == 0;
+    if is_usual { String::new() } else { lag_words(partition, now) }
+}
+
 /// The theme role for a partition's state.
 pub(crate) fn lag_role(lag: &PartitionLag) -> Option<Role> {
     match lag {
@@ -144,9 +156,9 @@ mod tests {
     use std::time::Duration;
 
     use super::*;
+    use crate::look::Charset;
+    use crate::look::theme::Theme;
     use crate::model::Zone;
-    use crate::tui::look::Charset;
-    use crate::tui::look::theme::Theme;
 
     const VERDICTS: [Verdict; 9] = [
         Verdict::Ok,

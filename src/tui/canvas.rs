@@ -5,9 +5,9 @@ use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 use ratatui::text::Line;
 
-use crate::tui::look::Look;
-use crate::tui::look::text;
-use crate::tui::look::theme::Role;
+use crate::look::Look;
+use crate::look::text;
+use crate::look::theme::Role;
 
 /// A buffer, and the look to draw with.
 pub(crate) struct Canvas<'a> {

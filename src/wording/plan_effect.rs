@@ -1,16 +1,27 @@
 //! The effect of a plan, short enough for a table.
 
+use crate::assign::Assignor;
 use crate::health::Drain;
-use crate::monitor::view::GroupView;
-use crate::tui::look::Look;
-use crate::tui::look::text;
-use crate::tui::words::figures::{count, plural};
+use crate::look::Look;
+use crate::look::text;
+use crate::monitor::view::{GroupView, PlanView};
+use crate::wording::figures::{count, plural};
 
 /// The effect of a plan: a shorter time until the lag is gone or, failing that, a smaller largest lag of a member.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum PlanEffect {
     Gain { moves: usize, now: String, then: String },
     Nothing,
+}
+
+/// Whether the user asked for this plan, with a what-if question or `--assignor`.
+pub(crate) fn is_requested(plan: &PlanView) -> bool {
+    !plan.question.is_plain() || plan.assignor != Assignor::default()
+}
+
+/// The plan, if its moves are worth showing: they would help, or the user asked for them.
+pub(crate) fn shown_plan(group: &GroupView) -> Option<&PlanView> {
+    group.plan().filter(|plan| is_requested(plan) || group.would_gain())
 }
 
 /// The effect of the group's plan, or `None` without a plan.

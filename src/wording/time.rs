@@ -1,7 +1,7 @@
 //! The title of a column of times. [`Zone`](crate::model::Zone) formats the times themselves.
 
+use crate::look::Look;
 use crate::model::Wall;
-use crate::tui::look::Look;
 
 /// The title with the current UTC offset, such as `TIME +02` or `TIME UTC`.
 pub(crate) fn title(look: &Look, now: Option<Wall>) -> String {

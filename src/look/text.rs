@@ -30,6 +30,11 @@ pub(crate) fn shorten<'a>(text: &'a str, max: usize, ellipsis: &str) -> Cow<'a, 
     Cow::Owned([&text[..head], ellipsis, &text[start..]].concat())
 }
 
+/// The first of several wordings that fits into `max` cells, or nothing.
+pub(crate) fn first_fitting(wordings: impl IntoIterator<Item = String>, max: usize) -> String {
+    wordings.into_iter().find(|words| width(words) <= max).unwrap_or_default()
+}
+
 /// The start of `text`, in at most `max` cells.
 pub(crate) fn head<'a>(text: &'a str, max: usize, ellipsis: &str) -> Cow<'a, str> {
     if width(text) <= max {

@@ -8,8 +8,8 @@ use crate::health::rebalances::{
     Waiting, in_words,
 };
 use crate::model::{Evidence, MemberEpoch, Name, Wall};
-use crate::tui::words::cost;
-use crate::tui::words::figures::{and_more, plural};
+use crate::wording::cost;
+use crate::wording::figures::{and_more, plural};
 
 /// An event of a group, which may still be going on.
 #[derive(Debug, Clone, Copy, PartialEq)]

@@ -2,9 +2,9 @@
 
 use crate::assign::Assignor;
 use crate::health::rebalances::{COMPARED, Compared, Rebalance};
+use crate::look::Look;
 use crate::model::figures::{count, duration, plural};
 use crate::monitor::view::GroupView;
-use crate::tui::look::Look;
 
 /// What a rebalance cost, and what other assignors would have moved.
 pub(crate) fn notes(rebalance: &Rebalance) -> Vec<String> {

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use crate::health::forecast::NoDrain;
 use crate::health::{Drain, MemberForecast, Outlook, Rate};
 pub(crate) use crate::model::figures::{and_more, capital, count, duration, megabytes, plural};
 
@@ -16,7 +17,12 @@ pub(crate) fn rate(rate: Option<Rate>) -> String {
 
 /// A drain time in a few cells, or `?` if it is not known.
 pub(crate) fn drain(forecast: MemberForecast) -> String {
-    if forecast.drain == Drain::Unknown { "?".to_owned() } else { forecast.to_string() }
+    match forecast.drain {
+        Drain::None(NoDrain::Stopped) => "stopped".to_owned(),
+        Drain::None(NoDrain::Stalled) => "stalled".to_owned(),
+        Drain::None(_) | Drain::Unknown => "?".to_owned(),
+        Drain::Done | Drain::In(_) | Drain::Never => forecast.to_string(),
+    }
 }
 
 /// The range of a drain time, such as `2m10s to 2m40s`.

@@ -1,0 +1,120 @@
+//! The shortest name that is unique in a group: the instance id or client id, then with the host, and only then with
+//! the end of the member id.
+
+use super::rebalances::MemberIdentity;
+use crate::model::Name;
+
+/// The fewest characters of a member id in a name.
+pub(crate) const SHORTEST_SUFFIX: usize = 4;
+
+/// What a member's name needs to be unique.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum NameForm {
+    /// `fraud-3`
+    #[default]
+    Plain,
+    /// `rdkafka@10.0.2.17`
+    WithHost,
+    /// `rdkafka#e451`, with this many characters of the member id.
+    WithSuffix(usize),
+}
+
+/// What a member's name is made of.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct NameParts<'a> {
+    base: &'a Name,
+    host: &'a str,
+    id: &'a str,
+}
+
+impl<'a> NameParts<'a> {
+    pub(crate) fn new(id: &'a Name, instance_id: Option<&'a Name>, client_id: &'a Name, host: &'a Name) -> Self {
+        let base = instance_id.into_iter().chain([client_id]).find(|name| !name.is_empty()).unwrap_or(id);
+        Self { base, host: host.raw().trim_start_matches('/'), id: id.raw() }
+    }
+
+    pub(crate) fn of(who: &'a MemberIdentity) -> Self {
+        Self::new(&who.id, who.instance_id.as_ref(), &who.client_id, &who.host)
+    }
+
+    pub(crate) fn name(self, form: NameForm) -> Name {
+        match form {
+            NameForm::Plain => self.base.clone(),
+            NameForm::WithHost => Name::new(format!("{}@{}", self.base.raw(), self.host)),
+            NameForm::WithSuffix(length) => {
+                let start = self.id.char_indices().rev().take(length).last().map_or(0, |(start, _)| start);
+                Name::new(format!("{}#{}", self.base.raw(), &self.id[start..]))
+            }
+        }
+    }
+
+    /// The name of a current or former member. One that came back under a new id keeps its name.
+    pub(crate) fn name_among(self, members: impl Iterator<Item = Self>) -> Name {
+        let mut namesakes: Vec<Self> = members.filter(|other| other.base == self.base).collect();
+        let same_host: Vec<usize> = (0..namesakes.len()).filter(|index| namesakes[*index].host == self.host).collect();
+        let successor = same_host.first().copied().filter(|_| same_host.len() == 1);
+        let index = namesakes.iter().position(|other| other.id == self.id).or(successor).unwrap_or_else(|| {
+            namesakes.push(self);
+            namesakes.len() - 1
+        });
+        self.name(unique_forms(&namesakes)[index])
+    }
+
+    fn reversed_id(self) -> impl Iterator<Item = char> {
+        self.id.chars().rev()
+    }
+}
+
+/// The form of each member's name.
+pub(crate) fn unique_forms(members: &[NameParts<'_>]) -> Vec<NameForm> {
+    let mut forms = vec![NameForm::Plain; members.len()];
+    let mut order: Vec<usize> = (0..members.len()).collect();
+    order.sort_unstable_by_key(|index| (members[*index].base, members[*index].host));
+    for namesakes in order.chunk_by_mut(|a, b| members[*a].base == members[*b].base).filter(|same| same.len() > 1) {
+        let form = if namesakes.windows(2).all(|pair| members[pair[0]].host != members[pair[1]].host) {
+            NameForm::WithHost
+        } else {
+            // Ids with the longest common end are neighbours in this order.
+            let id = |index: usize| members[index].reversed_id();
+            namesakes.sort_unstable_by(|a, b| id(*a).cmp(id(*b)));
+            let needed = |pair: &[usize]| id(pair[0]).zip(id(pair[1])).take_while(|(a, b)| a == b).count() + 1;
+            NameForm::WithSuffix(namesakes.windows(2).map(needed).fold(SHORTEST_SUFFIX, usize::max))
+        };
+        for index in namesakes {
+            forms[*index] = form;
+        }
+    }
+    forms
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn member(id: &str, client_id: &str, host: &str) -> MemberIdentity {
+        MemberIdentity { id: id.into(), client_id: client_id.into(), host: host.into(), instance_id: None }
+    }
+
+    #[test]
+    fn a_name_is_as_short_as_it_can_be() {
+        let cases = [
+            (member("fraud-3-9be451", "fraud-3", "/h1"), "fraud-3"),
+            (MemberIdentity { instance_id: Some("pod-0".into()), ..member("x", "fraud-3", "/h1") }, "pod-0"),
+            (member("sarama-1", "sarama", "/h1"), "sarama@h1"),
+            (member("sarama-2", "sarama", "/h2"), "sarama@h2"),
+            (member("rdkafka-9be451", "rdkafka", "/h1"), "rdkafka#e451"),
+            (member("rdkafka-77a0组2", "rdkafka", "/h1"), "rdkafka#a0组2"),
+            (member("go-a0000", "go", "/h1"), "go#a0000"),
+            (member("go-b0000", "go", "/h1"), "go#b0000"),
+            (member("Zk9", "", ""), "Zk9"),
+        ];
+        let all: Vec<NameParts<'_>> = cases.iter().map(|(who, _)| NameParts::of(who)).collect();
+        let among = |who: &MemberIdentity| NameParts::of(who).name_among(all.iter().copied());
+        for ((who, expected), form) in cases.iter().zip(unique_forms(&all)) {
+            assert_eq!((NameParts::of(who).name(form).raw(), among(who).raw()), (*expected, *expected));
+        }
+        assert_eq!(among(&member("fraud-3-former", "fraud-3", "/h1")).raw(), "fraud-3");
+        assert_eq!(among(&member("sarama-0", "sarama", "/h3")).raw(), "sarama@h3");
+        assert_eq!(among(&member("rdkafka-00ffee", "rdkafka", "/h1")).raw(), "rdkafka#ffee");
+    }
+}

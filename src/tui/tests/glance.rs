@@ -1,0 +1,99 @@
+//! What the eye finds first: the summary, the members, and nothing loud about a healthy group.
+
+use std::sync::Arc;
+
+use super::*;
+use crate::health::{Direction, Judgement, PartitionLag, Severity, Verdict};
+use crate::monitor::view::GroupView;
+
+fn changed(id: &str, change: impl FnOnce(&mut GroupView)) -> View {
+    let mut view = incident::view();
+    change(Arc::make_mut(view.groups.iter_mut().find(|group| group.id.raw() == id).unwrap()));
+    view
+}
+
+#[test]
+fn the_summary_has_its_shape_at_every_usual_size() {
+    for size in [(60, 20), (80, 24), (100, 30), (120, 40), (160, 50)] {
+        let mut bench = Bench::new(size);
+        for _ in ["the groups screen", "the group's own"] {
+            let places = ["What  ", "Why   ", "Do    "].map(|label| bench.find(label));
+            assert!(places.is_sorted() && places.iter().all(|(x, _)| *x == 1), "{}", bench.text());
+            bench.key(Key::Enter);
+        }
+    }
+}
+
+#[test]
+fn a_healthy_group_has_no_arrow_and_a_dim_sparkline() {
+    let view = changed("audit", |group| (group.direction, group.trend) = (Direction::Rising, vec![1, 9, 30]));
+    let bench = Bench::with(view, (120, 40));
+    let (buffer, (x, _)) = (bench.buffer(), bench.find("10 MIN"));
+    let (healthy, lagging) = (bench.find("audit").1, bench.find("billing").1);
+    assert_eq!((buffer[(x, healthy)].symbol(), buffer[(x, lagging)].symbol()), (" ", "▲"));
+    assert_eq!([healthy, lagging].map(|y| buffer[(x + 1, y)].modifier.contains(Modifier::DIM)), [true, false]);
+}
+
+#[test]
+fn moves_that_would_not_help_are_shown_only_on_request() {
+    let mut bench = Bench::new((120, 40));
+    let text = bench.open("audit").text();
+    assert!(text.contains("would not help") && !text.contains("MOVES") && !text.contains("THEN"), "{text}");
+    bench.press("+");
+    assert!(bench.text().contains("MOVES"), "{}", bench.text());
+}
+
+#[test]
+fn lag_in_flight_does_not_reorder_rows() {
+    let order = |lag_of: fn(usize) -> u64, in_flight: bool| {
+        let view = changed("billing", |group| {
+            group.metrics = None;
+            group.members.iter_mut().for_each(|member| member.totals.lag = 0);
+            for (index, partition) in group.partitions.iter_mut().enumerate() {
+                (partition.lag, partition.rates.in_flight) = (PartitionLag::Known(lag_of(index)), in_flight);
+                partition.judgement =
+                    Judgement { verdict: Verdict::Ok, severity: Severity::Ok, ..Judgement::default() };
+                group.members[partition.owner.unwrap()].totals.lag += u128::from(lag_of(index));
+            }
+        });
+        let mut bench = Bench::with(view, (160, 50));
+        let state = &bench.open("billing").state;
+        let members = state.members.visible().map(|(_, index, _)| index);
+        members.chain(state.partitions.visible().map(|(_, index, _)| index)).collect::<Vec<_>>()
+    };
+    for in_flight in [true, false] {
+        assert_eq!(order(|index| index as u64, in_flight) == order(|index| 50 - index as u64, in_flight), in_flight);
+    }
+}
+
+#[test]
+fn no_screen_has_a_riddle() {
+    for (size, group) in
+        SIZES.into_iter().flat_map(|size| incident::view().groups.into_iter().map(move |group| (size, group)))
+    {
+        let mut bench = Bench::new(size);
+        let text = bench.text() + &bench.open(group.id.raw()).text();
+        for riddle in ["max/mean", " cv ", "by moves", " none ", "  known", " 1 moves", "no topic:", "NOW …", "balanc…"]
+        {
+            assert!(!text.contains(riddle), "{riddle}:\n{text}");
+        }
+    }
+}
+
+#[test]
+fn members_come_first_at_80_by_24() {
+    let mut bench = Bench::new((80, 24));
+    assert_eq!(bench.open("billing").state.members.visible().count(), 8, "{}", bench.text());
+    bench.key(Key::Tab);
+    assert!(bench.state.partitions.visible().count() >= 5, "{}", bench.text());
+}
+
+#[test]
+fn the_details_have_the_rest_of_the_advice_from_every_pane() {
+    for keys in ["d", "\nd", "\n\td"] {
+        let mut bench = Bench::new((120, 90));
+        assert!(bench.text().contains(" d)") && !bench.text().contains("surplus"), "{}", bench.text());
+        bench.go(keys);
+        assert!(bench.text().contains("members are surplus"), "{}", bench.text());
+    }
+}

@@ -1,0 +1,73 @@
+//! The causes of a rebalance in little room. Members have the names that tables and advice give them; the details page
+//! has their ids and all evidence.
+
+use std::sync::Arc;
+
+use crate::health::rebalances::{Cause, CauseKind, DepartureCause, MemberIdentity, Ongoing, in_words};
+use crate::look::{Look, text};
+use crate::model::Name;
+use crate::model::figures::and_more;
+use crate::monitor::view::GroupView;
+use crate::wording::member;
+
+/// The widths to try for a member's name.
+const NAME_WIDTHS: [usize; 3] = [40, 24, 16];
+
+/// The fullest wording of the causes that fits into `width` cells, or else the shortest.
+pub(crate) fn fitted(group: &GroupView, causes: &[Cause], beside: &[Cause], width: usize, look: &Look) -> String {
+    let rename = |causes: &[Cause], name_width| -> Vec<Cause> {
+        causes.iter().map(|cause| renamed(group, cause, name_width, look)).collect()
+    };
+    let mut words = in_words(&rename(causes, NAME_WIDTHS[0]), &rename(beside, NAME_WIDTHS[0]));
+    for name_width in NAME_WIDTHS {
+        if text::width(&words) <= width || causes.is_empty() {
+            break;
+        }
+        let short: Vec<String> = rename(causes, name_width).iter().map(without_evidence).collect();
+        words = short.join("; ");
+        if text::width(&words) > width && short.len() > 1 {
+            words = format!("{},{}", short[0], and_more(short.len() - 1));
+        }
+    }
+    words
+}
+
+/// The member that an ongoing rebalance waits for and, if there is room, why it began.
+pub(crate) fn of_ongoing(group: &GroupView, ongoing: &Ongoing, width: usize, look: &Look) -> String {
+    let causes = |width| fitted(group, &ongoing.causes, &ongoing.beside, width, look);
+    let [first, rest @ ..] = ongoing.waits_for.as_slice() else { return causes(width) };
+    let name = look.name(&member::name_in(group, &first.who), NAME_WIDTHS[0]);
+    let waiting = format!("waiting for {name}{}", and_more(rest.len()));
+    let room = width.saturating_sub(text::width(&waiting) + 2);
+    let causes = causes(room);
+    if (1..=room).contains(&text::width(&causes)) { format!("{waiting}; {causes}") } else { waiting }
+}
+
+/// The cause with a member that is printed as its name alone.
+fn renamed(group: &GroupView, cause: &Cause, width: usize, look: &Look) -> Cause {
+    let mut cause = cause.clone();
+    if let CauseKind::Joined { first: who, .. }
+    | CauseKind::Left { first: who, .. }
+    | CauseKind::Subscription { first: who, .. }
+    | CauseKind::StaticAway(who)
+    | CauseKind::StaticBack(who)
+    | CauseKind::StaticExpired(who) = &mut cause.kind
+    {
+        let id = Name::new(look.name(&member::name_in(group, who), width));
+        *who = Arc::new(MemberIdentity { id, ..MemberIdentity::default() });
+    }
+    cause
+}
+
+fn without_evidence(cause: &Cause) -> String {
+    let CauseKind::Left { first, members: 1, why } = &cause.kind else { return cause.to_string() };
+    let what = match why.verdict {
+        DepartureCause::Left if why.was_away => "did not come back in time",
+        DepartureCause::Left => "probably shut down",
+        DepartureCause::Crashed => "probably crashed",
+        DepartureCause::SlowPoll => "probably polled too late",
+        DepartureCause::CrashedOrSlowPoll => "probably crashed or polled late",
+        DepartureCause::CannotTell => "left, cause unknown",
+    };
+    format!("{first} {what}")
+}

@@ -1,0 +1,306 @@
+//! A group in three lines that can be read out on a call: what is wrong, why, and what to do. Nothing is said twice, and
+//! nothing repeats the title above.
+
+use std::fmt::Write as _;
+
+use crate::health::verdict::COMPLETE;
+use crate::health::verdict::{Distance, Remark, Unused};
+use crate::health::{Drain, Finding, Reason, Severity, Verdict};
+use crate::look::Look;
+use crate::model::Wall;
+use crate::monitor::view::GroupView;
+use crate::wording::advice;
+use crate::wording::figures::{and_more, capital, count, duration, plural, rate};
+use crate::wording::member;
+use crate::wording::rebalance;
+use crate::wording::verdict::{self, needs};
+
+/// The greatest width of a member's name, and of a partition's topic.
+const PART: usize = 32;
+/// The most reasons for idle members.
+const OTHERS: usize = 2;
+
+/// The summary of a group. No text ends in a full stop.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Summary {
+    pub what: String,
+    /// `None` if nothing is wrong, or if the data is old.
+    pub why: Option<String>,
+    pub action: Option<String>,
+    /// Whether `action` asks for something, or only says that there is no advice.
+    pub is_actionable: bool,
+    /// How many pieces of advice `action` leaves out.
+    pub more_advice: usize,
+    /// Further facts, the most important first.
+    pub also: Vec<String>,
+}
+
+impl Summary {
+    /// All texts with their labels.
+    pub(crate) fn fields(&self) -> impl Iterator<Item = (&'static str, &str)> {
+        let main = [("What", Some(&self.what)), ("Why", self.why.as_ref()), ("Do", self.action.as_ref())];
+        let main = main.into_iter().filter_map(|(label, text)| Some((label, text?.as_str())));
+        main.chain(self.also.iter().map(|fact| ("Also", fact.as_str())))
+    }
+}
+
+/// A member with this many times the mean lag explains the lag of its group.
+const SKEWED: f64 = 1.5;
+
+/// Summarises a group. Unless it is `fresh`, there is no advice: advice on old figures is worse than none.
+pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &Look) -> Summary {
+    let verdict = group.judgement.verdict;
+    let step = fresh.then(|| advice::next_step(group, look)).flatten();
+    let diagnosis = step.as_ref().and_then(|step| step.cause.clone());
+    let is_rebalancing = group.rebalances.frequency.storm.is_some() || verdict == Verdict::Rebalancing;
+    let is_quiet = verdict::is_quiet(group) && !is_rebalancing;
+    let mut rebalances = rebalance::sentence(group, now, look);
+    let mut largest = largest(group, look);
+    let mut problem = problem(group);
+    let others = others(group, group.judgement.lead(), rebalances.is_some(), look);
+
+    // Possible causes, the most telling first.
+    let mut facts: Vec<String> = diagnosis.into_iter().collect();
+    facts.extend(problem.take_if(|_| verdict == Verdict::Unknown));
+    facts.extend(rebalances.take_if(|_| is_rebalancing || (verdict == Verdict::Stopped && group.members.is_empty())));
+    facts.extend(largest.take_if(|_| group.would_gain()));
+    facts.extend(group.lag_rise.as_ref().map(|rise| rise.describe(&look.zone, now)));
+    if facts.is_empty() && !is_quiet {
+        facts.extend(flow(group));
+    }
+    facts.extend(largest);
+    facts.extend(unseen_members(group));
+    // In a healthy group, advice is about its idle members, a remark or its rebalances.
+    let explains = if is_quiet { step.is_some() } else { !facts.is_empty() };
+    facts.extend(idle(group).into_iter().chain(others).chain(rebalances).chain(problem));
+    facts.extend(group.no_plan().filter(|_| !is_quiet).map(capital));
+
+    let mut facts = facts.iter().map(|fact| without_stop(fact));
+    let why = match (fresh, explains) {
+        (true, true) => facts.next(),
+        (true, false) if !is_quiet && group.judgement.severity <= Severity::Warn => Some("No cause found".to_owned()),
+        _ => None,
+    };
+    let action = step.as_ref().map(|step| without_stop(&step.action)).or_else(|| first_aid(group)).filter(|_| fresh);
+    let no_advice = match verdict {
+        _ if is_quiet => "Nothing",
+        Verdict::CatchingUp => "Wait: it is catching up",
+        _ if group.judgement.completeness < 1.0 => "No advice yet",
+        _ => "No advice",
+    };
+    Summary {
+        what: what(group, fresh, look),
+        why,
+        is_actionable: action.is_some(),
+        action: action.or_else(|| (fresh && verdict != Verdict::Unknown).then(|| no_advice.to_owned())),
+        more_advice: step.map_or(0, |step| step.more),
+        also: facts.collect(),
+    }
+}
+
+fn without_stop(sentence: &str) -> String {
+    sentence.strip_suffix('.').unwrap_or(sentence).to_owned()
+}
+
+/// What to do where no advice applies.
+fn first_aid(group: &GroupView) -> Option<String> {
+    match group.judgement.verdict {
+        Verdict::Unknown => group.problems.iter().find_map(|problem| problem.remedy()).map(|remedy| capital(&remedy)),
+        Verdict::CatchingUp => {
+            group.options().first().map(|best| format!("Wait, or speed it up: {}", super::plan::option(best)))
+        }
+        Verdict::Stopped if group.is_dormant() => None,
+        Verdict::Stopped if group.members.is_empty() => {
+            Some("Check whether its consumers should be running".to_owned())
+        }
+        Verdict::Stopped | Verdict::Stalled => Some("Check the consumers' logs".to_owned()),
+        _ => None,
+    }
+}
+
+/// The first thing that could not be read. The remedy for an unknown group is its [`first_aid`].
+fn problem(group: &GroupView) -> Option<String> {
+    let mut first = group.problems.first()?.clone();
+    first.remedy.take_if(|_| group.judgement.verdict == Verdict::Unknown);
+    Some(match group.problems.len() {
+        1 => capital(&first.to_string()),
+        all => format!("{all} problems, first: {first}"),
+    })
+}
+
+fn flow(group: &GroupView) -> Option<String> {
+    let (written, consumed) = group.rates.written.zip(group.rates.consumed)?;
+    Some(format!("{}/s arrive, and it reads {}/s", rate(Some(written)), rate(Some(consumed))))
+}
+
+/// Why no members with partitions are shown, unless the verdict says so.
+fn unseen_members(group: &GroupView) -> Option<String> {
+    match (needs(&group.kind), group.members.len()) {
+        (Some(_), 0) => Some("Its members and lag are only in __consumer_offsets".to_owned()),
+        (None, 0) if group.described_at.is_none() && group.problems.is_empty() => {
+            Some("Members not read yet".to_owned())
+        }
+        (None, members @ 1..) if !group.kind.reads_partitions() => {
+            Some(format!("{} of type {}", plural(members, "member"), group.kind))
+        }
+        _ => None,
+    }
+}
+
+/// How many members are idle, and why.
+fn idle(group: &GroupView) -> Option<String> {
+    if group.idle == 0 {
+        return None;
+    }
+    let mut reasons: Vec<String> = Vec::new();
+    for reason in group.members.iter().filter_map(member::idle) {
+        if !reasons.contains(&reason) {
+            reasons.push(reason);
+        }
+    }
+    let more = and_more(reasons.len().saturating_sub(OTHERS));
+    reasons.truncate(OTHERS);
+    let colon = if reasons.is_empty() { "" } else { ": " };
+    let reasons = reasons.join("; ");
+    Some(format!("{} of {} members idle{colon}{reasons}{more}.", group.idle, group.members_now()))
+}
+
+/// The main thing about a group. The verdict itself is already in the title above.
+fn what(group: &GroupView, fresh: bool, look: &Look) -> String {
+    let (verdict, lead) = (group.judgement.verdict, group.judgement.lead());
+    let storm = group.rebalances.frequency.storm;
+    let storm = storm.map(|count| format!("{} in {}", plural(count, "rebalance"), duration(group.storm.window)));
+    let reason = needs(&group.kind).map(str::to_owned);
+    let reason = reason.or_else(|| overall_lag(group, verdict::bound(&group.totals, look)));
+    let reason = reason.or_else(|| lead.map(|lead| main_reason(group, lead, look)));
+    let reason = match (storm, reason) {
+        (Some(storm), Some(reason)) if verdict != Verdict::Rebalancing => Some(format!("{reason}. {storm}")),
+        (None, None) if verdict == Verdict::Empty => Some("no members and nothing to read".to_owned()),
+        (storm, reason) => storm.or(reason),
+    };
+    let mut what = match (fresh, reason) {
+        (true, Some(reason)) => capital(&reason),
+        (true, None) => capital(&verdict.word().to_lowercase()),
+        (false, _) if verdict == Verdict::Unknown => "Old data".to_owned(),
+        (false, Some(reason)) => format!("Old data. Was {verdict}: {reason}"),
+        (false, None) => format!("Old data. Was {verdict}"),
+    };
+    if verdict != Verdict::Unknown && group.judgement.completeness < 1.0 {
+        let watched = COMPLETE.mul_f64(group.judgement.completeness);
+        let watched =
+            if watched.is_zero() { "one sample".to_owned() } else { format!("{} of data", duration(watched)) };
+        let _ = write!(what, ". Based on {watched}");
+    }
+    what
+}
+
+/// The lag of a whole group that is OK. Its first finding is about one partition, which may hold little of that lag.
+/// `bound` is the sign before the figure.
+pub(crate) fn overall_lag(group: &GroupView, bound: &str) -> Option<String> {
+    let lag = format!("{bound}{}", count(group.totals.behind().filter(|lag| *lag > 0)?));
+    if group.is_falling_behind() {
+        return Some(format!("falling behind: lag {lag} and growing"));
+    }
+    let is_near = |finding: &&Finding| {
+        matches!(
+            finding.reason,
+            Reason::Distance(Distance::CaughtUp | Distance::InFlight { .. } | Distance::Within { .. })
+        )
+    };
+    group.judgement.lead().filter(is_near).filter(|_| group.judgement.verdict == Verdict::Ok)?;
+    let mut reasons = group.judgement.reasons.iter().map(|finding| &finding.reason);
+    Some(match reasons.find(|reason| matches!(reason, Reason::Distance(Distance::Within { .. }))) {
+        _ if group.drains.is_some_and(|drains| drains.group.drain == Drain::Done) => {
+            format!("keeping up: {lag} in flight")
+        }
+        Some(within) => format!("lag {lag}, {within}"),
+        None => format!("lag {lag}, within its limits"),
+    })
+}
+
+/// The reason for the verdict, and where it is worst.
+fn main_reason(group: &GroupView, lead: &Finding, look: &Look) -> String {
+    let reason = reason_with_member(group, &lead.reason, look).unwrap_or_else(|| lead.reason.to_string());
+    match lead.reason {
+        Reason::Rebalancing(_) | Reason::Distance(Distance::CaughtUp) | Reason::Unused(Unused::Nothing) => reason,
+        _ => placed(group, lead, &reason, look),
+    }
+}
+
+/// The other findings that matter.
+fn others(group: &GroupView, lead: Option<&Finding>, past: bool, look: &Look) -> Vec<String> {
+    let told = |reason: &Reason| match reason {
+        // The summary has its own sentences for idle members and for problems.
+        Reason::Remark(Remark::Idle { .. } | Remark::Problems { .. }) => true,
+        Reason::Rebalancing(_) => past,
+        // The summary already says how much data the verdict is based on.
+        Reason::Distance(Distance::WatchedShortly { .. }) => group.judgement.completeness < 1.0,
+        _ => false,
+    };
+    let mut others: Vec<&Finding> = Vec::new();
+    for finding in &group.judgement.reasons {
+        let said = lead.iter().chain(&others).any(|other| is_same(other, finding));
+        if finding.severity < Severity::Ok && !said && !told(&finding.reason) {
+            others.push(finding);
+        }
+    }
+    let shown = others.iter().map(|finding| {
+        let reason =
+            reason_with_member(group, &finding.reason, look).unwrap_or_else(|| capital(&finding.reason.to_string()));
+        placed(group, finding, &reason, look)
+    });
+    shown.collect()
+}
+
+/// The text of a reason that names a member. `None` for all other reasons.
+pub(crate) fn reason_with_member(group: &GroupView, reason: &Reason, look: &Look) -> Option<String> {
+    let called = |place| member::label_at(group, Some(place)).map(|label| look.name(&label, PART));
+    match *reason {
+        Reason::Remark(Remark::Uneven { partitions, of, members, member }) => {
+            Some(format!("{}, one of {members} members, owns {partitions} of {of} partitions", called(member)?))
+        }
+        Reason::Remark(Remark::NothingArrives { members, first }) => {
+            let owns = if members == 1 { "owns" } else { "own" };
+            let more = and_more(members.saturating_sub(1));
+            Some(format!("{}{more} {owns} only partitions without new records", called(first)?))
+        }
+        _ => None,
+    }
+}
+
+/// Whether two findings have the same rule and the same verdict. The summary shows only one of them.
+fn is_same(a: &Finding, b: &Finding) -> bool {
+    (a.verdict, a.reason.rule()) == (b.verdict, b.reason.rule())
+}
+
+/// A reason and the place where it is worst: `no commit for 6m despite a backlog (payments-3 and 4 more)`.
+fn placed(group: &GroupView, finding: &Finding, reason: &str, look: &Look) -> String {
+    let Some(place) = partition(group, finding, look) else { return reason.to_owned() };
+    let same = group.judgement.reasons.iter().filter(|other| is_same(other, finding));
+    let count: usize = same.map(|finding| finding.count).sum();
+    format!("{reason} ({place}{})", and_more(count.saturating_sub(1)))
+}
+
+/// The partition where a finding is worst, such as `payments-3`.
+pub(crate) fn partition(group: &GroupView, finding: &Finding, look: &Look) -> Option<String> {
+    let partition = group.partitions.get(finding.partition?)?;
+    Some(format!("{}-{}", look.name(&partition.topic, PART), partition.partition))
+}
+
+/// The member with much more lag than the others.
+fn largest(group: &GroupView, look: &Look) -> Option<String> {
+    if verdict::is_quiet(group) || group.judgement.verdict == Verdict::Unknown || group.skew()? < SKEWED {
+        return None;
+    }
+    let metrics = group.metrics.as_ref().filter(|metrics| metrics.largest_lag > 0)?;
+    let place = metrics.loads.iter().position(|load| load.lag == metrics.largest_lag)?;
+    let label = member::label_at(group, Some(place))?;
+    let bound = group.members.get(place).map_or("", |member| verdict::bound(&member.totals, look));
+    let (largest, total) = (count(metrics.largest_lag), verdict::total(&group.totals, look));
+    let share = match metrics.largest_lag == group.totals.lag {
+        _ if largest != total => format!("{bound}{largest}"),
+        true => "all".to_owned(),
+        false => "nearly all".to_owned(),
+    };
+    Some(format!("{} has {share} of the {total} lag", look.name(&label, PART)))
+}
