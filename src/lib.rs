@@ -60,11 +60,13 @@
 // | `wording` | the sentences of screens and reports (pure) | assign, health, look, model, monitor |
 // | `tui` | screens | assign, clock, frame, health, journal, look, model, monitor, playback, recording, source, wording |
 // | `report` | table, JSON, reviews | assign, frame, health, look, metadata, model, monitor, playback, source, wording |
+// | `alerting` | check, metrics, exporter, event stream | clock, frame, health, metadata, model, monitor, source |
 // | `cli` | the command line and the configuration file | all |
 //
 // tests/offline/arrows.rs compares this table with the `use crate::` lines. Pure modules have no clock, environment,
 // randomness or I/O: time is an argument.
 
+mod alerting;
 pub mod assign;
 #[doc(hidden)]
 pub mod cli;

@@ -14,6 +14,7 @@ mod anonymize;
 mod common;
 mod demo;
 mod hash;
+pub(super) mod monitoring;
 mod plan;
 mod replay;
 mod report;
@@ -23,6 +24,7 @@ pub use anonymize::Anonymize;
 pub use common::{Cluster, Judging, Log, Options, Planning, Recording, Screen, Watch};
 pub use demo::{Demo, Simulation};
 pub use hash::Hash;
+pub use monitoring::{Check, Events, Exporter};
 pub use plan::Plan;
 pub use replay::Replay;
 pub use report::{Report, ReportFormat};
@@ -66,6 +68,12 @@ pub struct Args {
 pub enum Command {
     /// Print the state of the groups once, without a terminal.
     Snapshot(Box<Snapshot>),
+    /// Print one status line and exit with 0, 1, 2 or 3: for Nagios, Icinga, and as a gate for deployments.
+    Check(Box<Check>),
+    /// Serve metrics to Prometheus.
+    Exporter(Box<Exporter>),
+    /// Print a line for each verdict change, rebalance and metadata change.
+    Events(Box<Events>),
     /// Open the dashboard on a simulated cluster. Needs no Kafka.
     Demo(Demo),
     /// Play a recording of `lagtop record` or `lagtop collect`, from a file or (`-`) from standard input.

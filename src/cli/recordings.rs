@@ -8,6 +8,7 @@ use std::time::Duration;
 use super::error::UsageError;
 use super::logging::say;
 use super::settings::Settings;
+use crate::alerting::reading::Reading;
 use crate::collector::Selection;
 use crate::frame::Pseudonyms;
 use crate::model::name::safe;
@@ -118,6 +119,12 @@ pub(super) fn views_at(
         views.push(view);
     }
     Ok((views, player))
+}
+
+/// The selected groups at one time of a recording. In a gap, the reading is later than its view.
+pub(super) fn reading_at(settings: &Settings, time: Option<&String>) -> Result<Reading, UsageError> {
+    let (mut views, player) = views_at(settings, time.map(std::slice::from_ref).unwrap_or_default(), None)?;
+    Ok(Reading { view: views.pop().unwrap_or_default(), now: player.goal() })
 }
 
 /// Whether a group is selected. The user selects by names, also where pseudonyms have replaced them.

@@ -1,12 +1,16 @@
 //! Runs a command. The exit code is 0 on success, 1 for a failure at run time, 2 for usage or configuration.
 
+use std::ffi::OsString;
 use std::process::ExitCode;
 
 use super::args::{Args, Command};
 use super::commands;
+use super::error::UsageError;
 use super::logging::{log_to_file, log_to_stderr, say};
+use super::resolve::is_check;
 use super::settings::Settings;
 use crate::journal::Journal;
+use crate::model::name::safe;
 use crate::report::progress;
 
 /// Runs the command that was typed.
@@ -27,6 +31,9 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
     // A live source shows nothing until its collector runs: ssh may ask for a password first.
     let _progress = is_report.then(|| progress::start((!settings.files.is_empty()).then_some("reading the recording")));
     match command {
+        Command::Check(args) => commands::check::run(args, settings),
+        Command::Events(args) => commands::events::run(args, settings),
+        Command::Exporter(args) => commands::exporter::run(args, settings),
         Command::Collect(args) => commands::collect::run(args, settings),
         Command::Config(args) => commands::config::run(args, settings),
         Command::Demo(args) => commands::demo::run(args, settings, journal),
@@ -42,4 +49,15 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
         Command::Completions(args) => commands::completions::run(args),
         Command::Man(args) => commands::man::run(args),
     }
+}
+
+/// Prints the error that ended the command line `words`, and returns its exit code.
+pub fn fail(words: &[OsString], error: &anyhow::Error) -> ExitCode {
+    // An error may repeat text from others: a name, a key, a line of a file.
+    let text = format!("{error:#}");
+    say(&text.lines().map(safe).collect::<Vec<_>>().join("\n"));
+    if is_check(words) {
+        return commands::check::fail(&text);
+    }
+    ExitCode::from(if error.is::<UsageError>() { 2 } else { 1 })
 }

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use jiff::tz::TimeZone;
 
+use super::args::monitoring::{Recorded, Watched};
 use super::args::{
     Anonymize, Args, Cluster, Command, Configuration, Dashboard, Hash, Judging, Log, Options, Plan, Recording, Screen,
     Simulation, Watch,
@@ -117,6 +118,9 @@ impl<'a> CommonFlags<'a> {
             Command::Replay(args) => common_flags!(args: files, planning, judging, screen, anonymize, log),
             Command::Record(args) => common_flags!(args: cluster, demo, watch, anonymize, log),
             Command::Collect(args) => common_flags!(args: cluster, demo, watch),
+            Command::Check(args) => Self::of_monitoring(&mut args.watched, Some(&args.recorded)),
+            Command::Events(args) => Self::of_monitoring(&mut args.watched, Some(&args.recorded)),
+            Command::Exporter(args) => Self::of_monitoring(&mut args.watched, None),
             Command::Plan(args) => Self::of_plan(args),
             Command::Hash(args) => Self::of_hash(args),
             Command::Doctor(args) => {
@@ -140,6 +144,11 @@ impl<'a> CommonFlags<'a> {
 
     fn of_options(args: &'a mut Options) -> Self {
         common_flags!(args: watch, judging, screen, recording, log)
+    }
+
+    fn of_monitoring(args: &'a mut Watched, recorded: Option<&'a Recorded>) -> Self {
+        let (files, utc) = recorded.map(|recorded| (&recorded.files[..], recorded.utc)).unwrap_or_default();
+        Self { files, utc, ..common_flags!(args: cluster, demo, watch, judging, log) }
     }
 
     fn of_plan(args: &'a mut Plan) -> Self {

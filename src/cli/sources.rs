@@ -8,6 +8,8 @@ use anyhow::Context;
 use super::connection::Connection;
 use super::error::UsageError;
 use super::settings::Settings;
+use super::signals;
+use crate::alerting::watcher::{SourceEnded, Watcher};
 use crate::frame::order;
 use crate::model::name::safe;
 use crate::model::{Name, millis};
@@ -103,6 +105,27 @@ pub(super) fn block_on<T>(task: impl Future<Output = T>) -> anyhow::Result<T> {
     let result = runtime.block_on(task);
     runtime.shutdown_timeout(Duration::from_secs(1));
     Ok(result)
+}
+
+/// Polls at the interval while `task` runs. Returns `None` if a signal ends it.
+pub(super) fn watch<T>(
+    settings: &Settings,
+    task: impl AsyncFnOnce(&mut Watcher) -> anyhow::Result<T>,
+) -> anyhow::Result<Option<T>> {
+    let start = prepare(settings, Polling::every(settings.interval()))?;
+    block_on(async {
+        let shutdown = signals::shutdown()?;
+        let mut watcher = Watcher::new(start(), &settings.preferences);
+        let result = tokio::select! {
+            result = task(&mut watcher) => result.map(Some),
+            () = shutdown => Ok(None),
+        };
+        watcher.end().await;
+        // A live source only gives up if the configuration is at fault.
+        result.map_err(
+            |error| if error.is::<SourceEnded>() { UsageError::Other(error.to_string()).into() } else { error },
+        )
+    })?
 }
 
 /// Completes at the first Ctrl-C.

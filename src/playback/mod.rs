@@ -139,6 +139,11 @@ impl Player {
         self.shown.views.get(self.place).map_or_else(At::default, |view| view.now)
     }
 
+    /// The time that was asked for. It is later than [`Self::at`] if nothing was recorded then.
+    pub(crate) fn goal(&self) -> At {
+        self.goal
+    }
+
     /// Whether the view knows everything that happened before. If not, [`Self::improve`] is on the way to one that does.
     pub fn is_whole(&self) -> bool {
         self.whole

@@ -48,16 +48,15 @@ impl Parts {
 
     /// Reads more. Returns false at the end of the input.
     fn fill(&mut self) -> io::Result<bool> {
-        let from = self.buffer.len();
-        self.buffer.resize(from + CHUNK, 0);
-        let read = loop {
-            match self.input.read(&mut self.buffer[from..]) {
+        let mut chunk = vec![0; CHUNK];
+        let length = loop {
+            match self.input.read(&mut chunk) {
                 Err(error) if error.kind() == ErrorKind::Interrupted => {}
-                read => break read,
+                read => break read?,
             }
         };
-        self.buffer.truncate(from + *read.as_ref().unwrap_or(&0));
-        Ok(read? > 0)
+        self.buffer.extend_from_slice(&chunk[..length]);
+        Ok(length > 0)
     }
 }
 

@@ -85,7 +85,7 @@ impl<R: Read> Read for Decompressor<R> {
         }
         loop {
             if self.used == self.buffer.len() {
-                self.buffer.resize(CHUNK, 0);
+                self.buffer = vec![0; CHUNK];
                 let length = self.input.read(&mut self.buffer);
                 self.buffer.truncate(*length.as_ref().unwrap_or(&0));
                 self.used = 0;

@@ -6,6 +6,7 @@
 
 mod advice;
 mod brief;
+pub(crate) mod event_line;
 pub mod health;
 pub mod metadata;
 mod partition;

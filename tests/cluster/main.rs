@@ -16,6 +16,7 @@ mod log_trust;
 mod long_log;
 mod metadata;
 mod migration;
+mod monitoring;
 mod outage;
 mod past;
 mod plan;

@@ -4,14 +4,18 @@
 //! time.
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 
+use std::os::unix::process::CommandExt;
 use std::path::PathBuf;
+use std::process::{Command, Stdio};
 use std::sync::mpsc;
 use std::time::Duration;
 
-use rustix::process::{Pid, Signal, kill_process};
+use rustix::process::{Pid, Signal, kill_process, kill_process_group};
 use serde_json::{Value, json};
 
-use crate::support::{DEADLINE, GroupSpec, Running, group, lagtop, run, shared, snapshot, wait_committed, wait_until};
+use crate::support::{
+    DEADLINE, GroupSpec, LAGTOP, Running, group, lagtop, run, shared, snapshot, wait_committed, wait_until,
+};
 
 /// What a report says about the rebalances of `billing`.
 fn rebalances(report: &Value) -> Value {
@@ -88,4 +92,38 @@ fn an_incident_is_replayed_with_the_same_causes() {
     let mut late = lagtop(&["report", "-b", &bootstrap, "-g", "billing", "--last", "1h", "--format", "markdown"]);
     let late = run(late.args(["--observe", "1s"]));
     assert!(late.out.contains("probably crashed") && late.out.contains("lagtop watched from"), "{late:?}");
+}
+
+#[test]
+fn a_recording_under_nohup_survives_a_hang_up_and_a_second_recorder() {
+    let (kafka, folder) = (shared(), tempfile::tempdir().unwrap());
+    kafka.create_topic("nohup.t", 1);
+    kafka.produce("nohup.t", 0, 10);
+    kafka.alter_offsets("nohup.g", &[("nohup.t", 0, 0)]);
+    let record = ["record", "-b", &kafka.bootstrap(), "-g", "nohup.g", "-i", "500ms", "-o", "r"];
+    let mut nohup = Command::new("nohup");
+    nohup.arg(LAGTOP).args(record).env("XDG_CONFIG_HOME", "/nowhere").current_dir(&folder);
+    let mut recorder = Running::start(nohup.stdout(Stdio::null()).stderr(Stdio::null()).process_group(0));
+    let pid = Pid::from_child(&recorder);
+    let replay = |at: &str| run(lagtop(&["snapshot", "r", "--format", "json", "--at", at]).current_dir(&folder));
+    let wait_for_lag = |lag: u64| {
+        wait_until("the lag in the recording", DEADLINE, || {
+            let report: Value = serde_json::from_str(&replay("-0s").out).unwrap_or_default();
+            if report["groups"][0]["lag"] == lag { Ok((report["taken_at"].clone(), lag)) } else { Err(report) }
+        })
+    };
+    let before = wait_for_lag(10);
+
+    kill_process_group(pid, Signal::HUP).unwrap();
+    let second = run(lagtop(&record).args(["--for", "1s"]).current_dir(&folder));
+    assert!(second.code == Some(2) && second.err.contains("another lagtop is recording"), "{second:?}");
+    kafka.produce("nohup.t", 0, 5);
+    let after = wait_for_lag(15);
+
+    kill_process(pid, Signal::TERM).unwrap();
+    assert!(recorder.wait().unwrap().success());
+    for (at, lag) in [before, after] {
+        let ran = replay(at.as_str().unwrap());
+        assert_eq!((ran.err.as_str(), &ran.json()["groups"][0]["lag"]), ("", &json!(lag)));
+    }
 }

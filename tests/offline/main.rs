@@ -9,6 +9,7 @@ mod demo;
 mod diagnosis;
 mod documented;
 mod hostile_text;
+mod monitoring;
 mod oracle;
 mod pictures;
 mod pseudonyms;

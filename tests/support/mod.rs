@@ -58,6 +58,7 @@ mod collect;
 mod coordinator;
 mod describe;
 mod documented;
+pub(crate) mod exporter;
 mod frames;
 mod happened;
 mod jars;

@@ -8,6 +8,7 @@ use clap::{Args as ClapArgs, ValueEnum};
 use super::anonymize::Anonymize;
 use super::common::{CLUSTER, Cluster, Judging, LIVE, Log, Watch};
 use super::demo::Simulation;
+use super::monitoring::Series;
 use crate::cli::parse::{size, wait};
 use crate::frame::Pseudonyms;
 use crate::tui::picture::ShotScreen;
@@ -72,6 +73,8 @@ pub struct Snapshot {
     pub anonymize: Anonymize,
     #[command(flatten)]
     pub log: Log,
+    #[command(flatten)]
+    pub(in crate::cli) series: Series,
 }
 
 impl Snapshot {
@@ -96,4 +99,6 @@ pub enum SnapshotFormat {
     Markdown,
     /// A screen of the dashboard as a picture.
     Svg,
+    /// The metrics of `lagtop exporter` (docs/monitoring.md).
+    Prometheus,
 }

@@ -3,6 +3,7 @@
 use std::process::ExitCode;
 use std::sync::Arc;
 
+use crate::alerting::metrics::render_once;
 use crate::cli::args::{Snapshot, SnapshotFormat};
 use crate::cli::error::UsageError;
 use crate::cli::logging::say;
@@ -59,10 +60,15 @@ fn print(
         SnapshotFormat::Table => report::print(outcome, Shape::Table),
         SnapshotFormat::Markdown => report::print(outcome, Shape::Markdown),
         SnapshotFormat::Json => report::print(outcome, Shape::Json { full: !args.brief }),
-        SnapshotFormat::Svg => {
+        SnapshotFormat::Svg | SnapshotFormat::Prometheus => {
             let (code, cause) = report::verdict(outcome);
-            match draw() {
-                Ok(svg) => report::print_text(svg)?,
+            let text = if args.format == SnapshotFormat::Svg {
+                draw()
+            } else {
+                Ok(render_once(outcome.view.clone(), args.series.extras())?)
+            };
+            match text {
+                Ok(text) => report::print_text(text)?,
                 Err(error) if code == 0 => return Err(error.into()),
                 // The group to draw is missing because nothing could be read.
                 Err(_) => {}

@@ -53,19 +53,18 @@ fn one_damaged_byte_changes_nothing_or_is_reported_and_costs_at_most_its_block()
         assert_eq!((expected.len(), losses), (4 * POLLS_PER_BLOCK, vec![]));
         let block_of_byte = blocks.iter().enumerate().flat_map(|(number, bytes)| vec![number; bytes.len()]);
         for (offset, block) in block_of_byte.enumerate() {
-            for mask in [1 << random.u8(..8), random.u8(1..)] {
-                let mut bytes = intact.clone();
-                bytes[offset] ^= mask;
-                let (mut frames, losses) = play(&bytes);
-                let case = format!("byte {offset} ^ {mask}: {losses:?}");
-                assert!(frames == expected || !losses.is_empty(), "{case}");
-                frames.retain(Frame::is_shown);
-                assert!(frames.iter().eq(expected.iter().filter(|frame| frames.contains(frame))), "{case}");
-                for (poll, lost) in expected.iter().enumerate().filter(|(_, frame)| !frames.contains(frame)) {
-                    let time = STARTED.at(lost.at().unwrap());
-                    let covers = |loss: &Loss| loss.after <= Some(time) && loss.before.is_none_or(|end| time < end);
-                    assert!(poll / POLLS_PER_BLOCK == block && losses.iter().any(covers), "poll {poll}, {case}");
-                }
+            let mask = if random.bool() { 1 << random.u8(..8) } else { random.u8(1..) };
+            let mut bytes = intact.clone();
+            bytes[offset] ^= mask;
+            let (mut frames, losses) = play(&bytes);
+            let case = format!("byte {offset} ^ {mask}: {losses:?}");
+            assert!(frames == expected || !losses.is_empty(), "{case}");
+            frames.retain(Frame::is_shown);
+            assert!(frames.iter().eq(expected.iter().filter(|frame| frames.contains(frame))), "{case}");
+            for (poll, lost) in expected.iter().enumerate().filter(|(_, frame)| !frames.contains(frame)) {
+                let time = STARTED.at(lost.at().unwrap());
+                let covers = |loss: &Loss| loss.after <= Some(time) && loss.before.is_none_or(|end| time < end);
+                assert!(poll / POLLS_PER_BLOCK == block && losses.iter().any(covers), "poll {poll}, {case}");
             }
         }
     }

@@ -88,7 +88,7 @@ struct OngoingRow {
 }
 
 #[derive(Debug, Serialize)]
-struct RebalanceRow {
+pub(super) struct RebalanceRow {
     evidence: &'static str,
     /// Partition and offset in the coordinator log.
     log: Option<(i32, i64)>,
@@ -286,7 +286,7 @@ fn ongoing(ongoing: &Ongoing) -> OngoingRow {
     }
 }
 
-fn row(rebalance: &Rebalance) -> RebalanceRow {
+pub(super) fn row(rebalance: &Rebalance) -> RebalanceRow {
     let (took, error) = match rebalance.took {
         Took::Exact(_) => ("exact", None),
         Took::About { error, .. } => ("about", Some(error)),
@@ -432,7 +432,7 @@ fn event(happening: &GroupEvent) -> EventRow {
 }
 
 /// The figures of an event, by name.
-fn figures(what: &GroupEventKind) -> Map<String, Value> {
+pub(super) fn figures(what: &GroupEventKind) -> Map<String, Value> {
     let figures = match what {
         GroupEventKind::CommitsBack { partitions, records, topic, partition, from, to } => json!({
             "topic": topic,

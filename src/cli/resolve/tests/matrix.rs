@@ -7,9 +7,9 @@ use crate::frame::order;
 // A command line for each command. The empty one is the dashboard.
 const SCREENS: &[&str] = &["", "config show", "demo", "replay f"];
 const LIVE_SCREENS: &[&str] = &["", "config show"];
-const REPORTS: &[&str] = &["snapshot", "report"];
-const REPORTS_OF_FILES: &[&str] = &["snapshot f", "report f"];
-const STREAMS: &[&str] = &["record -o f", "collect"];
+const REPORTS: &[&str] = &["snapshot", "report", "check", "events"];
+const REPORTS_OF_FILES: &[&str] = &["snapshot f", "report f", "check f", "events f"];
+const STREAMS: &[&str] = &["record -o f", "collect", "exporter"];
 const PLAN: &[&str] = &["plan -g g"];
 const HASH: &[&str] = &["hash -g g"];
 const DOCTOR: &[&str] = &["doctor"];
@@ -20,7 +20,7 @@ const READ_LOG: Commands = &[LIVE_SCREENS, REPORTS, STREAMS, PLAN, HASH];
 const READ_LAG: Commands = &[LIVE_SCREENS, REPORTS, STREAMS, PLAN];
 const SELECT: Commands = &[LIVE_SCREENS, REPORTS, STREAMS, DOCTOR];
 const POLL: Commands = &[LIVE_SCREENS, REPORTS, STREAMS];
-const JUDGE: Commands = &[SCREENS, REPORTS, REPORTS_OF_FILES];
+const JUDGE: Commands = &[&["exporter"], SCREENS, REPORTS, REPORTS_OF_FILES];
 
 /// A key, a value, another value, the commands that use it, and whether the first value is in effect.
 type Case = (&'static str, &'static str, &'static str, Commands, fn(&Settings) -> bool);

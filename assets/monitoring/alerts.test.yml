@@ -1,0 +1,103 @@
+# promtool test rules alerts.test.yml
+rule_files: [alerts.yml]
+tests:
+  - name: a critical group fires and resolves, and its name cannot run a command
+    interval: 1m
+    input_series:
+      - series: lagtop_info{bootstrap="b:9092"}
+        values: 1x30
+      - series: lagtop_group_severity{group="a'$(id)",severity="critical"}
+        values: 1x5 stale
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: KafkaConsumerGroupCritical
+        exp_alerts: []
+      - eval_time: 3m
+        alertname: KafkaConsumerGroupCritical
+        exp_alerts:
+          - exp_labels: { bootstrap: "b:9092", group: "a'$(id)", severity: critical }
+            exp_annotations:
+              summary: Consumer group a'$(id) is stopped, stalled or falling behind
+              command: lagtop -b 'b:9092' --group='a*id*'
+      - eval_time: 7m
+        alertname: KafkaConsumerGroupCritical
+        exp_alerts: []
+
+  - name: a change of severity does not restart the wait
+    interval: 1m
+    input_series:
+      - series: lagtop_info{bootstrap="b:9092"}
+        values: 1x30
+      - series: lagtop_group_severity{group="g",severity="critical"}
+        values: 1x9 stale
+      - series: lagtop_group_severity{group="g",severity="warn"}
+        values: _x10 1x10
+    alert_rule_test:
+      - eval_time: 16m
+        alertname: KafkaConsumerGroupDegraded
+        exp_alerts:
+          - exp_labels: { bootstrap: "b:9092", group: g, severity: warning }
+            exp_annotations:
+              summary: Consumer group g has been unhealthy for 15 minutes
+              command: lagtop -b 'b:9092' --group='g'
+
+  - name: crashes count, and a deployment does not
+    interval: 1m
+    input_series:
+      - series: lagtop_info{bootstrap="b:9092"}
+        values: 1x30
+      - series: lagtop_group_rebalances_total{group="g",cause="crashed"}
+        values: 0+1x10
+      - series: lagtop_group_rebalances_total{group="deployed",cause="left"}
+        values: 0+5x10
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: KafkaConsumerGroupCrashing
+        exp_alerts:
+          - exp_labels: { bootstrap: "b:9092", group: g, severity: warning }
+            exp_annotations:
+              summary: Members of g keep crashing or polling too slowly
+              command: lagtop -b 'b:9092' --group='g'
+
+  - name: missing data is an alert of its own
+    interval: 1m
+    input_series:
+      - series: lagtop_info{bootstrap="b:9092"}
+        values: 1x30
+      - series: lagtop_up
+        values: 1x19 0x10
+      - series: lagtop_complete
+        values: 0x30
+      - series: up{job="lagtop"}
+        values: 1x25 0x5
+    alert_rule_test:
+      - eval_time: 16m
+        alertname: LagtopIncompleteData
+        exp_alerts:
+          - exp_labels: { bootstrap: "b:9092", severity: warning }
+            exp_annotations:
+              summary: lagtop cannot read some groups or partitions
+              command: lagtop doctor -b 'b:9092'
+      - eval_time: 16m
+        alertname: LagtopNoData
+        exp_alerts: []
+      - eval_time: 23m
+        alertname: LagtopIncompleteData
+        exp_alerts: []
+      - eval_time: 23m
+        alertname: LagtopNoData
+        exp_alerts:
+          - exp_labels: { bootstrap: "b:9092", severity: critical }
+            exp_annotations:
+              summary: lagtop cannot read the cluster, so no group alert can fire
+              command: lagtop doctor -b 'b:9092'
+      - eval_time: 23m
+        alertname: LagtopExporterDown
+        exp_alerts: []
+      - eval_time: 29m
+        alertname: LagtopExporterDown
+        exp_alerts:
+          - exp_labels: { job: lagtop, severity: critical }
+            exp_annotations:
+              summary: Prometheus cannot scrape lagtop, so no group alert can fire
+              command: systemctl status lagtop-exporter

@@ -1,0 +1,169 @@
+//! `lagtop check`: one status for the selected groups.
+
+mod limits;
+mod outcome;
+
+use std::cmp::Reverse;
+use std::time::Duration;
+
+use globset::GlobMatcher;
+use tokio::time::{Instant, timeout_at};
+
+use super::reading::{GroupReading, Reading, has_lag, tracks_offsets};
+use super::watcher::{SourceEnded, Watcher};
+use crate::health::verdict::Distance;
+use crate::health::{Reason, Severity, TimeLag, Verdict};
+use crate::model::GroupState;
+use crate::model::figures::{duration, plural};
+use crate::monitor::view::{GroupView, PartitionView};
+pub(crate) use limits::{Limit, Measure};
+pub(crate) use outcome::{Outcome, Status};
+
+/// How long groups must stay ready before a gate opens. A rollout is stable for a moment between two members.
+const GATE_HOLD: Duration = Duration::from_secs(5);
+/// A partition whose commit moves counts as caught up within this time lag: two default commit intervals.
+const CAUGHT_UP: Duration = Duration::from_secs(10);
+
+#[derive(Debug, Default)]
+pub(crate) struct Check {
+    /// Each must match a group.
+    pub patterns: Vec<GlobMatcher>,
+    pub limits: Vec<Limit>,
+    /// Whether groups must also be stable and caught up.
+    pub is_gate: bool,
+}
+
+impl Check {
+    /// Watches until the result is decided, or for `timeout`.
+    pub(crate) async fn watch(&self, watcher: &mut Watcher, timeout: Duration) -> Result<Outcome, SourceEnded> {
+        let deadline = Instant::now() + timeout;
+        let mut ready_since = None;
+        while Instant::now() < deadline
+            && let Ok(advanced) = timeout_at(deadline, watcher.advance()).await
+        {
+            advanced?;
+            let reading = watcher.reading();
+            let outcome = self.evaluate(&reading);
+            ready_since = (outcome.status == Status::Ok).then(|| ready_since.unwrap_or(reading.now));
+            let has_held = ready_since.is_some_and(|since| reading.now.since(since) >= GATE_HOLD);
+            let is_refused = reading.connection_problem().is_some_and(|problem| problem.lasting);
+            if has_held || is_refused || !(self.is_gate || outcome.is_pending) {
+                return Ok(outcome);
+            }
+        }
+        let mut outcome = self.evaluate(&watcher.reading());
+        if self.is_gate && outcome.status != Status::Ok {
+            outcome.text = format!("not ready after {}: {}", duration(timeout), outcome.text);
+        }
+        Ok(outcome)
+    }
+
+    pub(crate) fn evaluate(&self, reading: &Reading) -> Outcome {
+        if let Some(cause) = reading.outage() {
+            return Outcome::pending(Status::Unknown, cause);
+        }
+        let consumers = reading.view.groups.iter().filter(|group| tracks_offsets(group));
+        let groups: Vec<_> = consumers.map(|group| reading.group(group)).collect();
+        let judged: Vec<_> = groups.iter().map(|group| (self.judge(group, reading), group.view)).collect();
+        let worst = judged.iter().min_by_key(|(outcome, group)| {
+            (Reverse(outcome.status), group.judgement.rank(), Reverse(group.shown_lag()))
+        });
+        let count = |status: Status| judged.iter().filter(|(outcome, _)| outcome.status == status).count();
+        let worst = worst.map(|(outcome, group)| {
+            let share =
+                format!("{} of {} {}", count(outcome.status), plural(groups.len(), "group"), outcome.status.name());
+            Outcome::settled(outcome.status, format!("{}: {} ({share})", group.id, outcome.text))
+        });
+        let mut outcome = match (worst, self.selection_gap(reading)) {
+            (Some(worst), gap) if gap.is_none() || worst.status == Status::Critical => worst,
+            (_, gap) => Outcome::settled(
+                Status::Unknown,
+                gap.unwrap_or_else(|| "no visible consumer group matches the selection".to_owned()),
+            ),
+        };
+        let is_open = !reading.has_all_groups() || judged.iter().any(|(outcome, _)| outcome.is_pending);
+        outcome.is_pending = !reading.view.progress.all_seen || (is_open && outcome.status != Status::Critical);
+        let counts = [Status::Ok, Status::Warning, Status::Critical, Status::Unknown]
+            .map(|status| format!("groups_{}={};;;0", status.name(), count(status)));
+        outcome.performance_data =
+            self.limits.iter().map(|limit| limit.performance_data(&groups, reading)).chain(counts).collect();
+        outcome
+    }
+
+    /// Why groups that the user means may be missing.
+    fn selection_gap(&self, reading: &Reading) -> Option<String> {
+        if !reading.has_all_groups() {
+            return Some("not all groups could be listed and read in time (see lagtop doctor)".to_owned());
+        }
+        let matches_none =
+            |pattern: &&GlobMatcher| !reading.view.groups.iter().any(|group| pattern.is_match(group.id.raw()));
+        self.patterns.iter().find(matches_none).map(|pattern| format!("no visible group matches {}", pattern.glob()))
+    }
+
+    fn judge(&self, group: &GroupReading<'_>, reading: &Reading) -> Outcome {
+        let mut worst = by_severity(group);
+        let unready = self.is_gate.then(|| why_not_ready(group.view)).flatten();
+        let unready = unready.map(|text| Outcome::pending(Status::Warning, text));
+        for other in self.limits.iter().filter_map(|limit| limit.judge(group, reading)).chain(unready) {
+            let is_pending = worst.is_pending || other.is_pending;
+            worst = Outcome { is_pending, ..if other.status > worst.status { other } else { worst } };
+        }
+        if self.is_gate && worst.status == Status::Warning {
+            worst.status = Status::Critical;
+        }
+        worst
+    }
+}
+
+fn by_severity(group: &GroupReading<'_>) -> Outcome {
+    let (view, judgement) = (group.view, &group.view.judgement);
+    let is_undecided = judgement.verdict == Verdict::Unknown;
+    let status = match judgement.severity {
+        Severity::Critical => Status::Critical,
+        _ if !group.is_complete => Status::Unknown,
+        Severity::Warn => Status::Warning,
+        _ if is_undecided => Status::Unknown,
+        _ => Status::Ok,
+    };
+    let text = if status == Status::Unknown && !is_undecided {
+        let problem = view.problems.first().map(ToString::to_string);
+        format!("incomplete data: {}", problem.as_deref().unwrap_or("its members or some offsets are not current"))
+    } else {
+        let lead = judgement.lead();
+        let partition = lead.and_then(|lead| view.partitions.get(lead.partition?));
+        let place = partition.map(|partition| format!(" at {}-{}", partition.topic, partition.partition));
+        let reason = lead.map(|lead| format!(", {}", lead.reason));
+        format!("{}{}{}", judgement.verdict, place.unwrap_or_default(), reason.unwrap_or_default())
+    };
+    // Waiting does not bring what an ACL hides.
+    Outcome {
+        is_pending: (is_undecided || !group.is_complete) && view.hidden.is_none(),
+        ..Outcome::settled(status, text)
+    }
+}
+
+fn why_not_ready(group: &GroupView) -> Option<String> {
+    // Consumers that assign partitions themselves never make their group Stable.
+    let is_standalone = group.simple && group.judgement.verdict == Verdict::Ok;
+    if group.state != GroupState::Stable && !is_standalone {
+        return Some(format!("the group is {}, not Stable", group.state.name()));
+    }
+    let behind = group.partitions.iter().find(|partition| has_lag(partition) && !is_caught_up(partition))?;
+    Some(format!("{}-{} has not caught up", behind.topic, behind.partition))
+}
+
+/// An OK verdict is not enough: it allows a backlog of up to `--time-lag`.
+fn is_caught_up(partition: &PartitionView) -> bool {
+    let has_no_backlog = partition.judgement.reasons.iter().any(|finding| {
+        matches!(
+            finding.reason,
+            Reason::Unreadable(_) | Reason::Distance(Distance::CaughtUp | Distance::InFlight { .. })
+        )
+    });
+    has_no_backlog
+        || match partition.time_lag {
+            TimeLag::None => true,
+            TimeLag::Known { time, .. } => partition.signs.moves && time <= CAUGHT_UP,
+            TimeLag::MoreThan(_) | TimeLag::Unknown => false,
+        }
+}

@@ -1,0 +1,130 @@
+//! The gauges of groups, their topics and their partitions.
+
+use std::fmt;
+
+use super::family::{Families, LabelValue, Labels};
+use crate::alerting::reading::{GroupReading, Lag, Reading, has_whole_topics};
+use crate::health::Verdict;
+use crate::model::Evidence;
+use crate::monitor::view::PartitionView;
+
+/// A name, its help, and its value.
+type GroupGauge = (&'static str, &'static str, fn(&GroupReading<'_>) -> Option<f64>);
+
+#[allow(clippy::redundant_closure_for_method_calls, reason = "a method path is not generic over the lifetime")]
+const GAUGES: [GroupGauge; 13] = [
+    ("lagtop_group_lag_records", "Lag, or the backlog of a share group.", |group| group.lag.records.exact()),
+    ("lagtop_group_lag_lower_bound_records", "Lag of the partitions that are known.", |group| {
+        group.lag.records.at_least()
+    }),
+    ("lagtop_group_time_lag_seconds", "Age of the oldest uncommitted record.", |group| group.lag.seconds.exact()),
+    ("lagtop_group_time_lag_lower_bound_seconds", "The part of the time lag that is known.", |group| {
+        group.lag.seconds.at_least()
+    }),
+    ("lagtop_group_complete", "Whether members and all offsets are current.", |group| Some(group.is_complete.into())),
+    ("lagtop_group_unknown_partitions", "Partitions whose lag is unknown or stale.", |group| {
+        Some(group.lag.unknown as f64)
+    }),
+    ("lagtop_group_uncommitted_partitions", "Partitions without a valid commit.", |group| {
+        group.is_complete.then_some(group.lag.uncommitted as f64)
+    }),
+    ("lagtop_group_members", "Members.", members),
+    ("lagtop_group_idle_members", "Members without partitions.", |group| group.idle_members()),
+    ("lagtop_group_written_records_per_second", "Input of its partitions.", |group| {
+        group.rate(group.view.rates.written, |partition| partition.rates.written)
+    }),
+    ("lagtop_group_consumed_records_per_second", "Throughput.", |group| {
+        group.rate(group.view.rates.consumed, |partition| partition.rates.consumed)
+    }),
+    ("lagtop_group_skew_ratio", "Largest member lag divided by the mean.", |group| {
+        group.view.skew().filter(|_| group.is_complete)
+    }),
+    ("lagtop_group_plan_gain_records", "How much the plan lowers the largest member lag.", plan_gain),
+];
+
+pub(super) fn members(group: &GroupReading<'_>) -> Option<f64> {
+    group.is_described.then_some(group.view.members.len() as f64)
+}
+
+/// Plans cost CPU, and only help a group that is behind.
+fn plan_gain(group: &GroupReading<'_>) -> Option<f64> {
+    let is_behind = matches!(group.view.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp);
+    (group.is_complete && is_behind).then(|| group.view.gain())?.map(|records| records as f64)
+}
+
+/// A label, its help, and its value. The series of the current value is 1.
+type GroupEnum = (&'static str, &'static str, fn(&GroupReading<'_>) -> Option<&'static str>);
+
+const ENUMS: [GroupEnum; 3] = [
+    ("verdict", "The current verdict.", |group| Some(group.judgement().1.word())),
+    ("severity", "The severity of the verdict.", |group| Some(group.judgement().0.name())),
+    ("state", "The state at the coordinator.", |group| group.is_described.then(|| group.view.state.name())),
+];
+
+pub(super) fn write(out: &mut Families<'_>, reading: &Reading, groups: &[GroupReading<'_>]) -> fmt::Result {
+    let labelled: Vec<_> = groups.iter().map(|group| (("group", LabelValue::from(&group.view.id)), group)).collect();
+    let info = labelled.iter().map(|(id, group)| {
+        let evidence = if group.view.rebalances.evidence == Evidence::Log { "log" } else { "polling" };
+        (
+            [id.clone(), ("type", LabelValue::Text(group.view.kind.to_string().into())), ("evidence", evidence.into())],
+            Some(1.0),
+        )
+    });
+    out.gauge("lagtop_group_info", "The type of the group, and how lagtop learns of its rebalances.", info)?;
+    for (label, help, value) in ENUMS {
+        let samples =
+            labelled.iter().filter_map(|(id, group)| Some(([id.clone(), (label, value(group)?.into())], Some(1.0))));
+        out.gauge(&format!("lagtop_group_{label}"), help, samples)?;
+    }
+    for (name, help, value) in GAUGES {
+        out.gauge(name, help, labelled.iter().map(|(id, group)| ([id.clone()], value(group))))?;
+    }
+    let topics: Vec<_> = topics(reading, groups, "group").collect();
+    let records = topics.iter().map(|(labels, lag)| (labels.clone(), lag.records.exact()));
+    out.gauge("lagtop_topic_lag_records", "Lag of a group in a topic.", records)?;
+    let seconds = topics.into_iter().map(|(labels, lag)| (labels, lag.seconds.exact()));
+    out.gauge("lagtop_topic_time_lag_seconds", "Time lag of a group in a topic.", seconds)
+}
+
+pub(super) fn write_partitions(out: &mut Families<'_>, reading: &Reading, groups: &[GroupReading<'_>]) -> fmt::Result {
+    let records = partitions(reading, groups, "group").map(|(labels, _, lag)| (labels, lag.records.exact()));
+    out.gauge("lagtop_partition_lag_records", "Lag of a group in a partition.", records)?;
+    let seconds = partitions(reading, groups, "group").map(|(labels, _, lag)| (labels, lag.seconds.exact()));
+    out.gauge("lagtop_partition_time_lag_seconds", "Time lag of a group in a partition.", seconds)
+}
+
+/// Each topic of each group.
+pub(super) fn topics<'a>(
+    reading: &'a Reading,
+    groups: &'a [GroupReading<'a>],
+    group_label: &'static str,
+) -> impl Iterator<Item = (Labels<'a, 2>, Lag)> {
+    groups.iter().flat_map(move |group| {
+        group.view.partitions.chunk_by(|a, b| a.topic == b.topic).map(move |partitions| {
+            let labels = [(group_label, (&group.view.id).into()), ("topic", (&partitions[0].topic).into())];
+            (labels, reading.lag(partitions, has_whole_topics(group.view)))
+        })
+    })
+}
+
+/// Each partition of each group.
+pub(super) fn partitions<'a>(
+    reading: &'a Reading,
+    groups: &'a [GroupReading<'a>],
+    group_label: &'static str,
+) -> impl Iterator<Item = (Labels<'a, 3>, &'a PartitionView, Lag)> {
+    groups.iter().flat_map(move |group| {
+        group.view.partitions.iter().map(move |partition| {
+            let [topic, number] = partition_labels(partition);
+            (
+                [(group_label, (&group.view.id).into()), topic, number],
+                partition,
+                reading.lag(std::slice::from_ref(partition), true),
+            )
+        })
+    })
+}
+
+pub(super) fn partition_labels(partition: &PartitionView) -> Labels<'_, 2> {
+    [("topic", (&partition.topic).into()), ("partition", LabelValue::Number(partition.partition))]
+}

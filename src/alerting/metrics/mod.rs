@@ -1,0 +1,123 @@
+//! A reading in the text format of Prometheus. docs/monitoring.md lists every metric.
+
+mod family;
+mod groups;
+mod kafka_exporter;
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use prometheus_client::collector::Collector;
+use prometheus_client::encoding::{DescriptorEncoder, prometheus_text};
+use prometheus_client::registry::Registry;
+
+use super::counters::{CAUSES, Counters, GroupCounts};
+use super::reading::{GroupReading, Reading};
+use crate::metadata::has_hash;
+use crate::model::Name;
+use crate::monitor::view::View;
+use family::Families;
+
+/// Series beyond the default ones.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Extras {
+    pub partitions: bool,
+    pub kafka_exporter: bool,
+}
+
+/// Everything that one scrape shows.
+#[derive(Debug)]
+pub(super) struct Scrape {
+    pub reading: Reading,
+    pub counts: BTreeMap<Name, GroupCounts>,
+    /// `None` if there is no exporter that counts them.
+    pub collector_restarts: Option<u64>,
+    pub extras: Extras,
+}
+
+/// The metrics of a single view.
+pub(crate) fn render_once(view: View, extras: Extras) -> Result<String, fmt::Error> {
+    let mut counters = Counters::default();
+    counters.observe(&view);
+    Scrape { reading: view.into(), counts: counters.groups, collector_restarts: None, extras }.render()
+}
+
+impl Scrape {
+    pub(super) fn render(self) -> Result<String, fmt::Error> {
+        let (mut registry, mut text) = (Registry::default(), String::new());
+        registry.register_collector(Box::new(self));
+        prometheus_text::encode(&mut text, &registry)?;
+        Ok(text)
+    }
+
+    fn write_health(&self, out: &mut Families<'_>, is_up: bool, groups: &[GroupReading<'_>]) -> fmt::Result {
+        let (reading, view) = (&self.reading, &self.reading.view);
+        let labels = [("bootstrap", (&view.cluster.name).into()), ("version", env!("CARGO_PKG_VERSION").into())];
+        out.gauge("lagtop_info", "The bootstrap servers, and the version of lagtop.", [(labels, Some(1.0))])?;
+        out.scalar("lagtop_up", "Whether the cluster is being read.", Some(is_up.into()))?;
+        let incomplete = view.groups.len() - groups.iter().filter(|group| group.is_complete).count();
+        let is_complete = is_up && reading.has_all_groups() && incomplete == 0;
+        out.scalar(
+            "lagtop_complete",
+            "Whether all selected groups are listed and wholly known.",
+            Some(is_complete.into()),
+        )?;
+        out.scalar(
+            "lagtop_groups",
+            "Selected groups.",
+            (is_up && reading.has_all_groups()).then_some(groups.len() as f64),
+        )?;
+        out.scalar(
+            "lagtop_incomplete_groups",
+            "Groups with unknown or stale figures.",
+            view.listing.map(|_| incomplete as f64),
+        )?;
+        let age = reading.observed_at().map(|at| reading.now.since(at).as_secs_f64());
+        out.scalar("lagtop_data_age_seconds", "Time since the cluster last answered.", age)?;
+        let poll = is_up.then_some(view.progress.took_ms as f64 / 1000.0);
+        out.scalar("lagtop_poll_duration_seconds", "Duration of the last poll.", poll)?;
+        out.scalar(
+            "lagtop_problems",
+            "Things that cannot be read; lagtop doctor names them.",
+            Some(view.problems.len() as f64),
+        )?;
+        let restarts = self.collector_restarts.map(|restarts| ([], restarts));
+        out.counter("lagtop_collector_restarts", "Restarts of the collector process.", restarts)
+    }
+
+    fn write_counters(&self, out: &mut Families<'_>) -> fmt::Result {
+        let none = GroupCounts::default();
+        let groups = self.reading.view.groups.iter().filter(|group| group.described_at.is_some());
+        let groups = groups.map(|group| (group, self.counts.get(&group.id).unwrap_or(&none)));
+        let rebalances = groups.clone().flat_map(|(group, counts)| {
+            CAUSES.map(|cause| {
+                (
+                    [("group", (&group.id).into()), ("cause", cause.into())],
+                    counts.rebalances.get(cause).copied().unwrap_or(0),
+                )
+            })
+        });
+        out.counter("lagtop_group_rebalances", "Rebalances that lagtop saw, by their first cause.", rebalances)?;
+        let hashed = groups.filter(|(group, _)| has_hash(&group.kind) == Some(true));
+        let changes = hashed.map(|(group, counts)| ([("group", (&group.id).into())], counts.metadata_changes));
+        out.counter("lagtop_group_hash_changes", "Changes of what goes into the metadata hash (KIP-1101).", changes)
+    }
+}
+
+impl Collector for Scrape {
+    fn encode(&self, encoder: DescriptorEncoder<'_>) -> fmt::Result {
+        let (out, reading) = (&mut Families(encoder), &self.reading);
+        let is_up = reading.outage().is_none();
+        let groups: Vec<_> = reading.view.groups.iter().filter(|_| is_up).map(|group| reading.group(group)).collect();
+        self.write_health(out, is_up, &groups)?;
+        self.write_counters(out)?;
+        groups::write(out, reading, &groups)?;
+        if self.extras.partitions {
+            groups::write_partitions(out, reading, &groups)?;
+        }
+        if self.extras.kafka_exporter && is_up {
+            kafka_exporter::write(out, reading, &groups)?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,87 @@
+//! `lagtop events`: one line for each thing that happens to a group.
+
+use std::io::{self, ErrorKind, Write};
+use std::process::ExitCode;
+
+use anyhow::ensure;
+use rustix::event::{PollFd, PollFlags, Timespec, poll};
+
+use crate::alerting::events::EventCursor;
+use crate::cli::args::monitoring::{EventFormat, Events};
+use crate::cli::error::UsageError;
+use crate::cli::logging::say;
+use crate::cli::recordings::open;
+use crate::cli::settings::Settings;
+use crate::cli::sources;
+use crate::health::rebalances::{GroupEvent, GroupEventKind};
+use crate::model::Zone;
+use crate::model::name::safe;
+use crate::playback::Player;
+use crate::recording::Verify;
+use crate::report::json::event_line;
+
+pub(in crate::cli) fn run(args: &Events, settings: &Settings) -> anyhow::Result<ExitCode> {
+    let ended =
+        if settings.files.is_empty() { of_cluster(args.format, settings) } else { of_recording(args.format, settings) };
+    match ended {
+        Err(error) if error.downcast_ref().map(io::Error::kind) != Some(ErrorKind::BrokenPipe) => Err(error),
+        _ => Ok(ExitCode::SUCCESS),
+    }
+}
+
+fn of_cluster(format: EventFormat, settings: &Settings) -> anyhow::Result<()> {
+    let (mut cursor, mut was_read) = (EventCursor::default(), false);
+    let ended = sources::watch(settings, async |watcher| {
+        while !is_stdout_closed() {
+            if let Some(change) = watcher.advance().await? {
+                say(&change.to_string());
+            }
+            let view = watcher.reading().view;
+            if !was_read && view.listing.is_some() && view.groups.is_empty() {
+                say("no visible group matches the selection yet");
+            }
+            was_read |= view.listing.is_some();
+            cursor.advance(&view).iter().try_for_each(|event| print(event, format, &settings.zone))?;
+        }
+        Ok(())
+    })?;
+    ensure!(was_read || ended.is_some(), "nothing was read from the cluster");
+    Ok(())
+}
+
+fn of_recording(format: EventFormat, settings: &Settings) -> anyhow::Result<()> {
+    let selection = settings.watch.selection().map_err(UsageError::from)?;
+    let (tape, damage) = open(settings, None, Verify::Fully)?;
+    for warning in &damage {
+        say(warning);
+    }
+    let mut player = Player::new(tape, settings.preferences.clone());
+    let (mut cursor, mut has_match) = (EventCursor::with_history(), false);
+    let is_selected = |event: &&GroupEvent| {
+        selection.group(event.group.raw()) || matches!(event.what, GroupEventKind::OtherCluster { .. })
+    };
+    for view in std::iter::successors(Some(player.view()), |_| player.forward().then(|| player.view())) {
+        has_match = has_match || view.groups.iter().any(|group| selection.group(group.id.raw()));
+        cursor.advance(&view).iter().filter(is_selected).try_for_each(|event| print(event, format, &settings.zone))?;
+    }
+    ensure!(has_match, "no group of the recording matches the selection");
+    Ok(())
+}
+
+fn print(event: &GroupEvent, format: EventFormat, zone: &Zone) -> io::Result<()> {
+    let GroupEvent { group, wall, what, .. } = event;
+    let line = match format {
+        EventFormat::Text => format!("{}  {group}  {}  {}", zone.moment(*wall), what.name(), safe(&what.to_string())),
+        EventFormat::Json => event_line::text(event)?,
+    };
+    let mut out = io::stdout().lock();
+    writeln!(out, "{line}")?;
+    out.flush()
+}
+
+/// The next event may be hours away, and `lagtop events | head -1` should end before it.
+fn is_stdout_closed() -> bool {
+    let stdout = io::stdout();
+    let mut fds = [PollFd::new(&stdout, PollFlags::empty())];
+    poll(&mut fds, Some(&Timespec::default())).is_ok() && fds[0].revents().intersects(PollFlags::ERR | PollFlags::HUP)
+}

@@ -1,0 +1,32 @@
+//! `lagtop exporter`: serves metrics to Prometheus.
+
+use std::io::ErrorKind;
+use std::process::ExitCode;
+
+use tokio::net::TcpListener;
+
+use crate::alerting::exporter;
+use crate::cli::args::Exporter;
+use crate::cli::error::UsageError;
+use crate::cli::logging::say;
+use crate::cli::settings::Settings;
+use crate::cli::sources;
+
+pub(in crate::cli) fn run(args: &Exporter, settings: &Settings) -> anyhow::Result<ExitCode> {
+    sources::watch::<()>(settings, async |watcher| {
+        let listener = listen(&args.listen).await?;
+        say(&format!("serving http://{}/metrics", listener.local_addr()?));
+        Err(exporter::run(watcher, listener, args.series.extras(), |change| say(&change.to_string())).await.into())
+    })?;
+    Ok(ExitCode::SUCCESS)
+}
+
+async fn listen(address: &str) -> anyhow::Result<TcpListener> {
+    TcpListener::bind(address).await.map_err(|error| {
+        let text = format!("cannot listen on {address}: {error}");
+        if error.kind() == ErrorKind::AddrInUse {
+            return anyhow::anyhow!("{text}; choose another port with --listen");
+        }
+        UsageError::Other(format!("{text}; write --listen 127.0.0.1:9308, or 0.0.0.0:9308 for all interfaces")).into()
+    })
+}

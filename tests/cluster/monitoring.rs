@@ -1,0 +1,141 @@
+//! `exporter`, `check` and `events` beside a real broker and a real Prometheus.
+#![allow(clippy::unwrap_used, clippy::expect_used)]
+
+use std::fs::{self, File};
+use std::net::TcpListener;
+use std::path::Path;
+use std::process::{Command, Stdio};
+
+use regex::Regex;
+use rustix::process::{Pid, Signal, kill_process};
+use serde_json::{Value, json};
+
+use crate::support::exporter::{Exporter, get};
+use crate::support::{Cluster, ClusterSpec, DEADLINE, GroupSpec, Running, lagtop, run, wait_until};
+
+const ASSETS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/assets/monitoring");
+
+struct Prometheus {
+    _process: Running,
+    address: String,
+}
+
+impl Prometheus {
+    /// Scrapes `target` every second. The alert rules are the shipped ones, but wait only for a second.
+    fn start(folder: &Path, target: &str) -> Self {
+        let rules = fs::read_to_string(format!("{ASSETS}/alerts.yml")).unwrap();
+        fs::write(folder.join("alerts.yml"), &*Regex::new("for: [0-9]+m").unwrap().replace_all(&rules, "for: 1s"))
+            .unwrap();
+        let config = json!({
+            "global": { "scrape_interval": "1s", "evaluation_interval": "1s" },
+            "rule_files": ["alerts.yml"],
+            "scrape_configs": [{ "job_name": "lagtop", "static_configs": [{ "targets": [target] }] }],
+        });
+        fs::write(folder.join("prometheus.yml"), config.to_string()).unwrap();
+        let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().to_string();
+        let mut command = Command::new("prometheus");
+        command.args(["--config.file=prometheus.yml", "--storage.tsdb.path=data", "--web.listen-address", &address]);
+        Self { _process: Running::start(command.current_dir(folder).stderr(Stdio::null())), address }
+    }
+
+    /// Waits until a query returns series. Returns the first.
+    #[track_caller]
+    fn wait_for(&self, query: &str) -> Value {
+        let encoded: Vec<String> = query.bytes().map(|byte| format!("%{byte:02x}")).collect();
+        wait_until(query, DEADLINE, || {
+            let (_, body) =
+                get(&self.address, &format!("/api/v1/query?query={}", encoded.concat())).unwrap_or_default();
+            serde_json::from_str::<Value>(&body).unwrap_or_default().pointer("/data/result/0").cloned().ok_or(body)
+        })
+    }
+}
+
+#[test]
+fn promtool_accepts_the_metrics_and_the_rules() {
+    let metrics = tempfile::NamedTempFile::new().unwrap();
+    let text = run(&mut lagtop(&["snapshot", "--demo", "--format", "prometheus", "--per-partition"])).out;
+    assert!(text.contains("lagtop_partition_lag_records{"));
+    fs::write(&metrics, text).unwrap();
+    for args in [&["check", "metrics"][..], &["test", "rules", "alerts.test.yml"]] {
+        let ran = run(Command::new("promtool").args(args).current_dir(ASSETS).stdin(metrics.reopen().unwrap()));
+        assert_eq!(ran.code, Some(0), "{ran:?}");
+    }
+}
+
+#[test]
+fn alerts_and_checks_follow_an_incident() {
+    let (kafka, folder) = (Cluster::start(&ClusterSpec::one()), tempfile::tempdir().unwrap());
+    let bootstrap = kafka.bootstrap();
+    let watch = |command: &str| lagtop(&[command, "-b", &bootstrap, "-i", "500ms", "--time-lag", "2s"]);
+    let check = |args: &[&str], code: i32, text: &str| {
+        let ran = run(watch("check").args(args));
+        assert!(ran.code == Some(code) && ran.out.contains(text), "{ran:?}");
+    };
+    for topic in ["payments", "archive"] {
+        kafka.create_topic(topic, 2);
+        kafka.produce(topic, 0, 10);
+    }
+    let billing = GroupSpec::consumer("billing").topics(&["payments"]).commit_after_poll();
+    let mut members = kafka.start_group(&billing, 1);
+    let awkward = "a \"b\"|\\c\nd";
+    kafka.alter_offsets(awkward, &[("archive", 0, 3), ("archive", 1, 0)]);
+    let behind = kafka.start_group(&GroupSpec::consumer("behind").topics(&["archive"]), 1);
+    behind[0].commit_offsets(&[("archive", 0, 4), ("archive", 1, 0)]);
+    let exporter = Exporter::start(watch("exporter").args(["--compat", "kafka-exporter"]));
+    let prometheus = Prometheus::start(folder.path(), &exporter.address);
+    let lines = folder.path().join("events");
+    let _events = Running::start(
+        watch("events").args(["-g", "billing"]).stdout(File::create(&lines).unwrap()).stderr(Stdio::null()),
+    );
+
+    check(&["-g", "billing", "--wait", "1m"], 0, "LAGTOP OK - billing");
+    assert_eq!(prometheus.wait_for("lagtop_group_lag_records == 7")["metric"]["group"], awkward);
+    prometheus.wait_for(r#"sum(kafka_consumergroup_lag{consumergroup="behind"}) == 6"#);
+    let dashboard: Value =
+        serde_json::from_reader(File::open(format!("{ASSETS}/grafana-dashboard.json")).unwrap()).unwrap();
+    for target in dashboard["panels"].as_array().unwrap().iter().flat_map(|panel| panel["targets"].as_array().unwrap())
+    {
+        prometheus.wait_for(
+            &target["expr"].as_str().unwrap().replace("$instance", &exporter.address).replace("$group", ".*"),
+        );
+    }
+
+    // The consumer stops, and comes back.
+    let alert = r#"ALERTS{alertname="KafkaConsumerGroupCritical",alertstate="firing",group="billing"}"#;
+    members.pop().unwrap().close();
+    kafka.produce("payments", 0, 50);
+    prometheus.wait_for(alert);
+    let (_, alerts) = get(&prometheus.address, "/api/v1/alerts").unwrap();
+    assert!(alerts.contains(&format!("lagtop -b '{bootstrap}' --group='billing'")), "{alerts}");
+    check(&["-g", "billing"], 2, "billing: STOPPED");
+    let wait_for_events = |text: &str, count: usize| {
+        wait_until(text, DEADLINE, || {
+            let lines = fs::read_to_string(&lines).unwrap();
+            if lines.matches(text).count() == count { Ok(()) } else { Err(lines) }
+        });
+    };
+    wait_for_events("billing  verdict  STOPPED", 1);
+    members.push(kafka.join(&billing, 1));
+    prometheus.wait_for(&format!(r#"lagtop_group_lag_records{{group="billing"}} == 0 unless on (group) {alert}"#));
+    wait_for_events("billing  rebalance", 2);
+
+    // Counters outlast a collector, and count nothing twice.
+    kafka.create_partitions("payments", 3);
+    let counters = [
+        r#"lagtop_group_rebalances_total{group="billing",cause="joined"}"#,
+        r#"lagtop_group_hash_changes_total{group="billing"}"#,
+    ];
+    exporter.wait_for(counters[1], 1);
+    kill_process(Pid::from_raw(exporter.collector().cast_signed()).unwrap(), Signal::KILL).unwrap();
+    exporter.wait_for("lagtop_collector_restarts_total", 1);
+    let text = exporter.wait_for("lagtop_complete", 1);
+    assert!(counters.iter().all(|counter| text.contains(&format!("{counter} 1\n"))), "{text}");
+    assert!(exporter.stderr().contains("the cluster is back"), "{}", exporter.stderr());
+
+    kafka.kill_broker(1);
+    prometheus.wait_for(r#"ALERTS{alertname="LagtopNoData",alertstate="firing"}"#);
+    prometheus.wait_for(r#"lagtop_up == 0 unless on () count({__name__=~".+_lag.*"})"#);
+    prometheus.wait_for(r#"min_over_time(lagtop_group_lag_records{group="behind"}[10m]) == 6"#);
+    assert_eq!(["/healthz", "/readyz"].map(|path| get(&exporter.address, path).unwrap().0), [200, 503]);
+    check(&["--timeout", "1s"], 3, "LAGTOP UNKNOWN");
+}
