@@ -67,17 +67,21 @@ pub(crate) fn crash_loop(stalled: &StalledPartition<'_>, rebalances: &[Arc<Rebal
     let (mut owners, mut evicted, mut newest) = (0_usize, 0, None);
     let recent = rebalances.iter().take_while(|rebalance| now.since(rebalance.ended) <= stalled.stalled_for);
     for (index, rebalance) in recent.enumerate() {
-        let Some(owner) = departed_owner(rebalance, stalled) else { continue };
+        let owner = departed_owner(rebalance, stalled);
+        // Polls miss a member that dies at once. They only see an empty group rebalance and end up empty.
+        let unseen = rebalance.emptied && rebalance.log.is_none();
+        if owner.is_none() && !unseen {
+            continue;
+        }
+        let (cause, poll_interval) = owner.map(|it| (it.why.verdict, it.why.rebalance_timeout)).unwrap_or_default();
         let assigned =
             rebalances[index + 1..].iter().find(|earlier| earlier.emptied || move_of(earlier, stalled).is_some());
-        let crashed = match (owner.why.verdict, owner.why.rebalance_timeout.zip(assigned)) {
+        let left = if rebalance.emptied { rebalance.began } else { rebalance.ended };
+        let crashed = match (cause, poll_interval.zip(assigned)) {
             (DepartureCause::SlowPoll, _) => false,
             (_, Some((poll_interval, assigned))) => rebalance.ended.since(assigned.began) < poll_interval,
             (DepartureCause::Left | DepartureCause::Crashed, None) => true,
-            (_, None) => {
-                let brief = |it: &Arc<Rebalance>| it.emptied || rebalance.ended.since(it.ended) < MIN_POLL_INTERVAL;
-                assigned.is_some_and(brief)
-            }
+            (_, None) => assigned.is_some_and(|it| it.emptied || left.since(it.ended) < MIN_POLL_INTERVAL),
         };
         *if crashed { &mut owners } else { &mut evicted } += 1;
         newest = newest.or(Some(rebalance.ended));
@@ -93,9 +97,6 @@ fn move_of<'a>(rebalance: &'a Rebalance, stalled: &StalledPartition<'_>) -> Opti
 }
 
 fn departed_owner<'a>(rebalance: &'a Rebalance, stalled: &StalledPartition<'_>) -> Option<&'a DepartedMember> {
-    match move_of(rebalance, stalled).and_then(|moved| moved.from.as_ref()) {
-        Some(owner) => rebalance.gone.list.iter().find(|gone| gone.who.is(owner)),
-        // Polls miss the assignment of a member that dies at once.
-        None => rebalance.gone.list.first().filter(|_| rebalance.emptied && rebalance.log.is_none()),
-    }
+    let owner = move_of(rebalance, stalled)?.from.as_ref()?;
+    rebalance.gone.list.iter().find(|gone| gone.who.is(owner))
 }

@@ -64,6 +64,13 @@ pub(super) struct Sample {
     pub after_pause: bool,
 }
 
+impl Sample {
+    /// Records consumed per second from here to a later sample.
+    pub(super) fn pace_to(&self, later: &Self) -> f64 {
+        (later.consumed - self.consumed) / later.at.since(self.at).as_secs_f64().max(0.001)
+    }
+}
+
 /// Samples, oldest first.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Series {
@@ -113,7 +120,10 @@ impl Series {
         };
         let mut sample = self.measure(time, offsets, &last);
         let gap = sample.at.since(last.at) / time.commits.max(1);
-        let paused = (sample.behind || last.behind) && late_after.is_some_and(|late| gap > late);
+        // Batches grow with a backlog. A commit that is late but as much larger follows no pause.
+        let kept_pace =
+            matches!(self.samples[..], [.., before, _] if last.pace_to(&sample) > 0.6 * before.pace_to(&last));
+        let paused = (sample.behind || last.behind) && !kept_pace && late_after.is_some_and(|late| gap > late);
         if self.starts_mid_cycle && self.samples.len() == 2 {
             self.starts_mid_cycle = false;
             // The first step was a whole cycle only if it took as long as the second.
@@ -123,7 +133,7 @@ impl Series {
         }
         // The first commit after an outage is often a retry with old offsets, and the next one leaps. They count as one.
         let crowded = matches!(self.samples[..], [.., before, _] if last.at.since(before.at) < SPACING);
-        let replaces = !paused && self.samples.len() > 1 && (crowded || self.resuming);
+        let replaces = !paused && self.samples.len() > 1 && (crowded || (self.resuming && gap < SPACING));
         if replaces {
             self.samples.pop();
             self.offsets.truncate(self.samples.len() * self.width);
@@ -186,17 +196,21 @@ impl Series {
         }
     }
 
-    /// The median time from commit to commit. Time without lag does not count, or a quiet topic would hide a hang.
+    /// The median time from commit to commit, or the longest that a batch of a backlog took. Time without lag does not
+    /// count, or a quiet topic would hide a hang.
     pub(super) fn cycle(&self) -> Option<Duration> {
         let mut cycles = [Duration::ZERO; CYCLE_SAMPLES];
-        let mut count = 0;
+        let (mut count, mut longest_batch) = (0, Duration::ZERO);
         for (cycle, pair) in cycles.iter_mut().zip(self.samples().windows(2).rev()) {
             *cycle = Duration::from_secs_f64(pair[1].active - pair[0].active)
                 / pair[1].commits.wrapping_sub(pair[0].commits).max(1);
             count += 1;
+            if pair[1].saturated && !pair[1].after_pause {
+                longest_batch = longest_batch.max(*cycle);
+            }
         }
         cycles[..count].sort_unstable();
-        cycles[..count].get(count / 2).copied()
+        cycles[..count].get(count / 2).map(|median| longest_batch.max(*median))
     }
 }
 

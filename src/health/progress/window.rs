@@ -17,6 +17,8 @@ const MIN_COMMITS: u32 = 3;
 /// How many bursts of input, or pauses of the consumer, make a pattern.
 const MIN_BURSTS: usize = 2;
 const MIN_PAUSES: usize = 3;
+/// How many samples back a swing of the commits counts.
+const JITTER_SAMPLES: usize = 16;
 
 /// A range of samples, by index.
 #[derive(Debug, Clone, Copy)]
@@ -51,12 +53,12 @@ impl Span {
         self.length >= RECENT || (self.length >= SHORTEST && self.commits(samples) >= MIN_COMMITS)
     }
 
-    /// Whether its rates are those of `other`, within `tolerance` and what timing and random arrivals explain.
-    fn agrees(self, other: Self, samples: &[Sample], tolerance: f64, with_input: bool) -> bool {
+    /// Whether its rates are those of `other`, within `tolerance` and what timing, chance and `jitter` explain.
+    fn agrees(self, other: Self, samples: &[Sample], tolerance: f64, jitter: f64, with_input: bool) -> bool {
         let slack = tolerance + (1.0 + samples[self.last].error) / self.seconds();
         let (input, throughput) = (other.input(samples), other.throughput(samples));
         let chance = 3.0 * (input / self.seconds()).sqrt();
-        (self.throughput(samples) - throughput).abs() <= slack * throughput
+        (self.throughput(samples) - throughput).abs() <= (slack * throughput).max(1.5 * jitter / self.seconds())
             && (!with_input || (self.input(samples) - input).abs() <= slack * input + chance)
     }
 
@@ -126,7 +128,7 @@ impl Window {
 fn steady_span(samples: &[Sample], with_input: bool) -> Option<Span> {
     let last = samples.len().checked_sub(1)?;
     let mut span = Span::new(samples, last, last);
-    let mut recent = None;
+    let (mut recent, jitter) = (None, commit_jitter(samples));
     while span.first > 0 && span.length < LONGEST && !samples[span.first].after_pause {
         let (longer, added) =
             (Span::new(samples, span.first - 1, last), Span::new(samples, span.first - 1, span.first));
@@ -139,8 +141,8 @@ fn steady_span(samples: &[Sample], with_input: bool) -> Option<Span> {
             // The added step shows an abrupt change, and the recent part a gradual one.
             let recent = *recent.get_or_insert(span);
             if !samples[last].behind
-                || !added.agrees(span, samples, 0.15, with_input)
-                || !recent.agrees(longer, samples, 0.03, with_input)
+                || !added.agrees(span, samples, 0.15, jitter, with_input)
+                || !recent.agrees(longer, samples, 0.03, jitter, with_input)
             {
                 break;
             }
@@ -148,6 +150,18 @@ fn steady_span(samples: &[Sample], with_input: bool) -> Option<Span> {
         span = longer;
     }
     span.is_enough(samples).then_some(span)
+}
+
+/// By how many records commits have lately run ahead and fallen back. The KIP-848 Java client commits in the background,
+/// so a batch may land in one commit or the next. A lasting change of pace does not count.
+fn commit_jitter(samples: &[Sample]) -> f64 {
+    let recent = samples.windows(4).rev().take(JITTER_SAMPLES);
+    let steady = recent.take_while(|four| four[1..].iter().all(|sample| sample.saturated && !sample.after_pause));
+    let swings = steady.map(|four| {
+        let [before, pace, after] = [0, 1, 2].map(|index| four[index].pace_to(&four[index + 1]));
+        (pace - before.max(after)).max(before.min(after) - pace) * four[2].at.since(four[1].at).as_secs_f64()
+    });
+    swings.fold(0.0, f64::max)
 }
 
 /// The samples since `from` after which the input went from well below its mean to well above it.

@@ -142,6 +142,20 @@ fn settings_work_with_the_groups_client() {
     at("slow-rd-watched/slow-rd", END, |group| says(group, "max.poll.interval.ms"));
 }
 
+/// From the diagnosis benchmark, with the Java client's default settings.
+#[test]
+fn large_and_uneven_batches_keep_their_estimate() {
+    // KIP-848: it reads 50 records a second, and its commits are off by up to a batch of 500.
+    throughout("burst-java-848", "03:27:20", "03:30:00", |group| (44.0..=56.0).contains(&capacity(group)));
+    // It reads 10 a second, and its batches grow from 5 s to 50 s.
+    throughout("slow-member-java", "03:27:30", "03:29:25", |it| is(it, Verdict::Lagging) && drain(it) == Drain::Never);
+}
+
+#[test]
+fn polls_find_a_crash_loop_whose_members_they_never_see() {
+    throughout("pill-unseen-off/poison-exit-java", "03:27:00", "03:29:00", |group| rule(group) == "crash_loop");
+}
+
 #[test]
 fn ordinary_situations_raise_no_alarm() {
     throughout("streams-repartition/tally-app", "00:41:11", END, |it| is(it, Verdict::Ok) && remedies(it).is_empty());
