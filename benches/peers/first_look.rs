@@ -3,7 +3,8 @@
 use std::time::{Instant, SystemTime};
 
 use super::process;
-use super::support::{Cluster, Proxy, lagtop, snapshot};
+use super::support::{Cluster, Proxy, snapshot};
+use super::watcher::lagtop;
 use super::{listed, since};
 
 const GROUPS: usize = 100;

@@ -4,6 +4,8 @@
 #![allow(clippy::print_stdout, clippy::print_stderr, clippy::unwrap_used, clippy::expect_used, clippy::panic)]
 
 mod first_look;
+mod fleet;
+mod latency;
 mod process;
 mod quiet;
 #[path = "../../tests/support/mod.rs"]
@@ -27,6 +29,12 @@ const SETTLES: Duration = Duration::from_secs(30);
 
 #[derive(Debug, Parser)]
 struct Arguments {
+    /// Path of the lagtop to measure, instead of the one that Cargo builds.
+    #[arg(long)]
+    lagtop: Option<PathBuf>,
+    /// Also time one look with this much added to each round trip, such as 80ms. Needs faked members.
+    #[arg(long, value_parser = humantime::parse_duration)]
+    delay: Option<Duration>,
     /// Path of kminion.
     #[arg(long)]
     kminion: Option<PathBuf>,
@@ -36,8 +44,8 @@ struct Arguments {
     /// Also run Apache's ConsumerGroupCommand.
     #[arg(long)]
     apache: bool,
-    /// Workloads: a, b, past, quiet.
-    #[arg(long, default_value = "a", value_delimiter = ',')]
+    /// Workloads: a number of groups with faked members, a or b with real consumers, past, quiet.
+    #[arg(long, default_value = "100", value_delimiter = ',')]
     workload: Vec<String>,
     /// How long the programs watch, in seconds.
     #[arg(long, default_value_t = 60)]
@@ -52,13 +60,16 @@ struct Arguments {
 
 fn main() {
     let arguments = Arguments::parse();
+    if let Some(path) = &arguments.lagtop {
+        watcher::BINARY.get_or_init(|| path.clone());
+    }
     for workload in &arguments.workload {
         match workload.as_str() {
             "a" => measure(A, &arguments),
             "b" => measure(B, &arguments),
             "past" => measure_past(arguments.rounds),
             "quiet" => quiet::measure(&cluster().1, Duration::from_secs(arguments.window)),
-            other => panic!("no workload {other}: a, b, past or quiet"),
+            other => measure_fleet(other.parse().expect("a workload: a number, a, b, past or quiet"), &arguments),
         }
     }
 }
@@ -80,6 +91,22 @@ fn measure_past(rounds: usize) {
     first_look::measure(&kafka, &proxy, rounds);
 }
 
+fn measure_fleet(groups: usize, arguments: &Arguments) {
+    let (proxy, kafka) = cluster();
+    fleet::run(&kafka, groups, || {
+        println!("\n## {groups} groups\n");
+        side_by_side(&kafka.bootstrap(), Duration::from_secs(arguments.window), arguments);
+        latency::one_look(&kafka.bootstrap(), Duration::ZERO, arguments);
+        latency::oldest_figure(&kafka.bootstrap());
+        one_shots(&kafka.bootstrap(), arguments);
+        requests(&proxy, arguments);
+        if let Some(delay) = arguments.delay {
+            proxy.delay(delay);
+            latency::one_look(&proxy.address(), delay, arguments);
+        }
+    });
+}
+
 fn measure(shape: Shape, arguments: &Arguments) {
     let (proxy, kafka) = cluster();
     eprintln!("{}: starting {} members", shape.name, shape.groups * shape.members);
@@ -96,16 +123,11 @@ fn measure(shape: Shape, arguments: &Arguments) {
 fn watchers(bootstrap: &str, arguments: &Arguments) -> Vec<(&'static str, Watcher)> {
     let interval = format!("{}s", INTERVAL.as_secs());
     let mut all = vec![
-        ("lagtop (dashboard)", Watcher::dashboard(bootstrap, &interval)),
-        ("lagtop collect -i 1h (the log alone)", Watcher::collector(bootstrap, "1h", &[])),
-        (
-            "lagtop collect --coordinator-log off",
-            Watcher::collector(bootstrap, &interval, &["--coordinator-log", "off"]),
-        ),
+        ("lagtop, log off", Watcher::dashboard(bootstrap, &interval, "off")),
+        ("lagtop, log on", Watcher::dashboard(bootstrap, &interval, "require")),
     ];
     if let Some(path) = &arguments.kminion {
-        all.push(("kminion (admin API)", Watcher::kminion(path, bootstrap, false)));
-        all.push(("kminion (offsets topic)", Watcher::kminion(path, bootstrap, true)));
+        all.push(("kminion (admin API)", Watcher::kminion(path, bootstrap)));
     }
     all
 }
@@ -153,7 +175,7 @@ fn one_shots(bootstrap: &str, arguments: &Arguments) {
 
 /// Records the requests of each program, one after the other, through the proxy.
 fn requests(proxy: &Proxy, arguments: &Arguments) {
-    let (address, window) = (proxy.address(), 6 * INTERVAL);
+    let (address, window) = (proxy.address(), 2 * INTERVAL);
     println!("\n| requests by API key | |\n| --- | --- |");
     let interval = format!("{}s", INTERVAL.as_secs());
     let collectors =
@@ -162,7 +184,7 @@ fn requests(proxy: &Proxy, arguments: &Arguments) {
         watched(name, &Watcher::collector(&address, &interval, more), proxy, window);
     }
     if let Some(path) = &arguments.kminion {
-        watched("kminion (admin API)", &Watcher::kminion(path, &address, false), proxy, window);
+        watched("kminion (admin API)", &Watcher::kminion(path, &address), proxy, window);
     }
     for once in watcher::once(arguments.kafkatop.as_ref(), arguments.apache) {
         let before = proxy.requests();
@@ -173,7 +195,7 @@ fn requests(proxy: &Proxy, arguments: &Arguments) {
 
 fn watched(name: &str, watcher: &Watcher, proxy: &Proxy, window: Duration) {
     let watch = |time: Duration| watcher::watch(&[watcher], time, INTERVAL);
-    watch(Duration::from_secs(20));
+    watch(INTERVAL * 3 / 2);
     let before = proxy.requests();
     watch(window);
     let polls = window.as_secs_f64() / INTERVAL.as_secs_f64();

@@ -22,7 +22,7 @@ pub(crate) fn measure(kafka: &Cluster, window: Duration) {
         let commits = (0..PARTITIONS).map(|partition| (topic.as_str(), partition, end(partition)));
         kafka.commit_standalone(&format!("resting-{number:02}"), &commits.collect::<Vec<_>>());
     }
-    let mut terminal = Terminal::start(&["-b", &kafka.bootstrap()], (80, 24), &[]);
+    let mut terminal = super::watcher::lagtop_in_terminal(&["-b", &kafka.bootstrap()], (80, 24));
     terminal.shows("resting-00");
     thread::sleep(SETTLES);
     let pids: Vec<u32> = process::children(terminal.pid()).into_iter().chain([terminal.pid()]).collect();

@@ -4,12 +4,32 @@ use std::io::{Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::sync::OnceLock;
 use std::thread;
 use std::time::{Duration, Instant};
 
 use super::process;
 use super::support::terminal::Terminal;
-use super::support::{self, DEADLINE, Running, lagtop, wait_until};
+use super::support::{self, DEADLINE, LAGTOP, Running, wait_until};
+
+/// The binary to measure, if it is not the one that Cargo built.
+pub(crate) static BINARY: OnceLock<PathBuf> = OnceLock::new();
+
+fn binary() -> &'static Path {
+    BINARY.get().map_or(Path::new(LAGTOP), PathBuf::as_path)
+}
+
+pub(crate) fn lagtop(args: &[&str]) -> Command {
+    let mut command = Command::new(binary());
+    command.env_clear().env("HOME", "/nowhere").stdin(Stdio::null()).args(args);
+    command
+}
+
+pub(crate) fn lagtop_in_terminal(args: &[&str], size: (u16, u16)) -> Terminal {
+    let mut command = portable_pty::CommandBuilder::new(binary());
+    command.args(args);
+    Terminal::run(command, size, &[])
+}
 
 /// A program that watches continuously.
 pub(crate) enum Watcher {
@@ -24,9 +44,9 @@ pub(crate) enum Watcher {
 }
 
 impl Watcher {
-    pub(crate) fn dashboard(bootstrap: &str, interval: &str) -> Self {
-        let terminal = Terminal::start(&["-b", bootstrap, "-i", interval], (120, 40), &[]);
-        terminal.wait("groups on the screen", |text| text.contains("group-0"));
+    pub(crate) fn dashboard(bootstrap: &str, interval: &str, log: &str) -> Self {
+        let terminal = lagtop_in_terminal(&["-b", bootstrap, "-i", interval, "--coordinator-log", log], (120, 40));
+        terminal.wait("groups on the screen", |text| text.contains("group-"));
         Self::Dashboard(terminal)
     }
 
@@ -36,14 +56,14 @@ impl Watcher {
         Self::Collector(Running::start(&mut command))
     }
 
-    pub(crate) fn kminion(path: &Path, bootstrap: &str, offsets_topic: bool) -> Self {
+    pub(crate) fn kminion(path: &Path, bootstrap: &str) -> Self {
         let port = TcpListener::bind("127.0.0.1:0").and_then(|l| l.local_addr()).expect("a port").port();
         let mut command = Command::new(path);
         command
             .env("KAFKA_BROKERS", bootstrap)
             .env("EXPORTER_HOST", "127.0.0.1")
             .env("EXPORTER_PORT", port.to_string());
-        command.env("MINION_CONSUMERGROUPS_SCRAPEMODE", if offsets_topic { "offsetsTopic" } else { "adminApi" });
+        command.env("MINION_CONSUMERGROUPS_SCRAPEMODE", "adminApi");
         command.env("LOGGER_LEVEL", "error").stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
         let process = Running::start(&mut command);
         wait_until("kminion's figures", DEADLINE, || scrape(port));
@@ -63,12 +83,13 @@ impl Watcher {
 pub(crate) fn watch(watchers: &[&Watcher], window: Duration, interval: Duration) {
     let begun = Instant::now();
     while begun.elapsed() < window {
+        let round = Instant::now();
         for watcher in watchers {
             if let Watcher::Exporter { port, .. } = watcher {
                 let _ = scrape(*port);
             }
         }
-        thread::sleep(interval.min(window.saturating_sub(begun.elapsed())));
+        thread::sleep(interval.saturating_sub(round.elapsed()).min(window.saturating_sub(begun.elapsed())));
     }
 }
 
@@ -93,10 +114,13 @@ pub(crate) struct Once {
 
 /// All such programs that can run here.
 pub(crate) fn once(kafkatop: Option<&PathBuf>, apache: bool) -> Vec<Once> {
-    let mut all: Vec<Once> = vec![Once {
-        name: "lagtop snapshot (table)",
-        command: Box::new(|bootstrap| lagtop(&["snapshot", "-b", bootstrap])),
-    }];
+    let mut all: Vec<Once> = vec![
+        Once { name: "lagtop snapshot (table)", command: Box::new(|bootstrap| lagtop(&["snapshot", "-b", bootstrap])) },
+        Once {
+            name: "lagtop snapshot (table), log off",
+            command: Box::new(|bootstrap| lagtop(&["snapshot", "-b", bootstrap, "--coordinator-log", "off"])),
+        },
+    ];
     if let Some(path) = kafkatop.cloned() {
         let command = move |bootstrap: &str| {
             let mut command = Command::new(&path);

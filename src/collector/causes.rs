@@ -49,13 +49,6 @@ impl Problems {
         self.changed |= self.known.len() != before;
     }
 
-    /// Ends the problems of all scopes for which `gone` is true.
-    pub(super) fn drop_gone(&mut self, gone: impl Fn(&Scope) -> bool) {
-        let before = self.known.len();
-        self.known.retain(|(scope, _), _| !gone(scope));
-        self.changed |= self.known.len() != before;
-    }
-
     /// Whether any scope has a problem with this fact.
     pub(super) fn any(&self, missing: &Missing) -> bool {
         self.known.keys().any(|(_, known)| known == missing)

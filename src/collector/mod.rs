@@ -5,6 +5,7 @@
 //! problems, `trouble` finds out why no broker can be reached, and `selection` holds the globs.
 
 mod causes;
+mod commit_table;
 pub(crate) mod log_state;
 mod orders;
 mod output;
@@ -21,7 +22,7 @@ use tokio::sync::mpsc;
 
 use crate::clock::Clock;
 use crate::frame::{FORMAT, Frame, Hello, Level, Note, Order, Settings, Stamped};
-use crate::kafka::Client;
+use crate::kafka;
 use crate::model::{At, Cluster, Name, Snapshot, Wall};
 use trouble::Trouble;
 
@@ -29,8 +30,6 @@ pub use orders::read as read_orders;
 pub use selection::{PatternError, Selection};
 pub(crate) use selection::{glob, leave_out};
 
-/// Deadline of one call to Kafka.
-const CALL: Duration = Duration::from_secs(3);
 /// The longest time between two full snapshots, so that a reader who joins a recording late catches up.
 const FULL_EVERY: Duration = Duration::from_secs(300);
 /// How long changes in the coordinator log are collected before they are sent.
@@ -92,11 +91,10 @@ struct Asked {
 async fn observe(asked: &mut Asked, output: &output::Output, clock: Clock) -> anyhow::Result<Option<Name>> {
     let settings = &asked.settings;
     let selection = Selection::new(settings)?;
-    let client = Client::connect_without_group(&settings.properties)?;
+    let client = kafka::connect(&settings.properties)?;
     let errors = client.errors().clone();
-    let admin = client.admin(CALL).context("the result thread of the Kafka client")?;
     let mut trouble = Trouble { errors, clock, properties: settings.properties.clone(), told: None, looking: None };
-    let mut poller = poll::Poller::new(admin, client, settings.clone(), selection, clock);
+    let mut poller = poll::Poller::new(client, settings.clone(), selection, clock);
     (poller.interval, poller.on_screen) = (asked.interval, asked.on_screen.clone());
     let mut last_full = None;
     let mut next_poll = Some(Instant::now());
@@ -116,16 +114,17 @@ async fn observe(asked: &mut Asked, output: &output::Output, clock: Clock) -> an
             // Send events before the snapshot, so that a view of the snapshot includes them.
             send_events(&mut poller, output, clock);
             let full_due = last_full.is_none_or(|last: At| at.since(last) >= FULL_EVERY);
-            if full_due && poller.known().listing.is_some() {
+            if full_due && poller.has_listed() {
                 last_full = Some(at);
+                drop(partial);
                 output.send(Frame::Full(Stamped { at, body: poller.full() }));
             } else {
                 output.send(Frame::Partial(Stamped { at, body: partial }));
             }
             next_poll = (!asked.interval.is_zero()).then(|| (began + asked.interval).max(Instant::now()));
         }
-        let unreached = poller.known().listing.is_none();
-        let news = poller.has_news();
+        let unreached = !poller.has_listed();
+        let has_delta = poller.has_late_delta();
         let wait = next_poll.map_or(Duration::from_secs(3600), |at| at.saturating_duration_since(Instant::now()));
         tokio::select! {
             () = tokio::time::sleep(wait) => {}
@@ -147,12 +146,12 @@ async fn observe(asked: &mut Asked, output: &output::Output, clock: Clock) -> an
             problem = trouble.next(), if unreached => output.send(problem),
             () = poller.listen() => {}
             // Changes in the log are sent without waiting for the next poll.
-            () = tokio::time::sleep(PUSH_AFTER), if news => {
+            () = tokio::time::sleep(PUSH_AFTER), if has_delta => {
                 if let Some(id) = poller.another_cluster() {
                     return Ok(Some(id));
                 }
                 send_events(&mut poller, output, clock);
-                if let Some(body) = poller.late_news() {
+                if let Some(body) = poller.late_delta() {
                     output.send(Frame::Partial(Stamped { at: clock.now(), body }));
                 }
             }
@@ -162,7 +161,7 @@ async fn observe(asked: &mut Asked, output: &output::Output, clock: Clock) -> an
 
 /// Runs one poll. Until a broker has answered, connection errors are sent while the poll goes on.
 async fn polled(poller: &mut poll::Poller, forced: bool, trouble: &mut Trouble, output: &output::Output) -> Snapshot {
-    let listed = poller.known().listing.is_some();
+    let listed = poller.has_listed();
     let poll = poller.poll(forced);
     tokio::pin!(poll);
     loop {

@@ -36,6 +36,25 @@ impl Selection {
             && !self.excluded.as_ref().is_some_and(|patterns| patterns.matches(group))
     }
 
+    /// The selected groups that the user named in full.
+    pub fn named_groups(&self) -> impl Iterator<Item = Name> {
+        let patterns = self.groups.iter().flat_map(|patterns| &patterns.exact);
+        patterns.filter(|pattern| is_literal(pattern) && self.group(pattern)).map(Name::new)
+    }
+
+    /// Whether [`Self::named_groups`] are all that can be selected.
+    pub fn has_only_named_groups(&self) -> bool {
+        self.groups.as_ref().is_some_and(|patterns| patterns.exact.iter().all(|pattern| is_literal(pattern)))
+    }
+
+    pub fn has_all_groups(&self) -> bool {
+        self.excluded.is_none() && self.groups.as_ref().is_none_or(|patterns| patterns.exact.iter().any(|it| it == "*"))
+    }
+
+    pub fn has_all_topics(&self) -> bool {
+        self.topics.is_none()
+    }
+
     pub fn topic(&self, topic: &Name) -> bool {
         self.topics.as_ref().is_none_or(|patterns| patterns.matches(topic.raw()))
     }
@@ -44,6 +63,10 @@ impl Selection {
     pub fn leave_out(&self, description: &mut Description) {
         leave_out(description, |topic| self.topic(topic));
     }
+}
+
+fn is_literal(pattern: &str) -> bool {
+    !pattern.contains(['*', '?', '[', '{', '\\'])
 }
 
 /// Removes topics that are not selected from the members' assignments, and counts the removed partitions.

@@ -10,7 +10,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::CString;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
@@ -27,22 +27,24 @@ use super::error::CallError;
 use super::records::{self, Key, Value, share_state};
 use crate::model::{Name, Wall};
 
+/// The usual size of a record without its key and value, with its share of the batch header.
+const RECORD_OVERHEAD_BYTES: usize = 16;
 /// The most records that are sent at once.
 const BATCH: usize = 500;
-/// How often positions are sent.
-const POSITIONS_EVERY: Duration = Duration::from_secs(1);
+/// The limits of how long a broker holds a fetch.
+const MIN_FETCH_WAIT: Duration = Duration::from_millis(100);
+const MAX_FETCH_WAIT: Duration = Duration::from_millis(500);
 /// How long a reader that has caught up waits for the rest of an answer. librdkafka hands over its partitions one by
 /// one, and each would otherwise wake the reader and the collector.
 const GATHER: Duration = Duration::from_millis(15);
 
 /// How the reader fetches. While it catches up, brokers answer at once, since there is enough to read. Later a broker
-/// holds a request until there is as much again, or for half a second: that is how late an event may be. Groups commit
+/// holds a request until there is as much again, or for the fetch wait: that is how late an event may be. Groups commit
 /// all the time, so that without `fetch.min.bytes` each commit of the cluster would wake lagtop. It must not exceed
 /// `fetch.message.max.bytes`, or a single partition with much to read would be read twice a second.
-const FETCH: [(&str, &str); 5] = [
+const FETCH: [(&str, &str); 4] = [
     ("fetch.min.bytes", "262144"),
     ("fetch.message.max.bytes", "262144"),
-    ("fetch.wait.max.ms", "500"),
     // librdkafka keeps at most this much unread.
     ("queued.max.messages.kbytes", "2048"),
     // How long it then waits until it fetches again. With the default of 1 s, a long log takes six times as long.
@@ -69,7 +71,7 @@ impl Log {
     }
 }
 
-/// A record of a selected group. `value` is `None` for a tombstone.
+/// A record of a selected group. `value` is `None` for a tombstone, and `Unknown` if it cannot be decoded.
 #[derive(Debug)]
 pub enum Record {
     Group { at: Position, key: Key, value: Option<Value> },
@@ -102,15 +104,15 @@ pub enum Message {
 /// What the reader counts, so that it skips no record silently.
 #[derive(Debug, Default)]
 pub struct Counts {
-    pub read: std::sync::atomic::AtomicU64,
+    pub read: AtomicU64,
     /// Records of groups that were not selected.
-    pub dropped: std::sync::atomic::AtomicU64,
+    pub dropped: AtomicU64,
     /// Records with a type or version that lagtop does not know.
-    pub unknown: std::sync::atomic::AtomicU64,
+    pub unknown: AtomicU64,
     /// Records that could not be decoded.
-    pub damaged: std::sync::atomic::AtomicU64,
+    pub damaged: AtomicU64,
     /// The time spent looking at keys and decoding, in nanoseconds.
-    pub decoding: std::sync::atomic::AtomicU64,
+    pub decoding: AtomicU64,
 }
 
 /// A running reader. It ends when dropped.
@@ -119,6 +121,8 @@ pub struct LogReader {
     pub counts: Arc<Counts>,
     log: Log,
     stop: Arc<AtomicBool>,
+    /// The size of all records that were read.
+    bytes: Arc<AtomicU64>,
     thread: Option<JoinHandle<()>>,
     consumer: Arc<BaseConsumer<Context>>,
 }
@@ -136,12 +140,25 @@ impl LogReader {
         wanted: Wanted,
         follows: bool,
     ) -> Result<Self, ConnectError> {
+        Self::with_fetch_wait(properties, log, from, wanted, follows.then_some(MAX_FETCH_WAIT))
+    }
+
+    /// Like [`Self::start`]. Brokers collect records for `fetch_wait`, or answer at once if it is `None`.
+    pub(crate) fn with_fetch_wait(
+        properties: &BTreeMap<String, String>,
+        log: Log,
+        from: &BTreeMap<i32, i64>,
+        wanted: Wanted,
+        fetch_wait: Option<Duration>,
+    ) -> Result<Self, ConnectError> {
         let mut properties = properties.clone();
+        let wait = fetch_wait.unwrap_or_default().clamp(MIN_FETCH_WAIT, MAX_FETCH_WAIT);
+        properties.insert("fetch.wait.max.ms".to_owned(), wait.as_millis().to_string());
         let fixed = [("isolation.level", "read_committed"), ("enable.partition.eof", "true")];
         for (name, value) in fixed.into_iter().chain(FETCH).chain([("auto.offset.reset", "earliest")]) {
             properties.insert(name.to_owned(), value.to_owned());
         }
-        if !follows {
+        if fetch_wait.is_none() {
             properties.insert("fetch.min.bytes".to_owned(), "1".to_owned());
         }
         let client = Client::connect(&properties)?;
@@ -149,7 +166,9 @@ impl LogReader {
         let (sender, messages) = mpsc::channel(64);
         let (stop, counts) = (Arc::new(AtomicBool::new(false)), Arc::new(Counts::default()));
         let consumer = Arc::clone(&client.consumer);
+        let bytes = Arc::<AtomicU64>::default();
         let reader = Reader {
+            bytes: Arc::clone(&bytes),
             consumer: client.consumer,
             log,
             wanted,
@@ -162,7 +181,12 @@ impl LogReader {
         };
         let thread = std::thread::Builder::new().name("coordinator-log".into()).spawn(move || reader.run());
         let thread = thread.map_err(|error| ConnectError::Client(Name::from(error.to_string())))?;
-        Ok(Self { messages, counts, log, stop, thread: Some(thread), consumer })
+        Ok(Self { messages, counts, log, stop, bytes, thread: Some(thread), consumer })
+    }
+
+    /// The average size of the records so far, before compression.
+    pub(crate) fn bytes_per_record(&self) -> u64 {
+        self.bytes.load(Ordering::Relaxed) / self.counts.read.load(Ordering::Relaxed).max(1)
     }
 
     /// Reads more partitions, each from the given offset.
@@ -202,6 +226,8 @@ struct Reader {
     wanted: Wanted,
     sender: mpsc::Sender<Message>,
     stop: Arc<AtomicBool>,
+    /// The size of all records that were read.
+    bytes: Arc<AtomicU64>,
     counts: Arc<Counts>,
     batch: Vec<Record>,
     /// Partitions that were not read to their end yet.
@@ -215,14 +241,15 @@ struct Closed;
 
 impl Reader {
     fn run(mut self) {
-        let mut told = Instant::now();
+        let mut sent = BTreeMap::new();
         while !self.stop.load(Ordering::Acquire) {
             let outcome = self.read().and_then(|()| {
-                if told.elapsed() < POSITIONS_EVERY {
+                // A poll may be waiting for the position, which also moves over records that are not sent.
+                let positions = self.positions();
+                if positions == sent {
                     return Ok(());
                 }
-                told = Instant::now();
-                let positions = self.positions();
+                sent.clone_from(&positions);
                 self.tell(Message::Positions(positions))
             });
             if outcome.is_err() {
@@ -237,7 +264,7 @@ impl Reader {
         let Some(first) = consumer.poll(Duration::from_millis(200)) else { return Ok(()) };
         self.take(first)?;
         let mut may_wait = self.unread.is_empty();
-        while self.batch.len() < BATCH {
+        for _ in 1..BATCH {
             match consumer.poll(Duration::ZERO) {
                 Some(next) => self.take(next)?,
                 None if may_wait => {
@@ -253,6 +280,8 @@ impl Reader {
     fn take(&mut self, polled: Result<BorrowedMessage<'_>, KafkaError>) -> Result<(), Closed> {
         match polled {
             Ok(message) => {
+                let size = message.key_len() + message.payload_len() + RECORD_OVERHEAD_BYTES;
+                self.bytes.fetch_add(size as u64, Ordering::Relaxed);
                 let began = Instant::now();
                 let record = record(self.log, &message, &self.wanted, &self.counts);
                 let spent = u64::try_from(began.elapsed().as_nanos()).unwrap_or(0);
@@ -328,7 +357,7 @@ impl Reader {
     }
 }
 
-/// The record in a message, if it belongs to a wanted group and can be decoded.
+/// The record in a message, if it belongs to a wanted group and its key can be decoded.
 fn record(log: Log, message: &BorrowedMessage<'_>, wanted: &Wanted, counts: &Counts) -> Option<Record> {
     counts.read.fetch_add(1, Ordering::Relaxed);
     let key = message.key()?;
@@ -370,14 +399,19 @@ fn record(log: Log, message: &BorrowedMessage<'_>, wanted: &Wanted, counts: &Cou
             };
             if unknown {
                 counts.unknown.fetch_add(1, Ordering::Relaxed);
-                return None;
+                return record.filter(|_| log == Log::Groups);
             }
             record
         }
         Err(error) => {
-            counts.damaged.fetch_add(1, Ordering::Relaxed);
-            tracing::warn!("{}-{} at {}: {error}", log.topic(), at.partition, at.offset);
-            None
+            // A broker with another record layout would fill the journal.
+            if counts.damaged.fetch_add(1, Ordering::Relaxed) == 0 {
+                tracing::warn!("{}-{} at {}: {error}", log.topic(), at.partition, at.offset);
+            }
+            let key = Key::decode(key).ok().filter(|_| log == Log::Groups)?;
+            let version = message.payload()?.first_chunk().map_or(-1, |bytes| i16::from_be_bytes(*bytes));
+            let value = Some(Value::Unknown { record_type: key.record_type(), version });
+            Some(Record::Group { at, key, value })
         }
     }
 }

@@ -83,11 +83,7 @@ impl Group {
     pub fn topics(&self) -> impl Iterator<Item = &Name> {
         let committed = self.commits.iter().flat_map(|commits| commits.topics.keys());
         let shared = self.share.iter().flat_map(|share| share.topics.keys());
-        let required = self.description.iter().flat_map(|description| description.topology_topics.iter().flatten());
-        let members = self.description.iter().flat_map(|description| &description.members);
-        let held = members.flat_map(|member| member.assignment.iter().chain(&member.target)).flat_map(BTreeMap::keys);
-        let subscribed = self.description.iter().flat_map(Description::subscriptions).flatten();
-        committed.chain(shared).chain(required).chain(held).chain(subscribed)
+        committed.chain(shared).chain(self.description.iter().flat_map(Description::topics))
     }
 }
 
@@ -216,11 +212,11 @@ pub enum Evidence {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum LogGap {
-    /// The reader has not caught up yet.
+    /// The reader is behind.
     CatchingUp,
     /// An open transaction hides newer records.
     Held,
-    /// The partition cannot be read.
+    /// The partition cannot be read, or the group's records cannot be decoded.
     Failed,
 }
 
@@ -234,7 +230,7 @@ pub struct Description {
     pub assignor: Option<Name>,
     /// The broker id of the coordinator.
     pub coordinator: Option<i32>,
-    /// The generation (classic) or the group epoch (KIP-848, share, streams). Only the log has it.
+    /// The generation (classic) or the group epoch (KIP-848, share, streams). Only the log has the generation.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub epoch: Option<i32>,
     /// The epoch that the target assignment was computed for (KIP-848, share, streams).
@@ -268,6 +264,13 @@ fn members<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Member>, D:
 }
 
 impl Description {
+    /// The topics that the group requires, or that its members own, are assigned or subscribe to. Topics may repeat.
+    pub(crate) fn topics(&self) -> impl Iterator<Item = &Name> {
+        let assignments = self.members.iter().flat_map(|member| member.assignment.iter().chain(&member.target));
+        let required = self.topology_topics.iter().flatten();
+        required.chain(assignments.flat_map(BTreeMap::keys)).chain(self.subscriptions().flatten())
+    }
+
     /// The known subscriptions of the members. One that many members share appears only once or a few times.
     pub fn subscriptions(&self) -> impl Iterator<Item = &TopicSet> {
         TopicSet::distinct(self.members.iter().filter_map(|member| member.subscription.as_ref()))
@@ -301,7 +304,7 @@ pub struct Member {
     pub undecodable: Option<usize>,
     /// The target assignment of a KIP-848 member.
     pub target: Option<TopicPartitions>,
-    /// What only the coordinator log contains.
+    /// Its epoch, tasks and timeouts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub log: Option<Box<MemberLog>>,
     /// The number of its partitions in topics that were not selected. They are missing from `assignment`.
@@ -341,7 +344,7 @@ impl fmt::Display for MemberEpoch {
     }
 }
 
-/// What only the coordinator log contains about a member.
+/// A member's details. Only the coordinator log has its timeouts and the assignor that it asks for.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct MemberLog {

@@ -45,7 +45,7 @@ pub struct LogProgress {
     pub states: Option<(At, At)>,
     /// When the log of share groups, `__share_group_state`, was read to its end, or `None` if it is not read.
     pub shares_at: Option<At>,
-    /// The number of partitions of `__consumer_offsets`.
+    /// The number of partitions of `__consumer_offsets` that lagtop reads: those with selected groups.
     pub partitions: usize,
     /// How many of them were read to their end.
     pub caught_up: usize,
@@ -108,19 +108,25 @@ impl Snapshot {
         }
         for (name, group) in groups {
             self.gone_groups.remove(&name);
-            let known = self.groups.entry(name).or_default();
-            known.kind = group.kind;
-            replace(&mut known.listed_state, group.listed_state);
-            replace(&mut known.description, group.description);
-            replace(&mut known.described_at, group.described_at);
-            replace(&mut known.description_asked_at, group.description_asked_at);
-            replace(&mut known.commits, group.commits);
-            replace(&mut known.commits_at, group.commits_at);
-            replace(&mut known.share, group.share);
-            replace(&mut known.probes, group.probes);
-            replace(&mut known.no_records, group.no_records);
-            replace(&mut known.configs, group.configs);
+            self.groups.entry(name).or_default().apply(group);
         }
+    }
+}
+
+impl Group {
+    /// Applies the fields that `newer` contains.
+    pub(crate) fn apply(&mut self, newer: Group) {
+        self.kind = newer.kind;
+        replace(&mut self.listed_state, newer.listed_state);
+        replace(&mut self.description, newer.description);
+        replace(&mut self.described_at, newer.described_at);
+        replace(&mut self.description_asked_at, newer.description_asked_at);
+        replace(&mut self.commits, newer.commits);
+        replace(&mut self.commits_at, newer.commits_at);
+        replace(&mut self.share, newer.share);
+        replace(&mut self.probes, newer.probes);
+        replace(&mut self.no_records, newer.no_records);
+        replace(&mut self.configs, newer.configs);
     }
 }
 

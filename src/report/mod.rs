@@ -227,33 +227,35 @@ fn seen(view: &View) -> Completeness {
     if !view.progress.all_seen || !view.listing.is_some_and(|listing| listing.complete) {
         return Completeness::Waiting;
     }
-    view.groups
-        .iter()
-        .filter(|group| group.kind.is_consumer())
-        .map(|group| seen_of(group))
-        .min()
-        .unwrap_or(Completeness::All)
+    view.groups.iter().map(|group| seen_of(group)).min().unwrap_or(Completeness::All)
 }
 
 /// How much was seen of a group: its members, its commits, and the log ends of what it reads.
 fn seen_of(group: &GroupView) -> Completeness {
+    // With librdkafka, only the log describes share and streams groups.
+    let is_unavailable = group.problems.is_empty() && !group.kind.is_consumer();
     let lasts = |missing: &Missing| group.problems.iter().any(|problem| problem.lasting && problem.missing == *missing);
     let fact = |known: bool, missing: &Missing| match known {
         true => Completeness::All,
-        false if lasts(missing) => Completeness::AllThatMay,
+        false if is_unavailable || lasts(missing) => Completeness::AllThatMay,
         false => Completeness::Waiting,
     };
     let hidden = |topic: &Name| {
         let of_topic = |problem: &&Problem| problem.lasting && problem.scope == Scope::Topic(topic.clone());
         group.problems.iter().any(|problem| of_topic(&problem))
     };
-    let unknown = |partition: &&PartitionView| partition.lag == PartitionLag::Unknown;
+    let unknown = |partition: &&PartitionView| match partition.lag {
+        PartitionLag::Unknown => true,
+        PartitionLag::Stale { .. } => partition.leader.is_some(),
+        _ => false,
+    };
     let ends = group.partitions.iter().filter(unknown);
-    let ends =
-        ends.map(|partition| if hidden(&partition.topic) { Completeness::AllThatMay } else { Completeness::Waiting });
+    let ends = ends.map(|partition| {
+        if is_unavailable || hidden(&partition.topic) { Completeness::AllThatMay } else { Completeness::Waiting }
+    });
     let ends = ends.min().unwrap_or(Completeness::All);
-    let group_facts =
-        fact(group.described_at.is_some(), &Missing::Members).min(fact(group.commits_at.is_some(), &Missing::Commits));
+    let group_facts = fact(group.described_at.is_some(), &Missing::Members)
+        .min(fact(group.progress_read || !group.kind.reads_partitions(), &Missing::Commits));
     // Waiting does not show what missing rights hide.
     let visible = if group.hidden.is_some() { Completeness::AllThatMay } else { Completeness::All };
     group_facts.min(ends).min(visible)

@@ -101,7 +101,7 @@ fn of_rebalance(rebalance: &Rebalance) -> Vec<EventLine<'_>> {
     if rebalance.partial {
         note("some earlier members were unknown; the list may be incomplete".to_owned());
     }
-    if rebalance.evidence() == Evidence::Admin {
+    if rebalance.evidence() == Evidence::Admin && rebalance.bumps != 1 {
         note("seen by polling: changes between two polls count as one".to_owned());
     }
     details

@@ -94,6 +94,7 @@ pub(crate) fn since(known: &RebalanceView, now: Option<Wall>, zone: &Zone) -> St
     }
     match known.evidence {
         Evidence::Log => format!("since {since}, coordinator log"),
+        Evidence::Admin if !known.total_lower_bound => format!("counted from group epochs since {since}"),
         Evidence::Admin => format!("counted by polling since {since}; may miss some"),
     }
 }

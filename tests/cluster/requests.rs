@@ -6,12 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lagtop::frame::Settings;
-use lagtop::frame::order::LogMode;
-use lagtop::model::Evidence;
 
-use crate::support::{
-    Cluster, ClusterSpec, Collector, DEADLINE, GroupSpec, Proxy, Requests, group, snapshot, wait_until,
-};
+use crate::support::{Cluster, ClusterSpec, Collector, DEADLINE, GroupSpec, Proxy, group, snapshot, wait_until};
 
 /// The only requests that `lagtop` may send. None of them joins a group, commits, produces or changes anything.
 const ALLOWED: [(i16, &str); 15] = [
@@ -122,77 +118,4 @@ fn a_cluster_without_groups_gets_no_topic_from_us() {
         Some(group) if group.totals.known == 1 => Ok(()),
         other => Err(format!("{other:?}")),
     });
-}
-
-/// The requests whose number depends on what is polled.
-const COUNTED: [i16; 6] = [2, 9, 10, 15, 16, 69];
-
-/// The requests that every poll makes. On a busy machine, some polls repeat a request that got no answer in time.
-fn one_poll(proxy: &Proxy, groups: &str, count: usize, log: LogMode) -> Requests {
-    let settings = Settings { groups: vec![groups.into()], log, ..Settings::default() };
-    let mut collector = Collector::with_orders(&proxy.address(), settings);
-    let of = |requests: &Requests, key| requests.get(&key).copied().unwrap_or(0);
-    let mut least: Option<Requests> = None;
-    // By then the log is read, and requests that are sent only once, such as those for subscriptions, are done.
-    wait_until("a poll that asks for no less than those before", DEADLINE, || {
-        let before = proxy.requests();
-        let view = collector.poll();
-        let after = proxy.requests();
-        let mut asked: Requests = COUNTED.into_iter().map(|key| (key, of(&after, key) - of(&before, key))).collect();
-        let by_log = view.groups.iter().filter(|group| group.evidence == Evidence::Log).count();
-        if view.groups.len() != count || (log != LogMode::Off && by_log != count) {
-            return Err(format!("{asked:?}, {by_log} of {count} groups by the log"));
-        }
-        for (key, count) in least.iter().flatten() {
-            asked.entry(*key).and_modify(|asked| *asked = *count.min(asked));
-        }
-        let before = least.replace(asked.clone());
-        if before.as_ref() == Some(&asked) { Ok(asked) } else { Err(format!("{asked:?}")) }
-    })
-}
-
-#[test]
-fn the_requests_of_a_poll() {
-    let (proxy, kafka) = Proxy::before(ClusterSpec::one());
-    kafka.create_topic("t", 6);
-    let offsets: Vec<_> = (0..6).map(|partition| ("t", partition, 0)).collect();
-    for id in 0..100 {
-        kafka.commit_standalone(&format!("classic-{id:02}"), &offsets);
-    }
-    let spec = |id: usize| GroupSpec::consumer(&format!("consumer-{id:02}")).topics(&["t"]);
-    let members: Vec<_> = (0..10).map(|id| kafka.join(&spec(id), 0)).collect();
-    for id in 0..10 {
-        kafka.wait_stable(&spec(id), 1);
-    }
-    wait_until("every group to be listed", DEADLINE, || match kafka.groups().len() {
-        110 => Ok(()),
-        other => Err(other),
-    });
-
-    let head: Vec<_> = COUNTED.iter().map(|key| format!("{} ({key})", BTreeMap::from(ALLOWED)[key])).collect();
-    println!("| groups | {} | all |\n|{}", head.join(" | "), " --- |".repeat(COUNTED.len() + 2));
-    let cases = [("classic", 1, "classic-00"), ("classic", 10, "classic-0?"), ("classic", 100, "classic-*")];
-    let cases = [&cases[..], &[("KIP-848", 1, "consumer-00"), ("KIP-848", 10, "consumer-*")]].concat();
-    let mut by_log = BTreeSet::new();
-    for log in [LogMode::Off, LogMode::Require] {
-        for (kind, count, glob) in cases.clone() {
-            let requests = one_poll(&proxy, glob, count, log);
-            let cells: Vec<_> = COUNTED.iter().map(|key| requests[key].to_string()).collect();
-            let how = if log == LogMode::Off { "" } else { ", by the log" };
-            println!("| {count} {kind}{how} | {} | {} |", cells.join(" | "), requests.values().sum::<usize>());
-            // The most requests that docs/requests.md allows for a poll.
-            let asked = if log == LogMode::Off { count } else { 0 };
-            let classic = if kind == "classic" { asked } else { 0 };
-            let lists = if log == LogMode::Off { 1 } else { 2 };
-            let most = [(2, 3), (9, asked), (10, 2 * asked + classic), (15, classic), (16, lists), (69, asked)];
-            for (key, most) in most {
-                assert!(requests[&key] <= most, "{count} {kind}{how}: {} requests {key}, not {most}", requests[&key]);
-            }
-            if log == LogMode::Require {
-                by_log.insert(requests);
-            }
-        }
-    }
-    assert_eq!(by_log.len(), 1, "with the log a poll of 1, 10 and 100 groups asks the same: {by_log:?}");
-    drop(members);
 }

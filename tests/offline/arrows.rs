@@ -155,7 +155,7 @@ fn sub_rooms_of_tui_use_what_their_arrows_name() {
 /// An area of a poll (a file or folder of src/collector/poll/) may use the shared modules, but no other area.
 #[test]
 fn areas_of_a_poll_know_no_other_area() {
-    let shared = ["calls", "facts", "schedule"];
+    let shared = ["calls", "group_table", "schedule", "state"];
     let poll = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/collector/poll");
     let mut wrong = Vec::new();
     for file in files(&poll) {
@@ -164,9 +164,7 @@ fn areas_of_a_poll_know_no_other_area() {
         let own = place.split('/').next().unwrap();
         let root = if place.contains('/') { "crate::collector::poll::" } else { "super::" };
         for other in used(&fs::read_to_string(&file).unwrap(), root) {
-            // Groups of other protocol types can be described only with the old list call.
-            let allowed = shared.contains(&other.as_str()) || (own, other.as_str()) == ("groups", "old_list");
-            if own != "mod" && !allowed {
+            if own != "mod" && !shared.contains(&other.as_str()) {
                 wrong.push(format!("collector/poll/{place} uses {other}"));
             }
         }

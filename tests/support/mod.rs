@@ -59,6 +59,7 @@ mod coordinator;
 mod describe;
 mod documented;
 pub(crate) mod exporter;
+pub(crate) mod fake_members;
 mod frames;
 mod happened;
 mod jars;

@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use super::group::{LogGroup, Since, Surroundings, since};
+use crate::kafka::generation_of;
 use crate::kafka::records::classic::{GroupMetadataValue, MemberMetadata};
-use crate::kafka::records::consumer_protocol::{Assignment, Subscription, cooperative_sticky_generation};
+use crate::kafka::records::consumer_protocol::{Assignment, Subscription};
 use crate::model::{Departure, EventMember, Generation, GroupKind, Name, Wall, What};
 
 /// A group of the classic protocol, as in its last GroupMetadata record.
@@ -88,13 +89,4 @@ fn classic_member(member: MemberMetadata, subscription: Option<Subscription>, co
         undecodable,
         ..EventMember::default()
     }
-}
-
-/// The generation that a member named when it joined.
-pub(crate) fn generation_of(subscription: &Subscription) -> Option<i32> {
-    let user_data = || {
-        let bytes = subscription.user_data.as_ref().filter(|bytes| bytes.0.len() == 4)?;
-        cooperative_sticky_generation(&bytes.0).ok().flatten()
-    };
-    subscription.generation_id.filter(|generation| *generation >= 0).or_else(user_data)
 }

@@ -6,6 +6,7 @@ use std::time::Duration;
 use super::classic::Classic;
 use super::member::LogMember;
 use super::topics::{Held, TopicNames};
+use crate::collector::commit_table::CommitTable;
 use crate::kafka::records::streams_group::StreamsGroupTopologyValue;
 use crate::kafka::records::{Key, Value};
 use crate::model::{Commit, Departure, EventMember, GroupKind, Name, TopicPartitions, Wall, What};
@@ -14,26 +15,36 @@ use crate::model::{Commit, Departure, EventMember, GroupKind, Name, TopicPartiti
 /// consumers then commit every 5 s (`auto.commit.interval.ms`).
 const WENT_ON: Duration = Duration::from_secs(15);
 
-/// What the log says about one group. A `None` instead of a member or commit means that it was deleted. It stays until
-/// an admin call was answered, so that an older answer does not bring the member or commit back.
+/// The number of records that were read live. It tells whether a record arrived before or after a request was sent.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Sequence(pub(super) u64);
+
+/// What the log says about one group.
 #[derive(Debug, Default)]
-pub(super) struct LogGroup {
+pub(crate) struct LogGroup {
+    /// The partition of the log that has its records, or `None` if none was read.
+    pub partition: Option<i32>,
+    /// The newest live record about its members, and the newest live commit.
+    pub members_changed: Sequence,
+    pub commits_changed: Sequence,
+    /// Whether one of its records could not be decoded.
+    pub undecodable: bool,
+    /// Whether its partition was read from the first record.
+    pub complete: bool,
     pub kind: GroupKind,
-    pub classic: Option<Classic>,
+    pub(super) classic: Option<Classic>,
     pub epoch: Option<i32>,
     pub hash: Option<i64>,
     pub assignment_epoch: Option<i32>,
-    pub members: BTreeMap<Name, Option<LogMember>>,
+    pub(super) members: BTreeMap<Name, LogMember>,
     /// Topics that each regex matched.
     pub regexes: BTreeMap<Name, Vec<Name>>,
     pub topology: Option<StreamsGroupTopologyValue>,
     /// Streams groups: the topology epoch for which the coordinator found all topics, as of the newest group epoch.
     pub validated_topology: Option<i32>,
-    pub commits: BTreeMap<Name, BTreeMap<i32, Option<Commit>>>,
-    /// Whether an admin call has filled in what lies before the part of the log that was read.
-    pub seeded: bool,
-    /// Whether its first record was written after the log was read to its end.
-    pub born: bool,
+    pub commits: CommitTable,
+    /// Whether a poll has filled in what lies before the part of the log that was read.
+    pub backfilled: bool,
     /// The partitions that the last event names by topic id.
     pub named_by_id: Option<Held>,
     /// Since when it has no members, if a record has that.
@@ -140,11 +151,6 @@ impl LogGroup {
         }
     }
 
-    /// Whether admin calls can fill in what lies before the part of the log that was read.
-    pub(super) fn is_seedable(&self) -> bool {
-        !matches!(self.kind, GroupKind::Share | GroupKind::Streams | GroupKind::Other(_))
-    }
-
     /// Whether the log has nothing left about the group.
     pub(super) fn is_hollow(&self) -> bool {
         self.classic.is_none() && self.epoch.is_none() && self.members.is_empty() && self.commits.is_empty()
@@ -160,7 +166,7 @@ impl LogGroup {
     pub(super) fn has_members(&self) -> bool {
         match &self.classic {
             Some(classic) => !classic.members.is_empty(),
-            None => self.members.values().any(Option::is_some),
+            None => !self.members.is_empty(),
         }
     }
 
@@ -168,7 +174,7 @@ impl LogGroup {
     pub(super) fn held_since(&self) -> Since {
         let mut held = Since::new();
         let classic = self.classic.iter().flat_map(|classic| classic.since.values());
-        for since in classic.chain(self.members.values().flatten().map(|member| &member.since)) {
+        for since in classic.chain(self.members.values().map(|member| &member.since)) {
             for (topic, partitions) in since {
                 held.entry(topic.clone()).or_default().extend(partitions);
             }
@@ -185,20 +191,14 @@ impl LogGroup {
     }
 
     fn commit(&mut self, topic: &Name, partition: i32, commit: Option<Commit>, wall: Wall) -> Option<What> {
-        let to = commit.as_ref().map(|commit| commit.offset);
-        let deleted = commit.is_none();
-        let before = self.commits.entry(topic.clone()).or_default().insert(partition, commit).flatten();
-        if deleted && (self.seeded || !self.is_seedable()) {
-            let commits = self.commits.entry(topic.clone()).or_default();
-            commits.remove(&partition);
-            if commits.is_empty() {
-                self.commits.remove(topic);
-            }
-        }
-        match (before.map(|before| before.offset), to) {
-            (Some(from), Some(to)) if to < from => Some(What::CommitBack { topic: topic.clone(), partition, from, to }),
-            (_, Some(to)) => self.went_on(topic, partition, to, wall),
-            _ => None,
+        let Some(commit) = commit else {
+            self.commits.remove(topic, partition);
+            return None;
+        };
+        let to = commit.offset;
+        match self.commits.insert(topic, partition, commit).map(|before| before.offset) {
+            Some(from) if to < from => Some(What::CommitBack { topic: topic.clone(), partition, from, to }),
+            _ => self.went_on(topic, partition, to, wall),
         }
     }
 
@@ -211,8 +211,7 @@ impl LogGroup {
         let mut lag_waiting = None;
         let mut offsets = BTreeMap::new();
         for (topic, partition) in held {
-            let commit = self.commits.get(topic).and_then(|commits| commits.get(&partition)?.as_ref());
-            let Some(commit) = commit else { continue };
+            let Some(commit) = self.commits.get(topic, partition) else { continue };
             // An older commit came from the member that had the partition before.
             let since = since.get(topic).and_then(|since| since.get(&partition));
             let own = commit.committed_at.filter(|at| since.is_none_or(|since| at > since));

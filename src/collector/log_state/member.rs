@@ -27,7 +27,7 @@ pub(super) struct LogMember {
 /// What a member has now.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Current {
-    /// `None` if only an admin call described the member, since that returns no epochs.
+    /// `None` if only a poll described the member.
     pub epoch: Option<MemberEpoch>,
     pub state: MemberState,
     pub held: Held,
@@ -148,11 +148,7 @@ impl LogGroup {
 
     /// Removes a member whose records were deleted.
     fn remove(&mut self, id: &Name, around: &Surroundings<'_>) -> What {
-        let gone = self.members.insert(id.clone(), None).flatten();
-        if self.seeded || !self.is_seedable() {
-            self.members.remove(id);
-        }
-        let member = gone.unwrap_or_default();
+        let member = self.members.remove(id).unwrap_or_default();
         let by_id = self.owned(&member.current.unwrap_or_default());
         let (held, unnamed) = around.names.named(&by_id);
         self.named_by_id = Some(by_id);
@@ -225,7 +221,7 @@ impl LogGroup {
     }
 
     fn member(&mut self, id: &Name) -> &mut LogMember {
-        let member = self.members.entry(id.clone()).or_default().get_or_insert_default();
+        let member = self.members.entry(id.clone()).or_default();
         member.who.id = id.clone();
         member
     }

@@ -3,7 +3,8 @@
 //! `group` applies the records. `classic` applies those of classic groups, `member` those of members of other groups,
 //! and `shares` those of `__share_group_state`. `past` keeps older commits until they are reported. `render` turns the
 //! result into facts. `topics` has the names of topic ids. `start` decides where reading starts, and `trust` knows how
-//! far each partition was read. The demo reads its simulated logs with the same code.
+//! far each partition was read. `verify` checks the result against polls.
+//! The demo reads its simulated logs with the same code.
 
 mod classic;
 mod group;
@@ -14,16 +15,17 @@ mod shares;
 pub(crate) mod start;
 mod topics;
 mod trust;
+mod verify;
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
 use std::time::{Duration, Instant};
 
 use crate::collector::wall_now;
 use crate::kafka::records::{Key, Value, partition_of};
 use crate::kafka::{Log, Message, Position, Record};
-use crate::model::{At, Commits, Description, Event, GroupKind, GroupState, LogGap, Name, ShareOffsets, What};
+use crate::model::{At, Commits, Description, Event, GroupKind, GroupState, LogGap, Name, ShareOffsets};
 
-pub(super) use classic::generation_of;
+pub(super) use group::Sequence;
 use group::{LogGroup, Surroundings};
 pub(super) use past::GroupTrail;
 use past::PastCommits;
@@ -36,28 +38,38 @@ use trust::Trust;
 /// The longest time that an event waits for the name of a new topic.
 const NAMED_AFTER: Duration = Duration::from_secs(15);
 
+/// Returns the log end offset of a partition, if it is known.
+type LogEnds<'a> = dyn Fn(&Name, i32) -> Option<i64> + 'a;
+
 /// The groups and events of the coordinator logs.
 #[derive(Debug, Default)]
 pub(crate) struct LogState {
     trust: Trust,
-    groups: BTreeMap<Name, LogGroup>,
+    groups: HashMap<Name, LogGroup>,
     shares: ShareLog,
     pub names: TopicNames,
     events: VecDeque<Waiting>,
-    /// Groups that synced a generation since the last call.
-    synced: Vec<Name>,
     /// Groups whose members, state or epochs changed since the last call.
     dirty: BTreeSet<Name>,
-    /// Groups that committed since the last call. Only polls ask for them, since a poll reads the log ends afterwards.
-    committed: BTreeSet<Name>,
-    /// Groups that were deleted since the last call.
-    deleted: BTreeSet<Name>,
-    /// What groups committed before the log was read to its end.
+    /// What groups committed before reading started.
     past: PastCommits,
-    /// Whether the log was read from its beginning.
-    pub from_beginning: bool,
-    /// Partitions that were read from their first record, even if the log as a whole was not.
+    /// Partitions that were read from their first record.
     complete: BTreeSet<i32>,
+    /// The number of partitions of `__consumer_offsets`, or 0 before the first reader.
+    partition_count: i32,
+    pub partitioner: Partitioner,
+    sequence: Sequence,
+}
+
+/// How brokers map groups to partitions of `__consumer_offsets`.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Partitioner {
+    /// No record was read yet.
+    #[default]
+    Unknown,
+    /// Every record was where Apache Kafka would put it.
+    JavaHash,
+    Other,
 }
 
 /// An event that waits for the names of the topics in it.
@@ -75,13 +87,14 @@ impl LogState {
     pub(crate) fn begin(&mut self, plan: &start::Plan) {
         let known = std::mem::take(self);
         *self = Self {
-            trust: Trust::new(plan),
-            from_beginning: plan.whole,
-            complete: plan.complete.clone(),
+            partition_count: plan.partition_count() as i32,
             names: known.names,
             shares: known.shares,
+            partitioner: known.partitioner,
+            sequence: known.sequence,
             ..Self::default()
         };
+        self.add(Log::Groups, plan);
     }
 
     /// Starts to read `__share_group_state`, perhaps again.
@@ -89,27 +102,36 @@ impl LogState {
         self.shares = ShareLog::new(plan);
     }
 
-    /// Starts to read partitions that could not be read before.
+    /// Starts to read more partitions.
     pub(super) fn add(&mut self, log: Log, plan: &start::Plan) {
-        self.trust_of(log).add(plan);
+        self.trust_mut(log).add(plan);
         match log {
-            Log::Groups => {
-                self.from_beginning &= plan.whole;
-                self.complete.extend(&plan.complete);
-            }
+            Log::Groups if plan.whole => self.complete.extend(plan.from.keys()),
+            Log::Groups => self.complete.extend(&plan.complete),
             Log::Shares => self.shares.found(plan),
         }
-        self.mark_partitions(log, plan.until.keys().copied().collect());
     }
 
-    fn trust_in(&self, log: Log) -> &Trust {
+    /// Notes that the reader of `log` has ended, and frees what it had read.
+    pub(super) fn stop(&mut self, log: Log) {
+        self.trust_mut(log).stop();
+        if log == Log::Groups {
+            (self.groups, self.past) = Default::default();
+            if self.partitioner == Partitioner::Unknown {
+                // The reader never got a record, so groups lose nothing.
+                self.partition_count = 0;
+            }
+        }
+    }
+
+    pub(super) fn trust(&self, log: Log) -> &Trust {
         match log {
             Log::Groups => &self.trust,
             Log::Shares => &self.shares.trust,
         }
     }
 
-    fn trust_of(&mut self, log: Log) -> &mut Trust {
+    pub(super) fn trust_mut(&mut self, log: Log) -> &mut Trust {
         match log {
             Log::Groups => &mut self.trust,
             Log::Shares => &mut self.shares.trust,
@@ -117,74 +139,42 @@ impl LogState {
     }
 
     /// Takes a message from the reader of `log`. `end` returns the log end offsets that are known.
-    pub(crate) fn take(&mut self, log: Log, message: Message, end: &dyn Fn(&Name, i32) -> Option<i64>) {
-        let changed = match message {
+    pub(crate) fn take(&mut self, log: Log, message: Message, end: &LogEnds<'_>) {
+        match message {
             Message::Records(records) => self.take_records(log, records, end),
             Message::CaughtUp(ended) => {
-                let trust = self.trust_of(log);
-                let changed = ended.into_iter().filter(|(partition, next)| trust.ended(*partition, *next));
-                changed.map(|(partition, _)| partition).collect()
+                for (partition, position) in ended {
+                    self.trust_mut(log).on_end_of_partition(partition, position);
+                }
             }
             Message::Positions(positions) => {
-                let trust = self.trust_of(log);
-                let changed = positions
-                    .into_iter()
-                    .filter_map(|(partition, (next, high))| trust.position(partition, next, high).then_some(partition));
-                changed.collect()
+                for (partition, (position, watermark)) in positions {
+                    self.trust_mut(log).on_position(partition, position, watermark);
+                }
             }
-            Message::Failed(_) => return self.stop(log),
-        };
-        self.mark_partitions(log, changed);
+            Message::Failed(_) => self.stop(log),
+        }
     }
 
-    /// Returns the partitions that can be trusted more than before.
-    fn take_records(&mut self, log: Log, records: Vec<Record>, end: &dyn Fn(&Name, i32) -> Option<i64>) -> Vec<i32> {
-        let mut reached = BTreeMap::new();
+    fn take_records(&mut self, log: Log, records: Vec<Record>, end: &LogEnds<'_>) {
         let now = wall_now();
         for record in records {
             let (Record::Group { at, .. } | Record::Share { at, .. }) = record;
-            // The partition went back and will be read again.
-            if !reached.contains_key(&at.partition) && self.trust_of(log).goes_back(at.partition, at.offset) {
-                continue;
-            }
-            reached.insert(at.partition, at.offset + 1);
+            let Some(live) = self.trust_mut(log).on_record(at.partition, at.offset) else { continue };
             match record {
                 Record::Group { at, key, value } => {
-                    if !self.trust.is_caught_up(at.partition) {
+                    if !live {
                         self.past.read(&key, value.as_ref(), at.wall, now);
                     }
-                    self.apply(at, &key, value, end);
+                    self.apply(at, live, &key, value, end);
                 }
-                Record::Share { at, key, value } => self.committed.extend(self.shares.apply(at, &key, value)),
+                Record::Share { at, key, value } => self.shares.apply(at, &key, value),
             }
         }
-        let trust = self.trust_of(log);
-        let changed =
-            reached.into_iter().filter_map(|(partition, next)| trust.reached(partition, next).then_some(partition));
-        changed.collect()
     }
 
-    /// Notes that the reader of `log` has ended.
-    pub(super) fn stop(&mut self, log: Log) {
-        self.trust_of(log).stop();
-        if log == Log::Groups {
-            self.mark_all();
-        }
-    }
-
-    /// Marks the groups of partitions that can now be trusted more or less than before.
-    fn mark_partitions(&mut self, log: Log, partitions: Vec<i32>) {
-        if log == Log::Shares && !partitions.is_empty() {
-            self.committed.extend(self.shares.groups().cloned());
-            return;
-        }
-        for partition in partitions {
-            let groups = self.groups_of(partition);
-            self.dirty.extend(groups);
-        }
-    }
-
-    fn apply(&mut self, at: Position, key: &Key, value: Option<Value>, end: &dyn Fn(&Name, i32) -> Option<i64>) {
+    /// Applies a record. It is `live` if it was written after reading started.
+    fn apply(&mut self, at: Position, live: bool, key: &Key, value: Option<Value>, end: &LogEnds<'_>) {
         if let (Key::OffsetCommit(key), Some(Value::OffsetCommit(value))) = (key, &value)
             && let Some(id) = value.topic_id
         {
@@ -196,34 +186,41 @@ impl LogState {
             }
         }
         let Some(name) = key.group_id() else { return };
-        let seeded = self.from_beginning || self.complete.contains(&at.partition);
-        // Only the current log end offsets are known. They say nothing about older records.
-        let live = self.trust.is_caught_up(at.partition);
-        let new = || LogGroup { seeded, born: live, ..LogGroup::default() };
-        let group = self.groups.entry(name.clone()).or_insert_with(new);
+        let group = self.groups.entry(name.clone()).or_default();
+        if group.partition.replace(at.partition).is_none() {
+            group.complete = self.complete.contains(&at.partition);
+            self.dirty.insert(name.clone());
+            if partition_of(name.raw(), self.partition_count) != Some(at.partition) {
+                self.partitioner = Partitioner::Other;
+            } else if self.partitioner == Partitioner::Unknown {
+                self.partitioner = Partitioner::JavaHash;
+            }
+        }
+        group.undecodable |= matches!(value, Some(Value::Unknown { .. }));
+        if group.undecodable {
+            return;
+        }
         let tombstone = value.is_none();
+        // Only the current log end offsets are known. They say nothing about older records.
         let end = |topic: &Name, partition: i32| end(topic, partition).filter(|_| live);
         let around = Surroundings { names: &self.names, end: &end, wall: at.wall };
         let what = group.apply(key, value, &around);
         let held = what.as_ref().and_then(|_| group.named_by_id.take()).filter(|_| live);
-        let hollow = tombstone && group.is_hollow();
-        let commit = matches!(key, Key::OffsetCommit(_) | Key::LegacyOffsetCommit(_));
-        if !commit {
-            group.note_members(at.wall);
-        }
-        if commit { &mut self.committed } else { &mut self.dirty }.insert(name.clone());
-        // Commits are also deleted with their topic. Then the coordinator still has the group.
-        if hollow && !commit {
-            self.deleted.insert(name.clone());
+        let changed = if matches!(key, Key::OffsetCommit(_) | Key::LegacyOffsetCommit(_)) {
+            &mut group.commits_changed
         } else {
-            self.deleted.remove(name);
-        }
-        if hollow {
-            self.groups.remove(name);
+            group.note_members(at.wall);
             self.dirty.insert(name.clone());
+            &mut group.members_changed
+        };
+        if live {
+            self.sequence.0 += 1;
+            *changed = self.sequence;
         }
-        if let Some(What::Generation(_)) = &what {
-            self.synced.push(name.clone());
+        if tombstone && group.is_hollow() {
+            self.groups.remove(name);
+            self.past.remove(name);
+            self.dirty.insert(name.clone());
         }
         if let Some(what) = what {
             let event = Event { group: name.clone(), wall: at.wall, log: (at.partition, at.offset), what };
@@ -243,28 +240,26 @@ impl LogState {
         ready.into_iter().map(|Waiting { event, held, .. }| self.names.name_topics(event, held.as_ref())).collect()
     }
 
-    /// Groups that synced a generation since the last call.
-    pub(super) fn take_synced(&mut self) -> Vec<Name> {
-        std::mem::take(&mut self.synced)
-    }
-
     /// Whether an event waits for the name of a topic id.
     pub(super) fn wants_names(&self) -> bool {
-        self.events.iter().any(|waiting| waiting.held.is_some())
+        self.events.iter().any(|waiting| waiting.held.as_ref().is_some_and(|held| !self.names.knows(held)))
     }
 
-    /// Groups whose members, state or epochs changed since the last call. With `commits`, also those that committed. The
-    /// value is false for a group that did nothing else, which most groups do all the time.
-    pub(super) fn take_dirty(&mut self, commits: bool) -> BTreeMap<Name, bool> {
-        let changed = std::mem::take(&mut self.dirty);
-        let committed = if commits {
-            std::mem::take(&mut self.committed)
-        } else {
-            self.committed.extend(changed.iter().cloned());
-            BTreeSet::new()
-        };
-        let committed = committed.into_iter().map(|group| (group, false));
-        committed.chain(changed.into_iter().map(|group| (group, true))).collect()
+    /// Groups that appeared, or whose members, state or epochs changed, since the last call.
+    pub(super) fn take_dirty(&mut self) -> BTreeSet<Name> {
+        std::mem::take(&mut self.dirty)
+    }
+
+    pub(super) fn sequence(&self) -> Sequence {
+        self.sequence
+    }
+
+    pub(super) fn group(&self, group: &Name) -> Option<&LogGroup> {
+        self.groups.get(group)
+    }
+
+    pub(super) fn group_mut(&mut self, group: &Name) -> &mut LogGroup {
+        self.groups.entry(group.clone()).or_default()
     }
 
     /// Whether there is something to send before the next poll.
@@ -272,62 +267,25 @@ impl LogState {
         !self.dirty.is_empty() || self.events.front().is_some_and(|first| first.held.is_none())
     }
 
-    /// The partition of the log that has a group's records.
+    /// The partition that has a group's records. For a group without records it is a guess, if one is possible.
     pub(super) fn partition(&self, group: &Name) -> Option<i32> {
-        partition_of(group.raw(), self.trust.len() as i32)
+        let guess =
+            || partition_of(group.raw(), self.partition_count).filter(|_| self.partitioner != Partitioner::Other);
+        self.groups.get(group).and_then(|known| known.partition).or_else(guess)
     }
 
-    fn groups_of(&self, partition: i32) -> Vec<Name> {
-        self.groups.keys().filter(|group| self.partition(group) == Some(partition)).cloned().collect()
-    }
-
-    /// Why the log lacks the newest facts of this group, or `None` if it has them.
+    /// Why the log may lack the newest records of this group. `None` if it does not, or if it was never read.
     pub(super) fn gap(&self, group: &Name) -> Option<LogGap> {
-        self.trust.gap(self.partition(group))
-    }
-
-    /// Whether the log has all facts of this group, so that no admin call is needed.
-    pub(super) fn covers(&self, group: &Name) -> bool {
-        self.gap(group).is_none() && self.knows_all_of(group)
-    }
-
-    /// Whether the reader skipped no records of the group.
-    pub(super) fn knows_all_of(&self, group: &Name) -> bool {
-        self.groups.get(group).is_some_and(|known| self.from_beginning || known.tells_all())
-    }
-
-    /// Whether the facts of this group should come from the log. That is the case if the log covers the group. It is
-    /// also the case if an open transaction hides the newest records and no admin call describes such a group.
-    pub(super) fn tells(&self, group: &Name) -> bool {
-        let alone = |known: &LogGroup| !known.is_seedable() && known.tells_all();
-        let held = self.gap(group) == Some(LogGap::Held);
-        self.covers(group) || (held && self.groups.get(group).is_some_and(alone))
-    }
-
-    /// Whether admin calls must fill in what lies before the part of the log that was read.
-    pub(super) fn wants_seed(&self, group: &Name) -> bool {
-        !self.from_beginning
-            && self.gap(group).is_none()
-            && self.groups.get(group).is_none_or(|known| !known.seeded)
-            && self.groups.get(group).is_none_or(LogGroup::is_seedable)
-    }
-
-    /// Fills in what admin calls return about a group and the part of the log that was read does not contain.
-    pub(super) fn seed(&mut self, group: &Name, kind: &GroupKind, description: &Description, commits: &Commits) {
-        let known = self.groups.entry(group.clone()).or_default();
-        if known.kind == GroupKind::Unknown {
-            known.kind = kind.clone();
+        match self.groups.get(group) {
+            Some(LogGroup { undecodable: true, .. }) => Some(LogGap::Failed),
+            Some(LogGroup { partition: Some(partition), .. }) => self.trust.gap(*partition),
+            _ => self.trust.gap(self.partition(group)?),
         }
-        known.seed(description, commits);
-        self.dirty.insert(group.clone());
     }
 
-    /// Notes an answer to an admin call that did not seed the group. Later answers cannot bring back what is already
-    /// deleted, so the deletions can be forgotten.
-    pub(super) fn unseeded(&mut self, group: &Name) {
-        if let Some(known) = self.groups.get_mut(group) {
-            known.forget_deleted();
-        }
+    /// Whether the group's partition was read from its first record.
+    pub(super) fn is_complete(&self, group: &Name) -> bool {
+        self.partition(group).is_some_and(|partition| self.complete.contains(&partition))
     }
 
     /// The kind of a group, once a record contains it. If all its records were read and all are commits, it is a
@@ -335,16 +293,10 @@ impl LogState {
     pub(crate) fn kind(&self, group: &Name) -> Option<&GroupKind> {
         let known = self.groups.get(group)?;
         match &known.kind {
-            GroupKind::Unknown if known.commits.is_empty() || !self.covers(group) => None,
+            GroupKind::Unknown if known.commits.is_empty() || !known.complete => None,
             GroupKind::Unknown => Some(&GroupKind::Classic),
             told => Some(told),
         }
-    }
-
-    /// Groups that have more than commits in the log.
-    pub(super) fn kinds(&self) -> impl Iterator<Item = (&Name, &GroupKind)> {
-        let told = self.groups.iter().filter(|(_, group)| group.classic.is_some() || group.epoch.is_some());
-        told.map(|(name, group)| (name, &group.kind))
     }
 
     /// The description of a group that the log covers.
@@ -356,7 +308,7 @@ impl LogState {
 
     /// The commits of a group that the log covers.
     pub(crate) fn commits(&self, group: &Name) -> Option<Commits> {
-        self.groups.get(group).map(LogGroup::committed)
+        self.groups.get(group).map(|known| known.commits.to_model())
     }
 
     /// See [`ShareLog::offsets`].
@@ -364,42 +316,10 @@ impl LogState {
         self.shares.offsets(group, &self.names, incomplete, at)
     }
 
-    /// Whether `log` is being read.
-    pub(super) fn is_read(&self, log: Log) -> bool {
-        self.trust_in(log).is_read()
-    }
-
-    /// Whether every partition of `__consumer_offsets` was read to its end, or to an open transaction.
-    pub(super) fn is_caught_up(&self) -> bool {
-        let (partitions, caught_up, _) = self.progress();
-        partitions > 0 && caught_up == partitions
-    }
-
-    /// Whether each partition of `log` was read to its end or cannot be read.
-    pub(super) fn is_settled(&self, log: Log) -> bool {
-        self.trust_in(log).is_settled()
-    }
-
-    /// Partitions of `log` that cannot be read now, each with whether it has no leader.
-    pub(super) fn lost(&self, log: Log) -> Vec<(i32, bool)> {
-        self.trust_in(log).lost().collect()
-    }
-
-    /// Partitions of `log` that can be read now.
-    pub(super) fn readable(&self, log: Log) -> Vec<i32> {
-        self.trust_in(log).readable().collect()
-    }
-
-    /// Partitions of `log` that an open transaction may hold, with the next offset to read.
-    pub(super) fn in_doubt(&self, log: Log) -> BTreeMap<i32, i64> {
-        let trust = self.trust_in(log);
-        trust.in_doubt().into_iter().map(|partition| (partition, trust.next(partition))).collect()
-    }
-
     /// Where the next reader must start in each partition, so that no event is lost: at the first event that is still
     /// waiting, or at the next offset.
     pub(crate) fn resume(&self) -> BTreeMap<i32, i64> {
-        let mut resume = self.trust.all_next();
+        let mut resume = self.trust.positions();
         for waiting in &self.events {
             let (partition, offset) = waiting.event.log;
             resume.entry(partition).and_modify(|next| *next = offset.min(*next));
@@ -407,52 +327,18 @@ impl LogState {
         resume
     }
 
-    /// Partitions that went back since the last call, with the offset from which their records are lost.
-    /// The log must be read again.
-    pub(super) fn take_cuts(&mut self, log: Log) -> BTreeMap<i32, i64> {
-        self.trust_of(log).take_cuts()
-    }
-
-    /// Takes a partition's last stable offset and high watermark. `next` was the next offset to read
-    /// when lagtop asked for them.
-    pub(crate) fn set_ends(&mut self, log: Log, partition: i32, next: i64, stable: i64, high: i64) {
-        if self.trust_of(log).ends(partition, next, stable, high) {
-            self.mark_partitions(log, vec![partition]);
-        }
-    }
-
-    /// See [`Trust::compare`].
-    pub(super) fn compare(&mut self, log: Log, partition: i32, high: i64) {
-        if self.trust_of(log).compare(partition, high) {
-            self.mark_partitions(log, vec![partition]);
-        }
-    }
-
-    /// See [`Trust::is_stuck`].
-    pub(super) fn is_stuck(&self, log: Log) -> bool {
-        self.trust_in(log).is_stuck()
-    }
-
     /// Takes the leader of each partition. A partition without a leader cannot be read. `heard` is when all
     /// the others were last read.
     pub(crate) fn set_leaders(&mut self, log: Log, leaders: impl IntoIterator<Item = Option<i32>>, heard: At) {
-        let changed = self.trust_of(log).set_leaders(leaders);
+        self.trust_mut(log).set_leaders(leaders);
         if log == Log::Shares {
             self.shares.follow_lost(heard);
         }
-        self.mark_partitions(log, changed);
     }
 
-    /// How many partitions `__consumer_offsets` has, how many were read to their end, and which ones
-    /// an open transaction holds.
+    /// See [`Trust::progress`].
     pub(crate) fn progress(&self) -> (usize, usize, Vec<i32>) {
-        let (caught_up, held) = self.trust.progress();
-        (self.trust.len(), caught_up, held)
-    }
-
-    /// Whether the log has a record of the group that was not deleted.
-    pub(super) fn has(&self, group: &Name) -> bool {
-        self.groups.contains_key(group)
+        self.trust.progress()
     }
 
     /// Groups with commits from before the log was read to its end. They were not taken yet.
@@ -473,24 +359,18 @@ impl LogState {
         GroupTrail { commits, held, empty: known.and_then(|known| known.empty_since) }
     }
 
-    /// Groups that were deleted since the last call.
-    pub(super) fn take_deleted(&mut self) -> BTreeSet<Name> {
-        std::mem::take(&mut self.deleted)
-    }
-
-    /// Marks groups as changed, for a reason that is not in the log.
-    pub(super) fn mark(&mut self, groups: Vec<Name>) {
-        self.dirty.extend(groups.into_iter().filter(|group| self.groups.contains_key(group)));
-    }
-
     /// Marks all groups as changed, because a topic id got its name and any group may have that topic.
     pub(super) fn mark_all(&mut self) {
-        self.dirty.extend(self.groups.keys().cloned());
+        let by_id = self.groups.iter().filter(|(_, group)| !group.members.is_empty());
+        self.dirty.extend(by_id.map(|(name, _)| name.clone()));
     }
 
-    /// Forgets a group that no longer exists.
+    /// Forgets what no tombstone removes of a group that no longer exists.
     pub(super) fn forget(&mut self, group: &Name) {
-        self.groups.remove(group);
+        if self.groups.get(group).is_some_and(|known| known.undecodable) {
+            self.groups.remove(group);
+        }
+        self.past.remove(group);
         self.shares.forget(group);
     }
 }

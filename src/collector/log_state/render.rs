@@ -1,15 +1,14 @@
-//! Turns what the log says about a group into the facts of the model. It also does the reverse once, when admin calls
-//! fill in what lies before the part of the log that was read.
+//! Turns what the log says about a group into the facts of the model.
 
 use std::collections::BTreeMap;
 
 use super::classic::Classic;
 use super::group::LogGroup;
-use super::member::{Current, LogMember, MemberState};
-use super::topics::{TopicNames, TopicRef};
+use super::member::{LogMember, MemberState};
+use super::topics::TopicNames;
 use crate::model::{
-    Commits, Description, EventMember, Evidence, GroupKind, GroupState, Member, MemberEpoch, MemberLog, Name, Tasks,
-    TopicPartitions, TopicSet, Unnamed,
+    Description, EventMember, Evidence, GroupKind, GroupState, Member, MemberEpoch, MemberLog, Name, Tasks, TopicSet,
+    Unnamed,
 };
 
 /// What a group's records do not contain.
@@ -21,12 +20,6 @@ pub(super) struct ListedFacts {
 }
 
 impl LogGroup {
-    /// Whether everything about the group is known, although the beginning of the log was not read.
-    pub(super) fn tells_all(&self) -> bool {
-        // One record describes a whole classic group. For other groups each record has only a part.
-        self.seeded || (!self.is_seedable() && (self.classic.is_some() || (self.born && self.epoch.is_some())))
-    }
-
     /// The group as its coordinator knows it.
     pub(super) fn description(&self, names: &TopicNames, known: &ListedFacts) -> Description {
         let mut description = Description {
@@ -49,8 +42,7 @@ impl LogGroup {
             description.epoch = self.epoch;
             description.topology_epoch = self.topology.as_ref().map(|topology| topology.epoch);
             description.topology_topics = self.topology.as_ref().map(|_| self.topology_topics());
-            description.members =
-                self.members.values().flatten().map(|member| self.modern_row(member, names)).collect();
+            description.members = self.members.values().map(|member| self.modern_row(member, names)).collect();
             description.assignor = self.assignor();
             description.state = self.state(known.listed_state);
         }
@@ -59,59 +51,7 @@ impl LogGroup {
         description
     }
 
-    /// All commits, without the deleted ones.
-    pub(super) fn committed(&self) -> Commits {
-        let mut topics = BTreeMap::new();
-        for (topic, commits) in &self.commits {
-            let present = commits.iter().filter_map(|(partition, commit)| Some((*partition, commit.clone()?)));
-            let present: BTreeMap<_, _> = present.collect();
-            if !present.is_empty() {
-                topics.insert(topic.clone(), present);
-            }
-        }
-        Commits { topics }
-    }
-
-    /// Fills in members and commits from before the part of the log that was read. What the log says
-    /// wins, and so do its deletions.
-    pub(super) fn seed(&mut self, description: &Description, commits: &Commits) {
-        for (topic, older) in &commits.topics {
-            let known = self.commits.entry(topic.clone()).or_default();
-            for (partition, commit) in older {
-                known.entry(*partition).or_insert_with(|| Some(commit.clone()));
-            }
-        }
-        if self.kind == GroupKind::Consumer {
-            for member in &description.members {
-                let known = self.members.entry(member.id.clone()).or_insert_with(|| Some(LogMember::default()));
-                if let Some(known) = known {
-                    fill(known, member);
-                }
-            }
-        } else if self.classic.is_none() && self.kind == GroupKind::Classic {
-            self.classic = Some(Classic {
-                generation: -1,
-                simple: description.simple,
-                protocol: description.assignor.clone(),
-                members: description.members.iter().map(event_member).collect(),
-                joined_from: BTreeMap::new(),
-                since: BTreeMap::new(),
-            });
-        }
-        self.empty_since = self.empty_since.filter(|_| !self.has_members());
-        // No older answer can arrive any more, so deletions can be forgotten.
-        self.seeded = true;
-        self.forget_deleted();
-    }
-
-    /// Forgets what was deleted, once no older answer can arrive and bring it back.
-    pub(super) fn forget_deleted(&mut self) {
-        self.members.retain(|_, member| member.is_some());
-        self.commits.values_mut().for_each(|commits| commits.retain(|_, commit| commit.is_some()));
-        self.commits.retain(|_, commits| !commits.is_empty());
-    }
-
-    fn modern_row(&self, member: &LogMember, names: &TopicNames) -> Member {
+    pub(super) fn modern_row(&self, member: &LogMember, names: &TopicNames) -> Member {
         let LogMember { who, current, .. } = member;
         let streams = self.kind == GroupKind::Streams;
         // A member has a partition until it reports that it gave it up. The coordinator describes it in the same way.
@@ -177,7 +117,7 @@ impl LogGroup {
     /// asks for one: no record contains the broker's default.
     fn assignor(&self) -> Option<Name> {
         let mut wishes: BTreeMap<&Name, usize> = BTreeMap::new();
-        for wish in self.members.values().flatten().filter_map(|member| member.who.assignor.as_ref()) {
+        for wish in self.members.values().filter_map(|member| member.who.assignor.as_ref()) {
             *wishes.entry(wish).or_default() += 1;
         }
         wishes.into_iter().max_by_key(|(_, count)| *count).map(|(assignor, _)| assignor.clone())
@@ -187,7 +127,7 @@ impl LogGroup {
     /// Older brokers do not store that. Then the group is ready if any member has tasks.
     fn is_ready(&self) -> bool {
         let Some(topology) = &self.topology else { return false };
-        let mut targets = self.members.values().flatten().filter_map(|member| member.target_tasks.as_ref());
+        let mut targets = self.members.values().filter_map(|member| member.target_tasks.as_ref());
         match self.validated_topology {
             Some(validated) => validated == topology.epoch,
             None => targets.any(|tasks| !tasks.active.is_empty()),
@@ -196,7 +136,7 @@ impl LogGroup {
 
     /// The state of a KIP-848, share or streams group, from its epochs.
     fn state(&self, listed: Option<GroupState>) -> GroupState {
-        let members: Vec<&LogMember> = self.members.values().flatten().collect();
+        let members: Vec<&LogMember> = self.members.values().collect();
         if self.epoch.is_none() {
             return listed.unwrap_or_default();
         }
@@ -256,37 +196,5 @@ fn classic_row(member: &EventMember, classic: &Classic, foreign: bool) -> Member
             classic_protocol: true,
             ..MemberLog::default()
         })),
-    }
-}
-
-fn event_member(member: &Member) -> EventMember {
-    EventMember {
-        id: member.id.clone(),
-        instance_id: member.instance_id.clone(),
-        client_id: member.client_id.clone(),
-        host: member.host.clone(),
-        rack: member.rack.clone(),
-        subscription: member.subscription.clone(),
-        held: member.assignment.clone(),
-        undecodable: member.undecodable,
-        ..EventMember::default()
-    }
-}
-
-/// Fills in what an admin call says about a member and the log does not.
-fn fill(known: &mut LogMember, member: &Member) {
-    if known.who.client_id.is_empty() {
-        known.who = EventMember { held: None, ..event_member(member) };
-    }
-    let by_name = |topics: &TopicPartitions| {
-        topics.iter().map(|(topic, numbers)| (TopicRef::Named(topic.clone()), numbers.clone())).collect()
-    };
-    if known.current.is_none()
-        && let Some(held) = &member.assignment
-    {
-        known.current = Some(Current { epoch: None, held: by_name(held), ..Current::default() });
-    }
-    if known.target.is_none() {
-        known.target = member.target.as_ref().map(by_name);
     }
 }

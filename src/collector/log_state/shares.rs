@@ -29,17 +29,13 @@ impl ShareLog {
         Self { trust: Trust::new(plan), ..Self::default() }
     }
 
-    pub(super) fn groups(&self) -> impl Iterator<Item = &Name> {
-        self.groups.keys()
-    }
-
     pub(super) fn forget(&mut self, group: &Name) {
         self.groups.remove(group);
     }
 
-    /// Applies one record. Returns its group.
-    pub(super) fn apply(&mut self, at: Position, key: &Key, value: Option<Value>) -> Option<Name> {
-        let (Key::ShareSnapshot(place) | Key::ShareUpdate(place)) = key else { return None };
+    /// Applies one record.
+    pub(super) fn apply(&mut self, at: Position, key: &Key, value: Option<Value>) {
+        let (Key::ShareSnapshot(place) | Key::ShareUpdate(place)) = key else { return };
         let known = self.groups.entry(place.group.clone()).or_default();
         let partition = (place.topic_id, place.partition);
         match value {
@@ -56,9 +52,8 @@ impl ShareLog {
                 let from = state.start.max(state.unread_from.filter(|_| state.start.is_some()));
                 state.unread_from = from.map(|from| first_unread(from, &update.state_batches));
             }
-            _ => _ = known.remove(&partition),
+            Some(Value::Unknown { .. }) | None => _ = known.remove(&partition),
         }
-        Some(place.group.clone())
     }
 
     /// Notes that the partitions of this plan can be read again.
@@ -69,7 +64,7 @@ impl ShareLog {
     /// Notes which partitions cannot be read. `heard` is when all the others were last read.
     pub(super) fn follow_lost(&mut self, heard: At) {
         let since = |partition: i32| (partition, self.lost.get(&partition).copied().unwrap_or(heard));
-        self.lost = self.trust.lost().map(|(partition, _)| since(partition)).collect();
+        self.lost = self.trust.unreadable().map(|(partition, _)| since(partition)).collect();
     }
 
     /// How far a group has read, or `None` until the log was read to its end. `incomplete` means that some
@@ -78,7 +73,7 @@ impl ShareLog {
         if !self.trust.is_settled() {
             return None;
         }
-        let incomplete = incomplete || self.trust.lost().next().is_some();
+        let incomplete = incomplete || self.trust.unreadable().next().is_some();
         let mut offsets = ShareOffsets { at, incomplete, ..ShareOffsets::default() };
         for ((topic, partition), (place, state)) in self.groups.get(group).into_iter().flatten() {
             let unread_from = state.unread_from.filter(|from| Some(*from) > state.start);

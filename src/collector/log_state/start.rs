@@ -20,6 +20,8 @@ pub(crate) fn most(follows: bool) -> i64 {
 /// Where to start reading, and what that skips.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Plan {
+    /// How many partitions of the topic are left out, because they have no selected group.
+    pub unselected: usize,
     pub from: BTreeMap<i32, i64>,
     /// The ends of the partitions before reading started. A reader that has come this far has caught up.
     pub until: BTreeMap<i32, i64>,
@@ -36,14 +38,36 @@ pub(crate) struct Plan {
 }
 
 impl Plan {
-    /// Adds the plan for partitions that were absent.
+    /// Adds the plan for partitions that were absent or not selected.
     pub(crate) fn add(&mut self, other: Self) {
+        let count = self.partition_count();
+        self.absent.extend(other.absent);
         self.absent.retain(|partition| !other.until.contains_key(partition));
         self.from.extend(other.from);
         self.until.extend(other.until);
         self.whole &= other.whole;
         self.skipped += other.skipped;
         self.complete.extend(other.complete);
+        self.unselected = count.saturating_sub(self.until.len() + self.absent.len());
+    }
+
+    /// The number of partitions of the topic.
+    pub(crate) fn partition_count(&self) -> usize {
+        self.until.len() + self.absent.len() + self.unselected
+    }
+
+    /// Leaves out all other partitions. The selected ones keep the history that they have in the plan for all.
+    pub(crate) fn select(&mut self, selected: &BTreeSet<i32>, bounds: &BTreeMap<i32, (i64, i64)>) {
+        let count = self.partition_count();
+        self.from.retain(|partition, _| selected.contains(partition));
+        self.until.retain(|partition, _| selected.contains(partition));
+        self.absent.retain(|partition| selected.contains(partition));
+        self.missed.retain(|partition| selected.contains(partition));
+        self.unselected = count - self.until.len() - self.absent.len();
+        let skipped = || self.from.iter().map(|(partition, first)| (*partition, first - bounds[partition].0));
+        self.complete = skipped().filter(|(_, skipped)| *skipped == 0).map(|(partition, _)| partition).collect();
+        self.skipped = skipped().map(|(_, skipped)| skipped).sum();
+        self.whole = self.skipped == 0;
     }
 
     /// How many offsets there were to read, and how many of them are left. `next` has the next offset of each partition.

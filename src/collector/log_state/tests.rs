@@ -1,8 +1,8 @@
 //! How records change a group, in the order of a log.
 
 mod departures;
-mod seeds;
 mod shares;
+mod verify;
 
 use uuid::Uuid;
 
@@ -12,7 +12,7 @@ use crate::kafka::records::consumer_group::*;
 use crate::kafka::records::offsets::OffsetCommitValue;
 use crate::kafka::records::streams_group::*;
 use crate::kafka::records::{Bytes, GroupKey, MemberKey, OffsetKey, RegexKey};
-use crate::model::{Commit, GroupState, Member, Wall};
+use crate::model::{Commit, GroupState, Member, Wall, What};
 
 const TOPIC: Uuid = Uuid::from_u64_pair(1, 2);
 
@@ -199,11 +199,10 @@ fn a_negative_offset_is_no_commit() {
     for (partition, offset) in [(0, 40), (1, -1), (2, -2), (3, -1001), (4, 7), (4, -1)] {
         assert_eq!(log.commit(partition, Some(offset)), [], "no rewind either");
     }
-    let commits = log.group().committed();
+    let commits = log.group().commits.to_model();
     let offsets: Vec<(i32, i64)> =
         commits.topics["t"].iter().map(|(number, commit)| (*number, commit.offset)).collect();
     assert_eq!(offsets, [(0, 40)]);
-    assert!(log.state.covers(&"g".into()));
 }
 
 #[test]
@@ -272,7 +271,7 @@ fn a_group_that_changes_its_protocol_is_one_group() {
         .collect();
     assert_eq!(speak, [(true, Some(45_000)), (false, None)]);
     assert_eq!((facts.epoch, facts.state), (Some(5), GroupState::Assigning));
-    assert_eq!(log.group().committed().topics["t"][&0].offset, 3, "commits stay");
+    assert_eq!(log.group().commits.to_model().topics["t"][&0].offset, 3, "commits stay");
     // And back.
     for id in ["a", "b"] {
         log.write(Key::ConsumerGroupMemberMetadata(member(id)), None);
@@ -297,28 +296,16 @@ fn what_is_gone_takes_no_room() {
         log.commit(round, Some(1));
         log.commit(round, None);
     }
-    assert_eq!((log.group().members.len(), log.group().commits.len()), (0, 0));
+    assert_eq!((log.group().members.len(), log.group().commits.topics().count()), (0, 0));
     assert_eq!(only(log.write(Key::ConsumerGroupMetadata(group()), None)), What::GroupGone);
     assert!(!log.state.groups.contains_key("g"), "nothing is left of it");
-    assert_eq!(log.state.take_deleted(), BTreeSet::from(["g".into()]));
-}
-
-#[test]
-fn a_group_whose_commits_went_with_their_topic_is_not_deleted() {
-    let mut log = Writer::new(true);
-    log.commit(0, Some(7));
-    log.commit(0, None);
-    assert!(log.state.take_deleted().is_empty() && !log.state.covers(&"g".into()), "the coordinator has it still");
-    log.write(Key::GroupMetadata(group()), None);
-    assert_eq!(log.state.take_deleted(), BTreeSet::from(["g".into()]));
 }
 
 #[test]
 fn a_regex_without_its_topics_is_unknown() {
     let mut log = Writer::new(true);
     log.join("a", false);
-    log.state.groups.get_mut("g").unwrap().members.get_mut("a").unwrap().as_mut().unwrap().who.regex =
-        Some("u.*".into());
+    log.state.groups.get_mut("g").unwrap().members.get_mut("a").unwrap().who.regex = Some("u.*".into());
     log.epoch(1);
     assert_eq!(log.facts().members[0].subscription, None);
     let key = Key::ConsumerGroupRegularExpression(RegexKey { group: "g".into(), regular_expression: "u.*".into() });

@@ -1,6 +1,6 @@
 //! Topic ids and names: records of KIP-848, share and streams groups name topics by id.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use uuid::Uuid;
 
@@ -16,7 +16,7 @@ pub(crate) enum TopicRef {
 /// Partitions by topic, as records name them.
 pub(super) type Held = BTreeMap<TopicRef, Vec<i32>>;
 
-/// Names of topic ids, from DescribeTopics, commit records and share records. An id is never used for another topic, so
+/// Names of topic ids, from Metadata, commit records and share records. An id is never used for another topic, so
 /// the names stay true after a topic was deleted.
 #[derive(Debug, Default)]
 pub(crate) struct TopicNames(BTreeMap<Uuid, Name>);
@@ -30,11 +30,6 @@ impl TopicNames {
     /// The name of an id. It is unknown if the topic was just created, or is deleted or hidden.
     pub(crate) fn name(&self, id: Uuid) -> Option<&Name> {
         self.0.get(&id)
-    }
-
-    /// All names with a known id. The id may belong to an older topic of the same name.
-    pub(crate) fn all(&self) -> BTreeSet<&Name> {
-        self.0.values().collect()
     }
 
     /// Whether every topic has a name.

@@ -4,43 +4,30 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use tokio::sync::Semaphore;
 use tokio::task::{Id, JoinError, JoinSet};
 
+use super::group_table::GroupResponse;
 use super::schedule;
-use crate::collector::CALL;
 use crate::collector::log_state::start::Plan;
 use crate::kafka::{
-    Admin, CallError, Client, DescribedGroup, GroupList, GroupOffsets, Log, LogOffsets, Metadata, OffsetSpec,
-    OldListRow, Probed, ResourceConfigs, TopicAnswer,
+    CallError, ClusterClient, ClusterMetadata, GroupList, Limits, Log, OffsetSpec, Probed, ResourceConfigs, TopicAnswer,
 };
-use crate::model::{At, Cluster, Name, NoPast, Wall};
-
-/// The most topics that lagtop describes to find the names of topic ids.
-pub(super) const MOST_NAMES: usize = 5_000;
-/// How many groups one coordinator is asked for at the same time.
-const AT_ONCE: usize = 16;
+use crate::model::{At, Name, NoPast, Wall};
 
 /// A call to Kafka. The same call is never in flight twice.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Call {
-    /// ListConsumerGroups, all groups.
+    /// ListGroups at every broker.
     Listing,
-    /// ListConsumerGroups, the classic groups that are rebalancing.
-    Rebalancing,
-    /// The old list call, of all groups or of one.
-    OldList(Option<Name>),
-    /// Metadata of all topics: leaders and brokers.
+    /// Metadata of the brokers and of the topics that the selected groups read.
     Metadata,
-    /// DescribeCluster: racks.
-    Cluster,
-    /// DescribeTopics: ids.
-    Topics,
+    /// Metadata of all topics, for the names of topic ids in the log.
+    TopicNames,
     Configs,
-    /// DescribeConsumerGroups and ListConsumerGroupOffsets of one group.
-    Group(Name),
-    /// The brokers' default server-side assignor.
-    Assignor,
+    /// The coordinators of groups that are new or have failed.
+    Coordinators,
+    /// Descriptions and offsets of one coordinator's groups.
+    Groups(Option<i32>),
     /// ListOffsets at one leader.
     Offsets(i32, OffsetSpec),
     /// ListOffsets by time at one leader.
@@ -51,127 +38,91 @@ pub(super) enum Call {
     Standstill,
     /// Where to start reading a coordinator log.
     LogStart(Log),
-    /// Whether an open transaction holds partitions of the coordinator logs.
-    Held,
-    /// Where the coordinator logs end.
-    Compared,
+    /// ListOffsets for the partitions of a coordinator log at one leader.
+    LogOffsets(Log, i32, OffsetSpec),
 }
 
 /// The answer to a call, with what lagtop asked for.
 pub(super) enum Answer {
     Listing(Result<GroupList, CallError>),
-    Rebalancing(Result<GroupList, CallError>),
-    OldList(Option<Name>, Vec<OldListRow>, Option<CallError>),
-    Metadata(Result<Metadata, CallError>),
-    Cluster(Result<Cluster, CallError>),
-    Topics(Vec<Name>, Result<BTreeMap<Name, TopicAnswer>, CallError>),
+    Metadata(Result<ClusterMetadata, CallError>),
+    TopicNames(Result<ClusterMetadata, CallError>),
     /// The answers of one broker, one per chunk.
     Configs(Vec<Result<ResourceConfigs, CallError>>),
-    Group(Name, Box<GroupAnswer>),
-    Assignor(Name, Result<Box<DescribedGroup>, CallError>),
-    /// The answers of one leader, one per chunk, with the time of the call.
-    Offsets(i32, OffsetSpec, At, Vec<Result<LogOffsets, CallError>>),
+    Coordinators(Vec<(Name, Result<Option<i32>, CallError>)>),
+    Groups(Vec<(Name, GroupResponse)>),
+    Offsets(LeaderOffsets),
     /// What one leader said about the past of its logs.
     Past(i32, Result<PastEnds, CallError>),
     Probe(Result<Probed, Name>),
     Standstill(Probed),
-    /// `None` if the topic does not exist.
-    LogStart(Log, Result<Option<LogStart>, CallError>),
-    Held(Vec<LogEnds>),
-    /// High watermarks of partitions of the logs.
-    Compared(Vec<(Log, i32, i64)>),
+    LogStart(Log, Result<LogStart, CallError>),
+    LogOffsets(Log, OffsetSpec, Vec<LogOffset>),
+}
+
+/// One leader's answer to ListOffsets.
+pub(super) struct LeaderOffsets {
+    pub leader: i32,
+    pub spec: OffsetSpec,
+    pub requested_at: At,
+    /// Sorted by topic.
+    pub offsets: Vec<((Name, i32), Result<i64, CallError>)>,
 }
 
 /// Where logs ended at times of the past, oldest first, or why their timestamps do not show that.
 pub(super) type PastEnds = BTreeMap<(Name, i32), Result<Vec<(Wall, i64)>, NoPast>>;
 
-/// Both answers about one group.
-pub(super) struct GroupAnswer {
-    pub described: Result<DescribedGroup, CallError>,
-    pub offsets: Result<GroupOffsets, CallError>,
-}
-
 /// Where to start reading a log, and the names of topic ids.
 pub(super) struct LogStart {
     pub plan: Plan,
-    pub ids: Vec<(uuid::Uuid, Name)>,
+    pub topics: BTreeMap<Name, TopicAnswer>,
 }
 
-/// Where a partition of a log ends.
-pub(super) struct LogEnds {
-    pub log: Log,
+/// An offset of a partition of a coordinator log.
+pub(super) struct LogOffset {
     pub partition: i32,
-    /// The next offset to read when the call was made.
-    pub next: i64,
-    pub stable: i64,
-    pub high: i64,
+    /// The reader's position when lagtop sent the request.
+    pub position: i64,
+    pub offset: i64,
 }
 
 pub(super) type Reply = (Call, Answer);
 
 /// All calls, made through one client.
 pub(super) struct Calls {
-    client: Client,
-    admin: Arc<Admin>,
-    /// Whether the client can ask for groups; see [`Client::connect_without_group`].
-    asks_groups: bool,
-    /// How many groups each coordinator may be asked for at the same time.
-    places: BTreeMap<Option<i32>, Arc<Semaphore>>,
+    client: Arc<dyn ClusterClient>,
     running: JoinSet<Reply>,
     in_flight: BTreeMap<Call, Id>,
     /// When each call was last made.
     asked: BTreeMap<Call, Instant>,
     /// Calls that failed the last time. They are due again soon.
     failed: BTreeSet<Call>,
-    /// Answers that arrived between two polls and wait for the next one.
-    late: Vec<Reply>,
     poll_began: Instant,
 }
 
 impl Calls {
-    pub(super) fn new(admin: Admin, client: Client) -> Self {
+    pub(super) fn new(client: Arc<dyn ClusterClient>) -> Self {
         Self {
             client,
-            admin: Arc::new(admin),
-            asks_groups: false,
-            places: BTreeMap::new(),
             running: JoinSet::new(),
             in_flight: BTreeMap::new(),
             asked: BTreeMap::new(),
             failed: BTreeSet::new(),
-            late: Vec::new(),
             poll_began: Instant::now(),
         }
     }
 
-    /// Starts a poll. Returns the answers that waited for it.
-    pub(super) fn begin_poll(&mut self) -> Vec<Reply> {
+    pub(super) fn begin_poll(&mut self) {
         self.poll_began = Instant::now();
-        std::mem::take(&mut self.late)
     }
 
-    /// Switches to a client that can ask for groups. Does nothing the second time.
-    pub(super) fn allow_groups(&mut self, properties: &BTreeMap<String, String>) -> Result<(), Name> {
-        if self.asks_groups {
-            return Ok(());
-        }
-        let client = self.client.with_group(properties).map_err(|error| Name::from(error.to_string()))?;
-        let admin = client.admin(CALL).map_err(|error| Name::from(error.to_string()))?;
-        self.client = client;
-        let before = std::mem::replace(&mut self.admin, Arc::new(admin));
-        // The old client ends with its last call, which may take a moment.
-        tokio::task::spawn_blocking(move || drop(before));
-        self.asks_groups = true;
-        Ok(())
-    }
-
-    pub(super) fn client(&self) -> &Client {
-        &self.client
+    pub(super) fn limits(&self) -> Limits {
+        self.client.limits()
     }
 
     /// `cluster.id` of the cluster that answers now.
     pub(super) fn cluster_id(&self) -> Option<Name> {
-        self.admin.cluster_id()
+        self.client.cluster_id()
     }
 
     /// Whether `call` is due: not in flight, and not made within `every`, or a shorter time after a failure.
@@ -180,20 +131,14 @@ impl Calls {
         !self.is_in_flight(call) && self.asked.get(call).is_none_or(|at| at.elapsed() >= every)
     }
 
-    /// Places for the calls that this coordinator answers. A call must wait for one: if hundreds are made at once, the
-    /// last ones exceed their deadline.
-    pub(super) fn places(&mut self, coordinator: Option<i32>) -> Arc<Semaphore> {
-        Arc::clone(self.places.entry(coordinator).or_insert_with(|| Arc::new(Semaphore::new(AT_ONCE))))
-    }
-
     /// Makes a call. Its answer comes through [`Self::next`].
-    pub(super) fn ask<F>(&mut self, call: Call, request: impl FnOnce(Arc<Admin>) -> F)
+    pub(super) fn ask<F>(&mut self, call: Call, request: impl FnOnce(Arc<dyn ClusterClient>) -> F)
     where
         F: Future<Output = Answer> + Send + 'static,
     {
         self.failed.remove(&call);
         self.asked.insert(call.clone(), Instant::now());
-        let answer = request(Arc::clone(&self.admin));
+        let answer = request(Arc::clone(&self.client));
         let of = call.clone();
         let task = self.running.spawn(async move { (of, answer.await) });
         self.in_flight.insert(call, task.id());
@@ -221,11 +166,6 @@ impl Calls {
         ended.map_err(panicked).ok()
     }
 
-    /// Keeps an answer for the next poll. Until then its call is not made again.
-    pub(super) fn keep(&mut self, reply: Reply) {
-        self.late.push(reply);
-    }
-
     /// Marks a call as answered, so that it may be made again.
     pub(super) fn done(&mut self, call: &Call) {
         self.in_flight.remove(call);
@@ -236,19 +176,14 @@ impl Calls {
         self.asked.remove(call);
     }
 
-    /// Schedules a rare call again after it failed. A call that timed out is due at once, others soon, so that the
+    /// Schedules a rare call again after it failed. An unanswered call is due at once, others soon, so that the
     /// problem does not outlast its cause. A denied call keeps its interval, since brokers log each denial.
     pub(super) fn repeat_failed(&mut self, call: &Call, error: &CallError) {
-        if *error == CallError::Timeout {
+        if !error.is_of_broker() {
             self.repeat(call);
         } else if !error.is_denied() {
             self.failed.insert(call.clone());
         }
-    }
-
-    /// Makes `call` due as soon as a call that failed.
-    pub(super) fn repeat_soon(&mut self, call: &Call) {
-        self.failed.insert(call.clone());
     }
 
     pub(super) fn is_in_flight(&self, call: &Call) -> bool {
@@ -263,10 +198,5 @@ impl Calls {
     /// Whether this poll made the call. A poll does not wait again for a call that an earlier poll gave up on.
     pub(super) fn is_of_this_poll(&self, call: &Call) -> bool {
         self.asked.get(call).is_some_and(|at| *at >= self.poll_began)
-    }
-
-    /// How long ago `call` was made, or `None` if it never was or must be repeated.
-    pub(super) fn age(&self, call: &Call) -> Option<Duration> {
-        self.asked.get(call).map(Instant::elapsed)
     }
 }

@@ -8,8 +8,8 @@ use std::time::{Duration, Instant};
 use futures::future::join_all;
 
 use super::calls::{Answer, Call, Calls};
-use super::facts::{Facts, TopicConfigs};
 use super::schedule;
+use super::state::{ClusterState, TopicConfigs};
 use crate::collector::causes::Cause;
 use crate::kafka::{CallError, Resource, ResourceConfigs};
 use crate::model::figures::and_more;
@@ -23,13 +23,14 @@ const RETENTION_MS: &str = "retention.ms";
 const RETENTION_BYTES: &str = "retention.bytes";
 const SEGMENT_BYTES: &str = "segment.bytes";
 const REMOTE: &str = "remote.storage.enable";
+const REDPANDA_REMOTE: &str = "redpanda.remote.read";
 const CONSUMER_SESSION: &str = "group.consumer.session.timeout.ms";
 const SHARE_SESSION: &str = "group.share.session.timeout.ms";
 const STREAMS_SESSION: &str = "group.streams.session.timeout.ms";
 const CLASSIC_LEAST: &str = "group.min.session.timeout.ms";
 
 /// What lagtop asks for about a topic, and about a broker.
-const OF_TOPIC: &[&str] = &[CLEANUP, RETENTION_MS, RETENTION_BYTES, SEGMENT_BYTES, REMOTE];
+const OF_TOPIC: &[&str] = &[CLEANUP, RETENTION_MS, RETENTION_BYTES, SEGMENT_BYTES, REMOTE, REDPANDA_REMOTE];
 const OF_BROKER: &[&str] = &[CONSUMER_SESSION, SHARE_SESSION, STREAMS_SESSION, CLASSIC_LEAST];
 
 /// DescribeConfigs.
@@ -49,27 +50,27 @@ pub(super) struct Configs {
 
 impl Configs {
     /// Asks for the configurations that were never read or are due again.
-    pub(super) fn ask(&mut self, calls: &mut Calls, facts: &Facts) {
+    pub(super) fn ask(&mut self, calls: &mut Calls, state: &ClusterState) {
         let is_due = |asked: Option<&Instant>, every: Duration| asked.is_none_or(|at| at.elapsed() >= every);
-        let brokers = &facts.metadata.brokers;
+        let brokers = &state.brokers;
         let rests = !is_due(self.failed.as_ref(), schedule::CONFIGS_FAILED);
         if rests || calls.is_in_flight(&Call::Configs) || brokers.is_empty() {
             return;
         }
-        let topics = facts.topics_of_interest().into_iter().filter(|topic| facts.metadata.topics.contains_key(topic));
-        let groups = facts.watched.keys().filter(|group| has_own(&facts.kind_of(group)) && !group.is_empty());
+        let topics = state.topics_of_interest().filter(|topic| state.partitions.contains_key(*topic)).cloned();
+        let groups = state.groups.iter().filter(|(name, group)| has_own(&group.kind) && !name.is_empty());
         let topics = topics.map(|topic| (Resource::Topic(topic), OF_TOPIC));
-        let all = topics.chain(groups.map(|group| (Resource::Group(group.clone()), &[][..])));
+        let all = topics.chain(groups.map(|(group, _)| (Resource::Group(group.clone()), &[][..])));
         let due: Vec<(Resource, &[&str])> =
             all.filter(|(resource, _)| is_due(self.asked.get(resource), schedule::CONFIGS)).collect();
         if due.is_empty() && !is_due(self.broker_asked.as_ref(), schedule::CONFIGS) {
             return;
         }
-        let Some(broker) = brokers.keys().nth(self.turn % brokers.len()).copied() else { return };
+        let Some(broker) = brokers.iter().nth(self.turn % brokers.len()).copied() else { return };
         let now = Instant::now();
         self.broker_asked = Some(now);
         self.asked.extend(due.iter().map(|(resource, _)| (resource.clone(), now)));
-        calls.ask(Call::Configs, |admin| async move {
+        calls.ask(Call::Configs, |client| async move {
             let with_broker = |chunk: &[(Resource, &'static [&'static str])]| {
                 let mut wanted = vec![(Resource::Broker(broker), OF_BROKER)];
                 wanted.extend_from_slice(chunk);
@@ -77,7 +78,7 @@ impl Configs {
             };
             let chunks: Vec<_> = due.chunks(CHUNK).map(with_broker).collect();
             let chunks = if chunks.is_empty() { vec![with_broker(&[])] } else { chunks };
-            Answer::Configs(join_all(chunks.iter().map(|chunk| admin.describe_configs(chunk))).await)
+            Answer::Configs(join_all(chunks.iter().map(|chunk| client.describe_configs(chunk))).await)
         });
     }
 
@@ -90,7 +91,7 @@ impl Configs {
     }
 
     /// Takes an answer, which has one result per chunk.
-    pub(super) fn take(&mut self, answer: Vec<Result<ResourceConfigs, CallError>>, facts: &mut Facts) {
+    pub(super) fn take(&mut self, answer: Vec<Result<ResourceConfigs, CallError>>, state: &mut ClusterState) {
         self.failed = None;
         let mut broker_denied = None;
         for chunk in answer {
@@ -100,15 +101,15 @@ impl Configs {
                         if let Resource::Broker(_) = resource {
                             broker_denied = self.take_broker(values).or(broker_denied);
                         } else {
-                            self.take_own(resource, values, facts);
+                            self.take_own(resource, values, state);
                         }
                     }
                 }
                 Err(error) => self.chunk_failed(&error),
             }
         }
-        self.tell_denied(facts);
-        tell_denied_broker(broker_denied, facts);
+        self.tell_denied(state);
+        tell_denied_broker(broker_denied, state);
     }
 
     /// Makes everything due again. It is not worth remembering which chunks succeeded.
@@ -121,7 +122,12 @@ impl Configs {
     }
 
     /// Takes the configuration of a topic or a group.
-    fn take_own(&mut self, resource: Resource, values: Result<BTreeMap<String, Name>, CallError>, facts: &mut Facts) {
+    fn take_own(
+        &mut self,
+        resource: Resource,
+        values: Result<BTreeMap<String, Name>, CallError>,
+        state: &mut ClusterState,
+    ) {
         let values = match values {
             Ok(values) => values,
             Err(error) if error.is_denied() => {
@@ -141,16 +147,20 @@ impl Configs {
                     retention_ms: number(RETENTION_MS),
                     retention_bytes: number(RETENTION_BYTES),
                     segment_bytes: number(SEGMENT_BYTES),
-                    remote: values.get(REMOTE).is_some_and(|remote| remote.raw() == "true"),
+                    remote: [REMOTE, REDPANDA_REMOTE]
+                        .iter()
+                        .filter_map(|key| values.get(*key))
+                        .any(|remote| remote.raw() == "true"),
                 };
                 self.topics.insert(topic, configs);
             }
             // The group may be gone since.
-            Resource::Group(group) if facts.watched.contains_key(&group) => {
+            Resource::Group(group) if state.groups.contains(&group) => {
                 // A group has the values of every protocol.
-                let own = format!("{}.", facts.kind_of(&group));
+                let own = format!("{}.", state.groups.kind(&group));
                 let values = values.into_iter().filter(|(key, _)| key.starts_with(&own));
-                facts.news_of(&group).configs = Some(values.map(|(key, value)| (Name::from(key), value)).collect());
+                let configs = values.map(|(key, value)| (Name::from(key), value)).collect();
+                state.groups.update(&group, |delta| delta.configs = Some(configs));
             }
             Resource::Group(_) | Resource::Broker(_) => {}
         }
@@ -178,11 +188,10 @@ impl Configs {
         }
     }
 
-    fn tell_denied(&mut self, facts: &mut Facts) {
-        let interest = facts.topics_of_interest();
+    fn tell_denied(&mut self, state: &mut ClusterState) {
         self.denied.retain(|resource| match resource {
-            Resource::Topic(topic) => interest.contains(topic),
-            Resource::Group(group) => facts.watched.contains_key(group),
+            Resource::Topic(topic) => state.is_of_interest(topic),
+            Resource::Group(group) => state.groups.contains(group),
             Resource::Broker(_) => false,
         });
         for (missing, what) in [(Missing::TopicConfigs, "topics"), (Missing::GroupConfigs, "groups")] {
@@ -193,11 +202,11 @@ impl Configs {
             });
             let names: Vec<&Name> = names.collect();
             let Some(first) = names.first() else {
-                facts.problems.cleared(Scope::Cluster, &missing);
+                state.problems.cleared(Scope::Cluster, &missing);
                 continue;
             };
             let text = format!("not authorized: {first}{}", and_more(names.len() - 1));
-            tell_denied(missing, text, &format!("needs DESCRIBE_CONFIGS on the {what}"), facts);
+            tell_denied(missing, text, &format!("needs DESCRIBE_CONFIGS on the {what}"), state);
         }
     }
 }
@@ -207,18 +216,18 @@ fn has_own(kind: &GroupKind) -> bool {
     matches!(kind, GroupKind::Consumer | GroupKind::Share | GroupKind::Streams)
 }
 
-fn tell_denied_broker(denied: Option<bool>, facts: &mut Facts) {
+fn tell_denied_broker(denied: Option<bool>, state: &mut ClusterState) {
     match denied {
         Some(true) => {
             let (text, remedy) = ("not authorized".to_owned(), "needs DESCRIBE_CONFIGS on the cluster");
-            tell_denied(Missing::BrokerConfigs, text, remedy, facts);
+            tell_denied(Missing::BrokerConfigs, text, remedy, state);
         }
-        Some(false) => facts.problems.cleared(Scope::Cluster, &Missing::BrokerConfigs),
+        Some(false) => state.problems.cleared(Scope::Cluster, &Missing::BrokerConfigs),
         None => {}
     }
 }
 
-fn tell_denied(missing: Missing, text: String, remedy: &str, facts: &mut Facts) {
+fn tell_denied(missing: Missing, text: String, remedy: &str, state: &mut ClusterState) {
     let cause = Cause { text: Name::from(text), remedy: Some(remedy.to_owned()), lasting: true };
-    facts.problems.set(Scope::Cluster, missing, cause, facts.clock.now());
+    state.problems.set(Scope::Cluster, missing, cause, state.clock.now());
 }

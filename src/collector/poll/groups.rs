@@ -1,139 +1,133 @@
-//! State, members and commits of groups from admin calls: which groups a poll asks for, and what their answers mean.
+//! Asks for the members and offsets of the selected groups, in one batch for each coordinator.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Instant;
 
-use super::calls::{Answer, Call, Calls, GroupAnswer};
-use super::facts::Facts;
-use super::{old_list, schedule};
-use crate::collector::causes;
-use crate::kafka::{CallError, DescribedGroup, GroupOffsets};
-use crate::model::{Commits, GroupKind, GroupState, Member, Missing, Name, Scope};
+use super::calls::{Answer, Call, Calls};
+use super::group_table::{GroupEntry, GroupOffsets, GroupResponse, Route};
+use super::schedule;
+use super::state::ClusterState;
+use crate::kafka::{CallError, ClusterClient, Log};
+use crate::model::{GroupKind, GroupState, Name, Presence};
 
-/// Asks for the groups that the log does not cover: those on screen, and of the others those that waited longest.
-pub(super) fn ask(forced: bool, on_screen: Option<&[Name]>, calls: &mut Calls, facts: &mut Facts) {
-    let is_due = |group: &Name, denied: bool, asked: Option<Instant>| {
-        let rested = asked.is_none_or(|at| at.elapsed() >= schedule::DENIED);
-        (!facts.log.covers(group) || facts.log.wants_seed(group))
-            && (!denied || rested || forced)
-            && !calls.is_in_flight(&Call::Group(group.clone()))
+/// Whether this poll should ask for a group.
+fn is_due(group: &GroupEntry, forced: bool, is_batched: bool) -> bool {
+    let has_rested = |time| group.requested.is_none_or(|at| at.elapsed() >= time);
+    // librdkafka needs several requests for each group, so it skips those that the log covers and that are at rest.
+    let is_covered = || {
+        let is_rebalancing = group.listed_state.is_none_or(GroupState::is_between_generations);
+        group.follows_log() && !group.is_dirty && !is_rebalancing && !has_rested(schedule::COVERED_GROUP)
     };
-    let mut due: Vec<(bool, Option<Instant>, Name)> = Vec::new();
-    for (group, watched) in &facts.watched {
-        let asked = watched.asked.map(|(at, _)| at);
-        if is_due(group, watched.denied, asked) {
-            let hidden = !on_screen.is_some_and(|groups| groups.contains(group));
-            due.push((hidden, asked, group.clone()));
-        }
+    group.is_describable(is_batched)
+        && (!group.is_denied || forced || has_rested(schedule::DENIED))
+        && (is_batched || !is_covered())
+}
+
+/// Looks up the coordinators of groups that are new or have failed. For listed groups the client knows them already.
+pub(super) fn find_coordinators(forced: bool, calls: &mut Calls, state: &mut ClusterState) {
+    // FindCoordinator would make a cluster that has never had a group create `__consumer_offsets`.
+    if state.listed_groups > 0 || state.presence(Log::Groups.topic()) == Presence::Present {
+        state.selection.named_groups().for_each(|name| _ = state.groups.entry(&name));
     }
-    due.sort();
-    let shown = due.iter().filter(|(hidden, ..)| !hidden).count();
-    due.truncate(shown + schedule::GROUPS_IN_TURN);
-    for (_, _, group) in due {
-        ask_one(group, calls, facts);
+    let needs_route = |group: &GroupEntry| group.route == Route::Unknown && is_due(group, forced, state.is_batched);
+    let names: Vec<Name> =
+        state.groups.entries_mut().filter(|(_, group)| needs_route(group)).map(|(name, _)| name.clone()).collect();
+    if !names.is_empty() && !calls.is_in_flight(&Call::Coordinators) {
+        calls.ask(Call::Coordinators, |client| async move {
+            let coordinators = client.coordinators(&names).await;
+            Answer::Coordinators(names.into_iter().zip(coordinators).collect())
+        });
     }
 }
 
-fn ask_one(group: Name, calls: &mut Calls, facts: &mut Facts) {
-    if let Some(watched) = facts.watched.get_mut(&group) {
-        watched.asked = Some((Instant::now(), facts.clock.now()));
+pub(super) fn take_coordinators(answers: Vec<(Name, Result<Option<i32>, CallError>)>, state: &mut ClusterState) {
+    let (now, log_sequence) = (state.clock.now(), state.log.sequence());
+    for (name, answer) in answers {
+        let group = state.groups.entry(&name);
+        match answer {
+            Ok(coordinator) => group.route = Route::Coordinator(coordinator),
+            Err(error) => {
+                group.requested = Some(Instant::now());
+                let (description, offsets) = (Err(error.clone()), GroupOffsets::Committed(Err(error)));
+                store(group, GroupResponse { requested_at: now, received_at: now, log_sequence, description, offsets });
+            }
+        }
     }
-    match facts.kind_of(&group) {
-        GroupKind::Classic | GroupKind::Consumer | GroupKind::Unknown => {
-            let places = calls.places(facts.coordinator(&group));
-            calls.ask(Call::Group(group.clone()), |admin| async move {
-                let _place = places.acquire().await;
-                let (described, offsets) = tokio::join!(admin.describe_any_group(&group), admin.group_offsets(&group));
-                Answer::Group(group, Box::new(GroupAnswer { described, offsets }))
+}
+
+/// Asks for every group that is due, and returns their number. A client that cannot batch gets those on screen, and of
+/// the others those that have waited longest.
+pub(super) fn ask(forced: bool, on_screen: Option<&[Name]>, calls: &mut Calls, state: &mut ClusterState) -> usize {
+    let due = state.groups.entries_mut().filter_map(|(name, group)| {
+        let Route::Coordinator(coordinator) = group.route else { return None };
+        let is_free = !calls.is_in_flight(&Call::Groups(coordinator));
+        (is_free && is_due(group, forced, state.is_batched)).then_some((coordinator, name, group))
+    });
+    let mut due: Vec<_> = due.collect();
+    if let Some(limit) = calls.limits().max_groups_per_poll {
+        let on_screen: BTreeSet<&Name> = on_screen.into_iter().flatten().collect();
+        due.sort_by_key(|(_, name, group)| (!on_screen.contains(name), group.requested));
+        due.truncate(due.partition_point(|(_, name, _)| on_screen.contains(name)) + limit);
+    }
+    let (count, now) = (due.len(), Instant::now());
+    let mut batches: BTreeMap<Option<i32>, Vec<(Name, GroupKind)>> = BTreeMap::new();
+    for (coordinator, name, group) in due {
+        group.requested = Some(now);
+        batches.entry(coordinator).or_default().push((name.clone(), group.kind.clone()));
+    }
+    let (clock, requested_at, log_sequence) = (state.clock, state.clock.now(), state.log.sequence());
+    for (coordinator, groups) in batches {
+        calls.ask(Call::Groups(coordinator), |client| async move {
+            let (descriptions, offsets) = tokio::join!(client.describe_groups(&groups), offsets(&*client, &groups));
+            let received_at = clock.now();
+            let responses = descriptions.into_iter().zip(offsets).map(|(description, offsets)| GroupResponse {
+                requested_at,
+                received_at,
+                log_sequence,
+                description,
+                offsets,
             });
+            Answer::Groups(groups.into_iter().map(|(name, _)| name).zip(responses).collect())
+        });
+    }
+    count
+}
+
+/// The offsets of each group, from the request for its kind.
+async fn offsets(client: &dyn ClusterClient, groups: &[(Name, GroupKind)]) -> Vec<GroupOffsets> {
+    let (mut committing, mut sharing) = (Vec::new(), Vec::new());
+    for (name, kind) in groups.iter().filter(|(_, kind)| kind.reads_partitions()) {
+        if *kind == GroupKind::Share { &mut sharing } else { &mut committing }.push(name.clone());
+    }
+    let (committed, shared) = tokio::join!(client.committed_offsets(&committing), client.share_offsets(&sharing));
+    let (mut committed, mut shared) = (committed.into_iter(), shared.into_iter());
+    let offsets = groups.iter().map(|(_, kind)| match kind {
+        GroupKind::Share => shared.next().map(GroupOffsets::Share),
+        kind if kind.reads_partitions() => committed.next().map(GroupOffsets::Committed),
+        _ => None,
+    });
+    offsets.map(|offsets| offsets.unwrap_or(GroupOffsets::NotRequested)).collect()
+}
+
+/// Stores responses until a poll merges them. That poll reads the log end offsets afterwards.
+pub(super) fn take(responses: Vec<(Name, GroupResponse)>, state: &mut ClusterState) {
+    for (name, response) in responses {
+        if response.description.is_ok() {
+            state.last_response_at = state.last_response_at.max(response.received_at);
         }
-        GroupKind::Other(_) => old_list::ask_one(group, calls),
-        // Only the coordinator log has more about them.
-        GroupKind::Share | GroupKind::Streams | GroupKind::ShareOrStreams => {}
+        store(state.groups.entry(&name), response);
     }
 }
 
-pub(super) fn take(group: &Name, answer: GroupAnswer, calls: &mut Calls, facts: &mut Facts) {
-    let GroupAnswer { described, offsets } = answer;
-    let Some(watched) = facts.watched.get_mut(group) else { return };
-    watched.seen = true;
-    watched.denied = described.as_ref().err().is_some_and(CallError::is_denied)
-        && offsets.as_ref().err().is_some_and(CallError::is_denied);
-    if let Ok((kind, description)) = &described {
-        if let Some(assignor) = &description.assignor {
-            watched.assignor = Some(assignor.clone());
-        }
-        if let Some((listed, _)) = facts.listed.get_mut(group).filter(|_| *kind != GroupKind::Unknown) {
-            listed.clone_from(kind);
-        }
+fn store(group: &mut GroupEntry, response: GroupResponse) {
+    let error = response.description.as_ref().err();
+    let has_offsets = matches!(response.offsets, GroupOffsets::Committed(Ok(_)) | GroupOffsets::Share(Ok(_)));
+    group.is_denied = error.is_some_and(CallError::is_denied) && !has_offsets;
+    group.is_unsupported = error.is_some_and(CallError::is_unsupported) && !has_offsets;
+    match &response.description {
+        Ok(described) if described.1.coordinator.is_some() => group.route = Route::Coordinator(described.1.coordinator),
+        Ok(_) => {}
+        Err(_) => group.route = Route::Unknown,
     }
-    seed_log(group, &described, &offsets, facts);
-    // The log caught up while the call was in flight, and its facts are better.
-    if facts.log.covers(group) {
-        return;
-    }
-    take_members(group, described, calls, facts);
-    take_commits(group, offsets, facts);
-}
-
-/// Fills in, once, what lies before the part of the log that was read.
-fn seed_log(
-    group: &Name,
-    described: &Result<DescribedGroup, CallError>,
-    offsets: &Result<GroupOffsets, CallError>,
-    facts: &mut Facts,
-) {
-    match (described, offsets) {
-        (Ok((_, description)), Ok(offsets)) if facts.log.wants_seed(group) => {
-            let commits = Commits { topics: offsets.commits.clone() };
-            let kind = facts.kind_of(group);
-            facts.log.seed(group, &kind, description, &commits);
-        }
-        _ => facts.log.unseeded(group),
-    }
-}
-
-fn take_members(group: &Name, described: Result<DescribedGroup, CallError>, calls: &mut Calls, facts: &mut Facts) {
-    let scope = Scope::Group(group.clone());
-    let mut description = match described {
-        Ok((_, description)) => description,
-        Err(error) => return facts.problems.failed(scope, Missing::Members, &error, facts.clock.now()),
-    };
-    facts.problems.cleared(scope, &Missing::Members);
-    description.members.sort_by(|a, b| a.id.cmp(&b.id));
-    facts.selection.leave_out(&mut description);
-    let Some(watched) = facts.watched.get(group) else { return };
-    let asked = watched.asked.map(|(_, at)| at);
-    let known = watched.subscriptions.as_ref();
-    let is_new = |member: &Member| known.is_none_or(|known| !known.contains_key(&member.id));
-    let joined = description.state == GroupState::Stable && description.members.iter().any(is_new);
-    // The old list call for all groups includes this group, so wait for its answer first.
-    let all = Call::OldList(None);
-    let listed = calls.age(&all).is_some() && !calls.is_in_flight(&all);
-    if joined && listed && facts.kind_of(group) == GroupKind::Classic {
-        old_list::ask_one(group.clone(), calls);
-    }
-    facts.tell_description(group, description, asked);
-}
-
-fn take_commits(group: &Name, offsets: Result<GroupOffsets, CallError>, facts: &mut Facts) {
-    let (scope, now) = (Scope::Group(group.clone()), facts.clock.now());
-    let offsets = match offsets {
-        Ok(offsets) => offsets,
-        Err(error) => return facts.problems.failed(scope, Missing::Commits, &error, now),
-    };
-    facts.problems.cleared(scope.clone(), &Missing::Commits);
-    match offsets.failed.first() {
-        None => facts.problems.cleared(scope, &Missing::SomeCommits),
-        Some((topic, _, error)) => {
-            let cause = causes::explain(&Scope::Topic(topic.clone()), error);
-            facts.problems.set(scope, Missing::SomeCommits, cause, now);
-        }
-    }
-    let mut commits = Commits { topics: offsets.commits };
-    commits.topics.retain(|topic, _| facts.selection.topic(topic));
-    let unchanged = facts.known.groups.get(group).is_some_and(|known| known.commits.as_ref() == Some(&commits));
-    let news = facts.news_of(group);
-    news.commits = (!unchanged).then_some(commits);
-    news.commits_at = Some(now);
-    facts.answered.insert(group.clone());
+    group.response = Some(response);
 }

@@ -3,50 +3,55 @@
 //! merges the late answer. Until then lagtop does not repeat the call.
 //!
 //! This file sets the order of the steps. `schedule` says how often lagtop makes each call, `calls` which calls are in
-//! flight, and `facts` what is known. Each of the other files is one area, which makes its calls and takes their
-//! answers. An area uses `calls` and `facts`, but no other area.
+//! flight, and `state` with `group_table` what is known. Each of the other files is one area, which makes its calls
+//! and takes their answers. An area uses those four, but no other area.
 
 mod calls;
-mod cluster;
 mod configs;
-mod facts;
+mod group_table;
 mod groups;
 mod listing;
 mod log;
+mod merge;
+mod metadata;
 mod offsets;
-mod old_list;
 mod past;
 mod probe;
 mod schedule;
 mod standstill;
-mod topics;
+mod state;
+mod topic_names;
 
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::Selection;
-use super::causes::Cause;
 use crate::clock::Clock;
 use crate::frame::order::{Isolation, LogMode};
 use crate::frame::{Note, Settings};
-use crate::kafka::{Admin, Client, Log, Message, OffsetSpec};
-use crate::model::{Event, Missing, Name, Past, Progress, Scope, Snapshot, millis};
+use crate::kafka::{ClusterClient, Log, OffsetSpec};
+use crate::model::{Event, Name, Past, Progress, Snapshot, millis};
 
 use calls::{Answer, Call, Calls, Reply};
-use cluster::Brokers;
 use configs::Configs;
-use facts::Facts;
 use listing::Listing;
-use log::CoordinatorLogs;
+use log::Readers;
+use metadata::Metadata;
 use offsets::Offsets;
 use past::PastFacts;
 use probe::Probe;
 use standstill::Standstill;
-use topics::Topics;
+use state::ClusterState;
+use topic_names::UnnamedTopics;
 
 /// How long a poll waits for the calls of one step before it goes on without the late ones.
-const PATIENCE: Duration = Duration::from_millis(1500);
-/// The same for the first poll. Nothing is known yet, so it waits for every call's own deadline.
-const FIRST_PATIENCE: Duration = Duration::from_secs(4);
+const STEP_TIMEOUT: Duration = Duration::from_millis(1500);
+/// The same for the first poll, which has nothing to show without them.
+const FIRST_STEP_TIMEOUT: Duration = Duration::from_secs(4);
+/// What each group adds to the time for describing the groups.
+const TIMEOUT_PER_GROUP: Duration = Duration::from_micros(500);
+/// The round trips that every wait gets on top. They are enough to connect and log in.
+const ROUND_TRIPS: u32 = 10;
 
 pub(super) struct Poller {
     pub interval: Duration,
@@ -54,11 +59,11 @@ pub(super) struct Poller {
     pub on_screen: Option<Vec<Name>>,
     polls: u64,
     calls: Calls,
-    facts: Facts,
+    state: ClusterState,
     listing: Listing,
-    brokers: Brokers,
-    topics: Topics,
-    log: CoordinatorLogs,
+    metadata: Metadata,
+    unnamed: UnnamedTopics,
+    log: Readers,
     offsets: Offsets,
     past: PastFacts,
     configs: Configs,
@@ -67,23 +72,24 @@ pub(super) struct Poller {
 }
 
 impl Poller {
-    pub(super) fn new(admin: Admin, client: Client, settings: Settings, selection: Selection, clock: Clock) -> Self {
+    pub(super) fn new(client: Arc<dyn ClusterClient>, settings: Settings, selection: Selection, clock: Clock) -> Self {
         let errors = client.errors().clone();
+        let is_batched = client.limits().max_groups_per_poll.is_none();
         Self {
             interval: Duration::ZERO,
             on_screen: None,
             polls: 0,
-            calls: Calls::new(admin, client),
+            calls: Calls::new(client),
             listing: Listing::default(),
-            brokers: Brokers::default(),
-            topics: Topics::default(),
-            log: CoordinatorLogs::new(&settings),
+            metadata: Metadata::default(),
+            unnamed: UnnamedTopics::default(),
+            log: Readers::new(&settings),
             offsets: Offsets::default(),
             past: PastFacts::default(),
             configs: Configs::default(),
             probe: if settings.probe_time { Probe::Wanted } else { Probe::Over },
             standstill: Standstill::default(),
-            facts: Facts::new(settings, selection, clock, errors),
+            state: ClusterState::new(settings, selection, clock, errors, is_batched),
         }
     }
 
@@ -94,270 +100,182 @@ impl Poller {
     /// seems to be ahead of its log.
     pub(super) async fn poll(&mut self, forced: bool) -> Snapshot {
         let began = Instant::now();
-        let patience = if self.polls == 0 { FIRST_PATIENCE } else { PATIENCE };
-        self.facts.answered.clear();
-        for reply in self.calls.begin_poll() {
-            self.take(reply);
-        }
+        let timeout = if self.polls == 0 { FIRST_STEP_TIMEOUT } else { STEP_TIMEOUT };
+        self.calls.begin_poll();
 
-        self.ask_cluster(forced);
-        self.wait(|call| matches!(call, Call::Listing | Call::Metadata), patience).await;
-        if self.polls == 0 {
-            // Groups that ListConsumerGroups leaves out are known only after the old list call.
-            self.wait(|call| matches!(call, Call::OldList(None)), patience).await;
-        }
-        self.log.ask(&mut self.calls, &mut self.facts);
-        if self.polls == 0 && self.interval.is_zero() {
-            self.await_log().await;
-            // No record says that a classic group is rebalancing, so ask for that once the log was read.
-            self.log.ask(&mut self.calls, &mut self.facts);
-        }
-        self.wait(|call| matches!(call, Call::Rebalancing | Call::Held), PATIENCE).await;
-        if self.can_ask_groups() {
-            groups::ask(forced, self.on_screen.as_deref(), &mut self.calls, &mut self.facts);
-            self.log.ask_assignor(&mut self.calls, &self.facts);
-        }
-        self.wait(|call| matches!(call, Call::Group(_) | Call::Assignor), patience).await;
-        self.tell_groups(true);
-        log::answer_covered(&mut self.facts);
+        // A new group hash means that a topic or a rack has changed.
+        let refresh_metadata = std::mem::take(&mut self.state.group_hash_changed) || forced;
+        self.metadata.ask(refresh_metadata, &mut self.calls, &self.state);
+        Listing::ask(forced, &mut self.calls, &self.state);
+        self.wait(|call| matches!(call, Call::Listing | Call::Metadata), timeout).await;
 
-        self.topics.follow_unnamed(&mut self.facts);
-        self.topics.ask(&mut self.calls, &self.facts);
-        self.configs.ask(&mut self.calls, &self.facts);
-        self.wait(|call| matches!(call, Call::Topics | Call::Configs), patience).await;
-        self.tell_topics();
+        self.poll_groups(forced, timeout).await;
+        self.listing.publish(&mut self.calls, &mut self.state);
 
-        self.offsets.ask_stables(forced, &mut self.calls, &self.facts);
-        self.wait(|call| matches!(call, Call::Offsets(_, OffsetSpec::Stable)), patience).await;
-        self.offsets.ask(forced, &mut self.calls, &mut self.facts);
-        self.wait(|call| matches!(call, Call::Offsets(..)), patience).await;
-        self.offsets.tell(&mut self.facts);
-        self.log.tell_progress(&mut self.facts);
-        if self.past.follows_silence(self.facts.contact.alive, self.interval) {
-            self.log.recall(&mut self.calls, &mut self.facts);
+        self.metadata.ask_for_new_topics(&mut self.calls, &self.state);
+        self.wait(|call| matches!(call, Call::Metadata), timeout).await;
+        self.unnamed.ask(&mut self.calls, &mut self.state);
+        self.configs.ask(&mut self.calls, &self.state);
+        self.offsets.ask_stables(forced, &mut self.calls, &self.state);
+        self.wait(|call| matches!(call, Call::Offsets(_, OffsetSpec::Stable)), timeout).await;
+        self.offsets.ask(forced, &mut self.calls, &mut self.state);
+        self.wait(|call| matches!(call, Call::Offsets(..) | Call::Configs | Call::TopicNames), timeout).await;
+        self.metadata.publish(&self.configs.topics, self.configs.defaults, &mut self.state);
+        self.offsets.publish(&mut self.state);
+        merge::publish_share_lags(&mut self.state);
+
+        if self.past.follows_silence(self.state.last_response_at, self.interval) {
+            self.log.reread_history(&mut self.calls, &mut self.state);
         }
-        self.past.ask(self.interval, &self.configs.topics, &mut self.calls, &self.facts);
+        self.past.ask(self.interval, &self.configs.topics, &mut self.calls, &self.state);
         // A report ends with the past, so another poll would take longer.
-        let patience = if self.interval.is_zero() { PATIENCE } else { past::PATIENCE };
+        let patience = if self.interval.is_zero() { STEP_TIMEOUT } else { past::PATIENCE };
         self.wait(|call| matches!(call, Call::Past(_)), patience).await;
-        self.past.tell_commits(&mut self.facts);
+        self.past.tell_commits(&mut self.state);
 
-        self.standstill.ask(&mut self.calls, &mut self.facts);
-        if self.facts_are_seen() {
-            self.probe.ask(&mut self.calls, &self.facts);
+        self.standstill.ask(&self.configs.topics, &mut self.calls, &mut self.state);
+        if !self.probe.is_over() && self.has_seen_all() {
+            self.probe.ask(&mut self.calls, &self.state);
         }
         self.wait(|call| matches!(call, Call::Probe), probe::PATIENCE).await;
 
         self.polls += 1;
-        self.facts.news.progress = Some(Progress {
+        self.state.delta.progress = Some(Progress {
             polls: self.polls,
-            all_seen: self.facts_are_seen() && self.probe.is_over(),
+            all_seen: self.has_seen_all() && self.probe.is_over(),
             interval_ms: millis(self.interval),
             took_ms: millis(began.elapsed()),
-            read_committed: self.facts.settings.isolation == Isolation::ReadCommitted,
+            read_committed: self.state.settings.isolation == Isolation::ReadCommitted,
         });
-        self.facts.take_news()
+        self.state.take_delta()
     }
 
-    /// Waits until the coordinator log was read, if it has all groups. That takes a fraction of a second, and saves a
-    /// report several requests for each group.
-    async fn await_log(&mut self) {
-        self.wait(|call| matches!(call, Call::LogStart(Log::Groups)), PATIENCE).await;
-        let deadline = tokio::time::Instant::now() + PATIENCE;
-        while self.log.will_cover_all() && !self.facts.log.is_settled(Log::Groups) {
-            tokio::select! {
-                (log, message) = self.log.next() => self.take_message(log, message),
-                () = tokio::time::sleep_until(deadline) => return,
-            }
+    /// Reads members and commits, checks the log against them, and publishes the result.
+    async fn poll_groups(&mut self, forced: bool, timeout: Duration) {
+        self.log.ask(&mut self.calls, &mut self.state);
+        if self.interval.is_zero() && !self.log.is_settled(&self.state) {
+            // A report would otherwise poll again and again until the history is read. A dashboard never waits here.
+            self.wait(|call| matches!(call, Call::LogStart(_)), STEP_TIMEOUT).await;
+            self.wait_while(|poller| log::is_reading_history(&poller.state), STEP_TIMEOUT).await;
         }
+        merge::follow_log(&mut self.state);
+        groups::find_coordinators(forced, &mut self.calls, &mut self.state);
+        self.wait(|call| matches!(call, Call::Coordinators), timeout).await;
+        let requested_at = self.state.clock.now();
+        let count = groups::ask(forced, self.on_screen.as_deref(), &mut self.calls, &mut self.state);
+        self.wait(|call| matches!(call, Call::Groups(_)), timeout + TIMEOUT_PER_GROUP * count as u32).await;
+        let answered_at = self.state.clock.now();
+
+        log::ask_watermarks(&mut self.calls, &mut self.state);
+        self.wait(|call| matches!(call, Call::LogOffsets(..)), STEP_TIMEOUT).await;
+        self.wait_while(|poller| log::is_about_to_catch_up(&poller.state), STEP_TIMEOUT).await;
+        log::ask_last_stable_offsets(&mut self.calls, &self.state);
+        self.wait(|call| matches!(call, Call::LogOffsets(.., OffsetSpec::Stable)), STEP_TIMEOUT).await;
+        self.log.supervise(&mut self.calls, &mut self.state);
+
+        merge::publish_groups(self.log.skipped_share_records(), &mut self.state);
+        self.log.publish_progress((requested_at, answered_at), &mut self.state);
     }
 
-    /// Makes the calls about the whole cluster that are due.
-    fn ask_cluster(&mut self, forced: bool) {
-        let hash_changed = self.log.take_hash_changed();
-        if hash_changed {
-            // A topic id or a rack may have changed, and lagtop rarely asks for those.
-            self.calls.repeat(&Call::Topics);
-            self.calls.repeat(&Call::Cluster);
-        }
-        let at_once = forced || hash_changed;
-        Listing::ask(at_once, &mut self.calls, &self.facts);
-        self.brokers.ask_metadata(at_once, &mut self.calls, &self.facts);
-        old_list::ask(&mut self.calls, &mut self.facts);
-        Brokers::ask_racks(&mut self.calls);
+    /// Merges answers until none of the `wanted` calls is in flight, or until the timeout. Does not wait again for a
+    /// call that an earlier poll gave up on.
+    async fn wait(&mut self, wanted: impl Fn(&Call) -> bool, timeout: Duration) {
+        let is_pending =
+            |Self { calls, .. }: &Self| calls.any_in_flight(|call| wanted(call) && calls.is_of_this_poll(call));
+        self.wait_while(is_pending, timeout).await;
     }
 
-    /// Whether lagtop can ask for groups: some are selected, and the client may ask for their coordinators.
-    fn can_ask_groups(&mut self) -> bool {
-        if self.facts.watched.is_empty() {
-            return false;
-        }
-        let allowed = self.calls.allow_groups(&self.facts.settings.properties);
-        if let Err(text) = &allowed {
-            let cause = Cause { text: text.clone(), remedy: None, lasting: false };
-            self.facts.problems.set(Scope::Cluster, Missing::Connection, cause, self.facts.clock.now());
-        }
-        allowed.is_ok()
-    }
-
-    /// Merges answers until none of the `wanted` calls is in flight, or until `patience` has passed. Does not wait
-    /// again for a call that an earlier poll gave up on.
-    async fn wait(&mut self, wanted: impl Fn(&Call) -> bool, patience: Duration) {
-        let deadline = tokio::time::Instant::now() + patience;
-        while self.calls.any_in_flight(|call| wanted(call) && self.calls.is_of_this_poll(call)) {
-            tokio::select! {
-                reply = self.calls.next() => {
-                    if let Some(reply) = reply {
-                        self.take(reply);
-                    }
-                }
-                (log, message) = self.log.next() => self.take_message(log, message),
-                () = tokio::time::sleep_until(deadline) => break,
-            }
+    async fn wait_while(&mut self, is_pending: impl Fn(&Self) -> bool, timeout: Duration) {
+        let began = Instant::now();
+        while is_pending(self) {
+            // The round trip may become known while this waits.
+            let timeout = timeout + self.calls.limits().round_trip * ROUND_TRIPS;
+            let Some(left) = timeout.checked_sub(began.elapsed()) else { break };
+            let _ = tokio::time::timeout(left, self.listen()).await;
         }
         while let Some(reply) = self.calls.try_next() {
             self.take(reply);
         }
     }
 
-    /// Takes log messages and late answers between two polls. Resolves after each.
+    /// Takes one log message or one answer.
     pub(super) async fn listen(&mut self) {
         tokio::select! {
-            (log, message) = self.log.next() => self.take_message(log, message),
-            reply = self.calls.next() => match reply {
-                // The next poll reads the log ends after these commits.
-                Some(reply @ (Call::Group(_), _)) => self.calls.keep(reply),
-                Some(reply) => self.take(reply),
-                None => {}
-            },
+            (log, message) = self.log.next() => self.log.take_message(log, message, &mut self.state),
+            reply = self.calls.next() => {
+                if let Some(reply) = reply {
+                    self.take(reply);
+                }
+            }
         }
     }
 
-    fn take_message(&mut self, log: Log, message: Option<Message>) {
-        self.log.take_message(log, message, &mut self.calls, &mut self.facts);
-    }
-
-    /// Passes an answer to its area, and tells the other areas what follows from it.
+    /// Passes an answer to its area.
     fn take(&mut self, (call, answer): Reply) {
         self.calls.done(&call);
-        let (calls, facts) = (&mut self.calls, &mut self.facts);
+        let (calls, state) = (&mut self.calls, &mut self.state);
         match answer {
-            Answer::Listing(answer) => {
-                self.listing.take(answer, calls, facts);
-                old_list::take_early(facts);
-            }
-            Answer::OldList(group, names, error) => {
-                if error.is_some() && group.is_none() {
-                    calls.repeat_soon(&call);
-                }
-                let early = facts.listed.is_empty() && calls.is_in_flight(&Call::Listing);
-                old_list::take(group.as_ref(), names, error.as_ref(), early, facts);
-            }
+            Answer::Listing(answer) => self.listing.take(answer, calls, state),
             Answer::Metadata(answer) => {
-                if self.brokers.take_metadata(answer, calls, facts) {
-                    self.log.take_metadata(calls, facts);
-                    self.tell_brokers();
-                    self.listing.tell(&mut self.calls, &mut self.facts);
-                }
+                let recreated = self.metadata.take(answer, calls, state);
+                self.configs.forget(&recreated);
             }
-            Answer::Cluster(answer) => {
-                if self.brokers.take_racks(answer, calls, facts) {
-                    self.tell_brokers();
-                }
+            Answer::TopicNames(answer) => topic_names::take(answer, state),
+            Answer::Configs(answer) => self.configs.take(answer, state),
+            Answer::Coordinators(answer) => groups::take_coordinators(answer, state),
+            Answer::Groups(answer) => groups::take(answer, state),
+            Answer::Offsets(answer) => self.offsets.take(answer, calls, state),
+            Answer::Past(leader, answer) => self.past.take(leader, answer, state),
+            Answer::Probe(answer) => self.probe.take(answer, state),
+            Answer::Standstill(answer) => self.standstill.take(&answer, state),
+            Answer::LogStart(log, answer) => self.log.take_start(log, answer, state),
+            Answer::LogOffsets(log, spec, offsets) if calls.is_of_this_poll(&call) => {
+                log::take_offsets(log, spec, offsets, state);
             }
-            Answer::Topics(asked, answer) => {
-                let replaced = self.topics.take(asked, answer, calls, facts);
-                self.configs.forget(&replaced);
-            }
-            Answer::Configs(answer) => {
-                self.configs.take(answer, facts);
-                self.tell_brokers();
-            }
-            Answer::Group(group, answer) => groups::take(&group, *answer, calls, facts),
-            Answer::Offsets(leader, spec, asked, answer) => {
-                self.offsets.take((leader, spec, asked), answer, calls, facts);
-            }
-            Answer::Past(leader, answer) => self.past.take(leader, answer, facts),
-            Answer::Probe(answer) => self.probe.take(answer, facts),
-            Answer::Standstill(answer) => self.standstill.take(&answer, facts),
-            Answer::Rebalancing(answer) => self.log.take_rebalancing(answer, facts),
-            Answer::Assignor(group, answer) => self.log.take_assignor(&group, answer, facts),
-            Answer::LogStart(log, answer) => self.log.take_start(log, answer, facts),
-            Answer::Held(answer) => self.log.take_held(answer, calls, facts),
-            Answer::Compared(answer) => log::take_compared(answer, facts),
+            // An older watermark does not prove that the reader has seen what this poll saw.
+            Answer::LogOffsets(..) => {}
         }
-    }
-
-    /// Reports the groups that the log changed. With `commits` it also reports their commits.
-    fn tell_groups(&mut self, commits: bool) {
-        if self.log.tell(commits, &mut self.facts) {
-            self.listing.tell(&mut self.calls, &mut self.facts);
-        }
-    }
-
-    fn tell_topics(&mut self) {
-        topics::drop_problems(&mut self.facts);
-        if !self.facts.metadata.brokers.is_empty() {
-            self.tell_brokers();
-        }
-        self.topics.tell(&self.configs.topics, &self.calls, &mut self.facts);
-    }
-
-    fn tell_brokers(&mut self) {
-        let hides_topics = self.topics.hides_some(&self.facts);
-        self.brokers.tell(self.configs.defaults, hides_topics, &mut self.calls, &mut self.facts);
     }
 
     /// Whether every selected group has answered or failed, and the log ends of its topics are known.
-    fn facts_are_seen(&self) -> bool {
-        let (calls, facts) = (&self.calls, &self.facts);
-        // lagtop asks for racks again when a broker comes back, but it waits only for the first answer.
-        let is_waited_for = |call: &Call| match call {
-            Call::Cluster => self.brokers.has_no_racks(),
-            Call::Standstill => false,
-            _ => true,
-        };
-        facts.known.listing.or(facts.news.listing).is_some()
-            && (calls.age(&Call::OldList(None)).is_some() || facts.log.is_caught_up())
-            && self.log.is_settled(facts)
-            && log::covered_are_told(facts)
-            && log::shares_are_told(facts)
-            && offsets::ends_are_known(facts)
+    fn has_seen_all(&self) -> bool {
+        let state = &self.state;
+        state.newest(|snapshot| snapshot.listing).is_some()
+            && state.groups.iter().all(|(_, group)| group.is_seen)
+            && self.log.is_settled(state)
+            && offsets::ends_are_known(state)
             && self.past.is_settled()
-            && !calls.any_in_flight(is_waited_for)
-            && facts.watched.values().all(|watched| watched.seen)
+            && !self.calls.any_in_flight(|call| *call != Call::Standstill)
     }
 }
 
 /// What is known, and what is new between two polls.
 impl Poller {
-    /// Everything known so far.
-    pub(super) fn known(&self) -> &Snapshot {
-        &self.facts.known
+    /// Whether brokers have ever listed their groups.
+    pub(super) fn has_listed(&self) -> bool {
+        self.state.published.listing.is_some()
     }
 
     /// A full snapshot: everything known, every problem.
     pub(super) fn full(&self) -> Snapshot {
-        self.facts.full()
+        self.state.full()
     }
 
     /// The id of another cluster, if one answers now. All known facts and open calls then belong to the old cluster.
     pub(super) fn another_cluster(&mut self) -> Option<Name> {
-        self.brokers.another_cluster(&self.calls)
+        self.metadata.another_cluster(&self.calls)
     }
 
     /// Whether the log or a late answer brought something that was not sent yet.
-    pub(super) fn has_news(&self) -> bool {
-        self.facts.log.has_news() || self.offsets.has_late_ends() || self.past.has_found()
+    pub(super) fn has_late_delta(&self) -> bool {
+        self.state.log.has_news() || self.offsets.has_late_ends() || self.past.has_found()
     }
 
     /// What the log and late answers brought since the last poll, or `None` if nothing is new.
-    pub(super) fn late_news(&mut self) -> Option<Snapshot> {
-        self.tell_groups(false);
-        self.offsets.tell(&mut self.facts);
-        self.log.tell_late_progress(&mut self.facts);
-        let news = self.facts.take_news();
-        (news != Snapshot::default()).then_some(news)
+    pub(super) fn late_delta(&mut self) -> Option<Snapshot> {
+        merge::publish_log_changes(&mut self.state);
+        self.offsets.publish(&mut self.state);
+        Some(self.state.take_delta()).filter(|delta| *delta != Snapshot::default())
     }
 
     /// Notes since the last call about gaps in the events. They come before the events that follow.
@@ -367,7 +285,7 @@ impl Poller {
 
     /// Events of selected groups since the last call, in the order of each log partition.
     pub(super) fn take_events(&mut self) -> Vec<Event> {
-        self.facts.log.take_events()
+        self.state.log.take_events()
     }
 
     /// What was found of the past since the last call. It comes before the snapshot that it explains.
@@ -377,7 +295,7 @@ impl Poller {
 
     /// Why there is nothing to show, if `--coordinator-log require` is set and the log cannot be read.
     pub(super) fn required_log_refused(&self) -> Option<Name> {
-        let refused = self.log.refused().filter(|_| self.facts.settings.log == LogMode::Require)?;
+        let refused = self.log.unavailable().filter(|_| self.state.settings.log == LogMode::Require)?;
         Some(Name::from(format!("the coordinator log {} cannot be read: {refused}", Log::Groups.topic())))
     }
 }

@@ -1,20 +1,16 @@
-//! Where the logs of topics start and end, from ListOffsets, by leader and in chunks. lagtop reads last stable offsets
+//! Where the logs of topics start and end, from ListOffsets, with one call a leader. lagtop reads last stable offsets
 //! before log end offsets, so that none is above the end of the same poll.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use futures::future::join_all;
-
-use super::calls::{Answer, Call, Calls};
-use super::facts::Facts;
+use super::calls::{Answer, Call, Calls, LeaderOffsets};
 use super::schedule;
+use super::state::ClusterState;
+use crate::collector::commit_table::CommitTable;
 use crate::frame::order::Isolation;
-use crate::kafka::{CallError, ErrorKind, LogOffsets, OffsetSpec};
+use crate::kafka::{CallError, ErrorKind, OffsetSpec};
 use crate::model::{At, Column, Missing, Name, Scope, TopicOffsets};
-
-/// Partitions per call. librdkafka's ListOffsets takes quadratic time. A chunk for one leader is one request.
-const CHUNK: usize = 250;
 
 const SPECS: [OffsetSpec; 3] = [OffsetSpec::Earliest, OffsetSpec::Stable, OffsetSpec::Latest];
 
@@ -48,31 +44,32 @@ fn missing(spec: OffsetSpec) -> Missing {
 impl Offsets {
     /// Asks for the last stable offsets that are due. If consumers cannot read beyond them, that is every topic.
     /// Otherwise they are rarely due, except while a transaction is open.
-    pub(super) fn ask_stables(&mut self, forced: bool, calls: &mut Calls, facts: &Facts) {
-        let always = forced || facts.settings.isolation == Isolation::ReadCommitted;
+    pub(super) fn ask_stables(&mut self, forced: bool, calls: &mut Calls, state: &ClusterState) {
+        let always = forced || state.settings.isolation == Isolation::ReadCommitted;
         let is_due = |topic: &Name| {
             let asked = self.stables_asked.get(topic);
             always || self.open.contains(topic) || asked.is_none_or(|at| at.elapsed() >= schedule::STABLE_OFFSETS)
         };
-        let topics: BTreeSet<Name> = facts.topics_of(facts.answered.iter()).into_iter().filter(is_due).collect();
+        let topics: BTreeSet<Name> = state.groups.refreshed_topics().into_iter().filter(is_due).collect();
         self.stables_asked.extend(topics.iter().map(|topic| (topic.clone(), Instant::now())));
-        ask_leaders(&topics, OffsetSpec::Stable, facts.clock.now(), calls, facts);
+        ask_leaders(&topics, OffsetSpec::Stable, state.clock.now(), calls, state);
     }
 
     /// Asks for the log ends of every topic whose groups answered in this poll, and for the log starts that are due.
-    pub(super) fn ask(&mut self, forced: bool, calls: &mut Calls, facts: &mut Facts) {
-        self.end_problems(facts);
-        let topics = facts.topics_of(facts.answered.iter());
+    pub(super) fn ask(&mut self, forced: bool, calls: &mut Calls, state: &mut ClusterState) {
+        self.end_problems(state);
+        let topics = state.groups.refreshed_topics();
         let every = if forced { Duration::ZERO } else { schedule::LOG_STARTS };
+        let near_start = near_log_start(state);
         let is_due = |topic: &&Name| {
-            self.starts_asked.get(*topic).is_none_or(|at| at.elapsed() >= every) || is_near_start(topic, facts)
+            self.starts_asked.get(*topic).is_none_or(|at| at.elapsed() >= every) || near_start.contains(*topic)
         };
         let starts: BTreeSet<Name> = topics.iter().filter(is_due).cloned().collect();
         self.starts_asked.extend(starts.iter().map(|topic| (topic.clone(), Instant::now())));
-        let now = facts.clock.now();
+        let now = state.clock.now();
         self.ends_asked.extend(topics.iter().map(|topic| (topic.clone(), now)));
-        ask_leaders(&topics, OffsetSpec::Latest, now, calls, facts);
-        ask_leaders(&starts, OffsetSpec::Earliest, now, calls, facts);
+        ask_leaders(&topics, OffsetSpec::Latest, now, calls, state);
+        ask_leaders(&starts, OffsetSpec::Earliest, now, calls, state);
     }
 
     /// Whether log ends arrived after the poll that asked for them.
@@ -80,53 +77,45 @@ impl Offsets {
         self.read.get(&OffsetSpec::Latest).is_some_and(|ends| !ends.is_empty())
     }
 
-    /// Takes an answer, which has one result per chunk. `asked` is when lagtop asked `leader`.
-    pub(super) fn take(
-        &mut self,
-        (leader, spec, asked): (i32, OffsetSpec, At),
-        answer: Vec<Result<LogOffsets, CallError>>,
-        calls: &mut Calls,
-        facts: &mut Facts,
-    ) {
-        let now = facts.clock.now();
+    pub(super) fn take(&mut self, answer: LeaderOffsets, calls: &mut Calls, state: &mut ClusterState) {
+        let LeaderOffsets { leader, spec, requested_at: asked, offsets } = answer;
+        let now = state.clock.now();
         let mut failed: BTreeMap<Name, CallError> = BTreeMap::new();
         let mut read = BTreeSet::new();
         let mut leader_failed = None;
-        for chunk in answer {
-            let offsets = match chunk {
-                Ok(offsets) => offsets,
-                Err(error) => {
+        for rows in offsets.chunk_by(|(a, _), (b, _)| a.0 == b.0) {
+            let topic = &rows[0].0.0;
+            for error in rows.iter().filter_map(|(_, offset)| offset.as_ref().err()) {
+                if error.is_of_broker() || error.kind() == ErrorKind::LeaderMoved {
+                    failed.insert(topic.clone(), error.clone());
+                } else {
                     leader_failed = Some(error);
-                    continue;
                 }
-            };
-            for ((topic, partition), offset) in offsets {
-                match offset {
-                    Ok(offset) => {
-                        self.keep(spec, &topic, partition, (offset, asked));
-                        read.insert(topic);
-                    }
-                    Err(error) => _ = failed.insert(topic, error),
-                }
+            }
+            if rows.iter().any(|(_, offset)| offset.is_ok()) {
+                let offsets = rows.iter().filter_map(|(key, offset)| Some((key.1, *offset.as_ref().ok()?)));
+                self.keep(spec, topic, offsets, asked);
+                read.insert(topic.clone());
             }
         }
         match leader_failed {
             Some(error) => {
-                facts.problems.failed(Scope::Broker(leader), missing(spec), &error, now);
-                for (topic, partitions) in &facts.metadata.topics {
+                state.problems.failed(Scope::Broker(leader), missing(spec), error, now);
+                calls.repeat(&Call::Metadata);
+                for (topic, partitions) in &state.partitions {
                     if partitions.iter().any(|partition| partition.leader == Some(leader)) {
                         self.ask_again(spec, topic);
                     }
                 }
             }
-            None => facts.problems.cleared(Scope::Broker(leader), &missing(spec)),
+            None => state.problems.cleared(Scope::Broker(leader), &missing(spec)),
         }
         if !read.is_empty() {
-            facts.contact.alive = facts.contact.alive.max(asked);
+            state.last_response_at = state.last_response_at.max(asked);
         }
         for topic in read.into_iter().filter(|topic| !failed.contains_key(topic)) {
             self.refused.remove(&(topic.clone(), spec));
-            facts.problems.cleared(Scope::Topic(topic), &missing(spec));
+            state.problems.cleared(Scope::Topic(topic), &missing(spec));
         }
         for (topic, error) in failed {
             // The leader moved, or the topic is gone. Ask for Metadata before the next poll. A moved leader is a
@@ -135,17 +124,19 @@ impl Offsets {
             self.ask_again(spec, &topic);
             let first = error.kind() == ErrorKind::LeaderMoved && self.refused.insert((topic.clone(), spec));
             if !first {
-                facts.problems.failed(Scope::Topic(topic), missing(spec), &error, now);
+                state.problems.failed(Scope::Topic(topic), missing(spec), &error, now);
             }
         }
     }
 
-    /// Keeps the newest offset of a partition. Its old leader may answer after the new one.
-    fn keep(&mut self, spec: OffsetSpec, topic: &Name, partition: i32, read: (i64, At)) {
+    /// Keeps the newest offset of each partition. Its old leader may answer after the new one.
+    fn keep(&mut self, spec: OffsetSpec, topic: &Name, offsets: impl Iterator<Item = (i32, i64)>, asked: At) {
         let known = self.read.entry(spec).or_default().entry(topic.clone()).or_default();
-        let known = known.entry(partition).or_insert(read);
-        if read.1 >= known.1 {
-            *known = read;
+        for (partition, offset) in offsets {
+            let known = known.entry(partition).or_insert((offset, asked));
+            if asked >= known.1 {
+                *known = (offset, asked);
+            }
         }
     }
 
@@ -160,47 +151,47 @@ impl Offsets {
 
     /// Ends the problems of brokers that no longer lead any of these logs, and of topics that were deleted or that no
     /// group reads any more. lagtop no longer asks for them, so no answer would end these problems.
-    fn end_problems(&mut self, facts: &mut Facts) {
-        self.refused.retain(|(topic, _)| facts.metadata.topics.contains_key(topic));
-        if !SPECS.iter().any(|spec| facts.problems.any(&missing(*spec))) {
+    fn end_problems(&mut self, state: &mut ClusterState) {
+        self.refused.retain(|(topic, _)| state.partitions.contains_key(topic));
+        if !SPECS.iter().any(|spec| state.problems.any(&missing(*spec))) {
             return;
         }
-        let topics = facts.topics_of_groups();
-        let led = topics.iter().filter_map(|topic| facts.metadata.topics.get(topic)).flatten();
+        let topics = state.groups.topics();
+        let led = topics.iter().filter_map(|topic| state.partitions.get(topic)).flatten();
         let leaders: BTreeSet<i32> = led.filter_map(|partition| partition.leader).collect();
         for spec in SPECS {
-            facts.problems.retain(&missing(spec), |scope| match scope {
+            state.problems.retain(&missing(spec), |scope| match scope {
                 Scope::Broker(id) => leaders.contains(id),
-                Scope::Topic(topic) => topics.contains(topic) && facts.metadata.topics.contains_key(topic),
+                Scope::Topic(topic) => topics.contains(topic) && state.partitions.contains_key(topic),
                 _ => true,
             });
         }
     }
 
     /// Reports the new offsets, in one column per topic and kind.
-    pub(super) fn tell(&mut self, facts: &mut Facts) {
-        self.follow_transactions(facts);
+    pub(super) fn publish(&mut self, state: &mut ClusterState) {
+        self.follow_transactions(state);
         for spec in SPECS {
             let mut read = self.read.remove(&spec).unwrap_or_default();
             let asked = if spec == OffsetSpec::Latest { std::mem::take(&mut self.ends_asked) } else { BTreeMap::new() };
             // Report a missing answer, too.
-            for topic in asked.keys().filter(|topic| facts.offsets(topic, spec).is_some()) {
+            for topic in asked.keys().filter(|topic| state.offsets(topic, spec).is_some()) {
                 read.entry(topic.clone()).or_default();
             }
             for (topic, values) in read {
-                let count = facts.metadata.topics.get(&topic).map_or(0, Vec::len);
-                let updated = updated(facts.offsets(&topic, spec), count, &values, asked.get(&topic).copied());
-                *column_mut(facts.news.offsets.entry(topic).or_default(), spec) = Some(updated);
+                let count = state.partitions.get(&topic).map_or(0, Vec::len);
+                let updated = updated(state.offsets(&topic, spec), count, &values, asked.get(&topic).copied());
+                *column_mut(state.delta.offsets.entry(topic).or_default(), spec) = Some(updated);
             }
         }
     }
 
     /// Updates which topics have an open transaction.
-    fn follow_transactions(&mut self, facts: &Facts) {
+    fn follow_transactions(&mut self, state: &ClusterState) {
         let ends_read = self.read.get(&OffsetSpec::Latest);
         for (topic, stables) in self.read.get(&OffsetSpec::Stable).into_iter().flatten() {
             let end = |partition| {
-                let known = facts.known.offsets.get(topic).and_then(|known| known.end.as_ref()?.get(partition));
+                let known = state.published.offsets.get(topic).and_then(|known| known.end.as_ref()?.get(partition));
                 known.or_else(|| ends_read?.get(topic)?.get(&partition).copied()).map(|(end, _)| end)
             };
             if is_open(stables, end) {
@@ -213,28 +204,31 @@ impl Offsets {
 }
 
 /// Whether the log ends of every group's topics are known, or a problem says why not.
-pub(super) fn ends_are_known(facts: &Facts) -> bool {
-    facts.problems.any(&Missing::LogEnds) || facts.topics_of_groups().iter().all(|topic| facts.ends_are_known(topic))
+pub(super) fn ends_are_known(state: &ClusterState) -> bool {
+    state.problems.any(&Missing::LogEnds) || state.groups.topics().iter().all(|topic| state.ends_are_known(topic))
 }
 
-/// Whether a commit is so close to the start of its log that retention may soon pass it.
-fn is_near_start(topic: &Name, facts: &Facts) -> bool {
-    let Some(offsets) = facts.known.offsets.get(topic) else { return true };
-    let (Some(start), Some(end)) = (&offsets.start, &offsets.end) else { return true };
-    facts.known.groups.values().filter_map(|group| group.commits.as_ref()?.topics.get(topic)).any(|commits| {
+/// The topics in which a commit is so close to the log start that retention may soon pass it.
+fn near_log_start(state: &ClusterState) -> BTreeSet<&Name> {
+    let commits = state.groups.iter().filter_map(|(_, group)| group.commits()).flat_map(CommitTable::topics);
+    let near = commits.filter(|(topic, commits)| {
+        let Some(TopicOffsets { start: Some(start), end: Some(end), .. }) = state.published.offsets.get(*topic) else {
+            return true;
+        };
         commits.iter().any(|(partition, commit)| match (start.get(*partition), end.get(*partition)) {
             (Some((start, _)), Some((end, _))) => start > 0 && commit.offset - start <= (end - start) / 10,
             _ => false,
         })
-    })
+    });
+    near.map(|(topic, _)| topic).collect()
 }
 
 /// Asks each leader for its partitions of these topics. `asked` is the current time. An answer counts as of that time,
 /// however late it arrives, since it cannot be older.
-fn ask_leaders(topics: &BTreeSet<Name>, spec: OffsetSpec, asked: At, calls: &mut Calls, facts: &Facts) {
+fn ask_leaders(topics: &BTreeSet<Name>, spec: OffsetSpec, asked: At, calls: &mut Calls, state: &ClusterState) {
     let mut by_leader: BTreeMap<i32, Vec<(Name, i32)>> = BTreeMap::new();
     for topic in topics {
-        for (number, partition) in (0..).zip(facts.metadata.topics.get(topic).into_iter().flatten()) {
+        for (number, partition) in (0..).zip(state.partitions.get(topic).into_iter().flatten()) {
             if let Some(leader) = partition.leader {
                 by_leader.entry(leader).or_default().push((topic.clone(), number));
             }
@@ -247,9 +241,10 @@ fn ask_leaders(topics: &BTreeSet<Name>, spec: OffsetSpec, asked: At, calls: &mut
         if calls.is_in_flight(&call) || ends_late {
             continue;
         }
-        calls.ask(call, |admin| async move {
-            let chunks = partitions.chunks(CHUNK).map(|chunk| admin.list_offsets(chunk, spec));
-            Answer::Offsets(leader, spec, asked, join_all(chunks).await)
+        calls.ask(call, |client| async move {
+            let offsets = client.list_offsets(leader, &partitions, spec).await;
+            let offsets = partitions.into_iter().zip(offsets).collect();
+            Answer::Offsets(LeaderOffsets { leader, spec, requested_at: asked, offsets })
         });
     }
 }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use super::calls::{Answer, Call, Calls};
-use super::facts::{self, Facts};
+use super::state::{self, ClusterState};
 use crate::collector::causes::{Cause, explain};
 use crate::collector::wall_now;
 use crate::frame::order::Isolation;
@@ -45,15 +45,15 @@ impl Probe {
     }
 
     /// Reads the records at the commits, if the user asked for that. Everything else must be known.
-    pub(super) fn ask(&mut self, calls: &mut Calls, facts: &Facts) {
+    pub(super) fn ask(&mut self, calls: &mut Calls, state: &ClusterState) {
         if !matches!(self, Self::Wanted) {
             return;
         }
-        let lagging = Lagging::of(facts);
+        let lagging = Lagging::of(state);
         let places: Vec<Place> = lagging.groups.keys().cloned().collect();
         *self = Self::Reading(lagging);
-        let properties = facts.settings.properties.clone();
-        let read_committed = facts.settings.isolation == Isolation::ReadCommitted;
+        let properties = state.settings.properties.clone();
+        let read_committed = state.settings.isolation == Isolation::ReadCommitted;
         calls.ask(Call::Probe, |_| async move {
             let read = move || kafka::probe(&properties, &places, read_committed, DEADLINE);
             Answer::Probe(match tokio::task::spawn_blocking(read).await {
@@ -64,14 +64,14 @@ impl Probe {
     }
 
     /// Takes the records. An error says why nothing could be read.
-    pub(super) fn take(&mut self, answer: Result<Probed, Name>, facts: &mut Facts) {
+    pub(super) fn take(&mut self, answer: Result<Probed, Name>, state: &mut ClusterState) {
         let Self::Reading(Lagging { at, groups, left_out }) = std::mem::take(self) else { return };
         let (read, failure) = match answer {
             Ok(read) => (read, None),
             Err(failure) => (Probed::new(), Some(failure)),
         };
         let mut probes: BTreeMap<Name, Probes> =
-            facts.watched.keys().map(|group| (group.clone(), Probes { at, ..Probes::default() })).collect();
+            state.groups.names().map(|group| (group.clone(), Probes { at, ..Probes::default() })).collect();
         let mut failed = BTreeMap::new();
         let mut late = BTreeSet::new();
         for (place, groups) in groups {
@@ -88,7 +88,7 @@ impl Probe {
             }
         }
         for (topic, error) in failed {
-            topic_failed(&topic, &error, facts);
+            topic_failed(&topic, &error, state);
         }
         let text = match failure {
             Some(failure) => Some(failure.raw().to_owned()),
@@ -99,29 +99,29 @@ impl Probe {
         if let Some(text) = text {
             let remedy = (left_out > 0).then(|| "select fewer groups or topics".to_owned());
             let cause = Cause { text: Name::from(text), remedy, lasting: false };
-            facts.problems.set(Scope::Cluster, Missing::Record, cause, facts.clock.now());
+            state.problems.set(Scope::Cluster, Missing::Record, cause, state.clock.now());
         }
         for (group, probes) in probes {
-            facts.news_of(&group).probes = Some(probes);
+            state.groups.update(&group, |delta| delta.probes = Some(probes));
         }
     }
 }
 
-fn topic_failed(topic: &Name, error: &CallError, facts: &mut Facts) {
+fn topic_failed(topic: &Name, error: &CallError, state: &mut ClusterState) {
     let scope = Scope::Topic(topic.clone());
     let mut cause = explain(&scope, error);
     if error.is_denied() {
         cause.text = Name::new("not authorized to read the topic");
         cause.remedy = Some(format!("needs READ on topic {topic}"));
     }
-    facts.problems.set(scope, Missing::Record, cause, facts.clock.now());
+    state.problems.set(scope, Missing::Record, cause, state.clock.now());
 }
 
 impl Lagging {
     /// The commits with lag, up to the limit.
-    fn of(facts: &Facts) -> Self {
+    fn of(state: &ClusterState) -> Self {
         let mut lagging = Self { at: wall_now(), ..Self::default() };
-        for (count, facts::Lagging { group, place, .. }) in facts.lagging().enumerate() {
+        for (count, state::Lagging { group, place, .. }) in state.lagging().enumerate() {
             if count < MOST {
                 lagging.groups.entry(place).or_default().push(group);
             } else {

@@ -6,30 +6,22 @@ const fn seconds(count: u64) -> Duration {
     Duration::from_secs(count)
 }
 
-/// ListConsumerGroups, all groups.
+/// ListGroups.
 pub(super) const LISTING: Duration = seconds(10);
-/// The same while the coordinator log says which groups exist.
-pub(super) const LISTING_WITH_LOG: Duration = seconds(30);
-/// ListConsumerGroups, only the classic groups that are rebalancing. With the log, every poll makes this call.
-pub(super) const REBALANCING: Duration = Duration::ZERO;
-/// Metadata: leaders and brokers.
+/// The same in a cluster with few groups.
+pub(super) const LISTING_SMALL: Duration = seconds(1);
+/// The same if the user named every selected group. Polls find those without the list.
+pub(super) const LISTING_NAMED: Duration = seconds(60);
+/// Metadata of the brokers and of the topics that the selected groups read.
 pub(super) const METADATA: Duration = seconds(5);
-/// DescribeTopics. It follows each Metadata call, where a topic that was deleted and created again may look the same.
-pub(super) const TOPICS: Duration = METADATA;
-/// DescribeCluster: racks.
-pub(super) const CLUSTER: Duration = seconds(30);
+/// Metadata of all topics, while the log has a new topic id without a name.
+pub(super) const TOPIC_NAMES: Duration = seconds(5);
 /// DescribeConfigs.
 pub(super) const CONFIGS: Duration = seconds(600);
 /// DescribeConfigs after it failed.
 pub(super) const CONFIGS_FAILED: Duration = seconds(60);
-/// The old list call, without the log.
-pub(super) const OLD_LIST: Duration = seconds(60);
-/// The old list call for one group.
-pub(super) const OLD_LIST_OF_ONE: Duration = seconds(10);
-/// How many groups that are not on screen one poll asks for. Those that waited longest come first.
-pub(super) const GROUPS_IN_TURN: usize = 200;
-/// The brokers' default server-side assignor, until the description of a group contains it.
-pub(super) const ASSIGNOR: Duration = seconds(10);
+/// With librdkafka: a group that the log covers, to check the log.
+pub(super) const COVERED_GROUP: Duration = seconds(60);
 /// ListOffsets earliest.
 pub(super) const LOG_STARTS: Duration = seconds(30);
 /// ListOffsets latest, `read_committed`.
@@ -39,17 +31,8 @@ pub(super) const STABLE_OFFSETS: Duration = seconds(30);
 pub(super) const STANDSTILL: Duration = seconds(30);
 /// Where logs ended in the past, after their leader did not answer. Otherwise lagtop asks once.
 pub(super) const PAST_FAILED: Duration = FAILED;
-/// A coordinator log that does not exist yet. The first group creates it.
-pub(super) const LOG_MISSING: Duration = seconds(5);
-/// A coordinator log that lagtop is not allowed to read.
-pub(super) const LOG_DENIED: Duration = seconds(60);
-/// A partition of a coordinator log that could not be read and has a leader now.
-pub(super) const LOG_PARTITION: Duration = seconds(2);
-/// Whether an open transaction holds a partition of a coordinator log that does not advance.
-pub(super) const LOG_HELD: Duration = Duration::from_millis(500);
-/// Where the coordinator logs end, for [`SHAKEN`] after a broker did not answer.
-pub(super) const LOG_COMPARED: Duration = seconds(10);
-pub(super) const SHAKEN: Duration = seconds(120);
+/// Where to start in partitions of a coordinator log that are wanted and not read yet.
+pub(super) const LOG_START: Duration = seconds(2);
 
 /// Any call that was denied. Brokers log each denial.
 pub(super) const DENIED: Duration = seconds(60);
@@ -63,22 +46,17 @@ mod tests {
     #[test]
     fn the_architecture_says_the_same() {
         let docs = include_str!("../../../docs/ARCHITECTURE.md");
-        let table: [(&str, &[Duration]); 16] = [
-            ("ListConsumerGroups, all", &[LISTING, LISTING_WITH_LOG]),
-            ("Metadata (leaders)", &[METADATA]),
-            ("DescribeTopics (ids)", &[TOPICS]),
-            ("DescribeCluster (racks)", &[CLUSTER]),
+        let table: [(&str, &[Duration]); 11] = [
+            ("ListGroups", &[LISTING, LISTING_SMALL, LISTING_NAMED]),
+            ("Metadata of the brokers and the groups' topics", &[METADATA]),
+            ("Metadata of all topics", &[TOPIC_NAMES]),
             ("DescribeConfigs of one broker, of topics and of groups", &[CONFIGS, CONFIGS_FAILED]),
-            ("groups that the log does not cover", &[DENIED]),
-            ("the old group list call (types, classic subscriptions)", &[OLD_LIST, OLD_LIST_OF_ONE]),
-            ("the brokers' default assignor", &[ASSIGNOR]),
+            ("the same with librdkafka", &[COVERED_GROUP]),
             ("ListOffsets earliest", &[LOG_STARTS]),
             ("ListOffsets latest, read_committed (before the ends)", &[STABLE_OFFSETS]),
             ("the record at a commit that stands still", &[STANDSTILL]),
             ("where logs ended in the last hour (ListOffsets by time)", &[PAST_FAILED]),
-            ("where to begin to read a coordinator log", &[LOG_MISSING, LOG_DENIED, LOG_PARTITION]),
-            ("whether a transaction holds a coordinator log", &[LOG_HELD]),
-            ("how far the coordinator logs go", &[LOG_COMPARED, SHAKEN]),
+            ("where to begin to read a coordinator log", &[LOG_START]),
             ("whatever failed", &[FAILED, DENIED]),
         ];
         for (what, periods) in table {
@@ -93,6 +71,5 @@ mod tests {
                 assert!(row.contains(&written), "{what}: {written} is not in {row}");
             }
         }
-        assert!(docs.contains(&format!("{GROUPS_IN_TURN} others in turn")));
     }
 }

@@ -1,16 +1,18 @@
 //! Commits that stand still: whether a record waits there at all. An aborted transaction leaves its records and a
 //! marker in the log. A consumer with `read_committed` gets none of them, so it has nothing to commit. lagtop reads one
-//! record at such a commit, if it is allowed to.
+//! record at such a commit, if it is allowed to and the record is not in tiered storage.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
+use futures::future::join_all;
 use uuid::Uuid;
 
 use super::calls::{Answer, Call, Calls};
-use super::facts::Facts;
+use super::group_table::GroupEntry;
 use super::schedule;
-use crate::kafka::{self, Place, Probed};
+use super::state::{ClusterState, TopicConfigs};
+use crate::kafka::{self, CallError, ClusterClient, Place, Probed};
 use crate::model::{Name, NoRecords, Probe};
 
 /// The shortest time between two checks of all commits.
@@ -64,23 +66,31 @@ struct Reading {
 
 impl Standstill {
     /// Reads one record at each commit that stands still, if a check is due.
-    pub(super) fn ask(&mut self, calls: &mut Calls, facts: &mut Facts) {
+    pub(super) fn ask(&mut self, configs: &BTreeMap<Name, TopicConfigs>, calls: &mut Calls, state: &mut ClusterState) {
         let now = Instant::now();
         let lately = self.looked.is_some_and(|looked| now.duration_since(looked) < EVERY);
         if lately || calls.is_in_flight(&Call::Standstill) {
             return;
         }
         self.looked = Some(now);
-        let lagging = lagging(facts);
+        let lagging = lagging(state);
         self.reading = self.due(&lagging, now);
         // If the log was replaced, what was reported about the old one must go.
-        self.tell(&lagging, facts);
+        self.tell(&lagging, state);
         if self.reading.is_empty() {
             return;
         }
-        let properties = facts.settings.properties.clone();
-        let places: Vec<Place> = self.reading.iter().map(|reading| reading.from.clone()).collect();
-        calls.ask(Call::Standstill, |_| async move {
+        let properties = state.settings.properties.clone();
+        let mut by_leader: BTreeMap<i32, Vec<(Place, bool)>> = BTreeMap::new();
+        for Reading { from, .. } in &self.reading {
+            let is_tiered = configs.get(&from.0).is_some_and(|configs| configs.remote);
+            if let Some(leader) = state.leader(&from.0, from.1) {
+                by_leader.entry(leader).or_default().push((from.clone(), is_tiered));
+            }
+        }
+        calls.ask(Call::Standstill, |client| async move {
+            let local = by_leader.into_iter().map(|(leader, places)| on_local_disk(&*client, leader, places));
+            let places = join_all(local).await.concat();
             let read = move || kafka::probe(&properties, &places, true, DEADLINE);
             // Places without an answer are tried again.
             Answer::Standstill(match tokio::task::spawn_blocking(read).await {
@@ -90,7 +100,7 @@ impl Standstill {
         });
     }
 
-    pub(super) fn take(&mut self, probed: &Probed, facts: &mut Facts) {
+    pub(super) fn take(&mut self, probed: &Probed, state: &mut ClusterState) {
         for Reading { place, from, end } in std::mem::take(&mut self.reading) {
             match probed.get(&from) {
                 Some(Ok(found)) => self.learn(&place, *found, end),
@@ -98,7 +108,7 @@ impl Standstill {
                 _ => {}
             }
         }
-        self.tell(&lagging(facts), facts);
+        self.tell(&lagging(state), state);
     }
 
     /// Updates where the commits with lag are. Returns the places where one record must be read.
@@ -135,7 +145,7 @@ impl Standstill {
     }
 
     /// Reports, for each group with lag, where no record waits.
-    fn tell(&self, lagging: &BTreeMap<Place, Lagging>, facts: &mut Facts) {
+    fn tell(&self, lagging: &BTreeMap<Place, Lagging>, state: &mut ClusterState) {
         let mut of_groups: BTreeMap<&Name, Vec<&Place>> = BTreeMap::new();
         for (place, Lagging { groups, .. }) in lagging {
             for group in groups {
@@ -144,9 +154,9 @@ impl Standstill {
         }
         for (group, places) in of_groups {
             let told = self.no_records(places.into_iter());
-            let known = facts.newest(|facts| facts.groups.get(group)?.no_records.as_ref());
+            let known = state.groups.get(group).and_then(GroupEntry::no_records);
             if known.map_or(!told.is_empty(), |known| *known != told) {
-                facts.news_of(group).no_records = Some(told);
+                state.groups.update(group, |delta| delta.no_records = Some(told));
             }
         }
     }
@@ -165,12 +175,29 @@ impl Standstill {
     }
 }
 
+/// The places that a leader can serve without tiered storage. Each comes with whether its topic is known to be tiered.
+async fn on_local_disk(client: &dyn ClusterClient, leader: i32, places: Vec<(Place, bool)>) -> Vec<Place> {
+    let mut partitions: Vec<(Name, i32)> = places.iter().map(|(place, _)| (place.0.clone(), place.1)).collect();
+    partitions.dedup();
+    let starts = client.local_log_starts(leader, &partitions).await;
+    let starts: BTreeMap<_, _> = partitions.into_iter().zip(starts).collect();
+    let local = places.into_iter().filter(|((topic, partition, offset), is_tiered)| {
+        starts.get(&(topic.clone(), *partition)).is_some_and(|start| is_local(*offset, start, *is_tiered))
+    });
+    local.map(|(place, _)| place).collect()
+}
+
+/// Whether an offset is on the leader's disk. The local log start tells, even without DESCRIBE_CONFIGS.
+fn is_local(offset: i64, local_start: &Result<i64, CallError>, is_tiered: bool) -> bool {
+    local_start.as_ref().map_or(!is_tiered, |start| offset >= *start)
+}
+
 /// The places of the commits with lag.
-fn lagging(facts: &Facts) -> BTreeMap<Place, Lagging> {
+fn lagging(state: &ClusterState) -> BTreeMap<Place, Lagging> {
     let mut places: BTreeMap<Place, Lagging> = BTreeMap::new();
-    for super::facts::Lagging { group, place, readable, .. } in facts.lagging() {
-        let has_members = facts.description(&group).is_some_and(|description| !description.members.is_empty());
-        let topic = facts.newest(|facts| facts.topics.get(&place.0)?.id);
+    for super::state::Lagging { group, place, readable, .. } in state.lagging() {
+        let has_members = state.groups.get(&group).is_some_and(GroupEntry::has_members);
+        let topic = state.newest(|state| state.topics.get(&place.0)?.id);
         let fresh = Lagging { groups: Vec::new(), end: readable, has_members: false, topic };
         let lagging = places.entry(place).or_insert(fresh);
         lagging.groups.push(group);
@@ -228,6 +255,12 @@ mod tests {
         let another = BTreeMap::from([(place(5), another)]);
         assert!(standstill.due(&another, after(602)).is_empty());
         assert!(standstill.no_records([place(5)].iter()).is_empty(), "another topic's log");
+    }
+
+    #[test]
+    fn tiered_storage_is_never_read() {
+        assert_eq!([99, 100].map(|offset| is_local(offset, &Ok(100), false)), [false, true]);
+        assert_eq!([true, false].map(|is_tiered| is_local(5, &Err(CallError::Timeout), is_tiered)), [false, true]);
     }
 
     #[test]

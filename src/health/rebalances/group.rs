@@ -410,6 +410,13 @@ impl GroupHistory {
             draft.cause(CauseKind::Untold, Certainty::Certain, rebalance.began);
             rebalance.causes = draft.causes;
         }
+        // A reader that comes back repeats what polls have counted meanwhile.
+        while rebalance.log.is_some()
+            && let Some(polled) = self.list.back().filter(|last| last.log.is_none())
+        {
+            (self.total, self.details) = (self.total - 1, self.details - polled.details());
+            self.list.pop_back();
+        }
         self.total += 1;
         self.details += rebalance.details();
         let rebalance = Arc::new(rebalance);

@@ -57,7 +57,7 @@ pub struct Summary {
     pub cost: Option<HourlyCost>,
     /// The newest rebalances, if they belong to a rolling restart. Then there is no storm.
     pub restart: Option<RollingRestart>,
-    /// Whether the counts of the last 5 minutes and the last hour are lower bounds. They are if they come from polls,
+    /// Whether the counts of the last 5 minutes and the last hour are lower bounds. They are if polls may have missed some,
     /// if the history has gaps or does not reach back an hour, or if the log cannot be read at the moment.
     pub lower_bound: bool,
     /// All rebalances since `since`.
@@ -84,7 +84,7 @@ impl Summary {
         self.frequency.per_hour > 0
             || self.frequency.not_stable_share.is_some_and(|share| share > 0.0)
             || self.ongoing.is_some()
-            || (self.lower_bound && self.evidence == Evidence::Log)
+            || (self.lower_bound && (self.evidence == Evidence::Log || !self.total_lower_bound))
     }
 }
 
@@ -364,9 +364,17 @@ impl History {
             frequency,
             cost: HourlyCost::of(list.iter().map(|rebalance| &**rebalance), now),
             restart,
-            lower_bound: !by_log || asked.gap || !reaches_back || overflown || missing_lately,
+            lower_bound: !(by_log || group.polled.is_exact())
+                || asked.gap
+                || !reaches_back
+                || overflown
+                || missing_lately,
             total,
-            total_lower_bound: !by_log || !group.complete || missing.is_some(),
+            total_lower_bound: if by_log {
+                !group.complete || missing.is_some() || list.back().is_some_and(|last| last.log.is_none())
+            } else {
+                !group.polled.is_exact()
+            },
             missing: missing.map(|(why, _)| why),
             since,
             clock_ahead: ahead.filter(|ahead| *ahead >= SKEW),

@@ -6,7 +6,7 @@
 //! | `history` | all groups, one feed, each event once |
 //! | `group` | one group: what both protocols share |
 //! | `classic`, `epochs` | what generations and epochs mean |
-//! | `polled` | what polls show |
+//! | `polled`, `observed` | what polls show |
 //! | `cause` | why a rebalance happened, why a member left |
 //! | `cost` | what a rebalance cost, and what other assignors would have moved |
 //! | `moves` | which partitions moved |
@@ -28,6 +28,7 @@ mod history;
 mod history_gap;
 mod members;
 mod moves;
+mod observed;
 mod polled;
 mod rebalance;
 mod restart;

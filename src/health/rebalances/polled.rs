@@ -1,8 +1,8 @@
 //! What polls show of rebalances.
 //!
 //! For classic groups they show how long a rebalance was prepared, which no record says. If lagtop cannot read
-//! `__consumer_offsets`, the rebalances themselves come from the differences between polls. Their number is then a
-//! lower bound, since all changes between two polls count as one rebalance.
+//! `__consumer_offsets`, the rebalances themselves come from the differences between polls. All changes between two
+//! polls count as one rebalance, so their number is exact only while the group epoch rises one step at a time.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -14,6 +14,7 @@ use super::draft::Draft;
 use super::group::{GroupHistory, KEPT, ReadAt, line};
 use super::members::TrackedMember;
 use super::moves::{self, Free, Held, Holding};
+use super::observed::ObservedRebalance;
 use super::rebalance::{DepartedMember, GroupEvent, GroupEventKind, MemberIdentity, Rebalance, Took};
 use crate::model::{
     At, Departure, Description, Event, GroupDefaults, GroupKind, GroupState, Member, Name, TopicPartitions, Wall,
@@ -53,11 +54,8 @@ pub struct Committed<'a> {
 
 /// How close a record's time must be to our clock to match the poll beside it.
 const LIVE: Duration = Duration::from_secs(30);
-/// The most by which the shortest and the longest possible duration may differ. If they differ more, the duration is a
-/// lower bound.
-const BLUR: Duration = Duration::from_secs(30);
-/// How long after a rebalance lagtop may notice a changed subscription. It reads the subscriptions of classic members
-/// only rarely.
+/// How long after a rebalance lagtop may notice a changed subscription. librdkafka reads the subscriptions of classic
+/// members only rarely.
 const SUBSCRIPTIONS_LATER: Duration = Duration::from_secs(120);
 
 /// What polls have shown of one group.
@@ -79,6 +77,8 @@ pub(super) struct Polled {
     /// Rebalances derived from polls, oldest first.
     pub(super) list: VecDeque<Arc<Rebalance>>,
     pub(super) total: usize,
+    /// Whether more than one rebalance may have passed between two polls.
+    may_have_missed: bool,
 }
 
 type Commits = BTreeMap<(Name, i32), Moved>;
@@ -87,6 +87,8 @@ type Commits = BTreeMap<(Name, i32), Moved>;
 #[derive(Debug, Clone, Default)]
 struct Rest {
     at: At,
+    /// The group epoch of a KIP-848, share or streams group.
+    epoch: Option<i32>,
     /// The commits at that time. Later ones may be from the next owners of the partitions.
     commits: Option<Arc<Commits>>,
     assignor: Option<Name>,
@@ -123,36 +125,6 @@ struct Moved {
     /// When this offset was last seen.
     seen: Wall,
     lag_waiting: Option<bool>,
-}
-
-/// A rebalance as polls saw it.
-#[derive(Debug, Clone, Copy)]
-struct ObservedRebalance {
-    /// When the group was last seen at rest before it, at the earliest.
-    before: Option<At>,
-    /// When the group was first seen rebalancing, at the latest.
-    first: At,
-    /// When the group was last seen rebalancing, at the earliest.
-    last: At,
-    /// When the group was first seen at rest again, at the latest.
-    ended: Option<At>,
-}
-
-impl ObservedRebalance {
-    /// How long it took, if it was over by `end`, took at least `known` and, if that is known, at most `longest`.
-    fn took(&self, end: At, known: Duration, longest: Option<Duration>) -> Took {
-        let end = self.ended.map_or(end, |ended| ended.min(end));
-        let least = self.last.since(self.first).min(longest.unwrap_or(Duration::MAX)).max(known);
-        let most = self.before.map(|before| end.since(before)).into_iter().chain(longest).min();
-        let most = most.filter(|most| *most >= least);
-        match most {
-            Some(most) if most.saturating_sub(least) <= BLUR => {
-                let error = u64::try_from(most.saturating_sub(least).as_millis().div_ceil(2)).unwrap_or(u64::MAX);
-                Took::About { took: (most + least) / 2, error: Duration::from_millis(error) }
-            }
-            _ => Took::AtLeast(least),
-        }
-    }
 }
 
 /// What the state in a poll says about rebalances.
@@ -233,9 +205,13 @@ impl GroupHistory {
         };
         let members = poll.description.members.iter().map(|member| (member.id.clone(), There::from(member)));
         let assignor = poll.description.assignor.clone();
-        let now = Rest { at: poll.at, commits, assignor, members: members.collect() };
+        let epoch = poll.description.epoch.filter(|_| !matches!(poll.kind, GroupKind::Classic | GroupKind::Other(_)));
+        let now = Rest { at: poll.at, epoch, commits, assignor, members: members.collect() };
         let before = self.polled.rest.replace(now.clone());
         let known = self.polled.kind.replace(poll.kind.clone());
+        if let Some(before) = &before {
+            self.polled.may_have_missed |= before.bumps_until(&now).is_none_or(|bumps| bumps > u32::from(poll.alone));
+        }
         if !poll.alone {
             return;
         }
@@ -276,6 +252,8 @@ impl GroupHistory {
         let changed = moves.as_ref().is_some_and(|moves| moves.moved + moves.taken + moves.dropped > 0);
         // A KIP-848 group is also not Stable while a static member is away, although it does not rebalance then.
         let away = *poll.kind == GroupKind::Consumer && (before.has_static() || now.has_static());
+        let bumps = before.bumps_until(now);
+        let changed = changed || bumps.is_some_and(|bumps| bumps > 0);
         let watch = watch.filter(|_| !away || changed || !draft.causes.is_empty());
         let alone = watch.is_none() && !changed && draft.causes.is_empty();
         resubscribed(&mut draft, before, now, poll.wall);
@@ -309,6 +287,9 @@ impl GroupHistory {
             began: poll.wall.minus(took.known()),
             ended: poll.wall,
             took,
+            from: bumps.and(before.epoch),
+            to: bumps.and(now.epoch),
+            bumps: bumps.unwrap_or(0),
             causes: draft.causes,
             beside: draft.beside,
             joined: draft.joined,
@@ -318,6 +299,10 @@ impl GroupHistory {
             emptied,
             ..Rebalance::default()
         };
+        if self.since.is_some() {
+            // The log has stopped covering the group, and polls continue its history.
+            return self.push(poll.group, rebalance, out);
+        }
         let rebalance = Arc::new(rebalance);
         out.push(line(poll.group, &rebalance));
         self.polled.push(rebalance);
@@ -339,6 +324,11 @@ impl GroupHistory {
 }
 
 impl Polled {
+    /// Whether the group epochs prove that polls saw every rebalance.
+    pub(super) fn is_exact(&self) -> bool {
+        !self.may_have_missed && self.rest.as_ref().is_some_and(|rest| rest.epoch.is_some())
+    }
+
     fn push(&mut self, rebalance: Arc<Rebalance>) {
         self.total += 1;
         self.list.push_back(rebalance);
@@ -391,6 +381,11 @@ impl Polled {
 }
 
 impl Rest {
+    /// By how much the group epoch has risen, if both polls had one.
+    fn bumps_until(&self, later: &Self) -> Option<u32> {
+        u32::try_from(later.epoch?.checked_sub(self.epoch?)?).ok()
+    }
+
     /// The members that are not in `other`.
     fn without<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = &'a There> {
         self.members.iter().filter(|(id, _)| !other.members.contains_key(*id)).map(|(_, there)| there)

@@ -21,7 +21,7 @@ pub struct Rebalance {
     pub began: Wall,
     pub ended: Wall,
     pub took: Took,
-    /// Classic: generations. KIP-848, share, streams: group epochs. `None` if only polls saw it.
+    /// Classic: generations. KIP-848, share, streams: group epochs. Polls see no generations.
     pub from: Option<i32>,
     pub to: Option<i32>,
     /// Classic: the generations between `from` and `to`. These rounds never synced, or their records are compacted

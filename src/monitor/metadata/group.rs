@@ -96,7 +96,12 @@ impl Memory {
     }
 
     /// Takes in the newest facts about the group.
-    pub(super) fn describe(&mut self, group: &Group, at: At) -> (Option<Resubscribed>, Option<(i32, i32)>) {
+    pub(super) fn describe(
+        &mut self,
+        group: &Group,
+        is_log_whole: bool,
+        at: At,
+    ) -> (Option<Resubscribed>, Option<(i32, i32)>) {
         let changed_kind = std::mem::replace(&mut self.kind, group.kind.clone()) != group.kind;
         if changed_kind {
             (self.stored, self.early, self.computed) = (None, None, None);
@@ -107,6 +112,8 @@ impl Memory {
         self.by_log = description.is_some();
         let mut passed = None;
         if let Some(description) = description
+            // The epoch may come from a poll, and the record with its hash may be older than what was read.
+            && (is_log_whole || description.stored_hash.is_some())
             && let (true, Some(epoch)) = (self.has_hash(), description.epoch)
         {
             let hash = description.stored_hash.unwrap_or(0);

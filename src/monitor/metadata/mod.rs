@@ -90,7 +90,7 @@ impl MetadataWatch {
         for name in look.groups {
             if let Some(group) = facts.groups.get(name) {
                 let memory = self.groups.entry(name.clone()).or_default();
-                let (change, passed) = memory.describe(group, look.at);
+                let (change, passed) = memory.describe(group, facts.log.as_ref().is_none_or(|log| log.whole), look.at);
                 resubscribed.extend(change.map(|change| (name.clone(), change)));
                 if let Some(epochs) = passed {
                     self.passed(name, epochs, look.at, look.wall);

@@ -82,14 +82,11 @@ impl CoordinatorLog {
         self.events.extend(self.state.take_events().into_iter().map(|event| (now, event)));
     }
 
-    /// Learns who leads the partitions. After a change, the reader compares its position with the new leader's log.
+    /// Learns who leads the partitions.
     pub(super) fn set_leaders(&mut self, cluster: &Cluster) {
-        for (place, log) in Log::BOTH.into_iter().enumerate() {
+        for log in Log::BOTH {
             let leaders = (0..PARTITIONS).map(|partition| cluster.coordinator(partition));
             self.state.set_leaders(log, leaders, At::default());
-            for (partition, next) in (0..).zip(self.next[place].clone()) {
-                self.state.set_ends(log, partition, next, next, next);
-            }
         }
     }
 

@@ -73,10 +73,11 @@ pub(crate) fn of_group(state: &State, group: &GroupView) -> Vec<Entry> {
             let behind = group.assignment_epoch.is_some() && group.assignment_epoch < group.epoch;
             let behind = if behind { "; computing a new target" } else { "" };
             entries.push(Entry::new("assignment epoch", format!("{}{behind}", epoch(group.assignment_epoch))));
+            let is_recorded = group.evidence == Evidence::Log && view.log.as_ref().is_none_or(|log| log.whole);
             let hash = match (group.stored_hash, group.epoch) {
                 (Some(hash), _) => format!("{hash:016x}"),
-                (None, Some(_)) => "none: no topics, or a broker older than 4.1".to_owned(),
-                (None, None) => untold(view, group),
+                (None, Some(_)) if is_recorded => "none: no topics, or a broker older than 4.1".to_owned(),
+                (None, _) => untold(view, group),
             };
             entries.push(Entry::new("stored hash", hash));
             if group.kind == GroupKind::Streams {

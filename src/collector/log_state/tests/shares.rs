@@ -110,7 +110,9 @@ fn a_share_log_that_is_written_all_the_time_is_caught_up_at_its_end_of_before() 
         ..start::Plan::default()
     };
     log.state.begin_shares(&plan);
-    let read = |log: &Writer| (log.state.is_settled(Log::Shares), log.state.share(&"s".into(), false, At(0)).is_some());
+    let read = |log: &Writer| {
+        (log.state.trust(Log::Shares).is_settled(), log.state.share(&"s".into(), false, At(0)).is_some())
+    };
     // The reader never reaches the end of a partition: there is always another record, here of
     // groups that were not selected.
     for (positions, expected) in [([(0, 7), (1, 2)], false), ([(0, 9), (1, 4)], true)] {

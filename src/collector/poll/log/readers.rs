@@ -1,26 +1,52 @@
 //! The readers of the coordinator logs. They start when a log can be read, and again after they ended.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
+use std::time::{Duration, Instant};
 
+use thiserror::Error;
 use tokio::sync::mpsc::Receiver;
 
-use super::doubt;
+use super::budget::{self, Budget};
 use super::start::{Search, find_start};
-use crate::collector::causes::Cause;
+use super::wanted;
+use crate::collector::causes::{self, Cause};
 use crate::collector::log_state::start::{self, Plan};
-use crate::collector::poll::calls::{Answer, Call, Calls, LogStart, MOST_NAMES};
-use crate::collector::poll::facts::Facts;
+use crate::collector::poll::calls::{Answer, Call, Calls, LogStart};
 use crate::collector::poll::schedule;
+use crate::collector::poll::state::ClusterState;
 use crate::collector::wall_now;
-use crate::frame::order::{History, Settings};
+use crate::frame::order::{History, LogMode, PastMode, Settings};
 use crate::frame::{Gap, Level, Note};
-use crate::kafka::{CallError, Counts, Log, LogReader, Message};
-use crate::model::{At, GroupKind, LogProgress, Missing, Name, Scope};
+use crate::kafka::{CallError, ConnectError, Log, LogReader, Message};
+use crate::model::{At, LogProgress, Missing, Name, Presence, Scope};
+
+/// How long a report waits for the history with `--coordinator-log auto`. Its figures do not depend on it.
+const HISTORY_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Why a log is not read.
+#[derive(Debug, Error)]
+pub(crate) enum Unavailable {
+    #[error("the cluster has no such topic")]
+    Absent,
+    #[error("not authorized to read it")]
+    Denied,
+    #[error("stopped following it: it grows by {:.1} MB/s, and the budget is {} MB/s", .0 / 1e6, budget::BYTES_PER_SECOND / 1e6)]
+    OverBudget(f64),
+    #[error(transparent)]
+    Request(CallError),
+    #[error(transparent)]
+    Client(ConnectError),
+}
+
+impl From<CallError> for Unavailable {
+    fn from(error: CallError) -> Self {
+        if error.is_denied() { Self::Denied } else { Self::Request(error) }
+    }
+}
 
 /// The readers of both logs.
-pub(super) struct Readers {
+pub(crate) struct Readers {
     groups: Reading,
     shares: Reading,
     /// How far the previous reader or collector read the partitions of `__consumer_offsets`.
@@ -36,16 +62,16 @@ pub(super) struct Readers {
 struct Reading {
     /// The reader, while the log is read.
     running: Option<Running>,
-    /// Why it cannot be read.
-    refused: Option<CallError>,
-    /// Whether the topic does not exist.
-    missing: bool,
+    unavailable: Option<Unavailable>,
+    /// Whether no partition was catching up when the groups were last published.
+    is_settled: bool,
 }
 
 struct Running {
     reader: LogReader,
-    counts: Arc<Counts>,
     plan: Plan,
+    started: Instant,
+    budget: Budget,
 }
 
 impl Reading {
@@ -55,7 +81,7 @@ impl Reading {
 }
 
 impl Readers {
-    pub(super) fn new(settings: &Settings) -> Self {
+    pub(in crate::collector::poll) fn new(settings: &Settings) -> Self {
         Self {
             groups: Reading::default(),
             shares: Reading::default(),
@@ -79,125 +105,127 @@ impl Readers {
         }
     }
 
-    /// Takes the id of the cluster that answers. How far another cluster's log was read is of no use here.
-    pub(super) fn resume_in(&mut self, cluster: &Name) {
-        if self.resume_of.take_if(|of| of != cluster).is_some() && self.groups.running.is_none() {
+    /// Finds where to start reading the partitions that are wanted and not read yet.
+    pub(in crate::collector::poll) fn ask(&mut self, calls: &mut Calls, state: &mut ClusterState) {
+        // How far another cluster's log was read is of no use here.
+        if calls.cluster_id().is_some_and(|id| self.resume_of.take_if(|of| *of != id).is_some()) {
             self.resume.clear();
         }
-    }
-
-    /// Finds where to start reading the logs and partitions that are not read yet.
-    pub(super) fn ask(&self, calls: &mut Calls, facts: &Facts) {
-        // The log of share groups appears with the first share group.
-        let has_shares = has_shares(facts);
-        for log in Log::BOTH {
-            let Reading { running, refused, .. } = self.of(log);
-            let rests = refused.as_ref().is_some_and(|error| log == Log::Shares || error.is_denied());
-            let every = if rests { schedule::LOG_DENIED } else { schedule::LOG_MISSING };
-            let wanted = log == Log::Groups || has_shares;
-            if wanted && running.is_none() && calls.is_due(&Call::LogStart(log), every) {
-                let topics = facts.metadata.topics.keys().take(MOST_NAMES).cloned().collect();
-                self.ask_start(log, topics, None, calls, facts);
-            }
+        if self.groups.running.as_ref().is_some_and(|running| wanted::needs_older_records(&running.plan, state)) {
+            self.restart(Log::Groups, calls, state);
         }
         for log in Log::BOTH {
-            let absent = self.led_again(log, facts);
-            if !absent.is_empty() && calls.is_due(&Call::LogStart(log), schedule::LOG_PARTITION) {
-                self.ask_start(log, Vec::new(), Some(absent), calls, facts);
+            if !wanted::is_wanted(log, state) || matches!(self.of(log).unavailable, Some(Unavailable::OverBudget(_))) {
+                continue;
+            }
+            match state.presence(log.topic()) {
+                // A broker that has just started knows no topics yet.
+                Presence::Gone if self.of(log).running.is_none() => self.give_up(log, Unavailable::Absent, state),
+                Presence::Denied => self.give_up(log, Unavailable::Denied, state),
+                Presence::Present => self.ask_start(log, calls, state),
+                Presence::Gone | Presence::Unknown => {}
             }
         }
     }
 
-    /// Starts reading again if the log has a new share or streams group, and the reader
-    /// skipped a part of its partition.
-    pub(super) fn complete(&mut self, calls: &mut Calls, facts: &mut Facts) {
-        let Some(Running { plan, .. }) = self.groups.running.as_ref().filter(|running| !running.plan.whole) else {
+    /// The partitions that are wanted, have a leader, and are not read yet.
+    fn unread(&self, log: Log, state: &ClusterState) -> BTreeSet<i32> {
+        let Some(Running { plan, .. }) = &self.of(log).running else { return wanted::partitions(log, state) };
+        let mut partitions = if plan.unselected == 0 { plan.absent.clone() } else { wanted::partitions(log, state) };
+        let topic = Name::new(log.topic());
+        partitions.retain(|partition| !plan.from.contains_key(partition) && state.leader(&topic, *partition).is_some());
+        partitions
+    }
+
+    fn ask_start(&mut self, log: Log, calls: &mut Calls, state: &mut ClusterState) {
+        if self.of_mut(log).unavailable.take_if(|why| matches!(why, Unavailable::Absent)).is_some() {
+            state.problems.cleared(Scope::Topic(Name::new(log.topic())), &missing(log));
+        }
+        let Reading { running, unavailable, .. } = self.of(log);
+        let is_lasting = matches!(unavailable, Some(Unavailable::Denied | Unavailable::Client(_)));
+        if !calls.is_due(&Call::LogStart(log), if is_lasting { schedule::DENIED } else { schedule::LOG_START }) {
             return;
-        };
-        let is_cut = |partition: &i32| plan.from.contains_key(partition) && !plan.complete.contains(partition);
-        if facts.told_by_log_alone().any(|(group, partition)| is_cut(&partition) && !facts.log.knows_all_of(group)) {
-            self.begin_again(Log::Groups, calls, facts);
         }
-    }
-
-    /// Partitions that could not be read when reading began, and that have a leader now.
-    fn led_again(&self, log: Log, facts: &Facts) -> BTreeSet<i32> {
-        let Some(running) = &self.of(log).running else { return BTreeSet::new() };
-        let partitions = facts.metadata.topics.get(log.topic());
-        let is_led = |partition: &i32| {
-            let state = usize::try_from(*partition).ok().and_then(|index| partitions?.get(index));
-            state.is_some_and(|state| state.leader.is_some())
-        };
-        running.plan.absent.iter().copied().filter(is_led).collect()
-    }
-
-    /// `topics` are topics whose ids are asked for, too. `only` limits the search to these partitions.
-    fn ask_start(&self, log: Log, topics: Vec<Name>, only: Option<BTreeSet<i32>>, calls: &mut Calls, facts: &Facts) {
+        let selected = self.unread(log, state);
+        if selected.is_empty() {
+            return;
+        }
         // The share log holds the current state, however old its records are, so it is always read whole.
-        let (history, mut resume) = match log {
-            Log::Groups => (facts.settings.history, self.resume.clone()),
+        let (history, resume) = match log {
+            Log::Groups => (state.settings.history, self.resume.clone()),
             Log::Shares => (History::All, BTreeMap::new()),
         };
-        resume.retain(|partition, _| only.as_ref().is_none_or(|only| only.contains(partition)));
-        let alone = facts.told_by_log_alone().filter(|_| log == Log::Groups);
-        let complete = alone.map(|(_, partition)| partition).collect();
-        let most = start::most(follows(facts));
-        let search = Search { log, history, resume, topics, only, complete, most };
-        let client = calls.client().clone();
-        calls.ask(Call::LogStart(log), |admin| async move {
-            Answer::LogStart(log, find_start(&admin, client, search).await)
-        });
-    }
-
-    pub(super) fn take_start(&mut self, log: Log, answer: Result<Option<LogStart>, CallError>, facts: &mut Facts) {
-        if self.of(log).running.is_some() {
-            return self.take_absent(log, answer, facts);
-        }
-        let LogStart { plan, ids } = match answer {
-            Ok(Some(start)) => start,
-            Ok(None) => {
-                self.of_mut(log).missing = true;
-                return;
-            }
-            Err(error) => return self.refuse(log, error, facts),
+        let search = Search {
+            log,
+            history,
+            leaders: state
+                .partitions
+                .get(log.topic())
+                .into_iter()
+                .flatten()
+                .map(|partition| partition.leader)
+                .collect(),
+            resume,
+            // Without the READ ACL, this is tried again every minute.
+            needs_topic_ids: running.is_none() && !is_lasting,
+            selected,
+            complete: wanted::whole_partitions(state),
+            max_offsets: start::most(state.settings.interval_ms > 0),
         };
-        for (id, name) in ids {
-            facts.log.names.learn(id, &name);
-        }
-        let selection = facts.selection.clone();
-        let wanted = Box::new(move |group: &str| selection.group(group));
-        let scope = Scope::Topic(Name::new(log.topic()));
-        match LogReader::start(&facts.settings.properties, log, &plan.from, wanted, follows(facts)) {
-            Ok(reader) => {
-                facts.problems.cleared(scope, &missing(log));
-                match log {
-                    Log::Groups => facts.log.begin(&plan),
-                    Log::Shares => facts.log.begin_shares(&plan),
-                }
-                self.note_missed(log, &plan);
-                let running = Running { counts: Arc::clone(&reader.counts), reader, plan };
-                *self.of_mut(log) = Reading { running: Some(running), refused: None, missing: false };
-                doubt::set_leaders(facts);
-            }
-            Err(error) => {
-                let cause = Cause { text: Name::from(error.to_string()), remedy: None, lasting: true };
-                facts.problems.set(scope, missing(log), cause, facts.clock.now());
-            }
-        }
+        calls.ask(
+            Call::LogStart(log),
+            |client| async move { Answer::LogStart(log, find_start(&*client, search).await) },
+        );
     }
 
-    /// Adds partitions that were absent before. If that fails, the next poll asks again.
-    fn take_absent(&mut self, log: Log, answer: Result<Option<LogStart>, CallError>, facts: &mut Facts) {
-        let Ok(Some(LogStart { plan, .. })) = answer else { return };
-        let Some(running) = &mut self.of_mut(log).running else { return };
-        if let Err(error) = running.reader.add(&plan.from) {
-            tracing::warn!("{}: {error}", log.topic());
+    pub(in crate::collector::poll) fn take_start(
+        &mut self,
+        log: Log,
+        answer: Result<LogStart, CallError>,
+        state: &mut ClusterState,
+    ) {
+        if matches!(self.of(log).unavailable, Some(Unavailable::OverBudget(_))) {
             return;
         }
-        running.plan.add(plan.clone());
-        facts.log.add(log, &plan);
+        match answer.map_err(Unavailable::from).and_then(|start| self.assign(log, start, state)) {
+            Ok(()) => {}
+            // The other partitions go on, and a later poll asks again.
+            Err(error) if self.of(log).running.is_some() => tracing::debug!("{}: {error}", log.topic()),
+            Err(error) => self.give_up(log, error, state),
+        }
+    }
+
+    /// Adds partitions to the reader, which starts with the first ones.
+    fn assign(
+        &mut self,
+        log: Log,
+        LogStart { plan, topics }: LogStart,
+        state: &mut ClusterState,
+    ) -> Result<(), Unavailable> {
+        state.learn_topic_ids(&topics);
+        let reading = self.of_mut(log);
+        if let Some(running) = &mut reading.running {
+            running.reader.add(&plan.from).map_err(Unavailable::Client)?;
+            running.plan.add(plan.clone());
+            state.log.add(log, &plan);
+        } else {
+            let (selection, Settings { properties, interval_ms, .. }) = (state.selection.clone(), &state.settings);
+            let is_selected = Box::new(move |group: &str| selection.group(group));
+            // Each poll waits for a fetch.
+            let fetch_wait = (*interval_ms > 0).then(|| Duration::from_millis(interval_ms / 4));
+            let reader = LogReader::with_fetch_wait(properties, log, &plan.from, is_selected, fetch_wait);
+            let (reader, started) = (reader.map_err(Unavailable::Client)?, Instant::now());
+            reading.running = Some(Running { reader, plan: plan.clone(), started, budget: Budget::new(started) });
+            match log {
+                Log::Groups => state.log.begin(&plan),
+                Log::Shares => state.log.begin_shares(&plan),
+            }
+        }
+        reading.is_settled = false;
+        // The plan may be older than this poll's commits.
+        plan.from.keys().for_each(|partition| state.log.trust_mut(log).expire_watermark(*partition));
         self.note_missed(log, &plan);
-        doubt::set_leaders(facts);
+        Ok(())
     }
 
     /// Notes the partitions that could not be resumed. Their events in between are lost.
@@ -213,20 +241,29 @@ impl Readers {
         }
     }
 
-    fn refuse(&mut self, log: Log, error: CallError, facts: &mut Facts) {
-        let (scope, now) = (Scope::Topic(Name::new(log.topic())), facts.clock.now());
-        if error.is_denied() {
-            let text = Name::new("not authorized to read it");
-            let remedy = Some(format!("needs READ and DESCRIBE on topic {}", log.topic()));
-            facts.problems.set(scope, missing(log), Cause { text, remedy, lasting: true }, now);
-        } else {
-            facts.problems.failed(scope, missing(log), &error, now);
+    /// Stops reading a log, and reports why.
+    fn give_up(&mut self, log: Log, why: Unavailable, state: &mut ClusterState) {
+        self.end(log, state);
+        let scope = Scope::Topic(Name::new(log.topic()));
+        let lasting = |remedy| Cause { text: Name::from(why.to_string()), remedy, lasting: true };
+        let cause = match &why {
+            // Apache Kafka creates the topics for the first group.
+            Unavailable::Absent if log == Log::Shares || state.listed_groups == 0 => None,
+            Unavailable::Absent | Unavailable::Client(_) => Some(lasting(None)),
+            Unavailable::Denied => Some(lasting(Some(format!("needs READ and DESCRIBE on topic {}", log.topic())))),
+            Unavailable::OverBudget(_) => {
+                Some(lasting(Some("select fewer groups, or use --coordinator-log require".to_owned())))
+            }
+            Unavailable::Request(error) => Some(causes::explain(&scope, error)),
+        };
+        if let Some(cause) = cause {
+            state.problems.set(scope, missing(log), cause, state.clock.now());
         }
-        self.of_mut(log).refused = Some(error);
+        self.of_mut(log).unavailable = Some(why);
     }
 
     /// The next message of either log. Never resolves while no log is read.
-    pub(super) async fn next(&mut self) -> (Log, Option<Message>) {
+    pub(in crate::collector::poll) async fn next(&mut self) -> (Log, Option<Message>) {
         match (self.groups.messages(), self.shares.messages()) {
             (Some(groups), Some(shares)) => tokio::select! {
                 message = groups.recv() => (Log::Groups, message),
@@ -238,54 +275,76 @@ impl Readers {
         }
     }
 
-    /// Takes a message of a reader, or `None` if it has ended. Returns whether the reader goes on.
-    pub(super) fn take_message(&mut self, log: Log, message: Option<Message>, facts: &mut Facts) -> bool {
+    /// Takes a message of a reader, or `None` if it has ended.
+    pub(in crate::collector::poll) fn take_message(
+        &mut self,
+        log: Log,
+        message: Option<Message>,
+        state: &mut ClusterState,
+    ) {
         match message {
-            None => {
-                self.end(log, facts);
-                false
-            }
-            Some(Message::Failed(error)) => {
-                self.end(log, facts);
-                self.refuse(log, error, facts);
-                false
-            }
+            None => self.end(log, state),
+            Some(Message::Failed(error)) => self.give_up(log, error.into(), state),
             Some(message) => {
-                if matches!(message, Message::Records(_) | Message::CaughtUp(_)) {
-                    facts.contact.alive = facts.clock.now();
+                // Only a fetch proves that the log can be read.
+                if self.of_mut(log).unavailable.take().is_some() {
+                    state.problems.cleared(Scope::Topic(Name::new(log.topic())), &missing(log));
                 }
-                let offsets = &facts.known.offsets;
+                let offsets = &state.published.offsets;
                 let end = |topic: &Name, partition: i32| Some(offsets.get(topic)?.end.as_ref()?.get(partition)?.0);
-                facts.log.take(log, message, &end);
-                true
+                state.log.take(log, message, &end);
             }
         }
     }
 
     /// Ends a reader. The next one goes on from where it stopped.
-    fn end(&mut self, log: Log, facts: &mut Facts) {
-        self.of_mut(log).running = None;
+    fn end(&mut self, log: Log, state: &mut ClusterState) {
+        let Some(running) = self.of_mut(log).running.take() else { return };
+        // librdkafka takes a while to close.
+        tokio::task::spawn_blocking(move || drop(running));
         if log == Log::Groups {
-            self.resume.extend(facts.log.resume());
-            facts.keep_unlisted();
+            self.resume.extend(state.log.resume());
         }
-        facts.log.stop(log);
+        state.log.stop(log);
     }
 
     /// Starts to read a log again, from where a new collector would.
-    pub(super) fn begin_again(&mut self, log: Log, calls: &mut Calls, facts: &mut Facts) {
-        self.end(log, facts);
+    fn restart(&mut self, log: Log, calls: &mut Calls, state: &mut ClusterState) {
+        self.end(log, state);
         calls.repeat(&Call::LogStart(log));
     }
 
-    /// Reads a log again if one of its partitions went back. Facts from the lost records are no longer true.
-    pub(super) fn read_anew(&mut self, calls: &mut Calls, facts: &mut Facts) {
+    /// Reads `__consumer_offsets` again after no broker answered for a while. It has what groups committed meanwhile.
+    pub(in crate::collector::poll) fn reread_history(&mut self, calls: &mut Calls, state: &mut ClusterState) {
+        if state.settings.past != PastMode::Off && self.groups.running.is_some() {
+            self.restart(Log::Groups, calls, state);
+            self.ask(calls, state);
+        }
+    }
+
+    /// Restarts a reader that has stalled or whose log was truncated, and stops one that exceeds the budget.
+    pub(in crate::collector::poll) fn supervise(&mut self, calls: &mut Calls, state: &mut ClusterState) {
+        let now = Instant::now();
+        // With librdkafka, the log costs less than the requests that would replace it.
+        let has_budget = state.settings.log == LogMode::Auto && state.is_batched;
         for log in Log::BOTH {
-            let cuts = facts.log.take_cuts(log);
-            if !cuts.is_empty() {
-                self.begin_again(log, calls, facts);
+            let Some(Running { reader, budget, .. }) = &mut self.of_mut(log).running else { continue };
+            let trust = state.log.trust_mut(log);
+            let excess = budget.excess(trust.appended(), reader.bytes_per_record(), now).filter(|_| has_budget);
+            let truncations = trust.take_truncations();
+            if let Some(rate) = excess {
+                let why = Unavailable::OverBudget(rate);
+                self.notes.push(Note::new(Level::Warning, format!("{}: {why}", log.topic())));
+                self.give_up(log, why, state);
+            } else if !truncations.is_empty() {
+                self.restart(log, calls, state);
+            } else if trust.is_stalled(now) {
+                self.restart(log, calls, state);
+                let text = format!("the reader of {} stalled; restarting it", log.topic());
+                self.notes.push(Note::new(Level::Warning, text));
             }
-            for (partition, offset) in cuts {
+            self.of_mut(log).is_settled = state.log.trust(log).is_settled();
+            for (partition, offset) in truncations {
                 let text = format!(
                     "partition {partition} of {} lost its records from offset {offset} on (unclean leader election?)",
                     log.topic()
@@ -300,63 +359,63 @@ impl Readers {
         }
     }
 
-    /// Replaces a reader that has stalled.
-    pub(super) fn replace_stuck(&mut self, calls: &mut Calls, facts: &mut Facts) {
-        for log in Log::BOTH {
-            if self.of(log).running.is_some() && facts.log.is_stuck(log) {
-                self.begin_again(log, calls, facts);
-                let text = format!("the reader of {} stalled; restarting it", log.topic());
-                self.notes.push(Note::new(Level::Warning, text));
-            }
-        }
-    }
-
-    pub(super) fn take_notes(&mut self) -> Vec<Note> {
+    pub(in crate::collector::poll) fn take_notes(&mut self) -> Vec<Note> {
         std::mem::take(&mut self.notes)
     }
 
     /// Why `__consumer_offsets` cannot be read.
-    pub(super) fn refused(&self) -> Option<&CallError> {
-        self.groups.refused.as_ref()
+    pub(in crate::collector::poll) fn unavailable(&self) -> Option<&Unavailable> {
+        self.groups.unavailable.as_ref()
     }
 
-    /// Whether `__consumer_offsets` will soon have every group, so that no group needs an admin call.
-    pub(super) fn will_cover_all(&self) -> bool {
-        self.groups.running.as_ref().is_some_and(|running| running.plan.whole && running.plan.absent.is_empty())
-    }
-
-    /// Whether each log was read to its end or cannot be read.
-    pub(super) fn are_settled(&self, facts: &Facts) -> bool {
-        let is_lost = |reading: &Reading| reading.refused.is_some() || reading.missing;
-        let shares = !has_shares(facts) || is_lost(&self.shares) || facts.log.is_settled(Log::Shares);
-        is_lost(&self.groups) || (facts.log.is_settled(Log::Groups) && shares)
+    /// Whether a report should stop waiting for the logs.
+    pub(in crate::collector::poll) fn is_settled(&self, state: &ClusterState) -> bool {
+        let Settings { log: mode, history, .. } = state.settings;
+        let is_optional = mode == LogMode::Auto && history == History::default() && state.is_batched;
+        Log::BOTH.into_iter().filter(|log| wanted::is_wanted(*log, state)).all(|log| match self.of(log) {
+            Reading { unavailable: Some(_), .. } => true,
+            Reading { running: Some(running), .. } if is_optional && running.started.elapsed() > HISTORY_TIMEOUT => {
+                true
+            }
+            Reading { running, is_settled, .. } => {
+                let is_known = state.presence(log.topic()) == Presence::Present;
+                is_known && (*is_settled || running.is_none()) && self.unread(log, state).is_empty()
+            }
+        })
     }
 
     /// Whether the reader skipped records of the share log because they could not be decoded.
-    pub(super) fn passed_over_shares(&self) -> bool {
-        let passed_over =
-            |running: &Running| running.counts.unknown.load(Relaxed) + running.counts.damaged.load(Relaxed);
-        self.shares.running.as_ref().is_some_and(|running| passed_over(running) > 0)
+    pub(in crate::collector::poll) fn skipped_share_records(&self) -> bool {
+        let counts = self.shares.running.as_ref().map(|running| &running.reader.counts);
+        counts.is_some_and(|counts| counts.unknown.load(Relaxed) + counts.damaged.load(Relaxed) > 0)
     }
 
-    /// How far `__consumer_offsets` was read, or `None` while it is not read. `states` is when lagtop last knew
-    /// which groups are rebalancing.
-    pub(super) fn progress(&self, states: Option<(At, At)>, facts: &Facts) -> Option<LogProgress> {
-        let Running { counts, plan, .. } = self.groups.running.as_ref()?;
-        let (partitions, caught_up, held) = facts.log.progress();
-        let observed_at = facts.contact.coordinators.unwrap_or(facts.contact.alive);
-        let next = facts.log.resume();
+    /// Reports how far `__consumer_offsets` was read. `polled` is when this poll asked for the groups, and when it had
+    /// their answers.
+    pub(in crate::collector::poll) fn publish_progress(&self, polled: (At, At), state: &mut ClusterState) {
+        let Some(Running { reader, plan, .. }) = &self.groups.running else {
+            // Nothing is left to wait for.
+            let unfinished = state.published.log.clone().filter(|log| log.left > 0 || log.caught_up > 0);
+            state.delta.log = unfinished.map(|log| LogProgress { left: 0, caught_up: 0, held: Vec::new(), ..log });
+            return;
+        };
+        let (counts, trust, previous) = (&reader.counts, state.log.trust(Log::Groups), state.published.log.as_ref());
+        let any_answered = trust.watermarks().any(|(_, watermark)| watermark.is_some());
+        let previous = previous.filter(|_| !any_answered);
+        let (partitions, caught_up, held) = state.log.progress();
+        let next = state.log.resume();
         let (to_read, left) = plan.left(&next);
-        Some(LogProgress {
-            observed_at,
-            states,
-            shares_at: facts.log.is_settled(Log::Shares).then_some(observed_at),
+        state.delta.log = Some(LogProgress {
+            observed_at: previous.map_or_else(|| state.clock.now(), |previous| previous.observed_at),
+            states: previous.map_or(Some(polled), |previous| previous.states),
+            // Each poll repeats the offsets of share groups with their time.
+            shares_at: None,
             partitions,
             caught_up,
             held,
             whole: plan.whole,
             skipped: u64::try_from(plan.skipped).unwrap_or(0),
-            history_ms: match facts.settings.history {
+            history_ms: match state.settings.history {
                 History::All => None,
                 History::Last(millis) => Some(millis),
             },
@@ -368,20 +427,8 @@ impl Readers {
             unknown: counts.unknown.load(Relaxed),
             damaged: counts.damaged.load(Relaxed),
             decoding_ms: counts.decoding.load(Relaxed) / 1_000_000,
-        })
+        });
     }
-}
-
-/// Whether lagtop goes on reading after it has caught up. A report polls on request, until it has what it needs.
-fn follows(facts: &Facts) -> bool {
-    facts.settings.interval_ms > 0
-}
-
-/// Whether there is a share group, by the log or by the lists. A transaction may hide its records in the log.
-fn has_shares(facts: &Facts) -> bool {
-    facts.log.kinds().any(|(_, kind)| *kind == GroupKind::Share)
-        || facts.listed.values().any(|(kind, _)| *kind == GroupKind::Share)
-        || facts.unlisted.values().any(|kind| *kind == GroupKind::Share)
 }
 
 /// What is missing without the log.

@@ -8,96 +8,93 @@ use crate::collector::log_state::start;
 use crate::collector::poll::calls::LogStart;
 use crate::collector::wall_now;
 use crate::frame::order::History;
-use crate::kafka::{Admin, CallError, Client, Log, OffsetSpec, TopicAnswer};
-use crate::model::Name;
+use crate::kafka::{CallError, ClusterClient, Log, OffsetSpec, Timed};
+use crate::model::{Name, Wall};
 
 /// What to search for.
 pub(super) struct Search {
     pub log: Log,
     pub history: History,
+    /// The leader of each partition of the log.
+    pub leaders: Vec<Option<i32>>,
     /// How far each partition was read before. Reading starts there at the latest.
     pub resume: BTreeMap<i32, i64>,
-    /// Topics whose ids are asked for, too.
-    pub topics: Vec<Name>,
-    /// The partitions to search, or `None` for all.
-    pub only: Option<BTreeSet<i32>>,
+    /// Whether to look up the ids of all topics. Old records may name topics that their group no longer reads.
+    pub needs_topic_ids: bool,
+    /// The partitions to read.
+    pub selected: BTreeSet<i32>,
     /// Partitions to read from their first record.
     pub complete: BTreeSet<i32>,
-    /// The most offsets to read.
-    pub most: i64,
+    /// The most offsets to read if all partitions are selected.
+    pub max_offsets: i64,
 }
 
-/// Where to start, or `None` while the topic does not exist. A partition that cannot be read now does not stop the
-/// others; see [`start::Plan::absent`].
-pub(super) async fn find_start(admin: &Admin, client: Client, search: Search) -> Result<Option<LogStart>, CallError> {
-    let Search { log, history, resume, topics, only, complete, most } = search;
-    let topic = Name::new(log.topic());
-    let mut asked = topics;
-    asked.retain(|name| *name != topic);
-    asked.push(topic.clone());
-    let answers = admin.describe_topics(&asked).await?;
-    let described = match answers.get(&topic) {
-        Some(TopicAnswer::Described(described)) => described,
-        Some(TopicAnswer::Gone) | None => return Ok(None),
-        Some(TopicAnswer::Denied(error) | TopicAnswer::Failed(error)) => return Err(error.clone()),
+/// Where to start. A partition that cannot be read now does not stop the others; see [`start::Plan::absent`].
+pub(super) async fn find_start(client: &dyn ClusterClient, search: Search) -> Result<LogStart, CallError> {
+    let topics = async {
+        if search.needs_topic_ids { client.metadata(None).await.map(|all| all.topics) } else { Ok(BTreeMap::new()) }
     };
-    let ids = answers.iter().filter_map(|(name, answer)| match answer {
-        TopicAnswer::Described(described) => Some((described.id?, name.clone())),
-        _ => None,
-    });
-    let ids = ids.collect();
-    let (mut by_leader, mut absent) = (BTreeMap::<i32, Vec<(Name, i32)>>::new(), BTreeSet::new());
-    for (partition, state) in (0..).zip(&described.partitions) {
-        if only.as_ref().is_some_and(|only| !only.contains(&partition)) {
-            continue;
-        }
-        absent.insert(partition);
-        if let Some(leader) = state.leader {
-            by_leader.entry(leader).or_default().push((topic.clone(), partition));
+    let (plan, topics) = tokio::try_join!(plan(client, &search), topics)?;
+    Ok(LogStart { plan, topics })
+}
+
+async fn plan(client: &dyn ClusterClient, search: &Search) -> Result<start::Plan, CallError> {
+    let topic = Name::new(search.log.topic());
+    let mut by_leader: BTreeMap<i32, Vec<(Name, i32)>> = BTreeMap::new();
+    for (partition, leader) in (0..).zip(&search.leaders) {
+        if let Some(leader) = leader {
+            by_leader.entry(*leader).or_default().push((topic.clone(), partition));
         }
     }
-    let leaders = by_leader.values().map(|partitions| bounds(admin, partitions));
-    let (mut known, mut failed) = (BTreeMap::new(), CallError::no_leader());
-    for answer in join_all(leaders).await {
+    let answers = join_all(by_leader.iter().map(|(leader, partitions)| bounds(client, *leader, partitions))).await;
+    let (mut known, mut failure) = (BTreeMap::new(), CallError::no_leader());
+    for ((_, partition), answer) in by_leader.values().flatten().zip(answers.into_iter().flatten()) {
         match answer {
-            Ok(bounds) => known.extend(bounds),
-            Err(error) => failed = error,
+            Ok(bounds) => _ = known.insert(*partition, bounds),
+            Err(error) => failure = error,
         }
     }
-    absent.retain(|partition| !known.contains_key(partition));
-    if known.is_empty() {
-        return Err(failed);
+    if !search.selected.iter().any(|partition| known.contains_key(partition)) {
+        return Err(failure);
     }
-    let since = match start::needs_times(&known, history) {
-        None => BTreeMap::new(),
-        Some(back) => {
-            let now = wall_now();
-            let since = now.minus(back);
-            let (numbers, timeout) = (known.keys().copied().collect::<Vec<_>>(), admin.timeout());
-            let find = move || client.offsets_since(log.topic(), &numbers, since, timeout);
-            tokio::task::spawn_blocking(find).await.map_err(|_| CallError::Timeout)??
+    let mut since = BTreeMap::new();
+    if let Some(back) = start::needs_times(&known, search.history) {
+        by_leader.values_mut().for_each(|partitions| partitions.retain(|(_, number)| known.contains_key(number)));
+        let time = wall_now().minus(back);
+        let searches = by_leader.iter().map(|(leader, partitions)| offsets_since(client, *leader, partitions, time));
+        for offsets in join_all(searches).await {
+            since.extend(offsets?);
         }
-    };
-    let mut plan = start::plan(&known, history, &since, &resume, most);
-    plan.complete(&complete, &known);
-    Ok(Some(LogStart { plan: start::Plan { absent, ..plan }, ids }))
+    }
+    let mut plan = start::plan(&known, search.history, &since, &search.resume, search.max_offsets);
+    plan.absent = (0..search.leaders.len() as i32).filter(|partition| !known.contains_key(partition)).collect();
+    plan.complete(&search.complete, &known);
+    plan.select(&search.selected, &known);
+    Ok(plan)
 }
 
-/// Start and end of each partition of one leader, without those that it refuses. It is an error if it refuses all.
-async fn bounds(admin: &Admin, partitions: &[(Name, i32)]) -> Result<BTreeMap<i32, (i64, i64)>, CallError> {
-    let starts = admin.list_offsets(partitions, OffsetSpec::Earliest).await?;
-    let ends = admin.list_offsets(partitions, OffsetSpec::Latest).await?;
-    let (mut bounds, mut refused) = (BTreeMap::new(), None);
-    for ((topic, partition), start) in starts {
-        match (start, ends.get(&(topic, partition))) {
-            (Ok(start), Some(Ok(end))) => _ = bounds.insert(partition, (start, *end)),
-            (Err(error), _) => refused = Some(error),
-            (_, Some(Err(error))) => refused = Some(error.clone()),
-            (_, None) => {}
-        }
+/// The log start offset and the high watermark of each partition.
+async fn bounds(
+    client: &dyn ClusterClient,
+    leader: i32,
+    partitions: &[(Name, i32)],
+) -> Vec<Result<(i64, i64), CallError>> {
+    let list = |spec| client.list_offsets(leader, partitions, spec);
+    let (starts, ends) = tokio::join!(list(OffsetSpec::Earliest), list(OffsetSpec::Latest));
+    starts.into_iter().zip(ends).map(|(start, end)| end.and_then(|end| Ok((start?.min(end), end)))).collect()
+}
+
+/// The first offset at or after `time`, for the partitions that have one.
+async fn offsets_since(
+    client: &dyn ClusterClient,
+    leader: i32,
+    partitions: &[(Name, i32)],
+    time: Wall,
+) -> Result<Vec<(i32, i64)>, CallError> {
+    let wanted: Vec<_> = partitions.iter().map(|partition| (partition.clone(), Timed::Since(time))).collect();
+    let mut offsets = Vec::new();
+    for ((_, partition), record) in partitions.iter().zip(client.find_records(leader, &wanted).await) {
+        offsets.extend(record?.map(|record| (*partition, record.offset)));
     }
-    match refused {
-        Some(error) if bounds.is_empty() => Err(error),
-        _ => Ok(bounds),
-    }
+    Ok(offsets)
 }

@@ -14,21 +14,20 @@ use std::time::{Duration, Instant};
 use futures::future::join_all;
 
 use super::calls::{Answer, Call, Calls, PastEnds};
-use super::facts::{Facts, Lagging, TopicConfigs};
+use super::group_table::GroupEntry;
 use super::schedule;
+use super::state::{ClusterState, Lagging, TopicConfigs};
 use crate::collector::wall_now;
 use crate::frame::order::PastMode;
-use crate::kafka::{Admin, CallError, OffsetSpec, Timed};
+use crate::kafka::{CallError, ClusterClient, OffsetSpec, Timed};
 use crate::model::{At, Name, NoPast, Past};
 use search::{ROUNDS, Search};
 
 /// The most partitions that lagtop asks for, those with the largest lag of each group. With many more, the calls about
 /// groups time out behind these on a busy broker.
-const MOST: usize = CHUNK;
+const MOST: usize = 250;
 /// The most commits in one partition whose records are searched for. Many groups may read the same topic.
 const COMMITS: usize = 8;
-/// Partitions per call. librdkafka's ListOffsets takes quadratic time.
-const CHUNK: usize = 250;
 /// How long the age of commits is narrowed down.
 const LONGEST: Duration = Duration::from_secs(2);
 /// How often a leader that does not answer is asked.
@@ -70,20 +69,20 @@ impl PastFacts {
         interval: Duration,
         configs: &BTreeMap<Name, TopicConfigs>,
         calls: &mut Calls,
-        facts: &Facts,
+        state: &ClusterState,
     ) {
-        if facts.settings.past == PastMode::Off {
+        if state.settings.past == PastMode::Off {
             return;
         }
-        let new: BTreeSet<Name> = facts.watched.keys().filter(|group| self.is_new(group, facts)).cloned().collect();
-        let back = self.take_back(interval, facts);
-        let told = facts.log.with_past().next().is_some();
+        let new: BTreeSet<Name> = state.groups.names().filter(|group| self.is_new(group, state)).cloned().collect();
+        let back = self.take_back(interval, state);
+        let told = state.log.with_past().any(|group| state.groups.follows_log(group));
         if new.is_empty() && back.is_empty() && self.wanted.is_empty() && !told {
             return;
         }
         let (mut commits, mut groups) = (BTreeMap::<Log, Vec<i64>>::new(), BTreeSet::new());
         let mut behind: BTreeMap<Name, Vec<(Reverse<i64>, Log)>> = BTreeMap::new();
-        for Lagging { group, place: (topic, partition, offset), lag, .. } in facts.lagging() {
+        for Lagging { group, place: (topic, partition, offset), lag, .. } in state.lagging() {
             let log = (topic, partition);
             if new.contains(&group) || back.contains(&log) {
                 behind.entry(group.clone()).or_default().push((Reverse(lag), log.clone()));
@@ -95,18 +94,20 @@ impl PastFacts {
             self.want(log, configs);
         }
         // Where such a group has read everything, its lag may have been larger, too.
-        let moved =
-            groups.iter().filter(|group| facts.log.covers(group)).flat_map(|group| facts.log.moved_lately(group));
+        let moved = groups
+            .iter()
+            .filter(|group| state.groups.follows_log(group))
+            .flat_map(|group| state.log.moved_lately(group));
         let moved: Vec<Log> = moved.filter(|log| !self.asked.contains(log)).collect();
         for log in moved {
             self.want(log, configs);
         }
         self.looked.extend(new);
-        for (leader, searches) in self.searches(&commits, configs, facts) {
+        for (leader, searches) in self.searches(&commits, configs, state) {
             let rests = self.failed.get(&leader).is_some_and(|at| at.elapsed() < schedule::PAST_FAILED);
             let call = Call::Past(leader);
             if !rests && !calls.is_in_flight(&call) {
-                calls.ask(call, |admin| async move { Answer::Past(leader, search(&admin, searches).await) });
+                calls.ask(call, |client| async move { Answer::Past(leader, search(&*client, leader, searches).await) });
             }
         }
     }
@@ -124,16 +125,16 @@ impl PastFacts {
     }
 
     /// Logs whose end can be read again, after a while in which it could not. lagtop has missed a part of their past.
-    fn take_back(&mut self, interval: Duration, facts: &Facts) -> BTreeSet<Log> {
-        let (now, long) = (facts.clock.now(), SILENT + SILENT_POLLS * interval);
-        for (topic, offsets) in &facts.known.offsets {
+    fn take_back(&mut self, interval: Duration, state: &ClusterState) -> BTreeSet<Log> {
+        let (now, long) = (state.clock.now(), SILENT + SILENT_POLLS * interval);
+        for (topic, offsets) in &state.published.offsets {
             let Some(end) = &offsets.end else { continue };
             let never = (0..).zip(&end.values).filter(|(_, value)| value.is_none()).map(|(partition, _)| partition);
             let lately = end.older.iter().filter(|(_, at)| now.since(**at) > long).map(|(partition, _)| *partition);
             self.unread.extend(never.chain(lately).map(|partition| (topic.clone(), partition)));
         }
         let is_back = |(topic, partition): &Log| {
-            let end = facts.offsets(topic, OffsetSpec::Latest);
+            let end = state.offsets(topic, OffsetSpec::Latest);
             end.is_some_and(|end| end.get(*partition).is_some_and(|(_, at)| at == end.at))
         };
         let (back, unread) = std::mem::take(&mut self.unread).into_iter().partition(is_back);
@@ -142,8 +143,8 @@ impl PastFacts {
     }
 
     /// Whether the group was not looked at yet, and its lag is known.
-    fn is_new(&self, group: &Name, facts: &Facts) -> bool {
-        !self.looked.contains(group) && is_lag_known(group, facts)
+    fn is_new(&self, group: &Name, state: &ClusterState) -> bool {
+        !self.looked.contains(group) && is_lag_known(group, state)
     }
 
     fn want(&mut self, log: Log, configs: &BTreeMap<Name, TopicConfigs>) {
@@ -160,16 +161,16 @@ impl PastFacts {
         &mut self,
         commits: &BTreeMap<Log, Vec<i64>>,
         configs: &BTreeMap<Name, TopicConfigs>,
-        facts: &Facts,
+        state: &ClusterState,
     ) -> BTreeMap<i32, Searches> {
         let now = wall_now();
         let mut by_leader: BTreeMap<i32, Searches> = BTreeMap::new();
         // The coordinator log still has commits of topics that were deleted.
-        self.wanted.retain(|(topic, _), _| facts.metadata.topics.contains_key(topic));
+        self.wanted.retain(|(topic, _), _| state.partitions.contains_key(topic));
         for (log, attempts) in &mut self.wanted {
             let (topic, partition) = log;
-            let offset = |spec| Some(facts.offsets(topic, spec)?.get(*partition)?.0);
-            let Some((leader, end)) = facts.leader(topic, *partition).zip(offset(OffsetSpec::Latest)) else {
+            let offset = |spec| Some(state.offsets(topic, spec)?.get(*partition)?.0);
+            let Some((leader, end)) = state.leader(topic, *partition).zip(offset(OffsetSpec::Latest)) else {
                 // Do not wait for a log without a leader. lagtop asks for it when it has one again.
                 *attempts = (*attempts).max(1);
                 continue;
@@ -184,13 +185,13 @@ impl PastFacts {
     }
 
     /// Takes what a leader answered about its logs.
-    pub(super) fn take(&mut self, leader: i32, answer: Result<PastEnds, CallError>, facts: &Facts) {
+    pub(super) fn take(&mut self, leader: i32, answer: Result<PastEnds, CallError>, state: &ClusterState) {
         let answer = match answer {
             Ok(answer) => answer,
-            Err(error) => return self.leader_failed(leader, &error, facts),
+            Err(error) => return self.leader_failed(leader, &error, state),
         };
         self.failed.remove(&leader);
-        let (now, wall) = (facts.clock.now(), wall_now());
+        let (now, wall) = (state.clock.now(), wall_now());
         for (log, ends) in answer {
             self.wanted.remove(&log);
             let (topic, partition) = log;
@@ -204,44 +205,44 @@ impl PastFacts {
         }
     }
 
-    fn leader_failed(&mut self, leader: i32, error: &CallError, facts: &Facts) {
+    fn leader_failed(&mut self, leader: i32, error: &CallError, state: &ClusterState) {
         tracing::debug!("the past of logs at broker {leader}: {error}");
         self.failed.insert(leader, Instant::now());
         self.wanted.retain(|(topic, partition), attempts| {
-            *attempts += u8::from(facts.leader(topic, *partition) == Some(leader));
+            *attempts += u8::from(state.leader(topic, *partition) == Some(leader));
             *attempts < ATTEMPTS
         });
     }
 
     /// Reports what the coordinator log says about the past of groups that are behind. The others are forgotten.
-    pub(super) fn tell_commits(&mut self, facts: &mut Facts) {
-        let is_ready = |group: &&Name| facts.log.covers(group) && is_lag_known(group, facts);
-        let groups: Vec<Name> = facts.log.with_past().filter(is_ready).cloned().collect();
+    pub(super) fn tell_commits(&mut self, state: &mut ClusterState) {
+        let is_ready = |group: &&Name| state.groups.follows_log(group) && is_lag_known(group, state);
+        let groups: Vec<Name> = state.log.with_past().filter(is_ready).cloned().collect();
         if groups.is_empty() {
             return;
         }
         // Without the log ends, commits say nothing about the lag.
         let is_asked = |lagging: &Lagging| self.is_awaited(&(lagging.place.0.clone(), lagging.place.1));
         let mut behind: BTreeMap<Name, bool> = BTreeMap::new();
-        for lagging in facts.lagging() {
+        for lagging in state.lagging() {
             *behind.entry(lagging.group.clone()).or_default() |= is_asked(&lagging);
         }
-        let is_off = facts.settings.past == PastMode::Off;
+        let is_off = state.settings.past == PastMode::Off;
         let mut trails = BTreeMap::new();
         let is_due = |group: &Name| match behind.get(group) {
             Some(is_awaited) => !is_awaited,
             // While brokers start, a group may only seem to have no lag.
-            None => has_read_all(group, facts),
+            None => has_read_all(group, state),
         };
         let due: Vec<Name> = groups.into_iter().filter(|group| is_off || is_due(group)).collect();
         for group in due {
-            let trail = facts.log.take_past(&group);
+            let trail = state.log.take_past(&group);
             if !is_off && behind.contains_key(&group) {
                 trails.insert(group, trail);
             }
         }
         if !trails.is_empty() {
-            let (groups, coordinators) = commits::told(trails, facts.clock.now(), wall_now());
+            let (groups, coordinators) = commits::told(trails, state.clock.now(), wall_now());
             self.found.groups.extend(groups);
             self.found.coordinators = coordinators;
         }
@@ -280,22 +281,21 @@ fn by_importance(behind: BTreeMap<Name, Vec<(Reverse<i64>, Log)>>) -> impl Itera
 }
 
 /// Whether the group's commits and the ends of their logs are known.
-fn is_lag_known(group: &Name, facts: &Facts) -> bool {
-    let commits = facts.newest(|facts| facts.groups.get(group)?.commits.as_ref());
-    commits.is_some_and(|commits| commits.topics.keys().all(|topic| facts.ends_are_known(topic)))
+fn is_lag_known(group: &Name, state: &ClusterState) -> bool {
+    let commits = state.groups.get(group).and_then(GroupEntry::commits);
+    commits.is_some_and(|commits| commits.topics().all(|(topic, _)| state.ends_are_known(topic)))
 }
 
 /// Whether the end of every log is known in which the group commits.
-fn has_read_all(group: &Name, facts: &Facts) -> bool {
-    let Some(commits) = facts.newest(|facts| facts.groups.get(group)?.commits.as_ref()) else { return false };
+fn has_read_all(group: &Name, state: &ClusterState) -> bool {
+    let Some(commits) = state.groups.get(group).and_then(GroupEntry::commits) else { return false };
     let is_read = |topic: &Name, partition: i32| {
-        let exists = facts.metadata.topics.get(topic).is_some_and(|topic| (0..topic.len() as i32).contains(&partition));
-        !exists || facts.offsets(topic, OffsetSpec::Latest).is_some_and(|ends| ends.get(partition).is_some())
+        let exists = state.partitions.get(topic).is_some_and(|topic| (0..topic.len() as i32).contains(&partition));
+        !exists || state.offsets(topic, OffsetSpec::Latest).is_some_and(|ends| ends.get(partition).is_some())
     };
-    let committed = |topic: &Name, partition| commits.topics.get(topic).is_some_and(|of| of.contains_key(&partition));
-    !facts.metadata.topics.is_empty()
-        && commits.topics.iter().all(|(topic, of)| of.keys().all(|partition| is_read(topic, *partition)))
-        && facts.log.moved_lately(group).all(|(topic, partition)| committed(&topic, partition))
+    !state.partitions.is_empty()
+        && commits.iter().all(|(topic, partition, _)| is_read(topic, partition))
+        && state.log.moved_lately(group).all(|(topic, partition)| commits.get(&topic, partition).is_some())
 }
 
 /// At most [`COMMITS`] of these offsets, from the lowest to the highest.
@@ -307,10 +307,10 @@ fn some_of(mut offsets: Vec<i64>) -> Vec<i64> {
 }
 
 /// Searches the logs of one leader, all at the same time.
-async fn search(admin: &Admin, mut logs: Searches) -> Result<PastEnds, CallError> {
+async fn search(client: &dyn ClusterClient, leader: i32, mut logs: Searches) -> Result<PastEnds, CallError> {
     let began = Instant::now();
     let first = logs.iter().map(|(log, search)| (log.clone(), search.first())).collect();
-    ask(admin, &mut logs, first).await?;
+    ask(client, leader, &mut logs, first).await?;
     let mut is_down = false;
     for _ in 0..ROUNDS {
         let next: BTreeMap<Log, Vec<Timed>> = logs.iter().map(|(log, search)| (log.clone(), search.next())).collect();
@@ -319,13 +319,18 @@ async fn search(admin: &Admin, mut logs: Searches) -> Result<PastEnds, CallError
         if is_over || next.values().all(Vec::is_empty) {
             break;
         }
-        is_down = ask(admin, &mut logs, next).await.is_err();
+        is_down = ask(client, leader, &mut logs, next).await.is_err();
     }
     Ok(logs.into_iter().map(|(log, search)| (log, search.flaw().map_or_else(|| Ok(search.ends()), Err))).collect())
 }
 
 /// Asks for several times of each log. It is an error if no call was answered.
-async fn ask(admin: &Admin, logs: &mut Searches, wanted: BTreeMap<Log, Vec<Timed>>) -> Result<(), CallError> {
+async fn ask(
+    client: &dyn ClusterClient,
+    leader: i32,
+    logs: &mut Searches,
+    wanted: BTreeMap<Log, Vec<Timed>>,
+) -> Result<(), CallError> {
     let most = wanted.values().map(Vec::len).max().unwrap_or(0);
     // A call may name a partition only once.
     let layers = (0..most).map(|place| {
@@ -333,20 +338,13 @@ async fn ask(admin: &Admin, logs: &mut Searches, wanted: BTreeMap<Log, Vec<Timed
         layer.collect::<Vec<_>>()
     });
     let layers: Vec<Vec<(Log, Timed)>> = layers.collect();
-    let chunks: Vec<&[(Log, Timed)]> = layers.iter().flat_map(|layer| layer.chunks(CHUNK)).collect();
-    let answers = join_all(chunks.iter().map(|chunk| admin.find_records(chunk))).await;
+    let answers = join_all(layers.iter().map(|layer| client.find_records(leader, layer))).await;
     let (mut answered, mut failed) = (false, None);
-    for (chunk, answer) in chunks.into_iter().zip(answers) {
-        match answer {
-            Ok(records) => {
-                answered = true;
-                for (log, timed) in chunk {
-                    if let (Some(search), Some(Ok(record))) = (logs.get_mut(log), records.get(log)) {
-                        search.take(*timed, *record);
-                    }
-                }
-            }
-            Err(error) => failed = Some(error),
+    for ((log, timed), answer) in layers.iter().flatten().zip(answers.into_iter().flatten()) {
+        answered |= answer.as_ref().err().is_none_or(|error| error.is_of_broker() && !error.is_unsupported());
+        match (answer, logs.get_mut(log)) {
+            (Ok(record), Some(search)) => search.take(*timed, record),
+            (answer, _) => failed = answer.err(),
         }
     }
     failed.filter(|_| !answered).map_or(Ok(()), Err)
@@ -355,13 +353,14 @@ async fn ask(admin: &Admin, logs: &mut Searches, wanted: BTreeMap<Log, Vec<Timed
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::{Column, Commit, Commits, Group, Partition, TopicOffsets};
+    use crate::collector::commit_table::CommitTable;
+    use crate::model::{Column, Commit, Partition, TopicOffsets};
 
     /// Facts with topic `t`, whose only partition has this leader.
-    fn facts(leader: Option<i32>) -> Facts {
-        let mut facts = Facts::none();
-        facts.metadata.topics.insert("t".into(), vec![Partition { leader, ..Partition::default() }]);
-        facts
+    fn state(leader: Option<i32>) -> ClusterState {
+        let mut state = ClusterState::none();
+        state.partitions.insert("t".into(), vec![Partition { leader, ..Partition::default() }]);
+        state
     }
 
     fn wanted() -> PastFacts {
@@ -370,36 +369,37 @@ mod tests {
 
     #[test]
     fn nobody_waits_for_a_log_without_a_leader_and_it_is_asked_for_later() {
-        let (mut past, mut facts) = (wanted(), facts(None));
+        let (mut past, mut state) = (wanted(), state(None));
         assert!(!past.is_settled());
-        assert!(past.searches(&BTreeMap::new(), &BTreeMap::new(), &facts).is_empty());
+        assert!(past.searches(&BTreeMap::new(), &BTreeMap::new(), &state).is_empty());
         assert!(past.is_settled() && past.wanted.len() == 1);
-        facts.metadata.topics.clear();
-        past.searches(&BTreeMap::new(), &BTreeMap::new(), &facts);
+        state.partitions.clear();
+        past.searches(&BTreeMap::new(), &BTreeMap::new(), &state);
         assert!(past.wanted.is_empty(), "the topic was deleted");
     }
 
     #[test]
     fn a_topic_that_may_not_be_described_hides_only_itself() {
-        let mut facts = facts(Some(1));
-        let commit = || BTreeMap::from([(0, Commit { offset: 5, ..Commit::default() })]);
-        let commits = Commits { topics: [("denied".into(), commit()), ("t".into(), commit())].into() };
-        facts.watched.entry("g".into()).or_default();
-        facts.known.groups.insert("g".into(), Group { commits: Some(commits), ..Group::default() });
+        let mut state = state(Some(1));
+        let mut commits = CommitTable::default();
+        for topic in ["denied", "t"] {
+            commits.insert(&topic.into(), 0, Commit { offset: 5, ..Commit::default() });
+        }
+        state.groups.entry(&"g".into()).set_commits(commits);
         let past = PastFacts::default();
-        assert!(!past.is_new(&"g".into(), &facts) && !has_read_all(&"g".into(), &facts), "no end is known yet");
+        assert!(!past.is_new(&"g".into(), &state) && !has_read_all(&"g".into(), &state), "no end is known yet");
         let end = Some(Column { values: vec![Some(9)], ..Column::default() });
-        facts.known.offsets.insert("t".into(), TopicOffsets { end, ..TopicOffsets::default() });
-        assert!(past.is_new(&"g".into(), &facts) && has_read_all(&"g".into(), &facts));
-        let lagging: Vec<_> = facts.lagging().map(|lagging| (lagging.place.0, lagging.lag)).collect();
+        state.published.offsets.insert("t".into(), TopicOffsets { end, ..TopicOffsets::default() });
+        assert!(past.is_new(&"g".into(), &state) && has_read_all(&"g".into(), &state));
+        let lagging: Vec<_> = state.lagging().map(|lagging| (lagging.place.0, lagging.lag)).collect();
         assert_eq!(lagging, [("t".into(), 4)]);
     }
 
     #[test]
     fn a_leader_that_does_not_answer_is_asked_three_times() {
-        let (mut past, facts) = (wanted(), facts(Some(1)));
+        let (mut past, state) = (wanted(), state(Some(1)));
         let mut left = |leader| {
-            past.take(leader, Err(CallError::Timeout), &facts);
+            past.take(leader, Err(CallError::Timeout), &state);
             (past.is_settled(), past.is_awaited(&("t".into(), 0)))
         };
         // Until then, commits of the past are not reported: nothing would follow from them.
@@ -408,12 +408,12 @@ mod tests {
 
     #[test]
     fn a_log_that_can_be_read_again_has_a_past_to_ask_for() {
-        let (mut past, mut facts) = (PastFacts::default(), facts(Some(1)));
+        let (mut past, mut state) = (PastFacts::default(), state(Some(1)));
         let mut back = |values: [Option<i64>; 2], older: Option<(i32, At)>| {
             let older = older.into_iter().collect();
             let end = Some(Column { at: At(60_000), values: values.to_vec(), older, ..Column::default() });
-            facts.known.offsets.insert("t".into(), TopicOffsets { end, ..TopicOffsets::default() });
-            let back = past.take_back(Duration::from_secs(2), &facts);
+            state.published.offsets.insert("t".into(), TopicOffsets { end, ..TopicOffsets::default() });
+            let back = past.take_back(Duration::from_secs(2), &state);
             back.iter().map(|(_, partition)| partition.to_string()).collect::<String>()
         };
         assert_eq!(back([Some(5), None], None), "");

@@ -1,3 +1,5 @@
+mod epochs;
+
 use std::time::Duration;
 
 use super::*;

@@ -31,6 +31,8 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -77,6 +79,7 @@ final class AdminCommands {
             clients.admin().alterShareGroupOffsets(a.get("group").asText(), starts).all().get();
             return true;
         });
+        commands.put("fetch_quota", this::fetchQuota);
         commands.put("alter_config", this::alterConfig);
         commands.put("create_acls", this::createAcls);
         commands.put("add_scram", a -> {
@@ -151,6 +154,13 @@ final class AdminCommands {
             ops.add(new AlterConfigOp(new ConfigEntry(k, v), AlterConfigOp.OpType.SET)));
         clients.admin().incrementalAlterConfigs(Map.of(new ConfigResource(type, a.get("name").asText()), ops))
             .all().get();
+        return true;
+    }
+
+    private Object fetchQuota(JsonNode a) throws Exception {
+        var client = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, a.get("client_id").asText()));
+        var rate = new ClientQuotaAlteration.Op("consumer_byte_rate", a.get("bytes_per_second").asDouble());
+        clients.admin().alterClientQuotas(List.of(new ClientQuotaAlteration(client, List.of(rate)))).all().get();
         return true;
     }
 

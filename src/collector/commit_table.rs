@@ -1,0 +1,78 @@
+//! A group's committed offsets in flat arrays.
+
+use crate::kafka::CommittedOffset;
+use crate::model::{Commit, Commits, Name};
+
+/// Commits, sorted by topic and partition. No topic's list is empty.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct CommitTable(Vec<(Name, Vec<(i32, Commit)>)>);
+
+impl CommitTable {
+    /// Takes the sorted topics of an OffsetFetch response.
+    pub(crate) fn from_response(topics: Vec<(Name, Vec<CommittedOffset>)>) -> Self {
+        let row = |CommittedOffset { partition, offset, leader_epoch }| {
+            (partition, Commit { offset, leader_epoch, committed_at: None })
+        };
+        Self(topics.into_iter().map(|(topic, rows)| (topic, rows.into_iter().map(row).collect())).collect())
+    }
+
+    /// The form that frames use.
+    pub(crate) fn to_model(&self) -> Commits {
+        Commits { topics: self.topics().map(|(topic, rows)| (topic.clone(), rows.iter().cloned().collect())).collect() }
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub(crate) fn topics(&self) -> impl Iterator<Item = (&Name, &[(i32, Commit)])> {
+        self.0.iter().map(|(topic, rows)| (topic, rows.as_slice()))
+    }
+
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (&Name, i32, &Commit)> {
+        self.topics().flat_map(|(topic, rows)| rows.iter().map(move |(partition, commit)| (topic, *partition, commit)))
+    }
+
+    pub(crate) fn retain_topics(&mut self, keep: impl Fn(&Name) -> bool) {
+        self.0.retain(|(topic, _)| keep(topic));
+    }
+
+    pub(crate) fn get(&self, topic: &Name, partition: i32) -> Option<&Commit> {
+        let rows = &self.0[self.topic_index(topic).ok()?].1;
+        Some(&rows[row_index(rows, partition).ok()?].1)
+    }
+
+    /// Sets a partition's commit and returns the previous one.
+    pub(crate) fn insert(&mut self, topic: &Name, partition: i32, commit: Commit) -> Option<Commit> {
+        let index = self.topic_index(topic).unwrap_or_else(|index| {
+            self.0.insert(index, (topic.clone(), Vec::new()));
+            index
+        });
+        let rows = &mut self.0[index].1;
+        match row_index(rows, partition) {
+            Ok(row) => Some(std::mem::replace(&mut rows[row].1, commit)),
+            Err(row) => {
+                rows.insert(row, (partition, commit));
+                None
+            }
+        }
+    }
+
+    pub(crate) fn remove(&mut self, topic: &Name, partition: i32) {
+        let Ok(index) = self.topic_index(topic) else { return };
+        self.0[index].1.retain(|(number, _)| *number != partition);
+        if self.0[index].1.is_empty() {
+            self.0.remove(index);
+        }
+    }
+
+    fn topic_index(&self, topic: &Name) -> Result<usize, usize> {
+        self.0.binary_search_by(|(name, _)| name.cmp(topic))
+    }
+}
+
+fn row_index(rows: &[(i32, Commit)], partition: i32) -> Result<usize, usize> {
+    // Most groups commit in every partition, so that the partition number is the index.
+    let dense = usize::try_from(partition).ok().filter(|index| rows.get(*index).is_some_and(|row| row.0 == partition));
+    dense.map_or_else(|| rows.binary_search_by_key(&partition, |row| row.0), Ok)
+}

@@ -1,0 +1,294 @@
+//! The selected groups: one entry each, updated in place. An unchanged description costs a comparison of pointers,
+//! and the maps that frames use are built only for what has changed.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Instant;
+
+use crate::collector::commit_table::CommitTable;
+use crate::collector::log_state::Sequence;
+use crate::kafka::{CallError, CommittedOffset, DescribedGroup, Offsets, ShareOffset};
+use crate::model::{At, Description, Group, GroupKind, GroupState, Name, NoRecords, ShareOffsets};
+
+/// What a coordinator answered about one group.
+pub(super) struct GroupResponse {
+    pub requested_at: At,
+    pub received_at: At,
+    /// How far the log was read at the request.
+    pub log_sequence: Sequence,
+    pub description: Result<Arc<DescribedGroup>, CallError>,
+    pub offsets: GroupOffsets,
+}
+
+/// A group's progress.
+pub(super) enum GroupOffsets {
+    Committed(Result<Offsets<CommittedOffset>, CallError>),
+    Share(Result<Offsets<ShareOffset>, CallError>),
+    /// Groups of other protocol types have none.
+    NotRequested,
+}
+
+/// Whether frames report a group.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum Existence {
+    /// Only the user or an old record has named it.
+    #[default]
+    Unconfirmed,
+    Exists,
+    /// Its coordinator does not know it.
+    NotFound,
+}
+
+/// Where requests about a group go.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum Route {
+    #[default]
+    Unknown,
+    /// The broker id, if the client reveals it.
+    Coordinator(Option<i32>),
+}
+
+/// One selected group.
+#[allow(clippy::struct_excessive_bools)] // They are independent.
+#[derive(Default)]
+pub(super) struct GroupEntry {
+    pub kind: GroupKind,
+    pub existence: Existence,
+    /// Its state in the newest list of groups, or `None` if it is not listed.
+    pub listed_state: Option<GroupState>,
+    pub route: Route,
+    pub requested: Option<Instant>,
+    pub is_denied: bool,
+    /// Whether the broker has no request that describes a group of this kind.
+    pub is_unsupported: bool,
+    /// Whether it has answered or failed at least once.
+    pub is_seen: bool,
+    /// Whether this poll has read its offsets, so that the log ends of its topics are due.
+    pub is_refreshed: bool,
+    /// The response that waits to be merged.
+    pub response: Option<GroupResponse>,
+    /// The description in the last response that had one.
+    pub polled: Option<Arc<DescribedGroup>>,
+    /// Whether the description must be built again even if the next response is the same.
+    pub is_dirty: bool,
+    /// How many responses in a row have contradicted the log.
+    pub contradictions: u8,
+    /// Whether the reader was current in the last poll, so that it must see every later commit.
+    pub is_checked_against_log: bool,
+    /// When the log last supplied its figures.
+    pub log_confirmed_at: Option<At>,
+    /// Share offsets from a response. They wait for this poll's log end offsets.
+    pub share_lags: Option<(At, Offsets<ShareOffset>)>,
+    description: Option<Arc<DescribedGroup>>,
+    commits: Option<CommitTable>,
+    /// The selected topics that it reads, or `None` if they may have changed.
+    topics: Option<Vec<Name>>,
+    /// What frames have reported, except the description and the commits.
+    published: Group,
+    delta: Option<Box<Group>>,
+}
+
+impl GroupEntry {
+    pub(super) fn description(&self) -> Option<&Description> {
+        self.description.as_ref().map(|described| &described.1)
+    }
+
+    pub(super) fn commits(&self) -> Option<&CommitTable> {
+        self.commits.as_ref()
+    }
+
+    pub(super) fn has_members(&self) -> bool {
+        self.description().is_some_and(|description| !description.members.is_empty())
+    }
+
+    pub(super) fn follows_log(&self) -> bool {
+        self.description().is_some_and(Description::follows_log)
+    }
+
+    /// Whether a request can describe it. librdkafka has none for share and streams groups.
+    pub(super) fn is_describable(&self, is_batched: bool) -> bool {
+        let is_new_kind = matches!(self.kind, GroupKind::Share | GroupKind::Streams | GroupKind::ShareOrStreams);
+        !self.is_unsupported && (is_batched || !is_new_kind)
+    }
+
+    pub(super) fn no_records(&self) -> Option<&BTreeMap<Name, BTreeMap<i32, NoRecords>>> {
+        self.newest(|group| group.no_records.as_ref())
+    }
+
+    fn newest<'a, T>(&'a self, get: impl Fn(&'a Group) -> Option<T>) -> Option<T> {
+        self.delta.as_deref().and_then(&get).or_else(|| get(&self.published))
+    }
+
+    /// What the next frame reports about the group. This confirms that it exists.
+    pub(super) fn delta_mut(&mut self) -> &mut Group {
+        self.existence = Existence::Exists;
+        self.delta.get_or_insert_default()
+    }
+
+    pub(super) fn set_kind(&mut self, kind: &GroupKind) {
+        if self.kind != *kind && *kind != GroupKind::Unknown {
+            self.kind = kind.clone();
+            if self.existence == Existence::Exists {
+                self.delta_mut();
+            }
+        }
+    }
+
+    /// Returns whether the description has changed.
+    pub(super) fn set_description(&mut self, described: Arc<DescribedGroup>) -> bool {
+        self.set_kind(&described.0);
+        let has_changed = self.description() != Some(&described.1);
+        if has_changed {
+            self.delta_mut().description = Some(described.1.clone());
+            self.topics = None;
+        }
+        self.description = Some(described);
+        has_changed
+    }
+
+    /// Returns whether the commits have changed.
+    pub(super) fn set_commits(&mut self, commits: CommitTable) -> bool {
+        if self.commits.as_ref() == Some(&commits) {
+            return false;
+        }
+        if !commits.topics().map(|(topic, _)| topic).eq(self.committed_topics()) {
+            self.topics = None;
+        }
+        self.delta_mut().commits = Some(commits.to_model());
+        self.commits = Some(commits);
+        true
+    }
+
+    pub(super) fn set_share_offsets(&mut self, offsets: ShareOffsets) {
+        if self.newest(|group| group.share.as_ref()).is_none_or(|known| !known.topics.keys().eq(offsets.topics.keys()))
+        {
+            self.topics = None;
+        }
+        self.delta_mut().share = Some(offsets);
+    }
+
+    fn committed_topics(&self) -> impl Iterator<Item = &Name> {
+        self.commits.iter().flat_map(CommitTable::topics).map(|(topic, _)| topic)
+    }
+
+    fn all_topics(&self) -> BTreeSet<&Name> {
+        let shared = self.newest(|group| group.share.as_ref()).into_iter().flat_map(|share| share.topics.keys());
+        let described = self.description().into_iter().flat_map(Description::topics);
+        self.committed_topics().chain(shared).chain(described).collect()
+    }
+}
+
+/// The selected groups, and names that may turn out to be groups.
+#[derive(Default)]
+pub(super) struct GroupTable {
+    entries: BTreeMap<Name, Box<GroupEntry>>,
+    /// Groups that have vanished since the last frame.
+    gone: BTreeSet<Name>,
+    topics: BTreeSet<Name>,
+}
+
+impl GroupTable {
+    /// The groups that exist.
+    pub(super) fn iter(&self) -> impl Iterator<Item = (&Name, &GroupEntry)> {
+        let entries = self.entries.iter().map(|(name, entry)| (name, &**entry));
+        entries.filter(|(_, entry)| entry.existence == Existence::Exists)
+    }
+
+    pub(super) fn names(&self) -> impl Iterator<Item = &Name> {
+        self.iter().map(|(name, _)| name)
+    }
+
+    pub(super) fn get(&self, group: &Name) -> Option<&GroupEntry> {
+        self.entries.get(group).map(|entry| &**entry).filter(|entry| entry.existence == Existence::Exists)
+    }
+
+    pub(super) fn contains(&self, group: &Name) -> bool {
+        self.get(group).is_some()
+    }
+
+    pub(super) fn kind(&self, group: &Name) -> GroupKind {
+        self.get(group).map(|entry| entry.kind.clone()).unwrap_or_default()
+    }
+
+    pub(super) fn follows_log(&self, group: &Name) -> bool {
+        self.get(group).is_some_and(GroupEntry::follows_log)
+    }
+
+    /// All entries, whether their groups exist or not.
+    pub(super) fn entries_mut(&mut self) -> impl Iterator<Item = (&Name, &mut GroupEntry)> {
+        self.entries.iter_mut().map(|(name, entry)| (name, &mut **entry))
+    }
+
+    /// The entry for a name, created if it is missing.
+    pub(super) fn entry(&mut self, group: &Name) -> &mut GroupEntry {
+        self.entries.entry(group.clone()).or_default()
+    }
+
+    /// Adds to what the next frame reports about a group, if it still exists.
+    pub(super) fn update(&mut self, group: &Name, change: impl FnOnce(&mut Group)) {
+        if self.contains(group) {
+            change(self.entry(group).delta_mut());
+        }
+    }
+
+    /// Removes a group that does not exist. If it is still listed, its entry stays for one more poll, to find out
+    /// whether the list was only outdated. Returns whether frames had reported the group.
+    pub(super) fn remove(&mut self, group: &Name) -> bool {
+        let Some(entry) = self.entries.remove(group) else { return false };
+        if entry.listed_state.is_some() {
+            self.entry(group).existence = Existence::NotFound;
+        }
+        entry.existence == Existence::Exists && self.gone.insert(group.clone())
+    }
+
+    /// The selected topics that any group has committed to, owns or subscribes to, as of [`Self::index_topics`].
+    pub(super) fn topics(&self) -> &BTreeSet<Name> {
+        &self.topics
+    }
+
+    /// The topics of the groups whose offsets this poll has read.
+    pub(super) fn refreshed_topics(&self) -> BTreeSet<Name> {
+        if self.iter().all(|(_, entry)| entry.is_refreshed) {
+            return self.topics.clone();
+        }
+        self.topics_where(|entry| entry.is_refreshed)
+    }
+
+    fn topics_where(&self, is_wanted: impl Fn(&GroupEntry) -> bool) -> BTreeSet<Name> {
+        let entries = self.iter().filter(|(_, entry)| is_wanted(entry));
+        entries.flat_map(|(_, entry)| entry.topics.iter().flatten()).cloned().collect()
+    }
+
+    /// Updates the topics of the groups that have changed.
+    pub(super) fn index_topics(&mut self, is_selected: impl Fn(&Name) -> bool) {
+        let mut has_changed = !self.gone.is_empty();
+        for entry in self.entries.values_mut().filter(|entry| entry.topics.is_none()) {
+            entry.topics = Some(entry.all_topics().into_iter().filter(|topic| is_selected(topic)).cloned().collect());
+            has_changed = true;
+        }
+        if has_changed {
+            self.topics = self.topics_where(|_| true);
+        }
+    }
+
+    /// The groups that have changed since the last call, and those that have vanished.
+    pub(super) fn take_delta(&mut self) -> (BTreeMap<Name, Group>, BTreeSet<Name>) {
+        let changed = self.entries.iter_mut().filter_map(|(name, entry)| {
+            let mut delta = Group { kind: entry.kind.clone(), ..*entry.delta.take()? };
+            let (description, commits) = (delta.description.take(), delta.commits.take());
+            entry.published.apply(delta.clone());
+            Some((name.clone(), Group { description, commits, ..delta }))
+        });
+        (changed.collect(), std::mem::take(&mut self.gone))
+    }
+
+    /// All groups as a full snapshot has them.
+    pub(super) fn full(&self) -> BTreeMap<Name, Group> {
+        let group = |entry: &GroupEntry| Group {
+            description: entry.description().cloned(),
+            commits: entry.commits().map(CommitTable::to_model),
+            ..entry.published.clone()
+        };
+        self.iter().map(|(name, entry)| (name.clone(), group(entry))).collect()
+    }
+}

@@ -1,0 +1,24 @@
+use super::*;
+
+#[test]
+fn counts_are_exact_until_polls_skip_an_epoch() {
+    let mut polls = Polls { kind: GroupKind::Consumer, ..Polls::new() };
+    let mut count = |at, epoch| {
+        polls.rests(at, &Description { epoch: Some(epoch), ..described(&[("a", &[0, 1])]) });
+        let summary = polls.summary(at);
+        (summary.total, summary.total_lower_bound, summary.list.first().map(|last| (last.to, last.bumps)))
+    };
+    assert_eq!([count(0, 4), count(2000, 4)], [(0, false, None); 2]);
+    assert_eq!(count(4000, 5), (1, false, Some((Some(5), 1))), "nothing moved");
+    assert_eq!(count(6000, 7), (2, true, Some((Some(7), 2))), "a member came and went");
+}
+
+#[test]
+fn polls_continue_the_history_of_the_log_and_nothing_counts_twice() {
+    let mut polls = Polls::at_rest();
+    let logged = polls.summary(2000).total;
+    polls.at(4000, Stable, &[("a", &[0]), ("b", &[1])]);
+    assert_eq!((polls.summary(4000).total, polls.summary(4000).total_lower_bound), (logged + 1, true));
+    polls.logged((3, 3000), 9000, generation(2, vec![holding("a", &[0]), holding("b", &[1])], &[]));
+    assert_eq!((polls.summary(9000).total, polls.summary(9000).total_lower_bound), (logged + 1, false));
+}
