@@ -38,6 +38,9 @@ struct Arguments {
     /// Path of kminion.
     #[arg(long)]
     kminion: Option<PathBuf>,
+    /// Also run `lagtop exporter`.
+    #[arg(long)]
+    exporter: bool,
     /// Path of kafkatop.
     #[arg(long)]
     kafkatop: Option<PathBuf>,
@@ -128,6 +131,9 @@ fn watchers(bootstrap: &str, arguments: &Arguments) -> Vec<(&'static str, Watche
     ];
     if let Some(path) = &arguments.kminion {
         all.push(("kminion (admin API)", Watcher::kminion(path, bootstrap)));
+    }
+    if arguments.exporter {
+        all.push(("lagtop exporter, log off", Watcher::exporter(bootstrap, &interval)));
     }
     all
 }

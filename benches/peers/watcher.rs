@@ -56,8 +56,16 @@ impl Watcher {
         Self::Collector(Running::start(&mut command))
     }
 
+    pub(crate) fn exporter(bootstrap: &str, interval: &str) -> Self {
+        let port = free_port();
+        let mut command = lagtop(&["exporter", "-b", bootstrap, "-i", interval, "--coordinator-log", "off"]);
+        let process = Running::start(command.args(["--listen", &format!("127.0.0.1:{port}")]).stderr(Stdio::null()));
+        wait_until("the exporter's figures", DEADLINE, || scrape(port));
+        Self::Exporter { process, port }
+    }
+
     pub(crate) fn kminion(path: &Path, bootstrap: &str) -> Self {
-        let port = TcpListener::bind("127.0.0.1:0").and_then(|l| l.local_addr()).expect("a port").port();
+        let port = free_port();
         let mut command = Command::new(path);
         command
             .env("KAFKA_BROKERS", bootstrap)
@@ -74,7 +82,9 @@ impl Watcher {
     pub(crate) fn pids(&self) -> (u32, Option<u32>) {
         match self {
             Self::Dashboard(terminal) => (terminal.pid(), process::children(terminal.pid()).first().copied()),
-            Self::Collector(process) | Self::Exporter { process, .. } => (process.id(), None),
+            Self::Collector(process) | Self::Exporter { process, .. } => {
+                (process.id(), process::children(process.id()).first().copied())
+            }
         }
     }
 }
@@ -93,6 +103,10 @@ pub(crate) fn watch(watchers: &[&Watcher], window: Duration, interval: Duration)
     }
 }
 
+fn free_port() -> u16 {
+    TcpListener::bind("127.0.0.1:0").and_then(|l| l.local_addr()).expect("a port").port()
+}
+
 /// Scrapes an exporter.
 fn scrape(port: u16) -> Result<usize, String> {
     let read = || -> std::io::Result<String> {
@@ -103,7 +117,11 @@ fn scrape(port: u16) -> Result<usize, String> {
         Ok(String::from_utf8_lossy(&text).into_owned())
     };
     let text = read().map_err(|e| e.to_string())?;
-    if text.contains("kminion_kafka_consumer_group_topic_lag") { Ok(text.len()) } else { Err(text) }
+    if text.contains("kminion_kafka_consumer_group_topic_lag") || text.contains("lagtop_group_lag_records{") {
+        Ok(text.len())
+    } else {
+        Err(text)
+    }
 }
 
 /// A program that reads the figures once and ends.

@@ -100,7 +100,7 @@ struct Group {
     evidence: crate::model::Evidence,
     assignor: Option<Name>,
     coordinator: Option<i32>,
-    /// The generation or group epoch. Without the log, this and the next three fields are `null`.
+    /// The generation or group epoch. Only the log has the generation.
     epoch: Option<i32>,
     assignment_epoch: Option<i32>,
     /// Streams groups: the epoch of the topology.

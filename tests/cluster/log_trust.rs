@@ -14,6 +14,9 @@ use crate::support::{
     shared, snapshot, told, wait_until,
 };
 
+/// With this client, only the logs describe share and streams groups.
+const LIBRDKAFKA: &str = "--kafka-client=librdkafka";
+
 /// A group id whose records are in this partition of `__consumer_offsets`.
 fn id_in(partition: i32, prefix: &str) -> String {
     let mut ids = (0..).map(|n| format!("{prefix}.{n}"));
@@ -108,7 +111,7 @@ fn a_group_that_no_admin_call_describes_is_marked_while_it_is_held() {
     let _members = kafka.start_group(&GroupSpec::share(&share).topics(&[topic]).commit_after_poll(), 1);
     let streams = id_in(2, "lt.share.streams");
     let _streams = kafka.start_group(&GroupSpec::streams(&streams).topics(&[topic]), 1);
-    let frames = Frames::collect(&kafka.bootstrap(), &["-g", "lt.share.*", "--coordinator-log", "require"]);
+    let frames = Frames::collect(&kafka.bootstrap(), &["-g", "lt.share.*", "--coordinator-log", "require", LIBRDKAFKA]);
     // Once the transaction below is open, the log shows only the state from before it.
     for id in [&share, &streams] {
         frames.until("the group to be Stable", |told| match told.by_log(id)?.state {
@@ -137,7 +140,7 @@ fn a_group_that_no_admin_call_describes_is_marked_while_it_is_held() {
         }
     });
     // A reader that starts now sees the group as it was before the transaction.
-    let report = snapshot(&kafka.bootstrap(), &["-g", &share]);
+    let report = snapshot(&kafka.bootstrap(), &["-g", &share, LIBRDKAFKA]);
     let row = group(&report, &share);
     let figures = [&report["complete"], &row["state"], &row["log_gap"], &row["backlog"]];
     assert_eq!(figures, [&json!(true), &json!("Stable"), &json!("held"), &json!(0)], "{report:#}");
@@ -263,11 +266,12 @@ fn a_right_that_is_taken_away_ends_the_trust() {
         kafka.allow("User:ann", "TOPIC", log, "READ");
     }
     let frames = Frames::collect(&kafka.bootstrap_of("SASL"), &LOGIN);
+    let fallback = Frames::collect(&kafka.bootstrap_of("SASL"), &[&LOGIN[..], &[LIBRDKAFKA]].concat());
     frames.until("the group by the log", |told| by_log(told, "g", "t", 3));
     kafka.alter_config("GROUP", "s", "share.auto.offset.reset", "earliest");
     let _members = kafka.start_group(&GroupSpec::share("s").topics(&["t"]).commit_after_poll(), 1);
     let lag = |wanted: fn(&PartitionLag) -> bool| {
-        let view = frames.view();
+        let view = fallback.view();
         let lag = view.group(&"s".into()).and_then(|group| group.partitions.first()).map(|partition| partition.lag);
         if lag.as_ref().is_some_and(wanted) { Ok(()) } else { Err(format!("{lag:?}")) }
     };

@@ -17,7 +17,7 @@ fn lengthen(kafka: &Cluster) {
     }
 }
 
-/// No admin call describes these groups, and their records are older than the history that is read.
+/// The records of these groups are older than the history that is read.
 #[test]
 fn share_and_streams_groups_are_known_whatever_is_left_out_of_the_log() {
     let kafka = Cluster::start(&ClusterSpec::one());
@@ -45,7 +45,6 @@ fn share_and_streams_groups_are_known_whatever_is_left_out_of_the_log() {
     told(&[&share, &streams]);
     let log = live.frames().told().facts.log.expect("progress");
     assert!(log.skipped > 0, "nothing was left out: {log:?}");
-    // A new group is known from its first record.
     let _new = kafka.start_group(&GroupSpec::share(&new).topics(&["t"]), 2);
     told(&[&share, &streams, &new]);
     let log = live.frames().told().facts.log.expect("progress");

@@ -71,7 +71,7 @@ fn commits_without_ends_are_no_small_lag() {
 fn a_coordinator_that_is_found_late_ends_no_collector() {
     let (proxy, _kafka) = behind_a_proxy();
     proxy.swallow(FIND_COORDINATOR);
-    let shown = Frames::collect(&proxy.address(), &["--coordinator-log", "off"]);
+    let shown = Frames::collect(&proxy.address(), &["--coordinator-log", "off", "--kafka-client", "librdkafka"]);
     shown.until_shown("the problem", |view| {
         let problems = &view.group(&Name::new("o.g")).ok_or("no group")?.problems;
         let found = problems.iter().any(|problem| problem.missing == Missing::Commits);

@@ -89,7 +89,9 @@ fn a_kip_848_group_changes_its_topic_and_vanishes() {
     members[0].subscribe(&[new]);
     kafka.wait_stable(&spec.clone().topics(&[new]), 1);
     kafka.produce(old, 0, 1000);
-    let view = collector.poll();
+    let view = wait_until("the rebalance to end", DEADLINE, || {
+        Some(collector.poll()).filter(|view| view.groups[0].rebalances.total > 0).ok_or("none has ended")
+    });
     let moved = &view.groups[0];
     assert_eq!((moved.rebalances.total, moved.rebalances.total_lower_bound), (1, false), "{:#?}", moved.rebalances);
     let report = snapshot(&kafka.bootstrap(), &["-g", id, LOG_OFF[0], LOG_OFF[1]]);

@@ -248,10 +248,14 @@ fn seen(watching: &mut Collector, count: usize) -> Vec<Rebalance> {
             .is_some_and(|group| group.rebalances.list.len() >= count && group.rebalances.ongoing.is_none())
     });
     let told = &view.groups[0].rebalances;
-    assert_eq!((told.evidence, told.lower_bound, told.total_lower_bound), (Evidence::Admin, true, true));
+    let (has_epochs, is_exact) = (view.groups[0].epoch.is_some(), told.list.iter().all(|each| each.bumps == 1));
+    assert_eq!(
+        (told.evidence, told.lower_bound, told.total_lower_bound),
+        (Evidence::Admin, true, !(has_epochs && is_exact))
+    );
     assert_eq!((told.total, told.list.len()), (count, count), "{told:#?}");
     let list = told.list.iter().rev().map(|rebalance| (**rebalance).clone());
-    list.inspect(|each| assert_eq!((each.evidence(), each.from, each.to), (Evidence::Admin, None, None))).collect()
+    list.inspect(|each| assert_eq!((each.evidence(), each.from < each.to), (Evidence::Admin, has_epochs))).collect()
 }
 
 fn words(rebalance: &Rebalance) -> Vec<(Certainty, String)> {

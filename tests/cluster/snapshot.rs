@@ -260,10 +260,9 @@ fn share_streams_and_connect_groups_beside_others() {
 
     let told = snapshot(&kafka.bootstrap(), &["-g", "s.k-*", "--coordinator-log", "off"]);
     assert_eq!((&told["complete"], &told["log"]), (&json!(true), &Value::Null), "{told:#}");
-    for id in ["s.k-share", "s.k-streams"] {
-        let row = group(&told, id);
-        assert_eq!((&row["type"], &row["plan"], &row["lag"]), (&json!("share or streams"), &Value::Null, &Value::Null));
-        assert_ne!(row["state"], "Dead");
+    for kind in ["share", "streams"] {
+        let row = group(&told, &format!("s.k-{kind}"));
+        assert_eq!((&row["type"], &row["plan"], &row["state"]), (&json!(kind), &Value::Null, &json!("Stable")));
     }
     let row = group(&told, "s.k-connect");
     let truth = kafka.describe("s.k-connect");

@@ -50,7 +50,7 @@ impl Coordinated {
     pub(crate) fn ours(description: &Description, kind: &str) -> Self {
         let classic = kind == "Classic";
         let members = description.members.iter().map(|member| {
-            let log = member.log.as_ref().expect("the log's facts");
+            let log = member.log.clone().unwrap_or_default();
             let tasks = log.tasks.as_ref().map(|tasks| flat(&tasks.active)).filter(|_| kind == "Streams");
             let figures = CoordinatedMember {
                 client_id: member.client_id.raw().to_owned(),

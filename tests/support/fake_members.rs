@@ -16,7 +16,7 @@ use kafka_protocol::messages::{
 };
 use kafka_protocol::protocol::{Decodable, Encodable, HeaderVersion, StrBytes};
 
-use super::wait::DEADLINE;
+use super::wait::{DEADLINE, wait_until};
 
 /// The brokers' default for `group.max.session.timeout.ms`.
 const TIMEOUT_MS: i32 = 1_800_000;
@@ -99,7 +99,12 @@ impl FakeMembers {
             .with_rebalance_timeout_ms(TIMEOUT_MS)
             .with_protocol_type("consumer".into())
             .with_protocols(vec![protocol]);
-        let with_id = |connection: &mut Connection| join.clone().with_member_id(connection.call(&join).member_id);
+        let with_id = |connection: &mut Connection| {
+            wait_until("the coordinator to hand out a member id", DEADLINE, || match connection.call(&join) {
+                refused if refused.member_id.is_empty() => Err(refused.error_code),
+                response => Ok(join.clone().with_member_id(response.member_id)),
+            })
+        };
         let count = self.0.len();
         let (leader, followers) = self.0.split_first_mut().expect("a member");
         let leader_join = with_id(leader);

@@ -25,6 +25,8 @@ pub(crate) struct Plan {
     pub from: BTreeMap<i32, i64>,
     /// The ends of the partitions before reading started. A reader that has come this far has caught up.
     pub until: BTreeMap<i32, i64>,
+    /// Whether the limit on offsets cuts off a part of the history that the user asked for.
+    pub is_limited: bool,
     /// Whether nothing is skipped.
     pub whole: bool,
     /// How many offsets are skipped. There are fewer records, since compaction leaves gaps.
@@ -45,6 +47,7 @@ impl Plan {
         self.absent.retain(|partition| !other.until.contains_key(partition));
         self.from.extend(other.from);
         self.until.extend(other.until);
+        self.is_limited |= other.is_limited;
         self.whole &= other.whole;
         self.skipped += other.skipped;
         self.complete.extend(other.complete);
@@ -113,7 +116,8 @@ pub(crate) fn plan(
     };
     let mut from: BTreeMap<i32, i64> = bounds.iter().map(first).collect();
     let wanted: i64 = from.iter().map(|(partition, first)| bounds[partition].1 - first).sum();
-    if wanted > most && !all {
+    let is_limited = wanted > most && !all;
+    if is_limited {
         // Each partition gives up the same share of its oldest part.
         for (partition, first) in &mut from {
             let end = bounds[partition].1;
@@ -125,7 +129,7 @@ pub(crate) fn plan(
         |(partition, next): (&i32, &i64)| from.get(partition).is_some_and(|first| first > next).then_some(*partition);
     let missed = resume.iter().filter_map(missed).collect();
     let until = bounds.iter().map(|(partition, (_, end))| (*partition, *end)).collect();
-    Plan { from, until, whole: skipped == 0, skipped, missed, ..Plan::default() }
+    Plan { from, until, is_limited, whole: skipped == 0, skipped, missed, ..Plan::default() }
 }
 
 /// How far back offsets must be looked up by time, or `None` if the plan needs no times.
@@ -191,7 +195,10 @@ mod tests {
         let cut = plan(&bounds, SIX_HOURS, &BTreeMap::from([(0, 0), (1, 0)]), &NONE, LONGEST);
         let read: i64 = cut.from.iter().map(|(partition, first)| bounds[partition].1 - first).sum();
         assert!((1_990_000..=2_000_000).contains(&read), "{read}");
-        assert!(!cut.whole);
+        assert!(!cut.whole && cut.is_limited);
+        let mut one = cut.clone();
+        one.select(&[1].into(), &bounds);
+        assert_eq!((one.partition_count(), one.skipped, one.from), (2, cut.from[&1], [(1, cut.from[&1])].into()));
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Share and streams groups. The admin calls of `lagtop` cannot describe them, so it reads them from the log.
+//! Share and streams groups with the log.
 
 use std::time::Duration;
 

@@ -417,7 +417,7 @@ impl Readers {
             skipped: u64::try_from(plan.skipped).unwrap_or(0),
             history_ms: match state.settings.history {
                 History::All => None,
-                History::Last(millis) => Some(millis),
+                History::Last(millis) => Some(millis).filter(|_| !plan.is_limited),
             },
             to_read,
             left,
