@@ -33,22 +33,19 @@ fn share_and_streams_groups_are_known_whatever_is_left_out_of_the_log() {
     lengthen(&kafka);
     let settings = Settings { history: History::Last(1), ..Settings::default() };
     let live = Frames::live_with(&kafka, "*", settings);
-    let told = |ids: &[&str]| {
-        live.frames().until("the groups by the log", |told| {
-            for id in ids {
-                let ours = told.by_log(id)?;
-                kafka.agrees(id, ours)?;
-            }
-            Ok(())
-        });
-    };
-    told(&[&share, &streams]);
+    let fallback = Frames::collect(&kafka.bootstrap(), &["--log-history", "1s", "--kafka-client", "librdkafka"]);
+    for id in [&share, &streams] {
+        live.frames().until("the group by polls", |told| kafka.agrees(id, told.description(id)?));
+        fallback.until("the group by its whole partition", |told| kafka.agrees(id, told.by_log(id)?));
+    }
+    drop(fallback);
+    // The first record also shows which partitions the quiet groups are in.
+    let _new = kafka.start_group(&GroupSpec::share(&new).topics(&["t"]), 2);
+    for id in [&share, &streams, &new] {
+        live.frames().until("the group with the log", |told| kafka.agrees(id, told.by_log(id)?));
+    }
     let log = live.frames().told().facts.log.expect("progress");
     assert!(log.skipped > 0, "nothing was left out: {log:?}");
-    let _new = kafka.start_group(&GroupSpec::share(&new).topics(&["t"]), 2);
-    told(&[&share, &streams, &new]);
-    let log = live.frames().told().facts.log.expect("progress");
-    assert!(log.skipped > 0, "the long partition was read for a group that is new: {log:?}");
 }
 
 /// The log is too long to read whole. The requested history starts after the events that happened between the two
@@ -58,7 +55,7 @@ fn a_new_collector_goes_on_where_the_one_before_was() {
     let kafka = Cluster::start(&ClusterSpec::one());
     kafka.create_topic("t", 4);
     lengthen(&kafka);
-    let live = Frames::live_with(&kafka, "g", Settings { history: History::Last(1), ..Settings::default() });
+    let live = Frames::live_with(&kafka, "*", Settings { history: History::Last(1), ..Settings::default() });
     live.frames().until("a part of the log to be read", |told| match &told.facts.log {
         Some(log) if log.partitions > 0 && log.caught_up == log.partitions && log.skipped > 500_000 => Ok(()),
         other => Err(format!("{other:?}")),

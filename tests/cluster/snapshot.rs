@@ -243,8 +243,8 @@ fn share_streams_and_connect_groups_beside_others() {
 
     let told = snapshot(&kafka.bootstrap(), &["-g", "s.k-*"]);
     assert_eq!(told["complete"], true, "{told:#}");
-    let log = kafka.call("topics", json!({"topics": ["__consumer_offsets"]}));
-    let partitions = log[0]["partitions"].as_array().map(Vec::len);
+    let ids = ["s.k-share", "s.k-streams", "s.k-connect", "s.k-registry", "s.k-plain"];
+    let partitions = std::collections::BTreeSet::from(ids.map(|id| kafka.partition_of(id))).len();
     assert_eq!((&told["log"]["partitions"], &told["log"]["caught_up"]), (&json!(partitions), &json!(partitions)));
     assert_eq!((&told["log"]["whole"], &told["log"]["skipped"]), (&json!(true), &json!(0)), "{:#}", told["log"]);
     assert!(told["log"]["held"].is_array() && told["log"]["damaged"] == 0, "{:#}", told["log"]);

@@ -76,7 +76,7 @@ impl PastFacts {
         }
         let new: BTreeSet<Name> = state.groups.names().filter(|group| self.is_new(group, state)).cloned().collect();
         let back = self.take_back(interval, state);
-        let told = state.log.with_past().any(|group| state.groups.follows_log(group));
+        let told = state.log.with_past().any(|group| is_history_read(group, state));
         if new.is_empty() && back.is_empty() && self.wanted.is_empty() && !told {
             return;
         }
@@ -94,10 +94,8 @@ impl PastFacts {
             self.want(log, configs);
         }
         // Where such a group has read everything, its lag may have been larger, too.
-        let moved = groups
-            .iter()
-            .filter(|group| state.groups.follows_log(group))
-            .flat_map(|group| state.log.moved_lately(group));
+        let moved =
+            groups.iter().filter(|group| is_history_read(group, state)).flat_map(|group| state.log.moved_lately(group));
         let moved: Vec<Log> = moved.filter(|log| !self.asked.contains(log)).collect();
         for log in moved {
             self.want(log, configs);
@@ -216,7 +214,7 @@ impl PastFacts {
 
     /// Reports what the coordinator log says about the past of groups that are behind. The others are forgotten.
     pub(super) fn tell_commits(&mut self, state: &mut ClusterState) {
-        let is_ready = |group: &&Name| state.groups.follows_log(group) && is_lag_known(group, state);
+        let is_ready = |group: &&Name| is_history_read(group, state) && is_lag_known(group, state);
         let groups: Vec<Name> = state.log.with_past().filter(is_ready).cloned().collect();
         if groups.is_empty() {
             return;
@@ -278,6 +276,11 @@ fn by_importance(behind: BTreeMap<Name, Vec<(Reverse<i64>, Log)>>) -> impl Itera
     let mut ranked: Vec<(usize, (Reverse<i64>, Log))> = ranked.collect();
     ranked.sort_unstable();
     ranked.into_iter().map(|(_, (_, log))| log)
+}
+
+/// Whether the log has all of the group's past. The reader may have restarted since the group was published.
+fn is_history_read(group: &Name, state: &ClusterState) -> bool {
+    state.groups.follows_log(group) && state.log.gap(group).is_none()
 }
 
 /// Whether the group's commits and the ends of their logs are known.
