@@ -40,7 +40,8 @@ pub(crate) fn run(kafka: &Cluster, groups: usize, measure: impl FnOnce()) {
     };
     let commit = &|first: usize| {
         let mut members = FakeMembers::connect(&kafka.bootstrap(), MEMBERS);
-        let form = |number| members.form(&format!("group-{number:04}"), &topics[number % TOPICS], PARTITIONS as i32);
+        let form =
+            |number: usize| members.form(&format!("group-{number:04}"), &topics[number % TOPICS], PARTITIONS as i32);
         let mut groups: Vec<_> = (first..groups).step_by(COMMITTERS).map(form).collect();
         let mut commit_all = || groups.iter_mut().for_each(|group| _ = members.commit(group, log_end.load(Relaxed)));
         commit_all();
