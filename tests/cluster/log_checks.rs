@@ -39,8 +39,12 @@ fn is_polled(told: &Told, id: &str, gap: LogGap) -> Result<(), String> {
 
 fn traffic_follows_the_selection(kafka: &Cluster, proxy: &Proxy) {
     let history: Vec<_> = (0..1000).map(|step| ("t", 0, 0, step + 1)).collect();
+    // A coordinator reloads its partition after such writes, which would interrupt the faked members.
+    let spared = ["slow", "foreign.layout", "foreign.members"].map(log_partition);
     for id in (0..LOG_PARTITIONS).map(|number| format!("busy.{}", char::from(b'@' + number as u8))) {
-        kafka.commit_at(&id, log_partition(&id), &history);
+        if !spared.contains(&log_partition(&id)) {
+            kafka.commit_at(&id, log_partition(&id), &history);
+        }
     }
     kafka.commit_standalone("busy.A", &[("t", 0, 1)]);
     let bytes = |selection: &str| {

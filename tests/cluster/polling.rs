@@ -51,7 +51,10 @@ fn every_kind_of_group_equals_apaches_tools_with_both_clients() {
     for (log, ids) in [("off", &ids[..2]), ("require", &ids[..])] {
         let figures = |args: &[&str]| {
             let report = take(args);
-            ids.iter().map(|id| Figures::of_snapshot(group(&report, id))).collect::<Vec<_>>()
+            let mut figures: Vec<_> = ids.iter().map(|id| Figures::of_snapshot(group(&report, id))).collect();
+            // Neither librdkafka nor the log knows the assignors of share and streams groups.
+            figures[2..].iter_mut().for_each(|figures| figures.assignor = None);
+            figures
         };
         wait_until("both clients to agree", DEADLINE, || {
             equal(&figures(&LOG_OFF), &figures(&["--kafka-client", "librdkafka", "--coordinator-log", log]))
@@ -95,7 +98,9 @@ fn a_kip_848_group_changes_its_topic_and_vanishes() {
     let moved = &view.groups[0];
     assert_eq!((moved.rebalances.total, moved.rebalances.total_lower_bound), (1, false), "{:#?}", moved.rebalances);
     let report = snapshot(&kafka.bootstrap(), &["-g", id, LOG_OFF[0], LOG_OFF[1]]);
-    assert_eq!(group(&report, id)["verdict"], "OK", "{report:#}");
+    let row = group(&report, id);
+    assert_eq!(row["severity"], "note", "{row:#}");
+    assert_eq!(partition(row, old, 0)["signs"]["subscribed"], false);
     members.remove(0).close();
     kafka.wait_stable(&spec, 0);
     kafka.delete_group(id);

@@ -379,7 +379,8 @@ impl<'a> Merger<'a> {
         // Without a record about members, the log has no state either.
         let state = state.or((logged.kind == GroupKind::Unknown).then_some(GroupState::Empty));
         let mut description = self.log.description(name, state)?;
-        if description.assignor.is_none() && kind == GroupKind::Consumer {
+        if description.assignor.is_none() && matches!(kind, GroupKind::Consumer | GroupKind::Share | GroupKind::Streams)
+        {
             // No record contains the brokers' default assignor.
             let polled = group.polled.as_ref().filter(|polled| polled.0 == kind);
             description.assignor = polled.and_then(|polled| polled.1.assignor.clone());
