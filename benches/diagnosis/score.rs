@@ -16,7 +16,9 @@ const TOLERANCE: f64 = 0.15;
 const FORECASTS_S: [i64; 3] = [60, 90, 120];
 const SHORTEST_DRAIN_S: i64 = 60;
 /// A backlog is gone when no member has processed a late record for this long.
-const CALM_S: i64 = 30;
+const CALM_S: i64 = 5;
+/// The longest time that a restart of a group takes, and the longest gap in a recording.
+const SETTLE_S: i64 = 30;
 /// Remedies that lose records or stop members, which does harm where they are wrong.
 const RISKY: [&str; 6] = ["stuck_record", "past_end", "not_subscribed", "no_leader", "slow_member", "surplus_members"];
 
@@ -53,7 +55,7 @@ impl Scores {
 impl Trial<'_> {
     fn at(&self, second: i64) -> &Sample {
         let sample = self.samples.iter().rfind(|sample| sample.second <= second);
-        sample.filter(|sample| second - sample.second < CALM_S).expect("a recording of the whole run")
+        sample.filter(|sample| second - sample.second < SETTLE_S).expect("a recording of the whole run")
     }
 
     /// Describes the samples for which `wrong` names something.
@@ -80,8 +82,10 @@ impl Trial<'_> {
     fn drained_s(&self, from: i64) -> Option<i64> {
         let late = &self.outcome.late_seconds;
         let is_last = |second: &&i64| late.range(**second + 1..=**second + CALM_S).next().is_none();
-        let last = late.range(self.started_s + from + CALM_S..).find(is_last)? - self.started_s;
-        (last + CALM_S / 3 < END_S).then_some(last)
+        let settled = self.started_s + from + SETTLE_S;
+        late.range(settled..=settled + CALM_S).next()?;
+        let last = late.range(settled..).find(is_last)? - self.started_s;
+        (last + CALM_S < END_S).then_some(last)
     }
 
     fn score(&self, scores: &mut Scores) {

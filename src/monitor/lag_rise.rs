@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::view::{GroupView, PartitionView};
 use crate::health::lag_rise::{FlowHistory, LagRise};
-use crate::health::{Drain, Verdict};
+use crate::health::{Drain, Severity, Verdict};
 use crate::model::Wall;
 
 /// Adds the offsets of a poll.
@@ -19,7 +19,8 @@ pub(super) fn record(history: &mut FlowHistory, partitions: &[PartitionView], ke
 pub(super) fn explain(history: &FlowHistory, group: &GroupView, started: Wall) -> Option<LagRise> {
     let has_backlog = match group.judgement.verdict {
         Verdict::Lagging | Verdict::CatchingUp | Verdict::Stalled | Verdict::Stopped => true,
-        Verdict::Unknown | Verdict::Empty => false,
+        Verdict::Unknown => group.judgement.severity <= Severity::Warn,
+        Verdict::Empty => false,
         _ => group.drains.is_some_and(|drains| !matches!(drains.group.drain, Drain::Done | Drain::Unknown)),
     };
     has_backlog.then(|| history.explain(started, &group.rebalances)).flatten()

@@ -22,7 +22,8 @@ pub(super) fn surplus_members(case: &Case<'_>) -> Option<Found> {
 
 /// A member with a backlog that is much slower than its peers.
 pub(super) fn slow_member(case: &Case<'_>) -> Option<Found> {
-    let slow = case.context.slow_member.filter(|_| is_behind(case))?;
+    // A slow member commits seldom, so the trend of its backlog may be unknown.
+    let slow = case.context.slow_member.filter(|_| is_behind(case) || case.finding("no_trend").is_some())?;
     let (who, label) = (case.context.identities.get(slow.member)?, case.label(Some(slow.member)));
     let host = Name::new(who.host.raw().trim_start_matches('/'));
     let least = if slow.peer_measured { "" } else { "at least " };
