@@ -5,6 +5,9 @@ use crate::health::{Drain, IdleReason, Verdict};
 use crate::model::Name;
 use crate::model::figures::{and_more, duration, plural};
 
+/// A lag of fewer records says too little about capacity.
+const SMALLEST_BACKLOG: u128 = 50;
+
 /// Members that can never get a partition.
 pub(super) fn surplus_members(case: &Case<'_>) -> Option<Found> {
     let idle = case.members.iter().filter(|member| !member.idle_assumed).filter_map(|member| member.idle);
@@ -55,8 +58,11 @@ pub(super) fn more_members(case: &Case<'_>) -> Option<Found> {
         Drain::In(time) => time > case.drain_within,
         _ => false,
     };
+    // A consumer that delays its records on purpose looks as if it had no capacity to spare.
+    let trickles = case.totals.lag < SMALLEST_BACKLOG;
     let better = case.plan.as_ref().filter(|plan| plan.gains).map(|plan| plan.drain);
-    if !is_behind(case)
+    if trickles
+        || !is_behind(case)
         || !late(case.drain)
         || better.is_some_and(|drain| matches!(drain, Drain::In(_)) && !late(drain))
     {

@@ -18,6 +18,7 @@ fn members_without_a_partition_of_their_own_are_counted() {
 fn a_lag_that_grows_needs_more_members() {
     let mut scene = Scene::new();
     scene.in_trouble();
+    scene.partitions[0].lag = PartitionLag::Known(1000);
     scene.drain = Drain::Never;
     scene.needed = Some(Needed { to_fall: Some(3), in_time: Some(5), most: 6 });
     let said = scene.says("more_members").unwrap();
@@ -35,12 +36,15 @@ fn a_lag_that_grows_needs_more_members() {
     scene.drain = Drain::In(seconds(7200));
     scene.needed = Some(Needed { to_fall: Some(3), in_time: Some(4), most: 6 });
     assert_eq!(scene.says("more_members").unwrap(), "4 members would clear the lag within 30m (now 2).");
+    scene.partitions[0].lag = PartitionLag::Known(6);
+    assert_eq!(scene.says("more_members"), None, "a retry topic that is read with a delay");
 }
 
 #[test]
 fn a_slow_member_is_named_instead_of_asking_for_more() {
     let mut scene = Scene::new();
     scene.in_trouble();
+    scene.partitions[0].lag = PartitionLag::Known(1000);
     (scene.drain, scene.needed) = (Drain::Never, Some(Needed { to_fall: Some(6), in_time: Some(12), most: 12 }));
     scene.context.identities = vec![MemberIdentity { host: "/10.0.0.7".into(), ..MemberIdentity::default() }];
     let slow = SlowMember { capacity: 4.0, peer_rate: 8.0, peers_keep_up: true, ..SlowMember::default() };
