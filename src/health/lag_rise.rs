@@ -138,11 +138,11 @@ impl FlowHistory {
         let (first, last) = (self.samples[start], self.samples[end]);
         let during = first.flow_to(last);
         let before = self.baseline(start);
-        let least = SIGNIFICANT * (during.input - during.output);
+        let threshold = SIGNIFICANT * (during.input - during.output);
         let changed =
-            before.map(|before| (during.input - before.input >= least, before.output - during.output >= least));
+            before.map(|before| (during.input - before.input >= threshold, before.output - during.output >= threshold));
         let cause = match changed {
-            _ if -during.output >= least => RiseCause::Rewind,
+            _ if -during.output >= threshold => RiseCause::Rewind,
             _ if burst.is_some() => RiseCause::Burst,
             Some((true, true)) => RiseCause::Both,
             Some((true, false)) => RiseCause::InputUp,

@@ -32,9 +32,9 @@ pub(super) fn slow_member(case: &Case<'_>) -> Option<Found> {
     let least = if slow.peer_measured { "" } else { "at least " };
     let reads = format!("reads {}, the others {least}{}", rate(slow.capacity), rate(slow.peer_rate));
     let action = format!("Check or replace {label} on {host}{}", and_more(slow.also_slow));
-    let (text, cause) = (format!("{action}: it {reads}."), format!("{label} {reads}"));
+    let (text, why) = (format!("{action}: it {reads}."), format!("{label} {reads}"));
     let found = Found::new(text)
-        .brief(cause, action)
+        .brief(why, action)
         .naming([&label])
         .figure("member", &who.id)
         .figure("client_id", &who.client_id);

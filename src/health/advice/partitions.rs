@@ -51,9 +51,9 @@ pub(super) fn hot_partition(case: &Case<'_>) -> Option<Found> {
         rate(written),
         rate(capacity),
     );
-    let cause = format!("Hot partition: {name} receives {}; its consumer reads {}", rate(written), rate(capacity));
+    let why = format!("Hot partition: {name} receives {}; its consumer reads {}", rate(written), rate(capacity));
     let action = format!("Spread its keys over {spread} partitions. No assignment helps");
-    let found = Found::new(text).brief(cause, action).naming([&hot.topic]).figure("topic", &hot.topic);
+    let found = Found::new(text).brief(why, action).naming([&hot.topic]).figure("topic", &hot.topic);
     let found = found.figure("partition", hot.number).figure("share_of_lag", share).silencing(CAPACITY);
     Some(found.figure("written", written).figure("capacity", capacity).figure("spread_over", spread))
 }

@@ -102,8 +102,8 @@ fn a_slow_poll_comes_back() {
     assert_eq!(word_back(slow(), &[0], Some(600_000)), DepartureCause::SlowPoll);
     assert_eq!(word_back(slow(), &[0], Some(600_001)), DepartureCause::CannotTell);
     for (quiet, expected) in [
-        (284_999, DepartureCause::CannotTell),
-        (285_000, DepartureCause::SlowPoll),
+        (269_999, DepartureCause::CannotTell),
+        (270_000, DepartureCause::SlowPoll),
         (450_000, DepartureCause::SlowPoll),
         (450_001, DepartureCause::CannotTell),
     ] {
