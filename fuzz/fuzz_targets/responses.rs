@@ -1,0 +1,25 @@
+//! Decodes arbitrary bytes as the two responses that `kafka-protocol` lacks, in both of their versions. A decoder may
+//! reject them, but must not panic or allocate memory without a limit.
+
+#![no_main]
+#![allow(dead_code, unused_imports)]
+
+#[path = "../../src/model/mod.rs"]
+mod model;
+#[path = "../../src/kafka"]
+mod kafka {
+    #[path = "wire/messages/mod.rs"]
+    mod messages;
+    pub mod records;
+
+    pub fn decode(bytes: &[u8]) {
+        let mut reader = records::Reader::new(bytes);
+        reader.set_flexible(true);
+        for version in [0, 1] {
+            let _ = messages::share_offsets::decode(&mut reader.clone(), version);
+            let _ = messages::streams_group::decode(&mut reader.clone(), version);
+        }
+    }
+}
+
+libfuzzer_sys::fuzz_target!(|data: &[u8]| kafka::decode(data));
