@@ -1,4 +1,7 @@
-//! Tokens for OAUTHBEARER: a fixed one, or one that a command prints. All clients of a process share the newest.
+//! Tokens for OAUTHBEARER: a fixed one, a command's, or that of MSK IAM. All clients of a process share the newest.
+
+#[cfg(feature = "msk-iam")]
+mod msk;
 
 use std::io::Read;
 use std::process::{Command, ExitStatus, Stdio};
@@ -38,12 +41,17 @@ pub(super) enum TokenError {
     TimedOut,
     #[error("the token command failed ({status}): {last_line}")]
     Failed { status: ExitStatus, last_line: Name },
+    #[cfg(feature = "msk-iam")]
+    #[error("AWS credentials for MSK IAM: {0}")]
+    Aws(Name),
 }
 
 impl TokenError {
     pub(super) fn remedy(&self) -> &'static str {
         match self {
             Self::Expired => "check --token-command or the token, and this machine's clock",
+            #[cfg(feature = "msk-iam")]
+            Self::Aws(_) => "check AWS_PROFILE or awsProfileName, and that `aws sts get-caller-identity` works",
             _ => "check --token-command, or the token",
         }
     }
@@ -61,6 +69,8 @@ enum Source {
     Missing,
     Fixed(String),
     Command(String),
+    #[cfg(feature = "msk-iam")]
+    MskIam(msk::MskIam),
 }
 
 /// A source of tokens, and its newest result.
@@ -132,10 +142,18 @@ impl Tokens {
             Source::Missing => Err(TokenError::NoSource),
             Source::Fixed(text) => parse(text, now),
             Source::Command(command) => parse(&run(command)?, now),
+            #[cfg(feature = "msk-iam")]
+            Source::MskIam(iam) => iam.token(),
         }
     }
 }
 
+#[cfg(feature = "msk-iam")]
+fn msk_source(properties: Properties<'_>) -> Result<Source, ConnectError> {
+    msk::MskIam::new(properties).map(Source::MskIam)
+}
+
+#[cfg(not(feature = "msk-iam"))]
 fn msk_source(_: Properties<'_>) -> Result<Source, ConnectError> {
     Err(ConnectError::client(
         "this lagtop has no MSK IAM login: build it with `--features msk-iam`, or use --token-command (docs/connect.md)",

@@ -1,0 +1,179 @@
+//! Tokens for Amazon MSK's IAM access control. A token is a presigned URL for the action `kafka-cluster:Connect`.
+//!
+//! `reqsign` finds the credentials as the AWS tools do. It presigns only with S3's `UNSIGNED-PAYLOAD`, and MSK's
+//! signers hash the empty body, so the one URL is put together here.
+
+mod host;
+
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use percent_encoding::utf8_percent_encode;
+use reqsign_aws_v4::constants::AWS_QUERY_ENCODE_SET;
+use reqsign_aws_v4::{
+    AssumeRoleCredentialProvider, Credential, DefaultCredentialProvider, EMPTY_STRING_SHA256, RequestSigner,
+};
+use reqsign_core::hash::{hex_hmac_sha256, hex_sha256, hmac_sha256};
+use reqsign_core::time::Timestamp;
+use reqsign_core::{Context, Error, OsEnv, ProvideCredential, Signer};
+use tracing::subscriber::NoSubscriber;
+
+use super::{Token, TokenError};
+use crate::kafka::connect_error::ConnectError;
+use crate::kafka::properties::Properties;
+use crate::model::Wall;
+use host::Host;
+
+const LIFETIME_SECONDS: i64 = 900;
+const ALGORITHM: &str = "AWS4-HMAC-SHA256";
+
+#[derive(PartialEq, Eq)]
+pub(super) struct MskIam {
+    region: String,
+    profile: Option<String>,
+    role_arn: Option<String>,
+    /// It never changes, because MSK refuses a re-authentication by another principal.
+    session_name: String,
+}
+
+impl MskIam {
+    pub(super) fn new(properties: Properties<'_>) -> Result<Self, ConnectError> {
+        let get = |name| properties.get(name).map(str::to_owned);
+        let servers = properties.bootstrap()?;
+        let region = get("lagtop.msk.region")
+            .or_else(|| servers.iter().find_map(|server| region_of(server.host.raw())).map(str::to_owned))
+            .or_else(|| ["AWS_REGION", "AWS_DEFAULT_REGION"].iter().find_map(|name| std::env::var(name).ok()))
+            .filter(|region| !region.is_empty() && region.chars().all(|c| c.is_ascii_alphanumeric() || c == '-'))
+            .ok_or_else(|| {
+                ConnectError::client("MSK IAM needs the cluster's region: set AWS_REGION, as in eu-west-1")
+            })?;
+        Ok(Self {
+            region,
+            profile: get("lagtop.msk.profile"),
+            role_arn: get("lagtop.msk.role.arn"),
+            session_name: get("lagtop.msk.role.session.name").unwrap_or_else(|| "lagtop".to_owned()),
+        })
+    }
+
+    /// Blocks while it looks for credentials.
+    pub(super) fn token(&self) -> Result<Token, TokenError> {
+        // The HTTP client's trace log has whole responses, with the credentials in them.
+        let _no_log = tracing::subscriber::set_default(NoSubscriber::new());
+        let failed = |error: &dyn std::error::Error| TokenError::Aws(error.to_string().into());
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+        let credential = runtime.map_err(|error| failed(&error))?.block_on(self.credential(Host::context(OsEnv)));
+        credential.and_then(|credential| self.sign(&credential, Timestamp::now())).map_err(|error| failed(&error))
+    }
+
+    async fn credential(&self, context: Context) -> Result<Credential, Error> {
+        let chain = DefaultCredentialProvider::builder();
+        let chain = match &self.profile {
+            // A named profile must not give way to another identity.
+            Some(profile) => chain.with_profile(profile).no_env().no_ecs().no_imds().build(),
+            None => chain.build(),
+        };
+        let found = if let Some(role) = &self.role_arn {
+            let sts = Signer::new(context.clone(), chain, RequestSigner::new("sts", &self.region));
+            let role = AssumeRoleCredentialProvider::new(role.clone(), sts)
+                .with_role_session_name(self.session_name.clone())
+                .with_region(self.region.clone())
+                .with_regional_sts_endpoint();
+            role.provide_credential(&context).await?
+        } else {
+            chain.provide_credential(&context).await?
+        };
+        found.ok_or_else(|| Error::credential_invalid("none were found"))
+    }
+
+    /// Signature Version 4 with query parameters.
+    fn sign(&self, credential: &Credential, now: Timestamp) -> Result<Token, Error> {
+        let (host, time) = (format!("kafka.{}.amazonaws.com", self.region), now.format_iso8601());
+        let scope = format!("{}/{}/kafka-cluster/aws4_request", now.format_date(), self.region);
+        let sorted_parameters = [
+            ("Action", Some("kafka-cluster:Connect".to_owned())),
+            ("X-Amz-Algorithm", Some(ALGORITHM.to_owned())),
+            ("X-Amz-Credential", Some(format!("{}/{scope}", credential.access_key_id))),
+            ("X-Amz-Date", Some(time.clone())),
+            ("X-Amz-Expires", Some(LIFETIME_SECONDS.to_string())),
+            ("X-Amz-Security-Token", credential.session_token.clone()),
+            ("X-Amz-SignedHeaders", Some("host".to_owned())),
+        ];
+        let pairs = sorted_parameters.into_iter().filter_map(|(name, value)| {
+            Some(format!("{name}={}", utf8_percent_encode(&value?, &AWS_QUERY_ENCODE_SET)))
+        });
+        let query = pairs.collect::<Vec<_>>().join("&");
+        let request = format!("GET\n/\n{query}\nhost:{host}\n\nhost\n{EMPTY_STRING_SHA256}");
+        let string_to_sign = format!("{ALGORITHM}\n{time}\n{scope}\n{}", hex_sha256(&Host, request.as_bytes())?);
+        let secret = format!("AWS4{}", credential.secret_access_key).into_bytes();
+        let key =
+            scope.split('/').try_fold(secret, |key, part| hmac_sha256(&Host, &key, part.as_bytes()).map(Vec::from))?;
+        let signature = hex_hmac_sha256(&Host, &key, string_to_sign.as_bytes())?;
+        let url = format!("https://{host}/?{query}&X-Amz-Signature={signature}&User-Agent=lagtop");
+        let end =
+            (now.as_second() + LIFETIME_SECONDS).min(credential.expires_in.map_or(i64::MAX, Timestamp::as_second));
+        Ok(Token {
+            text: URL_SAFE_NO_PAD.encode(url).into(),
+            principal: "lagtop".to_owned(),
+            expires_at: Wall(end * 1000),
+        })
+    }
+}
+
+/// The region in the name of an MSK broker.
+fn region_of(host: &str) -> Option<&str> {
+    let mut labels = host.trim_end_matches(".cn").strip_suffix(".amazonaws.com")?.rsplit('.');
+    labels.next().filter(|_| labels.next().is_some_and(|service| service.starts_with("kafka")))
+}
+
+#[cfg(test)]
+mod tests {
+    use reqsign_core::StaticEnv;
+    use secrecy::ExposeSecret;
+
+    use super::*;
+    use crate::kafka::properties::parse;
+
+    fn source(more: &str) -> MskIam {
+        MskIam::new(Properties(&parse(&format!("lagtop.msk.region=eu-west-1;{more}")))).unwrap()
+    }
+
+    /// The signatures are those of AWS's aws-msk-iam-sasl-signer-python 1.0.2 for the same inputs.
+    #[test]
+    fn tokens_equal_those_of_the_aws_signer() {
+        for (session_token, signature) in [
+            (None, "ec22109be10da6a59782886e5fa277e464ca839643faf4e3d000314f13cd96d7"),
+            (Some("a/b+c==".to_owned()), "2c73170fc37debe29111f4dcf8e2cb4244f3a0f8ee71d85087ccd89215d22053"),
+        ] {
+            let (access_key_id, secret_access_key) = ("AKIDEXAMPLE".to_owned(), "example/secret".to_owned());
+            let credential = Credential { access_key_id, secret_access_key, session_token, expires_in: None };
+            let token = source("").sign(&credential, Timestamp::from_second(1_798_169_192).unwrap()).unwrap();
+            let url = String::from_utf8(URL_SAFE_NO_PAD.decode(token.text.expose_secret()).unwrap()).unwrap();
+            assert!(url.starts_with("https://kafka.eu-west-1.amazonaws.com/?Action=kafka-cluster%3AConnect&"), "{url}");
+            assert!(url.contains(&format!("&X-Amz-Signature={signature}&")), "{url}");
+            assert_eq!(token.expires_at, Wall(1_798_170_092_000));
+        }
+    }
+
+    #[tokio::test]
+    async fn a_named_profile_never_gives_way_to_the_environment() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(&file, "[prod]\naws_access_key_id=OFPROFILE\naws_secret_access_key=s\n").unwrap();
+        let variables = parse(&format!(
+            "AWS_EC2_METADATA_DISABLED=true;AWS_ACCESS_KEY_ID=OFENV;AWS_SECRET_ACCESS_KEY=s;AWS_SHARED_CREDENTIALS_FILE={}",
+            file.path().display()
+        ));
+        // This context has no HTTP client.
+        let environment = StaticEnv { home_dir: None, envs: variables.into_iter().collect() };
+        let context = Context::new().with_file_read(Host).with_env(environment);
+        for (profile, key) in [("", Some("OFENV")), ("prod", Some("OFPROFILE")), ("misspelt", None)] {
+            let found = source(&format!("lagtop.msk.profile={profile}")).credential(context.clone()).await;
+            assert_eq!(found.ok().map(|found| found.access_key_id).as_deref(), key);
+        }
+    }
+
+    #[test]
+    fn a_broker_names_its_region() {
+        assert_eq!(region_of("b-1.prod.abc.c2.kafka.eu-west-1.amazonaws.com"), Some("eu-west-1"));
+        assert_eq!(region_of("boot-a.c1.kafka-serverless.cn-north-1.amazonaws.com.cn"), Some("cn-north-1"));
+        assert_eq!((region_of("lb.us-east-1.elb.amazonaws.com"), region_of("localhost")), (None, None));
+    }
+}
