@@ -9,11 +9,11 @@ use rdkafka::config::{ClientConfig, RDKafkaLogLevel};
 use rdkafka::consumer::{BaseConsumer, Consumer, ConsumerContext};
 use rdkafka::error::KafkaError;
 
-use super::address::BrokerMap;
 use super::client_errors::{ClientErrors, endpoint};
 use super::connect_error::ConnectError;
 use super::error::code::TRANSPORT;
 use super::properties::{self, Properties};
+use super::resolver::Resolver;
 use super::token::Tokens;
 use super::{dial, hooks};
 use crate::model::Name;
@@ -30,7 +30,7 @@ const DEFAULTS: &[(&str, &str)] = &[
 ];
 
 /// The pauses between connection attempts.
-const FIRST_BACKOFF: Duration = Duration::from_secs(1);
+const FIRST_BACKOFF: Duration = Duration::from_millis(100);
 const MAX_BACKOFF: Duration = Duration::from_secs(5);
 /// The largest `socket.timeout.ms` that librdkafka takes.
 const MAX_SOCKET_TIMEOUT: Duration = Duration::from_secs(300);
@@ -162,16 +162,19 @@ impl Client {
         let verbose = tracing::enabled!(target: "librdkafka", tracing::Level::DEBUG);
         config.set_log_level(if verbose { RDKafkaLogLevel::Debug } else { RDKafkaLogLevel::Info });
         let map = settings.broker_map()?;
-        let is_mapped = !map.is_empty();
-        if is_mapped {
+        // librdkafka looks up canonical names only for the servers that it is created with.
+        let uses_resolver =
+            !(map.is_empty() && settings.is("client.dns.lookup", "resolve_canonical_bootstrap_servers_only"));
+        let resolver = Resolver::new(map);
+        if uses_resolver {
             config.remove("bootstrap.servers").remove("metadata.broker.list");
         }
         let consumer =
-            hooks::with_partial_chains(|| config.create_with_context(Context { errors: errors.clone(), map }));
+            hooks::with_partial_chains(|| config.create_with_context(Context { errors: errors.clone(), resolver }));
         let consumer: Arc<BaseConsumer<Context>> =
             Arc::new(consumer.map_err(|error| ConnectError::of(error, properties))?);
-        if is_mapped {
-            hooks::bootstrap_through_map(&consumer, &settings.bootstrap()?)?;
+        if uses_resolver {
+            hooks::bootstrap_through_resolver(&consumer, &settings.bootstrap()?)?;
         }
         let makes_own_tokens = settings.is("sasl.oauthbearer.method", "oidc")
             || settings.flag("enable.sasl.oauthbearer.unsecure.jwt") == Some(true);
@@ -203,12 +206,12 @@ const PARTITION_EOF: i32 = -191;
 /// Callbacks of librdkafka. They send its log to `tracing`, never to the terminal.
 pub(super) struct Context {
     errors: ClientErrors,
-    map: BrokerMap,
+    resolver: Resolver,
 }
 
-impl AsRef<BrokerMap> for Context {
-    fn as_ref(&self) -> &BrokerMap {
-        &self.map
+impl AsRef<Resolver> for Context {
+    fn as_ref(&self) -> &Resolver {
+        &self.resolver
     }
 }
 
@@ -253,7 +256,7 @@ mod tests {
 
     #[test]
     fn the_end_of_a_partition_is_no_error() {
-        let context = Context { errors: ClientErrors::default(), map: BrokerMap::default() };
+        let context = Context { errors: ClientErrors::default(), resolver: Resolver::default() };
         let eof = rdkafka::types::RDKafkaErrorCode::PartitionEOF;
         context.error(KafkaError::Global(eof), "Fetch from broker 1 reached end of partition");
         assert_eq!(context.errors.newest(Duration::from_secs(60)), None);

@@ -1,5 +1,5 @@
-//! What the rdkafka crate cannot configure: the broker map, tokens with SASL extensions, and Java's rule for trust
-//! anchors. With these, librdkafka connects wherever the native client does.
+//! What the rdkafka crate cannot configure: the broker map, paced reconnects, tokens with SASL extensions, and Java's
+//! rule for trust anchors. With these, librdkafka connects as the native client does.
 #![allow(unsafe_code)]
 
 use std::cell::Cell;
@@ -14,8 +14,9 @@ use rdkafka::bindings as rd;
 use rdkafka::consumer::{BaseConsumer, Consumer, ConsumerContext};
 use secrecy::ExposeSecret;
 
-use super::address::{Address, BrokerMap};
+use super::address::Address;
 use super::connect_error::ConnectError;
+use super::resolver::Resolver;
 use super::token::{Token, TokenError, Tokens};
 
 /// How often a client checks for a newer token.
@@ -76,14 +77,16 @@ pub(super) fn with_partial_chains<T>(create: impl FnOnce() -> T) -> T {
     created
 }
 
-/// Makes a client resolve addresses through the broker map of its context, and then gives it its bootstrap servers.
+/// Makes a client resolve addresses through the resolver of its context, and then gives it its bootstrap servers.
 /// It must have been created without any.
-pub(super) fn bootstrap_through_map<C: ConsumerContext + AsRef<BrokerMap>>(
-    consumer: &BaseConsumer<C>,
+pub(super) fn bootstrap_through_resolver<C: ConsumerContext + AsRef<Resolver> + 'static>(
+    consumer: &Arc<BaseConsumer<C>>,
     servers: &[Address],
 ) -> Result<(), ConnectError> {
     let servers: Vec<String> = servers.iter().map(Address::to_string).collect();
     let servers = CString::new(servers.join(",")).map_err(ConnectError::client)?;
+    let context: &C = consumer.client().context();
+    context.as_ref().attach(consumer);
     let handle = consumer.client().native_ptr();
     // SAFETY: the handle is alive, and its configuration is ordinary heap memory. Only a thread that connects reads
     // the callback, and none has an address before `rd_kafka_brokers_add`, which copies its argument.
@@ -95,7 +98,7 @@ pub(super) fn bootstrap_through_map<C: ConsumerContext + AsRef<BrokerMap>>(
 }
 
 /// `getaddrinfo` for the mapped address. librdkafka calls it without host and port to free a result.
-unsafe extern "C" fn resolve<C: AsRef<BrokerMap>>(
+unsafe extern "C" fn resolve<C: AsRef<Resolver>>(
     host: *const c_char,
     port: *const c_char,
     hints: *const addrinfo,
@@ -112,7 +115,7 @@ unsafe extern "C" fn resolve<C: AsRef<BrokerMap>>(
         let number = if port.is_null() { None } else { CStr::from_ptr(port).to_string_lossy().parse().ok() };
         let Some(number) = number else { return libc::getaddrinfo(host, port, hints, result) };
         let advertised = Address::new(&CStr::from_ptr(host).to_string_lossy(), number);
-        let reachable = (*context.cast::<C>()).as_ref().reachable(&advertised);
+        let reachable = (*context.cast::<C>()).as_ref().resolve(&advertised);
         match (CString::new(reachable.host.raw()), CString::new(reachable.port.to_string())) {
             (Ok(host), Ok(port)) => libc::getaddrinfo(host.as_ptr(), port.as_ptr(), hints, result),
             _ => libc::EAI_NONAME,

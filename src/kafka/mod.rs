@@ -29,6 +29,7 @@ mod probe;
 mod properties;
 mod property_names;
 pub mod records;
+mod resolver;
 mod token;
 mod topics;
 mod wire;
