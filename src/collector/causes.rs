@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::kafka::{Advertised, CallError, ClientError, ErrorKind, Obstacle};
+use crate::kafka::{Advertised, BrokerMap, CallError, ClientError, ErrorKind, Obstacle};
 use crate::model::{At, Missing, Name, Problem, Scope};
 
 /// The current problems. A problem ends when its fact can be read again.
@@ -155,8 +155,7 @@ fn of_advertised(kind: ErrorKind, raw: &str, advertised: &Advertised) -> Option<
         _ => return None,
     };
     let text = format!("the bootstrap server answered; broker {broker} advertises {address}, and {why}");
-    let remedy =
-        format!("is broker {broker} up? If so, set its advertised.listeners to an address that works from here");
+    let remedy = BrokerMap::default().remedy(*broker, &address.parse().ok()?);
     Some(Cause { text: Name::from(text), remedy: Some(remedy), lasting: false })
 }
 
@@ -167,6 +166,11 @@ pub(super) fn explain(scope: &Scope, error: &CallError) -> Cause {
         Scope::Topic(name) | Scope::Partition(name, _) => Some(format!("needs {right} on topic {name}")),
         Scope::Group(name) => Some(format!("needs {right} on group {name}")),
         Scope::Cluster | Scope::Broker(_) => Some(format!("needs {right} on the cluster")),
+    };
+    // The native client names the address and the cause. librdkafka has only a general text, with "Local: " in it.
+    let explanation = match error {
+        CallError::Code { text, .. } if !text.raw().contains("Local: ") => Some(text.raw()),
+        _ => None,
     };
     let (cause, remedy) = match error.kind() {
         ErrorKind::CoordinatorLoading => ("the coordinator is loading the group", None),
@@ -180,6 +184,9 @@ pub(super) fn explain(scope: &Scope, error: &CallError) -> Cause {
         ErrorKind::GroupDenied => ("not authorized to describe the group", named("DESCRIBE")),
         ErrorKind::ClusterDenied => ("not authorized on the cluster", named("DESCRIBE")),
         ErrorKind::LeaderMoved => ("the partition has no leader, or it has just moved", None),
+        ErrorKind::UnknownHost | ErrorKind::Disconnected if explanation.is_some() => {
+            (explanation.unwrap_or_default(), None)
+        }
         ErrorKind::UnknownHost => {
             ("the host name cannot be resolved", Some("check the bootstrap server's name".to_owned()))
         }
@@ -269,7 +276,7 @@ mod tests {
         let said =
             "the bootstrap server answered; broker 1 advertises inner:9092, and that name cannot be resolved from here";
         assert_eq!(text, said);
-        assert!(act.contains("advertised.listeners"), "{act}");
+        assert!(act.contains("--broker-map inner:9092=HOST:PORT"), "{act}");
         let (text, _) =
             cause(ErrorKind::Disconnected, "inner:9092/1: Connect to ipv4#1.2.3.4:9092 failed: Connection refused");
         assert!(

@@ -63,7 +63,8 @@ impl Trouble {
 fn look(errors: &ClientErrors, error: &ClientError, properties: &BTreeMap<String, String>) {
     // These say more than the steps before a login can show.
     let text = error.text.raw();
-    if error.advertised.is_some() || text.contains("uthentication failed") || text.contains("OAUTHBEARER token") {
+    let is_explained = error.obstacle.is_some() || error.advertised.is_some();
+    if is_explained || text.contains("uthentication failed") || text.contains("OAUTHBEARER token") {
         return;
     }
     let given = properties.get("bootstrap.servers").map_or("", String::as_str);

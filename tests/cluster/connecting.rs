@@ -5,7 +5,7 @@
 use std::net::TcpListener;
 
 use crate::support::{
-    Cluster, ClusterSpec, DEADLINE,
+    CHAINED, Cluster, ClusterSpec, DEADLINE,
     certificates::{Authority, Validity},
     lagtop as command,
     refused::{LONG, SECRET, runtime, steady},
@@ -27,6 +27,10 @@ pub(crate) fn secured() -> &'static Cluster {
             .tls_listener("LATER", "SSL", own, Validity::Later)
             .tls_listener("NAMED", "SSL", &["broker.example"], Validity::Now)
             .property("listener.name.both.sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256")
+            .tls_listener("TUNNEL", "SSL", own, Validity::Now)
+            .advertise("TUNNEL", closed_port())
+            .tls_listener(CHAINED, "SSL", own, Validity::Now)
+            .brief_sessions()
             .listener("FAR", "PLAINTEXT")
             .advertise("FAR", closed_port());
         let kafka = Cluster::start_shared(&spec);
@@ -41,7 +45,7 @@ pub(crate) fn secured() -> &'static Cluster {
 }
 
 /// A port on which nothing listens.
-fn closed_port() -> u16 {
+pub(crate) fn closed_port() -> u16 {
     static PORT: std::sync::OnceLock<u16> = std::sync::OnceLock::new();
     *PORT.get_or_init(|| {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
@@ -53,7 +57,8 @@ fn closed_port() -> u16 {
 fn a_broker_that_advertises_where_nothing_listens() {
     let bootstrap = secured().bootstrap_of("FAR");
     let said = format!("the bootstrap server answered; broker 1 advertises 127.0.0.1:{}", closed_port());
-    let ran = runtime(&["-b", &bootstrap, "--timeout", "8s"], &[&said, "Connection refused", "advertised.listeners"]);
+    let flag = format!("--broker-map 127.0.0.1:{}=HOST:PORT", closed_port());
+    let ran = runtime(&["-b", &bootstrap, "--timeout", "8s"], &[&said, "Connection refused", &flag]);
     assert_eq!(ran.out, "");
     // The refused connection may be known before the list of brokers.
     let doctor = wait_until("the doctor to try the broker's address", DEADLINE, || {

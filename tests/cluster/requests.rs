@@ -1,16 +1,19 @@
-//! The requests that `lagtop` sends to a broker, recorded by a proxy: none may write or join a group, and there must
-//! not be too many.
+//! The requests that `lagtop` sends to a broker, recorded by a proxy: none may write or join a group.
 
 #![allow(clippy::expect_used)]
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::process::Stdio;
 
-use lagtop::frame::Settings;
+use ::lagtop::frame::Settings;
 
-use crate::support::{Cluster, ClusterSpec, Collector, DEADLINE, GroupSpec, Proxy, group, snapshot, wait_until};
+use crate::support::terminal::Terminal;
+use crate::support::{
+    Cluster, ClusterSpec, Collector, DEADLINE, GroupSpec, Proxy, Running, group, lagtop, run, snapshot, wait_until,
+};
 
 /// The only requests that `lagtop` may send. None of them joins a group, commits, produces or changes anything.
-const ALLOWED: [(i16, &str); 15] = [
+const ALLOWED: [(i16, &str); 18] = [
     (1, "Fetch"),
     (2, "ListOffsets"),
     (3, "Metadata"),
@@ -26,14 +29,51 @@ const ALLOWED: [(i16, &str); 15] = [
     (60, "DescribeCluster"),
     (69, "ConsumerGroupDescribe"),
     (75, "DescribeTopicPartitions"),
+    (77, "ShareGroupDescribe"),
+    (89, "StreamsGroupDescribe"),
+    (90, "DescribeShareGroupOffsets"),
 ];
+
+/// Runs the dashboard and each command of `lagtop help` that takes a cluster, so that no new command is left out.
+fn run_every_command(proxy: &Proxy) {
+    let (address, folder) = (proxy.address(), tempfile::tempdir().expect("a folder"));
+    let help = run(&mut lagtop(&["help"])).out;
+    let lines = help.lines().skip_while(|line| *line != "Commands:").skip(1).take_while(|line| !line.is_empty());
+    let names = lines.filter(|line| !line.starts_with("   ")).filter_map(|line| line.split_whitespace().next());
+    let names: Vec<_> = names.filter(|name| run(&mut lagtop(&["help", name])).out.contains("  -b, --")).collect();
+    assert!(names.contains(&"snapshot") && names.contains(&"collect"), "{names:?}");
+    let count = |key: i16| proxy.requests().get(&key).copied().unwrap_or(0);
+    for name in names {
+        let args: &[&str] = match name {
+            "snapshot" => &["--kafka-client=librdkafka"],
+            "plan" => &["-g", "classic"],
+            "hash" => &["--topic", "t", "absent"],
+            "check" | "report" => &["--observe=1s"],
+            "record" => &["-i", "500ms", "--output=recording"],
+            "exporter" => &["-i", "500ms", "--listen=127.0.0.1:0"],
+            "collect" | "events" => &["-i", "500ms"],
+            _ => &[],
+        };
+        let (metadata, log_ends) = (count(3), count(2));
+        let mut command = lagtop(&[name, "-b", &address]);
+        command.args(args).current_dir(&folder);
+        if args.contains(&"-i") {
+            let _running = Running::start(command.stdout(Stdio::null()).stderr(Stdio::null()));
+            wait_until("several polls", DEADLINE, || if count(2) > log_ends + 15 { Ok(()) } else { Err(name) });
+        } else {
+            let ran = run(&mut command);
+            assert!(count(3) > metadata, "{name} has not asked the broker: {ran:?}");
+        }
+    }
+    Terminal::start(&["-b", &address], (120, 40), &[]).shows("alone");
+}
 
 #[test]
 fn only_requests_that_read() {
     let (plain, sasl) = (Proxy::bind(), Proxy::bind());
     let spec = ClusterSpec::one().sasl(&[("ann", "secret")]).listener("PROXIED", "PLAINTEXT");
     let spec = spec.advertise("PROXIED", plain.port()).advertise("SASL", sasl.port());
-    let kafka = Cluster::start(&spec);
+    let kafka = Cluster::start(&spec.property("auto.create.topics.enable", "true"));
     plain.forward(kafka.address_of(1, "PROXIED"));
     sasl.forward(kafka.address_of(1, "SASL"));
 
@@ -58,6 +98,9 @@ fn only_requests_that_read() {
     assert_eq!(group(&told, "alone")["lag"], 7);
     let told = snapshot(&plain.address(), &["--coordinator-log", "off"]);
     assert_eq!(group(&told, "alone")["lag"], 7);
+    run_every_command(&plain);
+    let absent = kafka.try_call("topics", serde_json::json!({"topics": ["absent"]}));
+    assert!(absent.is_err(), "asking for a topic has created it: {absent:?}");
     let mut collector = Collector::with_orders(&plain.address(), Settings::default());
     for round in 5..9 {
         // Change something between the polls.
@@ -85,7 +128,7 @@ fn only_requests_that_read() {
     }
     let strangers: BTreeSet<_> = used.keys().filter(|key| !known.contains_key(key)).collect();
     assert!(strangers.is_empty(), "these requests are not in the list: {strangers:?}");
-    for expected in [1, 2, 3, 9, 10, 15, 16, 17, 32, 36, 69] {
+    for expected in [1, 2, 3, 9, 10, 15, 16, 17, 32, 36, 69, 77, 89, 90] {
         assert!(used.contains_key(&expected), "the proxy has not seen {expected}: {used:?}");
     }
 }

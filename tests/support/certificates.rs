@@ -36,12 +36,20 @@ pub(crate) struct Identity {
 
 impl Authority {
     pub(crate) fn new(name: &str) -> Self {
+        Self::signed_by(None, name)
+    }
+
+    pub(crate) fn intermediate(&self, name: &str) -> Self {
+        Self::signed_by(Some(self), name)
+    }
+
+    fn signed_by(issuer: Option<&Self>, name: &str) -> Self {
         let key = key();
         let mut builder = builder(name, &key, Validity::Now);
         let own = subject(name);
-        builder.set_issuer_name(&own).expect("an issuer");
+        builder.set_issuer_name(issuer.map_or(&own, |issuer| issuer.certificate.subject_name())).expect("an issuer");
         builder.append_extension(BasicConstraints::new().critical().ca().build().expect("CA")).expect("CA");
-        builder.sign(&key, MessageDigest::sha256()).expect("a signature");
+        builder.sign(issuer.map_or(&key, |issuer| &issuer.key), MessageDigest::sha256()).expect("a signature");
         Self { certificate: builder.build(), key }
     }
 

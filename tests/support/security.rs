@@ -15,6 +15,9 @@ use super::{
 /// The password of `client.p12` in a cluster's directory, which has the same as [`Cluster::identity`].
 pub(crate) const IDENTITY_PASSWORD: &str = "own \\ pass";
 
+/// The listener whose certificate is signed by `intermediate.pem` in the cluster's directory.
+pub(crate) const CHAINED: &str = "CHAINED";
+
 /// The names of a certificate that is valid for the brokers.
 const OWN: &[&str] = &["ip:127.0.0.1", "localhost"];
 
@@ -41,6 +44,13 @@ impl ClusterSpec {
     #[must_use]
     pub(crate) fn sasl_tls(self, users: &[(&str, &str)]) -> Self {
         self.tls_listener("BOTH", "SASL_SSL", OWN, Validity::Now).logins("both", users)
+    }
+
+    /// Adds the listener `BRIEF`, where a login by SCRAM-SHA-256 lasts two seconds (KIP-368).
+    #[must_use]
+    pub(crate) fn brief_sessions(self) -> Self {
+        let spec = self.listener("BRIEF", "SASL_PLAINTEXT").logins("brief", &[]);
+        spec.property("listener.name.brief.scram-sha-256.connections.max.reauth.ms", "2000")
     }
 
     fn logins(self, listener: &str, users: &[(&str, &str)]) -> Self {
@@ -116,7 +126,10 @@ pub(super) fn tls_properties(dir: &Path, certificates: &[Certificate]) -> Proper
         write("client.pem", client.pem());
         write("expired-client.pem", signer.sign("late", &[], Validity::Expired).pem());
         client.write_pkcs12(&dir.join("client.p12"), IDENTITY_PASSWORD);
+        let intermediate = signer.intermediate("lagtop-test-intermediate");
+        write("intermediate.pem", intermediate.pem());
         for Certificate { listener, names, validity, .. } in certificates {
+            let signer = if listener == CHAINED { &intermediate } else { &signer };
             write(&format!("{listener}.pem"), signer.sign("lagtop-test", names, *validity).pem());
         }
     }

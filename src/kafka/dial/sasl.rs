@@ -152,6 +152,7 @@ impl Login<'_> {
                 let text = response.error_message.as_deref().unwrap_or("the broker gives no reason");
                 // A broker's login plugin may quote what it was sent.
                 let text = text.replace(identity.secret.expose_secret(), "…");
+                let text = text.trim_start_matches("Authentication failed during authentication due to ");
                 return Err(self.refused(text.trim_start_matches("Authentication failed: "), remedy));
             }
             if uses_token && !response.auth_bytes.is_empty() {

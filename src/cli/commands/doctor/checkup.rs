@@ -4,13 +4,17 @@ use std::fmt::Write;
 
 use serde::Serialize;
 
-use crate::kafka::{Certificate, Reached, Step};
+use crate::kafka::{Address, BrokerMap, Certificate, Reached, Step};
 use crate::model::name::safe;
 
 #[derive(Debug, Default, Serialize)]
 pub(super) struct Checkup {
     pub lagtop: &'static str,
     pub librdkafka: String,
+    /// The client that polls: `native` or `librdkafka`.
+    pub client: &'static str,
+    /// Why that is librdkafka.
+    pub fallback_reason: Option<String>,
     /// `security.protocol`.
     pub protocol: String,
     /// `sasl.mechanism`.
@@ -128,15 +132,16 @@ impl CertificateLine {
 }
 
 impl BrokerLine {
-    pub(super) fn new(broker: i32, address: &str, reached: &Reached) -> Self {
+    pub(super) fn new(broker: i32, address: &Address, reached: &Reached, map: &BrokerMap) -> Self {
         let obstacle = reached.obstacle();
         Self {
             broker,
-            address: safe(address).into_owned(),
+            address: address.to_string(),
             release: reached.versions.as_ref().map(crate::kafka::Versions::release),
             problem: obstacle.map(|obstacle| safe(&obstacle.cause).into_owned()),
-            remedy: obstacle
-                .map(|_| format!("set advertised.listeners of broker {broker} to an address that works from here")),
+            remedy: obstacle.map(|obstacle| {
+                if reached.is_unreachable() { map.remedy(broker, address) } else { safe(&obstacle.remedy).into_owned() }
+            }),
         }
     }
 }
@@ -159,6 +164,10 @@ impl Checkup {
         let login = self.mechanism.as_ref().map_or_else(String::new, |mechanism| format!(", {}", safe(mechanism)));
         let mut text = format!("lagtop {}, librdkafka {}\n", self.lagtop, self.librdkafka);
         let _ = writeln!(text, "connecting by {}{login}", safe(&self.protocol));
+        let _ = match &self.fallback_reason {
+            None => writeln!(text, "polling with the native client"),
+            Some(reason) => writeln!(text, "polling with librdkafka, one group a request: {reason}"),
+        };
         if !self.unused.is_empty() {
             let _ = writeln!(text, "no use for: {}", self.unused.join(", "));
         }

@@ -10,7 +10,7 @@ const FEATURES: [(&str, &[Missing]); 9] = [
     ("list of groups", &[Missing::Groups, Missing::SomeGroups, Missing::OtherGroups]),
     ("members and commits", &[Missing::Members, Missing::Commits, Missing::SomeCommits, Missing::TopicNames]),
     ("lag", &[Missing::Metadata, Missing::Topic, Missing::LogEnds, Missing::LogStarts]),
-    ("history, epochs, share and streams groups", &[Missing::CoordinatorLog, Missing::GroupsOfPartitions]),
+    ("history", &[Missing::CoordinatorLog, Missing::GroupsOfPartitions]),
     ("progress of share groups", &[Missing::ShareOffsets, Missing::ShareOffsetsOfPartitions]),
     ("racks, topic hashes", &[Missing::Racks, Missing::TopicIds]),
     ("crashes told from clean exits", &[Missing::BrokerConfigs, Missing::GroupConfigs]),
@@ -28,7 +28,10 @@ fn feature(name: &'static str, made_of: &[Missing], facts: &Snapshot) -> Feature
     let lost: Vec<&Problem> = problems.filter(|problem| !is_replaced(&problem.missing, facts)).collect();
     let needs: BTreeSet<String> = lost.iter().map(|problem| need(problem, facts)).collect();
     // Problems of groups and topics cost a part of the feature.
-    let whole = |problem: &&Problem| problem.scope == Scope::Cluster && !leaves_some(&problem.missing, facts);
+    let whole = |problem: &&Problem| {
+        problem.missing == Missing::CoordinatorLog
+            || problem.scope == Scope::Cluster && !leaves_some(&problem.missing, facts)
+    };
     // Without a group there is nothing to try most features on.
     let untried = facts.listing.is_some_and(|listing| listing.total == 0) && !made_of.contains(&Missing::Racks);
     let works = match &lost[..] {

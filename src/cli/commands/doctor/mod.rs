@@ -14,7 +14,7 @@ use crate::cli::error::UsageError;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
 use crate::frame::{Frame, Order, order};
-use crate::kafka::{library_version, reach, server_address};
+use crate::kafka::{Address, Properties, library_version, reach, server_address};
 use crate::model::figures::plural;
 use crate::model::{Missing, Name, Problem, Snapshot};
 use crate::report::{Format, print_text};
@@ -65,9 +65,12 @@ fn begin(settings: &order::Settings, unused: Vec<String>) -> Checkup {
     });
     let protocol = get("security.protocol").unwrap_or_else(|| "plaintext".to_owned()).to_lowercase();
     let mechanism = get("sasl.mechanism").filter(|_| protocol.starts_with("sasl"));
+    let fallback_reason = Properties(properties).fallback_reason().map(|reason| reason.to_string());
     Checkup {
         lagtop: env!("CARGO_PKG_VERSION"),
         librdkafka: library_version(),
+        client: if fallback_reason.is_some() { "librdkafka" } else { "native" },
+        fallback_reason,
         protocol,
         mechanism,
         unused,
@@ -145,13 +148,12 @@ fn add_facts(checkup: &mut Checkup, facts: &Snapshot, log_took: Option<Duration>
 
 /// Tries the address that each broker advertises, all at the same time.
 fn brokers(facts: &Snapshot, properties: &BTreeMap<String, String>) -> Vec<BrokerLine> {
+    let map = &Properties(properties).broker_map().unwrap_or_default();
     let brokers = facts.cluster.iter().flat_map(|cluster| &cluster.brokers);
     std::thread::scope(|scope| {
         let looking = brokers.map(|(id, broker)| {
-            let host = broker.host.raw();
-            let host = if host.contains(':') { format!("[{host}]") } else { host.to_owned() };
-            let address = format!("{host}:{}", broker.port);
-            scope.spawn(move || BrokerLine::new(*id, &address, &reach(&address, properties, STEP)))
+            let address = Address::new(broker.host.raw(), broker.port);
+            scope.spawn(move || BrokerLine::new(*id, &address, &reach(&address.to_string(), properties, STEP), map))
         });
         let looking: Vec<_> = looking.collect();
         looking.into_iter().filter_map(|line| line.join().ok()).collect()
