@@ -22,14 +22,17 @@ pub enum NameForm {
 /// What a member's name is made of.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct NameParts<'a> {
-    base: &'a Name,
+    base: &'a str,
     host: &'a str,
     id: &'a str,
 }
 
 impl<'a> NameParts<'a> {
     pub(crate) fn new(id: &'a Name, instance_id: Option<&'a Name>, client_id: &'a Name, host: &'a Name) -> Self {
-        let base = instance_id.into_iter().chain([client_id]).find(|name| !name.is_empty()).unwrap_or(id);
+        let base = instance_id.into_iter().chain([client_id]).find(|name| !name.is_empty()).unwrap_or(id).raw();
+        // Kafka Streams puts a UUID before the name of the thread, which no column has room for.
+        let thread = base.rfind("-StreamThread-").and_then(|start| base[start + 1..].strip_suffix("-consumer"));
+        let base = thread.unwrap_or(base);
         Self { base, host: host.raw().trim_start_matches('/'), id: id.raw() }
     }
 
@@ -39,11 +42,11 @@ impl<'a> NameParts<'a> {
 
     pub(crate) fn name(self, form: NameForm) -> Name {
         match form {
-            NameForm::Plain => self.base.clone(),
-            NameForm::WithHost => Name::new(format!("{}@{}", self.base.raw(), self.host)),
+            NameForm::Plain => Name::new(self.base),
+            NameForm::WithHost => Name::new(format!("{}@{}", self.base, self.host)),
             NameForm::WithSuffix(length) => {
                 let start = self.id.char_indices().rev().take(length).last().map_or(0, |(start, _)| start);
-                Name::new(format!("{}#{}", self.base.raw(), &self.id[start..]))
+                Name::new(format!("{}#{}", self.base, &self.id[start..]))
             }
         }
     }
@@ -106,6 +109,8 @@ mod tests {
             (member("rdkafka-77a0组2", "rdkafka", "/h1"), "rdkafka#a0组2"),
             (member("go-a0000", "go", "/h1"), "go#a0000"),
             (member("go-b0000", "go", "/h1"), "go#b0000"),
+            (member("a", "app-2bc463c1-StreamThread-1-consumer", "/h1"), "StreamThread-1@h1"),
+            (member("b", "app-90ff17aa-StreamThread-1-consumer", "/h2"), "StreamThread-1@h2"),
             (member("Zk9", "", ""), "Zk9"),
         ];
         let all: Vec<NameParts<'_>> = cases.iter().map(|(who, _)| NameParts::of(who)).collect();

@@ -7,7 +7,7 @@ use crate::health::verdict::COMPLETE;
 use crate::health::verdict::{Distance, Remark, Unused};
 use crate::health::{Drain, Finding, Reason, Severity, Verdict};
 use crate::look::Look;
-use crate::model::Wall;
+use crate::model::{Problem, Wall};
 use crate::monitor::view::GroupView;
 use crate::wording::advice;
 use crate::wording::figures::{and_more, capital, count, duration, plural, rate};
@@ -63,7 +63,8 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
     let mut facts: Vec<String> = diagnosis.into_iter().collect();
     facts.extend(problem.take_if(|_| verdict == Verdict::Unknown));
     facts.extend(rebalances.take_if(|_| is_rebalancing || (verdict == Verdict::Stopped && group.members.is_empty())));
-    facts.extend(largest.take_if(|_| group.would_gain()));
+    let lacks_capacity = || group.advice().first().is_some_and(|advice| advice.remedy == "more_members");
+    facts.extend(largest.take_if(|_| group.would_gain() && !lacks_capacity()));
     facts.extend(group.lag_rise.as_ref().map(|rise| rise.describe(&look.zone, now)));
     if facts.is_empty() && !is_quiet {
         facts.extend(flow(group));
@@ -105,7 +106,7 @@ fn without_stop(sentence: &str) -> String {
 /// What to do where no advice applies.
 fn first_aid(group: &GroupView) -> Option<String> {
     match group.judgement.verdict {
-        Verdict::Unknown => group.problems.iter().find_map(|problem| problem.remedy()).map(|remedy| capital(&remedy)),
+        Verdict::Unknown => group.problems.iter().find_map(Problem::remedy).map(|remedy| capital(&remedy)),
         Verdict::CatchingUp => {
             group.options().first().map(|best| format!("Wait, or speed it up: {}", super::plan::option(best)))
         }
@@ -129,7 +130,7 @@ fn problem(group: &GroupView) -> Option<String> {
 }
 
 fn flow(group: &GroupView) -> Option<String> {
-    let (written, consumed) = group.rates.written.zip(group.rates.consumed)?;
+    let (written, consumed) = group.rates.written.filter(|rate| rate.per_second >= 0.1).zip(group.rates.consumed)?;
     Some(format!("{}/s arrive, and it reads {}/s", rate(Some(written)), rate(Some(consumed))))
 }
 

@@ -117,7 +117,8 @@ pub(crate) fn counts(known: &RebalanceView, now: Option<Wall>, look: &Look) -> V
         count(format!("{least}{} in 1h", frequency.per_hour)),
         Count { words: format!("{least}{} in 5min{}", frequency.per_5min, storm_word(storm)), storm },
     ];
-    if let Some(share) = frequency.not_stable_share {
+    // "At least 0 %" says nothing.
+    if let Some(share) = frequency.not_stable_share.filter(|share| *share >= 0.0005 || !frequency.not_stable_at_least) {
         let percent = share * 100.0;
         let percent = if (0.05..1.0).contains(&percent) { format!("{percent:.1}") } else { format!("{percent:.0}") };
         let least = at_least(frequency.not_stable_at_least, look);

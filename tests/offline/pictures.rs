@@ -5,7 +5,7 @@ use std::path::Path;
 
 use crate::support::{lagtop as command, run};
 
-/// The words of a picture. Figures, times and bars of a simulated cluster differ from run to run.
+/// The words of a picture. A changed figure or bar does not outdate it.
 fn words(svg: &str) -> Vec<&str> {
     let texts = svg.split("</text>").filter_map(|line| line.rsplit_once('>'));
     let texts = texts.flat_map(|(_, text)| text.split(|c: char| !c.is_alphabetic()));
@@ -24,14 +24,15 @@ fn the_pictures_are_up_to_date() {
         let name = args.next().expect("a name");
         let args: Vec<&str> = ["snapshot", "--format", "svg"].into_iter().chain(args).collect();
         let picture = fs::read_to_string(assets.join(format!("{name}.svg"))).expect("a picture");
-        let mut now = String::new();
-        // At some moments a group of the demo has another verdict.
-        for _ in 0..10 {
-            now = run(command(&args).env("TZ", "UTC").current_dir(checkout)).out;
-            if words(&picture) == words(&now) {
-                break;
-            }
-        }
+        let now = run(command(&args).env("TZ", "UTC").current_dir(checkout)).out;
         assert_eq!(words(&picture), words(&now), "assets/{name}.svg is out of date: run assets/make and look at it");
+    }
+}
+
+#[test]
+fn the_first_picture_shows_idle_members_a_storm_and_a_hash_change() {
+    let shown = words(include_str!("../../assets/groups-dark.svg"));
+    for word in ["idle", "STORM", "HASH", "What", "MOVES"] {
+        assert!(shown.contains(&word), "{word}: {shown:?}");
     }
 }

@@ -31,11 +31,15 @@ impl Trouble {
         }
     }
 
-    /// The worst moment among those with the most frequent first advice. `worst` is the worst of all.
+    /// The worst moment among those with the most frequent first advice and number of members.
+    /// `worst` is the worst of all.
     pub(super) fn typical<'a>(&'a self, worst: &'a Moment) -> &'a Moment {
         let remedy = |moment: &Moment| moment.group.advice().first().map(|advice| advice.remedy);
         let advised = || self.samples.iter().chain([worst]).filter(|moment| remedy(moment).is_some());
-        let frequency = |moment: &Moment| advised().filter(|other| remedy(other) == remedy(moment)).count();
+        let frequency = |moment: &Moment| {
+            let same = || advised().filter(|other| remedy(other) == remedy(moment));
+            (same().count(), same().filter(|other| other.group.members.len() == moment.group.members.len()).count())
+        };
         advised().max_by_key(|moment| (frequency(moment), moment.weight())).unwrap_or(worst)
     }
 }

@@ -177,13 +177,17 @@ fn since(state: &State, group: &GroupView) -> String {
 /// The effect of the group's plan.
 fn plan(look: &Look, group: &GroupView, room: usize) -> Line<'static> {
     let muted = look.style(Role::Muted);
+    let has_backlog = group.drains.is_some_and(|drains| matches!(drains.group.drain, Drain::In(_) | Drain::Never));
+    if verdict::is_quiet(group) && !has_backlog {
+        return cell("-", muted);
+    }
     match (verdict::needs(&group.kind), plan_effect::plan_effect(group, look)) {
         (Some(needs), _) => cell(if needs.len() > room { "needs READ" } else { needs }, muted),
         // Moving partitions of a healthy group helps nobody.
         (None, Some(effect @ PlanEffect::Gain { .. })) if group.judgement.severity < Severity::Ok => {
             cell(effect.words(room, look), look.style(Role::Accent))
         }
-        (None, Some(PlanEffect::Nothing)) if verdict::is_quiet(group) => cell("-", muted),
+
         (None, Some(effect)) => cell(effect.words(room, look), muted),
         (None, None) => cell("-", muted),
     }
@@ -248,6 +252,7 @@ fn drains(look: &Look, group: &GroupView) -> Line<'static> {
         None => cell("-", look.style(Role::Muted)),
         Some(drains) => match drains.group.drain {
             Drain::Done => cell("-", look.style(Role::Muted)),
+            Drain::Unknown | Drain::None(_) if verdict::is_quiet(group) => cell("?", look.style(Role::Muted)),
             Drain::Unknown => cell("?", look.style(Role::Unknown)),
             Drain::None(_) => cell(drain(drains.group), look.style(Role::Unknown)),
             // Red is only for groups that need someone to act.

@@ -338,7 +338,7 @@ fn now(
     });
     if let Some((first, words, style)) = instead {
         let (x, room) = tables.now_from(x, first);
-        // The summary has the reason, too.
+        // The details have the reason, too.
         let is_cut = member.idle.is_some() && text::width(&words) > usize::from(room);
         let words = if is_cut { "IDLE" } else { &words };
         canvas.put(x, y, room, &text::head(words, usize::from(room), look.glyphs().ellipsis), style);

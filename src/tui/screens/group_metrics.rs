@@ -43,13 +43,14 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, group: &GroupView, middl
     }
     let width = usize::from(area.width);
     let name = |index| member::label_at(group, Some(index)).map_or_else(String::new, |name| look.name(&name, 40));
+    let lead = if drains.group.drain == Drain::Never { "Never drains" } else { "No drain time" };
     let lines = [
         (group.plan().map(|plan| plan::way(group, plan, width)), Style::new()),
-        (drains.why(name).map(|why| format!("Now: {why}.")), muted),
+        (drains.why(name).map(|why| format!("{lead}: {why}.")), muted),
         (
             shown
                 .and_then(|plan| plan.drains.why(name).filter(|why| Some(why) != drains.why(name).as_ref()))
-                .map(|why| format!("Then: {why}.")),
+                .map(|why| format!("Under the plan: {why}.")),
             muted,
         ),
         (shown.map(plan::notes), muted),
