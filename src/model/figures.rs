@@ -42,6 +42,11 @@ pub fn duration(duration: Duration) -> String {
     }
 }
 
+/// An amount of data, in kilobytes or megabytes.
+pub(crate) fn byte_size(bytes: u64) -> String {
+    if bytes <= 999_000 { format!("{} kB", bytes.div_ceil(1000)) } else { megabytes(bytes) }
+}
+
 /// An amount of data, in megabytes.
 pub fn megabytes(bytes: u64) -> String {
     let megabytes = bytes as f64 / 1e6;

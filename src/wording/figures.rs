@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::health::forecast::NoDrain;
 use crate::health::{Drain, MemberForecast, Outlook, Rate};
-pub(crate) use crate::model::figures::{and_more, capital, count, duration, megabytes, plural};
+pub(crate) use crate::model::figures::{and_more, byte_size, capital, count, duration, plural};
 
 /// Records per second: `0.4`, `12`, `1.4k`.
 pub(crate) fn rate(rate: Option<Rate>) -> String {

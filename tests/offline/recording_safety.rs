@@ -91,7 +91,7 @@ fn an_unreachable_cluster_is_reported_at_once_and_fails_the_run() {
     let closed = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().to_string();
     let mut terminal = Terminal::start(&["record", "-b", &closed, "-o", path.to_str().unwrap()], (200, 24), &[]);
     terminal.shows("cannot read the cluster");
-    terminal.shows("MB (Ctrl-C stops)");
+    terminal.shows("kB (Ctrl-C stops)");
     terminal.press("\x03");
     assert!(!terminal.shows("nothing was read from the cluster").contains("recorded"));
     assert_eq!(terminal.ended(), 1);

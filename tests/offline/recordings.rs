@@ -9,7 +9,7 @@ fn what_is_recorded_is_replayed() {
     let folder = tempfile::tempdir().expect("a folder");
     let path = folder.path().join("night.lagtop");
     let file = path.display().to_string();
-    assert!(record_demo(&file, &["-g", "billing"]).contains("night.lagtop: 0.0 MB"));
+    assert!(record_demo(&file, &["-g", "billing"]).ends_with(" kB\n"));
     // An existing recording is continued.
     let once = std::fs::metadata(&path).expect("a file").len();
     let timed = run(&mut command(&["record", "--demo", "-g", "billing", "--for", "1s", "--output", &file]));
@@ -80,7 +80,7 @@ fn the_dashboard_records() {
     let folder = tempfile::tempdir().expect("a folder");
     let path = folder.path().join("r").display().to_string();
     let mut terminal = Terminal::start(&["demo", "--record", &path], (120, 40), &[]);
-    terminal.shows("REC 0.");
+    assert!(terminal.shows(" kB").contains("REC "));
     terminal.shows("billing");
     terminal.press("q");
     assert_eq!(terminal.ended(), 0);

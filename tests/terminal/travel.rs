@@ -31,7 +31,7 @@ fn the_keys_of_time() {
     terminal.press("\x1b");
     terminal.wait("the live screen", |text| !text.contains("PAST ") && text.contains("every 500ms"));
     // The recording begins with all that was kept.
-    press(&mut terminal, &format!(":record {file}\r"), &["REC 0."]);
+    press(&mut terminal, &format!(":record {file}\r"), &["REC ", " kB"]);
     press(&mut terminal, "R", &["the recording has ended"]);
     terminal.press("\x03");
     assert_eq!(terminal.ended(), 0);

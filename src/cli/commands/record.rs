@@ -14,7 +14,7 @@ use crate::cli::settings::Settings;
 use crate::cli::signals;
 use crate::cli::sources::{self, Polling};
 use crate::frame::Frame;
-use crate::model::figures::{duration, megabytes};
+use crate::model::figures::{byte_size, duration};
 use crate::model::name::safe;
 use crate::recording::{Encoder, Recorder};
 use crate::source::availability::Availability;
@@ -112,7 +112,7 @@ impl Recording<'_> {
         set_status_line(&format!(
             "{state}: {}, {} (Ctrl-C stops)",
             duration(self.began.elapsed()),
-            megabytes(status.written)
+            byte_size(status.written)
         ));
     }
 
@@ -122,7 +122,7 @@ impl Recording<'_> {
         let (status, name) = (self.recorder.finish(), self.name);
         let cause = self.availability.outage().unwrap_or("no answer yet");
         ensure!(self.availability.was_read(), "nothing was read from the cluster: {cause}");
-        say(&format!("recorded {} to {name}: {}", duration(self.began.elapsed()), megabytes(status.written)));
+        say(&format!("recorded {} to {name}: {}", duration(self.began.elapsed()), byte_size(status.written)));
         let cause = status.failure.map(|cause| format!(": {cause}")).unwrap_or_default();
         ensure!(!status.incomplete, "{name} is not complete: a part could not be written{cause}");
         Ok(())

@@ -11,7 +11,7 @@ use crate::tui::screens::timeline;
 use crate::tui::state::columns::TableColumn;
 use crate::tui::state::sorting::Sort;
 use crate::tui::state::{Freshness, Screen, State};
-use crate::wording::figures::{duration, interval, megabytes, plural};
+use crate::wording::figures::{byte_size, duration, interval, plural};
 
 /// A part of the header. If there is no room, the parts with the highest rank are dropped first.
 struct Part {
@@ -75,7 +75,7 @@ fn parts(canvas: &Canvas<'_>, state: &State) -> Vec<Part> {
     }
     match &state.recording {
         Some(Status { failure: Some(cause), .. }) => part(0, format!("NOT RECORDED: {}", look.text(cause)), critical),
-        Some(status) => part(3, format!("REC {}", megabytes(status.written)), warn),
+        Some(status) => part(3, format!("REC {}", byte_size(status.written)), warn),
         None => {}
     }
     let error = state.cluster_problem().is_some();
