@@ -11,7 +11,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 
 use crate::support::exporter::{Exporter, get};
-use crate::support::{Cluster, ClusterSpec, DEADLINE, GroupSpec, Running, lagtop, run, wait_until};
+use crate::support::{Cluster, ClusterSpec, DEADLINE, GroupSpec, Proxy, Running, lagtop, run, shared, wait_until};
 
 const ASSETS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/assets/monitoring");
 
@@ -138,4 +138,33 @@ fn alerts_and_checks_follow_an_incident() {
     prometheus.wait_for(r#"min_over_time(lagtop_group_lag_records{group="behind"}[10m]) == 6"#);
     assert_eq!(["/healthz", "/readyz"].map(|path| get(&exporter.address, path).unwrap().0), [200, 503]);
     check(&["--timeout", "1s"], 3, "LAGTOP UNKNOWN");
+}
+
+#[test]
+fn a_scrape_causes_no_request_and_an_outage_ends() {
+    const OFFSET_FETCH: i16 = 9;
+    let kafka = shared();
+    let proxy = Proxy::tunnel(kafka.bootstrap());
+    kafka.create_topic("scraped.t", 1);
+    kafka.produce("scraped.t", 0, 10);
+    kafka.alter_offsets("scraped.g", &[("scraped.t", 0, 1)]);
+    let start = |interval| {
+        let mut command = lagtop(&["exporter", "-b", &kafka.bootstrap(), &proxy.broker_map(), "-g", "scraped.g"]);
+        let exporter = Exporter::start(command.args(["-i", interval, "--coordinator-log", "off"]));
+        exporter.wait_for(r#"lagtop_group_lag_records{group="scraped.g"}"#, 9);
+        exporter
+    };
+    let exporter = start("1m");
+    let (before, first) = (proxy.requests()[&OFFSET_FETCH], exporter.scrape());
+    // The age of the data differs once the cached body has expired.
+    wait_until("a new body", DEADLINE, || if exporter.scrape() == first { Err("the same") } else { Ok(()) });
+    assert_eq!(proxy.requests()[&OFFSET_FETCH], before);
+
+    let exporter = start("500ms");
+    proxy.cut();
+    assert!(!exporter.wait_for("lagtop_up", 0).contains("lag_records{"));
+    proxy.mend();
+    exporter.wait_for(r#"lagtop_group_lag_records{group="scraped.g"}"#, 9);
+    let stderr = exporter.stderr();
+    assert!(stderr.contains("cannot read the cluster") && stderr.contains("the cluster is back"), "{stderr}");
 }
