@@ -56,7 +56,7 @@ pub fn fail(words: &[OsString], error: &anyhow::Error) -> ExitCode {
     // An error may repeat text from others: a name, a key, a line of a file.
     let text = format!("{error:#}");
     say(&text.lines().map(safe).collect::<Vec<_>>().join("\n"));
-    if is_check(words) {
+    if is_check(words.to_vec()) {
         return commands::check::fail(&text);
     }
     ExitCode::from(if error.is::<UsageError>() { 2 } else { 1 })

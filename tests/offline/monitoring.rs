@@ -90,7 +90,7 @@ fn bad_clients_and_many_scrapers_do_no_harm() {
     let mut stalled: Vec<TcpStream> = (0..250).map(connect).collect();
     let burst = || {
         std::thread::scope(|scope| {
-            (0..100).for_each(|_| _ = scope.spawn(|| assert!(exporter.scrape().contains("lagtop_up"))))
+            (0..100).for_each(|_| _ = scope.spawn(|| assert!(exporter.scrape().contains("lagtop_up"))));
         });
         process_status(exporter.process.id(), "RssAnon:")
     };

@@ -18,8 +18,8 @@ pub(super) fn write(out: &mut Families<'_>, reading: &Reading, groups: &[GroupRe
     let sums = topics(reading, groups, GROUP).map(|(labels, lag)| (labels, lag.records.exact()));
     out.gauge("kafka_consumergroup_lag_sum", "Lag of a group in a topic.", sums)?;
     let current = || partitions(reading, groups, GROUP).filter(|(.., lag)| lag.unknown == 0);
-    let lags = current().map(|(labels, _, lag)| (labels, lag.records.exact()));
-    out.gauge("kafka_consumergroup_lag", "Lag of a group in a partition.", lags)?;
+    let records = current().map(|(labels, _, lag)| (labels, lag.records.exact()));
+    out.gauge("kafka_consumergroup_lag", "Lag of a group in a partition.", records)?;
     let commits = current().map(|(labels, partition, _)| (labels, offset(partition.commit)));
     out.gauge("kafka_consumergroup_current_offset", "Committed offset.", commits)?;
 

@@ -44,21 +44,23 @@ impl Args {
     /// does: with help, or with an error of its own.
     pub fn read(words: Vec<OsString>) -> Result<Self, UsageError> {
         resolve(words.clone(), &|name| std::env::var_os(name)).map_err(|error| match error {
-            // clap's exit code 2 would mean CRITICAL.
-            ResolveError::Clap(error) if error.use_stderr() && is_check(&words) => {
+            // clap's exit code 2 would mean CRITICAL in `check`.
+            ResolveError::Clap(error) => {
+                if !(error.use_stderr() && is_check(words)) {
+                    error.exit();
+                }
                 UsageError::Other(error.to_string().trim_start_matches("error: ").to_owned())
             }
-            ResolveError::Clap(error) => error.exit(),
             ResolveError::Usage(error) => error,
         })
     }
 }
 
 /// Whether a command line, which may be invalid, runs `lagtop check`.
-pub(super) fn is_check(words: &[OsString]) -> bool {
+pub(super) fn is_check(words: Vec<OsString>) -> bool {
     let mut root = Args::command();
     root.build();
-    order::command_first(&root, words.to_vec()).get(1).is_some_and(|command| command == "check")
+    order::command_first(&root, words).get(1).is_some_and(|command| command == "check")
 }
 
 fn resolve(words: Vec<OsString>, environment: Environment<'_>) -> Result<Args, ResolveError> {
