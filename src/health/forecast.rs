@@ -4,6 +4,7 @@
 //! capacity of the others, but never less than they keep up with now. The drain time is `unknown` if no capacity or no
 //! write rate is known.
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, HashSet};
 use std::fmt;
 use std::time::Duration;
@@ -210,7 +211,8 @@ impl Pace {
 
     /// The first partition with a backlog that a member subscribes to but the plan does not assign.
     fn unheld(&self, group: &GroupInput, plan: &Assignment) -> Option<TopicPartition> {
-        let held: HashSet<&TopicPartition> = plan.members.iter().flatten().collect();
+        // Most groups have no backlog.
+        let held = LazyCell::new(|| plan.members.iter().flatten().collect::<HashSet<_>>());
         let topics = self.backlog.iter().enumerate().filter(|(_, topic)| topic.iter().any(|backlog| *backlog > 0));
         let all = topics.flat_map(|(topic, partitions)| {
             let behind = partitions.iter().enumerate().filter(|(_, backlog)| **backlog > 0);

@@ -145,7 +145,7 @@ impl LogHistory {
             return TimeLag::None;
         }
         let mut before: Option<(At, i64)> = None;
-        for (at, end) in self.ends.iter() {
+        for (at, end) in self.ends.since_value(commit) {
             if end <= commit {
                 before = Some((at, end));
                 continue;

@@ -49,16 +49,26 @@ impl Samples {
         }
     }
 
+    /// Drops the sample whose neighbours are closest for its age. This runs for every partition in every poll, so it
+    /// compares the fractions without dividing.
     fn thin(&mut self, now: At) {
-        let gap = |place: &usize| {
-            let at = |place: usize| self.ring.get(place).map_or(At(0), |(at, _)| *at);
-            let (around, age) = (at(place + 1).since(at(place - 1)), now.since(at(*place)));
-            around.as_secs_f64() / age.as_secs_f64().max(0.001)
-        };
-        let least = (1..self.ring.len() - 1).min_by(|a, b| gap(a).total_cmp(&gap(b)));
-        if let Some(place) = least {
-            self.ring.remove(place);
+        let ring = self.ring.make_contiguous();
+        let (mut least, mut least_gap, mut least_age) = (1, 1.0, 0.0);
+        for (index, three) in ring.windows(3).enumerate() {
+            let (gap, age) = (three[2].0.0 as f64 - three[0].0.0 as f64, now.0 as f64 - three[1].0.0 as f64);
+            if gap * least_age < least_gap * age {
+                (least, least_gap, least_age) = (index + 1, gap, age);
+            }
         }
+        // Closing the gap from behind keeps the ring contiguous.
+        ring.copy_within(least + 1.., least);
+        self.ring.pop_back();
+    }
+
+    /// The samples from the last one of at most `value` on. The values must ascend.
+    pub(super) fn since_value(&self, value: i64) -> impl Iterator<Item = (At, i64)> + '_ {
+        let above = self.ring.partition_point(|(_, sampled)| *sampled <= value);
+        self.ring.range(above.saturating_sub(1)..).copied()
     }
 
     /// Drops the samples before `at`.

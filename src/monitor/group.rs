@@ -1,6 +1,5 @@
 //! The view of one group, built from its facts.
 
-use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 use std::time::Duration;
@@ -188,8 +187,13 @@ fn standing(view: &GroupView, member: &MemberView) -> AssignmentState {
 /// A hash of the partitions that the total includes.
 fn summed(partitions: &[PartitionView]) -> u64 {
     let mut hasher = DefaultHasher::new();
-    let known = partitions.iter().filter(|partition| partition.lag.records().is_some());
-    known.for_each(|partition| (&partition.topic, partition.partition).hash(&mut hasher));
+    for topic in partitions.chunk_by(|a, b| a.topic == b.topic) {
+        let mut known = topic.iter().filter(|partition| partition.lag.records().is_some()).peekable();
+        if known.peek().is_some() {
+            topic[0].topic.hash(&mut hasher);
+            known.for_each(|partition| partition.partition.hash(&mut hasher));
+        }
+    }
     hasher.finish()
 }
 
@@ -224,10 +228,11 @@ fn totals<'a>(partitions: impl IntoIterator<Item = &'a PartitionView>) -> LagTot
 }
 
 fn problems(id: &Name, partitions: &[PartitionView], facts: &Snapshot) -> Vec<Problem> {
-    let topics: BTreeSet<&Name> = partitions.iter().map(|partition| &partition.topic).collect();
     let concerns = |problem: &&Problem| match &problem.scope {
         Scope::Group(group) => group == id,
-        Scope::Topic(topic) | Scope::Partition(topic, _) => topics.contains(topic),
+        Scope::Topic(topic) | Scope::Partition(topic, _) => {
+            partitions.binary_search_by(|it| it.topic.cmp(topic)).is_ok()
+        }
         Scope::Cluster | Scope::Broker(_) => false,
     };
     facts.problems.iter().flatten().filter(concerns).cloned().collect()

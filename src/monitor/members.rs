@@ -49,11 +49,14 @@ pub(super) fn members(description: &Description, partitions: &mut [PartitionView
 
 /// The indexes of `topics` in the group's list of partitions.
 fn places(topics: &TopicPartitions, partitions: &[PartitionView]) -> Vec<usize> {
-    let all = topics.iter().flat_map(|(topic, numbers)| numbers.iter().map(move |number| (topic, *number)));
-    let place = |(topic, number): (&Name, i32)| {
-        partitions.binary_search_by(|known| (&known.topic, known.partition).cmp(&(topic, number))).ok()
-    };
-    let mut places: Vec<usize> = all.filter_map(place).collect();
+    let mut places = Vec::with_capacity(topics.values().map(Vec::len).sum());
+    for (topic, numbers) in topics {
+        let first = partitions.partition_point(|known| known.topic < *topic);
+        let count = partitions[first..].partition_point(|known| known.topic == *topic);
+        let of_topic = &partitions[first..first + count];
+        let found = numbers.iter().filter_map(|number| of_topic.binary_search_by_key(number, |it| it.partition).ok());
+        places.extend(found.map(|index| first + index));
+    }
     places.sort_unstable();
     places
 }
@@ -65,7 +68,8 @@ pub(super) fn is_reconciling(member: &Member) -> bool {
         topics.map(|(topic, partitions)| (topic.clone(), partitions.clone())).collect::<BTreeMap<_, _>>()
     };
     let unnamed = member.unnamed.as_ref().is_some_and(|unnamed| unnamed.target != unnamed.held);
-    member.target.is_some() && (unnamed || held(&member.target) != held(&member.assignment))
+    member.target.is_some()
+        && (unnamed || (member.target != member.assignment && held(&member.target) != held(&member.assignment)))
 }
 
 /// The topics that the members subscribe to; `None` if there are no members, or if a subscription is not known.

@@ -311,7 +311,9 @@ impl Monitor {
 
     /// The groups that read any of these topics.
     fn readers<'a>(&'a self, topics: &BTreeSet<&Name>) -> impl Iterator<Item = &'a Name> {
-        let reads = |group: &GroupView| group.partitions.iter().any(|partition| topics.contains(&partition.topic));
+        let reads = |group: &GroupView| {
+            group.partitions.chunk_by(|a, b| a.topic == b.topic).any(|same| topics.contains(&same[0].topic))
+        };
         let groups = self.view.groups.iter().filter(|_| !topics.is_empty());
         groups.filter(move |group| reads(group)).map(|group| &group.id)
     }

@@ -1,6 +1,6 @@
 //! The partitions of a group, and the newest facts about each.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use super::group::Around;
 use super::members::subscribed;
@@ -26,16 +26,19 @@ pub(super) fn gather(
         GroupKind::Share => group.share.as_ref().is_none_or(|share| share.incomplete),
         _ => group.commits.is_none(),
     };
-    let (mut partitions, mut known) = (Vec::new(), Vec::new());
-    for (name, numbers) in numbers(group, description, around) {
+    let topics = numbers(group, description, around);
+    let total = topics.values().map(|numbers| numbers.count as usize + numbers.missing.len()).sum();
+    let (mut partitions, mut known) = (Vec::with_capacity(total), Vec::with_capacity(total));
+    for (name, numbers) in topics {
+        let commits = group.commits.as_ref().and_then(|commits| commits.topics.get(name));
         let topic = facts.topics.get(name);
         let offsets = facts.offsets.get(name);
         let ends = offsets.and_then(|offsets| offsets.end.as_ref());
         let read = |column: Option<&Column>, partition| column.and_then(|column| column.get(partition));
         let subscribed = subscribed.as_ref().map(|topics| topics.contains(name));
-        for number in numbers {
+        for number in numbers.ascending() {
             let partition = topic.and_then(|topic| topic.partitions.get(usize::try_from(number).ok()?));
-            let commit = group.commits.as_ref().and_then(|commits| commits.topics.get(name)?.get(&number));
+            let commit = commits.and_then(|commits| commits.get(&number));
             let presence = topic.map_or(Presence::Unknown, |topic| topic.presence);
             // The offsets of a deleted log mean nothing.
             let gone = presence == Presence::Gone || (presence == Presence::Present && partition.is_none());
@@ -79,35 +82,51 @@ pub(super) fn gather(
     (partitions, known)
 }
 
-/// The partition numbers of each of these topics.
+/// The partition numbers of a topic: those that exist, and others that the group names.
+struct PartitionNumbers {
+    count: i32,
+    missing: Vec<i32>,
+}
+
+impl PartitionNumbers {
+    fn ascending(self) -> Vec<i32> {
+        let mut all = self.missing;
+        all.extend(0..self.count);
+        all.sort_unstable();
+        all.dedup();
+        all
+    }
+}
+
+/// The partition numbers of each of the group's topics.
 fn numbers<'a>(
     group: &'a Group,
     description: &'a Description,
     around: &Around<'_>,
-) -> BTreeMap<&'a Name, BTreeSet<i32>> {
-    let mut numbers: BTreeMap<&Name, BTreeSet<i32>> = BTreeMap::new();
+) -> BTreeMap<&'a Name, PartitionNumbers> {
+    let mut topics = BTreeMap::new();
+    let mut add = |topic: &'a Name, named: &mut dyn Iterator<Item = &i32>| {
+        let PartitionNumbers { count, missing } = topics.entry(topic).or_insert_with(|| {
+            let count = around.facts.topics.get(topic).map_or(0, |topic| topic.partitions.len() as i32);
+            PartitionNumbers { count, missing: Vec::new() }
+        });
+        missing.extend(named.filter(|number| !(0..*count).contains(*number)));
+    };
     for (topic, commits) in group.commits.iter().flat_map(|commits| &commits.topics) {
-        numbers.entry(topic).or_default().extend(commits.keys());
+        add(topic, &mut commits.keys());
     }
     for member in &description.members {
-        for (topic, held) in member.assignment.iter().chain(&member.target).flatten() {
-            numbers.entry(topic).or_default().extend(held);
+        for (topic, assigned) in member.assignment.iter().chain(&member.target).flatten() {
+            add(topic, &mut assigned.iter());
         }
     }
-    for topic in description.subscriptions().flatten() {
-        numbers.entry(topic).or_default();
-    }
     for (topic, shared) in group.share.iter().flat_map(|share| &share.topics) {
-        numbers.entry(topic).or_default().extend(shared.keys());
+        add(topic, &mut shared.keys());
     }
-    for topic in description.topology_topics.iter().flatten() {
-        numbers.entry(topic).or_default();
+    for topic in description.subscriptions().flatten().chain(description.topology_topics.iter().flatten()) {
+        add(topic, &mut std::iter::empty());
     }
-    for (name, numbers) in &mut numbers {
-        let count = around.facts.topics.get(*name).map_or(0, |topic| topic.partitions.len());
-        numbers.extend(0..count as i32);
-    }
-    numbers
+    topics
 }
 
 /// The progress of a share group, which the share coordinator keeps. Share groups commit nothing.

@@ -30,7 +30,7 @@ pub(super) struct GroupProgress {
     /// By topic; index = partition number.
     topics: BTreeMap<Name, Vec<PartitionHistory>>,
     /// The estimates, by member id, and for the partitions without an owner.
-    members: BTreeMap<Name, Consumer>,
+    members: BTreeMap<Name, Box<Consumer>>,
     unassigned: Consumer,
     /// The commit cycle that was last measured for any member.
     cycle: Option<Duration>,
@@ -147,7 +147,7 @@ impl GroupProgress {
         for owned in readings.chunk_by_mut(|a, b| owner(a) == owner(b)) {
             if let Some(member) = owner(&owned[0]).and_then(|owner| members.get(owner)) {
                 let consumer =
-                    self.members.entry(member.id.clone()).or_insert_with(|| Consumer::with_cycle(self.cycle));
+                    self.members.entry(member.id.clone()).or_insert_with(|| Box::new(Consumer::with_cycle(self.cycle)));
                 let reader = if member.instance_id.is_some() { Reader::StaticMember } else { Reader::Member };
                 consumer.update(owned, reader, seen, now);
                 self.cycle = consumer.progress.cycle().or(self.cycle);
@@ -191,7 +191,7 @@ impl GroupProgress {
             let with_lag = held().filter(|partition| partition.lag.records().is_some());
             member.time_lag = TimeLag::longest(with_lag.map(|partition| partition.time_lag));
             member.rates = rates(held());
-            let Some(Consumer { progress, .. }) = self.members.get(&member.id) else { continue };
+            let Some(progress) = self.members.get(&member.id).map(|consumer| &consumer.progress) else { continue };
             estimated += 1;
             member.capacity = progress.capacity(now).map(rounded);
             member.capacity_at_least = progress.throughput().filter(|_| member.capacity.is_none()).map(rounded);

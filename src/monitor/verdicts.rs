@@ -28,10 +28,8 @@ pub(super) fn judge_all(group: &mut GroupView, now: At, wall: Option<Wall>, stor
     }
     let commits = |partition: &PartitionView| partition.commit.is_some() || partition.share.is_some();
     let common = Common { now, rebalancing, group_commits: group.partitions.iter().any(commits) };
-    let judged = group.partitions.iter().map(|partition| judge(&partition_signs(group, partition, common)));
-    let judged: Vec<Judgement> = judged.collect();
-    for (partition, judgement) in group.partitions.iter_mut().zip(judged) {
-        partition.judgement = judgement;
+    for index in 0..group.partitions.len() {
+        group.partitions[index].judgement = judge(&partition_signs(group, &group.partitions[index], common));
     }
     mark_dormant(group, wall);
     let judged: Vec<Judgement> = group.members.iter().map(|member| of_member(group, member, rebalancing)).collect();

@@ -143,6 +143,13 @@ impl Series {
         let lately_behind = self.samples.iter().rev().take(MAX_SAMPLES_CAUGHT_UP).any(|sample| sample.behind);
         let most = if lately_behind { MAX_SAMPLES } else { MAX_SAMPLES_CAUGHT_UP };
         self.drop_oldest((self.samples.len() + 1).saturating_sub(most));
+        if !lately_behind {
+            // Most consumers keep up, so their spare capacity would add up.
+            self.samples.shrink_to(most);
+            self.samples.reserve_exact(1);
+            self.offsets.shrink_to(most * self.width);
+            self.offsets.reserve_exact(self.width);
+        }
         self.samples.push(sample);
         self.offsets.extend_from_slice(offsets);
     }

@@ -1,6 +1,5 @@
 //! The verdicts on a member and on a group. They follow from those on their partitions, and from signs of the whole.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::{
@@ -150,7 +149,8 @@ fn decided(findings: &[Finding], signs: &GroupSigns) -> (Verdict, Severity) {
 /// The findings of all partitions, and the mean completeness of the partitions that count; `None` if none counts.
 /// Findings with the same rule and verdict become one, with the sum of their records.
 fn gathered<'a>(partitions: impl IntoIterator<Item = Grouped<'a>>) -> (Vec<Finding>, Option<f64>) {
-    let mut findings: BTreeMap<(Severity, Verdict, &'static str), (Finding, Records)> = BTreeMap::new();
+    let key = |finding: &Finding| (finding.severity, finding.verdict, finding.reason.rule());
+    let mut findings: Vec<(Finding, Records)> = Vec::with_capacity(1);
     let (mut complete, mut counted) = (0.0, 0usize);
     for (place, lag, judgement) in partitions {
         if !matches!(lag, PartitionLag::TopicGone | PartitionLag::PartitionGone | PartitionLag::Abandoned { .. }) {
@@ -160,9 +160,11 @@ fn gathered<'a>(partitions: impl IntoIterator<Item = Grouped<'a>>) -> (Vec<Findi
         for finding in &judgement.reasons {
             let mut new = Finding { partition: Some(place), ..finding.clone() };
             let records = new.reason.records().map_or_else(Records::default, |records| *records);
-            let rule = (finding.severity, finding.verdict, finding.reason.rule());
-            let (known, sum) =
-                findings.entry(rule).or_insert_with(|| (Finding { count: 0, ..new.clone() }, Records::default()));
+            let index = findings.binary_search_by_key(&key(finding), |(known, _)| key(known)).unwrap_or_else(|index| {
+                findings.insert(index, (Finding { count: 0, ..new.clone() }, Records::default()));
+                index
+            });
+            let (known, sum) = &mut findings[index];
             let count = known.count + 1;
             if new.reason.size() > known.reason.size() {
                 *known = new;
@@ -172,7 +174,7 @@ fn gathered<'a>(partitions: impl IntoIterator<Item = Grouped<'a>>) -> (Vec<Findi
         }
     }
     let completeness = (counted > 0).then(|| complete / counted as f64);
-    let findings = findings.into_values().map(|(mut finding, sum)| {
+    let findings = findings.into_iter().map(|(mut finding, sum)| {
         finding.reason.records().into_iter().for_each(|records| *records = sum);
         finding
     });

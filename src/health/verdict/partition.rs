@@ -26,7 +26,9 @@ fn findings(signs: &PartitionSigns) -> Vec<Finding> {
 
 /// The findings for a partition with a lag, or with a share group's backlog.
 fn behind(signs: &PartitionSigns) -> Vec<Finding> {
-    let mut findings = Vec::from_iter(position::rewound(signs));
+    // Nearly every partition has one finding, and keeps it until the next poll.
+    let mut findings = Vec::with_capacity(1);
+    findings.extend(position::rewound(signs));
     if signs.waiting().count == 0 {
         findings.push(unreadable::open_transaction(signs).unwrap_or_else(distance::caught_up));
         findings.extend(readers::nobody_later(signs));
