@@ -29,7 +29,7 @@ use crate::assign::Assignor;
 use crate::frame::{Frame, Gap, Level, Note, Stamped};
 use crate::health::freshness::fresh;
 use crate::health::rebalances::{History, Reach, ReadAt, Storm};
-use crate::health::{Rules, Samples};
+use crate::health::{Rules, Samples, Verdict};
 use crate::model::{At, GroupPast, Name, NoPast, Past, Snapshot, Wall};
 use advice::LazyAdvice;
 use group::Around;
@@ -428,7 +428,8 @@ impl Monitor {
             if let Some(pace) = rebalances::pace(group, at) {
                 self.history.pace(name, pace);
             }
-            group.lazy_advice = if advises {
+            let healthy_job = group.runs_on_schedule() && group.judgement.verdict == Verdict::Ok;
+            group.lazy_advice = if advises && !healthy_job {
                 LazyAdvice::of(group, &self.facts.topics, &self.view, &self.preferences)
             } else {
                 LazyAdvice::default()

@@ -72,6 +72,9 @@ fn add_membership_signs(group: &mut GroupView, now: Wall) {
         // Runs that commit nothing are failed starts.
         partition.signs.run_period = period.filter(|period| stalled_for <= *period + *period / 2);
     }
+    if group.runs_on_schedule() {
+        group.rebalances.frequency.storm = None;
+    }
     // Partitions that stopped later only share their owners with the one that is to blame.
     let most = group.partitions.iter().filter_map(|partition| partition.signs.crash_loop).max();
     for partition in group.partitions.iter_mut().filter(|partition| partition.signs.crash_loop != most) {
@@ -172,7 +175,6 @@ fn group_signs(group: &GroupView, quiet: &[usize], rebalancing: Lasting) -> Grou
     // In a share group, several members can have the same partition.
     let counted = group.members.iter().map(owned).enumerate().filter(|_| group.kind != GroupKind::Share);
     let (largest, most) = counted.max_by_key(|(place, owned)| (*owned, Reverse(*place))).unwrap_or_default();
-    let scheduled = !group.partitions.is_empty() && group.partitions.iter().all(|it| it.signs.run_period.is_some());
     GroupSigns {
         described: is_read(group),
         reads_partitions: group.kind.reads_partitions(),
@@ -184,7 +186,7 @@ fn group_signs(group: &GroupView, quiet: &[usize], rebalancing: Lasting) -> Grou
         largest,
         owned: group.members.iter().map(owned).sum(),
         rebalancing,
-        storm: group.rebalances.frequency.storm.filter(|_| !scheduled).map(|count| (count, group.storm.window)),
+        storm: group.rebalances.frequency.storm.map(|count| (count, group.storm.window)),
         undecodable: group.members.iter().filter(|member| member.undecodable.is_some()).count(),
         problems: group.problems.len(),
         hidden: group.hidden,

@@ -251,6 +251,11 @@ impl GroupView {
         self.judgement.lead().is_some_and(|lead| matches!(lead.reason, Reason::Readers(Readers::Dormant { .. })))
     }
 
+    /// Whether it is a job whose members come and go by design.
+    pub(super) fn runs_on_schedule(&self) -> bool {
+        !self.partitions.is_empty() && self.partitions.iter().all(|partition| partition.signs.run_period.is_some())
+    }
+
     /// Why the group can have no plan, in a few words. `None` if it only lacks an assignment.
     pub fn no_plan(&self) -> Option<&'static str> {
         let tasks = self.basis.as_ref().is_some_and(|basis| basis.assigns_tasks());

@@ -191,7 +191,7 @@ fn a_scheduled_job_is_stopped_only_when_it_misses_a_run() {
         simulation.poll_seconds = 10;
         for run in 0..4 {
             (simulation.running, simulation.restarts) = (true, run);
-            always(&mut simulation, 40, |group| run < 3 || is(Verdict::Ok)(group));
+            always(&mut simulation, 40, |group| run < 3 || (is(Verdict::Ok)(group) && group.advice().is_empty()));
             simulation.running = false;
             always(&mut simulation, pause, |group| run < 2 || group.judgement.severity > Severity::Warn);
         }
