@@ -170,7 +170,7 @@ impl Series {
         for (now, before) in offsets.iter().zip(self.row(index)) {
             let advance = now.commit.saturating_sub(before.commit) as f64;
             consumed += advance;
-            written += now.end.saturating_sub(before.end) as f64;
+            written += now.end.saturating_sub(before.end).max(0) as f64;
             lag += backlog(now);
             lag_before += backlog(before);
             had_waited += advance.min(backlog(before));

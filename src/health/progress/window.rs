@@ -95,9 +95,9 @@ impl Window {
         let backlog_from = samples.iter().rposition(|sample| !sample.behind).unwrap_or(0);
         let pauses: Vec<usize> =
             (backlog_from + 1..samples.len()).filter(|index| samples[*index].after_pause).collect();
-        let paused = whole_periods(samples, &pauses, MIN_PAUSES);
+        let stop_and_go = whole_periods(samples, &pauses, MIN_PAUSES);
         let bursts = whole_periods(samples, &burst_starts(samples, backlog_from), MIN_BURSTS);
-        let output_span = paused.or_else(|| steady_span(samples, bursts.is_none()))?;
+        let output_span = stop_and_go.or_else(|| steady_span(samples, bursts.is_none()))?;
         let input_span = bursts.unwrap_or(output_span);
         let (input, throughput) = (input_span.input(samples), output_span.throughput(samples));
         let step = |first: usize| Span::new(samples, first, first + 1);
@@ -106,7 +106,7 @@ impl Window {
         let scatter = output_span
             .scatter(samples, |sample| sample.consumed - if bursts.is_some() { 0.0 } else { sample.written });
         let timing = throughput * (0.5 + newest.error / 2.0);
-        let usual_pause = paused.and_then(|_| pauses.iter().map(|pause| step(pause - 1).length).max());
+        let usual_pause = stop_and_go.and_then(|_| pauses.iter().map(|pause| step(pause - 1).length).max());
         Some(Self {
             output_span,
             input_span,

@@ -1,5 +1,7 @@
 //! Diagnoses held against the truth: recordings of real clients, and simulated consumers.
 
+#![allow(clippy::expect_used)]
+
 mod incidents;
 mod simulator;
 mod workloads;
