@@ -17,7 +17,8 @@ use super::moves::{self, Free, Held, Holding};
 use super::observed::ObservedRebalance;
 use super::rebalance::{DepartedMember, GroupEvent, GroupEventKind, MemberIdentity, Rebalance, Took};
 use crate::model::{
-    At, Departure, Description, Event, GroupDefaults, GroupKind, GroupState, Member, Name, TopicPartitions, Wall,
+    At, Departure, Description, Event, GroupDefaults, GroupKind, GroupState, LogGap, Member, Name, TopicPartitions,
+    Wall,
 };
 
 /// What one poll showed of a group.
@@ -299,7 +300,7 @@ impl GroupHistory {
             emptied,
             ..Rebalance::default()
         };
-        if self.since.is_some() {
+        if self.since.is_some() && poll.description.log_gap == Some(LogGap::Failed) {
             // The log has stopped covering the group, and polls continue its history.
             return self.push(poll.group, rebalance, out);
         }

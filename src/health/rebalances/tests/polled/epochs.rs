@@ -1,4 +1,5 @@
 use super::*;
+use crate::model::LogGap;
 
 #[test]
 fn counts_are_exact_until_polls_skip_an_epoch() {
@@ -17,7 +18,9 @@ fn counts_are_exact_until_polls_skip_an_epoch() {
 fn polls_continue_the_history_of_the_log_and_nothing_counts_twice() {
     let mut polls = Polls::at_rest();
     let logged = polls.summary(2000).total;
-    polls.at(4000, Stable, &[("a", &[0]), ("b", &[1])]);
+    polls.at(3000, Stable, &[("c", &[0, 1])]);
+    assert_eq!(polls.summary(3000).total, logged, "a new collector's reader is about to start");
+    polls.rests(4000, &Description { log_gap: Some(LogGap::Failed), ..described(&[("a", &[0]), ("b", &[1])]) });
     assert_eq!((polls.summary(4000).total, polls.summary(4000).total_lower_bound), (logged + 1, true));
     polls.logged((3, 3000), 9000, generation(2, vec![holding("a", &[0]), holding("b", &[1])], &[]));
     assert_eq!((polls.summary(9000).total, polls.summary(9000).total_lower_bound), (logged + 1, false));
