@@ -398,14 +398,18 @@ fn a_share_group_that_reads_all_the_time_is_known_at_once() {
                 kafka.produce(id, 0, 5);
             }
         });
-        // `__share_group_state` keeps growing, so a reader never reaches its end.
-        let once = |_| {
-            let told = snapshot(&kafka.bootstrap(), &["-g", id]);
+        support::wait_until("the first acknowledgement", DEADLINE, || {
+            let rows = kafka.share_groups(&["--describe", "--group", id, "--offsets"]).rows;
+            rows.first().and_then(|row| row.number("LAG")).ok_or("no lag yet")
+        });
+        // With librdkafka, lagtop reads `__share_group_state`, which keeps growing.
+        let once = |client: &str| {
+            let told = snapshot(&kafka.bootstrap(), &["-g", id, "--kafka-client", client]);
             let row = group(&told, id);
             assert_eq!((&told["complete"], row["backlog"].is_u64()), (&json!(true), true), "{told:#}");
             partition(row, id, 0)["share_start"].as_u64().unwrap()
         };
-        (0..2).map(once).collect()
+        ["auto", "librdkafka"].map(once).to_vec()
     });
     assert!(starts[0] < starts[1], "{starts:?}");
 }
