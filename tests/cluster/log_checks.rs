@@ -54,7 +54,6 @@ fn traffic_follows_the_selection(kafka: &Cluster, proxy: &Proxy) {
         proxy.response_bytes() - before
     };
     let (one, all) = (bytes("busy.A"), bytes("*"));
-    println!("{one} bytes for one group, {all} for all");
     assert!(one * 20 < all, "{one} bytes for one group, {all} for all");
 }
 

@@ -59,7 +59,9 @@ async fn plan(client: &dyn ClusterClient, search: &Search) -> Result<start::Plan
     }
     let mut since = BTreeMap::new();
     if let Some(back) = start::needs_times(&known, search.history) {
-        by_leader.values_mut().for_each(|partitions| partitions.retain(|(_, number)| known.contains_key(number)));
+        for partitions in by_leader.values_mut() {
+            partitions.retain(|(_, number)| known.contains_key(number));
+        }
         let time = wall_now().minus(back);
         let searches = by_leader.iter().map(|(leader, partitions)| offsets_since(client, *leader, partitions, time));
         for offsets in join_all(searches).await {

@@ -90,7 +90,7 @@ fn update_leaders(log: Log, state: &mut ClusterState) {
     match unreadable(&lost) {
         None => state.problems.cleared(scope, &missing),
         Some(text) => {
-            state.problems.set(scope, missing, Cause { text: Name::from(text), remedy: None, lasting: false }, now)
+            state.problems.set(scope, missing, Cause { text: Name::from(text), remedy: None, lasting: false }, now);
         }
     }
 }
