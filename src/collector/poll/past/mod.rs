@@ -100,6 +100,7 @@ impl PastFacts {
         for log in moved {
             self.want(log, configs);
         }
+        self.looked.retain(|group| state.groups.contains(group));
         self.looked.extend(new);
         for (leader, searches) in self.searches(&commits, configs, state) {
             let rests = self.failed.get(&leader).is_some_and(|at| at.elapsed() < schedule::PAST_FAILED);
