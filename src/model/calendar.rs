@@ -1,6 +1,7 @@
 //! Writes wall clock times as text. People read them in a time zone that the caller passes. JSON has them in UTC.
 
 use jiff::civil::{DateTime, Time};
+use jiff::fmt::temporal::DateTimeParser;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, Zoned};
 
@@ -38,12 +39,34 @@ impl Zone {
         if offset.seconds() == 0 { "UTC".to_owned() } else { offset.to_string() }
     }
 
-    /// The time that a person means: a date with a time, or a time of day, which is the one nearest to `near`.
+    /// The time that a person means: a date with a time, a time of day, which is the one nearest to `near`, or seconds or
+    /// milliseconds since the epoch. An offset or `UTC` after it overrides this zone.
     pub fn read(&self, text: &str, near: Wall) -> Option<Wall> {
         let text = text.trim();
-        if let Ok(exact) = text.parse::<Timestamp>() {
-            return Some(Wall(exact.as_millisecond()));
+        match (text.len(), text.parse::<i64>(), text.parse::<Timestamp>()) {
+            (9..=10, Ok(seconds @ 0..), _) => return Some(Wall(seconds * 1000)),
+            (12..=13, Ok(millis @ 0..), _) => return Some(Wall(millis)),
+            (.., Ok(exact)) => return Some(Wall(exact.as_millisecond())),
+            _ => {}
         }
+        let Some(colon) = text.find(':') else { return self.read_civil(text, near).filter(|_| !text.contains('+')) };
+        let suffix = text[colon..].trim_start_matches(|c: char| c.is_ascii_digit() || ":.,".contains(c));
+        let mut civil = text[..text.len() - suffix.len()].to_owned();
+        if text[..colon].bytes().rev().take_while(u8::is_ascii_digit).count() == 1 {
+            civil.insert(colon - 1, '0');
+        }
+        let zone = match suffix.trim().to_uppercase().as_str() {
+            "" => self.clone(),
+            "Z" | "UTC" | "GMT" => Self::default(),
+            offset => {
+                let offset = Some(offset.trim_start_matches("UTC")).filter(|offset| offset.starts_with(['+', '-']))?;
+                Self(DateTimeParser::new().parse_time_zone(offset).ok()?)
+            }
+        };
+        zone.read_civil(&civil, near)
+    }
+
+    fn read_civil(&self, text: &str, near: Wall) -> Option<Wall> {
         let here = |at: DateTime| Some(Wall(at.to_zoned(self.0.clone()).ok()?.timestamp().as_millisecond()));
         if let Ok(date) = text.parse::<DateTime>() {
             return here(date);
@@ -157,13 +180,19 @@ mod tests {
         for (text, meant) in [
             ("07:00", "2023-11-15 07:00:00 +09"),
             ("23:30:05", "2023-11-14 23:30:05 +09"),
+            ("7:00", "2023-11-15 07:00:00 +09"),
+            ("23:30+01:00", "2023-11-15 07:30:00 +09"),
+            ("17:30:00 -05", "2023-11-15 07:30:00 +09"),
+            ("2023-11-15 0:26 UTC", "2023-11-15 09:26:00 +09"),
+            ("1700000000", "2023-11-15 07:13:20 +09"),
+            ("1700000000123", "2023-11-15 07:13:20 +09"),
             ("18:00", "2023-11-15 18:00:00 +09"),
             ("2023-11-01 03:12", "2023-11-01 03:12:00 +09"),
             ("2023-11-14T22:13:20Z", "2023-11-15 07:13:20 +09"),
         ] {
             assert_eq!(read(text).as_deref(), Some(meant), "{text}");
         }
-        for none in ["", "soon", "25:00", "7"] {
+        for none in ["", "soon", "25:00", "7", "7:00 CET", "7:00 pm", "ä:"] {
             assert_eq!(read(none), None, "{none}");
         }
         assert_eq!(tokyo.file_name(NIGHT), "20231115-071320");

@@ -146,7 +146,7 @@ pub fn safe_json(text: &str) -> Cow<'_, str> {
     Cow::Owned(out)
 }
 
-/// C0, DEL, C1, bidi controls, zero width and other invisible formatting characters.
+/// C0, DEL, C1, bidi controls, invisible formatting characters, and the two that XML forbids.
 fn is_unsafe(c: char) -> bool {
     matches!(
         c,
@@ -160,6 +160,7 @@ fn is_unsafe(c: char) -> bool {
             | '\u{2060}'..='\u{206f}'
             | '\u{feff}'
             | '\u{fff9}'..='\u{fffb}'
+            | '\u{fffe}'..='\u{ffff}'
             | '\u{e0000}'..='\u{e007f}'
     )
 }

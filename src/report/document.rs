@@ -90,13 +90,21 @@ pub fn escape_html(text: &str) -> String {
 
 /// The text without control characters, escaped so that Markdown sees no markup, HTML or links in it.
 pub fn escape_markdown(text: &str) -> String {
-    let text = safe(text);
+    let ends_word = |c: char| c.is_whitespace() || "\\`[]<>|".contains(c);
     let mut escaped = String::with_capacity(text.len());
-    for c in text.chars() {
-        if "\\`*_[]<>|#&~".contains(c) {
-            escaped.push('\\');
+    for piece in safe(text).split_inclusive(ends_word) {
+        let word = piece.trim_end_matches(ends_word);
+        // Renderers make links of addresses and mentions even with backslashes in them, but not in code.
+        let is_link = word.contains("://") || word.contains('@') || word.to_ascii_lowercase().contains("www.");
+        if is_link {
+            let _ = write!(escaped, "`{word}`");
         }
-        escaped.push(c);
+        for c in piece[if is_link { word.len() } else { 0 }..].chars() {
+            if "\\`*_[]<>|#&~".contains(c) {
+                escaped.push('\\');
+            }
+            escaped.push(c);
+        }
     }
     escaped
 }
@@ -214,6 +222,13 @@ fn markdown_cell(cell: &Cell) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_address_is_no_link_and_no_character_breaks_xml() {
+        let escaped = escape_markdown("a_b https://x.example/a_b|WWW.x.example <me@x.example>");
+        assert_eq!(escaped, "a\\_b `https://x.example/a_b`\\|`WWW.x.example` \\<`me@x.example`\\>");
+        assert_eq!(escape_html("a\u{ffff}\u{fffe}"), "a\\u{ffff}\\u{fffe}");
+    }
 
     #[test]
     fn no_text_is_markup() {

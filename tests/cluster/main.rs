@@ -1,6 +1,7 @@
 //! Tests of `lagtop` on real brokers. The `support` module starts them, and explains how a test gets a cluster.
 
 mod advice;
+mod apache_files;
 mod chaos;
 mod client_files;
 mod collector;
@@ -29,6 +30,7 @@ mod rebalances;
 mod recording;
 mod requests;
 mod rights;
+mod secrets;
 mod snapshot;
 #[path = "../support/mod.rs"]
 mod support;

@@ -12,6 +12,7 @@ mod hostile_text;
 mod monitoring;
 mod oracle;
 mod pictures;
+mod plan_inputs;
 mod pseudonyms;
 mod recording_safety;
 mod recordings;

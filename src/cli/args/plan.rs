@@ -32,12 +32,13 @@ pub struct Plan {
     /// The group's id, or a glob that matches only one group.
     #[arg(short, long, value_name = "ID", required_unless_present = "input")]
     pub group: Option<String>,
-    /// Use a saved group instead of a cluster: the output of `lagtop plan --format json`; `-` is standard input.
+    /// Use a saved group instead of a cluster: the output of `lagtop plan --format json` or of
+    /// `kafka-consumer-groups.sh --describe`; `-` is standard input.
     #[arg(
         long,
         value_name = "FILE",
         conflicts_with_all = CLUSTER,
-        conflicts_with_all = ["group", "demo", "observe"]
+        conflicts_with_all = ["demo", "observe"]
     )]
     pub input: Option<PathBuf>,
     /// Use a simulated cluster instead of a real one.

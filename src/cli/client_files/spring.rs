@@ -43,8 +43,8 @@ pub(super) fn translate(entries: &[Entry], folder: &Path, variables: Variables<'
         let Some(name) = entry.key.strip_prefix(PREFIX) else { continue };
         // What only another client has is better than plaintext.
         let scopes = [("producer.", 0), ("admin.", 1), ("streams.", 2), ("consumer.", 4)];
-        let scoped = scopes.iter().find_map(|(scope, rank)| Some((name.strip_prefix(scope)?, *rank)));
-        let (name, rank) = scoped.unwrap_or((name, 3));
+        let of_client = scopes.iter().find_map(|(scope, rank)| Some((name.strip_prefix(scope)?, *rank)));
+        let (name, rank) = of_client.unwrap_or((name, 3));
         let raw = name.strip_prefix("properties").map(|key| key.trim_matches(['.', '[', ']']));
         let relaxed = name.trim_end_matches("[0]").replace(['-', '_'], "").to_lowercase();
         if relaxed == "ssl.bundle" || relaxed == "jaas.enabled" && entry.value.trim() == "true" {

@@ -11,6 +11,7 @@ use crate::assign::what_if::WhatIfError;
 use crate::cli::args::Plan;
 use crate::cli::error::UsageError;
 use crate::cli::input::read_input;
+use crate::cli::logging::say;
 use crate::cli::named;
 use crate::cli::recordings::views_at;
 use crate::cli::settings::Settings;
@@ -21,8 +22,8 @@ use crate::model::figures::{and_more, plural};
 use crate::model::{Name, rfc3339};
 use crate::monitor::metadata::around;
 use crate::monitor::view::{Feed, GroupView, View};
-use crate::monitor::{Monitor, Question, QuestionError, Reset};
-use crate::report::plan::{PlanReport, Saved};
+use crate::monitor::{Monitor, Question, QuestionError};
+use crate::report::plan::{PlanReport, Saved, describe, input};
 use crate::report::{self, Outcome, Stay};
 
 /// The time between polls while the rates are not known.
@@ -30,7 +31,7 @@ const INTERVAL: Duration = Duration::from_secs(1);
 
 pub(in crate::cli) fn run(args: &Plan, settings: &Settings) -> anyhow::Result<ExitCode> {
     let saved = match &args.input {
-        Some(file) => read(file, args.assume_reset)?,
+        Some(file) => read(file, args, settings)?,
         None => observed(args, settings)?,
     };
     let question = Question {
@@ -46,12 +47,32 @@ pub(in crate::cli) fn run(args: &Plan, settings: &Settings) -> anyhow::Result<Ex
     Ok(ExitCode::SUCCESS)
 }
 
-/// The saved input in a file, with another `auto.offset.reset` if one is given.
-fn read(file: &std::path::Path, reset: Option<Reset>) -> Result<Saved, UsageError> {
-    let (text, shown) = read_input(file)?;
-    let saved = Saved::read(&text).map_err(|error| UsageError::Other(format!("--input {shown}: {error}")))?;
-    let basis = saved.basis.clone();
-    Ok(Saved { basis: if let Some(reset) = reset { basis.with_reset(reset) } else { basis }, ..saved })
+/// The group in a saved input, or in a paste of Apache's tool.
+fn read(file: &std::path::Path, args: &Plan, settings: &Settings) -> Result<Saved, UsageError> {
+    let (text, name) = read_input(file)?;
+    let error = |cause: &dyn std::fmt::Display| UsageError::Other(format!("--input {name}: {cause}"));
+    let selection = settings.watch.selection()?;
+    if text.trim_start().starts_with('{') {
+        let saved = Saved::read(&text).map_err(|cause| error(&cause))?;
+        let unknown = input::unknown_keys(&text);
+        if !unknown.is_empty() {
+            say(&format!("--input {name}: unknown keys are ignored: {}", shortened(unknown)));
+        }
+        if !selection.group(saved.group.raw()) {
+            say(&format!("--input {name} has only group {}; --group is ignored", saved.group));
+        }
+        let basis = if let Some(reset) = args.assume_reset { saved.basis.with_reset(reset) } else { saved.basis };
+        return Ok(Saved { basis, ..saved });
+    }
+    let mut groups = describe::read(&text).map_err(|cause| error(&cause))?;
+    let all = shortened(groups.keys().map(ToString::to_string).collect());
+    groups.retain(|id, _| selection.group(id.raw()));
+    let exact = args.group.as_deref().and_then(|id| groups.remove_entry(id));
+    let only = exact.or_else(|| groups.pop_first().filter(|_| groups.is_empty()));
+    let (id, group) = only.ok_or_else(|| error(&format!("of its groups, name one with --group: {all}")))?;
+    let reset = settings.preferences.thresholds.reset_of(&id).unwrap_or(settings.preferences.reset);
+    let saved = group.into_saved(id).map_err(|cause| error(&cause))?;
+    Ok(Saved { basis: saved.basis.with_reset(reset), ..saved })
 }
 
 /// The group, as observed in a cluster or a recording.

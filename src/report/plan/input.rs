@@ -280,6 +280,21 @@ impl Saved {
     }
 }
 
+/// The keys of a valid input that lagtop ignores, such as `members.0.onwed`.
+pub(crate) fn unknown_keys(text: &str) -> Vec<String> {
+    struct UnknownKeys(Vec<String>);
+
+    impl<'de> Deserialize<'de> for UnknownKeys {
+        fn deserialize<D: serde::Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+            let mut keys = Vec::new();
+            let _: Input = serde_ignored::deserialize(from, |path| keys.push(Name::new(path.to_string()).to_string()))?;
+            Ok(Self(keys))
+        }
+    }
+
+    crate::report::saved::<UnknownKeys>(text).map(|keys| keys.0).unwrap_or_default()
+}
+
 /// The index of each topic.
 struct TopicPlaces(HashMap<Name, u32>);
 

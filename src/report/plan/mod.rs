@@ -1,6 +1,7 @@
 //! `lagtop plan`: one group's current assignment next to another one, with the costs and gains of a switch. Works the
 //! same from a cluster and from a saved input.
 
+pub(crate) mod describe;
 pub mod input;
 mod json;
 mod text;

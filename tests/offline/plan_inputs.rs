@@ -1,0 +1,75 @@
+//! `lagtop plan` without a cluster: from a paste, a saved plan or a recording.
+#![allow(clippy::unwrap_used)]
+
+use serde_json::json;
+
+use crate::support::{Ran, lagtop, run};
+
+const DESCRIBE: &str = include_str!("../data/describe.txt");
+
+fn plan(text: &str, args: &[&str]) -> Ran {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&file, text).unwrap();
+    run(lagtop(&["plan", "--format", "json", "--input"]).arg(file.path()).args(args))
+}
+
+#[test]
+fn a_paste_reads_the_same_however_it_was_copied() {
+    let clean = plan(DESCRIBE, &[]).json();
+    assert_eq!(clean["input"]["topics"][0]["lag"], json!([138, 143, 129]));
+    assert_eq!(clean["input"]["members"][1]["owned"], json!({"zebraorders": [0, 1]}));
+    let squeezed: Vec<_> = DESCRIBE.lines().map(|line| line.split_whitespace().collect::<Vec<_>>().join(" ")).collect();
+    for text in [
+        format!(
+            "[2026-01-01 00:00:00,000] WARN unknown config\nWarning: group 'x' is rebalancing.\n{DESCRIBE}$ exit\n"
+        ),
+        format!("\u{feff}{}", DESCRIBE.trim().replace('\n', "\r\n")),
+        format!("```{}```", DESCRIBE.replace('\n', "\n> ")),
+        squeezed.join("\n"),
+    ] {
+        assert_eq!(plan(&text, &[]).json(), clean, "{text}");
+    }
+    let blanks = plan(&DESCRIBE.replace("zebrabilling", "zebra illing"), &[]).json();
+    assert_eq!(
+        (&blanks["input"]["group"], &blanks["input"]["topics"]),
+        (&json!("zebra illing"), &clean["input"]["topics"])
+    );
+}
+
+#[test]
+fn a_paste_that_is_ambiguous_or_cut_is_refused() {
+    let two = format!("{DESCRIBE}{}", DESCRIBE.replace("zebrabilling", "zebrainvoice"));
+    assert_eq!(plan(&two, &["-g", "*invoice"]).json()["input"]["group"], "zebrainvoice");
+    for (text, named) in [
+        (two, "name one with --group: zebrabilling, zebrainvoice"),
+        (DESCRIBE.replace("143             ", "143\n"), "line 4 does not fit"),
+        (DESCRIBE.replace("143 ", "1e3 "), "line 4: LAG is \"1e3\""),
+        (DESCRIBE.replace(" 2         ", " 4000000000"), "more than 1000000 partitions"),
+        ("hello".to_owned(), "kafka-consumer-groups.sh --describe"),
+    ] {
+        let ran = plan(&text, &[]);
+        assert!(ran.code == Some(2) && ran.err.contains(named), "{ran:?}");
+    }
+}
+
+#[test]
+fn a_misspelt_key_gets_a_warning() {
+    let saved = plan(DESCRIBE, &[]);
+    assert_eq!(plan(&saved.out, &[]).err, "");
+    for text in [saved.out.clone(), saved.json()["input"].to_string()] {
+        let ran = plan(&text.replace("\"owned\"", "\"onwed\""), &[]);
+        assert!(ran.code == Some(0) && ran.err.contains("members.0.onwed"), "{ran:?}");
+    }
+}
+
+#[test]
+fn a_plan_of_a_recording_has_the_lags_of_that_moment() {
+    let at = [concat!(env!("CARGO_MANIFEST_DIR"), "/assets/incident.lagtop"), "--at", "19:06:40Z", "--format", "json"];
+    let snapshot = run(lagtop(&["snapshot"]).args(at)).json();
+    let with_members = snapshot["groups"].as_array().unwrap().iter().filter(|group| group["members"][0].is_object());
+    let group = with_members.max_by_key(|group| group["lag"].as_u64()).unwrap();
+    let plan = run(lagtop(&["plan", "-g", group["group"].as_str().unwrap()]).args(at)).json();
+    let lags = plan["input"]["topics"].as_array().unwrap().iter().flat_map(|topic| topic["lag"].as_array().unwrap());
+    assert_eq!(group["lag"], lags.map(|lag| lag.as_u64().unwrap()).sum::<u64>());
+    assert_eq!(plan["input"]["taken_at"], snapshot["taken_at"]);
+}
