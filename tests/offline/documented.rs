@@ -10,7 +10,7 @@ fn every_field_is_documented() {
 
 #[test]
 fn a_partition_takes_at_most_a_kilobyte() {
-    let report = run(&mut command(&["snapshot", "--demo", "--format", "json"])).json();
+    let report = run(&mut command(&["snapshot", "--demo", "--format", "json", "--brief"])).json();
     let partitions =
         report["groups"].as_array().into_iter().flatten().filter_map(|group| group["partitions"].as_array());
     let sizes: Vec<usize> = partitions.flatten().map(|partition| partition.to_string().len()).collect();
