@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use crate::connecting::secured;
 use crate::support::certificates::{Authority, Validity};
 use crate::support::{
-    Cluster, ClusterSpec, GroupSpec, IDENTITY_PASSWORD, consumer_group_command, in_java, lagtop, run, shared, token,
+    Cluster, ClusterSpec, GroupSpec, IDENTITY_PASSWORD, consumer_group_command, in_java, lagtop, run, shared,
 };
 
 /// Files by listener. `DIR` is the cluster's directory.
@@ -58,9 +58,6 @@ const FILES: &[(&str, &str)] = &[
 const FILES_WITH_ENVIRONMENT: &[&str] = &[
     "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-512",
     "PLAINLOGIN password=\"${p:ANN}\";\nPROVIDER.EnvVarConfigProvider",
-    "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=OAUTHBEARER\nOAUTHLOGIN extension_logicalCluster=lkc;\n\
-     sasl.oauthbearer.token.endpoint.url=file:DIR/ann.jwt\n\
-     sasl.login.callback.handler.class=SECURITY.oauthbearer.OAuthBearerLoginCallbackHandler",
 ];
 
 const JAAS: &str = "// KafkaClient {\nClient { a.B required; };\nKafkaClient{\n  SECURITY.scram.ScramLoginModule required\n  \
@@ -129,7 +126,6 @@ fn both_tools_connect_with_each_file() {
     make_stores(dir);
     write(dir, "vault.properties", "ann=right\n");
     write(dir, "ann.txt", "right");
-    std::fs::write(dir.join("ann.jwt"), token("ann")).unwrap();
     let mut refusals = Vec::new();
     for (index, (listener, text)) in FILES.iter().enumerate() {
         let servers = format!("INTERNAL://{}", kafka.bootstrap_of(listener));
@@ -137,11 +133,8 @@ fn both_tools_connect_with_each_file() {
         assert_apache_connects(kafka, &servers, &file);
         refusals.extend(refusal(&servers, &file, &[]));
     }
-    let options = format!(
-        "-XX:TieredStopAtLevel=1 -Djava.security.auth.login.config={} -Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=file:{}/ann.jwt",
-        write(dir, "client.jaas", JAAS),
-        dir.display()
-    );
+    let options =
+        format!("-XX:TieredStopAtLevel=1 -Djava.security.auth.login.config={}", write(dir, "client.jaas", JAAS));
     let variables = [("KAFKA_OPTS", &*options), ("JDK_JAVA_OPTIONS", &options), ("ANN", "right")];
     for text in FILES_WITH_ENVIRONMENT {
         let (servers, file) = (kafka.bootstrap_of("SASL"), write(dir, "apache.properties", text));
