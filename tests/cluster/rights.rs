@@ -1,4 +1,4 @@
-//! The table of rights in the README, line by line: without a right, exactly what it is for is missing, and named.
+//! The table of ACLs in docs/requests.md, line by line: without an ACL, exactly what it is for is missing, and named.
 #![allow(clippy::expect_used)]
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -49,7 +49,11 @@ fn lost(kafka: &Cluster, user: &str) -> Result<Lost, String> {
         (text(&feature["name"]), text(&feature["works"]), needs.join("; "))
     };
     let features = told["features"].as_array().into_iter().flatten();
-    Ok(features.filter(|feature| feature["works"] != "yes").map(of).collect())
+    let mut features: Vec<_> = features.map(of).collect();
+    let (name, works, needs) = features.pop().expect("features");
+    assert_eq!(name, "history, epochs, share and streams groups", "the name in 0.1.0");
+    assert!(features.contains(&("history".to_owned(), works, needs)));
+    Ok(features.into_iter().filter(|(_, works, _)| works != "yes").collect())
 }
 
 /// The columns of each group's row.

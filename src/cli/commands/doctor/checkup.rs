@@ -78,7 +78,7 @@ pub(super) struct LogLine {
 }
 
 /// Something that lagtop shows.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Clone, Serialize)]
 pub(super) struct Feature {
     pub name: &'static str,
     /// `yes`, `partly`, `no`, or `unknown` without a group to try it on.
@@ -153,7 +153,7 @@ fn line(mark: &str, name: &str, found: &str, remedy: Option<&str>) -> String {
 }
 
 impl Checkup {
-    /// Whether everything answers. Missing rights do not count.
+    /// Whether everything answers. Missing ACLs do not count.
     pub(super) fn is_well(&self) -> bool {
         let servers = self.servers.iter().any(Server::is_reached);
         let brokers = self.brokers.iter().all(|broker| broker.problem.is_none());

@@ -1,4 +1,4 @@
-//! What works on a cluster with the rights that there are, and what the rest needs.
+//! What works on a cluster with the user's ACLs, and what the rest needs.
 
 use std::collections::BTreeSet;
 
@@ -21,6 +21,13 @@ const FEATURES: [(&str, &[Missing]); 9] = [
 /// Every feature, with what it needs.
 pub(super) fn all(facts: &Snapshot) -> Vec<Feature> {
     FEATURES.iter().map(|(name, made_of)| feature(name, made_of, facts)).collect()
+}
+
+/// Repeats the feature `history` under the name that scripts for 0.1.0 look for.
+pub(super) fn add_released_name(features: &mut Vec<Feature>) {
+    if let Some(history) = features.iter().find(|feature| feature.name == "history") {
+        features.push(Feature { name: "history, epochs, share and streams groups", ..history.clone() });
+    }
 }
 
 fn feature(name: &'static str, made_of: &[Missing], facts: &Snapshot) -> Feature {

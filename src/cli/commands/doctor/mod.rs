@@ -44,7 +44,10 @@ pub(in crate::cli) fn run(args: &Doctor, settings: &Settings) -> anyhow::Result<
     }
     let text = match args.format {
         Format::Table => checkup.text(),
-        Format::Json => serde_json::to_string_pretty(&checkup)? + "\n",
+        Format::Json => {
+            features::add_released_name(&mut checkup.features);
+            serde_json::to_string_pretty(&checkup)? + "\n"
+        }
     };
     print_text(&text)?;
     Ok(ExitCode::from(u8::from(!checkup.is_well())))
