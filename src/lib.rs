@@ -46,6 +46,7 @@
 // | `frame` | the stream's format: reading, writing, versions (pure) | model |
 // | `journal` | lagtop's own warnings, for the dashboard | model |
 // | `clock` | the clock that measures how old facts are | model |
+// | `text_file` | reads text files, with a size limit | nobody |
 // | `assign` | the assignors, plan metrics, moves (pure) | model |
 // | `metadata` | topic hash, group hash, metadata changes (pure) | model |
 // | `health` | lag states, rates, verdicts, rebalances (pure) | assign, metadata, model |
@@ -56,7 +57,7 @@
 // | `source` | the sources of frames: a live collector, a recording | clock, frame, model, recording |
 // | `source::demo` | frames of a simulated cluster | assign, collector, frame, kafka, metadata, model, source |
 // | `monitor` | folds frames into a view (pure) | assign, frame, health, metadata, model |
-// | `look` | themes, characters, text that fits | model |
+// | `look` | themes, characters, text that fits | model, text_file |
 // | `wording` | the sentences of screens and reports (pure) | assign, health, look, model, monitor |
 // | `tui` | screens | assign, clock, frame, health, journal, look, model, monitor, playback, recording, source, wording |
 // | `report` | table, JSON, reviews | assign, frame, health, look, metadata, model, monitor, playback, source, wording |
@@ -96,6 +97,7 @@ pub mod recording;
 pub mod report;
 #[doc(hidden)]
 pub mod source;
+mod text_file;
 #[doc(hidden)]
 pub mod tui;
 mod wording;

@@ -9,7 +9,7 @@ use secrecy::{ExposeSecret, SecretString};
 use super::args::Cluster;
 use super::client_files::{self, Overrides, pem};
 use super::error::UsageError;
-use super::input::{self, expand_home};
+use super::input::expand_home;
 use super::logging::say;
 use super::parse::check_servers;
 use super::property::{
@@ -17,6 +17,7 @@ use super::property::{
     is_property_name, is_secret,
 };
 use crate::model::name::safe;
+use crate::text_file;
 
 const MAX_PROPERTY_BYTES: u64 = 1 << 20;
 
@@ -151,7 +152,7 @@ impl Connection {
             }
         };
         Ok(if let Some(file) = value.strip_prefix('@') {
-            let text = File::open(expand_home(file)).and_then(|file| input::read(file, MAX_PROPERTY_BYTES));
+            let text = File::open(expand_home(file)).and_then(|file| text_file::read(file, MAX_PROPERTY_BYTES));
             let text = text.map_err(|cause| UsageError::PropertyFile {
                 key: key.to_owned(),
                 file: printable(file, ["/", "./", "../", "~/"].iter().any(|start| file.starts_with(start))),

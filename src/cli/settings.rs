@@ -16,6 +16,10 @@ use crate::frame::order::{LogMode, PastMode};
 use crate::health::{Rules, Thresholds};
 use crate::model::Zone;
 use crate::monitor::Preferences;
+use crate::report::Timeout;
+
+/// How long the first poll may take before the default of `--timeout` begins.
+const FIRST_POLL_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// What flags, environment and configuration file say together. A command without a flag has its default here.
 #[derive(Debug)]
@@ -63,6 +67,14 @@ impl Settings {
             anonymize: flags.anonymize.cloned().unwrap_or_default(),
             log: flags.log.cloned().unwrap_or_default(),
             provenance,
+        }
+    }
+
+    /// What a report's `--timeout` means.
+    pub(super) fn timeout(&self, limit: Duration) -> Timeout {
+        Timeout {
+            limit,
+            first_poll: if self.provenance.is_default_timeout { FIRST_POLL_TIMEOUT } else { Duration::ZERO },
         }
     }
 

@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use super::advice::rate;
-use super::rebalances::{GroupEventKind, Summary};
+use super::rebalances::{GroupEventKind, MemberIdentity, Summary};
 use crate::model::calendar::Zone;
 use crate::model::figures::{count, duration};
-use crate::model::{At, Wall};
+use crate::model::{At, Name, Wall};
 
 /// The most samples of a group, of 24 bytes each.
 const MAX_SAMPLES: usize = 128;
@@ -22,6 +22,9 @@ const BURST_FACTOR: f64 = 4.0;
 const BURST_OVER: Duration = Duration::from_secs(5);
 /// How long before and after the start of a rise an event counts as at that time. A crash shows a session timeout later.
 const COINCIDENT: (Duration, Duration) = (Duration::from_secs(15), Duration::from_secs(60));
+
+/// Gives a member's short name.
+type MemberNamer<'a> = &'a dyn Fn(&MemberIdentity) -> Name;
 
 /// The rise that led to a group's current lag.
 #[derive(Debug, Clone, PartialEq)]
@@ -131,7 +134,7 @@ impl FlowHistory {
     }
 
     /// The rise that led to the newest lag. `started` is the wall clock at the stream's time 0.
-    pub(crate) fn explain(&self, started: Wall, history: &Summary) -> Option<LagRise> {
+    pub(crate) fn explain(&self, started: Wall, history: &Summary, name: MemberNamer<'_>) -> Option<LagRise> {
         let rise = self.rise()?;
         let burst = self.burst(rise);
         let (start, end) = burst.unwrap_or(rise);
@@ -150,7 +153,7 @@ impl FlowHistory {
             Some((false, false)) | None => RiseCause::Deficit,
         };
         let began = started.at(first.at);
-        let event = coincident(history, began, matches!(cause, RiseCause::OutputDown | RiseCause::Both));
+        let event = coincident(history, began, matches!(cause, RiseCause::OutputDown | RiseCause::Both), name);
         // A deficit may have begun at any earlier time.
         let event = event.filter(|_| cause != RiseCause::Deficit);
         let (lasted, records) = (last.at.since(first.at), (last.lag - first.lag) as u64);
@@ -209,11 +212,12 @@ impl FlowHistory {
 }
 
 /// The rebalance or metadata change nearest to the start of a rise. Only a fall of the output can show late.
-fn coincident(history: &Summary, began: Wall, output_fell: bool) -> Option<(Wall, String)> {
+fn coincident(history: &Summary, began: Wall, output_fell: bool, name: MemberNamer<'_>) -> Option<(Wall, String)> {
     let window = began.minus(COINCIDENT.0)..=began.plus(if output_fell { COINCIDENT.1 } else { COINCIDENT.0 });
     let rebalances = history.list.iter().filter(|rebalance| window.contains(&rebalance.began));
-    let rebalances =
-        rebalances.filter_map(|rebalance| Some((rebalance.began, format!("rebalance, {}", rebalance.causes.first()?))));
+    let rebalances = rebalances.filter_map(|rebalance| {
+        Some((rebalance.began, format!("rebalance, {}", rebalance.causes.first()?.renamed(name))))
+    });
     let changes = history.side.iter().filter(|event| matches!(event.what, GroupEventKind::Metadata { .. }));
     let changes =
         changes.filter(|event| window.contains(&event.wall)).map(|event| (event.wall, event.what.to_string()));
@@ -297,7 +301,7 @@ mod tests {
             [((200, 120), RiseCause::InputUp), ((100, 40), RiseCause::OutputDown), ((150, 50), RiseCause::Both)]
         {
             let history = watch(|second| if second < 600 { (100, 120) } else { after });
-            let rise = history.explain(Wall(0), &Summary::default()).unwrap();
+            let rise = history.explain(Wall(0), &Summary::default(), &|who| who.id.clone()).unwrap();
             assert_eq!(rise.cause, cause);
             assert!(rise.began.0.abs_diff(600_000) <= 15_000, "{rise:?}");
             assert!((rise.during.input - after.0 as f64).abs() < 3.0, "{rise:?}");
@@ -308,13 +312,15 @@ mod tests {
     #[test]
     fn an_old_burst_keeps_its_time_beside_a_slow_rise() {
         let history = watch(|second| (if second == 301 { 8000 } else { 11 }, 10));
-        let rise = history.explain(Wall(0), &Summary::default()).unwrap();
+        let rise = history.explain(Wall(0), &Summary::default(), &|who| who.id.clone()).unwrap();
         assert_eq!((rise.cause, rise.began, rise.records / 100), (RiseCause::Burst, Wall(300_000), 80));
     }
 
     #[test]
     fn no_change_is_claimed_that_was_not_seen() {
-        let cause = |history: FlowHistory| history.explain(Wall(0), &Summary::default()).map(|rise| rise.cause);
+        let cause = |history: FlowHistory| {
+            history.explain(Wall(0), &Summary::default(), &|who| who.id.clone()).map(|rise| rise.cause)
+        };
         let hiccup = |second| if second < 600 || (1000..1004).contains(&second) { 5 } else { 90 };
         assert_eq!(cause(watch(|second| (hiccup(second), 50))), Some(RiseCause::InputUp));
         assert_eq!(cause(watch(|_| (30, 20))), Some(RiseCause::Deficit));
@@ -328,7 +334,10 @@ mod tests {
             let what = GroupEventKind::Metadata { subject: "t".into(), text: "6 partitions".into() };
             let event = GroupEvent { group: "g".into(), wall: Wall(at * 1000), log: None, what };
             let summary = Summary { side: Arc::new(vec![Arc::new(event)]), ..Summary::default() };
-            history.explain(Wall(0), &summary).unwrap().describe_with(|wall| (wall.0 / 1000).to_string())
+            history
+                .explain(Wall(0), &summary, &|who| who.id.clone())
+                .unwrap()
+                .describe_with(|wall| (wall.0 / 1000).to_string())
         };
         assert!(said(605).starts_with("Output fell from ") && said(605).ends_with("At 605: t: 6 partitions."));
         assert!(!said(300).contains("partitions"));

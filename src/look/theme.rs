@@ -1,7 +1,6 @@
 //! Themes, which give each role a style. Some are built in. A theme file overrides roles of a built-in one.
 
 use std::fs::File;
-use std::io::Read;
 use std::path::Path;
 use std::str::FromStr;
 
@@ -28,8 +27,7 @@ pub enum Role {
     Found,
 }
 
-/// The most bytes that are read from a theme file.
-const LONGEST: u64 = 1 << 20;
+const MAX_FILE_BYTES: u64 = 1 << 20;
 
 /// The names of the roles in a theme file, in the order of [`Role`].
 const ROLES: [&str; 11] =
@@ -85,9 +83,8 @@ impl Theme {
         let name = if name == AUTO { EMBEDDED[0].name } else { name };
         if name.contains('/') || Path::new(name).extension().is_some_and(|extension| extension == "toml") {
             let failed = |cause: String| ThemeError::File { path: name.to_owned(), cause };
-            let mut source = String::new();
-            let read = File::open(name).and_then(|file| file.take(LONGEST).read_to_string(&mut source));
-            read.map_err(|error| failed(error.to_string()))?;
+            let source = File::open(name).and_then(|file| crate::text_file::read(file, MAX_FILE_BYTES));
+            let source = source.map_err(|error| failed(error.to_string()))?;
             let theme = Self::parse(&source).map_err(failed)?;
             return Ok(Self { name: name.to_owned(), ..theme }.with_depth(depth));
         }
@@ -351,6 +348,10 @@ mod tests {
         let expected = Style::new().fg(Color::LightRed).bg(Color::Rgb(16, 32, 48)).add_modifier(Modifier::BOLD);
         assert_eq!(theme.style(Role::Critical), expected);
         assert_eq!(theme.style(Role::Ok), Style::new().fg(Color::Green));
+        let utf16: Vec<u8> = "\u{feff}base = 'mono'\r\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
+        std::fs::write(&path, utf16).unwrap();
+        assert_eq!(Theme::load(path.to_str().unwrap(), Depth::True).unwrap().styles, Theme::mono().styles);
+        assert!(load(&"#".repeat(2 << 20)).unwrap_err().to_string().contains("larger than 1 MiB"));
         assert_eq!(load("base = \"mono\"").unwrap().styles, Theme::mono().styles);
         for (source, cause) in [
             ("okay = \"green\"", "unknown role `okay`"),

@@ -23,5 +23,5 @@ pub(super) fn explain(history: &FlowHistory, group: &GroupView, started: Wall) -
         Verdict::Empty => false,
         _ => group.drains.is_some_and(|drains| !matches!(drains.group.drain, Drain::Done | Drain::Unknown)),
     };
-    has_backlog.then(|| history.explain(started, &group.rebalances)).flatten()
+    has_backlog.then(|| history.explain(started, &group.rebalances, &|who| group.name_of(who))).flatten()
 }

@@ -8,7 +8,7 @@ use super::plan::{Basis, LazyPlan};
 use crate::assign::Assignor;
 use crate::assign::metrics::Metrics;
 use crate::health::member_name::{NameForm, NameParts};
-use crate::health::rebalances::{GroupEvent, Storm};
+use crate::health::rebalances::{GroupEvent, MemberIdentity, Storm};
 use crate::health::{
     Direction, Drain, IdleReason, Judgement, LagTotals, MemberForecast, PartitionLag, Rate, Reason, Thresholds,
     TimeLag, Verdict,
@@ -249,6 +249,11 @@ impl GroupView {
     /// Whether nobody uses the group any more, so that its lag does not matter.
     pub fn is_dormant(&self) -> bool {
         self.judgement.lead().is_some_and(|lead| matches!(lead.reason, Reason::Readers(Readers::Dormant { .. })))
+    }
+
+    /// The short name of a current or former member.
+    pub(crate) fn name_of(&self, who: &MemberIdentity) -> Name {
+        NameParts::of(who).name_among(self.members.iter().map(MemberView::name_parts))
     }
 
     /// Whether it is a job whose members come and go by design.

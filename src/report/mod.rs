@@ -119,14 +119,35 @@ pub async fn observe(source: Source, monitor: Monitor, timeout: Duration) -> Out
 /// Watches like [`observe`], and then goes on until `enough` is true or the time of `stay` is over. Waits for groups
 /// that appear meanwhile, as it does at the start. Ends with what is known when `interrupted` completes.
 pub async fn observe_longer(
-    mut source: Source,
-    mut monitor: Monitor,
+    source: Source,
+    monitor: Monitor,
     timeout: Duration,
     stay: Stay,
     enough: impl Fn(&View) -> bool,
     interrupted: impl Future<Output = ()>,
 ) -> Outcome {
-    let mut deadline = Instant::now() + timeout;
+    observe_within(source, monitor, Timeout { limit: timeout, first_poll: Duration::ZERO }, stay, enough, interrupted)
+        .await
+}
+
+/// How long a report waits for its groups.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Timeout {
+    pub limit: Duration,
+    /// How much of the first poll's time does not count. To a distant cluster, the logins alone take seconds.
+    pub first_poll: Duration,
+}
+
+/// [`observe_longer`] with time to connect.
+pub(crate) async fn observe_within(
+    mut source: Source,
+    mut monitor: Monitor,
+    Timeout { limit: timeout, first_poll }: Timeout,
+    stay: Stay,
+    enough: impl Fn(&View) -> bool,
+    interrupted: impl Future<Output = ()>,
+) -> Outcome {
+    let mut deadline = Instant::now() + first_poll + timeout;
     let mut over = None;
     let mut refused = None;
     let mut progress = Completeness::Waiting;
@@ -162,6 +183,9 @@ pub async fn observe_longer(
             Some(_) => format!("measuring rates for up to {}s", stay.time.as_secs()),
             None => progress::reading(&view),
         });
+        if view.progress.polls > 0 && over.is_none() {
+            deadline = deadline.min(Instant::now() + timeout);
+        }
         note_gone(&mut gone, &before, &view);
         before = view.clone();
         if matches!(view.feed, Feed::Failed { .. }) {
@@ -390,6 +414,36 @@ mod tests {
             ..Snapshot::default()
         };
         Input::Frame(Frame::Partial(Stamped { at, body }))
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_first_poll_has_time_of_its_own() {
+        let seconds = Duration::from_secs;
+        for (allowed, takes, waits) in [(30, 0, 10), (30, 12, 22), (30, 99, 40), (0, 8, 10)] {
+            let ((frames, inputs), (orders, mut taken)) = (mpsc::channel(8), mpsc::channel(8));
+            let progress = Some(crate::model::Progress { polls: 1, ..Default::default() });
+            let body = crate::model::Snapshot { progress, ..Default::default() };
+            let poll = async move {
+                tokio::time::sleep(seconds(takes)).await;
+                let _ = frames.send(Input::Frame(Frame::Partial(crate::frame::Stamped { at: At(0), body }))).await;
+                pending::<()>().await;
+            };
+            let stop = async move { while taken.recv().await.is_some_and(|order| order != Order::Stop) {} };
+            tokio::spawn(async {
+                tokio::select! { () = poll => {}, () = stop => {} }
+            });
+            let (began, timeout) = (Instant::now(), Timeout { limit: seconds(10), first_poll: seconds(allowed) });
+            observe_within(
+                Source { inputs, orders },
+                Monitor::default(),
+                timeout,
+                Stay::default(),
+                |_| true,
+                pending(),
+            )
+            .await;
+            assert_eq!(began.elapsed().as_secs(), waits, "on the paused clock");
+        }
     }
 
     #[tokio::test]

@@ -1,14 +1,11 @@
 //! The causes of a rebalance in little room. Members have the names that tables and advice give them; the details page
 //! has their ids and all evidence.
 
-use std::sync::Arc;
-
-use crate::health::rebalances::{Cause, CauseKind, DepartureCause, MemberIdentity, Ongoing, in_words};
+use crate::health::rebalances::{Cause, CauseKind, DepartureCause, Ongoing, in_words};
 use crate::look::{Look, text};
 use crate::model::Name;
 use crate::model::figures::and_more;
 use crate::monitor::view::GroupView;
-use crate::wording::member;
 
 /// The widths to try for a member's name.
 const NAME_WIDTHS: [usize; 3] = [40, 24, 16];
@@ -36,7 +33,7 @@ pub(crate) fn fitted(group: &GroupView, causes: &[Cause], beside: &[Cause], widt
 pub(crate) fn of_ongoing(group: &GroupView, ongoing: &Ongoing, width: usize, look: &Look) -> String {
     let causes = |width| fitted(group, &ongoing.causes, &ongoing.beside, width, look);
     let [first, rest @ ..] = ongoing.waits_for.as_slice() else { return causes(width) };
-    let name = look.name(&member::name_in(group, &first.who), NAME_WIDTHS[0]);
+    let name = look.name(&group.name_of(&first.who), NAME_WIDTHS[0]);
     let waiting = format!("waiting for {name}{}", and_more(rest.len()));
     let room = width.saturating_sub(text::width(&waiting) + 2);
     let causes = causes(room);
@@ -45,18 +42,7 @@ pub(crate) fn of_ongoing(group: &GroupView, ongoing: &Ongoing, width: usize, loo
 
 /// The cause with a member that is printed as its name alone.
 fn renamed(group: &GroupView, cause: &Cause, width: usize, look: &Look) -> Cause {
-    let mut cause = cause.clone();
-    if let CauseKind::Joined { first: who, .. }
-    | CauseKind::Left { first: who, .. }
-    | CauseKind::Subscription { first: who, .. }
-    | CauseKind::StaticAway(who)
-    | CauseKind::StaticBack(who)
-    | CauseKind::StaticExpired(who) = &mut cause.kind
-    {
-        let id = Name::new(look.name(&member::name_in(group, who), width));
-        *who = Arc::new(MemberIdentity { id, ..MemberIdentity::default() });
-    }
-    cause
+    cause.renamed(|who| Name::new(look.name(&group.name_of(who), width)))
 }
 
 fn without_evidence(cause: &Cause) -> String {

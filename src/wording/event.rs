@@ -196,12 +196,12 @@ pub(crate) fn ongoing(ongoing: &Ongoing) -> Vec<String> {
 }
 
 /// What is known about a member that a rebalance waits for.
-pub(crate) fn waiting(waiting: &Waiting) -> String {
+pub(crate) fn waiting(waiting: &Waiting, name: &dyn std::fmt::Display) -> String {
     let epoch = match waiting.epoch {
         None => String::new(),
         Some(MemberEpoch::AWAY) => ", away".to_owned(),
         Some(epoch) => format!(", at epoch {epoch}"),
     };
     let unsettled = if waiting.settled { "" } else { ", still releasing or awaiting partitions" };
-    format!("{}{epoch}{unsettled}", waiting.who)
+    format!("{name}{epoch}{unsettled}")
 }

@@ -1,19 +1,14 @@
 //! Names and figures of members.
 
 use crate::health::member_name::{NameForm, NameParts, SHORTEST_SUFFIX};
-use crate::health::rebalances::{MemberIdentity, Move};
+use crate::health::rebalances::Move;
 use crate::health::verdict::Unread;
 use crate::model::Name;
 use crate::monitor::view::{GroupView, MemberView};
 
-/// The name of a member from the group's history.
-pub(crate) fn name_in(group: &GroupView, who: &MemberIdentity) -> Name {
-    NameParts::of(who).name_among(group.members.iter().map(MemberView::name_parts))
-}
-
 /// The old and the new owner of a partition. If both have the same name, the old one gets a suffix.
 pub(crate) fn owners(group: &GroupView, moved: &Move) -> [Option<Name>; 2] {
-    let [from, to] = [&moved.from, &moved.to].map(|who| who.as_ref().map(|who| name_in(group, who)));
+    let [from, to] = [&moved.from, &moved.to].map(|who| who.as_ref().map(|who| group.name_of(who)));
     let namesake = moved.from.as_ref().filter(|_| from == to);
     [namesake.map(|who| NameParts::of(who).name(NameForm::WithSuffix(SHORTEST_SUFFIX))).or(from), to]
 }

@@ -57,7 +57,7 @@ fn tls_and_scram_work_at_a_round_trip_of_550_ms() {
     let proxy = Proxy::tunnel(secured().bootstrap_of("BOTH"));
     proxy.delay(Duration::from_millis(550));
     let args = ["-Xsecurity.protocol=sasl_ssl", &trusting("authority.pem"), &proxy.broker_map(), "-g", "secured.g"];
-    let report = snapshot(&proxy.address(), &[&args[..], &SCRAM, &["--timeout", "55s"]].concat());
+    let report = run(lagtop(&["snapshot", "--format=json", "-b", &proxy.address()]).args(args).args(SCRAM)).json();
     assert!(report["complete"] == true && group(&report, "secured.g")["lag"] == 0, "{report:#}");
 }
 

@@ -45,7 +45,7 @@ pub struct Hash {
     pub simulation: Simulation,
     #[arg(long, value_enum, default_value_t)]
     pub format: Format,
-    /// How long to wait for all topics and groups.
+    /// How long to wait for all topics and groups. The default counts from the end of the first poll.
     #[arg(long, value_name = "TIME", default_value = "10s", value_parser = wait)]
     pub timeout: Duration,
     /// Whether to read the coordinator log, __consumer_offsets (needs READ on it).

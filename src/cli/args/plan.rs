@@ -53,7 +53,7 @@ pub struct Plan {
     /// Add members (+2), or remove those with the least lag (-1).
     #[arg(long, value_name = "+N|-N", allow_hyphen_values = true, value_parser = members, help_heading = "Question")]
     pub members: Option<i32>,
-    /// Remove this member (repeatable).
+    /// Remove the member with this id or name (repeatable).
     #[arg(long, value_name = "ID", help_heading = "Question")]
     pub without: Vec<String>,
     /// Give a topic this many partitions (repeatable).
@@ -67,7 +67,7 @@ pub struct Plan {
     /// Watch the group for up to this long, until its rates and drain times are known; 0s: do not watch.
     #[arg(long, value_name = "TIME", default_value = "30s", value_parser = wait)]
     pub observe: Duration,
-    /// How long to wait for the group.
+    /// How long to wait for the group. The default counts from the end of the first poll.
     #[arg(long, value_name = "TIME", default_value = "10s", value_parser = wait)]
     pub timeout: Duration,
     /// Whether to read the coordinator log, __consumer_offsets (needs READ on it).

@@ -33,7 +33,7 @@ pub struct Report {
     /// Show times in UTC instead of the local time zone.
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_value_t = false, default_missing_value = "true")]
     pub utc: bool,
-    /// How long to wait for all selected groups.
+    /// How long to wait for all selected groups. The default counts from the end of the first poll.
     #[arg(long, value_name = "TIME", default_value = "10s", value_parser = wait)]
     pub timeout: Duration,
     /// Then keep watching for this long, to see how the groups move. Ctrl-C ends it early.

@@ -43,7 +43,7 @@ pub struct Snapshot {
     /// Read and show times in UTC instead of the local time zone.
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_value_t = false, default_missing_value = "true")]
     pub utc: bool,
-    /// How long to wait for all selected groups.
+    /// How long to wait for all selected groups. The default counts from the end of the first poll.
     #[arg(long, value_name = "TIME", default_value = "10s", value_parser = wait)]
     pub timeout: Duration,
     /// Read one record at each commit with lag, to get the exact time lag (needs READ on the topics; at most 2000

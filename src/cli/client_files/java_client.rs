@@ -15,8 +15,13 @@ use crate::model::nearest::did_you_mean;
 const SERVERS: &str = "bootstrap.servers";
 const PROTOCOL: &str = "security.protocol";
 
-/// librdkafka refuses a longer `request.timeout.ms`.
-const MAX_REQUEST_TIMEOUT_MS: u32 = 900_000;
+/// Times in milliseconds that both clients have, with the least and the most that librdkafka accepts.
+const TIMES: [(&str, u64, u64); 4] = [
+    ("request.timeout.ms", 10, 900_000),
+    ("socket.connection.setup.timeout.ms", 1000, i32::MAX as u64),
+    ("reconnect.backoff.ms", 0, 3_600_000),
+    ("reconnect.backoff.max.ms", 0, 3_600_000),
+];
 
 /// Properties without which the connection would be another one, and what to do instead. One of Kafka's own classes is
 /// what lagtop does anyway.
@@ -40,9 +45,12 @@ pub(super) fn translate(file: &mut Translation<'_>, overrides: Overrides<'_>) ->
     for key in [PROTOCOL, "client.id", "client.rack"] {
         file.rename(key, key)?;
     }
-    if let Some(entry) = file.take("request.timeout.ms")? {
-        let timeout: u32 = entry.value.parse().map_err(|_| file.error(&entry, "write a number of milliseconds"))?;
-        file.put(&entry.key, timeout.clamp(1, MAX_REQUEST_TIMEOUT_MS).to_string(), &entry);
+    for (key, least, most) in TIMES {
+        let Some(entry) = file.take(key)? else { continue };
+        let time: u64 = entry.value.parse().map_err(|_| file.error(&entry, "write a number of milliseconds"))?;
+        // Java accepts a longest backoff below the first one.
+        let first = file.get("reconnect.backoff.ms").and_then(|first| first.parse().ok());
+        file.put(key, time.clamp(first.unwrap_or(least), most).to_string(), &entry);
     }
     let default = if overrides.by_token { "SASL_SSL" } else { "PLAINTEXT" };
     let protocol = overrides.protocol.or(file.get(PROTOCOL)).unwrap_or(default).to_uppercase();

@@ -12,8 +12,9 @@ use super::java_properties::Entry;
 use super::syntax::MAX_FILE_BYTES;
 use super::translation::Translation;
 use crate::cli::error::UsageError;
-use crate::cli::input::{self, expand_home};
+use crate::cli::input::expand_home;
 use crate::cli::property::Property;
+use crate::text_file;
 
 const MECHANISM: &str = "sasl.mechanism";
 const TOKEN: &str = "sasl.oauthbearer.token";
@@ -90,7 +91,7 @@ fn login(file: &mut Translation<'_>) -> Result<Option<(Login, Entry)>, UsageErro
     let Some(path) = path.filter(|_| !file.entries.contains_key("sasl.username")) else { return Ok(None) };
     let path = path.trim_start_matches('=').trim_start_matches("file:");
     let entry = Entry { key: format!("{path} (from KAFKA_OPTS)"), value: String::new(), line: 0 };
-    let text = File::open(expand_home(path)).and_then(|jaas| input::read(jaas, MAX_FILE_BYTES));
+    let text = File::open(expand_home(path)).and_then(|jaas| text_file::read(jaas, MAX_FILE_BYTES));
     let text = text.map_err(|cause| file.error(&entry, format!("it cannot be read: {cause}")))?;
     Ok(Some((jaas::read_file(&text).map_err(|cause| file.error(&entry, cause))?, entry)))
 }

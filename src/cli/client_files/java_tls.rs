@@ -14,6 +14,13 @@ pub(super) fn translate(file: &mut Translation<'_>) -> Result<(), UsageError> {
             &entry,
         );
     }
+    let suites = file.take("ssl.cipher.suites")?;
+    let versions = file.take("ssl.enabled.protocols")?.filter(|entry| !entry.value.contains("TLSv1.2"));
+    for entry in suites.iter().chain(&versions) {
+        let warning = file.error(entry, "not enforced: lagtop offers TLS 1.2 and 1.3 with OpenSSL's default ciphers");
+        file.client.warnings.push(warning.to_string());
+        file.ignore(entry);
+    }
     trust(file)?;
     identity(file)?;
     // A file for both clients names its certificates twice, in two formats.

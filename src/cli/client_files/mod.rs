@@ -26,10 +26,10 @@ use syntax::{Dialect, MAX_FILE_BYTES, Variables};
 use translation::{Client, Translation};
 
 use super::error::UsageError;
-use super::input::read_bytes;
 use super::property::ClientFile;
 use crate::kafka::is_known_property;
 use crate::model::name::safe;
+use crate::text_file::read_bytes;
 
 pub(super) use translation::Overrides;
 

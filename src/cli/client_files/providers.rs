@@ -9,7 +9,7 @@ use thiserror::Error;
 
 use super::java_properties::{self, Entry};
 use super::syntax::{MAX_FILE_BYTES, Variables, replace_placeholders};
-use crate::cli::input;
+use crate::text_file;
 
 #[derive(Debug, Error)]
 pub(super) enum ProviderError {
@@ -57,7 +57,7 @@ impl<'a> Providers<'a> {
             if setting("param.allowed.paths").is_some_and(|all| !all.is_empty() && !all.split(',').any(contains)) {
                 return Err(ProviderError::NotAllowed(reference.clone()));
             }
-            File::open(&real).and_then(|file| input::read(file, MAX_FILE_BYTES)).map_err(unreadable)
+            File::open(&real).and_then(|file| text_file::read(file, MAX_FILE_BYTES)).map_err(unreadable)
         };
         let value = match setting("class").and_then(|class| class.rsplit('.').next()) {
             Some("FileConfigProvider") => {

@@ -14,8 +14,9 @@ use secrecy::SecretString;
 use thiserror::Error;
 
 use super::pem;
-use crate::cli::input::{decode_by_bom, expand_home, read_bytes};
+use crate::cli::input::expand_home;
 use crate::kafka::pkcs12_keys;
+use crate::text_file::{decode_by_bom, read_bytes};
 
 /// A trust store with every public authority has less than 300 KB.
 const MAX_STORE_BYTES: u64 = 16 << 20;

@@ -3,7 +3,7 @@
 use super::java_properties::{self, Entry, Malformed};
 use super::kcat;
 use super::names::is_one_of;
-use crate::cli::input::decode_by_bom;
+use crate::text_file::decode_by_bom;
 
 /// Real files are far shorter, also with certificates in them.
 pub(super) const MAX_FILE_BYTES: u64 = 1 << 20;

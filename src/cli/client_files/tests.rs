@@ -97,6 +97,21 @@ fn nothing_is_ignored_silently() {
 }
 
 #[test]
+fn times_apply_and_a_tls_limit_that_does_not_is_a_warning() {
+    let times = "reconnect.backoff.ms=2000\nreconnect.backoff.max.ms=1000\nsocket.connection.setup.timeout.ms=20000\n";
+    assert_eq!(
+        translated(format!("security.protocol=SSL\n{times}")),
+        "reconnect.backoff.max.ms=2000 reconnect.backoff.ms=2000 socket.connection.setup.timeout.ms=20000"
+    );
+    for (line, warnings) in
+        [("enabled.protocols=TLSv1.2,TLSv1.3", 0), ("enabled.protocols=TLSv1.3", 1), ("cipher.suites=X", 1)]
+    {
+        let client = client(format!("security.protocol=SSL\nssl.{line}"), Overrides::default()).unwrap();
+        assert_eq!(client.warnings.len(), warnings, "{line}");
+    }
+}
+
+#[test]
 fn the_last_of_a_repeated_key_wins() {
     assert_eq!(translated("bootstrap.servers=a:1\nbootstrap.servers=b:1"), "bootstrap.servers=b:1");
     assert_eq!(translated("metadata.broker.list=a:1\nbootstrap.servers=b:1"), "bootstrap.servers=b:1");

@@ -1,6 +1,7 @@
 //! `lagtop hash`: the hashes of a cluster, or of a file without any cluster.
 
 use std::collections::BTreeSet;
+use std::future::pending;
 use std::io::{self, Write};
 use std::path::Path;
 use std::process::ExitCode;
@@ -26,7 +27,17 @@ pub(in crate::cli) fn run(args: &Hash, settings: &Settings) -> anyhow::Result<Ex
     let named: Vec<Name> = args.topics.iter().map(Name::new).collect();
     let start = sources::prepare(settings, Polling { named_topics: named.clone(), ..Polling::default() })?;
     let monitor = Monitor::new(settings.preferences.clone());
-    let mut outcome = sources::block_on(async { report::observe(start(), monitor, args.timeout).await })?;
+    let mut outcome = sources::block_on(async {
+        report::observe_within(
+            start(),
+            monitor,
+            settings.timeout(args.timeout),
+            report::Stay::default(),
+            |_| true,
+            pending(),
+        )
+        .await
+    })?;
     let view = &mut outcome.view;
     let meant = args.groups.iter().flat_map(|name| named::find(view, name)).map(|group| group.id.clone());
     let meant: BTreeSet<Name> = meant.collect();

@@ -23,32 +23,36 @@ use crate::model::{Name, rfc3339};
 use crate::monitor::metadata::around;
 use crate::monitor::view::{Feed, GroupView, View};
 use crate::monitor::{Monitor, Question, QuestionError};
-use crate::report::plan::{PlanReport, Saved, describe, input};
+use crate::report::plan::{MemberNames, PlanReport, Saved, describe, input};
 use crate::report::{self, Outcome, Stay};
 
 /// The time between polls while the rates are not known.
 const INTERVAL: Duration = Duration::from_secs(1);
 
+/// A group, and the names of its members if its source has them.
+type NamedGroup = (Saved, Option<MemberNames>);
+
 pub(in crate::cli) fn run(args: &Plan, settings: &Settings) -> anyhow::Result<ExitCode> {
-    let saved = match &args.input {
+    let (saved, names) = match &args.input {
         Some(file) => read(file, args, settings)?,
         None => observed(args, settings)?,
     };
+    let names = names.unwrap_or_else(|| MemberNames::from_ids(&saved.basis.input.members));
     let question = Question {
         assignor: args.assignor,
         max_moves: args.max_moves,
         members: args.members.unwrap_or(0),
-        without: args.without.iter().map(Name::new).collect(),
+        without: args.without.iter().map(|typed| names.id(typed)).collect(),
         partitions: args.partitions.iter().map(|(topic, count)| (Name::new(topic), *count)).collect(),
     };
     let report = PlanReport::of(&saved, &question).map_err(|error| refused(&error, &saved))?;
-    let text = report.print(args.format)?;
+    let text = report.with_names(names).print(args.format)?;
     report::print_text(&text)?;
     Ok(ExitCode::SUCCESS)
 }
 
 /// The group in a saved input, or in a paste of Apache's tool.
-fn read(file: &std::path::Path, args: &Plan, settings: &Settings) -> Result<Saved, UsageError> {
+fn read(file: &std::path::Path, args: &Plan, settings: &Settings) -> Result<NamedGroup, UsageError> {
     let (text, name) = read_input(file)?;
     let error = |cause: &dyn std::fmt::Display| UsageError::Other(format!("--input {name}: {cause}"));
     let selection = settings.watch.selection()?;
@@ -62,7 +66,7 @@ fn read(file: &std::path::Path, args: &Plan, settings: &Settings) -> Result<Save
             say(&format!("--input {name} has only group {}; --group is ignored", saved.group));
         }
         let basis = if let Some(reset) = args.assume_reset { saved.basis.with_reset(reset) } else { saved.basis };
-        return Ok(Saved { basis, ..saved });
+        return Ok((Saved { basis, ..saved }, input::member_names(&text)));
     }
     let mut groups = describe::read(&text).map_err(|cause| error(&cause))?;
     let all = shortened(groups.keys().map(ToString::to_string).collect());
@@ -72,11 +76,11 @@ fn read(file: &std::path::Path, args: &Plan, settings: &Settings) -> Result<Save
     let (id, group) = only.ok_or_else(|| error(&format!("of its groups, name one with --group: {all}")))?;
     let reset = settings.preferences.thresholds.reset_of(&id).unwrap_or(settings.preferences.reset);
     let saved = group.into_saved(id).map_err(|cause| error(&cause))?;
-    Ok(Saved { basis: saved.basis.with_reset(reset), ..saved })
+    Ok((Saved { basis: saved.basis.with_reset(reset), ..saved }, None))
 }
 
 /// The group, as observed in a cluster or a recording.
-fn observed(args: &Plan, settings: &Settings) -> anyhow::Result<Saved> {
+fn observed(args: &Plan, settings: &Settings) -> anyhow::Result<NamedGroup> {
     let name = args.group.as_deref().unwrap_or_default();
     if !settings.files.is_empty() {
         let (mut views, _) = views_at(settings, args.at.as_slice(), None)?;
@@ -88,7 +92,7 @@ fn observed(args: &Plan, settings: &Settings) -> anyhow::Result<Saved> {
         let enough = |view: &View| named::find(view, name).iter().all(|group| is_foretold(group));
         let stay = Stay { time: args.observe, interval: INTERVAL };
         let monitor = Monitor::new(settings.preferences.clone());
-        report::observe_longer(source, monitor, args.timeout, stay, enough, pending()).await
+        report::observe_within(source, monitor, settings.timeout(args.timeout), stay, enough, pending()).await
     })?;
     saved(&outcome, name)
 }
@@ -99,7 +103,7 @@ fn is_foretold(group: &GroupView) -> bool {
     drains.iter().flatten().all(|drains| drains.group.drain != Drain::Unknown)
 }
 
-fn saved(outcome: &Outcome, name: &str) -> anyhow::Result<Saved> {
+fn saved(outcome: &Outcome, name: &str) -> anyhow::Result<NamedGroup> {
     let typed = Name::new(name);
     let view = &outcome.view;
     if let Feed::Failed { cause } = &view.feed {
@@ -134,14 +138,15 @@ fn saved(outcome: &Outcome, name: &str) -> anyhow::Result<Saved> {
         // Without a drain time now, questions about the saved file must not get one either.
         basis.pace.capacity.clear();
     }
-    Ok(Saved {
+    let saved = Saved {
         metadata: Some(around(view, group)),
         group: group.id.clone(),
         kind: group.kind.to_string(),
         taken_at: rfc3339(outcome.taken_at),
         simulated: view.cluster.simulated,
         basis,
-    })
+    };
+    Ok((saved, Some(MemberNames(group.members.iter().map(|member| (member.id.clone(), member.name())).collect()))))
 }
 
 fn why_not(group: &GroupView) -> String {

@@ -80,7 +80,15 @@ fn watch(args: &Report, settings: &Settings) -> anyhow::Result<Vec<Frame>> {
     let monitor = Monitor::new(settings.preferences.clone());
     let stay = Stay { time: args.observe, interval: settings.interval() };
     let outcome = sources::block_on(async {
-        report::observe_longer(start().each(copy), monitor, args.timeout, stay, |_| false, sources::interrupted()).await
+        report::observe_within(
+            start().each(copy),
+            monitor,
+            settings.timeout(args.timeout),
+            stay,
+            |_| false,
+            sources::interrupted(),
+        )
+        .await
     })?;
     match report::unread(&outcome.view) {
         None => Ok(frames.try_iter().collect()),

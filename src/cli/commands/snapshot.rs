@@ -1,5 +1,6 @@
 //! `lagtop snapshot`: the groups of a cluster now, or at a moment of a recording.
 
+use std::future::pending;
 use std::process::ExitCode;
 use std::sync::Arc;
 
@@ -28,10 +29,19 @@ fn of_cluster(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode> 
         let source = start().anonymous(pseudonyms);
         let monitor = Monitor::new(settings.preferences.clone());
         if args.observe.is_zero() {
-            return report::observe(source, monitor, args.timeout).await;
+            return report::observe_within(
+                source,
+                monitor,
+                settings.timeout(args.timeout),
+                Stay::default(),
+                |_| true,
+                pending(),
+            )
+            .await;
         }
         let stay = Stay { time: args.observe, interval: settings.interval() };
-        report::observe_longer(source, monitor, args.timeout, stay, |_| false, sources::interrupted()).await
+        report::observe_within(source, monitor, settings.timeout(args.timeout), stay, |_| false, sources::interrupted())
+            .await
     })?;
     print(&outcome, args, || draw(vec![outcome.view.clone()], screen, None, args, settings))
 }

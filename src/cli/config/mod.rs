@@ -14,10 +14,10 @@ use std::path::{Path, PathBuf};
 use toml::de::DeTable;
 
 use super::error::UsageError;
-use super::input;
 use super::property::{ClientFile, ConnectionLayer, Property, PropertyValue};
 use crate::model::name::safe;
 use crate::model::nearest::did_you_mean;
+use crate::text_file;
 use document::{Document, Value, plain};
 use keys::{BOOTSTRAP_SERVER, COMMAND_CONFIG};
 use tables::Tables;
@@ -53,6 +53,8 @@ pub(super) struct Provenance {
     pub settings: Vec<Setting>,
     /// Values that are valid, but probably not what the user meant.
     pub warnings: Vec<String>,
+    /// Whether the user left `--timeout` at its default.
+    pub is_default_timeout: bool,
 }
 
 /// A setting as it is written, without the values of variables.
@@ -87,7 +89,7 @@ impl Config {
         let is_optional = asked.is_none();
         let absent = || profile.map_or_else(|| Ok(Self::default()), |name| Err(Self::default().no_profile(name)));
         let Some(path) = asked.or_else(usual) else { return absent() };
-        let text = File::open(&path).and_then(|file| input::read(file, MAX_FILE_BYTES));
+        let text = File::open(&path).and_then(|file| text_file::read(file, MAX_FILE_BYTES));
         let path = safe(&path.to_string_lossy()).into_owned();
         match text {
             Ok(text) => Self::read(&Document { text: &text, path, environment }, profile),

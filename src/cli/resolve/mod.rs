@@ -87,6 +87,7 @@ fn resolve(words: Vec<OsString>, environment: Environment<'_>) -> Result<Args, R
         Config::load(path, profile.as_deref().filter(|_| name != "profiles"), environment)?
     };
     add_keys(&mut line, &config, environment)?;
+    config.provenance.is_default_timeout = !line.has("timeout");
     let matches = line.parse()?;
     record_origins(&line, innermost(&root, &matches).1, &mut config.provenance);
     let mut args = Args::from_arg_matches(&matches)?;

@@ -96,6 +96,23 @@ impl CauseKind {
     }
 }
 
+impl Cause {
+    /// The cause with its member printed as `name` alone.
+    pub(crate) fn renamed(&self, name: impl FnOnce(&MemberIdentity) -> Name) -> Self {
+        let mut cause = self.clone();
+        if let CauseKind::Joined { first: who, .. }
+        | CauseKind::Left { first: who, .. }
+        | CauseKind::Subscription { first: who, .. }
+        | CauseKind::StaticAway(who)
+        | CauseKind::StaticBack(who)
+        | CauseKind::StaticExpired(who) = &mut cause.kind
+        {
+            *who = Arc::new(MemberIdentity { id: name(who), ..MemberIdentity::default() });
+        }
+        cause
+    }
+}
+
 impl fmt::Display for Cause {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.certainty == Certainty::Likely && self.kind != CauseKind::Untold {

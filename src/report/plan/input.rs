@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use thiserror::Error;
 use uuid::Uuid;
 
+use super::names::MemberNames;
 use crate::assign::{FormerMember, GroupInput, MemberInput, Protocol, TopicInput, TopicPartition};
 use crate::health::{Pace, Reset};
 use crate::metadata::changes::Observation;
@@ -96,6 +97,9 @@ pub struct Input {
 #[derive(Debug, Serialize, Deserialize)]
 struct MemberRow {
     member: Name,
+    /// Its short name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    name: Option<Name>,
     #[serde(default)]
     instance_id: Option<Name>,
     #[serde(default)]
@@ -143,7 +147,20 @@ fn latest() -> String {
     Reset::Latest.name().to_owned()
 }
 
+/// The short names in a valid input, if every member has one.
+pub(crate) fn member_names(text: &str) -> Option<MemberNames> {
+    let input: Input = crate::report::saved(text).ok()?;
+    input.members.into_iter().map(|row| Some((row.member, row.name?))).collect::<Option<_>>().map(MemberNames)
+}
+
 impl Input {
+    pub(super) fn with_names(mut self, names: &MemberNames) -> Self {
+        for row in &mut self.members {
+            row.name = Some(names.name(&row.member).clone());
+        }
+        self
+    }
+
     pub fn of(saved: &Saved) -> Self {
         let Saved { group, kind, taken_at, simulated, basis, metadata } = saved;
         let Basis { input, pace, .. } = basis;
@@ -157,6 +174,7 @@ impl Input {
         let rack = |place: &u32| input.racks.get(*place as usize).cloned();
         let member = |member: &MemberInput| MemberRow {
             member: member.id.clone(),
+            name: None,
             instance_id: member.instance_id.clone(),
             rack: member.rack.as_ref().and_then(rack),
             subscription: member.topics.iter().map(|topic| input.topics[*topic as usize].name.clone()).collect(),

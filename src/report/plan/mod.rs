@@ -4,6 +4,7 @@
 pub(crate) mod describe;
 pub mod input;
 mod json;
+mod names;
 mod text;
 
 use crate::metadata::edit::{Count, Edit};
@@ -13,6 +14,7 @@ use crate::monitor::plan::{Answer, Answered, PlanOption, Question, QuestionError
 use crate::monitor::view::{PlanView, Way};
 
 pub use input::{InputError, Saved};
+pub(crate) use names::MemberNames;
 
 /// How a plan is printed. `--help` shows the comments on the variants.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, clap::ValueEnum)]
@@ -30,6 +32,7 @@ pub enum PlanFormat {
 #[derive(Debug)]
 pub struct PlanReport<'a> {
     saved: &'a Saved,
+    names: MemberNames,
     now: Answered,
     answer: Answer,
     way: Option<Way>,
@@ -64,7 +67,12 @@ impl<'a> PlanReport<'a> {
             foresee(observation, [reader.clone()], &edits).ok()?.groups.pop()
         });
         let options = basis.options(basis.client(), crate::monitor::DRAIN_WITHIN);
-        Ok(Self { saved, options, now: basis.now(), way: basis.way(&answer.plan), answer, by_itself })
+        let names = MemberNames::from_ids(&basis.input.members);
+        Ok(Self { saved, names, options, now: basis.now(), way: basis.way(&answer.plan), answer, by_itself })
+    }
+
+    pub(crate) fn with_names(self, names: MemberNames) -> Self {
+        Self { names, ..self }
     }
 
     /// The report as text.

@@ -95,7 +95,7 @@ fn entry(detail: &EventLine<'_>) -> Option<Entry> {
         // Already on the page, with their times.
         EventLine::Cause(_) | EventLine::Beside(_) => return None,
         EventLine::Waits(waiting) => {
-            Entry::new("waits for", format!("{}; id {}", event::waiting(waiting), waiting.who.id))
+            Entry::new("waits for", format!("{}; id {}", event::waiting(waiting, &waiting.who), waiting.who.id))
         }
         EventLine::Joined(who) => Entry::new("joined", full(who)),
         EventLine::Left(gone) => {

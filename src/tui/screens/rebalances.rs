@@ -262,13 +262,13 @@ fn unfolded(canvas: &mut Canvas<'_>, area: Rect, group: &GroupView, detail: &Eve
     };
     let fitted = |one| cause::fitted(group, std::slice::from_ref(one), &[], usize::from(room.saturating_sub(8)), look);
     let line = match detail {
-        EventLine::Waits(waiting) => labelled("waits", Role::Warn, &event::waiting(waiting)),
+        EventLine::Waits(waiting) => {
+            labelled("waits", Role::Warn, &event::waiting(waiting, &group.name_of(&waiting.who)))
+        }
         EventLine::Cause(cause) => labelled("cause", Role::Muted, &fitted(*cause)),
         EventLine::Beside(cause) => labelled("also", Role::Muted, &fitted(*cause)),
-        EventLine::Joined(who) => labelled("joined", Role::Ok, &member::name_in(group, who).safe()),
-        EventLine::Left(gone) => {
-            labelled("left", Role::Warn, &format!("{} ({})", member::name_in(group, &gone.who), gone.why))
-        }
+        EventLine::Joined(who) => labelled("joined", Role::Ok, &group.name_of(who).safe()),
+        EventLine::Left(gone) => labelled("left", Role::Warn, &format!("{} ({})", group.name_of(&gone.who), gone.why)),
         EventLine::Note(note) => cell(head(note, usize::from(room)), look.style(Role::Muted)),
         EventLine::Moved(moved) => {
             let number = format!("-{}", moved.partition);
