@@ -6,6 +6,10 @@ use std::process::ExitCode;
 
 use lagtop::cli::{Args, harden, run};
 
+/// Each poll replaces the views of all groups. glibc's allocator takes a third of that time.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 fn main() -> ExitCode {
     let words: Vec<_> = std::env::args_os().collect();
     #[cfg(target_os = "linux")]

@@ -83,6 +83,8 @@ impl Decoder {
             self.buffer.drain(..self.taken);
             self.before += self.taken as u64;
             self.taken = 0;
+            // A full snapshot is rare, and much larger than the other frames.
+            self.buffer.shrink_to(4 << 20);
         }
         self.buffer.extend_from_slice(bytes);
     }

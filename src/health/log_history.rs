@@ -123,9 +123,16 @@ impl LogHistory {
 
     /// Whether the end moved within the last `window`.
     pub fn grew_within(&self, window: Duration, now: At) -> bool {
-        let pairs = self.ends.iter().rev().zip(self.ends.iter().rev().skip(1));
-        let moved = pairs.filter(|(after, before)| after.1 > before.1).map(|(after, _)| after.0).next();
-        moved.is_some_and(|moved| now.since(moved) <= window)
+        // Ends ascend, so the first sample with the newest end shows when it last moved.
+        let mut samples = self.ends.iter().rev();
+        let Some((mut moved, newest)) = samples.next() else { return false };
+        for (at, end) in samples {
+            if end < newest {
+                return now.since(moved) <= window;
+            }
+            moved = at;
+        }
+        false
     }
 
     /// How fast records are written, over at least `window`; `None` if the history is shorter.

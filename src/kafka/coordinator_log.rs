@@ -31,6 +31,8 @@ use crate::model::{Name, Wall};
 const RECORD_OVERHEAD_BYTES: usize = 16;
 /// The most records that are sent at once.
 const BATCH: usize = 500;
+/// Reading the clock takes as long as decoding a commit, so only one record in this many is timed.
+const TIMED_EVERY: u32 = 61;
 /// The limits of how long a broker holds a fetch.
 const MIN_FETCH_WAIT: Duration = Duration::from_millis(100);
 const MAX_FETCH_WAIT: Duration = Duration::from_millis(500);
@@ -111,7 +113,7 @@ pub struct Counts {
     pub unknown: AtomicU64,
     /// Records that could not be decoded.
     pub damaged: AtomicU64,
-    /// The time spent looking at keys and decoding, in nanoseconds.
+    /// The time spent looking at keys and decoding, in nanoseconds, estimated from a sample.
     pub decoding: AtomicU64,
 }
 
@@ -163,7 +165,7 @@ impl LogReader {
         }
         let client = Client::connect(&properties)?;
         client.consumer.assign(&places(log, from)?).map_err(refused)?;
-        let (sender, messages) = mpsc::channel(64);
+        let (sender, messages) = mpsc::channel(16);
         let (stop, counts) = (Arc::new(AtomicBool::new(false)), Arc::new(Counts::default()));
         let consumer = Arc::clone(&client.consumer);
         let bytes = Arc::<AtomicU64>::default();
@@ -282,11 +284,11 @@ impl Reader {
             Ok(message) => {
                 let size = message.key_len() + message.payload_len() + RECORD_OVERHEAD_BYTES;
                 self.bytes.fetch_add(size as u64, Ordering::Relaxed);
-                let began = Instant::now();
-                let record = record(self.log, &message, &self.wanted, &self.counts);
-                let spent = u64::try_from(began.elapsed().as_nanos()).unwrap_or(0);
-                self.counts.decoding.fetch_add(spent, Ordering::Relaxed);
-                self.batch.extend(record);
+                let began = (message.offset() % i64::from(TIMED_EVERY) == 0).then(Instant::now);
+                self.batch.extend(record(self.log, &message, &self.wanted, &self.counts));
+                if let Some(spent) = began.map(|began| began.elapsed() * TIMED_EVERY) {
+                    self.counts.decoding.fetch_add(u64::try_from(spent.as_nanos()).unwrap_or(0), Ordering::Relaxed);
+                }
                 Ok(())
             }
             Err(KafkaError::PartitionEOF(partition)) => {
@@ -319,7 +321,8 @@ impl Reader {
     /// Sends the records, and after them which partitions were read to their end.
     fn flush(&mut self) -> Result<(), Closed> {
         if !self.batch.is_empty() {
-            let batch = std::mem::take(&mut self.batch);
+            let next = Vec::with_capacity(self.batch.len());
+            let batch = std::mem::replace(&mut self.batch, next);
             self.tell(Message::Records(batch))?;
         }
         let ended = std::mem::take(&mut self.ended);

@@ -5,8 +5,10 @@
 //! the fault of CVE-2021-25743 in another tool.
 
 use std::borrow::{Borrow, Cow};
+use std::cell::RefCell;
 use std::cmp::Ordering;
 use std::fmt::{self, Write};
+use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -15,8 +17,45 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 const EMPTY: &str = "(empty)";
 
 /// Untrusted text. It is cheap to clone. `Ord` and `Eq` compare the raw UTF-8 text.
-#[derive(Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[derive(Clone, Eq)]
 pub struct Name(Arc<str>);
+
+// Most equal names share their text, so comparing the addresses first saves a read from memory.
+impl PartialEq for Name {
+    #[inline]
+    fn eq(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.0, &other.0) || self.0 == other.0
+    }
+}
+
+impl Ord for Name {
+    #[inline]
+    fn cmp(&self, other: &Self) -> Ordering {
+        if Arc::ptr_eq(&self.0, &other.0) { Ordering::Equal } else { self.0.cmp(&other.0) }
+    }
+}
+
+impl PartialOrd for Name {
+    #[inline]
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl Hash for Name {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.0.hash(state);
+    }
+}
+
+/// How many decoded names each thread remembers, and the longest one in bytes. A topic name has at most 249.
+const RECENT_NAMES: usize = 1024;
+const MAX_SHARED_BYTES: usize = 255;
+
+thread_local! {
+    /// Names that were decoded lately, by their hash.
+    static RECENT: RefCell<Vec<Name>> = RefCell::new(vec![Name::default(); RECENT_NAMES]);
+}
 
 impl Name {
     /// Wraps the raw text unchanged.
@@ -28,9 +67,23 @@ impl Name {
         }
     }
 
+    /// A name that shares its text with an equal one that was decoded lately. Topics and hosts repeat in every group.
+    fn shared(raw: &str) -> Self {
+        if raw.len() > MAX_SHARED_BYTES {
+            return Self::new(raw);
+        }
+        RECENT.with_borrow_mut(|recent| {
+            let name = &mut recent[xxhash_rust::xxh3::xxh3_64(raw.as_bytes()) as usize % RECENT_NAMES];
+            if name.raw() != raw {
+                *name = Self::new(raw);
+            }
+            name.clone()
+        })
+    }
+
     /// Wraps raw bytes. Invalid UTF-8 becomes U+FFFD.
     pub fn from_bytes(raw: &[u8]) -> Self {
-        Self::new(String::from_utf8_lossy(raw))
+        Self::shared(&String::from_utf8_lossy(raw))
     }
 
     /// The text as it was received. Use it for identity, requests and JSON, but never for a terminal.
@@ -209,7 +262,7 @@ impl Serialize for Name {
 
 impl<'de> Deserialize<'de> for Name {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        String::deserialize(deserializer).map(Self::from)
+        String::deserialize(deserializer).map(|raw| Self::shared(&raw))
     }
 }
 

@@ -13,16 +13,19 @@ pub struct At(pub i64);
 
 impl At {
     /// The time from `earlier` to `self`, or zero if `earlier` is later.
+    #[inline]
     pub fn since(self, earlier: At) -> Duration {
         Duration::from_millis(u64::try_from(self.0.saturating_sub(earlier.0)).unwrap_or(0))
     }
 
     #[must_use]
+    #[inline]
     pub fn plus(self, duration: Duration) -> At {
         At(self.0.saturating_add_unsigned(millis(duration)))
     }
 
     #[must_use]
+    #[inline]
     pub fn minus(self, duration: Duration) -> At {
         At(self.0.saturating_sub_unsigned(millis(duration)))
     }
@@ -35,16 +38,19 @@ pub struct Wall(pub i64);
 
 impl Wall {
     /// The time from `earlier` to `self` on the same clock, or zero if that clock was set back.
+    #[inline]
     pub fn since(self, earlier: Wall) -> Duration {
         Duration::from_millis(u64::try_from(self.0.saturating_sub(earlier.0)).unwrap_or(0))
     }
 
     #[must_use]
+    #[inline]
     pub fn plus(self, duration: Duration) -> Wall {
         Wall(self.0.saturating_add_unsigned(millis(duration)))
     }
 
     #[must_use]
+    #[inline]
     pub fn minus(self, duration: Duration) -> Wall {
         Wall(self.0.saturating_sub_unsigned(millis(duration)))
     }
@@ -71,6 +77,7 @@ impl From<SystemTime> for Wall {
 }
 
 /// A duration in whole milliseconds, at most `u64::MAX`.
+#[inline]
 pub fn millis(duration: Duration) -> u64 {
     u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
 }

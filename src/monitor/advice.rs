@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::sync::OnceLock;
 use std::time::Duration;
 
-use super::Preferences;
 use super::plan::{Change, PlanOption};
+use super::preferences::Preferences;
 use super::view::{GroupView, PartitionView, View};
 use crate::assign::Assignor;
 use crate::assign::client::Client;

@@ -16,7 +16,7 @@ const HOLDS: Duration = Duration::from_secs(5);
 
 /// What the feed has already reported about a group.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Told {
+pub(super) struct Reported {
     /// The last verdict; `None` if there was none yet.
     verdict: Option<Verdict>,
     /// A new verdict that is not reported yet, and since when it holds.
@@ -27,7 +27,7 @@ pub(super) struct Told {
     back: Option<At>,
 }
 
-impl Told {
+impl Reported {
     /// The events since the last look. `started` is the wall clock at the stream's time 0.
     pub(super) fn look(
         &mut self,

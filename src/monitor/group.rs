@@ -4,16 +4,17 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::logs::Logs;
+use super::context::BuildContext;
 use super::members::{is_reconciling, members};
-use super::past::Since;
+use super::memory::GroupMemory;
 use super::plan::{Answered, Basis, Facts, LazyPlan, Question};
-use super::progress::News;
+use super::preferences::Preferences;
+use super::progress::GroupPoll;
 use super::view::{GroupView, MemberView, PartitionView};
-use super::{GroupMemory, Preferences, forecasts, hidden, partitions, progress};
+use super::{forecasts, hidden, partitions, progress};
 use crate::health::idle::AssignmentState;
 use crate::health::{IdleReason, LagTotals, trend};
-use crate::model::{At, Description, Evidence, Group, GroupKind, GroupState, Name, Problem, Scope, Snapshot, Wall};
+use crate::model::{At, Description, Evidence, Group, GroupKind, GroupState, Name, Problem, Scope, Snapshot};
 
 /// The number of points in a group's trend, and the time that they span.
 const TREND: u32 = 60;
@@ -21,31 +22,14 @@ const SPAN: Duration = Duration::from_secs(600);
 /// The most samples of a group's lag that are kept, of 16 bytes each.
 const LAGS: usize = 256;
 
-/// What a view is built from, besides the group's own facts.
-#[derive(Clone, Copy)]
-pub(super) struct Around<'a> {
-    pub facts: &'a Snapshot,
-    pub logs: &'a Logs,
-    pub now: At,
-    /// The wall clock at the stream's time 0.
-    pub started: Option<Wall>,
-    /// How long the facts that every poll reads stay fresh.
-    pub fresh: Duration,
-    /// How long the group's rebalances take.
-    pub rebalance: Option<Duration>,
-    pub preferences: &'a Preferences,
-    /// Set while a group's past is lived through.
-    pub past: Option<&'a Since>,
-}
-
-pub(super) fn build(id: &Name, group: &Group, memory: &mut GroupMemory, around: &Around<'_>) -> GroupView {
-    let Around { facts, rebalance, preferences, .. } = *around;
+pub(super) fn build(id: &Name, group: &Group, memory: &mut GroupMemory, context: &BuildContext<'_>) -> GroupView {
+    let BuildContext { facts, rebalance, preferences, .. } = *context;
     let nothing = Description::default();
     let description = group.description.as_ref().unwrap_or(&nothing);
-    let (mut partitions, known) = partitions::gather(group, description, around);
+    let (mut partitions, known) = partitions::gather(group, description, context);
     let mut members = members(description, &mut partitions);
     let abandoned_after = preferences.thresholds.of(id).abandoned_after;
-    memory.progress.take(&News { id, group, around, abandoned_after }, known, &mut partitions, &mut members);
+    memory.progress.take(&GroupPoll { id, group, context, abandoned_after }, known, &mut partitions, &mut members);
     let totals = totals(&partitions);
     for member in &mut members {
         let held = member.partitions.iter().flatten().filter_map(|place| partitions.get(*place));
@@ -99,7 +83,7 @@ pub(super) fn build(id: &Name, group: &Group, memory: &mut GroupMemory, around: 
     view.rates = progress::rates(partitions.iter());
     let assigns = (group.kind.is_consumer() || group.kind == GroupKind::Streams) && !members.is_empty();
     // The past needs no plans.
-    if assigns && around.past.is_none() {
+    if assigns && context.past.is_none() {
         let facts = Facts {
             kind: &group.kind,
             description,
@@ -111,33 +95,22 @@ pub(super) fn build(id: &Name, group: &Group, memory: &mut GroupMemory, around: 
             rebalance,
         };
         let basis = Basis::of(&facts);
-        judge(&mut view, memory, basis, &mut members, preferences);
+        judge(&mut view, basis, &mut members, preferences);
     }
     super::lag_rise::record(&mut memory.flow, &partitions, preferences.keep);
     view.members = members;
     view.partitions = partitions;
     if let Some(progress) = memory.progress.standalone().filter(|_| view.members.is_empty()) {
-        forecasts::of_standalone(&mut view, progress, around.now);
+        forecasts::of_standalone(&mut view, progress, context.now);
     }
     view
 }
 
 /// Judges the current assignment, explains why members are idle, and notes what a plan is made from. If the assignment
 /// of a member cannot be decoded, lagtop does not know who owns what and judges nothing.
-fn judge(
-    view: &mut GroupView,
-    memory: &mut GroupMemory,
-    basis: Basis,
-    members: &mut [MemberView],
-    preferences: &Preferences,
-) {
+fn judge(view: &mut GroupView, basis: Basis, members: &mut [MemberView], preferences: &Preferences) {
     let told = members.iter().all(|member| member.undecodable.is_none());
-    if memory.answered.as_ref().is_none_or(|(before, _)| **before != basis) {
-        let now = basis.now();
-        memory.answered = Some((Arc::new(basis), now));
-    }
-    let Some((basis, now)) = &memory.answered else { return };
-    let Answered { metrics, drains, members: forecasts } = now;
+    let Answered { metrics, drains, members: forecasts } = basis.now();
     let assumed = members.iter().any(|member| member.subscription.is_none());
     let (count, active) = (members.len(), members.iter().map(MemberView::active_tasks).sum());
     for (place, member) in members.iter_mut().enumerate() {
@@ -160,11 +133,11 @@ fn judge(
     }
     // During a rebalance there may be no assignment to judge.
     if !view.state.is_assigning() || !basis.current().is_empty() {
-        view.metrics = Some(metrics.clone());
-        view.drains = Some(*drains);
+        view.metrics = Some(metrics);
+        view.drains = Some(drains);
     }
     // Streams groups have no plan and take no what-if questions, since they do not assign single partitions.
-    view.basis = view.kind.is_consumer().then(|| Arc::clone(basis));
+    view.basis = view.kind.is_consumer().then(|| Arc::new(basis));
     view.lazy_plan = LazyPlan::of(Question::of(preferences.assignor));
 }
 

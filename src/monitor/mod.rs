@@ -3,6 +3,7 @@
 
 mod advice;
 mod breakdown;
+mod context;
 mod events;
 mod forecasts;
 mod group;
@@ -10,82 +11,44 @@ mod hidden;
 mod lag_rise;
 mod logs;
 mod members;
+mod memory;
 pub mod metadata;
 mod partitions;
 mod past;
 pub mod plan;
+mod preferences;
 mod progress;
 mod rebalances;
+mod refresh;
 mod standing;
 mod timestamps;
 mod verdicts;
 pub mod view;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::assign::Assignor;
 use crate::frame::{Frame, Gap, Level, Note, Stamped};
 use crate::health::freshness::fresh;
-use crate::health::rebalances::{History, Reach, ReadAt, Storm};
-use crate::health::{Rules, Samples, Verdict};
+use crate::health::rebalances::{History, Reach, ReadAt};
 use crate::model::{At, GroupPast, Name, NoPast, Past, Snapshot, Wall};
-use advice::LazyAdvice;
-use group::Around;
+use context::BuildContext;
+use memory::GroupMemory;
 use rebalances::Polls;
+use refresh::{OnGroup, Refresh};
 use standing::VerdictSince;
 use view::{Caption, Feed, GroupView, View};
 
 pub use plan::{Question, QuestionError, Reset, what_if};
-
-/// The user's settings for the view.
-#[derive(Debug, Clone)]
-pub struct Preferences {
-    /// What a partition without a commit counts for in a plan.
-    pub reset: Reset,
-    /// The assignor whose plan is shown next to the current assignment.
-    pub assignor: Assignor,
-    /// How many rebalances, in what time, are a storm.
-    pub storm: Storm,
-    /// The thresholds above which a group lags.
-    pub thresholds: Rules,
-    /// How far back the history of lags, ends and commits reaches.
-    pub keep: Duration,
-    /// Whether to say what would help.
-    pub advice: bool,
-    /// The time within which a lag should be gone. Advice says how many members that takes.
-    pub drain_within: Duration,
-}
-
-impl Default for Preferences {
-    fn default() -> Self {
-        Self {
-            reset: Reset::default(),
-            assignor: Assignor::default(),
-            storm: Storm::default(),
-            thresholds: Rules::default(),
-            keep: KEEP,
-            advice: true,
-            drain_within: DRAIN_WITHIN,
-        }
-    }
-}
-
-/// How far back the history reaches by default.
-pub const KEEP: Duration = Duration::from_secs(3600);
-/// The time within which a lag should be gone, by default.
-pub const DRAIN_WITHIN: Duration = Duration::from_secs(1800);
-
-/// Views by group id.
-type Groups = BTreeMap<Name, Arc<GroupView>>;
+pub use preferences::{DRAIN_WITHIN, KEEP, Preferences};
 
 /// Folds frames into views.
 #[derive(Debug, Clone, Default)]
 pub struct Monitor {
     preferences: Preferences,
     facts: Snapshot,
-    memory: BTreeMap<Name, GroupMemory>,
+    memory: HashMap<Name, Box<GroupMemory>>,
     logs: logs::Logs,
     /// What is known of the past and not taken in yet. It waits for the snapshot that it belongs to.
     past: Past,
@@ -99,24 +62,6 @@ pub struct Monitor {
     /// The number of finished polls, and the times of the last two.
     polls: Polls,
     view: View,
-}
-
-/// What the monitor remembers about a group between snapshots.
-#[derive(Debug, Clone, Default)]
-struct GroupMemory {
-    /// Samples of the total lag, and a hash of the partitions that it covers.
-    lags: Samples,
-    summed: u64,
-    /// When the description was last checked for rebalances.
-    polled: Option<At>,
-    flow: crate::health::lag_rise::FlowHistory,
-    progress: progress::GroupProgress,
-    /// Since when the past is known that the monitor has lived through, and since when its last verdict holds.
-    lived_since: Option<At>,
-    standing: Option<VerdictSince>,
-    events: events::Told,
-    /// The figures of the current assignment, and their input. The same facts need no new figures.
-    answered: Option<(Arc<plan::Basis>, plan::Answered)>,
 }
 
 impl Monitor {
@@ -152,6 +97,12 @@ impl Monitor {
 
     /// Takes in one frame.
     pub fn fold(&mut self, frame: Frame) {
+        self.fold_streaming(frame, &mut |_| {});
+    }
+
+    /// Takes in one frame, and hands out each group as soon as it is rebuilt. Whoever keeps a view can then drop the old
+    /// groups one by one, so that there are never two whole views.
+    pub(crate) fn fold_streaming(&mut self, frame: Frame, on_group: OnGroup<'_>) {
         match frame {
             Frame::Hello(hello) => {
                 if self.view.started.is_none() {
@@ -163,13 +114,12 @@ impl Monitor {
             }
             Frame::Full(Stamped { at, body }) => {
                 self.compare_cluster(&body, at);
-                self.facts = Snapshot::default();
-                self.facts.apply(body);
+                self.facts = body;
                 let all = self.facts.groups.keys().chain(self.memory.keys()).cloned().collect();
                 self.logs.take(&self.facts, self.facts.topics.keys(), self.preferences.keep);
                 self.logs.tidy(&self.facts);
-                self.recall(at);
-                self.refresh(at, &all, None);
+                self.apply_history(at);
+                self.refresh(at, &all, None, on_group);
             }
             Frame::Partial(Stamped { at, body }) => {
                 self.compare_cluster(&body, at);
@@ -177,9 +127,11 @@ impl Monitor {
                 let topics: BTreeSet<Name> = body.topics.keys().cloned().collect();
                 let read: BTreeSet<Name> = body.offsets.keys().chain(&topics).cloned().collect();
                 self.facts.apply(body);
+                // Only a partial snapshot needs these. They would add up where groups come and go.
+                self.facts.gone_groups.clear();
                 self.logs.take(&self.facts, &read, self.preferences.keep);
-                touched.extend(self.recall(at));
-                self.refresh(at, &touched, Some(&topics));
+                touched.extend(self.apply_history(at));
+                self.refresh(at, &touched, Some(&topics), on_group);
             }
             // Events are shown with the next snapshot, because thousands arrive each second while a history is read.
             Frame::Event(Stamped { at, body }) => {
@@ -243,7 +195,7 @@ impl Monitor {
 
     /// Takes in the end of the source: a recording has ended, or a failure will not pass.
     pub fn ended(&mut self, failure: Option<Name>) {
-        self.refresh(self.view.now, &BTreeSet::new(), Some(&BTreeSet::new()));
+        self.refresh(self.view.now, &BTreeSet::new(), Some(&BTreeSet::new()), &mut |_| {});
         match failure {
             Some(cause) => self.view.feed = Feed::Failed { cause },
             None if !matches!(self.view.feed, Feed::Failed { .. }) => self.view.feed = Feed::Ended,
@@ -257,7 +209,7 @@ impl Monitor {
     }
 
     /// Takes in what is known of the past, as of `now`. Returns the groups that it is about.
-    fn recall(&mut self, now: At) -> BTreeSet<Name> {
+    fn apply_history(&mut self, now: At) -> BTreeSet<Name> {
         let mut past = std::mem::take(&mut self.past);
         past.ends.retain(|topic, _| self.no_past.get(topic) != Some(&NoPast::Older));
         let disproved = self.timestamps.review(&mut past, &self.logs, now);
@@ -268,7 +220,7 @@ impl Monitor {
         self.no_past.retain(|topic, _| !ends.contains_key(topic));
         self.no_past.extend(unknown);
         for (name, past) in groups {
-            self.relive(&name, &past, coordinators, now);
+            self.backfill(&name, &past, coordinators, now);
             touched.insert(name);
         }
         touched
@@ -283,51 +235,61 @@ impl Monitor {
         for reader in &readers {
             if let Some(memory) = self.memory.get_mut(reader).filter(|memory| memory.lived_since.is_some()) {
                 let standing = Some(VerdictSince::default());
-                *memory = GroupMemory { polled: memory.polled, standing, ..GroupMemory::default() };
+                **memory = GroupMemory { polled: memory.polled, standing, ..GroupMemory::default() };
             }
         }
         readers
     }
 
-    /// Lives through the past of a group.
-    fn relive(&mut self, id: &Name, past: &GroupPast, coordinators: Wall, now: At) {
+    /// Replays a group's historical commits to backfill its lag and verdict.
+    fn backfill(&mut self, id: &Name, past: &GroupPast, coordinators: Wall, now: At) {
         let Self { facts, logs, preferences, view, memory, .. } = self;
         let Some(group) = facts.groups.get(id) else { return };
         let fresh = fresh(Duration::from_millis(facts.progress.unwrap_or_default().interval_ms));
         let standing = view.group(id).map(|group| group.standing).unwrap_or_default();
-        let life = past::Life { id, past, coordinators, group, facts, logs, now, fresh, preferences };
-        life.relive(memory.entry(id.clone()).or_default(), standing);
+        let backfill = past::Backfill { id, past, coordinators, group, facts, logs, now, fresh, preferences };
+        backfill.run(memory.entry(id.clone()).or_default(), standing);
     }
 
     /// The groups that a partial snapshot has news about.
     fn touched(&self, news: &Snapshot) -> BTreeSet<Name> {
         let topics: BTreeSet<&Name> = news.topics.keys().chain(news.offsets.keys()).collect();
         let named = news.groups.keys().chain(&news.gone_groups);
-        if news.problems.is_some() {
-            return named.chain(self.view.groups.iter().map(|group| &group.id)).cloned().collect();
-        }
-        named.chain(self.readers(&topics)).cloned().collect()
+        // Both are sorted. Most groups are named, and then their partitions need no look.
+        let mut reported = news.groups.keys().peekable();
+        let others = self.view.groups.iter().filter(|group| {
+            while reported.next_if(|id| **id < group.id).is_some() {}
+            reported.next_if_eq(&&group.id).is_none() && (news.problems.is_some() || reads_any(group, &topics))
+        });
+        named.chain(others.map(|group| &group.id)).cloned().collect()
     }
 
     /// The groups that read any of these topics.
     fn readers<'a>(&'a self, topics: &BTreeSet<&Name>) -> impl Iterator<Item = &'a Name> {
-        let reads = |group: &GroupView| {
-            group.partitions.chunk_by(|a, b| a.topic == b.topic).any(|same| topics.contains(&same[0].topic))
-        };
-        let groups = self.view.groups.iter().filter(|_| !topics.is_empty());
-        groups.filter(move |group| reads(group)).map(|group| &group.id)
+        self.view.groups.iter().filter(|group| reads_any(group, topics)).map(|group| &group.id)
     }
 
     /// Rebuilds the view as of `at`. `touched` are the groups with news, and `topics` the topics with news (`None`
     /// means any).
-    fn refresh(&mut self, at: At, touched: &BTreeSet<Name>, topics: Option<&BTreeSet<Name>>) {
+    fn refresh(&mut self, at: At, touched: &BTreeSet<Name>, topics: Option<&BTreeSet<Name>>, on_group: OnGroup<'_>) {
         self.view.now = at;
         self.show_cluster();
-        let explained = self.watch_metadata(touched, topics);
-        let groups = self.view.groups.drain(..).map(|group| (group.id.clone(), group)).collect();
-        let groups = self.build_groups(groups, touched);
-        let groups = self.judge_groups(groups, touched, &explained);
-        self.view.groups = groups.into_values().collect();
+        let new_metadata = self.watch_metadata(touched, topics);
+        let previous = std::mem::take(&mut self.view.groups);
+        let Self { facts, logs, preferences, view, watch, no_past, history, memory, .. } = self;
+        let (started, fresh) = (view.started, fresh(Duration::from_millis(view.progress.interval_ms)));
+        let context = BuildContext { facts, logs, now: at, started, fresh, rebalance: None, preferences, past: None };
+        let refresh = Refresh {
+            context,
+            view,
+            watch,
+            no_past,
+            polls: self.polls,
+            reach: self.reach,
+            history,
+            events: Vec::new(),
+        };
+        view.groups = refresh.run(previous, memory, (touched, &new_metadata), on_group);
         self.show_events();
     }
 
@@ -369,86 +331,16 @@ impl Monitor {
         explained
     }
 
-    /// Rebuilds the groups with news, and drops those that are gone.
-    fn build_groups(&mut self, mut groups: Groups, touched: &BTreeSet<Name>) -> Groups {
-        let (facts, preferences) = (&self.facts, &self.preferences);
-        let (now, started) = (self.view.now, self.view.started);
-        let fresh = fresh(Duration::from_millis(self.view.progress.interval_ms));
-        for name in touched {
-            let before = groups.get(name);
-            let Some(group) = facts.groups.get(name) else {
-                if groups.remove(name).is_some() {
-                    self.history.gone(name, self.view.wall(now));
-                    self.history.set_session_timeout(name, None);
-                }
-                self.memory.remove(name);
-                continue;
-            };
-            self.history.set_session_timeout(name, group.session_timeout_ms());
-            let memory = self.memory.entry(name.clone()).or_default();
-            let rebalance = progress::rebalance_time(before.map(|group| &**group));
-            let around = Around { facts, logs: &self.logs, now, started, fresh, rebalance, preferences, past: None };
-            let mut view = group::build(name, group, memory, &around);
-            if let Some(poll) = rebalances::poll(group, &view, memory, self.polls, now, started) {
-                self.history.poll(&poll);
-            }
-            if let Some(before) = before {
-                view.rebalances = before.rebalances.clone();
-                view.standing = before.standing;
-            }
-            view.standing = memory.standing.take().unwrap_or(view.standing);
-            view.no_past = past::unknown(&self.no_past, &view.partitions);
-            view.metadata = self.watch.of(name).cloned().unwrap_or_default();
-            groups.insert(name.clone(), Arc::new(view));
-        }
-        groups
-    }
-
-    /// Judges the groups with news. The time since a rebalance counts as news, too.
-    fn judge_groups(&mut self, mut groups: Groups, touched: &BTreeSet<Name>, explained: &BTreeSet<Name>) -> Groups {
-        let (at, storm) = (self.view.now, self.preferences.storm);
-        let wall = self.view.wall(at);
-        let changed = self.history.take_changed();
-        let advises = self.preferences.advice && !advice::is_new_cluster(&self.view);
-        for (name, group) in &mut groups {
-            let is_new = touched.contains(name);
-            if explained.contains(name) && !is_new {
-                Arc::make_mut(group).metadata = self.watch.of(name).cloned().unwrap_or_default();
-            }
-            if !is_new && !changed.contains(name) && !group.rebalances.moves_on() {
-                continue;
-            }
-            let summary = rebalances::summary(&self.history, group, at, wall, self.reach, storm);
-            if !is_new && summary == group.rebalances {
-                continue;
-            }
-            let group = Arc::make_mut(group);
-            group.rebalances = summary;
-            verdicts::judge_all(group, at, wall, storm, self.preferences.thresholds.of(name));
-            if let Some(pace) = rebalances::pace(group, at) {
-                self.history.pace(name, pace);
-            }
-            let healthy_job = group.runs_on_schedule() && group.judgement.verdict == Verdict::Ok;
-            group.lazy_advice = if advises && !healthy_job {
-                LazyAdvice::of(group, &self.facts.topics, &self.view, &self.preferences)
-            } else {
-                LazyAdvice::default()
-            };
-            group.standing = group.standing.then(group.judgement.verdict, at);
-            let described = self.facts.groups.get(name).and_then(|group| group.description.as_ref());
-            if let (Some(memory), Some(started)) = (self.memory.get_mut(name), self.view.started) {
-                group.lag_rise = lag_rise::explain(&memory.flow, group, started);
-                memory.events.look(group, described, at, started).for_each(|line| self.history.add(line));
-            }
-        }
-        groups
-    }
-
     fn show_events(&mut self) {
         self.history.tidy(|name| self.facts.groups.contains_key(name));
         self.view.events = self.history.feed();
         self.view.events_forgotten = self.history.forgotten();
     }
+}
+
+fn reads_any(group: &GroupView, topics: &BTreeSet<&Name>) -> bool {
+    !topics.is_empty()
+        && group.partitions.chunk_by(|a, b| a.topic == b.topic).any(|same| topics.contains(&same[0].topic))
 }
 
 #[cfg(test)]

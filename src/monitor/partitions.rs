@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::group::Around;
+use super::context::BuildContext;
 use super::members::subscribed;
 use super::view::PartitionView;
 use crate::health::PartitionFacts;
@@ -13,12 +13,12 @@ use crate::model::{Column, Description, Group, GroupKind, Name, Presence, ShareP
 pub(super) fn gather(
     group: &Group,
     description: &Description,
-    around: &Around<'_>,
+    context: &BuildContext<'_>,
 ) -> (Vec<PartitionView>, Vec<PartitionFacts>) {
     if !group.kind.reads_partitions() {
         return Default::default();
     }
-    let facts = around.facts;
+    let facts = context.facts;
     let committed_only = facts.progress.is_some_and(|progress| progress.read_committed);
     let subscribed = subscribed(description);
     // The group's commits, or a share group's progress, were not read yet. That is not the same as "no commit".
@@ -26,7 +26,7 @@ pub(super) fn gather(
         GroupKind::Share => group.share.as_ref().is_none_or(|share| share.incomplete),
         _ => group.commits.is_none(),
     };
-    let topics = numbers(group, description, around);
+    let topics = numbers(group, description, context);
     let total = topics.values().map(|numbers| numbers.count as usize + numbers.missing.len()).sum();
     let (mut partitions, mut known) = (Vec::with_capacity(total), Vec::with_capacity(total));
     for (name, numbers) in topics {
@@ -102,12 +102,12 @@ impl PartitionNumbers {
 fn numbers<'a>(
     group: &'a Group,
     description: &'a Description,
-    around: &Around<'_>,
+    context: &BuildContext<'_>,
 ) -> BTreeMap<&'a Name, PartitionNumbers> {
     let mut topics = BTreeMap::new();
     let mut add = |topic: &'a Name, named: &mut dyn Iterator<Item = &i32>| {
         let PartitionNumbers { count, missing } = topics.entry(topic).or_insert_with(|| {
-            let count = around.facts.topics.get(topic).map_or(0, |topic| topic.partitions.len() as i32);
+            let count = context.facts.topics.get(topic).map_or(0, |topic| topic.partitions.len() as i32);
             PartitionNumbers { count, missing: Vec::new() }
         });
         missing.extend(named.filter(|number| !(0..*count).contains(*number)));

@@ -1,4 +1,4 @@
-//! The past of a group, before lagtop looked or while it could not. The monitor lives through it: each moment that is
+//! The past of a group, before lagtop looked or while it could not. The monitor replays it: each moment that is
 //! known becomes facts like those of a poll, and the same rules judge them. So the histories, the verdict and since when
 //! it holds are those of a dashboard that has watched all the time.
 
@@ -6,20 +6,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::Excluded;
 use std::time::Duration;
 
-use super::group::{self, Around};
+use super::context::{BuildContext, Since};
 use super::logs::Logs;
+use super::memory::GroupMemory;
+use super::preferences::Preferences;
 use super::standing::VerdictSince;
 use super::view::PartitionView;
-use super::{GroupMemory, Preferences, verdicts};
+use super::{group, verdicts};
 use crate::health::{Between, Samples};
 use crate::model::past::spacing;
 use crate::model::{
     At, Column, Commit, Commits, Description, Group, GroupPast, GroupState, Member, Name, NoPast, PastCommit, Snapshot,
     TopicOffsets, TopicPartitions, Wall,
 };
-
-/// The commits of each partition since the moment before.
-pub(super) type Since = BTreeMap<Name, BTreeMap<i32, Between>>;
 
 /// A log that is known for less has no past that lagtop asked for.
 const LEAST: Duration = Duration::from_secs(30);
@@ -33,7 +32,7 @@ pub(super) fn unknown(all: &BTreeMap<Name, NoPast>, partitions: &[PartitionView]
 }
 
 /// What a group did, and what it led to.
-pub(super) struct Life<'a> {
+pub(super) struct Backfill<'a> {
     pub id: &'a Name,
     pub past: &'a GroupPast,
     /// The coordinators' clock at the stream's time 0.
@@ -47,11 +46,11 @@ pub(super) struct Life<'a> {
     pub preferences: &'a Preferences,
 }
 
-impl Life<'_> {
-    /// Lives through the past, and remembers that instead of what `memory` has. `standing` is since when the group's
+impl Backfill<'_> {
+    /// Replays the past, and remembers that instead of what `memory` has. `standing` is since when the group's
     /// verdict holds. Nothing happens if the past is known for too short a time, or if the monitor has missed nothing
     /// of it.
-    pub(super) fn relive(&self, memory: &mut GroupMemory, standing: VerdictSince) {
+    pub(super) fn run(&self, memory: &mut GroupMemory, standing: VerdictSince) {
         let missed = memory.progress.missed(self.now, self.fresh);
         let begin = self.begin().filter(|begin| missed.is_none_or(|missed| *begin < missed));
         let Some(begin) = begin else { return };
@@ -76,7 +75,7 @@ impl Life<'_> {
                 commits_at: Some(now),
                 ..Group::default()
             };
-            let around = Around {
+            let context = BuildContext {
                 facts: &facts,
                 logs: &logs,
                 now,
@@ -86,7 +85,7 @@ impl Life<'_> {
                 preferences: self.preferences,
                 past: Some(&since),
             };
-            let mut view = group::build(self.id, &group, memory, &around);
+            let mut view = group::build(self.id, &group, memory, &context);
             let thresholds = self.preferences.thresholds.of(self.id);
             verdicts::judge_all(&mut view, now, None, self.preferences.storm, thresholds);
             standing = standing.then(view.judgement.verdict, now);
@@ -107,7 +106,7 @@ impl Life<'_> {
         self.trails().filter_map(known).max()
     }
 
-    /// The moments to live through, oldest first. The older, the further apart. Where the group stopped or changed, there
+    /// The moments to replay, oldest first. The older, the further apart. Where the group stopped or changed, there
     /// is one more.
     fn times(&self, begin: At) -> Vec<At> {
         let last = |trail: &[PastCommit]| {

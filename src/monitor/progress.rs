@@ -5,7 +5,7 @@ mod consumer;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use super::group::Around;
+use super::context::BuildContext;
 use super::plan::rounded;
 use super::view::{GroupView, MemberView, PartitionView, Rates, seen_at};
 use crate::health::freshness::Looks;
@@ -14,7 +14,7 @@ use crate::health::purge::is_repartition_topic;
 use crate::health::rate::SHORTEST;
 use crate::health::verdict::{CommitPast, CommitSigns};
 use crate::health::{Committed, LogHistory, PartitionFacts, PartitionHistory, PartitionLag, Rate, Rewound, TimeLag};
-use crate::model::{At, Description, Group, GroupKind, Name, Wall};
+use crate::model::{At, Commit, Description, Group, GroupKind, Name, Wall};
 use consumer::{Consumer, Reader, Reading};
 
 /// How far a commit's timestamp may lie before the poll that did not see it yet, or after the one that did. Otherwise
@@ -54,17 +54,17 @@ pub(super) struct GroupProgress {
 }
 
 /// The newest facts.
-pub(super) struct News<'a> {
+pub(super) struct GroupPoll<'a> {
     pub id: &'a Name,
     pub group: &'a Group,
-    pub around: &'a Around<'a>,
+    pub context: &'a BuildContext<'a>,
     /// How long a topic without subscribers must be without a commit to count as abandoned.
     pub abandoned_after: Duration,
 }
 
 /// What all partitions have in common while the newest facts are folded into their history.
 struct Fold<'a> {
-    news: &'a News<'a>,
+    poll: &'a GroupPoll<'a>,
     /// When the commits were last known to be current.
     seen: Option<At>,
     seen_before: Option<At>,
@@ -75,18 +75,33 @@ struct Fold<'a> {
     newest: Option<Wall>,
 }
 
+/// What the partitions of one topic have in common.
+struct TopicFacts<'a> {
+    commits: Option<&'a BTreeMap<i32, Commit>>,
+    is_compacted: bool,
+}
+
+impl<'a> TopicFacts<'a> {
+    fn of(name: &Name, poll: &GroupPoll<'a>) -> Self {
+        Self {
+            commits: poll.group.commits.as_ref().and_then(|commits| commits.topics.get(name)),
+            is_compacted: poll.context.facts.topics.get(name).is_some_and(|topic| topic.compacted == Some(true)),
+        }
+    }
+}
+
 impl GroupProgress {
     /// Takes in the newest facts, and fills in members and partitions. `known` has the facts gathered so far that
     /// decide the state of each partition.
     pub(super) fn take(
         &mut self,
-        news: &News<'_>,
+        poll: &GroupPoll<'_>,
         known: Vec<PartitionFacts>,
         partitions: &mut [PartitionView],
         members: &mut [MemberView],
     ) {
-        let Around { facts, logs, now, fresh, past, .. } = *news.around;
-        let seen = news.seen();
+        let BuildContext { facts, logs, now, fresh, past, .. } = *poll.context;
+        let seen = poll.seen();
         // Between two moments of the past, nothing was missed.
         let away = self.looks.look(seen, if past.is_some() { Duration::MAX } else { fresh });
         let outage = seen.zip(away).map(|(seen, away)| seen.minus(away));
@@ -94,7 +109,7 @@ impl GroupProgress {
         let stale_since = self.looks.stale_since(now, fresh);
         self.broker_outage = stale_since.map(|since| (since, now)).or(self.broker_outage);
         let seen_before = std::mem::replace(&mut self.seen, seen);
-        let fold = Fold { news, seen, seen_before, away, stale_since, newest: news.newest_commit() };
+        let fold = Fold { poll, seen, seen_before, away, stale_since, newest: poll.newest_commit() };
         (self.begins, self.unconfirmed) = (away.is_some(), false);
         let mut topics = std::mem::take(&mut self.topics);
         topics.retain(|name, _| facts.topics.contains_key(name));
@@ -108,7 +123,8 @@ impl GroupProgress {
         let (mut known, mut by_topic) = (known.into_iter(), topics.iter_mut());
         for same_topic in partitions.chunk_by_mut(|a, b| a.topic == b.topic) {
             let Some((name, histories)) = by_topic.find(|(name, _)| **name == same_topic[0].topic) else { break };
-            let purged = is_repartition_topic(name, news.id);
+            let topic = TopicFacts::of(name, poll);
+            let purged = is_repartition_topic(name, poll.id);
             let mut histories = (0..).zip(histories.iter_mut().zip(logs.of(name))).peekable();
             for (partition, known) in same_topic.iter_mut().zip(known.by_ref()) {
                 let Some((_, (history, log))) = histories.next_if(|(number, _)| *number == partition.partition) else {
@@ -120,25 +136,25 @@ impl GroupProgress {
                 history.owned_by(owner, now);
                 history.purge.by_name = purged;
                 let rewound = history.rewound();
-                let reading = fold.follow(partition, known, history, log);
+                let reading = fold.follow(partition, &topic, known, history, log);
                 self.begins |= reading.view.signs.rewound.is_some_and(|new| Some(new) != rewound);
                 self.unconfirmed |= reading.history.may_be_past_end();
                 readings.push(reading);
             }
         }
         let unmoved = readings.iter().map(|reading| reading.history.unmoved_for(now)).min();
-        let recorded = news.around.started.zip(fold.newest).map(|(started, newest)| started.at(now).since(newest));
+        let recorded = poll.context.started.zip(fold.newest).map(|(started, newest)| started.at(now).since(newest));
         self.last_commit_age = unmoved.max(recorded).unwrap_or_default();
-        self.estimate(news, &mut readings, members);
+        self.estimate(poll, &mut readings, members);
         self.topics = topics;
         self.describe_members(partitions, members, now);
     }
 
     /// Updates the estimate of each consumer with its partitions.
-    fn estimate(&mut self, news: &News<'_>, readings: &mut [Reading<'_>], members: &[MemberView]) {
-        let now = news.around.now;
+    fn estimate(&mut self, poll: &GroupPoll<'_>, readings: &mut [Reading<'_>], members: &[MemberView]) {
+        let now = poll.context.now;
         let seen = self.seen.unwrap_or(now);
-        let shared = news.group.kind == GroupKind::Share;
+        let shared = poll.group.kind == GroupKind::Share;
         let owner = |reading: &Reading<'_>| reading.view.owner.filter(|_| !shared);
         readings.sort_by_key(|reading| (owner(reading), reading.offset.is_none()));
         if readings.first().is_none_or(|reading| owner(reading).is_some()) {
@@ -152,7 +168,7 @@ impl GroupProgress {
                 consumer.update(owned, reader, seen, now);
                 self.cycle = consumer.progress.cycle().or(self.cycle);
             } else {
-                let read = news.is_simple()
+                let read = poll.is_simple()
                     || owned.iter().any(|reading| reading.view.signs.alone || reading.view.owner.is_some())
                     || members.iter().any(|member| member.partitions.is_none());
                 self.unassigned.update(owned, if read { Reader::Group } else { Reader::Nobody }, seen, now);
@@ -205,7 +221,7 @@ impl GroupProgress {
     }
 }
 
-impl News<'_> {
+impl GroupPoll<'_> {
     fn newest_commit(&self) -> Option<Wall> {
         let commits = self.group.commits.iter().flat_map(|commits| commits.topics.values()).flat_map(BTreeMap::values);
         commits.filter_map(|commit| commit.committed_at).max()
@@ -213,7 +229,7 @@ impl News<'_> {
 
     /// When the commits were last known to be current.
     fn seen(&self) -> Option<At> {
-        let (group, log) = (self.group, self.around.facts.log.as_ref());
+        let (group, log) = (self.group, self.context.facts.log.as_ref());
         match &group.share {
             // The progress of share groups is in a log of its own.
             Some(share) if group.kind == GroupKind::Share => {
@@ -238,15 +254,16 @@ impl Fold<'_> {
     fn follow<'a>(
         &self,
         partition: &'a mut PartitionView,
+        topic: &TopicFacts<'_>,
         known: PartitionFacts,
         history: &'a mut PartitionHistory,
         log: &'a LogHistory,
     ) -> Reading<'a> {
-        let Around { facts, now, fresh, preferences, .. } = *self.news.around;
+        let BuildContext { now, fresh, preferences, .. } = *self.poll.context;
         if let Some(away) = self.away {
             history.looked_away(away, now);
         }
-        let committed = self.committed(partition);
+        let committed = self.committed(partition, topic);
         let stalled_for = history.stalled_for(now);
         let last = committed.and_then(|committed| history.record_commit(committed));
         if committed.is_none() {
@@ -256,7 +273,7 @@ impl Fold<'_> {
         let rewound = history.rewound();
         let recorded = committed.and_then(|committed| committed.recorded);
         let behind = self.newest.zip(recorded).map(|(newest, recorded)| newest.since(recorded)).unwrap_or_default();
-        let abandoned_after = self.news.abandoned_after;
+        let abandoned_after = self.poll.abandoned_after;
         let purging = history.purge.by_name && partition.owner.is_some();
         let known = PartitionFacts {
             // A purge can pass a commit that lagtop read a moment earlier.
@@ -270,26 +287,25 @@ impl Fold<'_> {
         };
         partition.lag = PartitionLag::of(&known, now, fresh);
         let lag = partition.lag.behind();
-        let probed = without_records(self.news.group, partition);
+        let probed = without_records(self.poll.group, partition);
         let record_found = probed == Some(0);
         partition.without_records = probed.unwrap_or(0);
         partition.control_record = lag == Some(1)
             && !record_found
-            && self.news.group.kind != GroupKind::Share
+            && self.poll.group.kind != GroupKind::Share
             && !log.grew_within(SHORTEST, now);
         if let Some(lag) = lag {
             let unreadable = partition.control_record || partition.without_records >= lag;
             history.record_lag(now, if unreadable { 0 } else { lag }, preferences.keep);
             history.known(lag, partition.end_at.unwrap_or(now));
         }
-        let compacted = facts.topics.get(&partition.topic).is_some_and(|topic| topic.compacted == Some(true));
         partition.doubtful = match partition.lag.records() {
-            Some(lag) if compacted => lag,
+            Some(lag) if topic.is_compacted => lag,
             Some(lag) if partition.without_records > 0 => partition.without_records.min(lag),
             lag => u64::from(lag.is_some() && partition.control_record),
         };
         let (offset, before) = (committed.map(|new| new.offset), last.map(|last| last.offset));
-        self.tell(partition, history, log, offset, rewound);
+        self.fill_view(partition, history, log, offset, rewound);
         partition.signs.record_found = record_found;
         let expired = matches!(partition.lag, PartitionLag::Expired { lost: 2.., .. });
         let leapt = std::mem::replace(&mut history.expired, expired) && offset != before;
@@ -297,7 +313,7 @@ impl Fold<'_> {
             offset: offset.filter(|_| partition.lag.records().is_some()),
             advanced: committed.filter(|_| offset > before).and_then(|new| self.commit_time(new, stalled_for)),
             discontinuous: self.away.is_some() || before.is_none() || offset < before || leapt,
-            backfilled: self.news.around.past.is_some(),
+            backfilled: self.poll.context.past.is_some(),
             view: partition,
             history,
             log,
@@ -312,7 +328,7 @@ impl Fold<'_> {
         let waited = stalled_for + 2 * commit.seen.since(before.unwrap_or(commit.seen));
         let plausible = before.unwrap_or(commit.seen).minus(MAX_COMMIT_DELAY)..=commit.seen.plus(MAX_CLOCK_LEAD);
         let recorded =
-            commit.recorded.zip(self.news.around.started).map(|(wall, zero)| At(wall.0.saturating_sub(zero.0)));
+            commit.recorded.zip(self.poll.context.started).map(|(wall, zero)| At(wall.0.saturating_sub(zero.0)));
         match recorded.filter(|at| plausible.contains(at)) {
             Some(at) => Some(CommitTime { at, error: Duration::ZERO, commits, waited }),
             None => Some(CommitTime { at: commit.seen, error: commit.seen.since(before?), commits, waited }),
@@ -320,19 +336,19 @@ impl Fold<'_> {
     }
 
     /// The newest commit of a partition. Share groups commit nothing. The first record that is not done takes its place.
-    fn committed(&self, partition: &PartitionView) -> Option<Committed> {
-        let group = self.news.group;
+    fn committed(&self, partition: &PartitionView, topic: &TopicFacts<'_>) -> Option<Committed> {
+        let group = self.poll.group;
         if let Some(share) = partition.share {
             let seen = share.until.or(group.share.as_ref().map(|share| share.at))?;
             return Some(Committed { offset: share.position()?, recorded: None, seen, since: None });
         }
-        let commit = group.commits.as_ref()?.topics.get(&partition.topic)?.get(&partition.partition)?;
-        let since = || self.news.around.past?.get(&partition.topic)?.get(&partition.partition).copied();
+        let commit = topic.commits?.get(&partition.partition)?;
+        let since = || self.poll.context.past?.get(&partition.topic)?.get(&partition.partition).copied();
         Some(Committed { offset: commit.offset, recorded: commit.committed_at, seen: self.seen?, since: since() })
     }
 
     /// Fills in what the histories of a partition and its log say about it now. `offset` is the group's position.
-    fn tell(
+    fn fill_view(
         &self,
         partition: &mut PartitionView,
         history: &PartitionHistory,
@@ -340,7 +356,7 @@ impl Fold<'_> {
         offset: Option<i64>,
         rewound: Option<Rewound>,
     ) {
-        let Around { now, fresh, past, .. } = *self.news.around;
+        let BuildContext { now, fresh, past, .. } = *self.poll.context;
         let gap = if past.is_some() { Duration::MAX } else { fresh };
         let lag = partition.lag.behind();
         partition.time_lag = match (lag, offset) {
@@ -364,7 +380,7 @@ impl Fold<'_> {
             consumed: None,
             rewound,
             is_share: partition.share.is_some(),
-            simple: self.news.is_simple(),
+            simple: self.poll.is_simple(),
         });
     }
 }

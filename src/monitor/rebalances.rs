@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::GroupMemory;
+use super::memory::GroupMemory;
 use super::view::{GroupView, PartitionView, RebalanceView};
 use crate::health::rebalances::{Asked, Committed, History, Pace, Poll, Reach, Storm};
 use crate::model::{At, Evidence, Group, GroupKind, GroupState, LogGap, LogProgress, Wall};

@@ -12,7 +12,7 @@ use crate::frame::Frame;
 use crate::model::{At, Name};
 use crate::monitor::view::View;
 use crate::monitor::{Monitor, Preferences};
-use crate::recording::{Keep, Recorder, Status, Target};
+use crate::recording::{EncodedFrame, Keep, Recorder, Status, Target};
 
 /// The least time between two views while it plays, and between two timelines.
 const REDRAW: Duration = Duration::from_millis(100);
@@ -84,7 +84,7 @@ pub enum Control {
 enum Request {
     Control(Control),
     /// The next frame of a live source.
-    Frame(Box<Frame>),
+    Frame(std::io::Result<EncodedFrame>),
     /// The view after the last frame.
     Look(Box<View>),
     /// A copy of the monitor after the last frame.
@@ -187,7 +187,7 @@ impl Deck {
         }
         self.ask(Request::Control(control));
         if starts && self.kept.is_zero() {
-            self.ask(Request::Frame(Box::new(monitor.facts())));
+            self.ask(Request::Frame(EncodedFrame::new(&monitor.facts())));
         }
     }
 
@@ -200,7 +200,7 @@ impl Deck {
     pub fn keep(&self, frame: &Frame) {
         // A later recording needs to know whose frames they are.
         if self.records || !self.kept.is_zero() || matches!(frame, Frame::Hello(_)) {
-            self.ask(Request::Frame(Box::new(frame.clone())));
+            self.ask(Request::Frame(EncodedFrame::new(frame)));
         }
     }
 
@@ -285,7 +285,7 @@ impl Runner {
     fn obey(&mut self, request: Request) {
         match request {
             Request::Control(control) => self.control(control),
-            Request::Frame(frame) => self.add(&frame),
+            Request::Frame(frame) => self.add(frame),
             Request::Look(view) => {
                 self.player.look(*view);
                 self.is_timeline_new = true;
@@ -319,13 +319,13 @@ impl Runner {
         }
     }
 
-    fn add(&mut self, frame: &Frame) {
-        if let (Frame::Hello(hello), Some(recorder)) = (frame, &self.recorder)
+    fn add(&mut self, frame: std::io::Result<EncodedFrame>) {
+        if let (Ok(EncodedFrame::Hello(hello)), Some(recorder)) = (&frame, &self.recorder)
             && let Err(error) = recorder.check_source(hello)
         {
             self.refuse_recording(&error);
         }
-        match (self.player.add(frame), &mut self.recorder) {
+        match (frame.and_then(|frame| self.player.add(frame)), &mut self.recorder) {
             (Ok(pieces), Some(recorder)) => pieces.into_iter().for_each(|piece| recorder.write(piece)),
             (Ok(_), None) => {}
             (Err(error), _) => tracing::warn!("a frame is not kept: {error}"),

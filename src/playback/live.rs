@@ -5,12 +5,12 @@ use std::io;
 use std::time::Duration;
 
 use super::cursor::Cursor;
-use super::{MOST_COPIES, Player, affordable, keep};
-use crate::frame::{Frame, Hello};
+use super::{MOST_COPIES, Player, affordable, keep, partitions};
+use crate::frame::Hello;
 use crate::model::At;
 use crate::monitor::view::View;
 use crate::monitor::{Monitor, Preferences};
-use crate::recording::{Encoder, Keep, Piece, Tape};
+use crate::recording::{EncodedFrame, Encoder, Keep, Piece, Tape};
 
 /// The memory that copies of the monitor may take, in bytes.
 const COPIES: usize = 8 << 20;
@@ -49,9 +49,14 @@ impl Player {
     }
 
     /// Appends the next frame. Returns what a recording appends, too.
-    pub(super) fn add(&mut self, frame: &Frame) -> io::Result<Vec<Piece>> {
+    pub(super) fn add(&mut self, frame: EncodedFrame) -> io::Result<Vec<Piece>> {
         let Some(live) = &mut self.live else { return Ok(Vec::new()) };
-        let pieces = live.encoder.push(frame)?;
+        // The next view follows at once. A large one must not outlive its groups in the dashboard.
+        if frame.is_snapshot() && live.recent.back().is_some_and(|view| partitions(view) > RECENT) {
+            live.recent.clear();
+        }
+        let is_stamped = matches!(frame, EncodedFrame::Stamped { .. });
+        let pieces = live.encoder.push_encoded(frame)?;
         for piece in &pieces {
             if piece.begins.is_some() {
                 // It begins with a hello.
@@ -61,7 +66,7 @@ impl Player {
                 self.tape.append(piece, Some(live.keep));
             }
         }
-        live.frames += usize::from(frame.at().is_some());
+        live.frames += usize::from(is_stamped);
         let tape = &self.tape;
         self.copies.retain(|copy| !copy.is_behind(tape));
         self.timeline.forget(self.tape.range().0);

@@ -74,7 +74,7 @@ fn what_a_dashboard_keeps_is_as_it_was() {
     let (frames, mut monitor) = (frames(), Monitor::default());
     let mut player = Player::live(Preferences::default(), Keep { time: Duration::from_secs(300), bytes: 1 << 30 });
     for (number, frame) in frames.iter().enumerate() {
-        player.add(frame).unwrap();
+        player.add(crate::recording::EncodedFrame::new(frame).unwrap()).unwrap();
         monitor.fold(frame.clone());
         if number > 0 {
             player.look(monitor.view());

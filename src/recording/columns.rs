@@ -14,7 +14,7 @@ use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 /// Stands where a figure was taken out. MessagePack never uses this byte.
 const HOLE: u8 = 0xc1;
-/// The most places whose last figure is remembered. Each takes about 30 bytes.
+/// The most places whose last figure is remembered. Each takes about 50 bytes.
 const REMEMBERED: usize = 4 << 20;
 /// The most figures in one text. While a column is read, each takes 16 bytes. A million partitions have 10 million.
 const MOST_FIGURES: usize = 32 << 20;
@@ -24,7 +24,11 @@ const DEEPEST: usize = 64;
 /// The last figure at each place. The writer and the reader of a block keep the same ones.
 #[derive(Debug, Default)]
 pub(super) struct Columns {
-    last: HashMap<u64, Last, BuildHasherDefault<Same>>,
+    /// Places and their figures, in the order in which they first appeared.
+    last: Vec<(u64, Last)>,
+    indexes: HashMap<u64, usize, BuildHasherDefault<Same>>,
+    /// The index after the last one in use. Frames repeat their order, so this saves most lookups.
+    next: usize,
 }
 
 /// The last figure at a place, and its last difference that was not 0.
@@ -98,7 +102,7 @@ impl Columns {
     pub(super) fn pack(&mut self, frames: &[u8]) -> Option<Packed> {
         let mut text = Vec::with_capacity(frames.len());
         let mut columns: Vec<Vec<(i64, i64)>> = Vec::new();
-        let mut names = HashMap::new();
+        let mut names = HashMap::<_, _, BuildHasherDefault<Same>>::default();
         let mut taken = 0;
         walk(frames, &mut |figure| {
             text.extend_from_slice(&frames[taken..figure.start]);
@@ -122,7 +126,7 @@ impl Columns {
     /// frames would be longer than `longest` bytes.
     pub(super) fn unpack(&mut self, text: &[u8], mut rest: &[u8], longest: usize) -> Option<Vec<u8>> {
         let mut counts: Vec<usize> = Vec::new();
-        let mut names = HashMap::new();
+        let mut names = HashMap::<_, _, BuildHasherDefault<Same>>::default();
         let mut all = 0;
         walk(text, &mut |hole| {
             all += 1;
@@ -156,17 +160,25 @@ impl Columns {
         (rest.is_empty() && frames.len() <= longest).then_some(frames)
     }
 
-    fn last(&self, place: u64) -> Last {
-        self.last.get(&place).copied().unwrap_or_default()
+    /// The last figure at a place. [`Self::remember`] must follow.
+    fn last(&mut self, place: u64) -> Last {
+        if self.last.get(self.next).is_none_or(|(expected, _)| *expected != place) {
+            self.next = self.indexes.get(&place).copied().unwrap_or(self.last.len());
+        }
+        self.last.get(self.next).map(|(_, last)| *last).unwrap_or_default()
     }
 
     /// Remembers the figure at a place, by its difference from the last one.
     fn remember(&mut self, place: u64, last: Last, difference: i64) {
-        if self.last.len() < REMEMBERED || self.last.contains_key(&place) {
-            let value = last.value.wrapping_add(difference);
-            let difference = if difference == 0 { last.difference } else { difference };
-            self.last.insert(place, Last { value, difference });
+        let value = last.value.wrapping_add(difference);
+        let entry = (place, Last { value, difference: if difference == 0 { last.difference } else { difference } });
+        if let Some(known) = self.last.get_mut(self.next) {
+            *known = entry;
+        } else if self.last.len() < REMEMBERED {
+            self.indexes.insert(place, self.next);
+            self.last.push(entry);
         }
+        self.next += 1;
     }
 }
 

@@ -32,6 +32,40 @@ impl Piece {
     }
 }
 
+/// A frame on its way to an [`Encoder`]. A snapshot travels as bytes, which are much cheaper than a copy of its maps.
+pub(crate) enum EncodedFrame {
+    Hello(Box<Hello>),
+    Stamped { at: At, kind: FrameKind, bytes: Vec<u8> },
+}
+
+/// What a frame means for blocks and views.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum FrameKind {
+    Full,
+    Partial,
+    Event,
+    Other,
+}
+
+impl EncodedFrame {
+    pub(crate) fn new(frame: &Frame) -> io::Result<Self> {
+        let kind = match frame {
+            Frame::Hello(hello) => return Ok(Self::Hello(Box::new(hello.clone()))),
+            Frame::Full(_) => FrameKind::Full,
+            Frame::Partial(_) => FrameKind::Partial,
+            Frame::Event(_) => FrameKind::Event,
+            _ => FrameKind::Other,
+        };
+        let mut bytes = Vec::new();
+        encode(frame, &mut bytes).map_err(io::Error::other)?;
+        Ok(Self::Stamped { at: frame.at().unwrap_or_default(), kind, bytes })
+    }
+
+    pub(crate) fn is_snapshot(&self) -> bool {
+        matches!(self, Self::Stamped { kind: FrameKind::Full | FrameKind::Partial, .. })
+    }
+}
+
 /// Turns the frames of one source into the blocks of a recording.
 #[derive(Default)]
 pub struct Encoder {
@@ -60,21 +94,27 @@ struct Open {
 impl Encoder {
     /// Adds a frame. Returns what is to be written now.
     pub fn push(&mut self, frame: &Frame) -> io::Result<Vec<Piece>> {
-        if let Frame::Hello(hello) = frame {
-            // A new collector says hello with its own clock, but the source goes on with the clock of the first one.
-            let started = self.started().unwrap_or(hello.started);
-            self.hello = Some(Hello { started, ..hello.clone() });
-            return Ok(Vec::new());
-        }
+        self.push_encoded(EncodedFrame::new(frame)?)
+    }
+
+    pub(crate) fn push_encoded(&mut self, frame: EncodedFrame) -> io::Result<Vec<Piece>> {
+        let (at, kind, bytes) = match frame {
+            EncodedFrame::Hello(hello) => {
+                // A new collector says hello with its own clock, but the source goes on with the clock of the first one.
+                let started = self.started().unwrap_or(hello.started);
+                self.hello = Some(Hello { started, ..*hello });
+                return Ok(Vec::new());
+            }
+            EncodedFrame::Stamped { at, kind, bytes } => (at, kind, bytes),
+        };
         let mut pieces = Vec::new();
-        let whole = matches!(frame, Frame::Full(_));
-        if whole || self.block.is_none() {
+        if kind == FrameKind::Full || self.block.is_none() {
             pieces.extend(self.finish()?);
-            pieces.push(self.begin(frame.at().unwrap_or_default())?);
+            pieces.push(self.begin(at)?);
         }
         let Some(block) = &mut self.block else { return Ok(pieces) };
-        encode(frame, &mut block.waiting).map_err(io::Error::other)?;
-        if !matches!(frame, Frame::Event(_)) || block.waiting.len() >= WAITING {
+        block.waiting.extend(bytes);
+        if kind != FrameKind::Event || block.waiting.len() >= WAITING {
             pieces.push(Piece { begins: None, bytes: block.flush()? });
         }
         Ok(pieces)
@@ -158,7 +198,7 @@ impl Open {
             for figure in [length(packed.text.len())?, columns, check] {
                 self.zstd.write(&figure.to_le_bytes())?;
             }
-            self.waiting.clear();
+            self.waiting = Vec::new();
             self.zstd.write(&packed.text)?;
             for column in &packed.columns {
                 if column.len() >= OWN_STATISTICS {

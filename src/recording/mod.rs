@@ -30,6 +30,7 @@ use xxhash_rust::xxh3::xxh3_64;
 use crate::frame::FrameError;
 use crate::model::{At, Wall};
 
+pub(crate) use encoder::EncodedFrame;
 pub use encoder::{Encoder, Piece};
 pub use index::{Block, blocks};
 pub(crate) use load::{Loaded, Verify, anonymize, load, load_stream};

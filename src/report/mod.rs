@@ -169,7 +169,13 @@ pub(crate) async fn observe_within(
                 monitor.fold(frame);
                 continue;
             }
-            Some(Input::Frame(frame)) => monitor.fold(frame),
+            Some(Input::Frame(frame)) => {
+                // Old views of groups only matter if some go. Otherwise they would double the memory.
+                if matches!(&frame, Frame::Partial(delta) if delta.body.gone_groups.is_empty()) {
+                    before.groups.clear();
+                }
+                monitor.fold(frame);
+            }
             Some(Input::Ended { failure }) => {
                 monitor.ended(failure);
                 progress = seen(&monitor.view());

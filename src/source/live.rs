@@ -109,8 +109,6 @@ impl Keeper {
         for variable in &self.launch.hide {
             command.env_remove(variable);
         }
-        // glibc gives each thread of librdkafka an arena of its own, and keeps in it what a log once needed.
-        command.env("MALLOC_ARENA_MAX", "1");
         command.spawn()
     }
 

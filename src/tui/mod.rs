@@ -8,6 +8,7 @@
 //! | `screens`, `layout`, `widgets` | what draws the state, without changing it |
 //! | `picture` | a drawn screen as an SVG |
 //! | `canvas` | draws text and lines, clipped to the screen |
+//! | `worker` | the thread that folds frames into views |
 //! | `terminal`, `run` | the only part with I/O: environment, guard, signals, keys, output, loop |
 //!
 //! [`View`]: crate::monitor::view::View
@@ -26,6 +27,7 @@ mod terminal;
 mod tests;
 mod update;
 mod widgets;
+mod worker;
 
 pub use crate::look::colour::Depth;
 pub use crate::look::theme::{AUTO, Role, Theme, ThemeError};

@@ -25,7 +25,7 @@ use crate::model::{Name, Wall, Zone};
 use crate::monitor::Monitor;
 use crate::monitor::view::{Feed, View};
 use crate::playback::Deck;
-use crate::source::{Input, Source};
+use crate::source::Source;
 use crate::tui::keymap::SavedAs;
 use crate::tui::keymap::map::Keymap;
 use crate::tui::picture;
@@ -38,6 +38,7 @@ use crate::tui::terminal::input::{self, Typed};
 use crate::tui::terminal::output::{BACKGROUND, Output, Tty, clipboard};
 use crate::tui::terminal::signals::{SignalWatch, TerminalEvent};
 use crate::tui::update::{Action, Effect, update};
+use crate::tui::worker::{Update, Worker};
 
 /// Most terminals answer within this time, even remote ones.
 const ANSWER: Duration = Duration::from_millis(200);
@@ -127,8 +128,7 @@ pub async fn run(source: Source, deck: Deck, monitor: Monitor, options: Options)
     input::start(keys, tell_keys)?;
     let look = Look { theme: options.theme, charset: options.charset, zone: options.zone };
     let mut dashboard = Dashboard {
-        source,
-        monitor,
+        orders: source.orders.clone(),
         state: State {
             message: options.note.map(|note| (note, NOTE)),
             replay: options.replay,
@@ -142,16 +142,14 @@ pub async fn run(source: Source, deck: Deck, monitor: Monitor, options: Options)
         guard: guard.clone(),
         clock: Clock::start(),
         orders_lost: Vec::new(),
-        deck,
+        worker: Worker::start(source, deck, monitor)?,
         journal: options.journal,
         resumed: false,
-        ended: false,
         background_until: options.ask_background.map(|within| Instant::now() + within),
     };
     let result = dashboard.run(happenings, pressed).await;
     guard.restore();
-    let view = dashboard.monitor.view();
-    dashboard.source.end().await;
+    let view = dashboard.worker.end().await?;
     drop(watch);
     drop(hook);
     match result {
@@ -180,8 +178,8 @@ fn size() -> (u16, u16) {
 }
 
 struct Dashboard {
-    source: Source,
-    monitor: Monitor,
+    worker: Worker,
+    orders: mpsc::Sender<Order>,
     state: State,
     output: Output<Tty>,
     guard: Guard,
@@ -189,13 +187,10 @@ struct Dashboard {
     journal: Journal,
     /// Orders that the source had no room for.
     orders_lost: Vec<Order>,
-    deck: Deck,
     /// How long the terminal may still report its background. `None` if it was not asked, or has answered.
     background_until: Option<Instant>,
     /// The dashboard suspended itself and is back. The SIGCONT that follows needs no reaction.
     resumed: bool,
-    /// The source has said why it ended, so that the end of its messages is no news.
-    ended: bool,
 }
 
 /// What the loop does next.
@@ -221,7 +216,6 @@ impl Dashboard {
         self.draw()?;
         let mut drawn = Instant::now();
         let mut due = false;
-        let mut open = true;
         loop {
             // Signals first, then keys: a flood of frames must not delay the keys.
             let next = tokio::select! {
@@ -229,11 +223,14 @@ impl Dashboard {
                 Some(happening) = happenings.recv() => self.happened(happening)?,
                 Some(typed) = keys.recv() => self.typed(typed)?,
                 () = sleep_until(drawn + FRAME), if due => Next::Draw,
-                input = self.source.inputs.recv(), if open => {
-                    open = input.is_some();
-                    self.told(input)?
-                }
-                Some(answer) = self.deck.answer() => self.act(Action::Past(answer), Next::Draw)?,
+                Some(update) = self.worker.updates.recv() => match update {
+                    Update::Groups(groups) => {
+                        self.state.replace_off_screen(groups);
+                        continue;
+                    }
+                    Update::View(view) => self.show(view)?,
+                    Update::Past(answer) => self.act(Action::Past(answer), Next::Draw)?,
+                },
                 _ = ticks.tick() => self.act(Action::Tick, Next::DrawLater)?,
             };
             match next {
@@ -296,33 +293,12 @@ impl Dashboard {
         self.act(action, Next::Draw)
     }
 
-    /// Folds everything that the source has sent so far, before anything is drawn.
-    fn told(&mut self, input: Option<Input>) -> io::Result<Next> {
-        let stopped = || Input::Ended { failure: (!self.ended).then(|| Name::new("the data source stopped")) };
-        let mut next = Some(input.unwrap_or_else(stopped));
-        while let Some(input) = next {
-            match input {
-                Input::Frame(frame) => {
-                    self.deck.keep(&frame);
-                    let is_shown = frame.is_shown();
-                    self.monitor.fold(frame);
-                    if is_shown {
-                        self.deck.look(&self.monitor);
-                    }
-                }
-                Input::Ended { failure } => {
-                    self.ended = true;
-                    self.monitor.ended(failure);
-                }
-            }
-            next = self.source.inputs.try_recv().ok();
-        }
-        let view = self.monitor.view();
+    fn show(&mut self, view: Box<View>) -> io::Result<Next> {
         // A setting is wrong. The shell is the place to say so, next to what was typed.
         if view.listing.is_none() && matches!(view.feed, Feed::Failed { .. }) {
             return Ok(Next::End(Exit::Failed));
         }
-        self.act(Action::View(Box::new(view)), Next::DrawLater)
+        self.act(Action::View(view), Next::DrawLater)
     }
 
     fn act(&mut self, action: Action, next: Next) -> io::Result<Next> {
@@ -336,7 +312,7 @@ impl Dashboard {
         for effect in effects {
             match effect {
                 Effect::Order(order) => self.order(order),
-                Effect::Travel(control) => self.deck.control(control, &self.monitor),
+                Effect::Travel(control) => _ = self.worker.controls.send(control),
                 Effect::Copy(text) => self.output.send(&clipboard(&text))?,
                 Effect::Save(format) => {
                     let said = self.save(format).unwrap_or_else(|error| format!("cannot save the screen: {error}"));
@@ -372,7 +348,7 @@ impl Dashboard {
 
     /// Sends an order without blocking. If the source has no room, the order waits for the next action.
     fn order(&mut self, order: Order) {
-        if let Err(mpsc::error::TrySendError::Full(order)) = self.source.orders.try_send(order) {
+        if let Err(mpsc::error::TrySendError::Full(order)) = self.orders.try_send(order) {
             self.orders_lost.retain(|lost| std::mem::discriminant(lost) != std::mem::discriminant(&order));
             self.orders_lost.push(order);
         }

@@ -17,7 +17,8 @@ const TUI_ARROWS: &[(&str, &[&str])] = &[
     ("update", &["screens", "layout", "state", "keymap"]),
     ("picture", &["update", "screens", "state", "keymap"]),
     ("terminal", &["keymap"]),
-    ("run", &["terminal", "picture", "update", "screens", "state", "keymap"]),
+    ("worker", &[]),
+    ("run", &["worker", "terminal", "picture", "update", "screens", "state", "keymap"]),
 ];
 
 /// A row of the table in src/lib.rs.

@@ -1,6 +1,6 @@
 //! The histories of all groups, and one feed of what happened in any of them.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -33,7 +33,7 @@ pub struct History {
     latest: BTreeMap<i32, (Wall, i64)>,
     /// The highest offset that was read before a partition went back, for each partition that did.
     anew: BTreeMap<i32, i64>,
-    groups: BTreeMap<Name, GroupHistory>,
+    groups: HashMap<Name, Box<GroupHistory>>,
     defaults: GroupDefaults,
     /// The session timeouts of groups with their own configuration, in milliseconds.
     session_timeouts: BTreeMap<Name, i32>,

@@ -30,6 +30,7 @@ mod members;
 mod moves;
 mod observed;
 mod polled;
+mod polled_state;
 mod rebalance;
 mod restart;
 #[cfg(test)]
@@ -41,7 +42,8 @@ pub use frequency::{Frequency, SLOTS, Storm};
 pub use group::ReadAt;
 pub use history::{Asked, History, Reach, Summary};
 pub use history_gap::HistoryGap;
-pub use polled::{Committed, Poll};
+pub use polled::Poll;
+pub use polled_state::Committed;
 pub use rebalance::{
     DepartedMember, GroupEvent, GroupEventKind, MemberIdentity, Members, Move, Moves, Ongoing, Rebalance, Took,
     Waiting, in_words, member_label,

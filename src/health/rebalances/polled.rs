@@ -15,10 +15,10 @@ use super::group::{GroupHistory, KEPT, ReadAt, line};
 use super::members::TrackedMember;
 use super::moves::{self, Free, Held, Holding};
 use super::observed::ObservedRebalance;
+use super::polled_state::{Committed, PackedMember, PolledCommits};
 use super::rebalance::{DepartedMember, GroupEvent, GroupEventKind, MemberIdentity, Rebalance, Took};
 use crate::model::{
-    At, Departure, Description, Event, GroupDefaults, GroupKind, GroupState, LogGap, Member, Name, TopicPartitions,
-    Wall,
+    At, Departure, Description, Event, GroupDefaults, GroupKind, GroupState, LogGap, Name, TopicPartitions, Wall,
 };
 
 /// What one poll showed of a group.
@@ -43,16 +43,6 @@ pub struct Poll<'a> {
     pub commits: Option<Vec<Committed<'a>>>,
 }
 
-/// A commit as a poll read it.
-#[derive(Debug, Clone, Copy)]
-pub struct Committed<'a> {
-    pub topic: &'a Name,
-    pub partition: i32,
-    pub offset: i64,
-    /// Whether records wait behind it; `None` if not known.
-    pub lag_waiting: Option<bool>,
-}
-
 /// How close a record's time must be to our clock to match the poll beside it.
 const LIVE: Duration = Duration::from_secs(30);
 /// How long after a rebalance lagtop may notice a changed subscription. librdkafka reads the subscriptions of classic
@@ -66,11 +56,9 @@ pub(super) struct Polled {
     last: Option<(At, bool)>,
     watch: Option<ObservedRebalance>,
     /// The group as it was when it last was at rest.
-    rest: Option<Rest>,
+    rest: Option<Rest<Vec<PackedMember>>>,
     /// The group's commits, if only polls cover it and they have been read.
-    commits: Option<Arc<Commits>>,
-    /// When the commits were last read.
-    committed_at: Option<Wall>,
+    commits: Option<Arc<PolledCommits>>,
     free: Free,
     pub(super) kind: Option<GroupKind>,
     /// When polls of the group began.
@@ -82,18 +70,16 @@ pub(super) struct Polled {
     may_have_missed: bool,
 }
 
-type Commits = BTreeMap<(Name, i32), Moved>;
-
 /// A group at rest.
 #[derive(Debug, Clone, Default)]
-struct Rest {
+struct Rest<Members = BTreeMap<Name, There>> {
     at: At,
     /// The group epoch of a KIP-848, share or streams group.
     epoch: Option<i32>,
     /// The commits at that time. Later ones may be from the next owners of the partitions.
-    commits: Option<Arc<Commits>>,
+    commits: Option<Arc<PolledCommits>>,
     assignor: Option<Name>,
-    members: BTreeMap<Name, There>,
+    members: Members,
 }
 
 /// A member of a group at rest.
@@ -105,27 +91,12 @@ struct There {
     partitions: Option<usize>,
 }
 
-impl From<&Member> for There {
-    fn from(member: &Member) -> Self {
-        let held = member.assignment.clone();
-        let partitions = held.as_ref().map(|held| held.values().map(Vec::len).sum::<usize>() + member.others());
-        let (who, subscription) = (Arc::new(MemberIdentity::from(member)), member.subscription.clone());
-        Self { known: TrackedMember { who, subscription, held, ..TrackedMember::default() }, partitions }
+impl Rest<Vec<PackedMember>> {
+    fn unpack(self) -> Rest {
+        let members = self.members.into_iter().map(PackedMember::unpack);
+        let members = members.map(|(known, partitions)| (known.who.id.clone(), There { known, partitions })).collect();
+        Rest { at: self.at, epoch: self.epoch, commits: self.commits, assignor: self.assignor, members }
     }
-}
-
-/// A commit as successive polls saw it.
-#[derive(Debug, Clone, Copy)]
-struct Moved {
-    offset: i64,
-    /// When a poll first saw this offset, if a poll before did not. Polls do not show when the same offset is committed
-    /// again.
-    wall: Option<Wall>,
-    /// When the offset before it was last seen.
-    after: Option<Wall>,
-    /// When this offset was last seen.
-    seen: Wall,
-    lag_waiting: Option<bool>,
 }
 
 /// What the state in a poll says about rebalances.
@@ -204,11 +175,21 @@ impl GroupHistory {
             Observation::AtRest => None,
             Observation::Ended(watch) => Some(watch),
         };
-        let members = poll.description.members.iter().map(|member| (member.id.clone(), There::from(member)));
-        let assignor = poll.description.assignor.clone();
+        let Description { members, assignor, .. } = poll.description;
         let epoch = poll.description.epoch.filter(|_| !matches!(poll.kind, GroupKind::Classic | GroupKind::Other(_)));
-        let now = Rest { at: poll.at, epoch, commits, assignor, members: members.collect() };
-        let before = self.polled.rest.replace(now.clone());
+        let polled = &mut self.polled;
+        if let Some(rest) = polled.rest.as_mut().filter(|_| watch.is_none() && polled.kind.as_ref() == Some(poll.kind))
+            && (rest.epoch, &rest.assignor) == (epoch, assignor)
+            && rest.members == *members
+        {
+            (rest.at, rest.commits) = (poll.at, commits);
+            polled.may_have_missed |= epoch.is_none();
+            polled.watch.take_if(|_| poll.alone);
+            return;
+        }
+        let members = members.iter().map(PackedMember::from).collect();
+        let now = Rest { at: poll.at, epoch, commits, assignor: assignor.clone(), members };
+        let (before, now) = (polled.rest.replace(now.clone()).map(Rest::unpack), now.unpack());
         let known = self.polled.kind.replace(poll.kind.clone());
         if let Some(before) = &before {
             self.polled.may_have_missed |= before.bumps_until(&now).is_none_or(|bumps| bumps > u32::from(poll.alone));
@@ -348,22 +329,8 @@ impl Polled {
 }
 
 impl Polled {
-    fn note_commits(&mut self, poll: &Poll<'_>) -> Option<Arc<Commits>> {
-        let commits = poll.commits.as_ref()?;
-        let known = self.commits.take();
-        let each = commits.iter().map(|commit| {
-            let Committed { topic, partition, offset, lag_waiting } = *commit;
-            let place = (topic.clone(), partition);
-            let before = known.as_ref().and_then(|known| known.get(&place));
-            let (wall, after) = match before {
-                Some(before) if before.offset == offset => (before.wall, before.after),
-                Some(before) => (Some(poll.wall), Some(before.seen)),
-                None => (known.is_some().then_some(poll.wall), self.committed_at),
-            };
-            (place, Moved { offset, wall, after, seen: poll.wall, lag_waiting })
-        });
-        let commits = Arc::new(each.collect());
-        self.committed_at = Some(poll.wall);
+    fn note_commits(&mut self, poll: &Poll<'_>) -> Option<Arc<PolledCommits>> {
+        let commits = Arc::new(PolledCommits::new(poll.commits.as_ref()?, poll.wall, self.commits.as_deref()));
         self.commits = Some(Arc::clone(&commits));
         Some(commits)
     }
@@ -423,7 +390,7 @@ impl Rest {
         for (topic, partitions) in there.known.held.iter().flatten() {
             for partition in partitions {
                 let commits = self.commits.as_ref();
-                let Some(commit) = commits.and_then(|commits| commits.get(&(topic.clone(), *partition))) else {
+                let Some(commit) = commits.and_then(|commits| commits.get(topic, *partition)) else {
                     continue;
                 };
                 departure.last_commit = departure.last_commit.max(commit.after.filter(|_| soon));

@@ -100,6 +100,7 @@ pub fn judge_group<'a>(signs: &GroupSigns, partitions: impl IntoIterator<Item = 
         let hidden = matches!(finding.reason, Reason::Unread(Unread::Hidden(_)));
         (!decides, !hidden, finding.severity, finding.verdict, finding.reason == Distance::CaughtUp.into())
     });
+    findings.shrink_to_fit();
     Judgement { verdict, severity, completeness, reasons: findings }
 }
 

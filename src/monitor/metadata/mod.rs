@@ -85,10 +85,14 @@ impl MetadataWatch {
 
     /// Takes in the newest facts. Returns the groups whose view changed.
     pub fn look(&mut self, facts: &Snapshot, look: Look<'_>) -> BTreeSet<Name> {
-        self.groups.retain(|name, _| facts.groups.contains_key(name));
+        let mut present = facts.groups.keys().peekable();
+        self.groups.retain(|name, _| {
+            while present.next_if(|id| *id < name).is_some() {}
+            present.next_if_eq(&name).is_some()
+        });
         let mut resubscribed = Vec::new();
         for name in look.groups {
-            if let Some(group) = facts.groups.get(name) {
+            if let Some((name, group)) = facts.groups.get_key_value(name) {
                 let memory = self.groups.entry(name.clone()).or_default();
                 let (change, passed) = memory.describe(group, facts.log.as_ref().is_none_or(|log| log.whole), look.at);
                 resubscribed.extend(change.map(|change| (name.clone(), change)));
@@ -106,7 +110,9 @@ impl MetadataWatch {
         let moving = self.groups.iter().filter(|(_, group)| group.moves_on()).map(|(name, _)| name.clone());
         touched.extend(moving);
         self.compute(&mut touched);
-        for name in touched.clone() {
+        // Only a group with a stored hash can differ from it.
+        let hashed = self.groups.iter().filter(|(name, group)| group.has_hash() && touched.contains(*name));
+        for name in hashed.map(|(name, _)| name.clone()).collect::<Vec<_>>() {
             let before = self.topics.brokers.clone();
             if self.explain(&name) {
                 let changes = self.topics.recheck(before);

@@ -54,6 +54,12 @@ impl Basis {
         let with_racks = facts.description.members.iter().any(|member| member.rack.is_some());
         let brokers = facts.snapshot.cluster.as_ref().filter(|_| with_racks);
         let Self { input, pace, uncommitted, .. } = self;
+        // Views keep their basis, so spare capacity would add up.
+        let topics = facts.partitions.chunk_by(|a, b| a.topic == b.topic).count();
+        input.topics.reserve_exact(topics);
+        input.members.reserve_exact(facts.description.members.len());
+        pace.written.reserve_exact(topics);
+        pace.backlog.reserve_exact(topics);
         for partition in facts.partitions {
             let at = *places.entry(&partition.topic).or_insert_with(|| {
                 let topic = topic_input(&partition.topic, facts.snapshot.topics.get(&partition.topic), brokers, input);

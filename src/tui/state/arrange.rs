@@ -1,6 +1,8 @@
 //! The rows of every list: rebuilt when the view, a filter or an order changes.
 
-use crate::monitor::view::View;
+use std::sync::Arc;
+
+use crate::monitor::view::{GroupView, View};
 use crate::tui::state::list::List;
 use crate::tui::state::rows::{members, partitions, problems, slices};
 use crate::tui::state::{Screen, State, event_rows};
@@ -13,6 +15,22 @@ impl State {
         self.slices.0.clear();
         self.tally = self.index.tally();
         self.newest = self.index.observed_at().max(self.view.listed_at());
+    }
+
+    /// Takes groups of the next view ahead of it, which frees their old versions. Nothing on screen changes: the visible
+    /// groups, the order and the totals wait for the view.
+    pub(in crate::tui) fn replace_off_screen(&mut self, groups: Vec<Arc<GroupView>>) {
+        let lists_groups = matches!(self.screen(), Screen::Groups | Screen::Group(_) | Screen::By(_));
+        if self.paused || self.travel.moment.is_some() || !lists_groups {
+            return;
+        }
+        for group in groups {
+            let is_visible = self.shown.as_ref() == Some(&group.id) || self.on_screen.binary_search(&group.id).is_ok();
+            if !is_visible && let Ok(index) = self.view.groups.binary_search_by(|known| known.id.cmp(&group.id)) {
+                self.index.replace(index, &group, &self.groups.filter);
+                self.view.groups[index] = group;
+            }
+        }
     }
 
     /// Rebuilds and sorts the rows of every list on screen. The caller fits them to the screen.

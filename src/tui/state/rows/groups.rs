@@ -137,6 +137,16 @@ struct Known {
 }
 
 impl Known {
+    fn new(group: &GroupView, sorted_by: GroupColumn, filter: &Filter) -> Self {
+        Self {
+            key: key(group, sorted_by),
+            found: filter.finds(group),
+            texts: OnceCell::new(),
+            tally: TallyPart::of(group),
+            observed_at: group.observed_at(),
+        }
+    }
+
     /// See [`filter::texts`].
     fn texts(&self, group: &GroupView) -> Option<&str> {
         self.texts.get_or_init(|| filter::texts(group)).as_deref()
@@ -155,6 +165,8 @@ pub(crate) struct GroupIndex {
     filter: String,
     /// The rows on screen are not those of this index.
     stale: bool,
+    /// Groups were replaced since the last view.
+    unsorted: bool,
 }
 
 impl GroupIndex {
@@ -166,7 +178,11 @@ impl GroupIndex {
     /// Takes in the groups of a new view. `before` are those of the last one. Both are sorted by id.
     pub(crate) fn adopt(&mut self, before: &[Arc<GroupView>], groups: &[Arc<GroupView>], filter: &Filter) {
         let same = |(old, new): (&Arc<GroupView>, &Arc<GroupView>)| Arc::ptr_eq(old, new);
-        if before.len() == groups.len() && self.known.len() == groups.len() && before.iter().zip(groups).all(same) {
+        if !std::mem::take(&mut self.unsorted)
+            && before.len() == groups.len()
+            && self.known.len() == groups.len()
+            && before.iter().zip(groups).all(same)
+        {
             return;
         }
         let old = std::mem::take(&mut self.known);
@@ -176,18 +192,19 @@ impl GroupIndex {
             while old.next_if(|(before, _)| !Arc::ptr_eq(before, group) && before.id < group.id).is_some() {}
             let unchanged = old.next_if(|(before, _)| Arc::ptr_eq(before, group));
             let known = unchanged.map(|(_, known)| known);
-            self.known.push(known.unwrap_or_else(|| Known {
-                key: key(group, self.sort.by),
-                found: filter.finds(&**group),
-                texts: OnceCell::new(),
-                tally: TallyPart::of(group),
-                observed_at: group.observed_at(),
-            }));
+            self.known.push(known.unwrap_or_else(|| Known::new(group, self.sort.by, filter)));
         }
         if self.order.len() != groups.len() {
             self.order = (0..groups.len()).collect();
         }
         self.arrange();
+    }
+
+    /// Takes in one group ahead of its view.
+    pub(crate) fn replace(&mut self, index: usize, group: &GroupView, filter: &Filter) {
+        if let Some(known) = self.known.get_mut(index) {
+            (*known, self.unsorted) = (Known::new(group, self.sort.by, filter), true);
+        }
     }
 
     /// Sorts by another column, or in another direction.

@@ -1,0 +1,111 @@
+//! The members and commits that the last poll showed, in flat arrays. Nearly every poll finds the same members, so they
+//! are compared in this form, and unpacked only after a change.
+
+use std::sync::Arc;
+
+use super::members::TrackedMember;
+use super::rebalance::MemberIdentity;
+use crate::model::{Member, Name, TopicSet, Wall};
+
+/// A commit as a poll read it.
+#[derive(Debug, Clone, Copy)]
+pub struct Committed<'a> {
+    pub topic: &'a Name,
+    pub partition: i32,
+    pub offset: i64,
+    /// Whether records wait behind it; `None` if not known.
+    pub lag_waiting: Option<bool>,
+}
+
+/// A commit as successive polls saw it.
+#[derive(Debug, Clone)]
+pub(super) struct PolledCommit {
+    topic: Name,
+    partition: i32,
+    offset: i64,
+    /// When a poll first saw this offset, if a poll before did not. Polls do not show when the same offset is committed
+    /// again.
+    pub wall: Option<Wall>,
+    /// When the offset before it was last seen.
+    pub after: Option<Wall>,
+    pub lag_waiting: Option<bool>,
+}
+
+/// The commits of one poll.
+#[derive(Debug)]
+pub(super) struct PolledCommits {
+    read_at: Wall,
+    /// Sorted by topic and partition.
+    commits: Vec<PolledCommit>,
+}
+
+impl PolledCommit {
+    fn key(&self) -> (&Name, i32) {
+        (&self.topic, self.partition)
+    }
+}
+
+impl PolledCommits {
+    pub(super) fn new(commits: &[Committed<'_>], read_at: Wall, previous: Option<&Self>) -> Self {
+        let commit = |(index, &Committed { topic, partition, offset, lag_waiting }): (usize, &Committed<'_>)| {
+            let before = previous.and_then(|previous| {
+                let same_index = previous.commits.get(index).filter(|commit| commit.key() == (topic, partition));
+                same_index.or_else(|| previous.get(topic, partition))
+            });
+            let (wall, after) = match before {
+                Some(before) if before.offset == offset => (before.wall, before.after),
+                _ => previous.map(|previous| (read_at, previous.read_at)).unzip(),
+            };
+            PolledCommit { topic: topic.clone(), partition, offset, wall, after, lag_waiting }
+        };
+        let mut commits: Vec<_> = commits.iter().enumerate().map(commit).collect();
+        commits.sort_unstable_by(|a, b| a.key().cmp(&b.key()));
+        Self { read_at, commits }
+    }
+
+    pub(super) fn get(&self, topic: &Name, partition: i32) -> Option<&PolledCommit> {
+        self.commits.get(self.commits.binary_search_by_key(&(topic, partition), PolledCommit::key).ok()?)
+    }
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct PackedMember {
+    who: MemberIdentity,
+    subscription: Option<TopicSet>,
+    assignment: Option<Vec<(Name, Vec<i32>)>>,
+    others: usize,
+}
+
+impl From<&Member> for PackedMember {
+    fn from(member: &Member) -> Self {
+        let mut assignment: Option<Vec<_>> = member.assignment.clone().map(Vec::from_iter);
+        assignment.iter_mut().for_each(Vec::shrink_to_fit);
+        Self { who: member.into(), subscription: member.subscription.clone(), assignment, others: member.others() }
+    }
+}
+
+impl PartialEq<Member> for PackedMember {
+    fn eq(&self, member: &Member) -> bool {
+        let MemberIdentity { id, instance_id, client_id, host } = &self.who;
+        let assigned = self.assignment.iter().flatten().map(|(topic, partitions)| (topic, partitions));
+        (id, instance_id, client_id, host) == (&member.id, &member.instance_id, &member.client_id, &member.host)
+            && (&self.subscription, self.others) == (&member.subscription, member.others())
+            && self.assignment.is_some() == member.assignment.is_some()
+            && assigned.eq(member.assignment.iter().flatten())
+    }
+}
+
+impl PackedMember {
+    /// The member, and how many partitions it has in all topics if its assignment can be decoded.
+    pub(super) fn unpack(self) -> (TrackedMember, Option<usize>) {
+        let held = self.assignment.map(|topics| topics.into_iter().collect());
+        let member = TrackedMember {
+            who: Arc::new(self.who),
+            subscription: self.subscription,
+            held,
+            ..TrackedMember::default()
+        };
+        let partitions = member.held.as_ref().map(|_| member.partitions() + self.others);
+        (member, partitions)
+    }
+}

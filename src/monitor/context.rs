@@ -1,0 +1,29 @@
+//! The input that the views of all groups share.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use super::logs::Logs;
+use super::preferences::Preferences;
+use crate::health::Between;
+use crate::model::{At, Name, Snapshot, Wall};
+
+/// In a backfill, the commits of each partition since the moment before.
+pub(super) type Since = BTreeMap<Name, BTreeMap<i32, Between>>;
+
+/// What a view is built from, besides the group's own facts.
+#[derive(Clone, Copy)]
+pub(super) struct BuildContext<'a> {
+    pub facts: &'a Snapshot,
+    pub logs: &'a Logs,
+    pub now: At,
+    /// The wall clock at the stream's time 0.
+    pub started: Option<Wall>,
+    /// How long the facts that every poll reads stay fresh.
+    pub fresh: Duration,
+    /// How long the group's rebalances take.
+    pub rebalance: Option<Duration>,
+    pub preferences: &'a Preferences,
+    /// Set during a backfill.
+    pub past: Option<&'a Since>,
+}

@@ -1,0 +1,45 @@
+//! The user's settings for the view.
+
+use std::time::Duration;
+
+use crate::assign::Assignor;
+use crate::health::rebalances::Storm;
+use crate::health::{Reset, Rules};
+
+/// The user's settings for the view.
+#[derive(Debug, Clone)]
+pub struct Preferences {
+    /// What a partition without a commit counts for in a plan.
+    pub reset: Reset,
+    /// The assignor whose plan is shown next to the current assignment.
+    pub assignor: Assignor,
+    /// How many rebalances, in what time, are a storm.
+    pub storm: Storm,
+    /// The thresholds above which a group lags.
+    pub thresholds: Rules,
+    /// How far back the history of lags, ends and commits reaches.
+    pub keep: Duration,
+    /// Whether to say what would help.
+    pub advice: bool,
+    /// The time within which a lag should be gone. Advice says how many members that takes.
+    pub drain_within: Duration,
+}
+
+impl Default for Preferences {
+    fn default() -> Self {
+        Self {
+            reset: Reset::default(),
+            assignor: Assignor::default(),
+            storm: Storm::default(),
+            thresholds: Rules::default(),
+            keep: KEEP,
+            advice: true,
+            drain_within: DRAIN_WITHIN,
+        }
+    }
+}
+
+/// How far back the history reaches by default.
+pub const KEEP: Duration = Duration::from_secs(3600);
+/// The time within which a lag should be gone, by default.
+pub const DRAIN_WITHIN: Duration = Duration::from_secs(1800);

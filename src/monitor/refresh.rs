@@ -1,0 +1,132 @@
+//! One pass over the groups after a snapshot. Each group is built, judged and published before the next one, so that its
+//! data is read from memory once, and its old view is freed in time for the next group to use the space.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::Arc;
+
+use super::advice::{self, LazyAdvice};
+use super::context::BuildContext;
+use super::memory::GroupMemory;
+use super::metadata::MetadataWatch;
+use super::rebalances::{self, Polls};
+use super::view::{GroupView, RebalanceView, View};
+use super::{group, lag_rise, past, progress, verdicts};
+use crate::health::Verdict;
+use crate::health::rebalances::{GroupEvent, History, Reach};
+use crate::model::{Group, Name, NoPast};
+
+/// Receives each rebuilt group before the view is complete.
+pub(crate) type OnGroup<'a> = &'a mut dyn FnMut(&Arc<GroupView>);
+
+pub(super) struct Refresh<'a> {
+    pub context: BuildContext<'a>,
+    /// The new view, without its groups.
+    pub view: &'a View,
+    pub watch: &'a MetadataWatch,
+    pub no_past: &'a BTreeMap<Name, NoPast>,
+    pub polls: Polls,
+    pub reach: Reach,
+    pub history: &'a mut History,
+    /// The events that the verdicts of this pass have caused.
+    pub events: Vec<GroupEvent>,
+}
+
+impl Refresh<'_> {
+    /// Returns the groups of the new view. `touched` have new data or are gone, and `new_metadata` have another metadata
+    /// view. Both lists of groups are sorted by id.
+    pub(super) fn run(
+        mut self,
+        previous: Vec<Arc<GroupView>>,
+        memories: &mut HashMap<Name, Box<GroupMemory>>,
+        (touched, new_metadata): (&BTreeSet<Name>, &BTreeSet<Name>),
+        on_group: OnGroup<'_>,
+    ) -> Vec<Arc<GroupView>> {
+        let new_history = self.history.take_changed();
+        let mut groups = Vec::with_capacity(previous.len());
+        let mut previous = previous.into_iter().peekable();
+        for next in touched.iter().map(Some).chain([None]) {
+            while let Some(mut view) = previous.next_if(|view| next.is_none_or(|id| view.id < *id)) {
+                if new_metadata.contains(&view.id) {
+                    Arc::make_mut(&mut view).metadata = self.watch.of(&view.id).cloned().unwrap_or_default();
+                }
+                // The time since a rebalance changes a verdict, too.
+                if (new_history.contains(&view.id) || view.rebalances.moves_on())
+                    && let Some(summary) = Some(self.rebalances(&view)).filter(|summary| *summary != view.rebalances)
+                    && let Some((group, memory)) =
+                        self.context.facts.groups.get(&view.id).zip(memories.get_mut(&view.id))
+                {
+                    self.judge(Arc::make_mut(&mut view), summary, group, memory);
+                    on_group(&view);
+                }
+                groups.push(view);
+            }
+            let Some(id) = next else { break };
+            let before = previous.next_if(|view| view.id == *id);
+            if let Some((id, group)) = self.context.facts.groups.get_key_value(id) {
+                let view = self.rebuild(id, group, before, memories.entry(id.clone()).or_default());
+                on_group(&view);
+                groups.push(view);
+                continue;
+            }
+            memories.remove(id);
+            if before.is_some() {
+                self.history.gone(id, self.view.wall(self.view.now));
+                self.history.set_session_timeout(id, None);
+            }
+        }
+        // The views already have what the polls added to the history. They get the new events in the next pass.
+        self.history.take_changed();
+        self.events.into_iter().for_each(|event| self.history.add(event));
+        groups
+    }
+
+    fn rebuild(
+        &mut self,
+        id: &Name,
+        group: &Group,
+        before: Option<Arc<GroupView>>,
+        memory: &mut GroupMemory,
+    ) -> Arc<GroupView> {
+        let context = BuildContext { rebalance: progress::rebalance_time(before.as_deref()), ..self.context };
+        let carried = before.map(|before| (before.rebalances.clone(), before.standing));
+        self.history.set_session_timeout(id, group.session_timeout_ms());
+        let mut view = group::build(id, group, memory, &context);
+        if let Some(poll) = rebalances::poll(group, &view, memory, self.polls, context.now, context.started) {
+            self.history.poll(&poll);
+        }
+        if let Some(carried) = carried {
+            (view.rebalances, view.standing) = carried;
+        }
+        view.standing = memory.standing.take().unwrap_or(view.standing);
+        view.no_past = past::unknown(self.no_past, &view.partitions);
+        view.metadata = self.watch.of(id).cloned().unwrap_or_default();
+        let summary = self.rebalances(&view);
+        self.judge(&mut view, summary, group, memory);
+        Arc::new(view)
+    }
+
+    fn rebalances(&self, view: &GroupView) -> RebalanceView {
+        let BuildContext { now, preferences, .. } = self.context;
+        rebalances::summary(self.history, view, now, self.view.wall(now), self.reach, preferences.storm)
+    }
+
+    fn judge(&mut self, view: &mut GroupView, summary: RebalanceView, group: &Group, memory: &mut GroupMemory) {
+        let BuildContext { facts, now, started, preferences, .. } = self.context;
+        view.rebalances = summary;
+        verdicts::judge_all(view, now, self.view.wall(now), preferences.storm, preferences.thresholds.of(&view.id));
+        if let Some(pace) = rebalances::pace(view, now) {
+            self.history.pace(&view.id, pace);
+        }
+        let is_healthy_job = view.runs_on_schedule() && view.judgement.verdict == Verdict::Ok;
+        view.lazy_advice = if preferences.advice && !advice::is_new_cluster(self.view) && !is_healthy_job {
+            LazyAdvice::of(view, &facts.topics, self.view, preferences)
+        } else {
+            LazyAdvice::default()
+        };
+        view.standing = view.standing.then(view.judgement.verdict, now);
+        if let Some(started) = started {
+            view.lag_rise = lag_rise::explain(&memory.flow, view, started);
+            self.events.extend(memory.events.look(view, group.description.as_ref(), now, started));
+        }
+    }
+}

@@ -1,0 +1,124 @@
+//! The thread that folds frames, so that keys work while thousands of groups are judged.
+
+use std::io;
+use std::sync::Arc;
+use std::thread::JoinHandle;
+
+use tokio::runtime::Handle;
+use tokio::sync::mpsc;
+
+use crate::frame::Frame;
+use crate::model::Name;
+use crate::monitor::Monitor;
+use crate::monitor::view::{GroupView, View};
+use crate::playback::{Answer, Control, Deck};
+use crate::source::{Input, Source};
+
+/// How many rebuilt groups go to the screen at a time. Fewer arrive only with their view.
+const BATCH_GROUPS: usize = 32;
+
+pub(super) enum Update {
+    /// Groups of the next view.
+    Groups(Vec<Arc<GroupView>>),
+    View(Box<View>),
+    Past(Answer),
+}
+
+pub(super) struct Worker {
+    pub updates: mpsc::Receiver<Update>,
+    pub controls: mpsc::UnboundedSender<Control>,
+    thread: JoinHandle<(Source, View)>,
+}
+
+impl Worker {
+    pub(super) fn start(source: Source, deck: Deck, monitor: Monitor) -> io::Result<Self> {
+        let ((sender, updates), (controls, received)) = (mpsc::channel(2), mpsc::unbounded_channel());
+        let (runtime, task) = (Handle::current(), Task { source, deck, monitor, updates: sender, has_ended: false });
+        let thread = std::thread::Builder::new().name("monitor".into()).spawn(move || task.run(&runtime, received))?;
+        Ok(Self { updates, controls, thread })
+    }
+
+    /// Ends the recording and the source, and returns the last view.
+    pub(super) async fn end(self) -> io::Result<View> {
+        drop((self.updates, self.controls));
+        let (source, view) = self.thread.join().map_err(|_| io::Error::other("part of the program panicked"))?;
+        source.end().await;
+        Ok(view)
+    }
+}
+
+struct Task {
+    source: Source,
+    deck: Deck,
+    monitor: Monitor,
+    updates: mpsc::Sender<Update>,
+    /// The source has said why it ended, so that the end of its messages is no failure.
+    has_ended: bool,
+}
+
+enum Event {
+    Control(Control),
+    Answer(Answer),
+    Input(Option<Box<Input>>),
+}
+
+impl Task {
+    fn run(mut self, runtime: &Handle, mut controls: mpsc::UnboundedReceiver<Control>) -> (Source, View) {
+        let mut is_open = true;
+        while let Some(event) = runtime.block_on(async {
+            tokio::select! {
+                biased;
+                control = controls.recv() => control.map(Event::Control),
+                Some(answer) = self.deck.answer() => Some(Event::Answer(answer)),
+                input = self.source.inputs.recv(), if is_open => Some(Event::Input(input.map(Box::new))),
+            }
+        }) {
+            match event {
+                Event::Control(control) => self.deck.control(control, &self.monitor),
+                Event::Answer(answer) => _ = self.updates.blocking_send(Update::Past(answer)),
+                Event::Input(Some(input)) => self.take(*input),
+                Event::Input(None) => {
+                    is_open = false;
+                    self.take(Input::Ended {
+                        failure: (!self.has_ended).then(|| Name::new("the data source stopped")),
+                    });
+                }
+            }
+        }
+        (self.source, self.monitor.view())
+    }
+
+    /// Folds an input and those that wait behind it, and sends the view if it may have changed.
+    fn take(&mut self, first: Input) {
+        let waiting: Vec<Input> =
+            (0..self.source.inputs.len()).map_while(|_| self.source.inputs.try_recv().ok()).collect();
+        let mut is_changed = false;
+        for input in [first].into_iter().chain(waiting) {
+            is_changed |= !matches!(input, Input::Frame(Frame::Event(_)));
+            match input {
+                Input::Frame(frame) => self.fold(frame),
+                Input::Ended { failure } => {
+                    self.has_ended = true;
+                    self.monitor.ended(failure);
+                }
+            }
+        }
+        if is_changed {
+            let _ = self.updates.blocking_send(Update::View(Box::new(self.monitor.view())));
+        }
+    }
+
+    fn fold(&mut self, frame: Frame) {
+        self.deck.keep(&frame);
+        let (is_shown, mut batch) = (frame.is_shown(), Vec::new());
+        self.monitor.fold_streaming(frame, &mut |group| {
+            batch.push(Arc::clone(group));
+            if batch.len() == BATCH_GROUPS {
+                let _ = self.updates.blocking_send(Update::Groups(std::mem::take(&mut batch)));
+            }
+        });
+        if is_shown {
+            self.deck.look(&self.monitor);
+        }
+    }
+}
