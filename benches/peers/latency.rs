@@ -1,4 +1,4 @@
-//! How long one look takes, and how old the figures of a running collector get.
+//! How long one look and a key take, and how old the figures of a running collector get.
 
 use std::collections::BTreeMap;
 use std::io::{Read, Seek};
@@ -6,44 +6,86 @@ use std::time::{Duration, Instant};
 
 use lagtop::frame::{Decoder, Frame};
 use lagtop::model::At;
-use serde_json::Value;
+use serde::Deserialize;
+use serde::de::IgnoredAny;
 
+use super::process::{self, Cost};
+use super::support::terminal::Terminal;
 use super::support::{Running, run};
-use super::watcher::{Watcher, lagtop};
-use super::{Arguments, INTERVAL, fleet};
+use super::watcher::{Watcher, lagtop, once};
+use super::{Arguments, INTERVAL};
 
-fn median(rounds: usize, mut work: impl FnMut()) -> f64 {
-    let time = |_| {
-        let began = Instant::now();
-        work();
-        began.elapsed()
-    };
-    let mut times: Vec<Duration> = (0..rounds).map(time).collect();
-    times.sort_unstable();
-    times[rounds / 2].as_secs_f64()
+/// Enough keys for several polls.
+const KEYS: usize = 1000;
+
+/// Prints what each program takes from its start to its figures. The programs take turns.
+pub(crate) fn one_look(bootstrap: &str, round_trip: Duration, arguments: &Arguments) {
+    // The other tools need a round trip for each group.
+    let is_near = round_trip.is_zero();
+    let programs = once(arguments.kafkatop.as_ref().filter(|_| is_near), arguments.apache && is_near);
+    let mut costs: BTreeMap<&str, Vec<Cost>> = BTreeMap::new();
+    for _ in 0..arguments.rounds {
+        for program in &programs {
+            costs.entry(program.name).or_default().push(process::run(&mut (program.command)(bootstrap)));
+        }
+        if let Some(path) = &arguments.kminion {
+            let began = Instant::now();
+            let kminion = Watcher::kminion(path, bootstrap);
+            let (seconds, (pid, _)) = (began.elapsed().as_secs_f64(), kminion.pids());
+            let cost = Cost { seconds, cpu_ms: process::cpu_ms(pid), peak_kb: process::peak_kb(pid) };
+            costs.entry("kminion, start and first scrape").or_default().push(cost);
+        }
+    }
+    println!(
+        "\n| one look, {round_trip:?} added round trip, medians | s | CPU ms | peak MB |\n| --- | --- | --- | --- |"
+    );
+    for (name, costs) in costs {
+        let median = |figure: fn(&Cost) -> f64| {
+            let mut figures: Vec<f64> = costs.iter().map(figure).collect();
+            figures.sort_by(f64::total_cmp);
+            figures[figures.len() / 2]
+        };
+        let (seconds, cpu_ms) = (median(|cost| cost.seconds), median(|cost| cost.cpu_ms));
+        println!("| {name} | {seconds:.2} | {cpu_ms:.0} | {:.0} |", median(|cost| cost.peak_kb as f64) / 1024.0);
+    }
+    for log in ["off", "auto"] {
+        let ran = run(&mut lagtop(&["snapshot", "-b", bootstrap, "--coordinator-log", log, "--format=json"]));
+        let Report { complete, groups } = serde_json::from_str(&ran.out).expect("a snapshot");
+        let read = groups.iter().filter(|group| group.lag.is_some() && !group.members.is_empty()).count();
+        println!("\nLog {log}: {read} groups with lag and members, complete: {complete}");
+    }
 }
 
-/// Prints the time from the start of each program to its figures.
-pub(crate) fn one_look(bootstrap: &str, round_trip: Duration, arguments: &Arguments) {
-    let rounds = arguments.rounds;
-    println!("\n| one look, {round_trip:?} added round trip | s, median of {rounds} | |\n| --- | --- | --- |");
-    for log in ["off", "auto"] {
-        let snapshot = || lagtop(&["snapshot", "-b", bootstrap, "--coordinator-log", log]);
-        let took = median(rounds, || _ = run(&mut snapshot()));
-        let report = run(snapshot().args(["--format", "json", "--full"])).json();
-        let is_read = |group: &&Value| {
-            group["lag"].is_u64() && group["members"].as_array().is_some_and(|all| all.len() == fleet::MEMBERS)
-        };
-        let (read, complete) =
-            (report["groups"].as_array().into_iter().flatten().filter(is_read).count(), &report["complete"]);
-        println!(
-            "| lagtop snapshot, log {log} | {took:.2} | {read} groups with lag and members, complete: {complete} |"
-        );
+#[derive(Deserialize)]
+struct Report {
+    complete: bool,
+    groups: Vec<ReportedGroup>,
+}
+
+#[derive(Deserialize)]
+struct ReportedGroup {
+    lag: Option<u64>,
+    members: Vec<IgnoredAny>,
+}
+
+/// Prints how soon a dashboard answers keys.
+pub(crate) fn keys(terminal: &mut Terminal) {
+    let mut times: Vec<f64> = (0..KEYS).map(|number| answered(terminal, ["j", "k"][number % 2])).collect();
+    times.sort_by(f64::total_cmp);
+    let [median, most, all] = [KEYS / 2, KEYS * 99 / 100, KEYS - 1].map(|index| times[index]);
+    println!("\nFrom a key to the answer: median {median:.1} ms, 99 % {most:.1} ms, longest {all:.1} ms");
+}
+
+/// The milliseconds from a key to the first byte that follows.
+fn answered(terminal: &mut Terminal, key: &str) -> f64 {
+    std::thread::sleep(Duration::from_millis(15));
+    let before = terminal.bytes_written();
+    let pressed = Instant::now();
+    terminal.press(key);
+    while terminal.bytes_written() == before && pressed.elapsed() < Duration::from_secs(1) {
+        std::thread::sleep(Duration::from_micros(50));
     }
-    if let Some(path) = &arguments.kminion {
-        let took = median(rounds, || drop(Watcher::kminion(path, bootstrap)));
-        println!("| kminion, start and first scrape | {took:.2} | |");
-    }
+    pressed.elapsed().as_secs_f64() * 1000.0
 }
 
 /// Prints the longest time between two reads of any group's commits.

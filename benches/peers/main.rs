@@ -13,7 +13,6 @@ mod support;
 mod watcher;
 mod workload;
 
-use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -28,6 +27,7 @@ const INTERVAL: Duration = Duration::from_secs(5);
 const SETTLES: Duration = Duration::from_secs(30);
 
 #[derive(Debug, Parser)]
+#[allow(clippy::struct_excessive_bools, reason = "flags")]
 struct Arguments {
     /// Path of the lagtop to measure, instead of the one that Cargo builds.
     #[arg(long)]
@@ -35,6 +35,9 @@ struct Arguments {
     /// Also time one look with this much added to each round trip, such as 80ms. Needs faked members.
     #[arg(long, value_parser = humantime::parse_duration)]
     delay: Option<Duration>,
+    /// Only run the groups with faked members, to profile a program beside them.
+    #[arg(long)]
+    serve: bool,
     /// Path of kminion.
     #[arg(long)]
     kminion: Option<PathBuf>,
@@ -98,10 +101,14 @@ fn measure_fleet(groups: usize, arguments: &Arguments) {
     let (proxy, kafka) = cluster();
     fleet::run(&kafka, groups, || {
         println!("\n## {groups} groups\n");
+        if arguments.serve {
+            proxy.delay(arguments.delay.unwrap_or_default());
+            println!("At {}, and behind the proxy at {}. Enter ends it.", kafka.bootstrap(), proxy.address());
+            return drop(std::io::stdin().lines().next());
+        }
         side_by_side(&kafka.bootstrap(), Duration::from_secs(arguments.window), arguments);
         latency::one_look(&kafka.bootstrap(), Duration::ZERO, arguments);
         latency::oldest_figure(&kafka.bootstrap());
-        one_shots(&kafka.bootstrap(), arguments);
         requests(&proxy, arguments);
         if let Some(delay) = arguments.delay {
             proxy.delay(delay);
@@ -119,7 +126,7 @@ fn measure(shape: Shape, arguments: &Arguments) {
     let window = Duration::from_secs(arguments.window);
     println!("\n## Workload {}: {shape:?}\n", shape.name);
     side_by_side(&kafka.bootstrap(), window, arguments);
-    one_shots(&kafka.bootstrap(), arguments);
+    latency::one_look(&kafka.bootstrap(), Duration::ZERO, arguments);
     requests(&proxy, arguments);
 }
 
@@ -140,7 +147,7 @@ fn watchers(bootstrap: &str, arguments: &Arguments) -> Vec<(&'static str, Watche
 
 /// Runs all watchers at the same time.
 fn side_by_side(bootstrap: &str, window: Duration, arguments: &Arguments) {
-    let watchers = watchers(bootstrap, arguments);
+    let mut watchers = watchers(bootstrap, arguments);
     // Do not measure what they read only once, at the start.
     let settle = |time: Duration| {
         watcher::watch(&watchers.iter().map(|(_, watcher)| watcher).collect::<Vec<_>>(), time, INTERVAL);
@@ -153,29 +160,19 @@ fn side_by_side(bootstrap: &str, window: Duration, arguments: &Arguments) {
         rows.extend(child.map(|child| (format!("{name}: its collector"), child)));
     }
     let before: Vec<f64> = rows.iter().map(|(_, pid)| process::cpu_ms(*pid)).collect();
+    let began = std::time::Instant::now();
     settle(window);
+    let took = began.elapsed();
     println!("| watching | CPU ms per {} s | peak MB |\n| --- | --- | --- |", INTERVAL.as_secs());
     for ((name, pid), before) in rows.iter().zip(before) {
+        // kminion works for each scrape, and lagtop by the clock.
+        let window = if name.starts_with("kminion") { window } else { took };
         let each = (process::cpu_ms(*pid) - before) * INTERVAL.as_secs_f64() / window.as_secs_f64();
         println!("| {name} | {each:.1} | {:.0} |", process::peak_kb(*pid) as f64 / 1024.0);
     }
-}
-
-/// Runs each program in turn, several times.
-fn one_shots(bootstrap: &str, arguments: &Arguments) {
-    let all = watcher::once(arguments.kafkatop.as_ref(), arguments.apache);
-    let mut costs: BTreeMap<usize, Vec<process::Cost>> = BTreeMap::new();
-    for _ in 0..arguments.rounds {
-        for (place, once) in all.iter().enumerate() {
-            costs.entry(place).or_default().push(process::run(&mut (once.command)(bootstrap)));
-        }
-    }
-    println!("\n| once | CPU ms, median of {} | peak MB |\n| --- | --- | --- |", arguments.rounds);
-    for (place, mut costs) in costs {
-        costs.sort_by(|a, b| a.cpu_ms.total_cmp(&b.cpu_ms));
-        let median = costs[costs.len() / 2].cpu_ms;
-        let peak = costs.iter().map(|cost| cost.peak_kb).max().unwrap_or(0);
-        println!("| {} | {median:.0} | {:.0} |", all[place].name, peak as f64 / 1024.0);
+    watchers.truncate(1);
+    if let (_, Watcher::Dashboard(terminal)) = &mut watchers[0] {
+        latency::keys(terminal);
     }
 }
 
@@ -192,16 +189,11 @@ fn requests(proxy: &Proxy, arguments: &Arguments) {
     if let Some(path) = &arguments.kminion {
         watched("kminion (admin API)", &Watcher::kminion(path, &address), proxy, window);
     }
-    for once in watcher::once(arguments.kafkatop.as_ref(), arguments.apache) {
-        let before = proxy.requests();
-        process::run(&mut (once.command)(&address));
-        println!("| {}, once | {} |", once.name, listed(&since(&before, &proxy.requests()), 1.0));
-    }
 }
 
 fn watched(name: &str, watcher: &Watcher, proxy: &Proxy, window: Duration) {
     let watch = |time: Duration| watcher::watch(&[watcher], time, INTERVAL);
-    watch(INTERVAL * 3 / 2);
+    watch(window);
     let before = proxy.requests();
     watch(window);
     let polls = window.as_secs_f64() / INTERVAL.as_secs_f64();

@@ -1,15 +1,17 @@
 //! The CPU time and peak memory of processes, from `/proc`.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::process::{Command, Stdio};
 use std::thread;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// The cost of running a command, including its child processes.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Cost {
     pub cpu_ms: f64,
-    /// The peak memory of its largest process.
+    pub seconds: f64,
+    /// The sum of the peak memory of its processes.
     pub peak_kb: u64,
 }
 
@@ -54,12 +56,18 @@ pub(crate) fn run(command: &mut Command) -> Cost {
     let reaped = || ticks(&stat("self"), 16);
     let before = reaped();
     let command = command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
+    let began = Instant::now();
     let mut child = command.spawn().unwrap_or_else(|e| panic!("{command:?}: {e}"));
-    let mut peak = 0;
+    let mut peaks = BTreeMap::from([(child.id(), 0)]);
     while child.try_wait().expect("its status").is_none() {
-        let all = children(child.id()).into_iter().chain([child.id()]);
-        peak = all.map(peak_kb).fold(peak, u64::max);
+        // A collector starts at once, and the search for it takes CPU time.
+        if peaks.len() == 1 && began.elapsed() < Duration::from_millis(200) {
+            peaks.extend(children(child.id()).into_iter().map(|pid| (pid, 0)));
+        }
+        for (pid, peak) in &mut peaks {
+            *peak = peak_kb(*pid).max(*peak);
+        }
         thread::sleep(Duration::from_millis(5));
     }
-    Cost { cpu_ms: reaped() - before, peak_kb: peak }
+    Cost { cpu_ms: reaped() - before, seconds: began.elapsed().as_secs_f64(), peak_kb: peaks.values().sum() }
 }

@@ -1,17 +1,15 @@
 //! What the dashboard costs beside a cluster in which nothing happens, and how soon it answers a key: `--workload quiet`.
 
 use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use super::process;
 use super::support::Cluster;
-use super::support::terminal::Terminal;
 
 const GROUPS: usize = 20;
 const PARTITIONS: i32 = 12;
 /// Times are shown in seconds at first, and later in minutes.
 const SETTLES: Duration = Duration::from_secs(60);
-const KEYS: usize = 300;
 
 pub(crate) fn measure(kafka: &Cluster, window: Duration) {
     for number in 0..GROUPS {
@@ -31,22 +29,8 @@ pub(crate) fn measure(kafka: &Cluster, window: Duration) {
     thread::sleep(window);
     let seconds = window.as_secs_f64();
     let (share, bytes) = ((cpu() - cpu_before) / seconds / 10.0, terminal.written().len() - written);
-    let mut times: Vec<f64> = (0..KEYS).map(|number| answered(&mut terminal, ["j", "k"][number % 2])).collect();
-    times.sort_by(f64::total_cmp);
     println!("| nothing happens | |\n| --- | --- |");
     println!("| CPU time of dashboard and collector | {share:.2} % of a core |");
     println!("| written to the terminal | {:.0} bytes a second |", bytes as f64 / seconds);
-    println!("| from a key to the answer | median {:.1} ms, 99 % {:.1} ms |", times[KEYS / 2], times[KEYS * 99 / 100]);
-}
-
-/// The milliseconds from a key to the first byte that follows.
-fn answered(terminal: &mut Terminal, key: &str) -> f64 {
-    thread::sleep(Duration::from_millis(15));
-    let before = terminal.written().len();
-    let pressed = Instant::now();
-    terminal.press(key);
-    while terminal.written().len() == before && pressed.elapsed() < Duration::from_secs(1) {
-        thread::sleep(Duration::from_micros(50));
-    }
-    pressed.elapsed().as_secs_f64() * 1000.0
+    super::latency::keys(&mut terminal);
 }

@@ -89,17 +89,17 @@ impl Watcher {
     }
 }
 
-/// Lets the programs watch for this long. Exporters are scraped at the start of each interval.
+/// Lets the programs watch for this long. Exporters are scraped at the start of each interval. A slow scrape
+/// makes it longer, and is never left out.
 pub(crate) fn watch(watchers: &[&Watcher], window: Duration, interval: Duration) {
-    let begun = Instant::now();
-    while begun.elapsed() < window {
+    for _ in 0..window.as_millis().div_ceil(interval.as_millis()) {
         let round = Instant::now();
         for watcher in watchers {
             if let Watcher::Exporter { port, .. } = watcher {
                 let _ = scrape(*port);
             }
         }
-        thread::sleep(interval.saturating_sub(round.elapsed()).min(window.saturating_sub(begun.elapsed())));
+        thread::sleep(interval.saturating_sub(round.elapsed()));
     }
 }
 
@@ -137,6 +137,12 @@ pub(crate) fn once(kafkatop: Option<&PathBuf>, apache: bool) -> Vec<Once> {
         Once {
             name: "lagtop snapshot (table), log off",
             command: Box::new(|bootstrap| lagtop(&["snapshot", "-b", bootstrap, "--coordinator-log", "off"])),
+        },
+        Once {
+            name: "lagtop snapshot (JSON), log off",
+            command: Box::new(|bootstrap| {
+                lagtop(&["snapshot", "-b", bootstrap, "--coordinator-log=off", "--format=json"])
+            }),
         },
     ];
     if let Some(path) = kafkatop.cloned() {

@@ -126,6 +126,10 @@ impl Terminal {
         String::from_utf8_lossy(&self.seen().written).into_owned()
     }
 
+    pub(crate) fn bytes_written(&self) -> usize {
+        self.seen().written.len()
+    }
+
     /// Waits until the screen satisfies `shows`. Returns the screen.
     #[track_caller]
     pub(crate) fn wait(&self, what: &str, shows: impl Fn(&str) -> bool) -> String {
