@@ -165,6 +165,7 @@ impl GroupProgress {
                 let consumer =
                     self.members.entry(member.id.clone()).or_insert_with(|| Box::new(Consumer::with_cycle(self.cycle)));
                 let reader = if member.instance_id.is_some() { Reader::StaticMember } else { Reader::Member };
+                consumer.progress.commits_in_background = poll.group.kind == GroupKind::Consumer;
                 consumer.update(owned, reader, seen, now);
                 self.cycle = consumer.progress.cycle().or(self.cycle);
             } else {

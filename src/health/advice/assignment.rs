@@ -36,6 +36,10 @@ fn switching(case: &Case<'_>, found: Found, to: Assignor) -> Found {
 /// A group in trouble whose lag another assignor would spread better.
 pub(super) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
     let plan = case.plan.as_ref().filter(|plan| plan.gains && case.judgement.severity <= Severity::Warn)?;
+    // An assignment that is being handed over only looks skewed.
+    if case.rebalances.ongoing.is_some() {
+        return None;
+    }
     let (now, then) = plan.largest;
     let effect = match (case.drain, plan.drain) {
         (before @ (Drain::In(_) | Drain::Never), after @ Drain::In(_)) => format!("drains in {after} (now {before})"),

@@ -23,9 +23,18 @@ pub(super) fn stuck_record(case: &Case<'_>) -> Option<Found> {
         found.figure("partition", partition.number).figure("offset", offset).silencing(CAPACITY).silencing(CHURN);
     let found = found.figure("partitions", finding.count);
     if finding.count > 1 {
-        return Some(
-            found.adding(&format!("{} partitions stand still, so the cause may not be a record.", finding.count)),
-        );
+        // A consumer that dies at one record also stops its other partitions, so each of them may have that record.
+        let others = case.partitions.iter().filter(|other| {
+            let mut reasons = other.judgement.iter().flat_map(|judgement| &judgement.reasons);
+            reasons.any(|it| it.reason.rule() == finding.reason.rule()) && other.name() != name
+        });
+        let others = others.filter_map(|other| Some(format!("offset {} of {}", other.commit?, other.name())));
+        let others: Vec<String> = others.take(2).collect();
+        let found =
+            found.adding(&format!("{} partitions stand still, so the cause may not be a record.", finding.count));
+        let also =
+            format!("Also look at {}{}.", others.join(", "), and_more(finding.count.saturating_sub(1 + others.len())));
+        return Some(if others.is_empty() { found } else { found.adding(&also) });
     }
     // A consumer commits whole batches, so the record that fails may be a later one.
     let next = offset.saturating_add(1).to_string();

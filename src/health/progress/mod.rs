@@ -22,6 +22,9 @@ use window::Window;
 const LONG_CYCLE: Duration = Duration::from_secs(25);
 /// A commit is late after two cycles and this long.
 const COMMIT_GRACE: Duration = Duration::from_secs(15);
+/// Java's default `max.poll.records`. A longer cycle than the second value shows that such batches delay the commits.
+const POLL_BATCH: f64 = 500.0;
+const BATCHED_CYCLE: Duration = Duration::from_secs(7);
 /// How long a capacity counts after the backlog that showed it.
 const CAPACITY_LIFETIME: Duration = Duration::from_secs(1800);
 
@@ -35,6 +38,8 @@ pub(crate) struct ConsumerProgress {
     /// Records per second, and when that was measured.
     capacity: Option<(f64, At)>,
     behind: bool,
+    /// A member of a KIP-848 group. Its Java client commits on a thread of its own, with or without the batch in hand.
+    pub commits_in_background: bool,
 }
 
 /// One partition's part of the estimate.
@@ -65,7 +70,7 @@ impl ConsumerProgress {
         self.series.push(time, offsets, self.cycle.map(late_after));
         self.cycle = self.series.cycle().or(self.cycle);
         self.behind = self.series.newest().is_some_and(|sample| sample.behind);
-        self.window = Window::choose(self.series.samples());
+        self.window = Window::choose(self.series.samples(), self.commit_lead());
         let Some(window) = self.window else { return };
         if window.saturated {
             // A surplus within the noise would give a drain time to a lag that does not fall.
@@ -84,6 +89,15 @@ impl ConsumerProgress {
 
     pub(crate) fn cycle(&self) -> Option<Duration> {
         self.cycle
+    }
+
+    /// By how many records a commit may be ahead of what the consumer has processed.
+    pub(crate) fn commit_lead(&self) -> f64 {
+        if !self.commits_in_background || self.cycle <= Some(BATCHED_CYCLE) {
+            return 0.0;
+        }
+        let steps = self.series.samples().windows(2).rev().take(4).map(|pair| pair[1].consumed - pair[0].consumed);
+        steps.fold(0.0, f64::max).min(POLL_BATCH)
     }
 
     pub(crate) fn commits_rarely(&self) -> bool {

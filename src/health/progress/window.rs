@@ -89,15 +89,16 @@ pub(super) struct Window {
 }
 
 impl Window {
-    /// The window that ends at the newest sample; `None` if there are too few commits.
-    pub(super) fn choose(samples: &[Sample]) -> Option<Self> {
+    /// The window that ends at the newest sample; `None` if there are too few commits. Each commit may be
+    /// `commit_lead` records ahead.
+    pub(super) fn choose(samples: &[Sample], commit_lead: f64) -> Option<Self> {
         let newest = samples.last()?;
         let backlog_from = samples.iter().rposition(|sample| !sample.behind).unwrap_or(0);
         let pauses: Vec<usize> =
             (backlog_from + 1..samples.len()).filter(|index| samples[*index].after_pause).collect();
         let stop_and_go = whole_periods(samples, &pauses, MIN_PAUSES);
         let bursts = whole_periods(samples, &burst_starts(samples, backlog_from), MIN_BURSTS);
-        let output_span = stop_and_go.or_else(|| steady_span(samples, bursts.is_none()))?;
+        let output_span = stop_and_go.or_else(|| steady_span(samples, bursts.is_none(), commit_lead))?;
         let input_span = bursts.unwrap_or(output_span);
         let (input, throughput) = (input_span.input(samples), output_span.throughput(samples));
         let step = |first: usize| Span::new(samples, first, first + 1);
@@ -113,7 +114,9 @@ impl Window {
             commits: output_span.commits(samples),
             input,
             throughput,
-            error: (2.0 * scatter).max(timing).max(1.0) / output_span.seconds() + burst_error + 0.01 * throughput,
+            error: (2.0 * scatter).max(timing).max(commit_lead).max(1.0) / output_span.seconds()
+                + burst_error
+                + 0.01 * throughput,
             saturated: samples[output_span.first + 1..=output_span.last].iter().all(|sample| sample.saturated),
             usual_pause: usual_pause.unwrap_or_default(),
         })
@@ -125,10 +128,10 @@ impl Window {
 }
 
 /// The span up to the newest sample in which the rates did not change. It never includes a pause.
-fn steady_span(samples: &[Sample], with_input: bool) -> Option<Span> {
+fn steady_span(samples: &[Sample], with_input: bool, commit_lead: f64) -> Option<Span> {
     let last = samples.len().checked_sub(1)?;
     let mut span = Span::new(samples, last, last);
-    let (mut recent, jitter) = (None, commit_jitter(samples));
+    let (mut recent, jitter) = (None, commit_jitter(samples).max(commit_lead));
     while span.first > 0 && span.length < LONGEST && !samples[span.first].after_pause {
         let (longer, added) =
             (Span::new(samples, span.first - 1, last), Span::new(samples, span.first - 1, span.first));

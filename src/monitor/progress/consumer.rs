@@ -149,7 +149,7 @@ impl Consumer {
             && (progress.commits_rarely() || lag <= throughput * late_after.unwrap_or_default().as_secs_f64());
         let processed = if progress.is_saturated() && !at_rest {
             let age = progress.since_commit(seen).min(progress.cycle().unwrap_or_default());
-            (throughput * age.as_secs_f64() / lag.max(1.0)).min(0.9)
+            ((throughput * age.as_secs_f64() - progress.commit_lead()) / lag.max(1.0)).clamp(0.0, 0.9)
         } else {
             0.0
         };

@@ -97,7 +97,7 @@ fn capacity_is_what_a_member_reads() {
 #[test]
 fn only_a_partition_that_is_stuck_is_stalled() {
     for (name, moments) in RECORDINGS.iter().filter(|(name, _)| !name.starts_with("pill-")) {
-        for (time, group) in moments {
+        for (time, group) in moments.iter().filter(|(_, group)| !group.id.raw().starts_with("poison-")) {
             assert!(!is(group, Verdict::Stalled), "{name}/{} at {time}: {}", group.id, describe(group));
         }
     }
@@ -149,6 +149,21 @@ fn large_and_uneven_batches_keep_their_estimate() {
     throughout("burst-java-848", "03:27:20", "03:30:00", |group| (44.0..=56.0).contains(&capacity(group)));
     // It reads 10 a second, and its batches grow from 5 s to 50 s.
     throughout("slow-member-java", "03:27:30", "03:29:25", |it| is(it, Verdict::Lagging) && drain(it) == Drain::Never);
+}
+
+/// The group grew from one member to three. Each reads 50 records a second.
+#[test]
+fn commits_in_the_background_make_no_member_look_slow() {
+    throughout("scale-out/overload-java-848", "0", END, |it| !advises(it, "slow_member") && !advises(it, "skewed_lag"));
+}
+
+/// The record is in partition 1, but its owner also has partition 0.
+#[test]
+fn every_partition_of_a_crash_loop_is_named() {
+    let mut moments = moments("scale-out/poison-exit-java", "0", END).into_iter();
+    let (_, group) = moments.find(|(_, group)| advises(group, "stuck_record")).expect("the advice");
+    let text = group.advice()[0].text();
+    assert!(text.contains("offset 301 of") && text.contains("offset 306 of") && !text.contains("reset"), "{text}");
 }
 
 #[test]
