@@ -158,8 +158,7 @@ impl Connection {
                 file: printable(file, ["/", "./", "../", "~/"].iter().any(|start| file.starts_with(start))),
                 cause,
             })?;
-            // Editors end the last line of a file with a newline. It is not part of the value.
-            text.strip_suffix('\n').map_or(text.as_str(), |line| line.strip_suffix('\r').unwrap_or(line)).to_owned()
+            without_trailing_lines(&text).to_owned()
         } else if let Some(variable) = value.strip_prefix("env:") {
             let unset = || UsageError::PropertyVariable {
                 key: key.to_owned(),
@@ -226,6 +225,12 @@ fn typed_layer(cluster: &Cluster) -> Result<ConnectionLayer, UsageError> {
         file: file.or_else(|| cluster.kcat_config.clone().map(ClientFile::Kcat)),
         ..ConnectionLayer::default()
     })
+}
+
+/// A file's value, without the line end and the blank lines after it. Spaces in its last line may belong to a password.
+fn without_trailing_lines(text: &str) -> &str {
+    let end = text.trim_end().len();
+    text[end..].find(['\r', '\n']).map_or(text, |spaces| &text[..end + spaces])
 }
 
 #[cfg(test)]
@@ -297,5 +302,12 @@ mod tests {
         assert!(error.contains("client.properties names no bootstrap.servers: add -b HOST:PORT"), "{error}");
         let own = connect("bootstrap.servers=own:1\nclient.id=@x", &["security.protocol=plaintext"]);
         assert_eq!(own, of(&[(SERVERS, "own:1"), ("client.id", "@x"), ("security.protocol", "plaintext")]));
+    }
+
+    #[test]
+    fn blank_lines_after_a_value_are_dropped() {
+        for end in ["", "\n", "\r\n", "\r", "\n\n  \n"] {
+            assert_eq!(without_trailing_lines(&format!("a\nb {end}")), "a\nb ");
+        }
     }
 }
