@@ -70,10 +70,10 @@ impl Output {
         let shared = Arc::new(Shared::default());
         let writer = Arc::clone(&shared);
         let thread = std::thread::Builder::new().name("frames".into()).spawn(move || {
-            let mut bytes = Vec::new();
             while let Some(frame) = writer.next() {
-                bytes.clear();
+                let mut bytes = Vec::new();
                 let encoded = frame::encode(&frame, &mut bytes);
+                drop(frame);
                 if let Err(error) = encoded {
                     tracing::error!("{error}");
                     continue;

@@ -1,4 +1,4 @@
-//! What missing rights may hide about a group. Brokers silently leave out topics that the principal may not describe.
+//! What missing ACLs may hide about a group. Brokers silently leave out topics that the principal may not describe.
 //! So a group that seems to read nothing may just read nothing visible.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -6,10 +6,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::view::{GroupView, Hidden};
 use crate::model::{Description, Group, GroupKind, Member, Missing, Name, Presence, Snapshot};
 
-/// What missing rights may hide, if anything. `view` must already have the group's problems.
+/// What missing ACLs may hide, if anything. `view` must already have the group's problems.
 pub(super) fn hidden(view: &GroupView, group: &Group, description: &Description, facts: &Snapshot) -> Option<Hidden> {
     let denied = |topic: &&Name| facts.topics.get(*topic).is_some_and(|topic| topic.presence == Presence::Denied);
-    let topics = group.topics().filter(denied).collect::<BTreeSet<_>>().len();
+    // Each member repeats the topics of the one before.
+    let mut last = None;
+    let topics = group
+        .topics()
+        .filter(|topic| last.replace(*topic) != Some(*topic))
+        .filter(denied)
+        .collect::<BTreeSet<_>>()
+        .len();
     if topics > 0 {
         return Some(Hidden::Topics(topics));
     }

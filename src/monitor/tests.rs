@@ -1,4 +1,5 @@
 use super::*;
+use crate::assign::Assignor;
 use crate::frame::{Gap, Hello, Note};
 use crate::health::Verdict;
 use crate::health::rebalances::HistoryGap;
@@ -268,16 +269,16 @@ fn rates_and_forecast_come_with_time() {
 }
 
 #[test]
-fn the_same_facts_are_not_planned_again() {
+fn only_a_group_with_new_data_is_rebuilt_and_handed_out() {
     let mut monitor = Monitor::default();
     monitor.fold(hello());
     (0..3).for_each(|number| monitor.fold(poll(number, "b")));
-    let basis = |monitor: &Monitor| monitor.view().groups[0].basis.clone().unwrap();
-    let before = basis(&monitor);
-    monitor.fold(poll(2, "b"));
-    assert!(Arc::ptr_eq(&before, &basis(&monitor)));
-    monitor.fold(poll(3, "b"));
-    assert!(!Arc::ptr_eq(&before, &basis(&monitor)));
+    let (before, mut rebuilt) = (monitor.view(), Vec::new());
+    let nothing = Frame::Partial(Stamped { at: before.now, body: Snapshot::default() });
+    monitor.fold_streaming(nothing, &mut |group| rebuilt.push(Arc::clone(group)));
+    assert!(rebuilt.is_empty() && Arc::ptr_eq(&before.groups[0], &monitor.view().groups[0]));
+    monitor.fold_streaming(poll(3, "b"), &mut |group| rebuilt.push(Arc::clone(group)));
+    assert!(rebuilt == monitor.view().groups && rebuilt != before.groups);
 }
 
 #[test]
@@ -381,4 +382,16 @@ fn an_interval_of_a_hostile_frame_overflows_nothing() {
         monitor.fold(Frame::Full(full));
     }
     assert_eq!(monitor.view().groups.len(), 1);
+}
+
+#[test]
+fn a_group_that_is_gone_leaves_nothing_behind() {
+    let mut monitor = Monitor::default();
+    let came = Snapshot { groups: [("g".into(), crate::model::Group::default())].into(), ..Snapshot::default() };
+    let went = Snapshot { gone_groups: ["g".into()].into(), ..Snapshot::default() };
+    for (body, groups) in [(came, 1), (went, 0)] {
+        monitor.fold(Frame::Partial(Stamped { at: At(0), body }));
+        assert_eq!((monitor.view.groups.len(), monitor.memory.len()), (groups, groups));
+    }
+    assert_eq!(monitor.facts, Snapshot::default());
 }

@@ -115,6 +115,24 @@ fn dropped_packets_are_reported_and_polling_resumes() {
 }
 
 #[test]
+fn both_clients_recover_from_closed_connections() {
+    let proxy = lagging("closed");
+    for client in ["--kafka-client=auto", "--kafka-client=librdkafka"] {
+        let args =
+            ["collect", "-i", "500ms", NO_LOG, client, "-g", "closed", "-b", &proxy.address(), &proxy.broker_map()];
+        let mut collector = Collector::start(&mut lagtop(&args));
+        let lag = collector.until("the group", |view| view.progress.all_seen && view.problems.is_empty()).groups[0]
+            .totals
+            .lag;
+        proxy.cut();
+        collector.until("the outage", |view| !view.problems.is_empty());
+        shared().produce("closed", 0, 5);
+        proxy.mend();
+        collector.until("the new lag", |view| view.groups[0].totals.lag == lag + 5 && view.problems.is_empty());
+    }
+}
+
+#[test]
 fn no_connection_is_opened_during_the_backoff() {
     let proxy = lagging("backoff");
     let args = ["collect", "-i", "500ms", NO_LOG, "-g", "backoff", "-b", &proxy.address(), &proxy.broker_map()];

@@ -2,25 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use super::group::{LogGroup, Since, Surroundings, since};
+use super::group::{LogGroup, Surroundings};
+use super::membership::{Classic, Since, since};
 use crate::kafka::generation_of;
 use crate::kafka::records::classic::{GroupMetadataValue, MemberMetadata};
 use crate::kafka::records::consumer_protocol::{Assignment, Subscription};
-use crate::model::{Departure, EventMember, Generation, GroupKind, Name, Wall, What};
-
-/// A group of the classic protocol, as in its last GroupMetadata record.
-#[derive(Debug, Clone, Default)]
-pub(super) struct Classic {
-    pub generation: i32,
-    /// Whether no member has ever joined the group.
-    pub simple: bool,
-    pub protocol: Option<Name>,
-    pub members: Vec<EventMember>,
-    /// The generation that each member named when it joined, by member id.
-    pub joined_from: BTreeMap<Name, i32>,
-    /// Since when each member has had its partitions, by member id.
-    pub since: BTreeMap<Name, Since>,
-}
+use crate::model::{Departure, EventMember, Generation, GroupKind, Wall, What};
 
 impl LogGroup {
     /// Applies a generation that has synced.

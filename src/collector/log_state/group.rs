@@ -3,13 +3,12 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::classic::Classic;
-use super::member::LogMember;
+use super::membership::{Classic, LogMember, Since};
 use super::topics::{Held, TopicNames};
 use crate::collector::commit_table::CommitTable;
 use crate::kafka::records::streams_group::StreamsGroupTopologyValue;
 use crate::kafka::records::{Key, Value};
-use crate::model::{Commit, Departure, EventMember, GroupKind, Name, TopicPartitions, Wall, What};
+use crate::model::{Commit, Departure, EventMember, GroupKind, Name, Wall, What};
 
 /// How soon another member commits the partitions of one that left. The remaining members first join again, and Java
 /// consumers then commit every 5 s (`auto.commit.interval.ms`).
@@ -59,18 +58,6 @@ pub(super) struct RecentDeparture {
     id: Name,
     wall: Wall,
     commits: BTreeMap<(Name, i32), i64>,
-}
-
-/// Since when a member has had each partition.
-pub(super) type Since = BTreeMap<Name, BTreeMap<i32, Wall>>;
-
-/// Since when a member has had each partition that it has `now`. Partitions that are new to it count from `wall`.
-pub(super) fn since(before: &Since, now: &TopicPartitions, wall: Wall) -> Since {
-    let kept = |topic: &Name, number: &i32| before.get(topic)?.get(number).copied();
-    let each = |topic: &Name, numbers: &[i32]| {
-        numbers.iter().map(|number| (*number, kept(topic, number).unwrap_or(wall))).collect()
-    };
-    now.iter().map(|(topic, numbers)| (topic.clone(), each(topic, numbers))).collect()
 }
 
 /// What is needed to apply a record, besides the group.

@@ -1,63 +1,12 @@
 //! Members of KIP-848, share and streams groups in the coordinator log: what each record changes.
 
-use super::group::{LogGroup, Since, Surroundings, since};
+use super::group::{LogGroup, Surroundings};
+use super::membership::{Current, LogMember, MemberState, since};
 use super::topics::{Held, TopicRef};
 use crate::kafka::records::consumer_group::{AssignedTopicPartitions, ClassicMemberMetadata, TopicPartitions as ById};
 use crate::kafka::records::streams_group::{AssignedTaskIds, TaskIds};
 use crate::kafka::records::{Key, Value};
 use crate::model::{EventMember, GroupKind, MemberEpoch, Name, Tasks, TopicPartitions, What};
-
-/// A member of a KIP-848, share or streams group.
-#[derive(Debug, Clone, Default)]
-pub(super) struct LogMember {
-    pub who: EventMember,
-    pub classic_protocol: bool,
-    /// The member epoch, the state, the partitions that it keeps, and those that it must still give up.
-    pub current: Option<Current>,
-    pub target: Option<Held>,
-    pub tasks: Option<Tasks>,
-    pub target_tasks: Option<Tasks>,
-    pub process: Name,
-    /// Since when it has had each partition.
-    pub since: Since,
-    /// The epoch at which a static member left, while it is away.
-    pub left_at: Option<MemberEpoch>,
-}
-
-/// What a member has now.
-#[derive(Debug, Clone, Default)]
-pub(super) struct Current {
-    /// `None` if only a poll described the member.
-    pub epoch: Option<MemberEpoch>,
-    pub state: MemberState,
-    pub held: Held,
-    pub pending: Held,
-}
-
-/// How far a member has come to its target assignment.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(super) enum MemberState {
-    #[default]
-    Stable,
-    /// It must still give up partitions.
-    Unrevoked,
-    /// It waits for partitions that others must give up.
-    Unreleased,
-    Unknown,
-}
-
-impl MemberState {
-    /// `org.apache.kafka.coordinator.group.modern.MemberState` counts from 0. The enum of the same name for
-    /// streams groups counts from 1.
-    fn of(raw: i8, stable: i8) -> Self {
-        match raw.checked_sub(stable) {
-            Some(0) => Self::Stable,
-            Some(1) => Self::Unrevoked,
-            Some(2) => Self::Unreleased,
-            _ => Self::Unknown,
-        }
-    }
-}
 
 impl LogGroup {
     /// Applies records about one member of a KIP-848, share or streams group.

@@ -9,6 +9,7 @@
 mod classic;
 mod group;
 mod member;
+mod membership;
 mod past;
 mod render;
 mod shares;

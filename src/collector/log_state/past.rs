@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::group::Since;
+use super::membership::Since;
 use crate::kafka::records::{Key, Value};
 use crate::model::{At, Name, PastCommit, Wall, millis};
 

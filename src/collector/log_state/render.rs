@@ -2,9 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::classic::Classic;
 use super::group::LogGroup;
-use super::member::{LogMember, MemberState};
+use super::membership::{Classic, LogMember, MemberState};
 use super::topics::TopicNames;
 use crate::model::{
     Description, EventMember, Evidence, GroupKind, GroupState, Member, MemberEpoch, MemberLog, Name, Tasks, TopicSet,

@@ -2,9 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::classic::Classic;
 use super::group::{LogGroup, Sequence};
-use super::member::{Current, LogMember};
+use super::membership::{Classic, Current, LogMember};
 use super::topics::{TopicNames, TopicRef};
 use crate::collector::commit_table::CommitTable;
 use crate::model::{Description, EventMember, Evidence, GroupKind, GroupState, Member, Name};

@@ -8,6 +8,7 @@ mod glance;
 mod keys;
 mod metadata;
 mod sizes;
+mod streaming;
 mod travel;
 mod verdicts;
 

@@ -1,0 +1,84 @@
+//! The members of a group, as the records of the coordinator log describe them.
+
+use std::collections::BTreeMap;
+
+use super::topics::Held;
+use crate::model::{EventMember, MemberEpoch, Name, Tasks, TopicPartitions, Wall};
+
+/// A group of the classic protocol, as in its last GroupMetadata record.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Classic {
+    pub generation: i32,
+    /// Whether no member has ever joined the group.
+    pub simple: bool,
+    pub protocol: Option<Name>,
+    pub members: Vec<EventMember>,
+    /// The generation that each member named when it joined, by member id.
+    pub joined_from: BTreeMap<Name, i32>,
+    /// Since when each member has had its partitions, by member id.
+    pub since: BTreeMap<Name, Since>,
+}
+
+/// A member of a KIP-848, share or streams group.
+#[derive(Debug, Clone, Default)]
+pub(super) struct LogMember {
+    pub who: EventMember,
+    pub classic_protocol: bool,
+    /// The member epoch, the state, the partitions that it keeps, and those that it must still give up.
+    pub current: Option<Current>,
+    pub target: Option<Held>,
+    pub tasks: Option<Tasks>,
+    pub target_tasks: Option<Tasks>,
+    pub process: Name,
+    /// Since when it has had each partition.
+    pub since: Since,
+    /// The epoch at which a static member left, while it is away.
+    pub left_at: Option<MemberEpoch>,
+}
+
+/// What a member has now.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Current {
+    /// `None` if only a poll described the member.
+    pub epoch: Option<MemberEpoch>,
+    pub state: MemberState,
+    pub held: Held,
+    pub pending: Held,
+}
+
+/// How far a member has come to its target assignment.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum MemberState {
+    #[default]
+    Stable,
+    /// It must still give up partitions.
+    Unrevoked,
+    /// It waits for partitions that others must give up.
+    Unreleased,
+    Unknown,
+}
+
+impl MemberState {
+    /// `org.apache.kafka.coordinator.group.modern.MemberState` counts from 0. The enum of the same name for
+    /// streams groups counts from 1.
+    pub(super) fn of(raw: i8, stable: i8) -> Self {
+        match raw.checked_sub(stable) {
+            Some(0) => Self::Stable,
+            Some(1) => Self::Unrevoked,
+            Some(2) => Self::Unreleased,
+            _ => Self::Unknown,
+        }
+    }
+}
+
+/// Since when a member has had each partition.
+pub(super) type Since = BTreeMap<Name, BTreeMap<i32, Wall>>;
+
+/// Since when a member has had each partition that it has `now`. Partitions that are new to it count from `wall`.
+pub(super) fn since(before: &Since, now: &TopicPartitions, wall: Wall) -> Since {
+    let kept = |topic: &Name, number: &i32| before.get(topic)?.get(number).copied();
+    let each = |topic: &Name, numbers: &[i32]| {
+        numbers.iter().map(|number| (*number, kept(topic, number).unwrap_or(wall))).collect()
+    };
+    now.iter().map(|(topic, numbers)| (topic.clone(), each(topic, numbers))).collect()
+}
