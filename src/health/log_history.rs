@@ -162,7 +162,7 @@ impl LogHistory {
                 return more_than(age);
             };
             let gap = at.since(then);
-            let part = (i128::from(end) - i128::from(commit)) as f64 / (i128::from(end) - i128::from(offset)) as f64;
+            let part = end.abs_diff(commit) as f64 / end.abs_diff(offset) as f64;
             let time = age + gap.mul_f64(part.clamp(0.0, 1.0));
             if gap > interval.max(time / LOOKED_AWAY) {
                 return more_than(age);

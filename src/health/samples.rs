@@ -112,7 +112,9 @@ impl Samples {
                 next -= 1;
             }
             let (before, value) = *self.ring.get(next.checked_sub(1)?)?;
-            let Some((after, next)) = self.ring.get(next) else { return Some(value as f64) };
+            let Some((after, next)) = self.ring.get(next).filter(|(_, next)| *next != value) else {
+                return Some(value as f64);
+            };
             let part = at.since(before).as_secs_f64() / after.since(before).as_secs_f64().max(0.001);
             Some(value as f64 + (*next as f64 - value as f64) * part)
         })

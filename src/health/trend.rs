@@ -99,13 +99,14 @@ pub fn known(lag: &Samples, window: Duration) -> Duration {
 /// The lag at `cells` evenly spaced times over the last `window`, or over the part of it that is known. Oldest first.
 pub fn spark(lag: &Samples, window: Duration, cells: u32) -> Vec<u64> {
     let Some((newest, value)) = lag.newest() else { return Vec::new() };
-    let whole = |value: f64| value.max(0.0).round() as u64;
+    let whole = |value: f64| (value + 0.5) as u64;
     let length = known(lag, window);
     if length.is_zero() || cells < 2 {
         return vec![whole(value as f64)];
     }
     let step = length / (cells - 1);
-    let mut values: Vec<u64> = lag.backwards(newest, step).take(cells as usize).flatten().map(whole).collect();
+    let mut values = Vec::with_capacity(cells as usize);
+    values.extend(lag.backwards(newest, step).take(cells as usize).flatten().map(whole));
     values.reverse();
     values
 }

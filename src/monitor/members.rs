@@ -3,11 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::view::{MemberView, PartitionView};
+use crate::health::Judgement;
 use crate::health::member_name::unique_forms;
 use crate::model::{Description, Member, Name, TopicPartitions};
 
 /// The members of the group. Also sets the owner of each partition.
 pub(super) fn members(description: &Description, partitions: &mut [PartitionView]) -> Vec<MemberView> {
+    let blank = MemberView::default();
     let member = |(place, member): (usize, &Member)| {
         let held = member.assignment.as_ref().map(|topics| {
             let places = places(topics, partitions);
@@ -36,7 +38,8 @@ pub(super) fn members(description: &Description, partitions: &mut [PartitionView
             reconciling: is_reconciling(member),
             awaits,
             log: member.log.clone(),
-            ..MemberView::default()
+            judgement: Judgement::default(),
+            ..blank
         }
     };
     let mut members: Vec<MemberView> = description.members.iter().enumerate().map(member).collect();

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::context::BuildContext;
 use super::members::subscribed;
 use super::view::PartitionView;
-use crate::health::PartitionFacts;
+use crate::health::{Judgement, PartitionFacts};
 use crate::model::{Column, Description, Group, GroupKind, Name, Presence, SharePartition};
 
 /// The partitions of every topic that the group commits to, owns or subscribes to, with their offsets. The second list
@@ -29,6 +29,7 @@ pub(super) fn gather(
     let topics = numbers(group, description, context);
     let total = topics.values().map(|numbers| numbers.count as usize + numbers.missing.len()).sum();
     let (mut partitions, mut known) = (Vec::with_capacity(total), Vec::with_capacity(total));
+    let blank = PartitionView::default();
     for (name, numbers) in topics {
         let commits = group.commits.as_ref().and_then(|commits| commits.topics.get(name));
         let topic = facts.topics.get(name);
@@ -36,7 +37,9 @@ pub(super) fn gather(
         let ends = offsets.and_then(|offsets| offsets.end.as_ref());
         let read = |column: Option<&Column>, partition| column.and_then(|column| column.get(partition));
         let subscribed = subscribed.as_ref().map(|topics| topics.contains(name));
-        for number in numbers.ascending() {
+        let numbers = numbers.ascending();
+        // An atomic increment between two rows would wait until the first one is written to memory.
+        for (row_topic, number) in vec![name.clone(); numbers.len()].into_iter().zip(numbers) {
             let partition = topic.and_then(|topic| topic.partitions.get(usize::try_from(number).ok()?));
             let commit = commits.and_then(|commits| commits.get(&number));
             let presence = topic.map_or(Presence::Unknown, |topic| topic.presence);
@@ -49,7 +52,7 @@ pub(super) fn gather(
             let share = share_facts(group, name, number);
             let told = if share.is_some() { group.share.as_ref().map(|share| share.at) } else { group.commits_at };
             partitions.push(PartitionView {
-                topic: name.clone(),
+                topic: row_topic,
                 partition: number,
                 commit: commit.map(|commit| commit.offset),
                 start,
@@ -60,7 +63,8 @@ pub(super) fn gather(
                 leader: partition.and_then(|partition| partition.leader),
                 denied: presence == Presence::Denied,
                 subscribed,
-                ..PartitionView::default()
+                judgement: Judgement::default(),
+                ..blank
             });
             known.push(PartitionFacts {
                 presence,
