@@ -9,7 +9,7 @@ use lagtop::monitor::view::View;
 use lagtop::monitor::{Monitor, Preferences};
 use lagtop::recording::Stream;
 
-/// What lagtop said about a group after one poll.
+/// What lagtop said about a group in one view.
 #[derive(Debug, Clone)]
 pub(crate) struct Sample {
     /// Seconds since the start of the run.
@@ -26,16 +26,15 @@ pub(crate) struct Sample {
     pub rebalances: usize,
 }
 
-/// Calls `after_poll` with each poll's view. The recorder may still be writing, so the file may end anywhere.
-pub(crate) fn play(recording: &Path, mut after_poll: impl FnMut(View)) {
+/// Calls `on_view` with each view, also between polls. The recorder may still be writing, so the file may end anywhere.
+pub(crate) fn play(recording: &Path, mut on_view: impl FnMut(View)) {
     let mut stream = Stream::open(File::open(recording).expect("a recording")).expect("a recording");
-    let (mut monitor, mut polls) = (Monitor::new(Preferences::default()), 0);
+    let mut monitor = Monitor::new(Preferences::default());
     while let Ok(Some(frame)) = stream.next_frame() {
+        let is_shown = frame.is_shown();
         monitor.fold(frame);
-        let view = monitor.view();
-        if view.progress.polls != polls {
-            polls = view.progress.polls;
-            after_poll(view);
+        if is_shown {
+            on_view(monitor.view());
         }
     }
 }

@@ -65,7 +65,7 @@ impl Trial<'_> {
             seconds.entry(what).or_default().push(second);
         }
         let each =
-            seconds.iter().map(|(what, at)| format!("{what} in {} polls, {}-{} s", at.len(), at[0], at[at.len() - 1]));
+            seconds.iter().map(|(what, at)| format!("{what} in {} views, {}-{} s", at.len(), at[0], at[at.len() - 1]));
         each.reduce(|a, b| format!("{a}; {b}"))
     }
 

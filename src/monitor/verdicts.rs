@@ -18,11 +18,19 @@ use crate::model::{At, GroupKind, GroupState, Name, Wall};
 /// How long a rebalance has lasted, and whether it may have lasted longer.
 type Lasting = Option<(Duration, bool)>;
 
+/// How soon the members of a cooperative group rejoin after they have revoked partitions.
+const SECOND_ROUND_WITHIN: Duration = Duration::from_secs(10);
+
 /// Judges a group as of `now`: its partitions, then its members, then the whole group.
 pub(super) fn judge_all(group: &mut GroupView, now: At, wall: Option<Wall>, storm: Storm, thresholds: Thresholds) {
     (group.thresholds, group.storm) = (thresholds, storm);
-    let rebalancing = rebalancing(group);
     let wall = wall.map(|wall| wall.plus(group.rebalances.clock_ahead.unwrap_or_default()));
+    let between_rounds = wall.and_then(|wall| between_rounds(group, wall));
+    if between_rounds.is_some() {
+        group.idle = 0;
+        group.members.iter_mut().for_each(|member| member.idle = None);
+    }
+    let rebalancing = rebalancing(group).or(between_rounds);
     if let Some(wall) = wall {
         add_membership_signs(group, wall);
     }
@@ -204,6 +212,16 @@ fn rebalancing(group: &GroupView) -> Lasting {
     let moving = group.state.is_assigning() || group.state == GroupState::Reconciling;
     let ongoing = group.rebalances.ongoing.as_ref();
     moving.then(|| ongoing.map_or((Duration::ZERO, true), |ongoing| (ongoing.lasting, ongoing.at_least)))
+}
+
+/// The same for a cooperative group that has revoked partitions in a first round. It is Stable until the second.
+fn between_rounds(group: &GroupView, now: Wall) -> Lasting {
+    let first = group.rebalances.list.first().filter(|first| now.since(first.ended) <= SECOND_ROUND_WITHIN)?;
+    let assignor = group.assignor.as_ref()?.raw();
+    let is_cooperative = group.kind == GroupKind::Classic && (assignor.contains("cooperative") || assignor == "stream");
+    let is_revoked = |partition: &PartitionView| partition.owner.is_none() && partition.subscribed != Some(false);
+    let has_revoked = first.moves.as_ref()?.dropped > 0 && group.partitions.iter().any(is_revoked);
+    (is_cooperative && has_revoked && group.state == GroupState::Stable).then(|| (now.since(first.began), true))
 }
 
 fn owner(group: &GroupView, partition: &PartitionView, rebalancing: bool) -> Owner {

@@ -49,7 +49,7 @@ pub(super) fn of<'a>(situation: &Situation<'a>, client: Client) -> Vec<Absence<'
     absences
 }
 
-/// Matches each departure with the next arrival of the same client id on the same host.
+/// Matches each departure with the next arrival of the same member id, or else of the same client id on the same host.
 fn pair_up<'a>(situation: &Situation<'a>) -> Vec<Absence<'a>> {
     let mut departures: Vec<(Absence<'a>, Option<Duration>)> = Vec::new();
     let mut joined: HashMap<&Name, Wall> = HashMap::new();
@@ -73,7 +73,9 @@ fn pair_up<'a>(situation: &Situation<'a>) -> Vec<Absence<'a>> {
         }
         for who in rebalance.joined.list.iter().filter(|who| !who.client_id.is_empty()) {
             joined.insert(&who.id, arrived);
-            if let Some(index) = away.get_mut(&(&who.client_id, &who.host)).and_then(Vec::pop) {
+            let namesakes = away.entry((&who.client_id, &who.host)).or_default();
+            let same_id = namesakes.iter().rposition(|index| departures[*index].0.gone.who.id == who.id);
+            if let Some(index) = same_id.map(|position| namesakes.remove(position)).or_else(|| namesakes.pop()) {
                 let (absence, back) = &mut departures[index];
                 // Within one rebalance, the member may have joined first and then left for good.
                 if arrived >= absence.left || back.is_some() {
@@ -113,6 +115,8 @@ impl Absence<'_> {
             // aiokafka goes on committing while its handler is busy, and then leaves cleanly. In a rolling restart, each
             // member would do so only once.
             DepartureCause::Left if client == Client::Aiokafka => Some(members + 1).max(Some(2)),
+            // Polls do not show the poll interval, so an eviction may fit the session timeout by chance.
+            DepartureCause::Crashed if self.same_process && why.rebalance_timeout.is_none() => Some(3),
             DepartureCause::Left | DepartureCause::Crashed => None,
             DepartureCause::CannotTell if self.same_process => Some(2),
             DepartureCause::CannotTell => {
@@ -127,6 +131,20 @@ impl Absence<'_> {
                     None => (never_committed && stands_still && tenure >= SHORTEST_TIMEOUT).then_some(3),
                 }
             }
+        }
+    }
+
+    /// Why the member left. Polls do not show a classic member's timeouts. But Java commits only while it polls, so no
+    /// timeout can have passed just after a commit.
+    pub(super) fn cause(&self, client: Client) -> DepartureCause {
+        let why = &self.gone.why;
+        let just_committed =
+            !why.idle && why.session_timeout.is_none() && why.quiet.is_some_and(|quiet| quiet < SHORTEST_TIMEOUT);
+        match why.verdict {
+            DepartureCause::CannotTell if just_committed && client == Client::Java && !self.same_process => {
+                DepartureCause::Left
+            }
+            cause => cause,
         }
     }
 

@@ -95,7 +95,8 @@ fn distinct(absences: &[&Absence<'_>]) -> usize {
 /// The absences for this reason that a session timeout could bridge, each with how long the member was silent.
 fn bridgeable<'a>(case: &Case<'a>, reason: DepartureCause) -> Vec<(&'a DepartedMember, Duration)> {
     let explained = |absence: &Absence<'_>| absence.slow_poll || (absence.suspect && reason == DepartureCause::Crashed);
-    let absences = case.absences.iter().filter(|absence| absence.gone.why.verdict == reason && !explained(absence));
+    let absences =
+        case.absences.iter().filter(|absence| absence.cause(case.context.client) == reason && !explained(absence));
     let silent = absences.map(|absence| {
         let unnoticed = absence.gone.why.session_timeout.filter(|_| reason == DepartureCause::Crashed);
         (absence.gone, unnoticed.unwrap_or_default() + absence.back_after)

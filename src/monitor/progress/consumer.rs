@@ -58,6 +58,9 @@ pub(super) struct Consumer {
     pub progress: ConsumerProgress,
     /// The partitions that the estimate covers.
     covered: Vec<Covered>,
+    /// How many partitions it has, and when it last gave some up.
+    assigned: usize,
+    shrunk_at: Option<At>,
 }
 
 #[derive(Debug, Clone)]
@@ -71,12 +74,15 @@ struct Covered {
 
 impl Consumer {
     pub(super) fn with_cycle(cycle: Option<Duration>) -> Self {
-        Self { progress: ConsumerProgress::with_cycle(cycle), covered: Vec::new() }
+        Self { progress: ConsumerProgress::with_cycle(cycle), ..Self::default() }
     }
 
     /// Takes in a poll, and fills in the rates, trends and signs of the partitions. Those with an offset come first.
     /// `seen` is when the commits were last known to be current.
     pub(super) fn update(&mut self, readings: &mut [Reading<'_>], reader: Reader, seen: At, now: At) {
+        if readings.len() < std::mem::replace(&mut self.assigned, readings.len()) && reader != Reader::Nobody {
+            self.shrunk_at = Some(now);
+        }
         let known = readings.partition_point(|reading| reading.offset.is_some());
         let committed = known > 0 && self.observe(&readings[..known], reader, seen);
         self.set_rates(readings, seen);
@@ -246,6 +252,10 @@ impl Consumer {
             let signs = &mut view.signs;
             let overdue = if offset.is_some() { signs.silent } else { signs.watched } > signs.patience;
             let left_out = waits && history.unmoved_for(now) > standstill;
+            // Its last commits may have been in the partitions that it gave up.
+            if let Some(at) = self.shrunk_at.filter(|_| !moves && !history.neglect.is_proven()) {
+                signs.silent = signs.silent.min(now.since(at));
+            }
             signs.owner_moves = moves;
             signs.in_turn = moves && left_out && !history.neglect.is_proven() && (progress.is_busy() || overdue);
             signs.unheld |= standalone && signs.in_turn;

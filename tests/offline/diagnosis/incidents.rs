@@ -157,6 +157,21 @@ fn commits_in_the_background_make_no_member_look_slow() {
     throughout("scale-out/overload-java-848", "0", END, |it| !advises(it, "slow_member") && !advises(it, "skewed_lag"));
 }
 
+#[test]
+fn a_group_between_two_cooperative_rounds_is_neither_stopped_nor_too_large() {
+    throughout("scale-out/overload-streams", "0", END, |it| {
+        !is(it, Verdict::Stopped) && !advises(it, "surplus_members")
+    });
+}
+
+/// The two slow members have the same client id and host.
+#[test]
+fn polls_tell_slow_polls_from_restarts_and_lost_sessions() {
+    at("returns-off/slow-poll-java-848", END, |group| remedies(group) == ["slow_poll"]);
+    throughout("returns-off/slow-poll-java-848", "0", END, |group| !advises(group, "session_timeout"));
+    at("returns-off/restarts-java", END, |group| remedies(group) == ["restarts"]);
+}
+
 /// The record is in partition 1, but its owner also has partition 0.
 #[test]
 fn every_partition_of_a_crash_loop_is_named() {
