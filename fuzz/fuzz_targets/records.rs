@@ -31,11 +31,11 @@ fuzz_target!(|data: &[u8]| {
     if let Ok(key) = share_state::Key::decode(key) {
         let _ = share_state::Value::decode(&key, Some(value));
     }
-    if let Ok(subscription) = Subscription::decode(value) {
-        if let Some(user_data) = subscription.user_data {
-            let _ = StickyUserData::decode(&user_data.0);
-            let _ = cooperative_sticky_generation(&user_data.0);
-        }
+    if let Ok(subscription) = Subscription::decode(value)
+        && let Some(user_data) = subscription.user_data
+    {
+        let _ = StickyUserData::decode(&user_data.0);
+        let _ = cooperative_sticky_generation(&user_data.0);
     }
     let _ = Assignment::decode(value);
 });

@@ -11,10 +11,12 @@ const ARG_START: usize = 45;
 
 /// Overwrites the secrets among this process's arguments. The arguments must have been read before.
 pub fn hide_secrets() -> io::Result<()> {
-    let mut arguments = fs::read("/proc/self/cmdline")?;
-    if !mask(&mut arguments) {
+    // Without a secret, a missing /proc is no failure.
+    if !std::env::args_os().any(|argument| mask(&mut argument.into_encoded_bytes())) {
         return Ok(());
     }
+    let mut arguments = fs::read("/proc/self/cmdline")?;
+    mask(&mut arguments);
     let told = fs::read_to_string("/proc/self/stat")?;
     let fields = told.rsplit_once(") ").map_or("", |(_, fields)| fields);
     let start = fields.split(' ').nth(ARG_START).and_then(|start| start.parse().ok()).filter(|start| *start > 0);

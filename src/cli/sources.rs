@@ -86,7 +86,8 @@ pub(super) fn launch(settings: &Settings, connection: &Connection, polling: Poll
         let words = shlex::split(typed).filter(|words| !words.is_empty());
         words.ok_or_else(|| UsageError::Collector(safe(typed).into_owned()))?
     } else {
-        let own = std::env::current_exe();
+        // A chroot may have no /proc.
+        let own = std::env::current_exe().or_else(|error| std::env::args_os().next().map(Into::into).ok_or(error));
         let own = own.map_err(|error| UsageError::Other(format!("lagtop cannot find its own program: {error}")))?;
         vec![own.to_string_lossy().into_owned()]
     };

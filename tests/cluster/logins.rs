@@ -8,7 +8,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 
 use crate::connecting::{ODD, closed_port, secured};
 use crate::support::refused::{LONG, runtime};
-use crate::support::{CHAINED, Collector, DEADLINE, Proxy, group, lagtop, run, snapshot, token, wait_until};
+use crate::support::{CHAINED, Collector, DEADLINE, Proxy, group, lagtop, run, token, wait_until};
 
 const CLIENTS: [&str; 2] = ["--kafka-client=auto", "--kafka-client=librdkafka"];
 const SCRAM: [&str; 3] = ["-Xsasl.mechanism=SCRAM-SHA-256", "-Xsasl.username=sam", "-Xsasl.password=right"];

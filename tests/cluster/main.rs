@@ -22,6 +22,7 @@ mod migration;
 mod monitoring;
 mod network;
 mod outage;
+mod packages;
 mod past;
 mod plan;
 mod polling;
