@@ -135,10 +135,10 @@ fn only_requests_that_read() {
 }
 
 #[test]
-fn the_readme_lists_them() {
-    let readme = include_str!("../../README.md");
+fn the_manual_lists_them() {
+    let page = include_str!("../../docs/requests.md");
     let table =
-        readme.split("| API key | |").nth(1).expect("the table").trim_start().split("\n\n").next().expect("its rows");
+        page.split("| API key | |").nth(1).expect("the table").trim_start().split("\n\n").next().expect("its rows");
     let cells = table.lines().filter_map(|row| row.split('|').nth(1)).flat_map(|cell| cell.split(", "));
     let keys = cells.filter_map(|cell| cell.trim().split_once(' '));
     let listed: BTreeMap<i16, &str> = keys.filter_map(|(key, name)| Some((key.parse().ok()?, name))).collect();
