@@ -1,5 +1,5 @@
 //! How the monitor's cost grows with the cluster, and whether its memory stays flat over a day: `cargo bench --bench growth`.
-//! docs/benchmarks.md has its tables. Every group commits in every poll, so all of them are judged again.
+//! Every group commits in every poll, so all of them are judged again.
 #![allow(clippy::print_stdout, clippy::expect_used)]
 
 mod facts;
