@@ -130,12 +130,17 @@ impl Terminal {
         self.seen().written.len()
     }
 
-    /// Waits until the screen satisfies `shows`. Returns the screen.
+    /// Waits until a wholly drawn screen satisfies `shows`. Returns the screen.
     #[track_caller]
     pub(crate) fn wait(&self, what: &str, shows: impl Fn(&str) -> bool) -> String {
         wait_until(what, DEADLINE, || {
-            let text = self.text();
-            if shows(&text) { Ok(text) } else { Err(format!("\n{text}")) }
+            let seen = self.seen();
+            // A frame is a synchronized update, and may arrive in pieces.
+            let is_drawing =
+                seen.written.windows(8).rfind(|code| code.starts_with(b"\x1b[?2026")) == Some(b"\x1b[?2026h");
+            let text = seen.screen.screen().contents();
+            drop(seen);
+            if !is_drawing && shows(&text) { Ok(text) } else { Err(format!("\n{text}")) }
         })
     }
 

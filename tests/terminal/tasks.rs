@@ -63,13 +63,13 @@ fn every_question_has_a_short_answer() {
     terminal.shows("── billing ──");
     terminal.press("?");
     let mut help = terminal.shows("All groups");
-    while help.contains("more below") {
-        let before = terminal.text();
+    let position = |page: &str| page.lines().find(|line| line.contains("more below")).map(str::to_owned);
+    let mut before = position(&help);
+    while before.is_some() {
         terminal.press("\x1b[6~");
-        // Each frame ends with the end of a synchronized update.
-        let is_drawn = |text: &str| text != before && terminal.written().ends_with("\x1b[?2026l");
-        terminal.wait("the next page", is_drawn);
-        help = help.replace("more below", "") + &terminal.text();
+        let page = terminal.wait("the next page", |page| position(page) != before);
+        before = position(&page);
+        help.extend(["\n", &page]);
     }
     terminal.press("\x1b");
     let listed: BTreeSet<&str> = help.split_whitespace().collect();
