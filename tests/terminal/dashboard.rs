@@ -13,14 +13,14 @@ fn groups_appear_keys_work_and_q_restores() {
     terminal.shows("SIMULATED");
     terminal.shows("billing");
     terminal.press("/billing\r");
-    terminal.wait("only billing", |text| !text.contains("orders-enrich") && text.contains("billing"));
+    terminal.wait("only billing", |text| !text.contains("checkout") && text.contains("billing"));
     terminal.press("\r");
     terminal.shows("│ lag-bal");
     terminal.shows("largest lag");
     terminal.press("\t\r");
     terminal.shows("owner now");
     terminal.press("qq\x1b");
-    terminal.shows("orders-enrich");
+    terminal.shows("checkout");
     terminal.press("?");
     terminal.shows("show this help");
     terminal.press("q");
