@@ -126,11 +126,15 @@ impl Monitor {
                 let mut touched = self.touched(&body);
                 let topics: BTreeSet<Name> = body.topics.keys().cloned().collect();
                 let read: BTreeSet<Name> = body.offsets.keys().chain(&topics).cloned().collect();
+                let ends_poll = body.progress.is_some();
                 self.facts.apply(body);
                 // Only a partial snapshot needs these. They would add up where groups come and go.
                 self.facts.gone_groups.clear();
                 self.logs.take(&self.facts, &read, self.preferences.keep);
                 touched.extend(self.apply_history(at));
+                if ends_poll {
+                    touched.extend(self.overdue(at, &touched));
+                }
                 self.refresh(at, &touched, Some(&topics), on_group);
             }
             // Events are shown with the next snapshot, because thousands arrive each second while a history is read.
@@ -262,6 +266,17 @@ impl Monitor {
             reported.next_if_eq(&&group.id).is_none() && (news.problems.is_some() || reads_any(group, &topics))
         });
         named.chain(others.map(|group| &group.id)).cloned().collect()
+    }
+
+    /// The groups without news whose commits are stale at `now`. While no broker answers, no snapshot names them.
+    fn overdue(&self, now: At, touched: &BTreeSet<Name>) -> Vec<Name> {
+        let fresh = fresh(Duration::from_millis(self.facts.progress.unwrap_or_default().interval_ms));
+        let overdue = self.facts.groups.iter().filter(|(id, group)| {
+            progress::commits_seen_at(group, &self.facts).is_some_and(|seen| now.since(seen) > fresh)
+                && !touched.contains(*id)
+                && self.memory.get(*id).is_some_and(|memory| memory.progress.is_stale(now, fresh))
+        });
+        overdue.map(|(id, _)| id.clone()).collect()
     }
 
     /// The groups that read any of these topics.

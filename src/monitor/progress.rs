@@ -14,7 +14,7 @@ use crate::health::purge::is_repartition_topic;
 use crate::health::rate::SHORTEST;
 use crate::health::verdict::{CommitPast, CommitSigns};
 use crate::health::{Committed, LogHistory, PartitionFacts, PartitionHistory, PartitionLag, Rate, Rewound, TimeLag};
-use crate::model::{At, Commit, Description, Group, GroupKind, Name, Wall};
+use crate::model::{At, Commit, Description, Group, GroupKind, Name, Snapshot, Wall};
 use consumer::{Consumer, Reader, Reading};
 
 /// How far a commit's timestamp may lie before the poll that did not see it yet, or after the one that did. Otherwise
@@ -101,7 +101,7 @@ impl GroupProgress {
         members: &mut [MemberView],
     ) {
         let BuildContext { facts, logs, now, fresh, past, .. } = *poll.context;
-        let seen = poll.seen();
+        let seen = commits_seen_at(poll.group, facts);
         // Between two moments of the past, nothing was missed.
         let away = self.looks.look(seen, if past.is_some() { Duration::MAX } else { fresh });
         let outage = seen.zip(away).map(|(seen, away)| seen.minus(away));
@@ -189,6 +189,11 @@ impl GroupProgress {
         }
     }
 
+    /// Whether the commits were read too long ago, even for a group that is read in turn.
+    pub(super) fn is_stale(&self, now: At, fresh: Duration) -> bool {
+        self.looks.stale_since(now, fresh).is_some()
+    }
+
     /// Since when the monitor has missed something, as of `now`. `None` before its first look.
     pub(super) fn missed(&self, now: At, fresh: Duration) -> Option<At> {
         self.looks.stale_since(now, fresh).or(self.missed)
@@ -228,24 +233,21 @@ impl GroupPoll<'_> {
         commits.filter_map(|commit| commit.committed_at).max()
     }
 
-    /// When the commits were last known to be current.
-    fn seen(&self) -> Option<At> {
-        let (group, log) = (self.group, self.context.facts.log.as_ref());
-        match &group.share {
-            // The progress of share groups is in a log of its own.
-            Some(share) if group.kind == GroupKind::Share => {
-                Some(share.at.max(log.and_then(|log| log.shares_at).unwrap_or_default()))
-            }
-            _ => {
-                let follows_log = group.description.as_ref().is_some_and(Description::follows_log);
-                seen_at(group.commits_at, follows_log, log)
-            }
-        }
-    }
-
     /// Whether no member has ever joined the group.
     fn is_simple(&self) -> bool {
         self.group.description.as_ref().is_some_and(|description| description.simple)
+    }
+}
+
+/// When a group's commits were last known to be current.
+pub(super) fn commits_seen_at(group: &Group, facts: &Snapshot) -> Option<At> {
+    let log = facts.log.as_ref();
+    match &group.share {
+        // The progress of share groups is in a log of its own.
+        Some(share) if group.kind == GroupKind::Share => {
+            Some(share.at.max(log.and_then(|log| log.shares_at).unwrap_or_default()))
+        }
+        _ => seen_at(group.commits_at, group.description.as_ref().is_some_and(Description::follows_log), log),
     }
 }
 

@@ -202,6 +202,26 @@ fn poll(poll: i64, owner_of_1: &str) -> Frame {
     Frame::Partial(Stamped { at, body })
 }
 
+/// While no broker answers, polls end without any news.
+#[test]
+fn a_group_that_no_snapshot_names_any_more_becomes_stale() {
+    use crate::health::PartitionLag;
+    let mut monitor = Monitor::default();
+    monitor.fold(hello());
+    monitor.fold(poll(0, "b"));
+    for number in 1..10 {
+        let progress = Some(Progress { polls: number, interval_ms: 2000, ..Progress::default() });
+        let at = At(2000 * number as i64);
+        monitor.fold(Frame::Partial(Stamped { at, body: Snapshot { progress, ..Snapshot::default() } }));
+        let stale = PartitionLag::Stale { last: 5000, since: At(0) };
+        let expected = if at <= At(11_000) { PartitionLag::Known(5000) } else { stale };
+        assert_eq!(monitor.view().groups[0].partitions[0].lag, expected, "{at:?}");
+    }
+    assert_eq!(monitor.view().groups[0].judgement.verdict, Verdict::Unknown);
+    monitor.fold(poll(10, "b"));
+    assert_eq!(monitor.view().groups[0].partitions[0].lag, PartitionLag::Known(4400));
+}
+
 /// The collector reports a share group's progress when it changes. In between, it only reports that the log was read.
 #[test]
 fn a_share_group_whose_log_is_not_read_any_more_is_stale() {

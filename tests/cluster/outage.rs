@@ -3,6 +3,8 @@
 
 use std::time::Duration;
 
+use lagtop::frame::Settings;
+use lagtop::frame::order::LogMode;
 use lagtop::health::{PartitionLag, Verdict};
 use lagtop::model::{At, Missing, Name};
 use lagtop::monitor::view::View;
@@ -93,28 +95,33 @@ fn an_outage_of_all_brokers_is_told_as_one() {
     let slow = GroupSpec::classic("o.reader", "range").topics(&["o.t"]).commit_after_poll();
     let slow = slow.slowly(1, Duration::from_millis(700)).session_timeout(Duration::from_secs(30));
     let _members = kafka.start_group(&slow, 1);
-    let live = Frames::live(&kafka, "o.*");
-    let shown = live.frames();
-    shown.keep_views();
+    let with_log = Frames::live(&kafka, "o.*");
+    let without_log = Frames::live_with(&kafka, "o.*", Settings { log: LogMode::Off, ..Settings::default() });
+    let both = [with_log.frames(), without_log.frames()];
+    both.into_iter().for_each(Frames::keep_views);
     let behind = |view: &View, lag: u128| {
         let group = view.group(&Name::new("o.probe")).ok_or("no group")?;
         let lags = || group.partitions.iter().map(|partition| (partition.lag, partition.end)).collect::<Vec<_>>();
         if group.totals.behind() == Some(lag) { Ok(()) } else { Err(format!("{:?}, {:?}", lags(), view.problems)) }
     };
-    let killed = shown.until_shown("the probe's lag", |view| behind(view, 270));
+    let killed = both.map(|shown| shown.until_shown("the probe's lag", |view| behind(view, 270)));
     kafka.ids().into_iter().for_each(|id| kafka.kill_broker(id));
-    let last = shown.until_shown("the outage to last", |view| {
-        let lasting = view.now.since(killed);
-        if lasting > OUTAGE { Ok(()) } else { Err(format!("{lasting:?}")) }
+    let last = both.map(|shown| (shown, shown.view().now)).map(|(shown, since)| {
+        shown.until_shown("the outage to last", |view| {
+            let lasting = view.now.since(since);
+            if lasting > OUTAGE { Ok(()) } else { Err(format!("{lasting:?}")) }
+        })
     });
     kafka.start_brokers();
-    let back = shown.until_shown("the probe's lag again", |view| behind(view, 270));
+    let back = both.map(|shown| shown.until_shown("the probe's lag again", |view| behind(view, 270)));
     (0..3).for_each(|partition| _ = kafka.produce("o.t", partition, 50));
-    shown.until_shown("news, and no problem left", |view| {
-        behind(view, 420)?;
-        is(view.problems.as_ref(), &Vec::new())
-    });
-    check(&shown.views(), killed, last, back);
+    for (index, shown) in both.into_iter().enumerate() {
+        shown.until_shown("news, and no problem left", |view| {
+            behind(view, 420)?;
+            is(view.problems.as_ref(), &Vec::new())
+        });
+        check(&shown.views(), killed[index], last[index], back[index]);
+    }
 }
 
 /// Checks every view. The probe's lag must be true or marked. Data must not become fresh during the outage, and the
