@@ -210,8 +210,13 @@ impl Client {
     }
 }
 
+/// Whether the classic protocol of this name moves partitions in two rounds (KIP-429). `stream` is Kafka Streams.
+pub(crate) fn is_cooperative(protocol: &Name) -> bool {
+    protocol.raw().contains("cooperative") || protocol.raw() == "stream"
+}
+
 /// An id without the `-UUID` that a coordinator appends to a client id.
-fn without_uuid(id: &str) -> &str {
+pub(crate) fn without_uuid(id: &str) -> &str {
     let parts = id.len().checked_sub(uuid::fmt::Hyphenated::LENGTH).and_then(|at| id.split_at_checked(at));
     let client = parts.filter(|(_, suffix)| uuid::Uuid::try_parse(suffix).is_ok());
     client.and_then(|(client, _)| client.strip_suffix('-')).unwrap_or(id)

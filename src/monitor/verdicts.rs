@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use super::forecasts;
 use super::view::{GroupView, MemberView, PartitionView};
+use crate::assign::client::is_cooperative;
 use crate::health::membership::{self, DORMANT_AFTER, StalledPartition};
 use crate::health::rebalances::Storm;
 use crate::health::verdict::{
@@ -217,8 +218,7 @@ fn rebalancing(group: &GroupView) -> Lasting {
 /// The same for a cooperative group that has revoked partitions in a first round. It is Stable until the second.
 fn between_rounds(group: &GroupView, now: Wall) -> Lasting {
     let first = group.rebalances.list.first().filter(|first| now.since(first.ended) <= SECOND_ROUND_WITHIN)?;
-    let assignor = group.assignor.as_ref()?.raw();
-    let is_cooperative = group.kind == GroupKind::Classic && (assignor.contains("cooperative") || assignor == "stream");
+    let is_cooperative = group.kind == GroupKind::Classic && is_cooperative(group.assignor.as_ref()?);
     let is_revoked = |partition: &PartitionView| partition.owner.is_none() && partition.subscribed != Some(false);
     let has_revoked = first.moves.as_ref()?.dropped > 0 && group.partitions.iter().any(is_revoked);
     (is_cooperative && has_revoked && group.state == GroupState::Stable).then(|| (now.since(first.began), true))

@@ -14,6 +14,7 @@ use super::group::{GroupHistory, departure_of};
 use super::members::TrackedMember;
 use super::moves::{self, Held, Holding};
 use super::rebalance::{GroupEvent, GroupEventKind, MemberIdentity, Moves, Rebalance};
+use crate::assign::client::is_cooperative;
 use crate::model::{Departure, Event, EventMember, Generation, GroupKind, Name, Wall};
 
 impl GroupHistory {
@@ -116,7 +117,7 @@ impl GroupHistory {
         if was.is_some() && is.is_some() && was != is {
             self.draft.cause(CauseKind::Assignor { from: was, to: is.clone() }, Certainty::Certain, event.wall);
         }
-        let cooperative = is.is_some_and(|protocol| protocol.raw().contains("cooperative"));
+        let cooperative = is.as_ref().is_some_and(is_cooperative);
         let was_free = self.free.is_handed_out(now.values().map(|known| &known.held));
         let moves = self.handed_over(event, now);
         self.free.forget_unless(|topic| subscribed(now, topic));

@@ -17,6 +17,7 @@ use super::moves::{self, Free, Held, Holding};
 use super::observed::ObservedRebalance;
 use super::polled_state::{Committed, PackedMember, PolledCommits};
 use super::rebalance::{DepartedMember, GroupEvent, GroupEventKind, MemberIdentity, Rebalance, Took};
+use crate::assign::client::is_cooperative;
 use crate::model::{
     At, Departure, Description, Event, GroupDefaults, GroupKind, GroupState, LogGap, Name, TopicPartitions, Wall,
 };
@@ -247,7 +248,7 @@ impl GroupHistory {
         for who in back {
             draft.beside(CauseKind::StaticBack(who), poll.wall);
         }
-        let cooperative = now.assignor.as_ref().is_some_and(|assignor| assignor.raw().contains("cooperative"));
+        let cooperative = now.assignor.as_ref().is_some_and(is_cooperative);
         let second_round = cooperative && was_free;
         if second_round {
             draft.cause(CauseKind::SecondRound, Certainty::Likely, poll.wall);

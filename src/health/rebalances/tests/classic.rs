@@ -149,9 +149,14 @@ fn a_topic_that_was_dropped_makes_no_second_round() {
 
 #[test]
 fn a_cooperative_rebalance_hands_over_in_two_rounds() {
+    hands_over_in_two_rounds("cooperative-sticky");
+    hands_over_in_two_rounds("stream");
+}
+
+fn hands_over_in_two_rounds(protocol: &str) {
     let mut log = Log::new();
     let round = |generation, members| {
-        let protocol = Some("cooperative-sticky".into());
+        let protocol = Some(protocol.into());
         what(Generation { generation, protocol, members, ..consumer() })
     };
     log.at(0, [created(), round(1, vec![holding("a", &[0, 1])])]);
