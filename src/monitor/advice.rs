@@ -11,7 +11,7 @@ use super::view::{GroupView, PartitionView, View};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::health::advice::{
-    Advice, Context, Limit, Member, Needed, Partition, Plan, Planner, Retention, Situation, SlowMember, advise_in,
+    Advice, Context, Limit, Member, Needed, Partition, Plan, Planner, Retention, Situation, advise_in,
 };
 use crate::health::rebalances::MemberIdentity;
 use crate::health::{Direction, Drain, NoDrain, Severity};
@@ -105,7 +105,8 @@ impl GroupView {
     fn simulated_options(&self) -> &[PlanOption] {
         self.lazy_advice.options.get_or_init(|| {
             let both = self.basis.as_ref().zip(self.lazy_advice.basis.as_ref());
-            both.map(|(basis, advice)| basis.options(self.client(), advice.drain_within)).unwrap_or_default()
+            both.map(|(basis, advice)| basis.options(self.client(), advice.drain_within, &self.capacity_errors()))
+                .unwrap_or_default()
         })
     }
 
@@ -193,19 +194,9 @@ fn context(group: &GroupView, basis: &AdviceBasis) -> Context {
         rebalance_timeout: shortest(|log| log.rebalance_timeout_ms).map(Duration::from_millis),
         session_timeout: session.map(Duration::from_millis),
         plan_is_approximate: false,
-        slow_member: group.basis.as_ref().and_then(|basis| basis.slow_member()).filter(|slow| is_proven(slow, group)),
+        slow_member: group.basis.as_ref().and_then(|basis| basis.slow_member(&group.capacity_errors())),
         drain_without_slow: without.map_or(Drain::Unknown, |option| option.drain.drain),
     }
-}
-
-/// Whether a member would still be slower than its peers with one more commit in its window. Commits come in steps, so a
-/// few of them can make any member look slow.
-fn is_proven(slow: &SlowMember, group: &GroupView) -> bool {
-    let assigned = group.partitions.iter().filter(|partition| partition.owner == Some(slow.member));
-    let step_rate = |partition: &PartitionView| {
-        Some(partition.rates.two_steps? as f64 / 2.0 / partition.rates.consumed?.window.as_secs_f64().max(1.0))
-    };
-    !slow.peer_measured || slow.capacity + assigned.filter_map(step_rate).sum::<f64>() < 0.85 * slow.peer_rate
 }
 
 fn retention(topic: &Topic) -> Retention {

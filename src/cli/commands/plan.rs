@@ -23,41 +23,37 @@ use crate::model::{Name, rfc3339};
 use crate::monitor::metadata::around;
 use crate::monitor::view::{Feed, GroupView, View};
 use crate::monitor::{Monitor, Question, QuestionError};
-use crate::report::plan::{MemberNames, PlanReport, Saved, describe, input};
+use crate::report::plan::{MemberDetails, MemberNames, PlanReport, Saved, describe, input};
 use crate::report::{self, Outcome, Stay};
 
 /// The time between polls while the rates are not known.
 const INTERVAL: Duration = Duration::from_secs(1);
 
-/// A group, and the names of its members if its source has them.
-type NamedGroup = (Saved, Option<MemberNames>);
-
 pub(in crate::cli) fn run(args: &Plan, settings: &Settings) -> anyhow::Result<ExitCode> {
-    let (saved, names) = match &args.input {
+    let (saved, members) = match &args.input {
         Some(file) => read(file, args, settings)?,
         None => observed(args, settings)?,
     };
-    let names = names.unwrap_or_else(|| MemberNames::from_ids(&saved.basis.input.members));
     let question = Question {
         assignor: args.assignor,
         max_moves: args.max_moves,
         members: args.members.unwrap_or(0),
-        without: args.without.iter().map(|typed| names.id(typed)).collect(),
+        without: args.without.iter().map(|typed| members.names.id(typed)).collect(),
         partitions: args.partitions.iter().map(|(topic, count)| (Name::new(topic), *count)).collect(),
     };
-    let report = PlanReport::of(&saved, &question).map_err(|error| refused(&error, &saved))?;
-    let text = report.with_names(names).print(args.format)?;
+    let report = PlanReport::with_details(&saved, members, &question).map_err(|error| refused(&error, &saved))?;
+    let text = report.print(args.format)?;
     report::print_text(&text)?;
     Ok(ExitCode::SUCCESS)
 }
 
 /// The group in a saved input, or in a paste of Apache's tool.
-fn read(file: &std::path::Path, args: &Plan, settings: &Settings) -> Result<NamedGroup, UsageError> {
+fn read(file: &std::path::Path, args: &Plan, settings: &Settings) -> Result<(Saved, MemberDetails), UsageError> {
     let (text, name) = read_input(file)?;
     let error = |cause: &dyn std::fmt::Display| UsageError::Other(format!("--input {name}: {cause}"));
     let selection = settings.watch.selection()?;
     if text.trim_start().starts_with('{') {
-        let saved = Saved::read(&text).map_err(|cause| error(&cause))?;
+        let (saved, members) = Saved::read_with_details(&text).map_err(|cause| error(&cause))?;
         let unknown = input::unknown_keys(&text);
         if !unknown.is_empty() {
             say(&format!("--input {name}: unknown keys are ignored: {}", shortened(unknown)));
@@ -66,7 +62,7 @@ fn read(file: &std::path::Path, args: &Plan, settings: &Settings) -> Result<Name
             say(&format!("--input {name} has only group {}; --group is ignored", saved.group));
         }
         let basis = if let Some(reset) = args.assume_reset { saved.basis.with_reset(reset) } else { saved.basis };
-        return Ok((Saved { basis, ..saved }, input::member_names(&text)));
+        return Ok((Saved { basis, ..saved }, members));
     }
     let mut groups = describe::read(&text).map_err(|cause| error(&cause))?;
     let all = shortened(groups.keys().map(ToString::to_string).collect());
@@ -76,11 +72,12 @@ fn read(file: &std::path::Path, args: &Plan, settings: &Settings) -> Result<Name
     let (id, group) = only.ok_or_else(|| error(&format!("of its groups, name one with --group: {all}")))?;
     let reset = settings.preferences.thresholds.reset_of(&id).unwrap_or(settings.preferences.reset);
     let saved = group.into_saved(id).map_err(|cause| error(&cause))?;
-    Ok((Saved { basis: saved.basis.with_reset(reset), ..saved }, None))
+    let members = MemberDetails::from_ids(&saved.basis.input.members);
+    Ok((Saved { basis: saved.basis.with_reset(reset), ..saved }, members))
 }
 
 /// The group, as observed in a cluster or a recording.
-fn observed(args: &Plan, settings: &Settings) -> anyhow::Result<NamedGroup> {
+fn observed(args: &Plan, settings: &Settings) -> anyhow::Result<(Saved, MemberDetails)> {
     let name = args.group.as_deref().unwrap_or_default();
     if !settings.files.is_empty() {
         let (mut views, _) = views_at(settings, args.at.as_slice(), None)?;
@@ -103,7 +100,7 @@ fn is_foretold(group: &GroupView) -> bool {
     drains.iter().flatten().all(|drains| drains.group.drain != Drain::Unknown)
 }
 
-fn saved(outcome: &Outcome, name: &str) -> anyhow::Result<NamedGroup> {
+fn saved(outcome: &Outcome, name: &str) -> anyhow::Result<(Saved, MemberDetails)> {
     let typed = Name::new(name);
     let view = &outcome.view;
     if let Feed::Failed { cause } = &view.feed {
@@ -146,7 +143,8 @@ fn saved(outcome: &Outcome, name: &str) -> anyhow::Result<NamedGroup> {
         simulated: view.cluster.simulated,
         basis,
     };
-    Ok((saved, Some(MemberNames(group.members.iter().map(|member| (member.id.clone(), member.name())).collect()))))
+    let names = MemberNames(group.members.iter().map(|member| (member.id.clone(), member.name())).collect());
+    Ok((saved, MemberDetails { names, capacity_errors: group.capacity_errors() }))
 }
 
 fn why_not(group: &GroupView) -> String {

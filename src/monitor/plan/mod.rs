@@ -29,6 +29,7 @@ pub use answer::{Answer, Answered};
 pub use basis::{Facts, rounded};
 pub use lazy::LazyPlan;
 pub(crate) use options::{Change, PlanOption, is_worthwhile};
+pub(crate) use slow_member::CapacityErrors;
 pub use what_if::what_if;
 
 /// The input of a plan.

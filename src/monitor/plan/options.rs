@@ -4,7 +4,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use super::{Basis, Question};
+use super::{Basis, CapacityErrors, Question};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::health::advice::{SlowMember, USABLE_CAPACITY};
@@ -53,13 +53,13 @@ pub(crate) fn is_worthwhile(before: (Drain, u128), after: (Drain, u128)) -> bool
 
 impl Basis {
     /// The changes that would help, the fastest first. `within` is the time in which the lag should be gone.
-    pub(crate) fn options(&self, client: Client, within: Duration) -> Vec<PlanOption> {
+    pub(crate) fn options(&self, client: Client, within: Duration, errors: &CapacityErrors) -> Vec<PlanOption> {
         let now = self.now();
         let before = (now.drains.group.drain, now.metrics.largest_lag);
         if before.0 == Drain::Done || self.is_blocked() || self.current().is_empty() {
             return Vec::new();
         }
-        let slow = self.slow_member();
+        let slow = self.slow_member(errors);
         let mut options = slow.map(|slow| self.slow_member_options(&slow)).unwrap_or_default();
         // Whatever the assignor or the number of members, the slow one would get its share.
         if slow.is_none_or(|slow| !slow.peers_keep_up) {

@@ -2,14 +2,34 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::Basis;
+use super::{Basis, rounded};
 use crate::assign::MemberInput;
 use crate::health::advice::SlowMember;
+use crate::model::Name;
+use crate::monitor::view::{GroupView, MemberView};
 
 /// A member is slow below this share of its peers' measured capacity.
 const SLOW: f64 = 0.65;
 /// The same for peers that keep up. Their throughput is a lower bound, so the real difference is larger.
 const SLOW_BESIDE_BOUND: f64 = 0.8;
+/// With one more commit in its window, it must still be below this share of its peers' measured capacity.
+const SLOW_WITH_ERROR: f64 = 0.85;
+
+/// What one more commit in its window would add to a member's capacity, in records per second, by member id. Commits come
+/// in steps, so a few of them can make any member look slow.
+pub(crate) type CapacityErrors = BTreeMap<Name, f64>;
+
+impl GroupView {
+    pub(crate) fn capacity_errors(&self) -> CapacityErrors {
+        let step_rate = |index: &usize| {
+            let rates = self.partitions.get(*index)?.rates;
+            Some(rates.two_steps? as f64 / 2.0 / rates.consumed?.window.as_secs_f64().max(1.0))
+        };
+        let error = |member: &MemberView| member.partitions.iter().flatten().filter_map(step_rate).reduce(|a, b| a + b);
+        let measured = self.members.iter().filter(|member| member.capacity.is_some());
+        measured.filter_map(|member| Some((member.id.clone(), rounded(error(member)?)))).collect()
+    }
+}
 
 /// How fast a member is known to be, in records per second.
 struct Speed {
@@ -24,14 +44,18 @@ struct Speed {
 impl Basis {
     /// The slowest member with a backlog, if its median peer is much faster. Peers read the same topics, since records
     /// of another topic may cost more.
-    pub(crate) fn slow_member(&self) -> Option<SlowMember> {
+    pub(crate) fn slow_member(&self, errors: &CapacityErrors) -> Option<SlowMember> {
         let mut by_topics: BTreeMap<BTreeSet<u32>, Vec<Speed>> = BTreeMap::new();
         for (index, member) in self.input.members.iter().enumerate() {
             if let Some((topics, speed)) = self.speed(index, member) {
                 by_topics.entry(topics).or_default().push(speed);
             }
         }
-        by_topics.into_values().filter_map(slowest).min_by(|a, b| a.capacity.total_cmp(&b.capacity))
+        let is_proven = |slow: &SlowMember| {
+            let error = errors.get(&self.input.members[slow.member].id).copied().unwrap_or(0.0);
+            !slow.peer_measured || slow.capacity + error < SLOW_WITH_ERROR * slow.peer_rate
+        };
+        by_topics.into_values().filter_map(slowest).filter(is_proven).min_by(|a, b| a.capacity.total_cmp(&b.capacity))
     }
 
     /// The topics that keep a member busy, and its speed.

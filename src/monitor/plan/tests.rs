@@ -242,7 +242,11 @@ fn a_plan_says_what_pauses_on_the_way() {
 }
 
 fn changes(basis: &Basis, client: Client) -> Vec<Change> {
-    basis.options(client, Duration::from_secs(1800)).into_iter().map(|option| option.change).collect()
+    basis
+        .options(client, Duration::from_secs(1800), &CapacityErrors::new())
+        .into_iter()
+        .map(|option| option.change)
+        .collect()
 }
 
 #[test]
@@ -275,6 +279,17 @@ fn a_slow_member_is_stopped_only_if_the_others_have_room() {
     assert!(!with([10.0, 12.0, 12.0]).contains(&replace));
     assert_eq!(with([1.0, 12.0, 12.0]), [replace.clone(), stop]);
     assert_eq!(with([1.0, 3.0, 3.0]), [replace]);
+}
+
+#[test]
+fn no_option_blames_a_member_that_one_more_commit_would_clear() {
+    let mut basis = basis(Protocol::Classic);
+    basis.pace.capacity = ["m0", "m1", "m2"].map(Name::new).into_iter().zip([7.0, 12.0, 12.0]).collect();
+    let is_blamed = |error| {
+        let options = basis.options(Client::Java, Duration::from_secs(1800), &[("m0".into(), error)].into());
+        options.iter().any(|option| option.change == Change::Replace("m0".into()))
+    };
+    assert_eq!([1.0, 4.0].map(is_blamed), [true, false]);
 }
 
 #[test]

@@ -16,7 +16,7 @@ use crate::health::{Pace, Reset};
 use crate::metadata::changes::Observation;
 use crate::metadata::what_if::Reader;
 use crate::model::{Name, millis};
-use crate::monitor::plan::Basis;
+use crate::monitor::plan::{Basis, CapacityErrors};
 use crate::report::hash::Input as Metadata;
 
 /// A group at one moment, with everything that a plan for it needs.
@@ -113,6 +113,9 @@ struct MemberRow {
     /// Its highest rate seen while it had a backlog, in records per second.
     #[serde(default)]
     capacity: Option<f64>,
+    /// By how much the capacity may be too low, because commits come in steps.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    capacity_error: Option<f64>,
 }
 
 /// A topic. Each list has one entry for every partition, in order.
@@ -147,16 +150,24 @@ fn latest() -> String {
     Reset::Latest.name().to_owned()
 }
 
-/// The short names in a valid input, if every member has one.
-pub(crate) fn member_names(text: &str) -> Option<MemberNames> {
-    let input: Input = crate::report::saved(text).ok()?;
-    input.members.into_iter().map(|row| Some((row.member, row.name?))).collect::<Option<_>>().map(MemberNames)
+/// What is known of a saved group's members besides its basis.
+#[derive(Debug)]
+pub(crate) struct MemberDetails {
+    pub names: MemberNames,
+    pub capacity_errors: CapacityErrors,
+}
+
+impl MemberDetails {
+    pub(crate) fn from_ids(members: &[MemberInput]) -> Self {
+        Self { names: MemberNames::from_ids(members), capacity_errors: CapacityErrors::new() }
+    }
 }
 
 impl Input {
-    pub(super) fn with_names(mut self, names: &MemberNames) -> Self {
+    pub(super) fn with_details(mut self, details: &MemberDetails) -> Self {
         for row in &mut self.members {
-            row.name = Some(names.name(&row.member).clone());
+            row.name = Some(details.names.name(&row.member).clone());
+            row.capacity_error = details.capacity_errors.get(&row.member).copied();
         }
         self
     }
@@ -181,6 +192,7 @@ impl Input {
             owned: owned(&member.owned),
             generation: member.generation,
             capacity: pace.capacity.get(&member.id).copied(),
+            capacity_error: None,
         };
         let uncommitted = |place: usize| {
             let here = basis.uncommitted.iter().filter(|(tp, _)| tp.topic as usize == place);
@@ -221,7 +233,20 @@ impl Saved {
     /// # Errors
     /// If the text is not an input, or contradicts itself.
     pub fn read(text: &str) -> Result<Self, InputError> {
+        Self::from_input(crate::report::saved(text)?)
+    }
+
+    pub(crate) fn read_with_details(text: &str) -> Result<(Self, MemberDetails), InputError> {
         let input: Input = crate::report::saved(text)?;
+        let rows = input.members.iter();
+        let names: Option<_> = rows.clone().map(|row| Some((row.member.clone(), row.name.clone()?))).collect();
+        let capacity_errors = rows.filter_map(|row| Some((row.member.clone(), row.capacity_error?))).collect();
+        let saved = Self::from_input(input)?;
+        let names = names.map_or_else(|| MemberNames::from_ids(&saved.basis.input.members), MemberNames);
+        Ok((saved, MemberDetails { names, capacity_errors }))
+    }
+
+    fn from_input(input: Input) -> Result<Self, InputError> {
         if input.schema != SCHEMA {
             return Err(InputError::Schema(input.schema));
         }

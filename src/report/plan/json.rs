@@ -106,7 +106,7 @@ pub(super) fn plan<'a>(report: &'a PlanReport<'a>) -> Report<'a> {
         way: report.way.as_ref().map(plans::way),
         options: report.options.iter().map(|option| option_row(option, basis.client())).collect(),
         by_itself: report.by_itself.as_ref().map(GroupRow::of),
-        input: Input::of(report.saved).with_names(&report.names),
+        input: Input::of(report.saved).with_details(&report.members),
     }
 }
 

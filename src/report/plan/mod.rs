@@ -13,6 +13,7 @@ use crate::model::{Name, name};
 use crate::monitor::plan::{Answer, Answered, PlanOption, Question, QuestionError};
 use crate::monitor::view::{PlanView, Way};
 
+pub(crate) use input::MemberDetails;
 pub use input::{InputError, Saved};
 pub(crate) use names::MemberNames;
 
@@ -32,7 +33,7 @@ pub enum PlanFormat {
 #[derive(Debug)]
 pub struct PlanReport<'a> {
     saved: &'a Saved,
-    names: MemberNames,
+    members: MemberDetails,
     now: Answered,
     answer: Answer,
     way: Option<Way>,
@@ -56,6 +57,14 @@ impl<'a> PlanReport<'a> {
     /// # Errors
     /// If the question makes no sense for this group.
     pub fn of(saved: &'a Saved, question: &Question) -> Result<Self, QuestionError> {
+        Self::with_details(saved, MemberDetails::from_ids(&saved.basis.input.members), question)
+    }
+
+    pub(crate) fn with_details(
+        saved: &'a Saved,
+        members: MemberDetails,
+        question: &Question,
+    ) -> Result<Self, QuestionError> {
         let basis = &saved.basis;
         let answer = basis.answer(question)?;
         let by_itself = saved.metadata.as_ref().and_then(|(observation, reader)| {
@@ -66,13 +75,8 @@ impl<'a> PlanReport<'a> {
             let edits: Vec<Edit> = question.partitions.iter().map(count).collect();
             foresee(observation, [reader.clone()], &edits).ok()?.groups.pop()
         });
-        let options = basis.options(basis.client(), crate::monitor::DRAIN_WITHIN);
-        let names = MemberNames::from_ids(&basis.input.members);
-        Ok(Self { saved, names, options, now: basis.now(), way: basis.way(&answer.plan), answer, by_itself })
-    }
-
-    pub(crate) fn with_names(self, names: MemberNames) -> Self {
-        Self { names, ..self }
+        let options = basis.options(basis.client(), crate::monitor::DRAIN_WITHIN, &members.capacity_errors);
+        Ok(Self { saved, members, options, now: basis.now(), way: basis.way(&answer.plan), answer, by_itself })
     }
 
     /// The report as text.

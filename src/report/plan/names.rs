@@ -2,10 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use uuid::Uuid;
-use uuid::fmt::Hyphenated;
-
 use crate::assign::MemberInput;
+use crate::assign::client::without_uuid;
 use crate::health::member_name::{NameParts, unique_forms};
 use crate::model::Name;
 
@@ -16,10 +14,7 @@ pub(crate) struct MemberNames(pub BTreeMap<Name, Name>);
 impl MemberNames {
     /// The names that follow from the ids alone. A coordinator appends a UUID to the client id.
     pub(crate) fn from_ids(members: &[MemberInput]) -> Self {
-        let client_id = |id: &str| {
-            let (client, uuid) = id.split_at_checked(id.len().checked_sub(Hyphenated::LENGTH)?)?;
-            Uuid::try_parse(uuid).ok().and(client.strip_suffix('-')).map(Name::new)
-        };
+        let client_id = |id: &str| Some(without_uuid(id)).filter(|client| *client != id).map(Name::new);
         let clients: Vec<Name> = members.iter().map(|member| client_id(member.id.raw()).unwrap_or_default()).collect();
         let host = Name::default();
         let parts = members.iter().zip(&clients);

@@ -134,8 +134,8 @@ fn head(page: &mut Page, report: &PlanReport<'_>) {
     }
     let line = words.join("  ");
     page.line(&if page.markdown { format!("## {line}\n") } else { line });
-    let now = basis.input.members.iter().map(|member| report.names.name(&member.id)).collect::<Vec<_>>();
-    let then = plan.members.iter().map(|member| report.names.name(&member.id)).collect::<Vec<_>>();
+    let now = basis.input.members.iter().map(|member| report.members.names.name(&member.id)).collect::<Vec<_>>();
+    let then = plan.members.iter().map(|member| report.members.names.name(&member.id)).collect::<Vec<_>>();
     let now = drains(page, &report.now.drains, &now);
     let then = drains(page, &plan.drains, &then);
     let moves = if plan.moves == 1 { "1 move".to_owned() } else { format!("{} moves", plan.moves) };
@@ -156,7 +156,7 @@ fn drains(page: &Page, drains: &DrainView, members: &[&Name]) -> String {
 fn members(page: &mut Page, report: &PlanReport<'_>) {
     let now = &report.now;
     let row = |(place, planned): (usize, &PlannedMember)| {
-        let mut row = vec![page.name(report.names.name(&planned.id))];
+        let mut row = vec![page.name(report.members.names.name(&planned.id))];
         match now.metrics.loads.get(place).zip(now.members.get(place)) {
             Some((load, drain)) => row.extend([load.partitions.to_string(), load.lag.to_string(), drain.to_string()]),
             None => row.extend([String::new(), String::new(), "new".into()]),
@@ -220,8 +220,8 @@ fn moves(page: &mut Page, report: &PlanReport<'_>) {
     }
     page.title(&title);
     for Moved { topic, partition, from, to } in moves.iter().take(LISTED) {
-        let from = from.map_or_else(|| "unassigned".to_owned(), |from| page.name(report.names.name(from)));
-        let line = format!("{}-{partition}  {from} -> {}", page.name(topic), page.name(report.names.name(to)));
+        let from = from.map_or_else(|| "unassigned".to_owned(), |from| page.name(report.members.names.name(from)));
+        let line = format!("{}-{partition}  {from} -> {}", page.name(topic), page.name(report.members.names.name(to)));
         page.item(&line);
     }
     if moves.len() > LISTED {
@@ -271,7 +271,7 @@ fn options(page: &mut Page, report: &PlanReport<'_>) {
         let setting = option.change.instruction(report.saved.basis.client()).map(|setting| format!("; set {setting}"));
         let mut change = option.change.clone();
         if let Change::Without(member) | Change::Replace(member) = &mut change {
-            *member = report.names.name(member).clone();
+            *member = report.members.names.name(member).clone();
         }
         let change = page.escaped(change.to_string().into());
         page.item(&format!("{change}: {}{}", option.effect(), setting.unwrap_or_default()));
