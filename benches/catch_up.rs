@@ -1,5 +1,5 @@
 //! Measures how fast the coordinator log is read: fills `__consumer_offsets` with commits and reads it from its beginning,
-//! then adds more. At the end it also reads it with one group selected, and with none. `cargo bench --bench catch_up`;
+//! then adds more. At the end it also reads it with one group selected, and with none. `cargo bench --bench catch_up`.
 #![allow(clippy::print_stdout, clippy::expect_used)]
 
 #[path = "../tests/support/mod.rs"]

@@ -9,7 +9,7 @@ use super::INTERVAL;
 use super::support::Cluster;
 use super::support::fake_members::FakeMembers;
 
-const MEMBERS: usize = 5;
+pub(crate) const MEMBERS: usize = 5;
 const TOPICS: usize = 100;
 const PARTITIONS: usize = 20;
 /// A broker answers one request of a connection at a time.

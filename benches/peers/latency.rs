@@ -18,8 +18,9 @@ use super::{Arguments, INTERVAL};
 /// Enough keys for several polls.
 const KEYS: usize = 1000;
 
-/// Prints what each program takes from its start to its figures. The programs take turns.
-pub(crate) fn one_look(bootstrap: &str, round_trip: Duration, arguments: &Arguments) {
+/// Prints what each program takes from its start to its figures. The programs take turns. Each group has
+/// `members` members.
+pub(crate) fn one_look(bootstrap: &str, members: usize, round_trip: Duration, arguments: &Arguments) {
     // The other tools need a round trip for each group.
     let is_near = round_trip.is_zero();
     let programs = once(arguments.kafkatop.as_ref().filter(|_| is_near), arguments.apache && is_near);
@@ -51,8 +52,8 @@ pub(crate) fn one_look(bootstrap: &str, round_trip: Duration, arguments: &Argume
     for log in ["off", "auto"] {
         let ran = run(&mut lagtop(&["snapshot", "-b", bootstrap, "--coordinator-log", log, "--format=json"]));
         let Report { complete, groups } = serde_json::from_str(&ran.out).expect("a snapshot");
-        let read = groups.iter().filter(|group| group.lag.is_some() && !group.members.is_empty()).count();
-        println!("\nLog {log}: {read} groups with lag and members, complete: {complete}");
+        let read = groups.iter().filter(|group| group.lag.is_some() && group.members.len() == members).count();
+        println!("\nLog {log}: {read} groups with lag and all members, complete: {complete}");
     }
 }
 

@@ -107,12 +107,12 @@ fn measure_fleet(groups: usize, arguments: &Arguments) {
             return drop(std::io::stdin().lines().next());
         }
         side_by_side(&kafka.bootstrap(), Duration::from_secs(arguments.window), arguments);
-        latency::one_look(&kafka.bootstrap(), Duration::ZERO, arguments);
+        latency::one_look(&kafka.bootstrap(), fleet::MEMBERS, Duration::ZERO, arguments);
         latency::oldest_figure(&kafka.bootstrap());
         requests(&proxy, arguments);
         if let Some(delay) = arguments.delay {
             proxy.delay(delay);
-            latency::one_look(&proxy.address(), delay, arguments);
+            latency::one_look(&proxy.address(), fleet::MEMBERS, delay, arguments);
         }
     });
 }
@@ -126,7 +126,7 @@ fn measure(shape: Shape, arguments: &Arguments) {
     let window = Duration::from_secs(arguments.window);
     println!("\n## Workload {}: {shape:?}\n", shape.name);
     side_by_side(&kafka.bootstrap(), window, arguments);
-    latency::one_look(&kafka.bootstrap(), Duration::ZERO, arguments);
+    latency::one_look(&kafka.bootstrap(), shape.members, Duration::ZERO, arguments);
     requests(&proxy, arguments);
 }
 

@@ -25,10 +25,10 @@ pub(crate) fn measure(kafka: &Cluster, window: Duration) {
     thread::sleep(SETTLES);
     let pids: Vec<u32> = process::children(terminal.pid()).into_iter().chain([terminal.pid()]).collect();
     let cpu = || pids.iter().map(|pid| process::cpu_ms(*pid)).sum::<f64>();
-    let (cpu_before, written) = (cpu(), terminal.written().len());
+    let (cpu_before, written) = (cpu(), terminal.bytes_written());
     thread::sleep(window);
     let seconds = window.as_secs_f64();
-    let (share, bytes) = ((cpu() - cpu_before) / seconds / 10.0, terminal.written().len() - written);
+    let (share, bytes) = ((cpu() - cpu_before) / seconds / 10.0, terminal.bytes_written() - written);
     println!("| nothing happens | |\n| --- | --- |");
     println!("| CPU time of dashboard and collector | {share:.2} % of a core |");
     println!("| written to the terminal | {:.0} bytes a second |", bytes as f64 / seconds);

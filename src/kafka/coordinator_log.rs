@@ -31,7 +31,7 @@ use crate::model::{Name, Wall};
 const RECORD_OVERHEAD_BYTES: usize = 16;
 /// The most records that are sent at once.
 const BATCH: usize = 500;
-/// Reading the clock takes as long as decoding a commit, so only one record in this many is timed.
+/// Only one record in this many is timed, which saves two reads of the clock for the others.
 const TIMED_EVERY: u32 = 61;
 /// The limits of how long a broker holds a fetch.
 const MIN_FETCH_WAIT: Duration = Duration::from_millis(100);
