@@ -11,6 +11,7 @@ mod orders;
 mod output;
 mod poll;
 mod selection;
+mod shared_snapshot;
 mod trouble;
 
 use std::collections::BTreeMap;
@@ -21,9 +22,10 @@ use anyhow::Context;
 use tokio::sync::mpsc;
 
 use crate::clock::Clock;
-use crate::frame::{FORMAT, Frame, Hello, Level, Note, Order, Settings, Stamped};
+use crate::frame::{Extent, FORMAT, Frame, Hello, Level, Note, Order, Settings, Stamped};
 use crate::kafka;
 use crate::model::{At, Cluster, Name, Snapshot, Wall};
+use shared_snapshot::SharedSnapshot;
 use trouble::Trouble;
 
 pub use orders::read as read_orders;
@@ -117,9 +119,9 @@ async fn observe(asked: &mut Asked, output: &output::Output, clock: Clock) -> an
             if full_due && poller.has_listed() {
                 last_full = Some(at);
                 drop(partial);
-                output.send(Frame::Full(Stamped { at, body: poller.full() }));
+                output.send_snapshot(Extent::Full, at, poller.full());
             } else {
-                output.send(Frame::Partial(Stamped { at, body: partial }));
+                output.send_snapshot(Extent::Partial, at, partial);
             }
             next_poll = (!asked.interval.is_zero()).then(|| (began + asked.interval).max(Instant::now()));
         }
@@ -152,7 +154,7 @@ async fn observe(asked: &mut Asked, output: &output::Output, clock: Clock) -> an
                 }
                 send_events(&mut poller, output, clock);
                 if let Some(body) = poller.late_delta() {
-                    output.send(Frame::Partial(Stamped { at: clock.now(), body }));
+                    output.send_snapshot(Extent::Partial, clock.now(), body);
                 }
             }
         }
@@ -160,7 +162,12 @@ async fn observe(asked: &mut Asked, output: &output::Output, clock: Clock) -> an
 }
 
 /// Runs one poll. Until a broker has answered, connection errors are sent while the poll goes on.
-async fn polled(poller: &mut poll::Poller, forced: bool, trouble: &mut Trouble, output: &output::Output) -> Snapshot {
+async fn polled(
+    poller: &mut poll::Poller,
+    forced: bool,
+    trouble: &mut Trouble,
+    output: &output::Output,
+) -> SharedSnapshot {
     let listed = poller.has_listed();
     let poll = poller.poll(forced);
     tokio::pin!(poll);

@@ -8,7 +8,8 @@ use std::thread::JoinHandle;
 
 use tokio::sync::Notify;
 
-use crate::frame::{self, Frame, Gap, Level, Note, Stamped};
+use super::shared_snapshot::SharedSnapshot;
+use crate::frame::{self, Extent, Frame, Gap, Level, Note, Stamped};
 use crate::model::{At, Event, Name, Wall};
 
 /// The most frames that wait for a slow reader. Further events are dropped, and a note reports them.
@@ -27,9 +28,14 @@ struct Shared {
     closed: Notify,
 }
 
+enum Outgoing {
+    Snapshot(Extent, Stamped<SharedSnapshot>),
+    Other(Frame),
+}
+
 #[derive(Default)]
 struct Queue {
-    waiting: VecDeque<Frame>,
+    waiting: VecDeque<Outgoing>,
     /// Time of the newest snapshot.
     newest: At,
     /// Events that were dropped since the last note.
@@ -72,8 +78,10 @@ impl Output {
         let thread = std::thread::Builder::new().name("frames".into()).spawn(move || {
             while let Some(frame) = writer.next() {
                 let mut bytes = Vec::new();
-                let encoded = frame::encode(&frame, &mut bytes);
-                drop(frame);
+                let encoded = match frame {
+                    Outgoing::Snapshot(extent, snapshot) => frame::encode_snapshot(extent, &snapshot, &mut bytes),
+                    Outgoing::Other(frame) => frame::encode(&frame, &mut bytes),
+                };
                 if let Err(error) = encoded {
                     tracing::error!("{error}");
                     continue;
@@ -89,26 +97,41 @@ impl Output {
         Ok(Self { shared, thread: Some(thread) })
     }
 
-    /// Queues a frame. A snapshot is merged into one that is still waiting.
+    /// Queues a frame.
     pub(super) fn send(&self, frame: Frame) {
+        let frame = match frame {
+            Frame::Full(Stamped { at, body }) => return self.send_snapshot(Extent::Full, at, body.into()),
+            Frame::Partial(Stamped { at, body }) => return self.send_snapshot(Extent::Partial, at, body.into()),
+            other => other,
+        };
         let mut queue = self.shared.lock();
-        if let Frame::Full(Stamped { at, .. }) | Frame::Partial(Stamped { at, .. }) = &frame {
-            queue.newest = *at;
-        }
-        let full = queue.waiting.len() >= LONGEST_QUEUE;
-        match (queue.waiting.back_mut(), frame) {
-            (_, full @ Frame::Full(_)) => {
-                queue.waiting.retain(|waiting| !matches!(waiting, Frame::Full(_) | Frame::Partial(_)));
-                queue.waiting.push_back(full);
-            }
-            (Some(waiting @ (Frame::Full(_) | Frame::Partial(_))), Frame::Partial(newer)) => waiting.add(newer),
-            (_, Frame::Event(event)) if full => queue.dropped.push(event.body),
-            (_, frame) => {
+        match frame {
+            Frame::Event(event) if queue.waiting.len() >= LONGEST_QUEUE => queue.dropped.push(event.body),
+            frame => {
                 // The note about dropped events comes before the next event.
                 let at = queue.newest;
                 let gap = if matches!(frame, Frame::Event(_)) { queue.dropped.told(at) } else { None };
-                queue.waiting.extend(gap.into_iter().chain([frame]));
+                queue.waiting.extend(gap.into_iter().chain([frame]).map(Outgoing::Other));
             }
+        }
+        self.shared.wake.notify_one();
+    }
+
+    /// Queues a snapshot, or merges it into one that is still waiting.
+    pub(super) fn send_snapshot(&self, extent: Extent, at: At, body: SharedSnapshot) {
+        let mut queue = self.shared.lock();
+        queue.newest = at;
+        if extent == Extent::Full {
+            queue.waiting.retain(|waiting| matches!(waiting, Outgoing::Other(_)));
+        }
+        if let Some(Outgoing::Snapshot(merged_extent, waiting)) = queue.waiting.back_mut() {
+            waiting.at = at;
+            waiting.body.apply(body);
+            if *merged_extent == Extent::Full {
+                waiting.body.rest.gone_groups.clear();
+            }
+        } else {
+            queue.waiting.push_back(Outgoing::Snapshot(extent, Stamped { at, body }));
         }
         self.shared.wake.notify_one();
     }
@@ -138,15 +161,17 @@ impl Shared {
     }
 
     /// The next frame to write, or `None` at the end.
-    fn next(&self) -> Option<Frame> {
+    fn next(&self) -> Option<Outgoing> {
         let mut queue = self.lock();
         loop {
             if let Some(frame) = queue.waiting.pop_front() {
                 return Some(frame);
             }
+            // The history of the log comes as one burst of events.
+            queue.waiting.shrink_to_fit();
             let at = queue.newest;
             if let Some(gap) = queue.dropped.told(at) {
-                return Some(gap);
+                return Some(Outgoing::Other(gap));
             }
             if queue.finished || queue.broken.is_some() {
                 return None;

@@ -45,25 +45,40 @@ pub enum FrameError {
 
 /// Appends the bytes of `frame` to `out`.
 pub fn encode(frame: &Frame, out: &mut Vec<u8>) -> Result<(), FrameError> {
-    let start = out.len();
-    out.extend_from_slice(&[0; 4]);
     match frame {
-        Frame::Hello(hello) => body(HELLO, hello, out)?,
-        Frame::Full(snapshot) => body(FULL, snapshot, out)?,
-        Frame::Partial(snapshot) => body(PARTIAL, snapshot, out)?,
-        Frame::Event(event) => body(EVENT, event, out)?,
-        Frame::Note(note) => body(NOTE, note, out)?,
-        Frame::Interrupted(cause) => body(INTERRUPTED, cause, out)?,
-        Frame::Past(past) => body(PAST, past, out)?,
+        Frame::Hello(hello) => body(HELLO, hello, out),
+        Frame::Full(snapshot) => body(FULL, snapshot, out),
+        Frame::Partial(snapshot) => body(PARTIAL, snapshot, out),
+        Frame::Event(event) => body(EVENT, event, out),
+        Frame::Note(note) => body(NOTE, note, out),
+        Frame::Interrupted(cause) => body(INTERRUPTED, cause, out),
+        Frame::Past(past) => body(PAST, past, out),
     }
-    let length = u32::try_from(out.len() - start - 4).unwrap_or(u32::MAX);
-    out[start..start + 4].copy_from_slice(&length.to_be_bytes());
-    Ok(())
+}
+
+/// Whether a snapshot has everything, or only what changed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Extent {
+    Full,
+    Partial,
+}
+
+/// Appends a snapshot frame. The body must serialize like a [`Snapshot`].
+pub(crate) fn encode_snapshot(
+    extent: Extent,
+    snapshot: &Stamped<impl serde::Serialize>,
+    out: &mut Vec<u8>,
+) -> Result<(), FrameError> {
+    body(if extent == Extent::Full { FULL } else { PARTIAL }, snapshot, out)
 }
 
 fn body<T: serde::Serialize>(kind: u8, value: &T, out: &mut Vec<u8>) -> Result<(), FrameError> {
-    out.push(kind);
-    Ok(rmp_serde::encode::write_named(out, value)?)
+    let start = out.len();
+    out.extend_from_slice(&[0, 0, 0, 0, kind]);
+    rmp_serde::encode::write_named(out, value)?;
+    let length = u32::try_from(out.len() - start - 4).unwrap_or(u32::MAX);
+    out[start..start + 4].copy_from_slice(&length.to_be_bytes());
+    Ok(())
 }
 
 /// Splits a stream of bytes into frames. Push the bytes, then take frames until there are none left.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::group::{LogGroup, Surroundings};
-use super::membership::{Classic, Since, since};
+use super::membership::{Classic, OwnedSince};
 use crate::kafka::generation_of;
 use crate::kafka::records::classic::{GroupMetadataValue, MemberMetadata};
 use crate::kafka::records::consumer_protocol::{Assignment, Subscription};
@@ -25,7 +25,7 @@ impl LogGroup {
             members.push(classic_member(member, subscription, consumers));
         }
         let gone = before.members.into_iter().filter(|old| !members.iter().any(|member| member.id == old.id));
-        let nothing = Since::new();
+        let nothing = OwnedSince::default();
         let gone = gone.map(|member| {
             let since = before.since.get(&member.id).unwrap_or(&nothing);
             self.departure(member, since, around)
@@ -33,7 +33,7 @@ impl LogGroup {
         let gone: Vec<Departure> = gone.collect();
         let since = members.iter().filter_map(|member| {
             let known = before.since.get(&member.id).unwrap_or(&nothing);
-            Some((member.id.clone(), since(known, member.held.as_ref()?, around.wall)))
+            Some((member.id.clone(), known.reassigned(member.held.as_ref()?, around.wall)))
         });
         let since = since.collect();
         self.classic = Some(Classic {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::membership::{Classic, LogMember, Since};
+use super::membership::{Classic, LogMember, OwnedSince};
 use super::topics::{Held, TopicNames};
 use crate::collector::commit_table::CommitTable;
 use crate::kafka::records::streams_group::StreamsGroupTopologyValue;
@@ -158,12 +158,12 @@ impl LogGroup {
     }
 
     /// Since when each partition has its current owner.
-    pub(super) fn held_since(&self) -> Since {
-        let mut held = Since::new();
+    pub(super) fn held_since(&self) -> BTreeMap<Name, BTreeMap<i32, Wall>> {
+        let mut held: BTreeMap<_, BTreeMap<_, _>> = BTreeMap::new();
         let classic = self.classic.iter().flat_map(|classic| classic.since.values());
         for since in classic.chain(self.members.values().map(|member| &member.since)) {
-            for (topic, partitions) in since {
-                held.entry(topic.clone()).or_default().extend(partitions);
+            for (topic, partition, wall) in since.iter() {
+                held.entry(topic.clone()).or_default().insert(*partition, *wall);
             }
         }
         held
@@ -191,7 +191,12 @@ impl LogGroup {
 
     /// A member that left, with its last commit and whether there was more to read. `since` is since
     /// when it had each partition.
-    pub(super) fn departure(&mut self, member: EventMember, since: &Since, around: &Surroundings<'_>) -> Departure {
+    pub(super) fn departure(
+        &mut self,
+        member: EventMember,
+        since: &OwnedSince,
+        around: &Surroundings<'_>,
+    ) -> Departure {
         let held = member.held.iter().flatten();
         let held = held.flat_map(|(topic, numbers)| numbers.iter().map(move |number| (topic, *number)));
         let mut last_commit = None;
@@ -200,8 +205,8 @@ impl LogGroup {
         for (topic, partition) in held {
             let Some(commit) = self.commits.get(topic, partition) else { continue };
             // An older commit came from the member that had the partition before.
-            let since = since.get(topic).and_then(|since| since.get(&partition));
-            let own = commit.committed_at.filter(|at| since.is_none_or(|since| at > since));
+            let since = since.get(topic, partition);
+            let own = commit.committed_at.filter(|at| since.is_none_or(|since| *at > since));
             last_commit = last_commit.max(own);
             if let Some(end) = (around.end)(topic, partition) {
                 lag_waiting = Some(lag_waiting.unwrap_or(false) || commit.offset < end);

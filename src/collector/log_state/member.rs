@@ -1,7 +1,7 @@
 //! Members of KIP-848, share and streams groups in the coordinator log: what each record changes.
 
 use super::group::{LogGroup, Surroundings};
-use super::membership::{Current, LogMember, MemberState, since};
+use super::membership::{Current, LogMember, MemberState};
 use super::topics::{Held, TopicRef};
 use crate::kafka::records::consumer_group::{AssignedTopicPartitions, ClassicMemberMetadata, TopicPartitions as ById};
 use crate::kafka::records::streams_group::{AssignedTaskIds, TaskIds};
@@ -181,7 +181,7 @@ impl LogGroup {
         let (held, unnamed) = around.names.named(&owned);
         self.named_by_id = Some(owned);
         let member = self.member(id);
-        member.since = since(&member.since, &held, around.wall);
+        member.since = member.since.reassigned(&held, around.wall);
         let before = member.current.replace(current).and_then(|before| before.epoch);
         if epoch == MemberEpoch::AWAY && before.is_some_and(|before| before != MemberEpoch::AWAY) {
             member.left_at = before;

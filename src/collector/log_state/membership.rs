@@ -16,7 +16,7 @@ pub(super) struct Classic {
     /// The generation that each member named when it joined, by member id.
     pub joined_from: BTreeMap<Name, i32>,
     /// Since when each member has had its partitions, by member id.
-    pub since: BTreeMap<Name, Since>,
+    pub since: BTreeMap<Name, OwnedSince>,
 }
 
 /// A member of a KIP-848, share or streams group.
@@ -31,7 +31,7 @@ pub(super) struct LogMember {
     pub target_tasks: Option<Tasks>,
     pub process: Name,
     /// Since when it has had each partition.
-    pub since: Since,
+    pub since: OwnedSince,
     /// The epoch at which a static member left, while it is away.
     pub left_at: Option<MemberEpoch>,
 }
@@ -71,14 +71,28 @@ impl MemberState {
     }
 }
 
-/// Since when a member has had each partition.
-pub(super) type Since = BTreeMap<Name, BTreeMap<i32, Wall>>;
+/// Since when a member has had each partition, sorted by topic and partition.
+#[derive(Debug, Clone, Default)]
+pub(super) struct OwnedSince(Box<[(Name, i32, Wall)]>);
 
-/// Since when a member has had each partition that it has `now`. Partitions that are new to it count from `wall`.
-pub(super) fn since(before: &Since, now: &TopicPartitions, wall: Wall) -> Since {
-    let kept = |topic: &Name, number: &i32| before.get(topic)?.get(number).copied();
-    let each = |topic: &Name, numbers: &[i32]| {
-        numbers.iter().map(|number| (*number, kept(topic, number).unwrap_or(wall))).collect()
-    };
-    now.iter().map(|(topic, numbers)| (topic.clone(), each(topic, numbers))).collect()
+impl OwnedSince {
+    pub(super) fn get(&self, topic: &Name, partition: i32) -> Option<Wall> {
+        let index = self.0.binary_search_by(|row| (&row.0, row.1).cmp(&(topic, partition))).ok()?;
+        Some(self.0[index].2)
+    }
+
+    pub(super) fn iter(&self) -> impl Iterator<Item = &(Name, i32, Wall)> {
+        self.0.iter()
+    }
+
+    /// The times for a new assignment. Partitions that are new to the member count from `wall`.
+    pub(super) fn reassigned(&self, assignment: &TopicPartitions, wall: Wall) -> Self {
+        let partitions =
+            assignment.iter().flat_map(|(topic, numbers)| numbers.iter().map(move |number| (topic, *number)));
+        let mut rows: Box<[_]> = partitions
+            .map(|(topic, number)| (topic.clone(), number, self.get(topic, number).unwrap_or(wall)))
+            .collect();
+        rows.sort_unstable();
+        Self(rows)
+    }
 }

@@ -4,7 +4,6 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::membership::Since;
 use crate::kafka::records::{Key, Value};
 use crate::model::{At, Name, PastCommit, Wall, millis};
 
@@ -21,7 +20,7 @@ type Trail = BTreeMap<Name, BTreeMap<i32, Vec<PastCommit>>>;
 pub(crate) struct GroupTrail {
     pub commits: Trail,
     /// Since when each partition has its current owner.
-    pub held: Since,
+    pub held: BTreeMap<Name, BTreeMap<i32, Wall>>,
     /// Since when it has no members, if a record has that.
     pub empty: Option<Wall>,
 }

@@ -7,6 +7,7 @@ use std::time::Instant;
 
 use crate::collector::commit_table::CommitTable;
 use crate::collector::log_state::Sequence;
+use crate::collector::shared_snapshot::SharedGroup;
 use crate::kafka::{CallError, CommittedOffset, DescribedGroup, Offsets, ShareOffset};
 use crate::model::{At, Description, Group, GroupKind, GroupState, Name, NoRecords, ShareOffsets};
 
@@ -80,12 +81,12 @@ pub(super) struct GroupEntry {
     /// Share offsets from a response. They wait for this poll's log end offsets.
     pub share_lags: Option<(At, Offsets<ShareOffset>)>,
     description: Option<Arc<DescribedGroup>>,
-    commits: Option<CommitTable>,
+    commits: Option<Arc<CommitTable>>,
     /// The selected topics that it reads, or `None` if they may have changed.
     topics: Option<Vec<Name>>,
     /// What frames have reported, except the description and the commits.
     published: Group,
-    delta: Option<Box<Group>>,
+    delta: Option<Box<SharedGroup>>,
 }
 
 impl GroupEntry {
@@ -94,7 +95,7 @@ impl GroupEntry {
     }
 
     pub(super) fn commits(&self) -> Option<&CommitTable> {
-        self.commits.as_ref()
+        self.commits.as_deref()
     }
 
     pub(super) fn has_members(&self) -> bool {
@@ -116,11 +117,15 @@ impl GroupEntry {
     }
 
     fn newest<'a, T>(&'a self, get: impl Fn(&'a Group) -> Option<T>) -> Option<T> {
-        self.delta.as_deref().and_then(&get).or_else(|| get(&self.published))
+        self.delta.as_ref().and_then(|delta| get(&delta.rest)).or_else(|| get(&self.published))
     }
 
     /// What the next frame reports about the group. This confirms that it exists.
     pub(super) fn delta_mut(&mut self) -> &mut Group {
+        &mut self.shared_delta_mut().rest
+    }
+
+    fn shared_delta_mut(&mut self) -> &mut SharedGroup {
         self.existence = Existence::Exists;
         self.delta.get_or_insert_default()
     }
@@ -139,7 +144,7 @@ impl GroupEntry {
         self.set_kind(&described.0);
         let has_changed = self.description() != Some(&described.1);
         if has_changed {
-            self.delta_mut().description = Some(described.1.clone());
+            self.shared_delta_mut().description = Some(Arc::clone(&described));
             self.topics = None;
         }
         self.description = Some(described);
@@ -148,13 +153,14 @@ impl GroupEntry {
 
     /// Returns whether the commits have changed.
     pub(super) fn set_commits(&mut self, commits: CommitTable) -> bool {
-        if self.commits.as_ref() == Some(&commits) {
+        if self.commits() == Some(&commits) {
             return false;
         }
         if !commits.topics().map(|(topic, _)| topic).eq(self.committed_topics()) {
             self.topics = None;
         }
-        self.delta_mut().commits = Some(commits.to_model());
+        let commits = Arc::new(commits);
+        self.shared_delta_mut().commits = Some(Arc::clone(&commits));
         self.commits = Some(commits);
         true
     }
@@ -168,7 +174,7 @@ impl GroupEntry {
     }
 
     fn committed_topics(&self) -> impl Iterator<Item = &Name> {
-        self.commits.iter().flat_map(CommitTable::topics).map(|(topic, _)| topic)
+        self.commits().into_iter().flat_map(CommitTable::topics).map(|(topic, _)| topic)
     }
 
     fn all_topics(&self) -> BTreeSet<&Name> {
@@ -272,23 +278,23 @@ impl GroupTable {
     }
 
     /// The groups that have changed since the last call, and those that have vanished.
-    pub(super) fn take_delta(&mut self) -> (BTreeMap<Name, Group>, BTreeSet<Name>) {
+    pub(super) fn take_delta(&mut self) -> (BTreeMap<Name, Box<SharedGroup>>, BTreeSet<Name>) {
         let changed = self.entries.iter_mut().filter_map(|(name, entry)| {
-            let mut delta = Group { kind: entry.kind.clone(), ..*entry.delta.take()? };
-            let (description, commits) = (delta.description.take(), delta.commits.take());
-            entry.published.apply(delta.clone());
-            Some((name.clone(), Group { description, commits, ..delta }))
+            let mut delta = entry.delta.take()?;
+            delta.rest.kind = entry.kind.clone();
+            entry.published.apply(delta.rest.clone());
+            Some((name.clone(), delta))
         });
         (changed.collect(), std::mem::take(&mut self.gone))
     }
 
     /// All groups as a full snapshot has them.
-    pub(super) fn full(&self) -> BTreeMap<Name, Group> {
-        let group = |entry: &GroupEntry| Group {
-            description: entry.description().cloned(),
-            commits: entry.commits().map(CommitTable::to_model),
-            ..entry.published.clone()
+    pub(super) fn full(&self) -> BTreeMap<Name, Box<SharedGroup>> {
+        let group = |entry: &GroupEntry| SharedGroup {
+            rest: entry.published.clone(),
+            description: entry.description.clone(),
+            commits: entry.commits.clone(),
         };
-        self.iter().map(|(name, entry)| (name.clone(), group(entry))).collect()
+        self.iter().map(|(name, entry)| (name.clone(), Box::new(group(entry)))).collect()
     }
 }

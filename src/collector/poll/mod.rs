@@ -26,11 +26,12 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::Selection;
+use super::shared_snapshot::SharedSnapshot;
 use crate::clock::Clock;
 use crate::frame::order::{Isolation, LogMode};
 use crate::frame::{Note, Settings};
 use crate::kafka::{ClusterClient, Log, OffsetSpec};
-use crate::model::{Event, Name, Past, Progress, Snapshot, millis};
+use crate::model::{Event, Name, Past, Progress, millis};
 
 use calls::{Answer, Call, Calls, Reply};
 use configs::Configs;
@@ -98,7 +99,7 @@ impl Poller {
     ///
     /// Groups and commits come first, then last stable offsets, then log end offsets, so that a fast consumer never
     /// seems to be ahead of its log.
-    pub(super) async fn poll(&mut self, forced: bool) -> Snapshot {
+    pub(super) async fn poll(&mut self, forced: bool) -> SharedSnapshot {
         let began = Instant::now();
         let timeout = if self.polls == 0 { FIRST_STEP_TIMEOUT } else { STEP_TIMEOUT };
         self.calls.begin_poll();
@@ -257,7 +258,7 @@ impl Poller {
     }
 
     /// A full snapshot: everything known, every problem.
-    pub(super) fn full(&self) -> Snapshot {
+    pub(super) fn full(&self) -> SharedSnapshot {
         self.state.full()
     }
 
@@ -272,10 +273,10 @@ impl Poller {
     }
 
     /// What the log and late answers brought since the last poll, or `None` if nothing is new.
-    pub(super) fn late_delta(&mut self) -> Option<Snapshot> {
+    pub(super) fn late_delta(&mut self) -> Option<SharedSnapshot> {
         merge::publish_log_changes(&mut self.state);
         self.offsets.publish(&mut self.state);
-        Some(self.state.take_delta()).filter(|delta| *delta != Snapshot::default())
+        Some(self.state.take_delta()).filter(|delta| *delta != SharedSnapshot::default())
     }
 
     /// Notes since the last call about gaps in the events. They come before the events that follow.

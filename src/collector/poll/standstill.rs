@@ -146,6 +146,10 @@ impl Standstill {
 
     /// Reports, for each group with lag, where no record waits.
     fn tell(&self, lagging: &BTreeMap<Place, Lagging>, state: &mut ClusterState) {
+        let has_findings = self.stands.iter().any(|(place, stand)| stand.found || stand.until > place.2);
+        if !has_findings && state.groups.iter().all(|(_, group)| group.no_records().is_none_or(BTreeMap::is_empty)) {
+            return;
+        }
         let mut of_groups: BTreeMap<&Name, Vec<&Place>> = BTreeMap::new();
         for (place, Lagging { groups, .. }) in lagging {
             for group in groups {
@@ -196,12 +200,12 @@ fn is_local(offset: i64, local_start: &Result<i64, CallError>, is_tiered: bool) 
 fn lagging(state: &ClusterState) -> BTreeMap<Place, Lagging> {
     let mut places: BTreeMap<Place, Lagging> = BTreeMap::new();
     for super::state::Lagging { group, place, readable, .. } in state.lagging() {
-        let has_members = state.groups.get(&group).is_some_and(GroupEntry::has_members);
-        let topic = state.newest(|state| state.topics.get(&place.0)?.id);
-        let fresh = Lagging { groups: Vec::new(), end: readable, has_members: false, topic };
-        let lagging = places.entry(place).or_insert(fresh);
+        let lagging = places.entry(place).or_insert_with_key(|place| {
+            let topic = state.newest(|state| state.topics.get(&place.0)?.id);
+            Lagging { groups: Vec::new(), end: readable, has_members: false, topic }
+        });
+        lagging.has_members = lagging.has_members || state.groups.get(&group).is_some_and(GroupEntry::has_members);
         lagging.groups.push(group);
-        lagging.has_members |= has_members;
     }
     places
 }

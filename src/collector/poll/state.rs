@@ -7,6 +7,7 @@ use crate::clock::Clock;
 use crate::collector::causes::{self, Problems};
 use crate::collector::commit_table::CommitTable;
 use crate::collector::log_state::LogState;
+use crate::collector::shared_snapshot::SharedSnapshot;
 use crate::collector::{LATELY, Selection};
 use crate::frame::Settings;
 use crate::kafka::{CallError, ClientErrors, OffsetSpec, Place, TopicAnswer};
@@ -107,16 +108,17 @@ impl ClusterState {
     }
 
     /// A full snapshot of what was published.
-    pub(super) fn full(&self) -> Snapshot {
-        Snapshot { problems: Some(self.problems.all()), groups: self.groups.full(), ..self.published.clone() }
+    pub(super) fn full(&self) -> SharedSnapshot {
+        let rest = Snapshot { problems: Some(self.problems.all()), ..self.published.clone() };
+        SharedSnapshot { rest, groups: self.groups.full() }
     }
 
     /// What has changed since the last call.
-    pub(super) fn take_delta(&mut self) -> Snapshot {
+    pub(super) fn take_delta(&mut self) -> SharedSnapshot {
         let delta = std::mem::take(&mut self.delta);
         self.published.apply(delta.clone());
         let (groups, gone_groups) = self.groups.take_delta();
-        Snapshot { groups, gone_groups, problems: self.problems.take_changed(), ..delta }
+        SharedSnapshot { rest: Snapshot { gone_groups, problems: self.problems.take_changed(), ..delta }, groups }
     }
 
     /// The newest value that `get` finds, whether it was published or not.

@@ -1,7 +1,5 @@
 //! The committed offsets of consumer groups, and the start offsets of share groups.
 
-use std::collections::HashMap;
-
 use kafka_protocol::messages::OffsetFetchResponse;
 
 use super::batch::{GROUPS_PER_REQUEST, Results, align, in_chunks};
@@ -18,19 +16,17 @@ pub(super) async fn committed(connection: Connection, groups: Vec<Name>) -> Resu
     let connection = &connection;
     let results = in_chunks(&groups, if is_batched { GROUPS_PER_REQUEST } else { 1 }, |chunk| async move {
         let body: OffsetFetchResponse = connection.send(Request::OffsetFetch(chunk)).await?.decode()?;
-        let mut topic_names: HashMap<&str, Name> = HashMap::new();
         // The two layouts have the same fields in different types.
         macro_rules! commits {
             ($group:expr) => {{
                 let topics = $group.topics.iter().map(|topic| {
-                    let name = topic_names.entry(topic.name.as_str()).or_insert_with_key(|name| Name::new(name));
                     let rows = topic.partitions.iter().map(|row| {
                         let (partition, offset) = (row.partition_index, row.committed_offset);
                         let leader_epoch = Some(row.committed_leader_epoch).filter(|epoch| *epoch >= 0);
                         let commit = (offset >= 0).then_some(CommittedOffset { partition, offset, leader_epoch });
                         (partition, row.error_code, commit)
                     });
-                    (name.clone(), rows)
+                    (Name::from_bytes(topic.name.as_bytes()), rows)
                 });
                 collect($group.error_code, topics, |commit| commit.partition)
             }};
