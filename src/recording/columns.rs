@@ -29,6 +29,8 @@ pub(super) struct Columns {
     indexes: HashMap<u64, usize, BuildHasherDefault<Same>>,
     /// The index after the last one in use. Frames repeat their order, so this saves most lookups.
     next: usize,
+    /// Places that the writer has left out. The reader remembers them, so they count towards the limit.
+    left_out: usize,
 }
 
 /// The last figure at a place, and its last difference that was not 0.
@@ -100,6 +102,22 @@ struct Figure {
 impl Columns {
     /// Packs whole frames of a stream. `None` if they are malformed.
     pub(super) fn pack(&mut self, frames: &[u8]) -> Option<Packed> {
+        Self::split(frames, |figure| {
+            let last = self.last(figure.place);
+            self.remember(figure.place, last, figure.value.wrapping_sub(last.value));
+            last
+        })
+    }
+
+    /// The same for frames whose kinds occur only once in a block, so that no later figure is at their places.
+    pub(super) fn pack_unique(&mut self, frames: &[u8]) -> Option<Packed> {
+        Self::split(frames, |_| {
+            self.left_out += 1;
+            Last::default()
+        })
+    }
+
+    fn split(frames: &[u8], mut last_at: impl FnMut(&Figure) -> Last) -> Option<Packed> {
         let mut text = Vec::with_capacity(frames.len());
         let mut columns: Vec<Vec<(i64, i64)>> = Vec::new();
         let mut names = HashMap::<_, _, BuildHasherDefault<Same>>::default();
@@ -112,10 +130,8 @@ impl Columns {
             if column == columns.len() {
                 columns.push(Vec::new());
             }
-            let last = self.last(figure.place);
-            let difference = figure.value.wrapping_sub(last.value);
-            self.remember(figure.place, last, difference);
-            columns[column].push((difference, last.difference));
+            let last = last_at(&figure);
+            columns[column].push((figure.value.wrapping_sub(last.value), last.difference));
             Some(())
         })?;
         text.extend_from_slice(&frames[taken..]);
@@ -174,7 +190,7 @@ impl Columns {
         let entry = (place, Last { value, difference: if difference == 0 { last.difference } else { difference } });
         if let Some(known) = self.last.get_mut(self.next) {
             *known = entry;
-        } else if self.last.len() < REMEMBERED {
+        } else if self.last.len() + self.left_out < REMEMBERED {
             self.indexes.insert(place, self.next);
             self.last.push(entry);
         }
@@ -215,19 +231,18 @@ fn unzigzag(value: u64) -> i64 {
 fn write_column(differences: &[(i64, i64)]) -> Vec<u8> {
     let codes = |expected: Expected| {
         let mut beside = 0;
-        let code = |(difference, before): &(i64, i64)| {
+        let code = move |(difference, before): &(i64, i64)| {
             let code = code(*difference, expected.of(*before, beside));
             if *difference != 0 {
                 beside = *difference;
             }
             code
         };
-        differences.iter().map(code).collect::<Vec<u64>>()
+        differences.iter().map(code)
     };
-    let bits = |codes: &[u64]| codes.iter().map(|code| u64::from(64 - code.leading_zeros())).sum::<u64>();
-    let mut all = Expected::ALL.map(codes);
-    let best = (0..all.len()).min_by_key(|place| bits(&all[*place])).unwrap_or(0);
-    let mut left = std::mem::take(&mut all[best]);
+    let bits = |expected: &Expected| codes(*expected).map(|code| u64::from(64 - code.leading_zeros())).sum::<u64>();
+    let best = Expected::ALL.into_iter().min_by_key(bits).unwrap_or(Expected::Nothing);
+    let mut left: Vec<u64> = codes(best).collect();
     let mut out = Vec::with_capacity(1 + differences.len() + differences.len() / 4);
     out.push(best as u8);
     while !left.is_empty() {

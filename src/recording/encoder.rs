@@ -87,6 +87,8 @@ struct Open {
     waiting: Vec<u8>,
     /// Whether the next unit is the first one.
     fresh: bool,
+    /// Whether it is the block's only hello and only full snapshot.
+    is_full: bool,
     length: u64,
     checksum: Box<Xxh3Default>,
 }
@@ -113,7 +115,14 @@ impl Encoder {
             pieces.push(self.begin(at)?);
         }
         let Some(block) = &mut self.block else { return Ok(pieces) };
-        block.waiting.extend(bytes);
+        block.is_full = kind == FrameKind::Full;
+        // Few bytes wait, and a snapshot has megabytes.
+        if bytes.len() > block.waiting.len() {
+            let earlier = std::mem::replace(&mut block.waiting, bytes);
+            block.waiting.splice(..0, earlier);
+        } else {
+            block.waiting.extend(bytes);
+        }
         if kind != FrameKind::Event || block.waiting.len() >= WAITING {
             pieces.push(Piece { begins: None, bytes: block.flush()? });
         }
@@ -179,6 +188,7 @@ impl Encoder {
             columns: Columns::default(),
             waiting,
             fresh: true,
+            is_full: false,
             length: bytes.len() as u64,
             checksum,
         });
@@ -190,7 +200,9 @@ impl Open {
     /// Compresses the waiting frames as one unit. Returns the bytes to write.
     fn flush(&mut self) -> io::Result<Vec<u8>> {
         if !self.waiting.is_empty() {
-            let packed = self.columns.pack(&self.waiting).ok_or_else(|| io::Error::other("a frame is malformed"))?;
+            let pack = if self.is_full { Columns::pack_unique } else { Columns::pack };
+            let packed =
+                pack(&mut self.columns, &self.waiting).ok_or_else(|| io::Error::other("a frame is malformed"))?;
             let length = |bytes: usize| u32::try_from(bytes).map_err(io::Error::other);
             let columns = length(packed.columns.iter().map(Vec::len).sum())?;
             let check = xxh3_64(&self.waiting) as u32;
