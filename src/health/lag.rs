@@ -5,6 +5,8 @@
 
 use std::time::Duration;
 
+use serde::{Deserialize, Serialize};
+
 use crate::model::{At, Presence, SharePartition};
 
 /// Everything that decides the lag of one partition.
@@ -46,7 +48,7 @@ pub struct PartitionFacts {
 }
 
 /// The lag of one partition, in records.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PartitionLag {
     /// end − commit. It is also 0 if only one poll has seen the commit past the end, since the end may have been read
     /// first.

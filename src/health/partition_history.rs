@@ -1,9 +1,11 @@
-//! The history of a group at one partition: when its commit moved, how long it pauses, and whether it moved back. It has
-//! a fixed size. Rates and trends belong to the partition's consumer: see `health::progress`.
+//! The history of a group at one partition: when its commit moved, how long it pauses, and whether it moved back. Its
+//! size is bounded. Rates and trends belong to the partition's consumer: see `health::progress`.
 
 mod single;
 
 use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
 
 use super::progress::Neglect;
 use super::purge::PurgeEvidence;
@@ -48,7 +50,7 @@ struct PastEnd {
 }
 
 /// A commit that moved back, so that the group reads the records in between again.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Rewound {
     pub from: i64,
     pub to: i64,
@@ -57,10 +59,31 @@ pub struct Rewound {
 }
 
 /// An outage: a time in which lagtop could not read the group's commits. `since` is how long ago it ended.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Away {
     pub time: Duration,
     pub since: Duration,
+}
+
+/// What is kept of a [`Committed`].
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct LastCommit {
+    pub offset: i64,
+    recorded: Option<Wall>,
+}
+
+/// The part of a history that a healthy partition does not need.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+struct Anomalies {
+    past_end: Option<PastEnd>,
+    rewound: Option<Rewound>,
+    /// When the last outage ended, and how long it was.
+    away: Option<(At, Duration)>,
+    /// Since when the partition is unassigned; `None` if it is assigned.
+    unheld: Option<At>,
+    /// When the owner last worked on another backlog instead.
+    in_turn: Option<At>,
+    neglect: Neglect,
 }
 
 /// The history of one partition of one group.
@@ -69,19 +92,15 @@ pub struct PartitionHistory {
     /// The log that this history is about. See [`super::LogHistory::life`].
     life: u32,
     /// The newest commit.
-    last: Option<Committed>,
+    last: Option<LastCommit>,
     /// When lagtop last saw a new commit record, with whatever offset.
     recommitted: Option<At>,
-    past_end: Option<PastEnd>,
     /// When lagtop began to watch the partition.
     since: Option<At>,
     /// When lagtop last saw the offset change; `None` if it never did.
     moved: Option<At>,
     /// When the longest wait for a commit ended, and how long it was. Only time with lag counts.
     pause: Option<(At, Duration)>,
-    rewound: Option<Rewound>,
-    /// When the last outage ended, and how long it was.
-    away: Option<(At, Duration)>,
     /// The last known lag, and when the log end offset was read for it.
     last_lag: Option<(u64, At)>,
     /// Since when there is lag; `None` if there is none.
@@ -89,13 +108,10 @@ pub struct PartitionHistory {
     /// The last member that had the partition, and since when it had it.
     owner: Option<Name>,
     pub(crate) owned_since: Option<At>,
-    /// Since when the partition is unassigned; `None` if it is assigned.
-    unheld: Option<At>,
     /// The last two times at which the commit moved forward, newest first.
     moved_on: [Option<At>; 2],
-    /// When the owner last worked on another backlog instead.
-    in_turn: Option<At>,
-    pub(crate) neglect: Neglect,
+    /// `None` while there are none, as in nearly every partition.
+    anomalies: Option<Box<Anomalies>>,
     pub(crate) purge: PurgeEvidence,
     /// The last known trend of the owner's backlog.
     pub(crate) owner_trend: Direction,
@@ -106,14 +122,41 @@ pub struct PartitionHistory {
 }
 
 impl PartitionHistory {
+    #[inline]
+    fn anomalies(&self) -> Anomalies {
+        self.anomalies.as_deref().copied().unwrap_or_default()
+    }
+
+    fn anomalies_mut(&mut self) -> &mut Anomalies {
+        self.anomalies.get_or_insert_default()
+    }
+
+    /// Changes the anomalies if there are any, and frees them if none is left.
+    #[inline]
+    fn resolve(&mut self, change: impl FnOnce(&mut Anomalies)) {
+        self.anomalies.take_if(|anomalies| {
+            change(anomalies);
+            **anomalies == Anomalies::default()
+        });
+    }
+
+    pub(crate) fn neglect(&self) -> Neglect {
+        self.anomalies().neglect
+    }
+
+    pub(crate) fn neglect_mut(&mut self) -> &mut Neglect {
+        &mut self.anomalies_mut().neglect
+    }
+
     /// Sets the log that the history is about. For another log, the history starts over.
     pub fn of_log(&mut self, life: u32) {
         if self.life != life {
+            self.resolve(|it| *it = Anomalies { past_end: it.past_end, ..Anomalies::default() });
             *self = Self {
                 life,
                 owner: self.owner.take(),
                 owned_since: self.owned_since,
-                past_end: self.past_end,
+                anomalies: self.anomalies.take(),
                 ..Self::default()
             };
         }
@@ -122,7 +165,11 @@ impl PartitionHistory {
     /// Sets the member that has the partition at `now`. A new owner ends the window of the consume rate. `None`, as in
     /// a rebalance, does not.
     pub fn owned_by(&mut self, owner: Option<&Name>, now: At) {
-        self.unheld = if owner.is_some() { None } else { self.unheld.or(Some(now)) };
+        if owner.is_some() {
+            self.resolve(|it| it.unheld = None);
+        } else {
+            self.anomalies_mut().unheld.get_or_insert(now);
+        }
         if owner.is_some() && self.owner.as_ref() != owner {
             self.owned_since = Some(now);
             if self.owner.is_some() {
@@ -136,24 +183,25 @@ impl PartitionHistory {
     /// without an owner. The trend of the lag starts over.
     pub fn looked_away(&mut self, away: Duration, now: At) {
         let shift = |at: &mut At| *at = at.plus(away).min(now);
-        let times = [&mut self.since, &mut self.moved, &mut self.lagging, &mut self.unheld, &mut self.owned_since];
+        let anomalies = self.anomalies.get_or_insert_default();
+        let times = [&mut self.since, &mut self.moved, &mut self.lagging, &mut anomalies.unheld, &mut self.owned_since];
         times.into_iter().flatten().chain(self.moved_on.iter_mut().flatten()).for_each(shift);
-        self.away = Some((now, away));
+        anomalies.away = Some((now, away));
         (self.single, self.owner_trend) = (None, Direction::Unknown);
     }
 
     /// The part of the last outage that is within the last `window`, and how long ago the outage ended.
     pub fn away_within(&self, window: Duration, now: At) -> Option<Away> {
-        let (ended, away) = self.away?;
+        let (ended, away) = self.anomalies().away?;
         let since = now.since(ended);
         let within = window.checked_sub(since).filter(|rest| !rest.is_zero())?;
         Some(Away { time: away.min(within), since })
     }
 
     /// Adds the newest commit, and returns the one from the poll before.
-    pub(crate) fn record_commit(&mut self, commit: Committed) -> Option<Committed> {
+    pub(crate) fn record_commit(&mut self, commit: Committed) -> Option<LastCommit> {
         self.moves(commit, commit.since.map(|since| since.pause));
-        let last = self.last.replace(commit);
+        let last = self.last.replace(LastCommit { offset: commit.offset, recorded: commit.recorded });
         if last.and_then(|last| last.recorded).zip(commit.recorded).is_some_and(|(last, new)| new > last) {
             self.recommitted = Some(commit.seen);
         }
@@ -163,58 +211,63 @@ impl PartitionHistory {
     /// Notes whether the commit moved, how long that took (at most `pause`), and whether it moved back.
     fn moves(&mut self, step: Committed, pause: Option<Duration>) {
         self.since.get_or_insert(step.seen);
-        if self.rewound.is_some_and(|rewound| step.offset >= rewound.from) {
-            self.rewound = None;
+        if self.anomalies().rewound.is_some_and(|rewound| step.offset >= rewound.from) {
+            self.resolve(|it| it.rewound = None);
         }
         let Some(last) = self.last else {
-            self.neglect = Neglect::default();
+            self.resolve(|it| it.neglect = Neglect::default());
             return;
         };
         if step.offset == last.offset {
             return;
         }
         if step.offset < last.offset {
-            let from = self.rewound.map_or(last.offset, |before| before.from.max(last.offset));
-            self.rewound = Some(Rewound { from, to: step.offset, at: step.seen });
+            let from = self.anomalies().rewound.map_or(last.offset, |before| before.from.max(last.offset));
+            self.anomalies_mut().rewound = Some(Rewound { from, to: step.offset, at: step.seen });
             // The old lag says nothing about the trend from here on.
             self.owner_trend = Direction::Unknown;
         } else {
             self.moved_on = [Some(step.seen), self.moved_on[0]];
             let waited = self.waiting(step.seen).unwrap_or_default().min(pause.unwrap_or(Duration::MAX));
             // Waiting for its turn is no pause of the consumer.
-            let waited = self.in_turn.map_or(waited, |at| waited.min(step.seen.since(at)));
+            let waited = self.anomalies().in_turn.map_or(waited, |at| waited.min(step.seen.since(at)));
             // lagtop may have missed the beginning of the wait for the first step.
             if self.moved.is_some() && self.pause.is_none_or(|(_, longest)| waited >= longest) {
                 self.pause = Some((step.seen, waited));
             }
         }
         self.moved = Some(step.seen);
-        self.neglect = Neglect::default();
+        self.resolve(|it| it.neglect = Neglect::default());
     }
 
     /// Whether the commit is past the end of its log, and was also past an end that was read earlier. One read is not
     /// enough. lagtop reads some ends before the commits, and a commit often passes such an end for a moment.
     pub fn past_end(&mut self, commit: Option<i64>, end: Option<(i64, At)>) -> bool {
         let past = commit.zip(end).filter(|(commit, (end, _))| commit > end);
-        self.past_end = past.map(|(commit, (_, end_read))| match self.past_end {
+        let past = past.map(|(commit, (_, end_read))| match self.anomalies().past_end {
             Some(before) if commit <= before.commit => {
                 PastEnd { commit, confirmed: before.confirmed || end_read > before.end_read, ..before }
             }
             _ => PastEnd { commit, end_read, confirmed: false },
         });
-        self.past_end.is_some_and(|past| past.confirmed)
+        if past.is_some() {
+            self.anomalies_mut().past_end = past;
+        } else {
+            self.resolve(|it| it.past_end = None);
+        }
+        past.is_some_and(|past| past.confirmed)
     }
 
     /// Whether the commit was past the end in one read so far. The next read shows whether that lasts.
     pub fn may_be_past_end(&self) -> bool {
-        self.past_end.is_some_and(|past| !past.confirmed)
+        self.anomalies().past_end.is_some_and(|past| !past.confirmed)
     }
 
     /// Notes that there is no commit, or that it has expired.
     pub fn uncommitted(&mut self, seen: At) {
         (self.last, self.recommitted, self.single) = (None, None, None);
         self.since.get_or_insert(seen);
-        self.rewound = None;
+        self.resolve(|it| it.rewound = None);
     }
 
     /// Adds the lag at a time, and forgets pauses and rewinds older than `keep`.
@@ -223,7 +276,7 @@ impl PartitionHistory {
         let old = |at: At, now: At| now.since(at) > keep;
         self.pause = self.pause.filter(|(ended, _)| !old(*ended, at));
         // At the end of the log there is nothing to read again. A reset of a commit that was past the end leads there.
-        self.rewound = self.rewound.filter(|rewound| lag > 0 && !old(rewound.at, at));
+        self.resolve(|it| it.rewound = it.rewound.filter(|rewound| lag > 0 && !old(rewound.at, at)));
     }
 
     /// Sets the last known lag, and when the log end offset was read for it.
@@ -248,11 +301,11 @@ impl PartitionHistory {
 
     /// The part of [`Self::stalled_for`] since an owner last worked on another backlog.
     pub(crate) fn stalled_out_of_turn(&self, now: At) -> Duration {
-        self.stalled_for(now).min(self.in_turn.map_or(Duration::MAX, |at| now.since(at)))
+        self.stalled_for(now).min(self.anomalies().in_turn.map_or(Duration::MAX, |at| now.since(at)))
     }
 
     pub(crate) fn waited_its_turn(&mut self, now: At) {
-        self.in_turn = Some(now);
+        self.anomalies_mut().in_turn = Some(now);
     }
 
     /// How long lagtop has watched the partition.
@@ -262,7 +315,7 @@ impl PartitionHistory {
 
     /// The commit's last move back; `None` once it is where it was, or at the end of the log.
     pub fn rewound(&self) -> Option<Rewound> {
-        self.rewound
+        self.anomalies().rewound
     }
 
     /// Whether the commit moved within the last `window`.
@@ -282,7 +335,7 @@ impl PartitionHistory {
     /// have been set by hand.
     pub fn moved_unheld(&self, times: usize, later: Duration) -> bool {
         let moved = self.moved_on.get(times - 1).copied().flatten();
-        self.unheld.zip(moved).is_some_and(|(unheld, moved)| moved > unheld.plus(later))
+        self.anomalies().unheld.zip(moved).is_some_and(|(unheld, moved)| moved > unheld.plus(later))
     }
 
     /// Whether the group committed within the last `window`, even if it was the same offset again. Only the records of

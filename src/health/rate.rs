@@ -2,11 +2,13 @@
 
 use std::time::Duration;
 
+use serde::{Deserialize, Serialize};
+
 /// The shortest window that a rate is measured over.
 pub const SHORTEST: Duration = Duration::from_secs(10);
 
 /// Records per second, and the window that they were measured over.
-#[derive(Debug, Clone, Copy, Default, PartialEq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
 pub struct Rate {
     pub per_second: f64,
     pub window: Duration,

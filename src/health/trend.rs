@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use serde::{Deserialize, Serialize};
+
 use super::Samples;
 
 /// The time over which the direction of a lag is judged.
@@ -11,7 +13,7 @@ const LEAST: Duration = Duration::from_secs(10);
 /// The number of samples in each half of the window.
 const POINTS: usize = 8;
 
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Direction {
     Rising,
     Falling,

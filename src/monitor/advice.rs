@@ -41,8 +41,8 @@ struct AdviceBasis {
     now: Wall,
     drain_within: Duration,
     bootstrap: Option<Name>,
-    /// What the group's topics keep.
-    retention: BTreeMap<Name, Retention>,
+    /// What the group's topics keep, sorted by name.
+    retention: Box<[(Name, Retention)]>,
 }
 
 /// The advice follows from the group's other fields.
@@ -207,7 +207,7 @@ fn retention(topic: &Topic) -> Retention {
     }
 }
 
-fn partition<'a>(partition: &'a PartitionView, retention: &BTreeMap<Name, Retention>) -> Partition<'a> {
+fn partition<'a>(partition: &'a PartitionView, retention: &[(Name, Retention)]) -> Partition<'a> {
     Partition {
         topic: partition.topic.clone(),
         number: partition.partition,
@@ -222,7 +222,10 @@ fn partition<'a>(partition: &'a PartitionView, retention: &BTreeMap<Name, Retent
         consumed: partition.rates.consumed.map(|rate| rate.per_second),
         time_to_loss: partition.signs.time_to_loss,
         // Without the topic's configuration, each limit is unknown.
-        retention: retention.get(&partition.topic).copied().unwrap_or_default(),
+        retention: retention
+            .binary_search_by(|(topic, _)| topic.cmp(&partition.topic))
+            .map(|index| retention[index].1)
+            .unwrap_or_default(),
         judgement: Some(&partition.judgement),
     }
 }

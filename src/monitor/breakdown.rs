@@ -43,15 +43,15 @@ pub struct Slice {
 
 /// A slice while its figures are added up.
 #[derive(Default)]
-struct Draft<'a> {
+struct Draft {
     slice: Slice,
     times: Vec<TimeLag>,
     consumed: Vec<Option<Rate>>,
     /// The partitions, with the rate at which records are written to each.
-    written: BTreeMap<(&'a Name, i32), Option<Rate>>,
+    written: BTreeMap<(Name, i32), Option<Rate>>,
 }
 
-impl<'a> Draft<'a> {
+impl Draft {
     fn group(&mut self, place: usize, group: &GroupView) {
         if self.slice.groups.last() != Some(&place) {
             self.slice.groups.push(place);
@@ -59,12 +59,12 @@ impl<'a> Draft<'a> {
         }
     }
 
-    fn partition(&mut self, partition: &'a PartitionView) {
+    fn partition(&mut self, partition: &PartitionView) {
         self.slice.totals.add(&partition.lag);
         self.slice.totals.doubt(partition.doubtful);
         self.times.extend(partition.lag.records().map(|_| partition.time_lag));
         self.consumed.push(partition.rates.consumed);
-        let written = self.written.entry((&partition.topic, partition.partition)).or_default();
+        let written = self.written.entry((partition.topic.clone(), partition.partition)).or_default();
         *written = written.or(partition.rates.written);
     }
 
@@ -98,52 +98,52 @@ impl View {
 
     fn by_topic(&self) -> Vec<Slice> {
         let mut drafts = Drafts::default();
-        for (place, group) in self.groups.iter().enumerate() {
+        for (place, group) in self.groups.iter().map(GroupView::to_unpacked).enumerate() {
             let mut members: BTreeMap<&Name, BTreeSet<usize>> = BTreeMap::new();
             for partition in &group.partitions {
-                let draft = drafts.of(&partition.topic);
-                draft.group(place, group);
+                let draft = drafts.of(partition.topic.clone());
+                draft.group(place, &group);
                 draft.partition(partition);
                 draft.judged(&partition.judgement);
                 members.entry(&partition.topic).or_default().extend(partition.owner);
             }
             for (topic, members) in members {
-                drafts.of(topic).slice.members += members.len();
+                drafts.of(topic.clone()).slice.members += members.len();
             }
         }
-        drafts.finish(Name::clone)
+        drafts.finish(|topic| topic)
     }
 
     fn by_host(&self) -> Vec<Slice> {
         let mut drafts = Drafts::default();
-        for (place, group) in self.groups.iter().enumerate() {
+        for (place, group) in self.groups.iter().map(GroupView::to_unpacked).enumerate() {
             for member in group.members.iter().filter(|member| !member.host.is_empty()) {
-                let draft = drafts.of(&member.host);
-                draft.group(place, group);
+                let draft = drafts.of(member.host.clone());
+                draft.group(place, &group);
                 draft.judged(&member.judgement);
                 draft.slice.members += 1;
                 draft.slice.idle += usize::from(member.idle.is_some());
-                held(group, member).for_each(|partition| draft.partition(partition));
+                held(&group, member).for_each(|partition| draft.partition(partition));
             }
         }
         drafts.finish(|host| host.raw().strip_prefix('/').map_or_else(|| host.clone(), Name::new))
     }
 
     fn by_broker(&self) -> Vec<Slice> {
-        let mut drafts: Drafts<'_, i32> = Drafts::default();
+        let mut drafts: Drafts<i32> = Drafts::default();
         for id in self.cluster.nodes.keys() {
             drafts.of(*id);
         }
-        for (place, group) in self.groups.iter().enumerate() {
+        for (place, group) in self.groups.iter().map(GroupView::to_unpacked).enumerate() {
             if let Some(coordinator) = group.coordinator {
                 let draft = drafts.of(coordinator);
-                draft.group(place, group);
+                draft.group(place, &group);
                 draft.slice.coordinates += 1;
             }
             for partition in &group.partitions {
                 let Some(leader) = partition.leader else { continue };
                 let draft = drafts.of(leader);
-                draft.group(place, group);
+                draft.group(place, &group);
                 draft.partition(partition);
                 draft.judged(&partition.judgement);
             }
@@ -158,16 +158,16 @@ fn held<'a>(group: &'a GroupView, member: &'a MemberView) -> impl Iterator<Item 
 }
 
 /// The slices while they are added up, by their key.
-struct Drafts<'a, K = &'a Name>(BTreeMap<K, Draft<'a>>);
+struct Drafts<K>(BTreeMap<K, Draft>);
 
-impl<K> Default for Drafts<'_, K> {
+impl<K> Default for Drafts<K> {
     fn default() -> Self {
         Self(BTreeMap::new())
     }
 }
 
-impl<'a, K: Ord> Drafts<'a, K> {
-    fn of(&mut self, key: K) -> &mut Draft<'a> {
+impl<K: Ord> Drafts<K> {
+    fn of(&mut self, key: K) -> &mut Draft {
         let new = || Draft { slice: Slice { worst: FINE, ..Slice::default() }, ..Draft::default() };
         self.0.entry(key).or_insert_with(new)
     }

@@ -13,6 +13,7 @@ mod logs;
 mod members;
 mod memory;
 pub mod metadata;
+mod packed;
 mod partitions;
 mod past;
 pub mod plan;
@@ -61,6 +62,7 @@ pub struct Monitor {
     reach: Reach,
     /// The number of finished polls, and the times of the last two.
     polls: Polls,
+    is_packing: bool,
     view: View,
 }
 
@@ -68,6 +70,11 @@ impl Monitor {
     pub fn new(preferences: Preferences) -> Self {
         let view = View { assignor: preferences.assignor, ..View::default() };
         Self { preferences, view, ..Self::default() }
+    }
+
+    /// The same monitor, but its views have [`packed`] partitions.
+    pub(crate) fn packing(self) -> Self {
+        Self { is_packing: true, ..self }
     }
 
     /// The view as of the newest frame.
@@ -181,7 +188,7 @@ impl Monitor {
         };
         let View { started, feed, cluster, .. } = std::mem::take(&mut self.view);
         let preferences = std::mem::take(&mut self.preferences);
-        *self = Self::new(preferences);
+        *self = Self { is_packing: self.is_packing, ..Self::new(preferences) };
         self.view.now = at;
         self.view.started = started;
         self.view.feed = feed;
@@ -250,7 +257,8 @@ impl Monitor {
         let Self { facts, logs, preferences, view, memory, .. } = self;
         let Some(group) = facts.groups.get(id) else { return };
         let fresh = fresh(Duration::from_millis(facts.progress.unwrap_or_default().interval_ms));
-        let standing = view.group(id).map(|group| group.standing).unwrap_or_default();
+        let index = view.groups.binary_search_by(|group| group.id.cmp(id));
+        let standing = index.map(|index| view.groups[index].standing).unwrap_or_default();
         let backfill = past::Backfill { id, past, coordinators, group, facts, logs, now, fresh, preferences };
         backfill.run(memory.entry(id.clone()).or_default(), standing);
     }
@@ -301,6 +309,7 @@ impl Monitor {
             no_past,
             polls: self.polls,
             reach: self.reach,
+            is_packing: self.is_packing,
             history,
             events: Vec::new(),
         };
@@ -354,8 +363,7 @@ impl Monitor {
 }
 
 fn reads_any(group: &GroupView, topics: &BTreeSet<&Name>) -> bool {
-    !topics.is_empty()
-        && group.partitions.chunk_by(|a, b| a.topic == b.topic).any(|same| topics.contains(&same[0].topic))
+    !topics.is_empty() && group.topic_summaries().iter().any(|topic| topics.contains(&topic.name))
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! One pass over the groups after a snapshot. Each group is built, judged and published before the next one, so that its
 //! data is read from memory once, and its old view is freed in time for the next group to use the space.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
 use std::sync::Arc;
 
 use super::advice::{self, LazyAdvice};
@@ -18,6 +18,10 @@ use crate::model::{Group, Name, NoPast};
 /// Receives each rebuilt group before the view is complete.
 pub(crate) type OnGroup<'a> = &'a mut dyn FnMut(&Arc<GroupView>);
 
+/// How many replaced groups a packing monitor holds on to. The screen's thread has dropped them by then, so the thread
+/// that allocated them also frees them, which is cheaper.
+const RETIRED_GROUPS: usize = 160;
+
 pub(super) struct Refresh<'a> {
     pub context: BuildContext<'a>,
     /// The new view, without its groups.
@@ -26,6 +30,7 @@ pub(super) struct Refresh<'a> {
     pub no_past: &'a BTreeMap<Name, NoPast>,
     pub polls: Polls,
     pub reach: Reach,
+    pub is_packing: bool,
     pub history: &'a mut History,
     /// The events that the verdicts of this pass have caused.
     pub events: Vec<GroupEvent>,
@@ -44,10 +49,13 @@ impl Refresh<'_> {
         let new_history = self.history.take_changed();
         let mut groups = Vec::with_capacity(previous.len());
         let mut previous = previous.into_iter().peekable();
+        let mut retired = VecDeque::new();
         for next in touched.iter().map(Some).chain([None]) {
             while let Some(mut view) = previous.next_if(|view| next.is_none_or(|id| view.id < *id)) {
                 if new_metadata.contains(&view.id) {
-                    Arc::make_mut(&mut view).metadata = self.watch.of(&view.id).cloned().unwrap_or_default();
+                    let view = Arc::make_mut(&mut view);
+                    view.unpack();
+                    view.metadata = self.watch.of(&view.id).cloned().unwrap_or_default();
                 }
                 // The time since a rebalance changes a verdict, too.
                 if (new_history.contains(&view.id) || view.rebalances.moves_on())
@@ -63,6 +71,10 @@ impl Refresh<'_> {
             let Some(id) = next else { break };
             let before = previous.next_if(|view| view.id == *id);
             if let Some((id, group)) = self.context.facts.groups.get_key_value(id) {
+                retired.truncate(RETIRED_GROUPS);
+                if self.is_packing {
+                    retired.push_front(before.clone());
+                }
                 let view = self.rebuild(id, group, before, memories.entry(id.clone()).or_default());
                 on_group(&view);
                 groups.push(view);
@@ -112,8 +124,10 @@ impl Refresh<'_> {
 
     fn judge(&mut self, view: &mut GroupView, summary: RebalanceView, group: &Group, memory: &mut GroupMemory) {
         let BuildContext { facts, now, started, preferences, .. } = self.context;
+        view.unpack();
         view.rebalances = summary;
-        verdicts::judge_all(view, now, self.view.wall(now), preferences.storm, preferences.thresholds.of(&view.id));
+        let judged_at =
+            verdicts::judge_all(view, now, self.view.wall(now), preferences.storm, preferences.thresholds.of(&view.id));
         if let Some(pace) = rebalances::pace(view, now) {
             self.history.pace(&view.id, pace);
         }
@@ -127,6 +141,9 @@ impl Refresh<'_> {
         if let Some(started) = started {
             view.lag_rise = lag_rise::explain(&memory.flow, view, started);
             self.events.extend(memory.events.look(view, group.description.as_ref(), now, started));
+        }
+        if self.is_packing {
+            view.pack(judged_at);
         }
     }
 }

@@ -99,9 +99,8 @@ impl TallyPart {
             return Self { rank, dormant, ..Self::default() };
         }
         let lag = group.totals.has_known().then_some(group.totals.lag);
-        let written = group.partitions.chunk_by(|a, b| a.topic == b.topic).filter_map(|topic| {
-            Some((topic[0].topic.clone(), Rate::sum(topic.iter().map(|partition| partition.rates.written))?))
-        });
+        let topics = group.topic_summaries();
+        let written = topics.iter().filter_map(|topic| Some((topic.name.clone(), topic.written?)));
         let (at_least, consumed) = (group.totals.at_least(), group.rates.consumed);
         Self { rank, lag, at_least, dormant, written: written.collect(), consumed }
     }

@@ -23,7 +23,13 @@ type Lasting = Option<(Duration, bool)>;
 const SECOND_ROUND_WITHIN: Duration = Duration::from_secs(10);
 
 /// Judges a group as of `now`: its partitions, then its members, then the whole group.
-pub(super) fn judge_all(group: &mut GroupView, now: At, wall: Option<Wall>, storm: Storm, thresholds: Thresholds) {
+pub(super) fn judge_all(
+    group: &mut GroupView,
+    now: At,
+    wall: Option<Wall>,
+    storm: Storm,
+    thresholds: Thresholds,
+) -> JudgedAt {
     (group.thresholds, group.storm) = (thresholds, storm);
     let wall = wall.map(|wall| wall.plus(group.rebalances.clock_ahead.unwrap_or_default()));
     let between_rounds = wall.and_then(|wall| between_rounds(group, wall));
@@ -35,12 +41,8 @@ pub(super) fn judge_all(group: &mut GroupView, now: At, wall: Option<Wall>, stor
     if let Some(wall) = wall {
         add_membership_signs(group, wall);
     }
-    let commits = |partition: &PartitionView| partition.commit.is_some() || partition.share.is_some();
-    let common = Common { now, rebalancing, group_commits: group.partitions.iter().any(commits) };
-    for index in 0..group.partitions.len() {
-        group.partitions[index].judgement = judge(&partition_signs(group, &group.partitions[index], common));
-    }
-    mark_dormant(group, wall);
+    let judged_at = JudgedAt { now, wall, rebalancing };
+    judge_partitions(group, judged_at);
     let judged: Vec<Judgement> = group.members.iter().map(|member| of_member(group, member, rebalancing)).collect();
     for (member, judgement) in group.members.iter_mut().zip(judged) {
         member.judgement = judgement;
@@ -66,6 +68,25 @@ pub(super) fn judge_all(group: &mut GroupView, now: At, wall: Option<Wall>, stor
         group.time_lag = TimeLag::MoreThan(time);
     }
     forecasts::finish(group);
+    judged_at
+}
+
+/// What the verdicts on a group's partitions depend on besides its view.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(super) struct JudgedAt {
+    now: At,
+    /// By the coordinator's clock.
+    wall: Option<Wall>,
+    rebalancing: Lasting,
+}
+
+pub(super) fn judge_partitions(group: &mut GroupView, at: JudgedAt) {
+    let group_commits =
+        group.partitions.iter().any(|partition| partition.commit.is_some() || partition.share.is_some());
+    for index in 0..group.partitions.len() {
+        group.partitions[index].judgement = judge(&partition_signs(group, &group.partitions[index], at, group_commits));
+    }
+    mark_dormant(group, at.wall);
 }
 
 /// Adds to the signs of the partitions what the group's rebalances show: a crash loop, or runs on a schedule.
@@ -113,17 +134,9 @@ fn mark_dormant(group: &mut GroupView, now: Option<Wall>) {
     }
 }
 
-/// What all partitions of a group have in common.
-#[derive(Clone, Copy)]
-struct Common {
-    now: At,
-    rebalancing: Lasting,
-    /// Some partition has a commit, or a share group reads it.
-    group_commits: bool,
-}
-
-fn partition_signs(group: &GroupView, partition: &PartitionView, common: Common) -> PartitionSigns {
-    let Common { now, rebalancing, group_commits } = common;
+/// `group_commits` means that some partition has a commit, or that a share group reads it.
+fn partition_signs(group: &GroupView, partition: &PartitionView, at: JudgedAt, group_commits: bool) -> PartitionSigns {
+    let JudgedAt { now, rebalancing, .. } = at;
     let until_next_run = partition.signs.run_period.map_or(Duration::ZERO, |period| period + period / 2);
     PartitionSigns {
         now,

@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use serde::{Deserialize, Serialize};
+
 use super::plan::{Basis, LazyPlan};
 use crate::assign::Assignor;
 use crate::assign::metrics::Metrics;
@@ -25,6 +27,7 @@ pub use super::metadata::view::{
     Consequence, Effect, Explanation, FarMember, GroupMetadata, HashState, MetadataChange, MetadataLine, Noticed,
     Outcome, TopicMetadata,
 };
+pub use super::packed::PackedPartitions;
 pub use super::plan::view::{DrainView, Fit, MemberChange, Pauses, PlanView, PlannedMember, Way};
 pub use super::standing::{Tally, TallyPart, VerdictSince};
 pub use crate::health::rebalances::Summary as RebalanceView;
@@ -164,6 +167,8 @@ pub struct GroupView {
     pub members: Vec<MemberView>,
     /// The partitions that the group commits to, owns or subscribes to, sorted by topic and number.
     pub partitions: Vec<PartitionView>,
+    /// Only the dashboard sets this, in place of `partitions`.
+    pub packed: Option<Box<PackedPartitions>>,
     pub totals: LagTotals,
     /// Members without partitions.
     pub idle: usize,
@@ -274,8 +279,7 @@ impl GroupView {
 
     /// When anything of the group was last read.
     pub fn observed_at(&self) -> Option<At> {
-        let ends = self.partitions.iter().filter_map(|partition| partition.end_at);
-        ends.chain(self.described_at).chain(self.commits_at).max()
+        self.ends_read_at().max(self.described_at).max(self.commits_at)
     }
 
     /// The largest member lag divided by the mean; `None` without lag or members.
@@ -370,8 +374,9 @@ impl MemberView {
     }
 }
 
-#[derive(Debug, Clone, Default, PartialEq)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct PartitionView {
+    #[serde(skip)]
     pub topic: Name,
     pub partition: i32,
     pub commit: Option<i64>,
@@ -398,6 +403,7 @@ pub struct PartitionView {
     pub direction: Direction,
     /// How its committed offset moves.
     pub signs: CommitSigns,
+    #[serde(skip)]
     pub judgement: Judgement,
     /// The progress of a share group.
     pub share: Option<SharePartition>,
@@ -420,7 +426,7 @@ pub struct Rates {
 }
 
 /// The rates of one partition.
-#[derive(Debug, Clone, Copy, Default, PartialEq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
 pub struct PartitionRates {
     pub written: Option<Rate>,
     pub consumed: Option<Rate>,
@@ -484,7 +490,7 @@ impl View {
 
     pub fn group(&self, id: &Name) -> Option<&Arc<GroupView>> {
         let place = self.groups.binary_search_by(|group| group.id.cmp(id)).ok()?;
-        self.groups.get(place)
+        self.groups.get(place).map(GroupView::unpacked)
     }
 
     /// Wall clock at a time of the stream.

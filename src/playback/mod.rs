@@ -350,7 +350,7 @@ fn leap(tape: &Tape, view: &View) -> Duration {
 
 /// The number of partitions of all groups.
 fn partitions(view: &View) -> usize {
-    view.groups.iter().map(|group| group.partitions.len()).sum()
+    view.groups.iter().map(|group| group.partition_count()).sum()
 }
 
 /// How many copies of a monitor with this view fit into `bytes`.

@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use super::{Committed, PartitionHistory};
+use super::{Committed, LastCommit, PartitionHistory};
 use crate::health::progress::{CommitTime, ConsumerProgress, Offsets};
 use crate::health::{Direction, Rate, Samples, trend};
 use crate::model::At;
@@ -35,7 +35,7 @@ impl PartitionHistory {
     /// over.
     pub fn commit(&mut self, commit: Committed) {
         let comparable =
-            |last: &Committed| last.offset <= commit.offset && last.recorded.xor(commit.recorded).is_none();
+            |last: &LastCommit| last.offset <= commit.offset && last.recorded.xor(commit.recorded).is_none();
         let last = self.last.filter(comparable).filter(|_| self.single.is_some());
         self.record_commit(commit);
         if last.is_none() {

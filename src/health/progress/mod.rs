@@ -179,7 +179,7 @@ fn late_after(cycle: Duration) -> Duration {
 }
 
 /// Evidence that an owner with time to spare leaves a partition unread.
-#[derive(Debug, Clone, Copy, Default)]
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub(crate) struct Neglect {
     /// The first of the owner's commits in a row that left the partition out, and their number.
     streak: Option<(At, u8)>,

@@ -419,6 +419,8 @@ impl GroupHistory {
         }
         self.total += 1;
         self.details += rebalance.details();
+        rebalance.causes.shrink_to_fit();
+        rebalance.moves.iter_mut().for_each(|moves| moves.list.shrink_to_fit());
         let rebalance = Arc::new(rebalance);
         out.push(line(group, &rebalance));
         self.list.push_back(rebalance);

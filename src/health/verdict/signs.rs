@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use serde::{Deserialize, Serialize};
+
 use super::Records;
 use crate::health::partition_history::PATIENCE;
 use crate::health::{Away, Direction, LogHistory, PartitionHistory, PartitionLag, Rate, Rewound, Thresholds, TimeLag};
@@ -26,7 +28,7 @@ pub enum Owner {
 }
 
 /// What the commit of a partition shows about its consumer.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(clippy::struct_excessive_bools)] // each is a fact of its own
 pub struct CommitSigns {
     /// How long lagtop has watched both the commit and the log end offset.

@@ -210,7 +210,7 @@ impl Consumer {
             }
             // A new owner needs some commits for a trend of its own. Until then the last one holds.
             let mut trend = trend.unwrap_or(reading.history.owner_trend);
-            if stands_still || reading.history.neglect.is_proven() {
+            if stands_still || reading.history.neglect().is_proven() {
                 reading.view.direction = unread(input(reading));
                 trend = if stands_still { trend } else { reading.view.direction };
             }
@@ -237,15 +237,16 @@ impl Consumer {
         let advanced_lag = readings.iter().filter(|reading| reading.advanced.is_some()).map(Reading::lag).max();
         for reading in readings {
             if reader == Reader::StaticMember && advanced_lag.is_some_and(|lag| lag < reading.lag() / 4) {
-                reading.history.neglect.passed_over_by(reading.history.owned_since);
+                let owned_since = reading.history.owned_since;
+                reading.history.neglect_mut().passed_over_by(owned_since);
             }
             let waits = reading.has_backlog() || reading.view.lag.records().is_none();
             let Reading { view, history, log, advanced, offset, backfilled, .. } = reading;
             if committed && waits && advanced.is_none() && reader != Reader::Nobody {
-                history.neglect.passed_over(now, progress.is_busy());
+                history.neglect_mut().passed_over(now, progress.is_busy());
                 // Interpolated log ends can make a busy owner look idle, so proof from the past does not last.
-                if progress.is_saturated() && (*backfilled || !history.neglect.is_proven()) {
-                    history.neglect = Neglect::default();
+                if progress.is_saturated() && (*backfilled || !history.neglect().is_proven()) {
+                    *history.neglect_mut() = Neglect::default();
                     history.waited_its_turn(now);
                 }
             }
@@ -253,14 +254,14 @@ impl Consumer {
             let overdue = if offset.is_some() { signs.silent } else { signs.watched } > signs.patience;
             let left_out = waits && history.unmoved_for(now) > standstill;
             // Its last commits may have been in the partitions that it gave up.
-            if let Some(at) = self.shrunk_at.filter(|_| !moves && !history.neglect.is_proven()) {
+            if let Some(at) = self.shrunk_at.filter(|_| !moves && !history.neglect().is_proven()) {
                 signs.silent = signs.silent.min(now.since(at));
             }
             signs.owner_moves = moves;
-            signs.in_turn = moves && left_out && !history.neglect.is_proven() && (progress.is_busy() || overdue);
+            signs.in_turn = moves && left_out && !history.neglect().is_proven() && (progress.is_busy() || overdue);
             signs.unheld |= standalone && signs.in_turn;
             signs.stalled_for = history.stalled_out_of_turn(now);
-            let owners = history.neglect.former_owners();
+            let owners = history.neglect().former_owners();
             signs.crash_loop =
                 (owners >= CRASH_LOOP_OWNERS && signs.stalled_for >= CRASH_LOOP_TIME && reader == Reader::StaticMember)
                     .then_some(owners);

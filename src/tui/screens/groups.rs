@@ -22,7 +22,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
         return;
     }
     let rows = state.groups.visible();
-    let rows = rows.filter_map(|(_, place, selected)| Some((&**state.view.groups.get(place)?, selected)));
+    let rows = rows.filter_map(|(_, place, selected)| Some((&**state.view.groups.get(place)?.unpacked(), selected)));
     group_cells::draw(canvas, places.table, state, rows);
     if let Some(group) = state.selected_group() {
         group::draw_in(canvas, &places.group, state, group);

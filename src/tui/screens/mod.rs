@@ -80,7 +80,7 @@ pub(in crate::tui) fn measure(state: &mut State) {
     match state.screen() {
         Screen::Groups => {
             let rows = state.groups.visible().filter_map(|(_, place, _)| state.view.groups.get(place));
-            let needed = group_cells::needed(state, rows.map(|group| &**group));
+            let needed = group_cells::needed(state, rows.map(|group| &**group.unpacked()));
             state.widths.take(Table::Groups, (size, filter), needed);
             let needed = group(state);
             state.widths.take(Table::Partitions, (size, shown), needed);

@@ -26,15 +26,8 @@ impl Searched for GroupView {
         let any_member = |name: fn(&MemberView) -> &Name| self.members.iter().any(|member| is_name(name(member), is));
         match field {
             Field::Group => is(&self.id.safe()),
-            // Partitions are sorted by topic, so each topic is checked only once.
-            Field::Topic => {
-                let topics = self.partitions.chunk_by(|a, b| a.topic == b.topic);
-                topics.filter_map(|topic| topic.first()).any(|partition| is(&partition.topic.safe()))
-            }
-            Field::Broker => {
-                let leaders = self.partitions.iter().map(|partition| partition.leader);
-                self.coordinator.into_iter().chain(leaders.flatten()).any(|id| is(&id.to_string()))
-            }
+            Field::Topic => self.topic_summaries().iter().any(|topic| is(&topic.name.safe())),
+            Field::Broker => self.coordinator.iter().chain(self.leaders().iter()).any(|id| is(&id.to_string())),
             Field::Host => self.members.iter().any(|member| is_host(&member.host, is)),
             Field::Client => any_member(|member| &member.client_id),
             Field::Member => {

@@ -7,7 +7,7 @@ use crate::tui::state::{Focus, Page, Screen, State};
 impl State {
     /// The selected group in the list of groups.
     pub fn selected_group(&self) -> Option<&GroupView> {
-        self.groups.selected().and_then(|(_, place)| self.view.groups.get(*place)).map(|group| &**group)
+        self.groups.selected().and_then(|(_, place)| self.view.groups.get(*place)).map(|group| &**group.unpacked())
     }
 
     /// The group whose members and partitions are on screen: the open one, or the selected one on the groups screen.
@@ -24,7 +24,7 @@ impl State {
     pub fn slice_groups(&self) -> impl Iterator<Item = &GroupView> {
         let places = self.selected_slice().map(|slice| slice.groups.as_slice()).unwrap_or_default();
         let ordered = self.index.order().iter().filter(|place| places.binary_search(place).is_ok());
-        ordered.filter_map(|place| self.view.groups.get(*place)).map(|group| &**group)
+        ordered.filter_map(|place| self.view.groups.get(*place)).map(|group| &**group.unpacked())
     }
 
     /// The selected event.

@@ -7,6 +7,7 @@ pub(super) mod fixtures;
 mod glance;
 mod keys;
 mod metadata;
+mod packed;
 mod sizes;
 mod streaming;
 mod travel;

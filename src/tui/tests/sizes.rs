@@ -7,7 +7,7 @@ use crate::monitor::view::GroupView;
 use crate::tui::tests::fixtures::coordinator_log;
 
 /// The keys that lead to each screen and page.
-const WAYS: [&str; 21] = [
+pub(super) const WAYS: [&str; 21] = [
     "", "\n", "\n\t", "\n\n", "\n\t\n", "e", "e\n", "ed", "E", "m", "mm", "3", "t", "t\n", "H", "b", "?", "d", "L",
     "/x", ":s",
 ];

@@ -1,0 +1,50 @@
+//! Views with packed partitions, as the dashboard gets them.
+
+use std::time::Duration;
+
+use super::*;
+use crate::monitor::Monitor;
+use crate::source::demo::{Frames, Options, Scenario};
+
+/// The views of a scene from a plain and from a packing monitor.
+fn views(scene: &str, lasts: Duration) -> impl Iterator<Item = [View; 2]> {
+    let options = Options { scenario: scene.parse().unwrap(), history: Duration::ZERO, ..Options::default() };
+    let mut monitors = [Monitor::default(), Monitor::default().packing()];
+    let mut frames = vec![Frames::hello(options.started)];
+    let mut demo = Frames::new(options);
+    (0..lasts.as_secs()).step_by(10).map(move |second| {
+        frames.extend(demo.look(Duration::from_secs(second)));
+        for frame in frames.drain(..) {
+            monitors.iter_mut().for_each(|monitor| monitor.fold(frame.clone()));
+        }
+        monitors.each_ref().map(Monitor::view)
+    })
+}
+
+#[test]
+fn unpacking_gives_the_same_groups_plans_and_advice() {
+    for (scene, lasts, _) in Scenario::all() {
+        for [plain, packed] in views(scene, lasts) {
+            assert!(packed.groups.iter().any(|group| group.packed.is_some()));
+            for (plain, packed) in plain.groups.iter().zip(&packed.groups) {
+                assert_eq!((packed.gain(), packed.observed_at()), (plain.gain(), plain.observed_at()));
+                let unpacked = packed.unpacked();
+                assert_eq!(unpacked, plain, "{scene}");
+                assert_eq!((unpacked.planned_owner(0), unpacked.advice()), (plain.planned_owner(0), plain.advice()));
+            }
+        }
+    }
+}
+
+#[test]
+fn no_screen_differs() {
+    let both = views("storm", Duration::from_secs(120)).last().unwrap();
+    for keys in sizes::WAYS.into_iter().chain(["G", "/topic:orders\n", "/broker:2\n", ":sort by-lag\n\n"]) {
+        let [plain, packed] = both.clone().map(|view| {
+            let mut bench = Bench::with(view, (200, 50));
+            bench.go(keys);
+            bench.buffer()
+        });
+        assert_eq!(packed, plain, "{keys:?}");
+    }
+}
