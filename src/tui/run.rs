@@ -14,6 +14,7 @@ use ratatui::layout::Rect;
 use rustix::process::{Signal, getpid, kill_current_process_group, kill_process};
 use rustix::termios::tcgetwinsize;
 use tokio::sync::mpsc::{self, UnboundedReceiver};
+use tokio::task::JoinSet;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until, timeout};
 
 use crate::clock::Clock;
@@ -31,6 +32,7 @@ use crate::tui::keymap::map::Keymap;
 use crate::tui::picture;
 use crate::tui::screens::draw;
 use crate::tui::state::State;
+use crate::tui::state::breakdown::Summing;
 use crate::tui::state::columns::Columns;
 use crate::tui::state::travel::Travel;
 use crate::tui::terminal::guard::{Guard, PanicHook};
@@ -136,6 +138,7 @@ pub async fn run(source: Source, deck: Deck, monitor: Monitor, options: Options)
             keymap: options.keymap,
             profiles: options.profiles,
             columns: options.columns,
+            summing: Summing::Due,
             ..State::new(look, options.label, options.interval_ms, size())
         },
         output: Output::new(Tty(screen()?)),
@@ -216,13 +219,23 @@ impl Dashboard {
         self.draw()?;
         let mut drawn = Instant::now();
         let mut due = false;
+        let mut summing = JoinSet::new();
         loop {
+            if summing.is_empty()
+                && let Some(work) = self.state.begin_summing()
+            {
+                summing.spawn_blocking(work);
+            }
             // Signals first, then keys: a flood of frames must not delay the keys.
             let next = tokio::select! {
                 biased;
                 Some(happening) = happenings.recv() => self.happened(happening)?,
                 Some(typed) = keys.recv() => self.typed(typed)?,
                 () = sleep_until(drawn + FRAME), if due => Next::Draw,
+                Some(summed) = summing.join_next() => {
+                    self.state.take_summed(summed?);
+                    self.act(Action::Tick, Next::Draw)?
+                }
                 Some(update) = self.worker.updates.recv() => match update {
                     Update::Groups(groups) => {
                         self.state.replace_off_screen(groups);

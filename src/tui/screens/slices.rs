@@ -23,6 +23,9 @@ const WITH_WORD: u16 = 59;
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, breakdown: Breakdown) {
     let places = layout::slices(state, area);
     tally::draw(canvas, places.tally, state);
+    if state.awaits_slices() {
+        return canvas.paragraph(places.table, "Adding up the partitions.", Style::new());
+    }
     let (slices, list) = &state.slices;
     if list.is_empty() {
         let what = kind(breakdown).word;

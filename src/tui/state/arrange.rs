@@ -11,8 +11,8 @@ impl State {
     /// Replaces the view. Call [`arrange`](Self::arrange) to rebuild the rows.
     pub(in crate::tui) fn replace_view(&mut self, view: View) {
         self.index.adopt(&self.view.groups, &view.groups, &self.groups.filter);
-        self.view = view;
-        self.slices.0.clear();
+        let earlier = std::mem::replace(&mut self.view, view);
+        self.outdate_slices(&earlier);
         self.tally = self.index.tally();
         self.newest = self.index.observed_at().max(self.view.listed_at());
     }
@@ -51,13 +51,10 @@ impl State {
         let hold_partitions = holds(self.partitions.holds(now));
         self.arrange_shown(hold_members, hold_partitions);
         let mut hold_slices = false;
+        self.sum_inline();
         match self.screens.last() {
-            Some(Screen::By(breakdown)) => {
+            Some(Screen::By(breakdown)) if !self.awaits_slices() => {
                 let (all, list) = &mut self.slices;
-                // Adding up every partition again is only worth it for a new view.
-                if all.is_empty() {
-                    *all = self.view.by(*breakdown);
-                }
                 hold_slices = holds(list.holds(now));
                 list.replace(slices::rows(*breakdown, all, self.slice_sort, &list.filter), hold_slices);
             }

@@ -4,6 +4,7 @@
 //! [`update`]: crate::tui::update::update
 
 pub(super) mod arrange;
+pub(super) mod breakdown;
 pub(super) mod columns;
 pub(super) mod cursor;
 pub(super) mod event_rows;
@@ -144,6 +145,7 @@ pub struct State {
     pub groups: List<Name>,
     /// The rows of the open breakdown.
     pub(in crate::tui) slices: (Vec<Slice>, List<Name>),
+    pub(in crate::tui) summing: breakdown::Summing,
     pub members: List<Name>,
     pub partitions: List<(Name, i32)>,
     pub problems: List<ProblemKey>,
@@ -220,6 +222,7 @@ impl State {
             clicked: None,
             groups: List::default(),
             slices: (Vec::new(), List::default()),
+            summing: breakdown::Summing::Inline,
             members: List::default(),
             partitions: List::default(),
             problems: List::default(),

@@ -97,7 +97,7 @@ pub(super) fn back(state: &mut State) {
         state.groups.filter = Filter::default();
     }
     // The screen below may show another breakdown.
-    state.slices.0.clear();
+    state.forget_slices();
     arrange(state, !of_slice);
 }
 
@@ -147,7 +147,8 @@ pub(super) fn open_screen(state: &mut State, screen: Screen) {
             state.screens.pop();
         }
         if matches!(screen, Screen::By(_)) {
-            state.slices = (Vec::new(), List::default());
+            state.forget_slices();
+            state.slices.1 = List::default();
         }
         state.screens.push(screen);
         arrange(state, true);
