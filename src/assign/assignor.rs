@@ -11,7 +11,7 @@ use super::{
 };
 
 /// The kind of group that can use an assignor.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
 pub enum Protocol {
     /// Classic consumer groups. The clients assign partitions (`partition.assignment.strategy`).
     Classic,

@@ -13,7 +13,7 @@ use crate::assign::{Assignment, GroupInput, TopicPartition};
 use crate::model::Name;
 
 /// The rates and backlogs of a group, indexed like its [`GroupInput`].
-#[derive(Debug, Clone, Default, PartialEq)]
+#[derive(Debug, Clone, Default, PartialEq, serde::Serialize, serde::Deserialize)]
 pub struct Pace {
     /// Records written per second, by topic and partition; `None` if not known.
     pub written: Vec<Vec<Option<f64>>>,
@@ -28,7 +28,7 @@ pub struct Pace {
 }
 
 /// Why there is no drain time although there is a backlog.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum NoDrain {
     /// No consumer commits.
     Stopped,
@@ -45,7 +45,7 @@ pub enum NoDrain {
 }
 
 /// How long a lag takes to drain.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Drain {
     /// There is no backlog.
     Done,
@@ -107,7 +107,7 @@ impl fmt::Display for NoDrain {
     }
 }
 
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct MemberForecast {
     pub drain: Drain,
     /// Whether the capacity is assumed, which makes the drain time an estimate.

@@ -7,7 +7,7 @@ use crate::model::figures::plural;
 use crate::model::{Tasks, TopicPartitions};
 
 /// The first reason that applies to a member without partitions.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum IdleReason {
     /// The group is rebalancing, so the member may still get some.
     Rebalancing,

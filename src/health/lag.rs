@@ -206,7 +206,7 @@ fn distance(from: i64, to: i64) -> u64 {
 
 /// The total lag of a group, a member or a topic. It is the sum of the known lags and of the readable part of expired
 /// ones. All other states are counted.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LagTotals {
     /// Records behind. The type is wider than that of a single lag, so that the sum cannot overflow.
     pub lag: u128,

@@ -8,7 +8,7 @@ use crate::model::Name;
 pub(crate) const SHORTEST_SUFFIX: usize = 4;
 
 /// What a member's name needs to be unique.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum NameForm {
     /// `fraud-3`
     #[default]

@@ -259,7 +259,6 @@ pub struct Description {
 /// Reads members. Those with the same subscription share it.
 fn members<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Member>, D::Error> {
     let mut members = Vec::<Member>::deserialize(deserializer)?;
-    members.shrink_to_fit();
     TopicSet::share(members.iter_mut().filter_map(|member| member.subscription.as_mut()));
     Ok(members)
 }

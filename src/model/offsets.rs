@@ -13,23 +13,6 @@ pub struct Commits {
     pub topics: BTreeMap<Name, BTreeMap<i32, Commit>>,
 }
 
-impl Commits {
-    /// Becomes `newer`, in place if it has the same partitions. Then a frame leaves no holes in memory when it is freed.
-    pub(super) fn overwrite(&mut self, newer: Self) {
-        if !self.topics.keys().eq(newer.topics.keys()) {
-            *self = newer;
-            return;
-        }
-        for (known, newer) in self.topics.values_mut().zip(newer.topics.into_values()) {
-            if known.keys().eq(newer.keys()) {
-                known.values_mut().zip(newer.into_values()).for_each(|(known, newer)| *known = newer);
-            } else {
-                *known = newer;
-            }
-        }
-    }
-}
-
 /// A committed offset: the offset of the next record to read.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]

@@ -121,9 +121,7 @@ impl Group {
         replace(&mut self.description, newer.description);
         replace(&mut self.described_at, newer.described_at);
         replace(&mut self.description_asked_at, newer.description_asked_at);
-        if let Some(commits) = newer.commits {
-            self.commits.get_or_insert_default().overwrite(commits);
-        }
+        replace(&mut self.commits, newer.commits);
         replace(&mut self.commits_at, newer.commits_at);
         replace(&mut self.share, newer.share);
         replace(&mut self.probes, newer.probes);

@@ -72,7 +72,7 @@ impl Monitor {
         Self { preferences, view, ..Self::default() }
     }
 
-    /// The same monitor, but its views have [`packed`] partitions.
+    /// The same monitor, but its views have [`packed`] groups.
     pub(crate) fn packing(self) -> Self {
         Self { is_packing: true, ..self }
     }

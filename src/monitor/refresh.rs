@@ -1,7 +1,7 @@
 //! One pass over the groups after a snapshot. Each group is built, judged and published before the next one, so that its
 //! data is read from memory once, and its old view is freed in time for the next group to use the space.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
 use super::advice::{self, LazyAdvice};
@@ -17,10 +17,6 @@ use crate::model::{Group, Name, NoPast};
 
 /// Receives each rebuilt group before the view is complete.
 pub(crate) type OnGroup<'a> = &'a mut dyn FnMut(&Arc<GroupView>);
-
-/// How many replaced groups a packing monitor holds on to. The screen's thread has dropped them by then, so the thread
-/// that allocated them also frees them, which is cheaper.
-const RETIRED_GROUPS: usize = 160;
 
 pub(super) struct Refresh<'a> {
     pub context: BuildContext<'a>,
@@ -49,7 +45,6 @@ impl Refresh<'_> {
         let new_history = self.history.take_changed();
         let mut groups = Vec::with_capacity(previous.len());
         let mut previous = previous.into_iter().peekable();
-        let mut retired = VecDeque::new();
         for next in touched.iter().map(Some).chain([None]) {
             while let Some(mut view) = previous.next_if(|view| next.is_none_or(|id| view.id < *id)) {
                 if new_metadata.contains(&view.id) {
@@ -71,10 +66,6 @@ impl Refresh<'_> {
             let Some(id) = next else { break };
             let before = previous.next_if(|view| view.id == *id);
             if let Some((id, group)) = self.context.facts.groups.get_key_value(id) {
-                retired.truncate(RETIRED_GROUPS);
-                if self.is_packing {
-                    retired.push_front(before.clone());
-                }
                 let view = self.rebuild(id, group, before, memories.entry(id.clone()).or_default());
                 on_group(&view);
                 groups.push(view);

@@ -42,26 +42,7 @@ pub(super) fn judge_all(
         add_membership_signs(group, wall);
     }
     let judged_at = JudgedAt { now, wall, rebalancing };
-    judge_partitions(group, judged_at);
-    let judged: Vec<Judgement> = group.members.iter().map(|member| of_member(group, member, rebalancing)).collect();
-    for (member, judgement) in group.members.iter_mut().zip(judged) {
-        member.judgement = judgement;
-    }
-    let quiet = nothing_arrives(group);
-    for first in &quiet {
-        if let Some(member) = group.members.get_mut(*first) {
-            member.judgement.note(Remark::NothingArrives { members: 1, first: *first });
-        }
-    }
-    let signs = group_signs(group, &quiet, rebalancing);
-    group.judgement = judge_group(&signs, (0..group.partitions.len()).filter_map(|place| grouped(group, place)));
-    for reason in group.judgement.reasons.iter().map(|finding| finding.reason) {
-        if let Reason::Remark(remark @ Remark::Uneven { member, .. }) = reason
-            && let Some(member) = group.members.get_mut(member)
-        {
-            member.judgement.note(remark);
-        }
-    }
+    set_judgements(group, judged_at);
     let counts = |partition: &&PartitionView| partition.lag.records().is_some();
     group.time_lag = TimeLag::longest(group.partitions.iter().filter(counts).map(|partition| partition.time_lag));
     if let (TimeLag::Known { time, .. }, true) = (group.time_lag, group.totals.at_least()) {
@@ -71,7 +52,7 @@ pub(super) fn judge_all(
     judged_at
 }
 
-/// What the verdicts on a group's partitions depend on besides its view.
+/// What the verdicts of a group depend on besides its view.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(super) struct JudgedAt {
     now: At,
@@ -80,13 +61,32 @@ pub(super) struct JudgedAt {
     rebalancing: Lasting,
 }
 
-pub(super) fn judge_partitions(group: &mut GroupView, at: JudgedAt) {
+pub(super) fn set_judgements(group: &mut GroupView, at: JudgedAt) {
     let group_commits =
         group.partitions.iter().any(|partition| partition.commit.is_some() || partition.share.is_some());
     for index in 0..group.partitions.len() {
         group.partitions[index].judgement = judge(&partition_signs(group, &group.partitions[index], at, group_commits));
     }
     mark_dormant(group, at.wall);
+    let judged: Vec<Judgement> = group.members.iter().map(|member| of_member(group, member, at.rebalancing)).collect();
+    for (member, judgement) in group.members.iter_mut().zip(judged) {
+        member.judgement = judgement;
+    }
+    let quiet = nothing_arrives(group);
+    for first in &quiet {
+        if let Some(member) = group.members.get_mut(*first) {
+            member.judgement.note(Remark::NothingArrives { members: 1, first: *first });
+        }
+    }
+    let signs = group_signs(group, &quiet, at.rebalancing);
+    group.judgement = judge_group(&signs, (0..group.partitions.len()).filter_map(|place| grouped(group, place)));
+    for reason in group.judgement.reasons.iter().map(|finding| finding.reason) {
+        if let Reason::Remark(remark @ Remark::Uneven { member, .. }) = reason
+            && let Some(member) = group.members.get_mut(member)
+        {
+            member.judgement.note(remark);
+        }
+    }
 }
 
 /// Adds to the signs of the partitions what the group's rebalances show: a crash loop, or runs on a schedule.

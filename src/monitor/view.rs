@@ -27,7 +27,7 @@ pub use super::metadata::view::{
     Consequence, Effect, Explanation, FarMember, GroupMetadata, HashState, MetadataChange, MetadataLine, Noticed,
     Outcome, TopicMetadata,
 };
-pub use super::packed::PackedPartitions;
+pub use super::packed::PackedRows;
 pub use super::plan::view::{DrainView, Fit, MemberChange, Pauses, PlanView, PlannedMember, Way};
 pub use super::standing::{Tally, TallyPart, VerdictSince};
 pub use crate::health::rebalances::Summary as RebalanceView;
@@ -167,8 +167,8 @@ pub struct GroupView {
     pub members: Vec<MemberView>,
     /// The partitions that the group commits to, owns or subscribes to, sorted by topic and number.
     pub partitions: Vec<PartitionView>,
-    /// Only the dashboard sets this, in place of `partitions`.
-    pub packed: Option<Box<PackedPartitions>>,
+    /// Only the dashboard sets this, in place of `members`, `partitions` and `basis`.
+    pub packed: Option<Box<PackedRows>>,
     pub totals: LagTotals,
     /// Members without partitions.
     pub idle: usize,
@@ -288,16 +288,22 @@ impl GroupView {
     }
 }
 
-#[derive(Debug, Clone, Default, PartialEq)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct MemberView {
+    #[serde(skip)]
     pub id: Name,
+    #[serde(skip)]
     pub instance_id: Option<Name>,
+    #[serde(skip)]
     pub client_id: Name,
+    #[serde(skip)]
     pub host: Name,
     /// See [`Self::name`].
     pub name_form: NameForm,
+    #[serde(skip)]
     pub rack: Option<Name>,
     /// The subscribed topics; `None` if they are not known.
+    #[serde(skip)]
     pub subscription: Option<TopicSet>,
     /// The partitions that it holds, as indexes into [`GroupView::partitions`]; `None` if they are not known.
     pub partitions: Option<Vec<usize>>,
@@ -306,6 +312,7 @@ pub struct MemberView {
     /// How many more partitions it holds, of topics that were not selected.
     pub elsewhere: usize,
     /// Partitions of topics that are only known by id.
+    #[serde(skip)]
     pub unnamed: Option<Box<Unnamed>>,
     pub totals: LagTotals,
     /// Why it is idle. Only set for idle members.
@@ -319,6 +326,7 @@ pub struct MemberView {
     pub awaits: Option<Vec<usize>>,
     /// The longest time lag of its partitions.
     pub time_lag: TimeLag,
+    #[serde(skip)]
     pub judgement: Judgement,
     /// The sum over its partitions.
     pub rates: Rates,
@@ -335,6 +343,7 @@ pub struct MemberView {
     /// When it drains its lag under the current assignment.
     pub drain: MemberForecast,
     /// What only the log knows about it.
+    #[serde(skip)]
     pub log: Option<Box<MemberLog>>,
 }
 
@@ -419,7 +428,7 @@ pub struct PartitionView {
 }
 
 /// Records per second, each with the window that it was measured over; `None` if that is too short so far.
-#[derive(Debug, Clone, Copy, Default, PartialEq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
 pub struct Rates {
     pub written: Option<Rate>,
     pub consumed: Option<Rate>,

@@ -20,7 +20,6 @@ pub struct Committed<'a> {
 /// A commit as successive polls saw it.
 #[derive(Debug, Clone)]
 pub(super) struct PolledCommit {
-    topic: Name,
     partition: i32,
     offset: i64,
     /// When a poll first saw this offset, if a poll before did not. Polls do not show when the same offset is committed
@@ -36,35 +35,30 @@ pub(super) struct PolledCommit {
 pub(super) struct PolledCommits {
     read_at: Wall,
     /// Sorted by topic and partition.
-    commits: Vec<PolledCommit>,
-}
-
-impl PolledCommit {
-    fn key(&self) -> (&Name, i32) {
-        (&self.topic, self.partition)
-    }
+    topics: Box<[(Name, Box<[PolledCommit]>)]>,
 }
 
 impl PolledCommits {
     pub(super) fn new(commits: &[Committed<'_>], read_at: Wall, previous: Option<&Self>) -> Self {
-        let commit = |(index, &Committed { topic, partition, offset, lag_waiting }): (usize, &Committed<'_>)| {
-            let before = previous.and_then(|previous| {
-                let same_index = previous.commits.get(index).filter(|commit| commit.key() == (topic, partition));
-                same_index.or_else(|| previous.get(topic, partition))
-            });
-            let (wall, after) = match before {
+        let commit = |&Committed { topic, partition, offset, lag_waiting }: &Committed<'_>| {
+            let (wall, after) = match previous.and_then(|previous| previous.get(topic, partition)) {
                 Some(before) if before.offset == offset => (before.wall, before.after),
                 _ => previous.map(|previous| (read_at, previous.read_at)).unzip(),
             };
-            PolledCommit { topic: topic.clone(), partition, offset, wall, after, lag_waiting }
+            PolledCommit { partition, offset, wall, after, lag_waiting }
         };
-        let mut commits: Vec<_> = commits.iter().enumerate().map(commit).collect();
-        commits.sort_unstable_by(|a, b| a.key().cmp(&b.key()));
-        Self { read_at, commits }
+        let mut sorted = commits.to_vec();
+        sorted.sort_unstable_by_key(|commit| (commit.topic, commit.partition));
+        let topics = sorted.chunk_by(|a, b| a.topic == b.topic);
+        Self {
+            read_at,
+            topics: topics.map(|rows| (rows[0].topic.clone(), rows.iter().map(commit).collect())).collect(),
+        }
     }
 
     pub(super) fn get(&self, topic: &Name, partition: i32) -> Option<&PolledCommit> {
-        self.commits.get(self.commits.binary_search_by_key(&(topic, partition), PolledCommit::key).ok()?)
+        let (_, rows) = &self.topics[self.topics.binary_search_by(|(name, _)| name.cmp(topic)).ok()?];
+        rows.get(rows.binary_search_by_key(&partition, |row| row.partition).ok()?)
     }
 }
 

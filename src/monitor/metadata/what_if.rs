@@ -61,18 +61,18 @@ fn common(observed: &Observation) -> Vec<Edit> {
 fn reader(group: &GroupView) -> Reader {
     let known = match group.kind {
         GroupKind::Streams => !matches!(group.metadata.state, HashState::NotKnown(_)),
-        _ => group.members.iter().all(|member| member.subscription.is_some()),
+        _ => group.member_summaries().all(|member| member.subscription.is_some()),
     };
-    let regexes = group.members.iter().filter_map(|member| member.log.as_ref()?.regex.clone());
+    let regexes = group.member_summaries().filter_map(|member| member.regex.cloned());
     let regexes: BTreeSet<Name> = regexes.filter(|regex| !regex.is_empty()).collect();
     Reader {
         group: group.id.clone(),
         kind: group.kind.clone(),
-        members: group.described_at.map(|_| group.members.len()),
+        members: group.described_at.map(|_| group.member_summaries().count()),
         lag: group.shown_lag(),
         topics: group.metadata.topics.iter().map(|topic| topic.name.clone()).collect(),
         assumed: !known,
         patterns: regexes,
-        has_racks: group.members.iter().any(|member| member.rack.as_ref().is_some_and(|rack| !rack.is_empty())),
+        has_racks: group.member_summaries().any(|member| member.rack.is_some_and(|rack| !rack.is_empty())),
     }
 }

@@ -12,7 +12,7 @@ use crate::monitor::view::{GroupView, PartitionView};
 #[derive(Debug, Clone, Default)]
 pub struct LazyPlan {
     question: Question,
-    made: OnceLock<Option<Placed>>,
+    made: OnceLock<Option<Box<Placed>>>,
     way: OnceLock<Option<Way>>,
 }
 
@@ -25,12 +25,12 @@ struct Placed {
 }
 
 impl Placed {
-    fn new(answer: Answer, partitions: &[PartitionView]) -> Self {
+    fn new(answer: Answer, partitions: &[PartitionView]) -> Box<Self> {
         // The basis has the topics in the same order as the partitions.
         let topics = partitions.chunk_by(|a, b| a.topic == b.topic).enumerate();
         let owners = topics.flat_map(|(topic, same)| same.iter().map(move |partition| (topic, partition.partition)));
         let owners = owners.map(|(topic, partition)| answer.owner(topic, partition)).collect();
-        Self { plan: answer.plan, owners }
+        Box::new(Self { plan: answer.plan, owners })
     }
 }
 
@@ -58,7 +58,7 @@ impl LazyPlan {
         (self.made, self.way) = (OnceLock::new(), OnceLock::new());
     }
 
-    fn make(&self, basis: Option<&Basis>, partitions: &[PartitionView]) -> Option<Placed> {
+    fn make(&self, basis: Option<&Basis>, partitions: &[PartitionView]) -> Option<Box<Placed>> {
         let basis = basis.filter(|basis| !basis.current().is_empty())?;
         Some(Placed::new(basis.answer(&self.question).ok()?, partitions))
     }
@@ -68,14 +68,15 @@ impl LazyPlan {
 impl From<PlanView> for LazyPlan {
     fn from(plan: PlanView) -> Self {
         let question = plan.question.clone();
-        Self { question, made: Some(Placed { plan, owners: Vec::new() }).into(), way: OnceLock::new() }
+        Self { question, made: Some(Box::new(Placed { plan, owners: Vec::new() })).into(), way: OnceLock::new() }
     }
 }
 
 impl GroupView {
     fn placed(&self) -> Option<&Placed> {
-        let made = self.lazy_plan.made.get_or_init(|| self.lazy_plan.make(self.basis.as_deref(), &self.partitions));
-        made.as_ref()
+        let basis = || self.basis.clone().or_else(|| self.packed.as_ref()?.basis());
+        let made = self.lazy_plan.made.get_or_init(|| self.lazy_plan.make(basis().as_deref(), &self.partitions));
+        made.as_deref()
     }
 
     /// Another assignment for the group, next to the current one. `None` while nothing is assigned (during a rebalance,

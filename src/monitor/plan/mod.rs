@@ -33,7 +33,7 @@ pub(crate) use slow_member::CapacityErrors;
 pub use what_if::what_if;
 
 /// The input of a plan.
-#[derive(Debug, Clone, Default, PartialEq)]
+#[derive(Debug, Clone, Default, PartialEq, serde::Serialize, serde::Deserialize)]
 pub struct Basis {
     /// The group's protocol, which decides what assignors it can use; `None` if it is not known.
     pub protocol: Option<Protocol>,

@@ -23,17 +23,15 @@ pub(crate) struct PartitionRow<'a>(pub &'a GroupView, pub &'a PartitionView);
 
 impl Searched for GroupView {
     fn has(&self, field: Field, is: &dyn Fn(&str) -> bool) -> bool {
-        let any_member = |name: fn(&MemberView) -> &Name| self.members.iter().any(|member| is_name(name(member), is));
         match field {
             Field::Group => is(&self.id.safe()),
             Field::Topic => self.topic_summaries().iter().any(|topic| is(&topic.name.safe())),
             Field::Broker => self.coordinator.iter().chain(self.leaders().iter()).any(|id| is(&id.to_string())),
-            Field::Host => self.members.iter().any(|member| is_host(&member.host, is)),
-            Field::Client => any_member(|member| &member.client_id),
-            Field::Member => {
-                let instance = |member: &MemberView| member.instance_id.as_ref().is_some_and(|id| is_name(id, is));
-                any_member(|member| &member.id) || self.members.iter().any(instance)
-            }
+            Field::Host => self.member_summaries().any(|member| is_host(member.host, is)),
+            Field::Client => self.member_summaries().any(|member| is_name(member.client_id, is)),
+            Field::Member => self
+                .member_summaries()
+                .any(|member| is_name(member.id, is) || member.instance_id.is_some_and(|id| is_name(id, is))),
             Field::Assignor => self.assignor.as_ref().is_some_and(|assignor| is_name(assignor, is)),
             Field::Verdict => is(self.judgement.verdict.word()),
             Field::State => is(self.state.name()),

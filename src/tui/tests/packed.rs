@@ -1,10 +1,13 @@
-//! Views with packed partitions, as the dashboard gets them.
+//! Views with packed groups, as the dashboard gets them.
 
 use std::time::Duration;
 
 use super::*;
 use crate::monitor::Monitor;
+use crate::monitor::metadata::readers;
 use crate::source::demo::{Frames, Options, Scenario};
+use crate::tui::state::columns::TableColumn;
+use crate::tui::state::rows::groups::GroupColumn;
 
 /// The views of a scene from a plain and from a packing monitor.
 fn views(scene: &str, lasts: Duration) -> impl Iterator<Item = [View; 2]> {
@@ -26,6 +29,7 @@ fn unpacking_gives_the_same_groups_plans_and_advice() {
     for (scene, lasts, _) in Scenario::all() {
         for [plain, packed] in views(scene, lasts) {
             assert!(packed.groups.iter().any(|group| group.packed.is_some()));
+            assert!(readers(&packed).eq(readers(&plain)));
             for (plain, packed) in plain.groups.iter().zip(&packed.groups) {
                 assert_eq!((packed.gain(), packed.observed_at()), (plain.gain(), plain.observed_at()));
                 let unpacked = packed.unpacked();
@@ -39,7 +43,9 @@ fn unpacking_gives_the_same_groups_plans_and_advice() {
 #[test]
 fn no_screen_differs() {
     let both = views("storm", Duration::from_secs(120)).last().unwrap();
-    for keys in sizes::WAYS.into_iter().chain(["G", "/topic:orders\n", "/broker:2\n", ":sort by-lag\n\n"]) {
+    let filters = ["/topic:orders\n", "/broker:2\n", "/client:fraud\n", "/member:3\n", "/host:10\n"];
+    let sorts: Vec<_> = GroupColumn::ALL.iter().map(|column| format!(":sort {}\n", column.spec().name)).collect();
+    for keys in sizes::WAYS.into_iter().chain(filters).chain(sorts.iter().map(String::as_str)) {
         let [plain, packed] = both.clone().map(|view| {
             let mut bench = Bench::with(view, (200, 50));
             bench.go(keys);

@@ -112,7 +112,7 @@ fn key(group: &GroupView, column: GroupColumn) -> SortKey {
         GroupColumn::Drains => group.drains.map_or_else(SortKey::default, |drains| by_drain(drains.group)),
         GroupColumn::In => SortKey::figure(group.rates.written.map(|rate| rate.per_second)),
         GroupColumn::Out => SortKey::figure(group.rates.consumed.map(|rate| rate.per_second)),
-        GroupColumn::Members => SortKey::number(Some(group.members.len())),
+        GroupColumn::Members => SortKey::number(Some(group.member_summaries().count())),
         GroupColumn::Idle => SortKey::number(Some(group.idle)),
         GroupColumn::Rebalances => {
             let known = &group.rebalances;
