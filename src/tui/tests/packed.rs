@@ -18,7 +18,9 @@ fn views(scene: &str, lasts: Duration) -> impl Iterator<Item = [View; 2]> {
     (0..lasts.as_secs()).step_by(10).map(move |second| {
         frames.extend(demo.look(Duration::from_secs(second)));
         for frame in frames.drain(..) {
-            monitors.iter_mut().for_each(|monitor| monitor.fold(frame.clone()));
+            for monitor in &mut monitors {
+                monitor.fold(frame.clone());
+            }
         }
         monitors.each_ref().map(Monitor::view)
     })
