@@ -133,13 +133,14 @@ impl Monitor {
                 let mut touched = self.touched(&body);
                 let topics: BTreeSet<Name> = body.topics.keys().cloned().collect();
                 let read: BTreeSet<Name> = body.offsets.keys().chain(&topics).cloned().collect();
-                let ends_poll = body.progress.is_some();
+                // A single look has no interval. With librdkafka it takes many polls, and reads each group once.
+                let ends_timed_poll = body.progress.is_some_and(|progress| progress.interval_ms > 0);
                 self.facts.apply(body);
                 // Only a partial snapshot needs these. They would add up where groups come and go.
                 self.facts.gone_groups.clear();
                 self.logs.take(&self.facts, &read, self.preferences.keep);
                 touched.extend(self.apply_history(at));
-                if ends_poll {
+                if ends_timed_poll {
                     touched.extend(self.overdue(at, &touched));
                 }
                 self.refresh(at, &touched, Some(&topics), on_group);

@@ -222,6 +222,16 @@ fn a_group_that_no_snapshot_names_any_more_becomes_stale() {
     assert_eq!(monitor.view().groups[0].partitions[0].lag, PartitionLag::Known(4400));
 }
 
+#[test]
+fn a_single_look_keeps_the_lag_of_a_group_that_it_read_early() {
+    let mut monitor = Monitor::default();
+    monitor.fold(hello());
+    monitor.fold(poll(0, "b"));
+    let body = Snapshot { progress: Some(Progress { polls: 9, ..Progress::default() }), ..Snapshot::default() };
+    monitor.fold(Frame::Partial(Stamped { at: At(20_000), body }));
+    assert_eq!(monitor.view().groups[0].totals.behind(), Some(5000));
+}
+
 /// The collector reports a share group's progress when it changes. In between, it only reports that the log was read.
 #[test]
 fn a_share_group_whose_log_is_not_read_any_more_is_stale() {
