@@ -47,7 +47,7 @@ pub(super) fn finish(
     options: tui::Options,
 ) -> anyhow::Result<ExitCode> {
     let replay = options.replay;
-    let exit = runtime.block_on(tui::run(source, deck, monitor, options));
+    let exit = runtime.block_on(tui::run(source, deck, monitor.packing(), options));
     runtime.shutdown_timeout(Duration::from_secs(1));
     let (exit, view) = exit?;
     if let tui::Exit::Again(arguments) = exit {

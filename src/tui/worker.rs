@@ -33,8 +33,7 @@ pub(super) struct Worker {
 impl Worker {
     pub(super) fn start(source: Source, deck: Deck, monitor: Monitor) -> io::Result<Self> {
         let ((sender, updates), (controls, received)) = (mpsc::channel(2), mpsc::unbounded_channel());
-        let (runtime, task) =
-            (Handle::current(), Task { source, deck, monitor: monitor.packing(), updates: sender, has_ended: false });
+        let (runtime, task) = (Handle::current(), Task { source, deck, monitor, updates: sender, has_ended: false });
         let thread = std::thread::Builder::new().name("monitor".into()).spawn(move || task.run(&runtime, received))?;
         Ok(Self { updates, controls, thread })
     }
