@@ -12,7 +12,7 @@ use crate::alerting::reading::Reading;
 use crate::collector::Selection;
 use crate::frame::Pseudonyms;
 use crate::model::name::safe;
-use crate::model::{At, Name, Zone};
+use crate::model::{At, Name, Wall, Zone};
 use crate::monitor::view::View;
 use crate::playback::Player;
 use crate::recording::{Block, Loaded, Recorder, Tape, Target, Verify, anonymize, load, load_stream};
@@ -94,19 +94,23 @@ pub(super) fn views_at(
     for warning in &damage {
         say(warning);
     }
-    let (begins, ends) = (tape.range().0, tape.ends());
+    let (first_block, ends) = (tape.range().0, tape.ends());
     let started = tape.started();
     let time = |at: At| zone.moment(started.at(at));
     let mut moments = times.iter().map(|text| moment(&tape, text, zone)).collect::<Result<Vec<At>, _>>()?;
-    if let Some(outside) = moments.iter().find(|at| **at < begins || **at > ends) {
+    let mut player = Player::new(tape, settings.preferences.clone());
+    player.be_patient();
+    // Every time that lagtop prints must lead back here. The first view can be stamped before its block, and messages and
+    // screens leave out the milliseconds.
+    let first = started.at(first_block.min(player.at()));
+    let begins = started.when(Wall(first.0 - first.0.rem_euclid(1000)));
+    if let Some(outside) = moments.iter().find(|at| !(begins..=ends).contains(at)) {
         let text = format!("--at {}: the recording is from {} to {}", time(*outside), time(begins), time(ends));
         return Err(UsageError::Other(text));
     }
     if moments.is_empty() {
         moments.push(ends);
     }
-    let mut player = Player::new(tape, settings.preferences.clone());
-    player.be_patient();
     let selected = selects(&selection, pseudonyms.as_deref());
     let mut views: Vec<View> = Vec::new();
     for at in moments {

@@ -51,6 +51,22 @@ fn blocks_that_are_stamped_out_of_order_are_read_whole() {
 }
 
 #[test]
+fn the_times_that_lagtop_prints_are_in_the_recording() {
+    for name in ["damaged/blocks-out-of-order.lagtop", REAL] {
+        let folder = folder_with("r", &fixture(name));
+        let snapshot = |at: &str| {
+            run(lagtop(&["snapshot", "r", "--format", "json", "--at", at]).current_dir(&folder).env("TZ", "UTC"))
+        };
+        let refused = snapshot("2000-01-01T00:00").err;
+        let (begins, ends) = refused.trim().split_once(" is from ").unwrap().1.split_once(" to ").unwrap();
+        for at in [begins, ends] {
+            let view = snapshot(at).json();
+            assert_eq!(snapshot(view["taken_at"].as_str().unwrap()).json(), view, "{name} at {at}");
+        }
+    }
+}
+
+#[test]
 fn an_anonymous_report_has_no_path() {
     let folder = folder_with("acme-prod", &fixture(REAL)[..6000]);
     let ran = run_in(&folder, "report acme-prod --anonymize --format markdown");
