@@ -8,8 +8,7 @@ use serde::ser::SerializeStruct;
 use serde::{Serialize, Serializer};
 
 use super::commit_table::CommitTable;
-use crate::kafka::DescribedGroup;
-use crate::model::{Group, Name, Snapshot};
+use crate::model::{FlatGroup, Group, Name, Snapshot};
 
 /// Serializes like a [`Snapshot`].
 #[derive(Debug, Default, PartialEq)]
@@ -24,7 +23,7 @@ pub(super) struct SharedSnapshot {
 pub(super) struct SharedGroup {
     /// Everything but the next two.
     pub rest: Group,
-    pub description: Option<Arc<DescribedGroup>>,
+    pub description: Option<Arc<FlatGroup>>,
     pub commits: Option<Arc<CommitTable>>,
 }
 
@@ -72,7 +71,7 @@ impl Serialize for SharedSnapshot {
 impl Serialize for SharedGroup {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let mut group = self.rest.clone();
-        group.description = self.description.as_ref().map(|described| described.1.clone()).or(group.description);
+        group.description = self.description.as_deref().map(FlatGroup::to_model).or(group.description);
         group.commits = self.commits.as_deref().map(CommitTable::to_model).or(group.commits);
         group.serialize(serializer)
     }
@@ -106,7 +105,7 @@ mod tests {
                 ..Group::default()
             };
             model.apply(Snapshot { groups: [(name.into(), group)].into(), ..rest.clone() });
-            let description = description.map(|description| Arc::new((GroupKind::Classic, description)));
+            let description = description.map(|description| Arc::new(FlatGroup::new(GroupKind::Classic, description)));
             let group = SharedGroup { description, commits: commits.map(Arc::new), rest: Group::default() };
             shared.apply(SharedSnapshot { rest, groups: [(name.into(), Box::new(group))].into() });
             assert_eq!(rmp_serde::to_vec_named(&shared).unwrap(), rmp_serde::to_vec_named(&model).unwrap());

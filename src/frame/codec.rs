@@ -16,6 +16,8 @@ const MEMORY: usize = 512 << 20;
 const LONGEST_TEXT: usize = 256 << 10;
 /// The most groups in one snapshot. Each group takes kilobytes in the view.
 const MOST_GROUPS: usize = 200_000;
+/// The bytes of a longer frame are freed at once, so that what is built from it can have their space.
+const LARGE_FRAME_BYTES: usize = 256 << 10;
 /// The deepest nesting of maps and lists. It is more than twice that of any frame.
 const DEEPEST: usize = 32;
 
@@ -94,14 +96,14 @@ pub struct Decoder {
 
 impl Decoder {
     pub fn push(&mut self, bytes: &[u8]) {
-        if self.taken > 0 {
-            self.buffer.drain(..self.taken);
-            self.before += self.taken as u64;
-            self.taken = 0;
-            // A full snapshot is rare, and much larger than the other frames.
-            self.buffer.shrink_to(4 << 20);
-        }
+        self.discard_taken();
         self.buffer.extend_from_slice(bytes);
+    }
+
+    fn discard_taken(&mut self) {
+        self.buffer.drain(..self.taken);
+        self.before += self.taken as u64;
+        self.taken = 0;
     }
 
     /// The next whole frame of a known kind, or `None` if it needs more bytes.
@@ -131,6 +133,10 @@ impl Decoder {
                 _ => None,
             };
             self.taken += 4 + length;
+            if length > LARGE_FRAME_BYTES && self.taken > self.buffer.len() / 2 {
+                self.discard_taken();
+                self.buffer.shrink_to_fit();
+            }
             if let Some(frame) = frame {
                 self.greeted = true;
                 return Ok(Some(frame));

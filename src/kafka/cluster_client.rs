@@ -9,10 +9,10 @@ use futures::future::BoxFuture;
 use super::client_errors::ClientErrors;
 use super::configs::{Resource, ResourceConfigs};
 use super::error::CallError;
-use super::groups::{DescribedGroup, GroupList};
+use super::groups::GroupList;
 use super::log_offsets::{OffsetSpec, Timed, TimedRecord};
 use super::topics::TopicAnswer;
-use crate::model::{Broker, GroupKind, Name};
+use crate::model::{Broker, FlatGroup, GroupKind, Name};
 
 /// A call with one result.
 pub(crate) type Single<'a, T> = BoxFuture<'a, Result<T, CallError>>;
@@ -42,7 +42,7 @@ pub(crate) trait ClusterClient: Send + Sync {
     /// outdated. A group that does not exist has an unknown kind and the state `Dead`.
     ///
     /// The native client returns the same `Arc` for as long as a group's answer does not change.
-    fn describe_groups<'a>(&'a self, groups: &'a [(Name, GroupKind)]) -> Batch<'a, Arc<DescribedGroup>>;
+    fn describe_groups<'a>(&'a self, groups: &'a [(Name, GroupKind)]) -> Batch<'a, Arc<FlatGroup>>;
 
     /// All committed offsets of each classic, KIP-848 or streams group.
     fn committed_offsets<'a>(&'a self, groups: &'a [Name]) -> Batch<'a, Offsets<CommittedOffset>>;

@@ -44,11 +44,13 @@ const GATHER: Duration = Duration::from_millis(15);
 /// holds a request until there is as much again, or for the fetch wait: that is how late an event may be. Groups commit
 /// all the time, so that without `fetch.min.bytes` each commit of the cluster would wake lagtop. It must not exceed
 /// `fetch.message.max.bytes`, or a single partition with much to read would be read twice a second.
-const FETCH: [(&str, &str); 4] = [
+const FETCH: [(&str, &str); 5] = [
     ("fetch.min.bytes", "262144"),
     ("fetch.message.max.bytes", "262144"),
-    // librdkafka keeps at most this much unread.
-    ("queued.max.messages.kbytes", "2048"),
+    // librdkafka takes 400 bytes for each unread record, four times the size of a commit. The first value limits the size
+    // of an answer, and it does not fetch while more records than the second wait.
+    ("queued.max.messages.kbytes", "1024"),
+    ("queued.min.messages", "4000"),
     // How long it then waits until it fetches again. With the default of 1 s, a long log takes six times as long.
     ("fetch.queue.backoff.ms", "10"),
 ];

@@ -4,6 +4,7 @@ pub mod calendar;
 pub mod cluster;
 pub mod event;
 pub mod figures;
+mod flat;
 pub mod group;
 pub(crate) mod if_known;
 pub mod name;
@@ -20,6 +21,7 @@ pub mod topic_set;
 pub use calendar::{Zone, rfc3339};
 pub use cluster::{Broker, Cluster, GroupDefaults};
 pub use event::{Departure, Event, EventMember, Generation, What};
+pub(crate) use flat::{FlatGroup, PartitionTable};
 pub use group::{
     Description, Evidence, Group, GroupKind, GroupState, LogGap, Member, MemberEpoch, MemberLog, PartitionsById, Tasks,
     TopicPartitions, Unnamed,

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 
-use super::live::between_copies;
+use super::live::{between_copies, is_large};
 use super::{News, Player, Timeline};
 use crate::frame::Frame;
 use crate::model::{At, Name};
@@ -19,6 +19,8 @@ const REDRAW: Duration = Duration::from_millis(100);
 const TIMELINE: Duration = Duration::from_millis(500);
 /// How long the end waits for a recording.
 const LAST_WRITES: Duration = Duration::from_secs(4);
+/// How long a live dashboard waits for a busy player to free a view.
+const RELEASE_TIMEOUT: Duration = Duration::from_millis(500);
 /// How long to look for the next event where the timeline is not known yet.
 const SEARCH: Duration = Duration::from_secs(2);
 /// How long before the first event a replay begins.
@@ -87,6 +89,8 @@ enum Request {
     Frame(std::io::Result<EncodedFrame>),
     /// The view after the last frame.
     Look(Box<View>),
+    /// Free the last view, and then drop this sender.
+    Release(Sender<()>),
     /// A copy of the monitor after the last frame.
     Copy(Box<Monitor>),
 }
@@ -130,6 +134,8 @@ pub struct Deck {
     records: bool,
     /// When the monitor of a live dashboard was last copied.
     copied: Option<At>,
+    /// Whether the player has a view that must not outlive its groups in the dashboard.
+    has_large_view: bool,
 }
 
 impl Deck {
@@ -167,7 +173,7 @@ impl Deck {
             }
             runner.run(&received);
         })?;
-        Ok(Self { requests: Some(requests), answers, ended, kept, records, copied: None })
+        Ok(Self { requests: Some(requests), answers, ended, kept, records, copied: None, has_large_view: false })
     }
 
     /// Whether the dashboard can go to another time.
@@ -198,6 +204,11 @@ impl Deck {
 
     /// Keeps a frame of a live source, and records it.
     pub fn keep(&self, frame: &Frame) {
+        if self.has_large_view && matches!(frame, Frame::Full(_) | Frame::Partial(_)) {
+            let (done, released) = mpsc::channel();
+            self.ask(Request::Release(done));
+            let _ = released.recv_timeout(RELEASE_TIMEOUT);
+        }
         // A later recording needs to know whose frames they are.
         if self.records || !self.kept.is_zero() || matches!(frame, Frame::Hello(_)) {
             self.ask(Request::Frame(EncodedFrame::new(frame)));
@@ -210,6 +221,7 @@ impl Deck {
             return;
         }
         let view = monitor.view();
+        self.has_large_view = is_large(&view);
         let is_due = |between| self.copied.is_none_or(|copied| view.now.since(copied) >= between);
         let copy = between_copies(&view, self.kept).is_some_and(is_due).then(|| Box::new(monitor.clone()));
         if copy.is_some() {
@@ -290,6 +302,7 @@ impl Runner {
                 self.player.look(*view);
                 self.is_timeline_new = true;
             }
+            Request::Release(_done) => self.player.release_views(),
             Request::Copy(monitor) => self.player.copy(*monitor),
         }
         let status = self.recorder.as_ref().map(Recorder::status);

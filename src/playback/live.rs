@@ -25,6 +25,11 @@ pub(super) fn between_copies(view: &View, kept: Duration) -> Option<Duration> {
     Some((kept / copies).max(LEAST))
 }
 
+/// Whether a view is too large to keep beside the next one.
+pub(super) fn is_large(view: &View) -> bool {
+    partitions(view) > RECENT
+}
+
 /// Turns the frames of a live source into a tape.
 #[derive(Default)]
 pub(super) struct Live {
@@ -51,10 +56,6 @@ impl Player {
     /// Appends the next frame. Returns what a recording appends, too.
     pub(super) fn add(&mut self, frame: EncodedFrame) -> io::Result<Vec<Piece>> {
         let Some(live) = &mut self.live else { return Ok(Vec::new()) };
-        // The next view follows at once. A large one must not outlive its groups in the dashboard.
-        if frame.is_snapshot() && live.recent.back().is_some_and(|view| partitions(view) > RECENT) {
-            live.recent.clear();
-        }
         let is_stamped = matches!(frame, EncodedFrame::Stamped { .. });
         let pieces = live.encoder.push_encoded(frame)?;
         for piece in &pieces {
@@ -89,6 +90,11 @@ impl Player {
         if let Some(live) = &mut self.live {
             keep(&mut live.recent, view, RECENT);
         }
+    }
+
+    /// Frees the newest views. The next one follows at once.
+    pub(super) fn release_views(&mut self) {
+        self.live.iter_mut().for_each(|live| live.recent.clear());
     }
 
     /// Takes in a copy of the monitor after the last frame.

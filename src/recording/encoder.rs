@@ -60,10 +60,6 @@ impl EncodedFrame {
         encode(frame, &mut bytes).map_err(io::Error::other)?;
         Ok(Self::Stamped { at: frame.at().unwrap_or_default(), kind, bytes })
     }
-
-    pub(crate) fn is_snapshot(&self) -> bool {
-        matches!(self, Self::Stamped { kind: FrameKind::Full | FrameKind::Partial, .. })
-    }
 }
 
 /// Turns the frames of one source into the blocks of a recording.

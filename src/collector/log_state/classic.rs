@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use super::group::{LogGroup, Surroundings};
-use super::membership::{Classic, OwnedSince};
+use super::membership::{Classic, ClassicMember};
 use crate::kafka::generation_of;
 use crate::kafka::records::classic::{GroupMetadataValue, MemberMetadata};
 use crate::kafka::records::consumer_protocol::{Assignment, Subscription};
-use crate::model::{Departure, EventMember, Generation, GroupKind, Wall, What};
+use crate::model::{Departure, EventMember, Generation, GroupKind, Name, Wall, What};
 
 impl LogGroup {
     /// Applies a generation that has synced.
@@ -15,34 +15,25 @@ impl LogGroup {
         let consumers = matches!(value.protocol_type.raw(), "consumer" | "");
         self.kind = if consumers { GroupKind::Classic } else { GroupKind::Other(value.protocol_type.clone()) };
         let before = self.classic.take().unwrap_or_default();
-        let mut joined_from = BTreeMap::new();
+        let mut previous: BTreeMap<&Name, &ClassicMember> = before.members.iter().map(|it| (&it.who.id, it)).collect();
         let mut members = Vec::with_capacity(value.members.len());
+        let mut kept = Vec::with_capacity(value.members.len());
         for member in value.members {
             let subscription = consumers.then(|| Subscription::decode(&member.subscription.0).ok()).flatten();
-            if let Some(generation) = subscription.as_ref().and_then(generation_of) {
-                joined_from.insert(member.member_id.clone(), generation);
-            }
-            members.push(classic_member(member, subscription, consumers));
+            let joined_from = subscription.as_ref().and_then(generation_of);
+            let member = classic_member(member, subscription, consumers);
+            let since = previous.remove(&member.id).map(|old| old.since.clone()).unwrap_or_default();
+            let since = member.held.as_ref().map(|held| since.reassigned(held, around.wall)).unwrap_or_default();
+            kept.push(ClassicMember { joined_from, since, ..ClassicMember::new(member.clone()) });
+            members.push(member);
         }
-        let gone = before.members.into_iter().filter(|old| !members.iter().any(|member| member.id == old.id));
-        let nothing = OwnedSince::default();
-        let gone = gone.map(|member| {
-            let since = before.since.get(&member.id).unwrap_or(&nothing);
-            self.departure(member, since, around)
-        });
-        let gone: Vec<Departure> = gone.collect();
-        let since = members.iter().filter_map(|member| {
-            let known = before.since.get(&member.id).unwrap_or(&nothing);
-            Some((member.id.clone(), known.reassigned(member.held.as_ref()?, around.wall)))
-        });
-        let since = since.collect();
+        let gone = before.members.iter().filter(|old| previous.contains_key(&old.who.id));
+        let gone: Vec<Departure> = gone.map(|old| self.departure(old.to_model(), &old.since, around)).collect();
         self.classic = Some(Classic {
             generation: value.generation,
             simple: value.protocol_type.is_empty(),
             protocol: value.protocol.clone(),
-            members: members.clone(),
-            joined_from,
-            since,
+            members: kept,
         });
         What::Generation(Box::new(Generation {
             generation: value.generation,

@@ -160,7 +160,7 @@ impl LogGroup {
     /// Since when each partition has its current owner.
     pub(super) fn held_since(&self) -> BTreeMap<Name, BTreeMap<i32, Wall>> {
         let mut held: BTreeMap<_, BTreeMap<_, _>> = BTreeMap::new();
-        let classic = self.classic.iter().flat_map(|classic| classic.since.values());
+        let classic = self.classic.iter().flat_map(|classic| &classic.members).map(|member| &member.since);
         for since in classic.chain(self.members.values().map(|member| &member.since)) {
             for (topic, partition, wall) in since.iter() {
                 held.entry(topic.clone()).or_default().insert(*partition, *wall);

@@ -1,9 +1,7 @@
 //! The members of a group, as the records of the coordinator log describe them.
 
-use std::collections::BTreeMap;
-
 use super::topics::Held;
-use crate::model::{EventMember, MemberEpoch, Name, Tasks, TopicPartitions, Wall};
+use crate::model::{EventMember, MemberEpoch, Name, PartitionTable, Tasks, TopicPartitions, Wall};
 
 /// A group of the classic protocol, as in its last GroupMetadata record.
 #[derive(Debug, Clone, Default)]
@@ -12,11 +10,31 @@ pub(super) struct Classic {
     /// Whether no member has ever joined the group.
     pub simple: bool,
     pub protocol: Option<Name>,
-    pub members: Vec<EventMember>,
-    /// The generation that each member named when it joined, by member id.
-    pub joined_from: BTreeMap<Name, i32>,
-    /// Since when each member has had its partitions, by member id.
-    pub since: BTreeMap<Name, OwnedSince>,
+    pub members: Vec<ClassicMember>,
+}
+
+/// A member of a classic group.
+#[derive(Debug, Clone)]
+pub(super) struct ClassicMember {
+    /// Everything but its partitions.
+    pub who: EventMember,
+    /// `None` if its partitions cannot be decoded.
+    pub assignment: Option<PartitionTable>,
+    /// The generation that it named when it joined.
+    pub joined_from: Option<i32>,
+    pub since: OwnedSince,
+}
+
+impl ClassicMember {
+    pub(super) fn new(mut who: EventMember) -> Self {
+        let assignment = who.held.take().as_ref().map(PartitionTable::from);
+        Self { who, assignment, joined_from: None, since: OwnedSince::default() }
+    }
+
+    /// The form that events use.
+    pub(super) fn to_model(&self) -> EventMember {
+        EventMember { held: self.assignment.as_ref().map(PartitionTable::to_model), ..self.who.clone() }
+    }
 }
 
 /// A member of a KIP-848, share or streams group.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::group::LogGroup;
-use super::membership::{Classic, LogMember, MemberState};
+use super::membership::{ClassicMember, LogMember, MemberState};
 use super::topics::TopicNames;
 use crate::model::{
     Description, EventMember, Evidence, GroupKind, GroupState, Member, MemberEpoch, MemberLog, Name, Tasks, TopicSet,
@@ -33,7 +33,7 @@ impl LogGroup {
             description.epoch = Some(classic.generation).filter(|generation| *generation >= 0);
             description.assignor = classic.protocol.clone().filter(|protocol| !protocol.is_empty());
             let foreign = matches!(self.kind, GroupKind::Other(_));
-            description.members = classic.members.iter().map(|member| classic_row(member, classic, foreign)).collect();
+            description.members = classic.members.iter().map(|member| classic_row(member, foreign)).collect();
             description.state = classic_state(known.listed_state, description.members.is_empty());
         } else {
             // The group has commits, but no record describes it.
@@ -174,17 +174,18 @@ fn classic_state(listed: Option<GroupState>, empty: bool) -> GroupState {
     }
 }
 
-fn classic_row(member: &EventMember, classic: &Classic, foreign: bool) -> Member {
+fn classic_row(classic: &ClassicMember, foreign: bool) -> Member {
+    let member = classic.to_model();
     Member {
-        id: member.id.clone(),
-        instance_id: member.instance_id.clone(),
-        client_id: member.client_id.clone(),
-        host: member.host.clone(),
-        rack: member.rack.clone(),
-        subscription: member.subscription.clone(),
-        joined_from: classic.joined_from.get(&member.id).copied(),
+        id: member.id,
+        instance_id: member.instance_id,
+        client_id: member.client_id,
+        host: member.host,
+        rack: member.rack,
+        subscription: member.subscription,
+        joined_from: classic.joined_from,
         // A member without an assignment in its record has no partitions.
-        assignment: (!foreign && member.undecodable.is_none()).then(|| member.held.clone().unwrap_or_default()),
+        assignment: (!foreign && member.undecodable.is_none()).then(|| member.held.unwrap_or_default()),
         undecodable: member.undecodable,
         target: None,
         elsewhere: 0,

@@ -24,7 +24,8 @@ pub(crate) struct TopicNames(BTreeMap<Uuid, Name>);
 impl TopicNames {
     /// Returns whether the id is new.
     pub(crate) fn learn(&mut self, id: Uuid, name: &Name) -> bool {
-        !id.is_nil() && self.0.insert(id, name.clone()).is_none()
+        // Every commit record repeats its topic's id.
+        !id.is_nil() && self.0.get(&id) != Some(name) && self.0.insert(id, name.clone()).is_none()
     }
 
     /// The name of an id. It is unknown if the topic was just created, or is deleted or hidden.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::group::{LogGroup, Sequence};
-use super::membership::{Classic, Current, LogMember};
+use super::membership::{Classic, ClassicMember, Current, LogMember};
 use super::topics::{TopicNames, TopicRef};
 use crate::collector::commit_table::CommitTable;
 use crate::model::{Description, EventMember, Evidence, GroupKind, GroupState, Member, Name};
@@ -21,7 +21,7 @@ impl LogGroup {
             return false;
         }
         let mut ids: Vec<&Name> = match &self.classic {
-            Some(classic) => classic.members.iter().map(|member| &member.id).collect(),
+            Some(classic) => classic.members.iter().map(|member| &member.who.id).collect(),
             None => self.members.keys().collect(),
         };
         ids.sort_unstable();
@@ -53,12 +53,12 @@ impl LogGroup {
     }
 
     /// Adds to a polled description what no request returns, as far as the part of the log that was read has it.
-    pub(crate) fn annotate(&self, polled: &Description, names: &TopicNames) -> Description {
-        let mut description = Description { evidence: Evidence::Log, ..polled.clone() };
-        if self.epoch >= polled.epoch {
+    pub(crate) fn annotate(&self, polled: Description, names: &TopicNames) -> Description {
+        let mut description = Description { evidence: Evidence::Log, ..polled };
+        if self.epoch >= description.epoch {
             (description.epoch, description.stored_hash) = (self.epoch, self.hash);
         }
-        description.assignment_epoch = polled.assignment_epoch.or(self.assignment_epoch);
+        description.assignment_epoch = description.assignment_epoch.or(self.assignment_epoch);
         for member in &mut description.members {
             let Some(logged) = self.members.get(&member.id) else { continue };
             let logged = self.modern_row(logged, names);
@@ -89,7 +89,7 @@ impl LogGroup {
                 backfill_member(self.members.entry(member.id.clone()).or_default(), member);
             }
         } else if self.classic.is_none() {
-            let members = polled.members.iter().map(event_member).collect();
+            let members = polled.members.iter().map(event_member).map(ClassicMember::new).collect();
             self.classic = Some(Classic { generation: -1, simple: polled.simple, members, ..Classic::default() });
         }
         self.kind = kind.clone();

@@ -8,8 +8,8 @@ use std::time::Instant;
 use crate::collector::commit_table::CommitTable;
 use crate::collector::log_state::Sequence;
 use crate::collector::shared_snapshot::SharedGroup;
-use crate::kafka::{CallError, CommittedOffset, DescribedGroup, Offsets, ShareOffset};
-use crate::model::{At, Description, Group, GroupKind, GroupState, Name, NoRecords, ShareOffsets};
+use crate::kafka::{CallError, CommittedOffset, Offsets, ShareOffset};
+use crate::model::{At, Description, FlatGroup, Group, GroupKind, GroupState, Name, NoRecords, ShareOffsets};
 
 /// What a coordinator answered about one group.
 pub(super) struct GroupResponse {
@@ -17,7 +17,7 @@ pub(super) struct GroupResponse {
     pub received_at: At,
     /// How far the log was read at the request.
     pub log_sequence: Sequence,
-    pub description: Result<Arc<DescribedGroup>, CallError>,
+    pub description: Result<Arc<FlatGroup>, CallError>,
     pub offsets: GroupOffsets,
 }
 
@@ -69,7 +69,7 @@ pub(super) struct GroupEntry {
     /// The response that waits to be merged.
     pub response: Option<GroupResponse>,
     /// The description in the last response that had one.
-    pub polled: Option<Arc<DescribedGroup>>,
+    pub polled: Option<Arc<FlatGroup>>,
     /// Whether the description must be built again even if the next response is the same.
     pub is_dirty: bool,
     /// How many responses in a row have contradicted the log.
@@ -80,7 +80,7 @@ pub(super) struct GroupEntry {
     pub log_confirmed_at: Option<At>,
     /// Share offsets from a response. They wait for this poll's log end offsets.
     pub share_lags: Option<(At, Offsets<ShareOffset>)>,
-    description: Option<Arc<DescribedGroup>>,
+    description: Option<Arc<FlatGroup>>,
     commits: Option<Arc<CommitTable>>,
     /// The selected topics that it reads, or `None` if they may have changed.
     topics: Option<Vec<Name>>,
@@ -90,8 +90,13 @@ pub(super) struct GroupEntry {
 }
 
 impl GroupEntry {
-    pub(super) fn description(&self) -> Option<&Description> {
-        self.description.as_ref().map(|described| &described.1)
+    pub(super) fn description(&self) -> Option<&FlatGroup> {
+        self.description.as_deref()
+    }
+
+    /// Its description without the assignments.
+    pub(super) fn outline(&self) -> Option<&Description> {
+        self.description().map(|described| &described.outline)
     }
 
     pub(super) fn commits(&self) -> Option<&CommitTable> {
@@ -99,11 +104,11 @@ impl GroupEntry {
     }
 
     pub(super) fn has_members(&self) -> bool {
-        self.description().is_some_and(|description| !description.members.is_empty())
+        self.outline().is_some_and(|description| !description.members.is_empty())
     }
 
     pub(super) fn follows_log(&self) -> bool {
-        self.description().is_some_and(Description::follows_log)
+        self.outline().is_some_and(Description::follows_log)
     }
 
     /// Whether a request can describe it. librdkafka has none for share and streams groups.
@@ -140,9 +145,9 @@ impl GroupEntry {
     }
 
     /// Returns whether the description has changed.
-    pub(super) fn set_description(&mut self, described: Arc<DescribedGroup>) -> bool {
-        self.set_kind(&described.0);
-        let has_changed = self.description() != Some(&described.1);
+    pub(super) fn set_description(&mut self, described: Arc<FlatGroup>) -> bool {
+        self.set_kind(&described.kind);
+        let has_changed = self.description() != Some(&described);
         if has_changed {
             self.shared_delta_mut().description = Some(Arc::clone(&described));
             self.topics = None;
@@ -179,7 +184,7 @@ impl GroupEntry {
 
     fn all_topics(&self) -> BTreeSet<&Name> {
         let shared = self.newest(|group| group.share.as_ref()).into_iter().flat_map(|share| share.topics.keys());
-        let described = self.description().into_iter().flat_map(Description::topics);
+        let described = self.description().into_iter().flat_map(FlatGroup::topics);
         self.committed_topics().chain(shared).chain(described).collect()
     }
 }

@@ -125,7 +125,9 @@ fn store(group: &mut GroupEntry, response: GroupResponse) {
     group.is_denied = error.is_some_and(CallError::is_denied) && !has_offsets;
     group.is_unsupported = error.is_some_and(CallError::is_unsupported) && !has_offsets;
     match &response.description {
-        Ok(described) if described.1.coordinator.is_some() => group.route = Route::Coordinator(described.1.coordinator),
+        Ok(described) if described.outline.coordinator.is_some() => {
+            group.route = Route::Coordinator(described.outline.coordinator);
+        }
         Ok(_) => {}
         Err(_) => group.route = Route::Unknown,
     }

@@ -73,7 +73,7 @@ impl Listing {
             let group = state.groups.entry(&row.id);
             group.listed_state = Some(row.state);
             // Brokers before 3.8 list no types, and a description is more exact than the list.
-            if group.description().is_none() && row.kind != GroupKind::Unknown {
+            if group.outline().is_none() && row.kind != GroupKind::Unknown {
                 group.set_kind(&row.kind);
             }
             if group.existence == Existence::Unconfirmed {

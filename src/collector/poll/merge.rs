@@ -11,9 +11,10 @@ use crate::collector::Selection;
 use crate::collector::causes::{self, Cause, Problems};
 use crate::collector::commit_table::CommitTable;
 use crate::collector::log_state::{LogState, Partitioner, Sequence};
-use crate::kafka::{CallError, DescribedGroup, Offsets, ShareOffset};
+use crate::kafka::{CallError, Offsets, ShareOffset};
 use crate::model::{
-    At, Description, Evidence, GroupKind, GroupState, LogGap, Missing, Name, Scope, ShareOffsets, SharePartition,
+    At, Description, Evidence, FlatGroup, GroupKind, GroupState, LogGap, Missing, Name, Scope, ShareOffsets,
+    SharePartition,
 };
 
 /// Marks the groups that the log has changed, and adds those that no list has shown yet. Returns their names.
@@ -108,7 +109,7 @@ struct Polled {
     requested_at: At,
     received_at: At,
     log_sequence: Sequence,
-    description: Option<Arc<DescribedGroup>>,
+    description: Option<Arc<FlatGroup>>,
     commits: Option<CommitTable>,
 }
 
@@ -145,7 +146,7 @@ impl<'a> Merger<'a> {
             let is_undescribed =
                 group.existence == Existence::NotFound || group.is_seen && group.description().is_none();
             let is_listed_again = is_undescribed && group.listed_state.is_some();
-            return described.1.state == GroupState::Dead && !has_commits && !is_listed_again;
+            return described.outline.state == GroupState::Dead && !has_commits && !is_listed_again;
         }
         let is_unlisted = group.listed_state.is_none() && self.list_status == ListStatus::Complete;
         let is_denied = || group.is_denied && !self.selection.named_groups().any(|named| named == *name);
@@ -177,7 +178,7 @@ impl<'a> Merger<'a> {
             group.delta_mut();
         }
         let mut description = self.check(name, Missing::Members, description);
-        let is_share = description.as_ref().is_some_and(|described| described.0 == GroupKind::Share);
+        let is_share = description.as_ref().is_some_and(|described| described.kind == GroupKind::Share);
         let commits = match offsets {
             GroupOffsets::Committed(offsets) if !is_share => self.check_offsets(name, offsets),
             GroupOffsets::Share(offsets) => {
@@ -186,11 +187,11 @@ impl<'a> Merger<'a> {
             }
             _ => None,
         };
-        if let Some(dead) = description.take_if(|described| described.1.state == GroupState::Dead) {
+        if let Some(dead) = description.take_if(|described| described.outline.state == GroupState::Dead) {
             if commits.as_ref().is_some_and(|commits| !commits.topics.is_empty()) {
                 // Some services keep only the offsets of a group without members.
-                let empty = Description { state: GroupState::Empty, ..dead.1.clone() };
-                description = Some(Arc::new((GroupKind::Classic, empty)));
+                let empty = Description { state: GroupState::Empty, ..dead.to_model() };
+                description = Some(Arc::new(FlatGroup::new(GroupKind::Classic, empty)));
             } else {
                 let text = Name::new("the group is listed, but its coordinator does not describe it");
                 let cause = Cause { text, remedy: None, lasting: false };
@@ -263,7 +264,7 @@ impl<'a> Merger<'a> {
             return None;
         };
         if let Some(described) = polled.description.as_ref().filter(|_| group.is_dirty || !group.follows_log()) {
-            let contradicts = logged.contradicts(&described.1, polled.log_sequence);
+            let contradicts = logged.contradicts(&described.outline, polled.log_sequence);
             group.contradictions = if contradicts { group.contradictions.saturating_add(1) } else { 0 };
         }
         match group.contradictions {
@@ -296,7 +297,11 @@ impl<'a> Merger<'a> {
         if let Some(described) =
             polled.description.as_ref().filter(|_| !logged.complete && !logged.backfilled && !is_newer)
         {
-            logged.backfill(&described.0, &described.1, polled.commits.as_ref().unwrap_or(&CommitTable::default()));
+            logged.backfill(
+                &described.kind,
+                &described.to_model(),
+                polled.commits.as_ref().unwrap_or(&CommitTable::default()),
+            );
         }
         let commits = match polled.commits {
             None if logged.complete => logged.commits.clone(),
@@ -312,10 +317,11 @@ impl<'a> Merger<'a> {
         }
         if group.is_dirty || !was_following {
             // No record says that a classic group is rebalancing, but a newer one ends the rebalance.
-            let state = polled.description.as_ref().filter(|_| !is_newer).map(|described| described.1.state);
+            let state = polled.description.as_ref().filter(|_| !is_newer).map(|described| described.outline.state);
             let annotated = || {
-                let (kind, description) = &**polled.description.as_ref()?;
-                Some((kind.clone(), self.log.group(name)?.annotate(description, &self.log.names)))
+                let described = polled.description.as_ref()?;
+                let description = self.log.group(name)?.annotate(described.to_model(), &self.log.names);
+                Some(FlatGroup::new(described.kind.clone(), description))
             };
             if let Some(described) = self.description_from_log(name, group, state).or_else(annotated)
                 && self.set_description(group, Arc::new(described), None)
@@ -344,17 +350,17 @@ impl<'a> Merger<'a> {
             self.set_commits(group, commits);
             group.delta_mut().commits_at = Some(polled.received_at);
         }
-        let marks = group.description().map(|description| (description.evidence, description.log_gap));
+        let marks = group.outline().map(|description| (description.evidence, description.log_gap));
         if let Some(described) = polled.description {
             if std::mem::take(&mut group.is_dirty) || marks != Some((Evidence::Admin, gap)) {
                 self.set_description(group, described, gap);
             }
             let delta = group.delta_mut();
             (delta.described_at, delta.description_asked_at) = (Some(polled.received_at), Some(polled.requested_at));
-        } else if let Some(description) = group.description() {
-            let gap = gap.or((description.evidence == Evidence::Log).then_some(LogGap::CatchingUp));
-            if description.log_gap != gap {
-                let described = Arc::new((group.kind.clone(), description.clone()));
+        } else if let Some(described) = group.description() {
+            let gap = gap.or((described.outline.evidence == Evidence::Log).then_some(LogGap::CatchingUp));
+            if described.outline.log_gap != gap {
+                let described = Arc::new(FlatGroup::new(group.kind.clone(), described.to_model()));
                 self.set_description(group, described, gap);
             }
         } else if gap == Some(LogGap::Held)
@@ -368,12 +374,7 @@ impl<'a> Merger<'a> {
     }
 
     /// The group as its records describe it, if they describe every member.
-    fn description_from_log(
-        &self,
-        name: &Name,
-        group: &GroupEntry,
-        state: Option<GroupState>,
-    ) -> Option<DescribedGroup> {
+    fn description_from_log(&self, name: &Name, group: &GroupEntry, state: Option<GroupState>) -> Option<FlatGroup> {
         let logged = self.log.group(name).filter(|logged| logged.has_all_members())?;
         let kind = self.log.kind(name)?.clone();
         // Without a record about members, the log has no state either.
@@ -382,26 +383,23 @@ impl<'a> Merger<'a> {
         if description.assignor.is_none() && matches!(kind, GroupKind::Consumer | GroupKind::Share | GroupKind::Streams)
         {
             // No record contains the brokers' default assignor.
-            let polled = group.polled.as_ref().filter(|polled| polled.0 == kind);
-            description.assignor = polled.and_then(|polled| polled.1.assignor.clone());
+            let polled = group.polled.as_ref().filter(|polled| polled.kind == kind);
+            description.assignor = polled.and_then(|polled| polled.outline.assignor.clone());
         }
-        Some((kind, description))
+        Some(FlatGroup::new(kind, description))
     }
 
-    fn set_description(
-        &mut self,
-        group: &mut GroupEntry,
-        mut described: Arc<DescribedGroup>,
-        gap: Option<LogGap>,
-    ) -> bool {
-        if described.1.log_gap != gap {
-            Arc::make_mut(&mut described).1.log_gap = gap;
+    fn set_description(&mut self, group: &mut GroupEntry, mut described: Arc<FlatGroup>, gap: Option<LogGap>) -> bool {
+        if described.outline.log_gap != gap {
+            Arc::make_mut(&mut described).outline.log_gap = gap;
         }
         // A description that was published before has lost its other topics already.
-        if !self.selection.has_all_topics() && described.1.members.iter().all(|member| member.elsewhere == 0) {
-            self.selection.leave_out(&mut Arc::make_mut(&mut described).1);
+        if !self.selection.has_all_topics() && described.outline.members.iter().all(|member| member.elsewhere == 0) {
+            let mut description = described.to_model();
+            self.selection.leave_out(&mut description);
+            described = Arc::new(FlatGroup::new(described.kind.clone(), description));
         }
-        let hashes = group.description().and_then(|old| old.stored_hash).zip(described.1.stored_hash);
+        let hashes = group.outline().and_then(|old| old.stored_hash).zip(described.outline.stored_hash);
         *self.group_hash_changed |= hashes.is_some_and(|(old, new)| old != new);
         group.set_description(described)
     }

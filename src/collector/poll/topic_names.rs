@@ -26,7 +26,7 @@ impl UnnamedTopics {
         let previous = std::mem::take(&mut self.0);
         let mut overdue: BTreeMap<Scope, BTreeSet<String>> = BTreeMap::new();
         for (name, group) in state.groups.iter().filter(|(_, group)| group.follows_log()) {
-            let members = group.description().into_iter().flat_map(|description| &description.members);
+            let members = group.outline().into_iter().flat_map(|description| &description.members);
             let ids = members.flat_map(|member| &member.unnamed).flat_map(|unnamed| unnamed.ids());
             for id in ids.filter(|id| state.log.names.name(*id).is_none()) {
                 let since =

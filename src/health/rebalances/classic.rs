@@ -15,13 +15,13 @@ use super::members::TrackedMember;
 use super::moves::{self, Held, Holding};
 use super::rebalance::{GroupEvent, GroupEventKind, MemberIdentity, Moves, Rebalance};
 use crate::assign::client::is_cooperative;
-use crate::model::{Departure, Event, EventMember, Generation, GroupKind, Name, Wall};
+use crate::model::{Departure, Event, EventMember, Generation, GroupKind, Name, PartitionTable, Wall};
 
 impl GroupHistory {
     pub(super) fn fold_generation(&mut self, event: &Event, record: &Generation, out: &mut Vec<GroupEvent>) {
         let changed_type = kind(record).is_some_and(|kind| self.is_kind(event, &kind, out));
         let now = record.members.iter().map(|member| {
-            let held = member.held.clone();
+            let held = member.held.as_ref().map(PartitionTable::from);
             (member.id.clone(), TrackedMember { held, settled: true, ..TrackedMember::new(member) })
         });
         let now: BTreeMap<Name, TrackedMember> = now.collect();

@@ -13,7 +13,7 @@ use super::members::TrackedMember;
 use super::rebalance::{MemberIdentity, Moves, Rebalance, Took};
 use crate::assign::moves::{Moves as Planned, Owner, is_forced};
 use crate::assign::{Assignor, FormerMember, GroupInput, MemberInput, TopicInput, TopicPartition};
-use crate::model::{At, GroupKind, Name, TopicPartitions, Wall};
+use crate::model::{At, GroupKind, Name, PartitionTable, Wall};
 
 /// The assignors that a rebalance is compared with.
 pub const COMPARED: [Assignor; 5] =
@@ -127,7 +127,7 @@ fn pauses_all(kind: &GroupKind, assignor: Option<&Name>) -> Option<bool> {
 }
 
 /// A member before the rebalance, and its partitions; `None` if they cannot be decoded.
-pub(super) type Had<'a> = (&'a MemberIdentity, Option<&'a TopicPartitions>);
+pub(super) type Had<'a> = (&'a MemberIdentity, Option<&'a PartitionTable>);
 
 /// The members before a rebalance and after it.
 #[derive(Debug)]
@@ -158,8 +158,7 @@ pub(super) struct Compare {
 impl Change<'_> {
     /// `None` if no partition was assigned before, or if the group has no members now. Then nothing could pause.
     pub(super) fn compare(&self) -> Option<Compare> {
-        let held = self.before.iter().filter_map(|(_, held)| *held).flatten().map(|(_, partitions)| partitions.len());
-        let held: usize = held.sum();
+        let held: usize = self.before.iter().filter_map(|(_, held)| *held).map(PartitionTable::partition_count).sum();
         let streams = self.assignor.is_some_and(|assignor| assignor.raw() == "stream");
         let kind = self.kind.filter(|kind| kind.is_consumer() && !streams)?;
         if held == 0 || self.now.is_empty() {
@@ -248,8 +247,8 @@ struct Topics {
 }
 
 impl Topics {
-    fn extend(&mut self, held: &TopicPartitions) {
-        for (topic, partitions) in held {
+    fn extend(&mut self, held: &PartitionTable) {
+        for (topic, partitions) in held.iter() {
             let count = partitions.iter().filter_map(|number| u32::try_from(*number).ok()).max().map(|most| most + 1);
             let next = self.inputs.len() as u32;
             let place = *self.places.entry(topic.clone()).or_insert(next);
@@ -261,8 +260,9 @@ impl Topics {
         }
     }
 
-    fn owned(&self, held: Option<&TopicPartitions>) -> Vec<TopicPartition> {
-        let held = held.into_iter().flatten().filter_map(|(topic, numbers)| Some((*self.places.get(topic)?, numbers)));
+    fn owned(&self, held: Option<&PartitionTable>) -> Vec<TopicPartition> {
+        let held = held.into_iter().flat_map(PartitionTable::iter);
+        let held = held.filter_map(|(topic, numbers)| Some((*self.places.get(topic)?, numbers)));
         let each = held.flat_map(|(topic, numbers)| {
             let numbers = numbers.iter().filter_map(|number| u32::try_from(*number).ok());
             numbers.map(move |partition| TopicPartition { topic, partition })

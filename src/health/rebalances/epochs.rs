@@ -15,7 +15,7 @@ use super::draft::Draft;
 use super::group::{GroupHistory, departure_of};
 use super::members::TrackedMember;
 use super::rebalance::{GroupEvent, GroupEventKind, Rebalance, Took, Waiting};
-use crate::model::{Departure, Event, EventMember, GroupKind, MemberEpoch, Name, TopicPartitions};
+use crate::model::{Departure, Event, EventMember, GroupKind, MemberEpoch, Name, PartitionTable};
 
 impl GroupHistory {
     pub(super) fn fold_epoch(
@@ -146,7 +146,7 @@ impl GroupHistory {
         id: &Name,
         epoch: MemberEpoch,
         settled: bool,
-        held: &TopicPartitions,
+        held: &PartitionTable,
         out: &mut Vec<GroupEvent>,
     ) {
         let known = if let Some(known) = self.members.get(id) {

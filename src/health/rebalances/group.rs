@@ -13,7 +13,9 @@ use super::members::{Topics, TrackedMember, all_held};
 use super::moves::{self, Free, Held, Holding};
 use super::polled::Polled;
 use super::rebalance::{DepartedMember, GroupEvent, GroupEventKind, MemberIdentity, Moves, Rebalance};
-use crate::model::{At, Departure, Event, EventMember, GroupDefaults, GroupKind, MemberEpoch, Name, Wall, What};
+use crate::model::{
+    At, Departure, Event, EventMember, GroupDefaults, GroupKind, MemberEpoch, Name, PartitionTable, Wall, What,
+};
 
 /// The most rebalances that are kept.
 pub(super) const KEPT: usize = 500;
@@ -398,7 +400,7 @@ impl GroupHistory {
             let held = self.members.values().map(TrackedMember::partitions).sum();
             return moves::between(&before, &now, &Held::Each(held), &mut self.free);
         }
-        let held = self.members.values().flat_map(|known| known.held.iter().flatten());
+        let held = self.members.values().flat_map(|known| &known.held).flat_map(PartitionTable::iter);
         let each = held.flat_map(|(topic, partitions)| partitions.iter().map(|partition| (topic.clone(), *partition)));
         moves::between(&before, &now, &Held::Together(each.collect()), &mut self.free)
     }

@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::rebalance::MemberIdentity;
-use crate::model::{EventMember, MemberEpoch, Name, PartitionsById, TopicPartitions, TopicSet, print_id};
+use crate::model::{
+    EventMember, MemberEpoch, Name, PartitionTable, PartitionsById, TopicPartitions, TopicSet, print_id,
+};
 
 /// One member, as the log has shown it.
 #[derive(Debug, Clone, Default)]
@@ -22,22 +24,22 @@ pub(super) struct TrackedMember {
     /// The member epoch at which a static member went away, if it is away.
     pub left_at: Option<MemberEpoch>,
     /// The partitions it has; `None` if they cannot be decoded.
-    pub held: Option<TopicPartitions>,
+    pub held: Option<PartitionTable>,
 }
 
 /// All partitions that a member has. If only the id of a topic is known, it is called `topic id AbC…`, which no real
 /// topic can be.
-pub(super) fn all_held<'a>(held: &'a TopicPartitions, unnamed: &PartitionsById) -> Cow<'a, TopicPartitions> {
+pub(super) fn all_held(held: &TopicPartitions, unnamed: &PartitionsById) -> PartitionTable {
     let mut all = Cow::Borrowed(held);
     for (id, partitions) in unnamed {
         all.to_mut().insert(Name::from(format!("topic id {}", print_id(*id))), partitions.clone());
     }
-    all
+    PartitionTable::from(&*all)
 }
 
 impl TrackedMember {
     pub(super) fn new(member: &EventMember) -> Self {
-        let mut known = Self { held: Some(TopicPartitions::new()), ..Self::default() };
+        let mut known = Self { held: Some(PartitionTable::default()), ..Self::default() };
         known.describe(member);
         known
     }
@@ -45,7 +47,7 @@ impl TrackedMember {
     /// A member of which only the id is known.
     pub(super) fn unnamed(id: &Name) -> Self {
         let who = MemberIdentity { id: id.clone(), ..MemberIdentity::default() };
-        Self { who: Arc::new(who), held: Some(TopicPartitions::new()), ..Self::default() }
+        Self { who: Arc::new(who), held: Some(PartitionTable::default()), ..Self::default() }
     }
 
     /// Updates the member from its record. Its epoch and partitions stay.
@@ -90,7 +92,7 @@ impl TrackedMember {
     }
 
     pub(super) fn partitions(&self) -> usize {
-        self.held.iter().flatten().map(|(_, partitions)| partitions.len()).sum()
+        self.held.as_ref().map_or(0, PartitionTable::partition_count)
     }
 }
 

@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::rebalance::{LISTED, MemberIdentity, Move, Moves};
-use crate::model::{Name, TopicPartitions};
+use crate::model::{Name, PartitionTable};
 
 /// A member and the partitions it had; `None` if they cannot be decoded.
-pub(super) type Holding = (Arc<MemberIdentity>, Option<TopicPartitions>);
+pub(super) type Holding = (Arc<MemberIdentity>, Option<PartitionTable>);
 
 /// The members that have each partition.
 type Owners = BTreeMap<(Name, i32), Vec<Arc<MemberIdentity>>>;
@@ -41,12 +41,10 @@ impl Free {
     }
 
     /// Whether one of them is assigned again.
-    pub(super) fn is_handed_out<'a>(&self, mut held: impl Iterator<Item = &'a Option<TopicPartitions>>) -> bool {
+    pub(super) fn is_handed_out<'a>(&self, held: impl Iterator<Item = &'a Option<PartitionTable>>) -> bool {
         let free = |topic: &Name, partition: &i32| self.0.contains_key(&(topic.clone(), *partition));
-        !self.0.is_empty()
-            && held.any(|held| {
-                held.iter().flatten().any(|(topic, partitions)| partitions.iter().any(|each| free(topic, each)))
-            })
+        let mut topics = held.flatten().flat_map(PartitionTable::iter);
+        !self.0.is_empty() && topics.any(|(topic, partitions)| partitions.iter().any(|each| free(topic, each)))
     }
 
     /// Forgets the partitions of topics that no member wants any more, since they will not be assigned again.
@@ -78,7 +76,7 @@ impl Extent {
 
 /// The extent of each topic. Each partition must have at most one owner, so this is not for share groups.
 pub(super) fn extents<'a>(
-    held: impl Iterator<Item = &'a Option<TopicPartitions>>,
+    held: impl Iterator<Item = &'a Option<PartitionTable>>,
     free: &Free,
 ) -> BTreeMap<Name, Extent> {
     let mut extents: BTreeMap<Name, Extent> = BTreeMap::new();
@@ -88,7 +86,7 @@ pub(super) fn extents<'a>(
         extent.count += partitions.len();
         extent.highest = extent.highest.max(highest);
     };
-    held.flatten().flatten().for_each(|(topic, partitions)| add(topic, partitions));
+    held.flatten().flat_map(PartitionTable::iter).for_each(|(topic, partitions)| add(topic, partitions));
     free.0.keys().for_each(|(topic, partition)| add(topic, &[*partition]));
     extents
 }
@@ -170,7 +168,7 @@ fn list(
 fn owners(holdings: &[Holding]) -> Option<Owners> {
     let mut owners = Owners::new();
     for (who, held) in holdings {
-        for (topic, partitions) in held.as_ref()? {
+        for (topic, partitions) in held.as_ref()?.iter() {
             for partition in partitions {
                 owners.entry((topic.clone(), *partition)).or_default().push(Arc::clone(who));
             }
@@ -188,7 +186,7 @@ mod tests {
     }
 
     fn holding(id: &str, partitions: &[i32]) -> Holding {
-        (who(id), Some(BTreeMap::from([("t".into(), partitions.to_vec())])))
+        (who(id), Some((&BTreeMap::from([("t".into(), partitions.to_vec())])).into()))
     }
 
     fn shown(moves: &Moves) -> Vec<String> {
@@ -221,7 +219,7 @@ mod tests {
     #[test]
     fn a_static_member_keeps_its_partitions_under_a_new_id() {
         let named = |id: &str| Arc::new(MemberIdentity { instance_id: Some("i".into()), ..(*who(id)).clone() });
-        let held = || Some(BTreeMap::from([("t".into(), vec![0, 1])]));
+        let held = || Some(PartitionTable::from(&BTreeMap::from([("t".into(), vec![0, 1])])));
         let moves =
             between(&[(named("a"), held())], &[(named("b"), held())], &Held::Each(2), &mut Free::default()).unwrap();
         assert_eq!(moves, Moves { of: 2, ..Moves::default() });

@@ -19,7 +19,7 @@ use super::polled_state::{Committed, PackedMember, PolledCommits};
 use super::rebalance::{DepartedMember, GroupEvent, GroupEventKind, MemberIdentity, Rebalance, Took};
 use crate::assign::client::is_cooperative;
 use crate::model::{
-    At, Departure, Description, Event, GroupDefaults, GroupKind, GroupState, LogGap, Name, TopicPartitions, Wall,
+    At, Departure, Description, Event, GroupDefaults, GroupKind, GroupState, LogGap, Name, PartitionTable, Wall,
 };
 
 /// What one poll showed of a group.
@@ -388,7 +388,7 @@ impl Rest {
         // After a longer gap it is not known well enough when the member left.
         let soon = poll.at.since(self.at) <= RIGHT_BEFORE;
         let (mut departure, mut newest) = (Departure::default(), None);
-        for (topic, partitions) in there.known.held.iter().flatten() {
+        for (topic, partitions) in there.known.held.iter().flat_map(PartitionTable::iter) {
             for partition in partitions {
                 let commits = self.commits.as_ref();
                 let Some(commit) = commits.and_then(|commits| commits.get(topic, *partition)) else {
@@ -405,7 +405,7 @@ impl Rest {
         (departure, seen + poll.at.since(self.at))
     }
 
-    fn held(&self) -> impl Iterator<Item = &Option<TopicPartitions>> {
+    fn held(&self) -> impl Iterator<Item = &Option<PartitionTable>> {
         self.members.values().map(|there| &there.known.held)
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::members::TrackedMember;
 use super::rebalance::MemberIdentity;
-use crate::model::{Member, Name, TopicSet, Wall};
+use crate::model::{Member, Name, PartitionTable, TopicSet, Wall};
 
 /// A commit as a poll read it.
 #[derive(Debug, Clone, Copy)]
@@ -66,14 +66,13 @@ impl PolledCommits {
 pub(super) struct PackedMember {
     who: MemberIdentity,
     subscription: Option<TopicSet>,
-    assignment: Option<Vec<(Name, Vec<i32>)>>,
+    assignment: Option<PartitionTable>,
     others: usize,
 }
 
 impl From<&Member> for PackedMember {
     fn from(member: &Member) -> Self {
-        let mut assignment: Option<Vec<_>> = member.assignment.clone().map(Vec::from_iter);
-        assignment.iter_mut().for_each(Vec::shrink_to_fit);
+        let assignment = member.assignment.as_ref().map(PartitionTable::from);
         Self { who: member.into(), subscription: member.subscription.clone(), assignment, others: member.others() }
     }
 }
@@ -81,22 +80,20 @@ impl From<&Member> for PackedMember {
 impl PartialEq<Member> for PackedMember {
     fn eq(&self, member: &Member) -> bool {
         let MemberIdentity { id, instance_id, client_id, host } = &self.who;
-        let assigned = self.assignment.iter().flatten().map(|(topic, partitions)| (topic, partitions));
         (id, instance_id, client_id, host) == (&member.id, &member.instance_id, &member.client_id, &member.host)
             && (&self.subscription, self.others) == (&member.subscription, member.others())
             && self.assignment.is_some() == member.assignment.is_some()
-            && assigned.eq(member.assignment.iter().flatten())
+            && self.assignment.as_ref().zip(member.assignment.as_ref()).is_none_or(|(was, is)| was == is)
     }
 }
 
 impl PackedMember {
     /// The member, and how many partitions it has in all topics if its assignment can be decoded.
     pub(super) fn unpack(self) -> (TrackedMember, Option<usize>) {
-        let held = self.assignment.map(|topics| topics.into_iter().collect());
         let member = TrackedMember {
             who: Arc::new(self.who),
             subscription: self.subscription,
-            held,
+            held: self.assignment,
             ..TrackedMember::default()
         };
         let partitions = member.held.as_ref().map(|_| member.partitions() + self.others);

@@ -6,10 +6,8 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use crate::kafka::classic_member::add_subscription;
-use crate::kafka::{
-    Admin, CallError, CommittedOffset, DescribedGroup, GroupList, ListedGroup, Offsets, OldListRow, lock,
-};
-use crate::model::{Description, GroupKind, GroupState, Member, Name, TopicSet};
+use crate::kafka::{Admin, CallError, CommittedOffset, GroupList, ListedGroup, Offsets, OldListRow, lock};
+use crate::model::{Description, FlatGroup, GroupKind, GroupState, Member, Name, TopicSet};
 
 const FULL_LIST_INTERVAL: Duration = Duration::from_secs(60);
 /// The shortest time between two old list calls for one group.
@@ -125,7 +123,7 @@ impl GroupDetails {
         admin: Arc<Admin>,
         group: &Name,
         hint: &GroupKind,
-    ) -> Result<Arc<DescribedGroup>, CallError> {
+    ) -> Result<Arc<FlatGroup>, CallError> {
         let (kind, mut description) = match hint {
             GroupKind::Share | GroupKind::Streams | GroupKind::ShareOrStreams => {
                 return Err(CallError::unsupported("librdkafka cannot describe share and streams groups"));
@@ -151,7 +149,8 @@ impl GroupDetails {
                 }
             }
         }
-        Ok(Arc::new((if description.state == GroupState::Dead { GroupKind::Unknown } else { kind }, description)))
+        let kind = if description.state == GroupState::Dead { GroupKind::Unknown } else { kind };
+        Ok(Arc::new(FlatGroup::new(kind, description)))
     }
 }
 

@@ -16,10 +16,10 @@ use super::cluster_client::{
 use super::error::code;
 use super::native::BASE_TIMEOUT;
 use super::{
-    Admin, CallError, Client, ClientErrors, ConnectError, DescribedGroup, GroupList, Metadata, OffsetSpec, Properties,
-    Resource, ResourceConfigs, Timed, TimedRecord, TopicAnswer, lock,
+    Admin, CallError, Client, ClientErrors, ConnectError, GroupList, Metadata, OffsetSpec, Properties, Resource,
+    ResourceConfigs, Timed, TimedRecord, TopicAnswer, lock,
 };
-use crate::model::{Broker, GroupKind, Name, Presence, Topic};
+use crate::model::{Broker, FlatGroup, GroupKind, Name, Presence, Topic};
 use groups::GroupDetails;
 
 const MAX_GROUPS_PER_POLL: usize = 200;
@@ -145,7 +145,7 @@ impl ClusterClient for FallbackClient {
         Box::pin(ready(groups.iter().map(|group| Ok(self.details.coordinator(group))).collect()))
     }
 
-    fn describe_groups<'a>(&'a self, groups: &'a [(Name, GroupKind)]) -> Batch<'a, Arc<DescribedGroup>> {
+    fn describe_groups<'a>(&'a self, groups: &'a [(Name, GroupKind)]) -> Batch<'a, Arc<FlatGroup>> {
         Box::pin(join_all(
             groups.iter().map(|(group, kind)| {
                 self.ask_coordinator(group, move |admin| self.details.describe(admin, group, kind))

@@ -11,16 +11,15 @@ use super::batch::{GROUPS_PER_REQUEST, Results, align, in_chunks};
 use super::description;
 use super::pipeline::Connection;
 use crate::kafka::error::{CallError, code};
-use crate::kafka::groups::DescribedGroup;
 use crate::kafka::lock;
 use crate::kafka::records::DecodeError;
 use crate::kafka::wire::{GroupApi, Request, Response};
-use crate::model::{Description, GroupKind, GroupState, Name};
+use crate::model::{Description, FlatGroup, GroupKind, GroupState, Name};
 
 const APIS: [GroupApi; 4] = [GroupApi::Classic, GroupApi::Consumer, GroupApi::Share, GroupApi::Streams];
 
 /// `None` means that the coordinator has no such group of the kind that was asked for.
-type Found = Option<Arc<DescribedGroup>>;
+type Found = Option<Arc<FlatGroup>>;
 
 /// The newest description of each group.
 #[derive(Default)]
@@ -31,7 +30,7 @@ struct Cached {
     /// The length and the hash of the group's part of the response.
     length: usize,
     hash: u128,
-    group: Arc<DescribedGroup>,
+    group: Arc<FlatGroup>,
 }
 
 /// Equal bytes mean an equal description only if they have the same origin.
@@ -55,7 +54,7 @@ impl Descriptions {
         coordinator: i32,
         groups: Vec<Name>,
         hints: &HashMap<&Name, &GroupKind>,
-    ) -> Results<Arc<DescribedGroup>> {
+    ) -> Results<Arc<FlatGroup>> {
         let expected: Vec<GroupApi> = {
             let cache = lock(&self.0);
             let api = |group| match (cache.get(group), hints.get(group)) {
@@ -89,7 +88,7 @@ impl Descriptions {
             }
         }
         let dead = Description { state: GroupState::Dead, coordinator: Some(coordinator), ..Description::default() };
-        let dead = Arc::new((GroupKind::Unknown, dead));
+        let dead = Arc::new(FlatGroup::new(GroupKind::Unknown, dead));
         results.into_iter().map(|result| Ok(result?.unwrap_or_else(|| Arc::clone(&dead)))).collect()
     }
 
@@ -121,12 +120,13 @@ impl Descriptions {
                 continue;
             }
             let (id, start) = (Name::new(id), response.body.clone());
-            let group = Arc::new(description::decode(origin.api, origin.coordinator, &mut response)?);
+            let (kind, description) = description::decode(origin.api, origin.coordinator, &mut response)?;
+            let group = Arc::new(FlatGroup::new(kind, description));
             let answer = match CallError::check(error_code) {
                 Err(CallError::Code { code: code::GROUP_ID_NOT_FOUND, .. }) => Ok(None),
                 Err(error) => Err(error),
                 // Before version 6, this is how DescribeGroups says "not found".
-                Ok(()) if group.1.state == GroupState::Dead => Ok(None),
+                Ok(()) if group.outline.state == GroupState::Dead => Ok(None),
                 Ok(()) => {
                     let length = start.len() - response.body.len();
                     let hash = xxh3_128(&start[..length]);
@@ -180,9 +180,9 @@ mod tests {
         let found = |coordinator, rows| decode(&cache, coordinator, rows).into_iter().flatten().flatten().collect();
         let first: Vec<_> = found(1, [(0, "a", "Stable"), (0, "b", "Stable")]);
         let second = found(1, [(0, "b", "Stable"), (0, "a", "Empty")]);
-        assert_eq!(second[0].1.state, GroupState::Empty);
+        assert_eq!(second[0].outline.state, GroupState::Empty);
         assert!(Arc::ptr_eq(&first[1], &second[1]));
-        assert_eq!(found(2, [(0, "b", "Stable"), (0, "a", "Empty")])[1].1.coordinator, Some(2));
+        assert_eq!(found(2, [(0, "b", "Stable"), (0, "a", "Empty")])[1].outline.coordinator, Some(2));
         let last = decode(&cache, 2, [(30, "a", "Empty"), (0, "b", "Dead")]);
         assert!(last[0].as_ref().is_err_and(CallError::is_denied));
         assert_eq!(last[1], Ok(None));

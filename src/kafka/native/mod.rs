@@ -22,10 +22,10 @@ use std::sync::Arc;
 pub(super) use timing::BASE_TIMEOUT;
 
 use super::{
-    Batch, ClientErrors, ClusterClient, ClusterMetadata, CommittedOffset, ConnectError, DescribedGroup, GroupList,
-    Limits, OffsetSpec, Offsets, Properties, Resource, ResourceConfigs, ShareOffset, Single, Timed, TimedRecord, lock,
+    Batch, ClientErrors, ClusterClient, ClusterMetadata, CommittedOffset, ConnectError, GroupList, Limits, OffsetSpec,
+    Offsets, Properties, Resource, ResourceConfigs, ShareOffset, Single, Timed, TimedRecord, lock,
 };
-use crate::model::{GroupKind, Name};
+use crate::model::{FlatGroup, GroupKind, Name};
 use coordinators::Coordinators;
 use describe::Descriptions;
 use pool::Pool;
@@ -62,7 +62,7 @@ impl ClusterClient for NativeClient {
         })
     }
 
-    fn describe_groups<'a>(&'a self, groups: &'a [(Name, GroupKind)]) -> Batch<'a, Arc<DescribedGroup>> {
+    fn describe_groups<'a>(&'a self, groups: &'a [(Name, GroupKind)]) -> Batch<'a, Arc<FlatGroup>> {
         let names: Vec<Name> = groups.iter().map(|(group, _)| group.clone()).collect();
         let hints: HashMap<_, _> = groups.iter().map(|(group, kind)| (group, kind)).collect();
         Box::pin(async move {

@@ -77,7 +77,7 @@ fn a_partial_log_annotates_a_poll_and_learns_older_members_from_it() {
     let poll = polled(&["new", "old"]);
     log.state.group_mut(&"g".into()).backfill(&GroupKind::Consumer, &poll, &commits(&[9]));
     assert!(!log.group().has_all_members());
-    let annotated = log.group().annotate(&poll, &log.state.names);
+    let annotated = log.group().annotate(poll.clone(), &log.state.names);
     let timeouts: Vec<_> = annotated.members.iter().map(|it| it.log.as_ref().unwrap().rebalance_timeout_ms).collect();
     assert_eq!((annotated.stored_hash, timeouts), (Some(7), vec![Some(300_000), None]));
     let mut deleted = CommitTable::default();
