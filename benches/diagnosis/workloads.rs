@@ -127,6 +127,10 @@ pub(crate) fn all() -> Vec<Workload> {
         group("burst-java", Java, 2, &[10.0; 4]).burst(4000),
         group("burst-java-848", Java, 1, &[5.0; 3]).kip848().burst(3500),
         group("burst-java-batches", Java, 1, &[5.0; 3]).batch_commits().burst(3000),
+        // A full batch takes 100 s.
+        group("burst-java-long-batches", Java, 1, &[0.5; 2])
+            .burst(700)
+            .with(|w| (w.worker.cost_ms, w.worker.later_cost_ms) = (200, 200)),
         group("burst-rd", Librdkafka, 2, &[10.0; 4]).burst(4000),
         group("burst-rd-1kb", Librdkafka, 1, &[1.0; 4]).burst(3500).with(|w| w.record_bytes = 1000),
         group("burst-streams", Streams, 1, &[5.0; 2]).burst(6000),

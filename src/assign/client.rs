@@ -2,6 +2,8 @@
 //!
 //! No API reports a member's library. Its default client id does, so a custom id gives [`Client::Unknown`].
 
+use std::time::Duration;
+
 use super::{Assignor, Protocol};
 use crate::model::Name;
 
@@ -26,6 +28,15 @@ pub(crate) enum Client {
         major: u32,
     },
     Aiokafka,
+}
+
+/// What a client finishes before it commits.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum CommitBatch {
+    /// The result of one poll: `max.poll.records`.
+    Poll,
+    /// Everything that it has fetched of one partition.
+    Fetch,
 }
 
 /// A library's names for the consumer settings that advice mentions. `None` if it has no such setting.
@@ -155,6 +166,22 @@ impl Client {
     /// Whether a member leaves its group by itself when the application does not poll in time.
     pub(crate) fn limits_poll_interval(self) -> bool {
         !matches!(self, Self::Sarama | Self::FranzGo | Self::KafkaGo | Self::KafkaJs)
+    }
+
+    /// After how long a member that is busy with a batch is evicted by default, if the library has no
+    /// `max.poll.interval.ms` for users to lower. kafkajs sends no heartbeat meanwhile, so its session expires.
+    pub(crate) fn batch_timeout(self) -> Option<Duration> {
+        (self == Self::KafkaJs).then_some(Duration::from_secs(30))
+    }
+
+    /// The most records that it processes between two commits by default. `None` if it commits by the clock or after
+    /// each record.
+    pub(crate) fn commit_batch(self) -> Option<CommitBatch> {
+        match self {
+            Self::Java | Self::KafkaPython { .. } | Self::Unknown => Some(CommitBatch::Poll),
+            Self::KafkaJs => Some(CommitBatch::Fetch),
+            Self::Librdkafka | Self::Aiokafka | Self::Sarama | Self::FranzGo | Self::KafkaGo => None,
+        }
     }
 
     /// The setting that selects an assignor, and its value; `None` if the library lacks it. An unknown client gets

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::rebalances::{DepartedMember, DepartureCause, Move, Rebalance};
+use crate::assign::client::Client;
 use crate::model::{Name, Wall};
 
 /// A group without members or commits for this long is dormant. A service that died last night is not.
@@ -59,8 +60,13 @@ pub(crate) struct StalledPartition<'a> {
 /// How many owners in a row have left the group at this partition's commit, if that is a crash loop and it goes on.
 ///
 /// Members that are evicted for slow polls also stop at one offset, but no record is to blame. So a departure counts
-/// only if it cannot have been such an eviction.
-pub(crate) fn crash_loop(stalled: &StalledPartition<'_>, rebalances: &[Arc<Rebalance>], now: Wall) -> Option<usize> {
+/// only if it cannot have been such an eviction. `assignor` is the group's name for its assignor.
+pub(crate) fn crash_loop(
+    stalled: &StalledPartition<'_>,
+    rebalances: &[Arc<Rebalance>],
+    assignor: Option<&Name>,
+    now: Wall,
+) -> Option<usize> {
     if stalled.stalled_for < CRASH_LOOP_TIME {
         return None;
     }
@@ -74,6 +80,8 @@ pub(crate) fn crash_loop(stalled: &StalledPartition<'_>, rebalances: &[Arc<Rebal
             continue;
         }
         let (cause, poll_interval) = owner.map(|it| (it.why.verdict, it.why.rebalance_timeout)).unwrap_or_default();
+        let poll_interval =
+            poll_interval.or_else(|| Client::of_group([&owner?.who.client_id], assignor).batch_timeout());
         let assigned =
             rebalances[index + 1..].iter().find(|earlier| earlier.emptied || move_of(earlier, stalled).is_some());
         let left = if rebalance.emptied { rebalance.began } else { rebalance.ended };

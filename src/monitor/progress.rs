@@ -8,6 +8,7 @@ use std::time::Duration;
 use super::context::BuildContext;
 use super::plan::rounded;
 use super::view::{GroupView, MemberView, PartitionView, Rates, seen_at};
+use crate::assign::client::Client;
 use crate::health::freshness::Looks;
 use crate::health::progress::{CommitTime, ConsumerProgress};
 use crate::health::purge::is_repartition_topic;
@@ -166,13 +167,20 @@ impl GroupProgress {
                     self.members.entry(member.id.clone()).or_insert_with(|| Box::new(Consumer::with_cycle(self.cycle)));
                 let reader = if member.instance_id.is_some() { Reader::StaticMember } else { Reader::Member };
                 consumer.progress.commits_in_background = poll.group.kind == GroupKind::Consumer;
-                consumer.update(owned, reader, seen, now);
+                let assignor = poll.group.description.as_ref().and_then(|description| description.assignor.as_ref());
+                consumer.update(
+                    owned,
+                    reader,
+                    || Client::of_group([&member.client_id], assignor).commit_batch(),
+                    seen,
+                    now,
+                );
                 self.cycle = consumer.progress.cycle().or(self.cycle);
             } else {
                 let read = poll.is_simple()
                     || owned.iter().any(|reading| reading.view.signs.alone || reading.view.owner.is_some())
                     || members.iter().any(|member| member.partitions.is_none());
-                self.unassigned.update(owned, if read { Reader::Group } else { Reader::Nobody }, seen, now);
+                self.unassigned.update(owned, if read { Reader::Group } else { Reader::Nobody }, || None, seen, now);
             }
         }
     }

@@ -97,7 +97,8 @@ fn add_membership_signs(group: &mut GroupView, now: Wall) {
         let stalled_for = partition.signs.stalled_for;
         let stalled = StalledPartition { topic: &partition.topic, partition: partition.partition, stalled_for };
         let suspect = !partition.rates.in_flight && group.rebalances.restart.is_none();
-        let owners = suspect.then(|| membership::crash_loop(&stalled, rebalances, now)).flatten();
+        let owners =
+            suspect.then(|| membership::crash_loop(&stalled, rebalances, group.assignor.as_ref(), now)).flatten();
         partition.signs.crash_loop = partition.signs.crash_loop.max(owners);
         // Runs that commit nothing are failed starts.
         partition.signs.run_period = period.filter(|period| stalled_for <= *period + *period / 2);

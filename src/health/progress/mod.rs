@@ -11,8 +11,10 @@ mod window;
 
 use std::time::Duration;
 
+use super::partition_history::PATIENCE;
 use super::rate::SHORTEST;
 use super::{Direction, Rate};
+use crate::assign::client::CommitBatch;
 use crate::model::At;
 use series::Series;
 pub(crate) use series::{CommitTime, Offsets};
@@ -25,6 +27,8 @@ const COMMIT_GRACE: Duration = Duration::from_secs(15);
 /// Java's default `max.poll.records`. A longer cycle than the second value shows that such batches delay the commits.
 const POLL_BATCH: f64 = 500.0;
 const BATCHED_CYCLE: Duration = Duration::from_secs(7);
+/// The longest commit cycle that lagtop allows for before it has seen one.
+pub(crate) const LONGEST_CYCLE: Duration = Duration::from_secs(660);
 /// How long a capacity counts after the backlog that showed it.
 const CAPACITY_LIFETIME: Duration = Duration::from_secs(1800);
 
@@ -50,6 +54,14 @@ pub(crate) struct PartitionEstimate {
     /// The records in two commits of average size.
     pub two_steps: u64,
     pub direction: Direction,
+}
+
+impl PartitionEstimate {
+    /// The same with a newer input rate.
+    pub(crate) fn with_input(self, written: Rate) -> Self {
+        let error = 0.1 * self.consumed.per_second;
+        Self { written, direction: Direction::of_change(written.per_second - self.consumed.per_second, error), ..self }
+    }
 }
 
 impl ConsumerProgress {
@@ -96,6 +108,11 @@ impl ConsumerProgress {
         if !self.commits_in_background || self.cycle <= Some(BATCHED_CYCLE) {
             return 0.0;
         }
+        self.recent_batch()
+    }
+
+    /// The most records that one of its last polls can have returned.
+    fn recent_batch(&self) -> f64 {
         let steps = self.series.samples().windows(2).rev().take(4).map(|pair| pair[1].consumed - pair[0].consumed);
         steps.fold(0.0, f64::max).min(POLL_BATCH)
     }
@@ -108,6 +125,30 @@ impl ConsumerProgress {
     pub(crate) fn late_after(&self) -> Option<Duration> {
         let pause = self.window.map_or(Duration::ZERO, |window| window.usual_pause);
         self.cycle.map(|cycle| late_after(cycle).max(pause + pause / 2))
+    }
+
+    /// How long the batch that it took after its last commit may last. `waiting` has the records that each partition
+    /// offered then. The commits of a consumer that kept up show nothing of the size that its batches can reach.
+    pub(crate) fn batch_time(&self, batch: CommitBatch, waiting: impl Iterator<Item = f64>) -> Duration {
+        let (records, longest) = match batch {
+            CommitBatch::Poll if self.is_saturated() => (self.recent_batch(), PATIENCE),
+            CommitBatch::Poll => (waiting.sum::<f64>().min(POLL_BATCH), PATIENCE),
+            CommitBatch::Fetch => (waiting.fold(0.0, f64::max), LONGEST_CYCLE),
+        };
+        let seconds = self.throughput().filter(|pace| *pace > 0.0).map_or(0.0, |pace| 1.25 * records / pace);
+        Duration::from_secs_f64(seconds.clamp(0.0, longest.as_secs_f64()))
+    }
+
+    /// The trend, if the window only shows a rise because of a single burst that is over. `input` gives the rate over
+    /// most of the last commit cycle.
+    pub(crate) fn trend_after_burst(&self, input: impl FnOnce() -> Option<f64>) -> Option<Direction> {
+        let window = self.window.filter(|window| window.direction() == Direction::Rising && !window.has_bursts)?;
+        let input = input().filter(|input| *input < window.input / 2.0)?;
+        if input < 0.9 * window.throughput {
+            return Some(Direction::Falling);
+        }
+        // Without a backlog, the throughput was only a lower bound.
+        (!window.saturated).then_some(Direction::Unknown)
     }
 
     /// The time since the last commit, or since the series began.

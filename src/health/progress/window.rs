@@ -75,8 +75,9 @@ impl Span {
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Window {
     pub output_span: Span,
-    /// The same span, unless the input comes in recurring bursts.
+    /// The same span, unless the input comes in recurring bursts (`has_bursts`).
     pub input_span: Span,
+    pub has_bursts: bool,
     pub commits: u32,
     pub input: f64,
     pub throughput: f64,
@@ -111,6 +112,7 @@ impl Window {
         Some(Self {
             output_span,
             input_span,
+            has_bursts: bursts.is_some(),
             commits: output_span.commits(samples),
             input,
             throughput,

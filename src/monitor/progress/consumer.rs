@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
+use crate::assign::client::CommitBatch;
 use crate::health::membership::{CRASH_LOOP_OWNERS, CRASH_LOOP_TIME};
 use crate::health::partition_history::PATIENCE;
-use crate::health::progress::{CommitTime, ConsumerProgress, Neglect, Offsets};
+use crate::health::progress::{CommitTime, ConsumerProgress, LONGEST_CYCLE, Neglect, Offsets};
 use crate::health::rate::SHORTEST;
 use crate::health::{Direction, LogHistory, PartitionHistory, Rate};
 use crate::model::{At, Name};
@@ -14,8 +15,6 @@ use crate::monitor::view::{PartitionRates, PartitionView};
 const INPUT_WINDOW: Duration = Duration::from_secs(30);
 /// After this long without a commit, a consumer with an unknown cycle has a throughput of 0.
 const AT_REST: Duration = Duration::from_secs(60);
-/// The longest commit cycle that lagtop allows for before it has seen one.
-const LONGEST_CYCLE: Duration = Duration::from_secs(660);
 
 /// A partition in one poll.
 pub(super) struct Reading<'a> {
@@ -63,6 +62,17 @@ pub(super) struct Consumer {
     shrunk_at: Option<At>,
 }
 
+/// What happened since the commits that the estimate rests on.
+#[derive(Debug, Clone, Copy)]
+struct SinceCommit {
+    /// How long no partition has advanced, under this owner or an earlier one.
+    standstill: Duration,
+    /// When the next commit is late, with the time for the batch in hand.
+    late_after: Option<Duration>,
+    /// The trend and the span of the input rates, if a burst in the estimate's window is over.
+    after_burst: Option<(Direction, Duration)>,
+}
+
 #[derive(Debug, Clone)]
 struct Covered {
     topic: Name,
@@ -79,15 +89,45 @@ impl Consumer {
 
     /// Takes in a poll, and fills in the rates, trends and signs of the partitions. Those with an offset come first.
     /// `seen` is when the commits were last known to be current.
-    pub(super) fn update(&mut self, readings: &mut [Reading<'_>], reader: Reader, seen: At, now: At) {
+    pub(super) fn update(
+        &mut self,
+        readings: &mut [Reading<'_>],
+        reader: Reader,
+        batch: impl FnOnce() -> Option<CommitBatch>,
+        seen: At,
+        now: At,
+    ) {
         if readings.len() < std::mem::replace(&mut self.assigned, readings.len()) && reader != Reader::Nobody {
             self.shrunk_at = Some(now);
         }
         let known = readings.partition_point(|reading| reading.offset.is_some());
         let committed = known > 0 && self.observe(&readings[..known], reader, seen);
-        self.set_rates(readings, seen);
-        self.set_trends(&mut readings[..known], reader, seen);
-        self.set_signs(readings, reader, committed, now);
+        let since = self.since_commit(readings, batch, seen);
+        self.set_rates(readings, since, seen);
+        self.set_trends(&mut readings[..known], reader, since, seen);
+        self.set_signs(readings, reader, since, committed, now);
+    }
+
+    fn since_commit(
+        &self,
+        readings: &[Reading<'_>],
+        batch: impl FnOnce() -> Option<CommitBatch>,
+        seen: At,
+    ) -> SinceCommit {
+        let (progress, standstill) = (&self.progress, Self::standstill(readings, seen));
+        let cycle = progress.cycle().unwrap_or_default();
+        let late_after = progress.late_after().map(|usual| {
+            let Some(batch) = (standstill > usual).then(batch).flatten() else { return usual };
+            // It took the batch before its next commit was due.
+            let taken = seen.minus(standstill).plus(cycle.max(SHORTEST));
+            let waiting =
+                |reading: &Reading<'_>| Some(reading.log.end_at(taken)?.saturating_sub(reading.offset?) as f64);
+            usual.max(progress.batch_time(batch, readings.iter().filter_map(waiting)))
+        });
+        // A burst comes at the start of the long cycle that it causes.
+        let span = (cycle * 3 / 4).max(INPUT_WINDOW);
+        let input = || readings.iter().map(|reading| Some(reading.log.produced(span)?.per_second)).sum();
+        SinceCommit { standstill, late_after, after_burst: progress.trend_after_burst(input).zip(Some(span)) }
     }
 
     /// Adds the offsets to the model. Returns whether they continue its series with a commit.
@@ -145,13 +185,16 @@ impl Consumer {
         readings.iter().map(|reading| reading.history.unmoved_for(seen)).min().unwrap_or_default()
     }
 
-    fn set_rates(&self, readings: &mut [Reading<'_>], seen: At) {
+    fn set_rates(&self, readings: &mut [Reading<'_>], since: SinceCommit, seen: At) {
         let progress = &self.progress;
-        let (standstill, late_after) = (Self::standstill(readings, seen), progress.late_after());
-        let at_rest = standstill > late_after.unwrap_or(AT_REST);
+        let (standstill, late_after) = (since.standstill, progress.late_after());
+        let at_rest = standstill > since.late_after.unwrap_or(AT_REST);
         let lag: f64 = readings.iter().map(|reading| reading.lag() as f64).sum();
         let throughput = progress.throughput().unwrap_or(0.0);
-        let keeps_up = !progress.is_behind()
+        // A new owner has not been seen behind yet, but it may have taken over a backlog.
+        let inherits_backlog = progress.throughput().is_none()
+            && readings.iter().any(|reading| reading.history.owner_trend != Direction::Unknown);
+        let keeps_up = !(progress.is_behind() || inherits_backlog)
             && (progress.commits_rarely() || lag <= throughput * late_after.unwrap_or_default().as_secs_f64());
         let processed = if progress.is_saturated() && !at_rest {
             let age = progress.since_commit(seen).min(progress.cycle().unwrap_or_default());
@@ -162,7 +205,8 @@ impl Consumer {
         for (index, reading) in readings.iter_mut().enumerate() {
             let (known, lag) = (reading.offset.is_some(), reading.lag());
             let estimate = progress.partition(index).filter(|_| known);
-            let current = estimate.filter(|_| !at_rest);
+            let lately = since.after_burst.and_then(|(_, span)| reading.log.produced(span));
+            let current = estimate.filter(|_| !at_rest).map(|it| lately.map_or(it, |written| it.with_input(written)));
             let on_time = known && late_after.is_some_and(|late| reading.history.stalled_for(seen) <= late);
             let small = estimate.is_some_and(|estimate| match progress.lag_at_commit(index) {
                 Some(left) if progress.commits_rarely() => left <= estimate.two_steps / 8,
@@ -181,7 +225,7 @@ impl Consumer {
         }
     }
 
-    fn set_trends(&self, readings: &mut [Reading<'_>], reader: Reader, seen: At) {
+    fn set_trends(&self, readings: &mut [Reading<'_>], reader: Reader, since: SinceCommit, seen: At) {
         let input = |reading: &Reading<'_>| reading.view.rates.written.map_or(0.0, |rate| rate.per_second);
         let unread = |input: f64| if input > 0.0 { Direction::Rising } else { Direction::Flat };
         let behind = || readings.iter().filter(|reading| reading.has_backlog());
@@ -189,7 +233,7 @@ impl Consumer {
         let lag: f64 = behind().map(|reading| reading.lag() as f64).sum();
         let standstill = Self::standstill(readings, seen);
         let waited = behind().map(|reading| reading.history.stalled_for(seen)).max().unwrap_or_default();
-        let late_after = self.progress.late_after();
+        let late_after = since.late_after;
         let stands_still = waited.min(standstill)
             >= match late_after {
                 _ if reader == Reader::Nobody => SHORTEST,
@@ -199,7 +243,14 @@ impl Consumer {
                 None if reader == Reader::Group => LONGEST_CYCLE,
                 None => PATIENCE,
             };
-        let estimated = self.progress.direction().filter(|_| late_after.is_some_and(|late| standstill <= late));
+        let is_within = |late: Option<Duration>| late.is_some_and(|late| standstill <= late);
+        let estimated = match since.after_burst {
+            _ if !is_within(late_after) => None,
+            Some((trend, _)) => Some(trend),
+            // Only the end of its first long batch will show its pace.
+            None if !is_within(self.progress.late_after()) && !self.progress.is_saturated() => Some(Direction::Unknown),
+            None => self.progress.direction(),
+        };
         let trend = if stands_still { Some(unread(arriving)) } else { estimated };
         for reading in readings {
             if !reading.has_backlog() {
@@ -221,10 +272,10 @@ impl Consumer {
     }
 
     /// Tells partitions that wait their turn from those that their owner neglects.
-    fn set_signs(&self, readings: &mut [Reading<'_>], reader: Reader, committed: bool, now: At) {
+    fn set_signs(&self, readings: &mut [Reading<'_>], reader: Reader, since: SinceCommit, committed: bool, now: At) {
         let progress = &self.progress;
         let first_cycle = reader == Reader::Group && readings.iter().any(|reading| reading.view.signs.alone);
-        let least_patience = progress.late_after().or(first_cycle.then_some(LONGEST_CYCLE)).unwrap_or_default();
+        let least_patience = since.late_after.or(first_cycle.then_some(LONGEST_CYCLE)).unwrap_or_default();
         for Reading { view, history, .. } in readings.iter_mut() {
             let signs = &mut view.signs;
             signs.patience = signs.patience.max(least_patience);

@@ -97,7 +97,9 @@ fn capacity_is_what_a_member_reads() {
 #[test]
 fn only_a_partition_that_is_stuck_is_stalled() {
     for (name, moments) in RECORDINGS.iter().filter(|(name, _)| !name.starts_with("pill-")) {
-        for (time, group) in moments.iter().filter(|(_, group)| !group.id.raw().starts_with("poison-")) {
+        // `nightly` has a commit past the end of its log.
+        let is_stuck = |id: &str| id.starts_with("poison-") || id == "nightly";
+        for (time, group) in moments.iter().filter(|(_, group)| !is_stuck(group.id.raw())) {
             assert!(!is(group, Verdict::Stalled), "{name}/{} at {time}: {}", group.id, describe(group));
         }
     }
@@ -184,6 +186,37 @@ fn every_partition_of_a_crash_loop_is_named() {
 #[test]
 fn polls_find_a_crash_loop_whose_members_they_never_see() {
     throughout("pill-unseen-off/poison-exit-java", "03:27:00", "03:29:00", |group| rule(group) == "crash_loop");
+}
+
+/// These clients commit only after a batch, which takes 25 s or more with a backlog.
+#[test]
+fn a_burst_in_a_long_batch_is_no_overload() {
+    for client in ["aio", "ck", "go", "js", "kp"] {
+        let name = format!("five-clients-off/burst-{client}");
+        throughout(&name, "0", END, |group| {
+            group.judgement.severity != Severity::Critical && remedies(group).is_empty()
+        });
+        throughout(&name, "19:33:25", "19:36:00", |group| is(group, Verdict::CatchingUp));
+    }
+}
+
+#[test]
+fn a_slow_member_is_named_with_every_client_and_never_stopped() {
+    for client in ["aio", "ck", "go", "js", "kp"] {
+        let name = format!("five-clients-off/slow-{client}");
+        throughout(&name, "19:33:25", "19:36:40", |it| is(it, Verdict::Lagging) && remedies(it) == ["slow_member"]);
+    }
+}
+
+#[test]
+fn a_backlog_that_new_members_take_over_is_not_in_flight() {
+    throughout("five-clients-off/over-js", "19:33:25", "19:38:15", |group| rule(group) != "in_flight");
+}
+
+/// kafkajs retries for ten seconds before it leaves.
+#[test]
+fn polls_find_a_crash_loop_of_kafkajs() {
+    throughout("five-clients-off/poison-js", "19:34:40", END, |group| rule(group) == "crash_loop");
 }
 
 #[test]

@@ -61,7 +61,7 @@ pub(super) struct Simulation {
     pub burst_seconds: i64,
     pub style: CommitStyle,
     /// The most records of one partition in a fetch.
-    fetch_records: i64,
+    pub fetch_records: i64,
     /// Whether lagtop reads `__consumer_offsets`, and so knows when commits were made.
     pub reads_log: bool,
     /// The consumers assign themselves.

@@ -111,6 +111,26 @@ fn bursts_that_are_worked_off_raise_no_alarm() {
     }
 }
 
+/// With a backlog, a batch takes these consumers two minutes.
+#[test]
+fn a_first_long_batch_is_no_hang_but_an_endless_one_is() {
+    for hangs in [false, true] {
+        for mut simulation in cases(2.0).take(8) {
+            (simulation.input, simulation.style) = (2.0, CommitStyle::Batch(120));
+            simulation.fetch_records = (480 * simulation.consumers.len() / simulation.logs.len()) as i64;
+            simulation.consumers.iter_mut().for_each(|consumer| consumer.capacity = 4.0);
+            simulation.watch(60);
+            simulation.write(600.0);
+            if hangs {
+                simulation.run(1);
+                simulation.consumers[0].capacity = 0.0;
+                simulation.watch(310);
+            }
+            always(&mut simulation, 300, |group| (group.judgement.severity == Severity::Critical) == hangs);
+        }
+    }
+}
+
 #[test]
 fn a_partition_is_stuck_if_its_owner_has_time_to_spare() {
     for mut simulation in cases(2.0) {
