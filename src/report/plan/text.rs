@@ -82,6 +82,7 @@ pub(super) fn print(report: &PlanReport<'_>, markdown: bool) -> String {
     let mut page = Page { out: String::new(), markdown };
     head(&mut page, report);
     members(&mut page, report);
+    options(&mut page, report);
     page.line("");
     figures(&mut page, report);
     moves(&mut page, report);
@@ -89,7 +90,6 @@ pub(super) fn print(report: &PlanReport<'_>, markdown: bool) -> String {
     page.title("How to get there");
     let way = how(report);
     page.item(&way);
-    options(&mut page, report);
     let plan = report.plan();
     if !plan.notes.is_empty() || report.by_itself.is_some() {
         page.title("Notes");
@@ -184,10 +184,10 @@ fn figures(page: &mut Page, report: &PlanReport<'_>) {
     let (drains, planned) = (&report.now.drains, &report.plan().drains);
     let mut rows = vec![
         row("largest member lag", &|metrics| metrics.largest_lag.to_string()),
-        row("lower bound of it", &|metrics| metrics.lower_bound.to_string()),
-        row("multiple of it", &|metrics| ratio(metrics.over_bound)),
+        row("best possible", &|metrics| metrics.lower_bound.to_string()),
+        row("largest / best possible", &|metrics| ratio(metrics.over_bound)),
         row("lag, max / mean", &|metrics| ratio(metrics.lag_over_mean)),
-        row("lag, variation (cv)", &|metrics| ratio(metrics.lag_variation)),
+        row("lag, std. deviation / mean", &|metrics| ratio(metrics.lag_variation)),
         row("partitions, max / mean", &|metrics| ratio(metrics.partitions_over_mean)),
         row("idle members", &|metrics| metrics.idle.to_string()),
         vec!["drains".into(), drains.group.to_string(), planned.group.to_string()],
