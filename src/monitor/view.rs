@@ -12,8 +12,8 @@ use crate::assign::metrics::Metrics;
 use crate::health::member_name::{NameForm, NameParts};
 use crate::health::rebalances::{GroupEvent, MemberIdentity, Storm};
 use crate::health::{
-    Direction, Drain, IdleReason, Judgement, LagTotals, MemberForecast, PartitionLag, Rate, Reason, Thresholds,
-    TimeLag, Verdict,
+    Direction, Drain, IdleReason, Judgement, LagTotals, MemberForecast, PartitionLag, Rate, Reason, Severity,
+    Thresholds, TimeLag, Verdict,
 };
 use crate::metadata::changes::Observation;
 use crate::model::{
@@ -229,10 +229,11 @@ impl GroupView {
     }
 
     /// Whether the plan is worth its moves: the lag drains clearly sooner or, without drain times, the most loaded
-    /// member has clearly less of it.
+    /// member has clearly less of it. No assignment cures a consumer that hangs or is stuck.
     pub fn would_gain(&self) -> bool {
         let drain = self.drains.unwrap_or_default().group.drain;
-        let plan = (drain != Drain::Done).then(|| self.plan()).flatten().filter(|plan| plan.moves > 0);
+        let is_blocked = matches!(self.judgement.rank(), (Severity::Critical, Verdict::Stopped | Verdict::Stalled));
+        let plan = (drain != Drain::Done && !is_blocked).then(|| self.plan()).flatten().filter(|plan| plan.moves > 0);
         plan.zip(self.metrics.as_ref()).is_some_and(|(plan, now)| {
             super::plan::is_worthwhile((drain, now.largest_lag), (plan.drains.group.drain, plan.metrics.largest_lag))
         })

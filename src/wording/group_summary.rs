@@ -82,7 +82,8 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
         (true, false) if !is_quiet && group.judgement.severity <= Severity::Warn => Some("No cause found".to_owned()),
         _ => None,
     };
-    let action = step.as_ref().map(|step| without_stop(&step.action)).or_else(|| first_aid(group)).filter(|_| fresh);
+    let action =
+        step.as_ref().map(|step| without_stop(&step.action)).or_else(|| first_aid(group, look)).filter(|_| fresh);
     let no_advice = match verdict {
         _ if is_quiet => "Nothing",
         Verdict::CatchingUp => "Wait: it is catching up",
@@ -104,7 +105,7 @@ fn without_stop(sentence: &str) -> String {
 }
 
 /// What to do where no advice applies.
-fn first_aid(group: &GroupView) -> Option<String> {
+fn first_aid(group: &GroupView, look: &Look) -> Option<String> {
     match group.judgement.verdict {
         Verdict::Unknown => group.problems.iter().find_map(Problem::remedy).map(|remedy| capital(&remedy)),
         Verdict::CatchingUp => {
@@ -114,7 +115,15 @@ fn first_aid(group: &GroupView) -> Option<String> {
         Verdict::Stopped if group.members.is_empty() => {
             Some("Check whether its consumers should be running".to_owned())
         }
-        Verdict::Stopped | Verdict::Stalled => Some("Check the consumers' logs".to_owned()),
+        verdict @ (Verdict::Stopped | Verdict::Stalled) => {
+            let blocked: Vec<_> = group.members.iter().filter(|member| member.judgement.verdict == verdict).collect();
+            let [only] = blocked[..] else { return Some("Check the consumers' logs".to_owned()) };
+            Some(format!(
+                "Check the log of {} on {}",
+                look.name(&only.name(), PART),
+                look.name(&member::host(only), PART)
+            ))
+        }
         _ => None,
     }
 }
