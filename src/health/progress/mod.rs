@@ -203,7 +203,8 @@ impl ConsumerProgress {
         let at = |sample| self.series.offsets(sample, partition);
         let records = at(window.output_span.last)?.commit.saturating_sub(at(window.output_span.first)?.commit);
         let arrived = at(window.input_span.last)?.end.saturating_sub(at(window.input_span.first)?.end);
-        let consumed = Rate::of(records, window.output_span.length);
+        let mut consumed = Rate::of(records, window.output_span.length);
+        consumed.per_second *= window.correction;
         let written = Rate::of(arrived.max(0), window.input_span.length);
         let share = (written.per_second + consumed.per_second) / (window.input + window.throughput).max(f64::EPSILON);
         Some(PartitionEstimate {

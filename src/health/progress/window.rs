@@ -45,6 +45,14 @@ impl Span {
         (samples[self.last].consumed - samples[self.first].consumed) / self.seconds()
     }
 
+    /// The median throughput of all pairs of its samples (Theil–Sen). A commit that is a batch ahead does not shift it.
+    fn median_throughput(self, samples: &[Sample]) -> f64 {
+        let pairs = (self.first..self.last).flat_map(|from| (from + 1..=self.last).map(move |to| (from, to)));
+        let mut rates: Vec<f64> = pairs.map(|(from, to)| samples[from].pace_to(&samples[to])).collect();
+        rates.sort_unstable_by(f64::total_cmp);
+        rates.get(rates.len() / 2).copied().unwrap_or_default()
+    }
+
     fn commits(self, samples: &[Sample]) -> u32 {
         samples[self.last].commits.wrapping_sub(samples[self.first].commits)
     }
@@ -81,6 +89,8 @@ pub(super) struct Window {
     pub commits: u32,
     pub input: f64,
     pub throughput: f64,
+    /// `throughput` divided by the rate between the first and the last commit.
+    pub correction: f64,
     /// The uncertainty of `input − throughput`.
     pub error: f64,
     /// The consumer worked on a backlog all the time.
@@ -101,7 +111,10 @@ impl Window {
         let bursts = whole_periods(samples, &burst_starts(samples, backlog_from), MIN_BURSTS);
         let output_span = stop_and_go.or_else(|| steady_span(samples, bursts.is_none(), commit_lead))?;
         let input_span = bursts.unwrap_or(output_span);
-        let (input, throughput) = (input_span.input(samples), output_span.throughput(samples));
+        let saturated = samples[output_span.first + 1..=output_span.last].iter().all(|sample| sample.saturated);
+        let (input, committed) = (input_span.input(samples), output_span.throughput(samples));
+        let is_uneven = commit_lead > 0.0 && saturated && stop_and_go.is_none();
+        let throughput = if is_uneven { output_span.median_throughput(samples) } else { committed };
         let step = |first: usize| Span::new(samples, first, first + 1);
         // A burst began somewhere between two samples.
         let burst_error = bursts.map_or(0.0, |span| input * step(span.last).seconds() / 2.0 / span.seconds());
@@ -116,10 +129,11 @@ impl Window {
             commits: output_span.commits(samples),
             input,
             throughput,
+            correction: if committed > 0.0 { throughput / committed } else { 1.0 },
             error: (2.0 * scatter).max(timing).max(commit_lead).max(1.0) / output_span.seconds()
                 + burst_error
                 + 0.01 * throughput,
-            saturated: samples[output_span.first + 1..=output_span.last].iter().all(|sample| sample.saturated),
+            saturated,
             usual_pause: usual_pause.unwrap_or_default(),
         })
     }

@@ -148,7 +148,7 @@ fn settings_work_with_the_groups_client() {
 #[test]
 fn large_and_uneven_batches_keep_their_estimate() {
     // KIP-848: it reads 50 records a second, and its commits are off by up to a batch of 500.
-    throughout("burst-java-848", "03:27:20", "03:30:00", |group| (44.0..=56.0).contains(&capacity(group)));
+    throughout("burst-java-848", "03:27:20", "03:30:00", |group| (48.0..=52.0).contains(&capacity(group)));
     // It reads 10 a second, and its batches grow from 5 s to 50 s.
     throughout("slow-member-java", "03:27:30", "03:29:25", |it| is(it, Verdict::Lagging) && drain(it) == Drain::Never);
 }
@@ -211,6 +211,18 @@ fn a_slow_member_is_named_with_every_client_and_never_stopped() {
 #[test]
 fn a_backlog_that_new_members_take_over_is_not_in_flight() {
     throughout("five-clients-off/over-js", "19:33:25", "19:38:15", |group| rule(group) != "in_flight");
+}
+
+#[test]
+fn no_plan_is_offered_for_a_member_that_hangs() {
+    at("five-clients-off/poison-kp", "19:35:00", |group| is(group, Verdict::Stopped) && !group.would_gain());
+    let file = format!("{FOLDER}/five-clients-off.lagtop");
+    let screen = ["--format", "svg", "--screen", "group:poison-kp", "--at", "19:35 UTC"];
+    let picture = run(command(&["snapshot", &file]).args(screen)).out;
+    let words: Vec<&str> =
+        picture.lines().filter_map(|line| line.strip_suffix("</text>")?.rsplit('>').next()).collect();
+    let text = words.join(" ");
+    assert!(text.contains("Check the log of kafka-python-3.0.13#039d on 127.0.0.1"), "{text}");
 }
 
 /// kafkajs retries for ten seconds before it leaves.
