@@ -3,12 +3,13 @@
 //! It calls librdkafka's own poll, because rdkafka's does not return the topic of an error or of a partition's end.
 #![allow(unsafe_code)]
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use rdkafka::bindings as rd;
 use rdkafka::bindings::rd_kafka_timestamp_type_t as Kind;
 use rdkafka::consumer::Consumer;
+use rdkafka::error::{KafkaError, KafkaResult};
 use rdkafka::topic_partition_list::{Offset, TopicPartitionList};
 
 use super::client::Client;
@@ -39,6 +40,9 @@ const SMALL: &[(&str, &str)] = &[
     ("auto.offset.reset", "earliest"),
 ];
 
+/// How long librdkafka's own thread may take to accept a seek. No broker is involved.
+const SEEK_TIMEOUT: Duration = Duration::from_secs(5);
+
 /// Reads one record at each place, for at most `deadline`. With `read_committed` it ignores records of aborted and
 /// open transactions. Blocks.
 pub fn probe(
@@ -57,68 +61,61 @@ pub fn probe(
         properties.insert((*key).to_owned(), (*value).to_owned());
     }
     let client = Client::connect(&properties)?;
-    // Several groups may read a partition, but it can be assigned at only one offset at a time.
-    let mut waiting: BTreeMap<(Name, i32), VecDeque<i64>> = BTreeMap::new();
+    // Several groups may read a partition. Its offsets are read in ascending order.
+    let mut waiting: BTreeMap<(Name, i32), BTreeSet<i64>> = BTreeMap::new();
     for (topic, partition, offset) in places {
-        waiting.entry((topic.clone(), *partition)).or_default().push_back(*offset);
+        waiting.entry((topic.clone(), *partition)).or_default().insert(*offset);
     }
+    let refused = |error: KafkaError| ConnectError::Client(Name::from(error.to_string()));
+    let mut assignment = TopicPartitionList::with_capacity(waiting.len());
+    for ((topic, partition), offsets) in &waiting {
+        if let Some(first) = offsets.first() {
+            assignment.add_partition_offset(topic.raw(), *partition, Offset::Offset(*first)).map_err(refused)?;
+        }
+    }
+    // librdkafka starts an assigned partition on its own thread, and that races with a seek, pause or resume from this
+    // one: the partition may never be fetched. So there is one assignment, and a partition moves only after it has answered.
+    client.consumer.assign(&assignment).map_err(refused)?;
     let mut probed = Probed::new();
-    while Instant::now() < until {
-        let mut round = BTreeMap::new();
-        for (partition, offsets) in &mut waiting {
-            if let Some(offset) = offsets.pop_front() {
-                round.insert(partition.clone(), offset);
-            }
+    while !waiting.is_empty() && Instant::now() < until {
+        let Some((key, answer)) = next(&client) else { continue };
+        let Some(offsets) = waiting.get_mut(&key) else { continue };
+        let (topic, partition) = &key;
+        for (offset, answer) in settle(offsets, answer) {
+            probed.insert((topic.clone(), *partition, offset), answer);
         }
-        if round.is_empty() {
-            break;
+        // After a failed seek, the next record would pass for the wanted one.
+        if offsets.first().is_none_or(|offset| seek(&client, topic, *partition, *offset).is_err()) {
+            let mut done = TopicPartitionList::with_capacity(1);
+            done.add_partition(topic.raw(), *partition);
+            // If the pause fails, a few more records are read.
+            let _ = client.consumer.pause(&done);
+            waiting.remove(&key);
         }
-        read_round(&client, round, until, &mut |place, found| {
-            if let Err(error) = &found {
-                // librdkafka reports the error once, so it holds for all offsets of this partition.
-                for offset in waiting.remove(&(place.0.clone(), place.1)).into_iter().flatten() {
-                    probed.insert((place.0.clone(), place.1, offset), Err(error.clone()));
-                }
-            }
-            probed.insert(place, found);
-        })?;
     }
     Ok(probed)
 }
 
-/// Reads one record from each of these partitions.
-fn read_round(
-    client: &Client,
-    mut wanted: BTreeMap<(Name, i32), i64>,
-    until: Instant,
-    found: &mut impl FnMut(Place, Result<Probe, CallError>),
-) -> Result<(), ConnectError> {
-    let refused = |error: rdkafka::error::KafkaError| ConnectError::Client(Name::from(error.to_string()));
-    let mut assignment = TopicPartitionList::with_capacity(wanted.len());
-    for ((topic, partition), offset) in &wanted {
-        assignment.add_partition_offset(topic.raw(), *partition, Offset::Offset(*offset)).map_err(refused)?;
-    }
-    client.consumer.assign(&assignment).map_err(refused)?;
-    // Partitions of the previous round are paused.
-    client.consumer.resume(&assignment).map_err(refused)?;
-    while !wanted.is_empty() && Instant::now() < until {
-        let Some((partition, answer)) = next(client) else { continue };
-        let Some(offset) = wanted.get(&partition).copied() else { continue };
-        let answer = match answer {
-            // The wanted offset is beyond the end of the log, so the topic was deleted and created again.
-            Ok(Probe::Record { offset: read, .. }) if read < offset => {
-                Err(CallError::Code { code: 1, text: Name::new("the offset is not in the log any more") })
-            }
-            answer => answer,
-        };
-        wanted.remove(&partition);
-        let mut done = TopicPartitionList::with_capacity(1);
-        done.add_partition(partition.0.raw(), partition.1);
-        // One record is enough. If the pause fails, a few more are read.
-        let _ = client.consumer.pause(&done);
-        found((partition.0, partition.1, offset), answer);
-    }
-    Ok(())
+fn seek(client: &Client, topic: &Name, partition: i32, offset: i64) -> KafkaResult<()> {
+    let mut position = TopicPartitionList::with_capacity(1);
+    position.add_partition_offset(topic.raw(), partition, Offset::Offset(offset))?;
+    client.consumer.seek_partitions(position, SEEK_TIMEOUT)?.elements().iter().try_for_each(|element| element.error())
+}
+
+/// Removes the offsets that `answer` decides, and returns each with its result. It answers a fetch at the lowest of them.
+fn settle(offsets: &mut BTreeSet<i64>, answer: Result<Probe, CallError>) -> Vec<(i64, Result<Probe, CallError>)> {
+    let (last, answer) = match answer {
+        // The lowest offset is beyond the end of the log, so the topic was deleted and created again.
+        Ok(Probe::Record { offset, .. }) if offsets.first().is_some_and(|first| offset < *first) => {
+            (i64::MAX, Err(CallError::Code { code: 1, text: Name::new("the offset is not in the log any more") }))
+        }
+        Ok(Probe::Record { offset, .. }) => (offset, answer),
+        // Nothing follows the end of a log, and librdkafka reports an error only once.
+        Ok(Probe::NothingToRead) | Err(_) => (i64::MAX, answer),
+    };
+    let (settled, left): (BTreeSet<i64>, _) = offsets.iter().partition(|offset| **offset <= last);
+    *offsets = left;
+    settled.into_iter().map(|offset| (offset, answer.clone())).collect()
 }
 
 /// The next answer about a partition, if one arrives within 50 ms.
@@ -151,5 +148,24 @@ fn next(client: &Client) -> Option<((Name, i32), Result<Probe, CallError>)> {
             _ => return None,
         };
         Some(((topic?, partition), answer))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_answer_settles_every_offset_up_to_its_record() {
+        let settled = |answer| {
+            let mut offsets = BTreeSet::from([3, 5, 9]);
+            let results = settle(&mut offsets, Ok(answer));
+            (results.into_iter().map(|(offset, result)| (offset, result.ok())).collect::<Vec<_>>(), offsets.len())
+        };
+        let [after_a_gap, of_a_new_log] = [5, 0].map(|offset| Probe::Record { offset, time: None });
+        assert_eq!(settled(after_a_gap), (vec![(3, Some(after_a_gap)), (5, Some(after_a_gap))], 1));
+        assert_eq!(settled(of_a_new_log), (vec![(3, None), (5, None), (9, None)], 0));
+        let end = Some(Probe::NothingToRead);
+        assert_eq!(settled(Probe::NothingToRead), (vec![(3, end), (5, end), (9, end)], 0));
     }
 }

@@ -1,6 +1,7 @@
 //! Facts that a collector reports besides members, commits and log end offsets, each checked on a real cluster.
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic)]
 
+use std::collections::BTreeMap;
 use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::sync::Arc;
@@ -8,7 +9,7 @@ use std::time::{Duration, SystemTime};
 
 use lagtop::health::Verdict;
 use lagtop::health::rebalances::DepartureCause;
-use lagtop::model::{Name, Scope};
+use lagtop::model::{Name, Probe, Scope};
 use lagtop::monitor::view::View;
 use serde_json::{Value, json};
 
@@ -93,6 +94,34 @@ fn the_exact_time_lag() {
     let table = |group| run(&mut lagtop(&["snapshot", "-b", &kafka.bootstrap(), "-g", group, "--probe-time"])).out;
     assert!(table("f.probe.a").contains("> 10m"), "a record was deleted before it was read: {}", table("f.probe.a"));
     assert!(table("f.probe.b").contains(" exactly"), "{}", table("f.probe.b"));
+}
+
+#[test]
+fn every_commit_in_a_partition_of_many_groups_gets_its_record() {
+    let kafka = shared();
+    let (topic, partitions, records) = ("f.probe.many", 3_i32, 40_i64);
+    kafka.create_topic(topic, partitions.try_into().unwrap());
+    let mut expected = BTreeMap::new();
+    for partition in 0..partitions {
+        kafka.produce(topic, partition, records.try_into().unwrap());
+        for offset in 0..=records {
+            expected.insert((Name::new(topic), partition, offset), (offset < records).then_some(offset));
+        }
+    }
+    let places: Vec<_> = expected.keys().rev().cloned().collect();
+    let properties = BTreeMap::from([("bootstrap.servers".to_owned(), kafka.bootstrap())]);
+    let check = || {
+        let probed = lagtop::kafka::probe(&properties, &places, false, DEADLINE).unwrap();
+        for (place, record) in &expected {
+            let found = probed.get(place).map(|probe| match probe.as_ref().unwrap() {
+                Probe::Record { offset, .. } => Some(*offset),
+                Probe::NothingToRead => None,
+            });
+            assert_eq!(found, Some(*record), "{place:?}");
+        }
+    };
+    // Races between librdkafka's threads show when clients compete for the processor.
+    std::thread::scope(|scope| (0..12).for_each(|_| _ = scope.spawn(check)));
 }
 
 #[test]
