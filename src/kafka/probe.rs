@@ -10,7 +10,7 @@ use rdkafka::bindings as rd;
 use rdkafka::bindings::rd_kafka_timestamp_type_t as Kind;
 use rdkafka::consumer::Consumer;
 use rdkafka::error::{KafkaError, KafkaResult};
-use rdkafka::topic_partition_list::{Offset, TopicPartitionList};
+use rdkafka::topic_partition_list::{Offset, TopicPartitionList, TopicPartitionListElem};
 
 use super::client::Client;
 use super::connect_error::ConnectError;
@@ -99,7 +99,12 @@ pub fn probe(
 fn seek(client: &Client, topic: &Name, partition: i32, offset: i64) -> KafkaResult<()> {
     let mut position = TopicPartitionList::with_capacity(1);
     position.add_partition_offset(topic.raw(), partition, Offset::Offset(offset))?;
-    client.consumer.seek_partitions(position, SEEK_TIMEOUT)?.elements().iter().try_for_each(|element| element.error())
+    client
+        .consumer
+        .seek_partitions(position, SEEK_TIMEOUT)?
+        .elements()
+        .iter()
+        .try_for_each(TopicPartitionListElem::error)
 }
 
 /// Removes the offsets that `answer` decides, and returns each with its result. It answers a fetch at the lowest of them.
