@@ -1,5 +1,6 @@
 //! A thread that writes frames, so that a slow reader never holds up the polls. While it writes one frame, newer
-//! snapshots are merged. A slow reader therefore gets the newest facts, not a queue of old ones.
+//! snapshots are merged. A slow reader therefore gets the newest facts, not a queue of old ones. The times of the
+//! written frames never go back.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::io::Write;
@@ -36,7 +37,7 @@ enum Outgoing {
 #[derive(Default)]
 struct Queue {
     waiting: VecDeque<Outgoing>,
-    /// Time of the newest snapshot.
+    /// Time of the newest frame.
     newest: At,
     /// Events that were dropped since the last note.
     dropped: Dropped,
@@ -44,6 +45,14 @@ struct Queue {
     finished: bool,
     /// Why writing failed: the reader closed the pipe, or the disk is full.
     broken: Option<std::io::Error>,
+}
+
+impl Queue {
+    /// The time of a frame that was made at `at` and is queued now, possibly behind one that was made later.
+    fn stamp(&mut self, at: At) -> At {
+        self.newest = self.newest.max(at);
+        self.newest
+    }
 }
 
 #[derive(Default)]
@@ -99,12 +108,15 @@ impl Output {
 
     /// Queues a frame.
     pub(super) fn send(&self, frame: Frame) {
-        let frame = match frame {
+        let mut frame = match frame {
             Frame::Full(Stamped { at, body }) => return self.send_snapshot(Extent::Full, at, body.into()),
             Frame::Partial(Stamped { at, body }) => return self.send_snapshot(Extent::Partial, at, body.into()),
             other => other,
         };
         let mut queue = self.shared.lock();
+        if let Some(at) = frame.at_mut() {
+            *at = queue.stamp(*at);
+        }
         match frame {
             Frame::Event(event) if queue.waiting.len() >= LONGEST_QUEUE => queue.dropped.push(event.body),
             frame => {
@@ -120,7 +132,7 @@ impl Output {
     /// Queues a snapshot, or merges it into one that is still waiting.
     pub(super) fn send_snapshot(&self, extent: Extent, at: At, body: SharedSnapshot) {
         let mut queue = self.shared.lock();
-        queue.newest = at;
+        let at = queue.stamp(at);
         if extent == Extent::Full {
             queue.waiting.retain(|waiting| matches!(waiting, Outgoing::Other(_)));
         }
@@ -238,6 +250,24 @@ mod tests {
             known.apply(stamped.body);
         }
         assert_eq!((last, known.groups.len()), (At(3), 3));
+    }
+
+    #[test]
+    fn the_times_of_frames_never_go_back() {
+        let (permit, permits) = mpsc::channel();
+        let written = Arc::new(Mutex::new(Vec::new()));
+        let mut output = Output::start(Slow { permits, written: Arc::clone(&written) }).unwrap();
+        let note = |at| Frame::Note(Stamped { at: At(at), body: Note::new(Level::Warning, "a note") });
+        let hello = Frame::Hello(Hello { format: frame::FORMAT, ..Hello::default() });
+        for frame in [hello, note(55), partial(54, "a"), note(53), partial(60, "a"), note(59)] {
+            output.send(frame);
+            permit.send(()).unwrap();
+        }
+        output.finish().unwrap();
+        let mut decoder = Decoder::default();
+        decoder.push(&written.lock().unwrap());
+        let frames = std::iter::from_fn(|| decoder.next_frame().unwrap());
+        assert_eq!(frames.filter_map(|frame| frame.at()).collect::<Vec<_>>(), [55, 55, 55, 60, 60].map(At));
     }
 
     #[test]

@@ -55,6 +55,17 @@ impl Frame {
         }
     }
 
+    pub(crate) fn at_mut(&mut self) -> Option<&mut At> {
+        match self {
+            Self::Hello(_) => None,
+            Self::Full(snapshot) | Self::Partial(snapshot) => Some(&mut snapshot.at),
+            Self::Event(event) => Some(&mut event.at),
+            Self::Past(past) => Some(&mut past.at),
+            Self::Note(note) => Some(&mut note.at),
+            Self::Interrupted(cause) => Some(&mut cause.at),
+        }
+    }
+
     /// Whether the view changes with it. What the others have is shown with the next snapshot.
     pub fn is_shown(&self) -> bool {
         matches!(self, Self::Full(_) | Self::Partial(_) | Self::Interrupted(_))
