@@ -166,7 +166,7 @@ impl LogReader {
             properties.insert("fetch.min.bytes".to_owned(), "1".to_owned());
         }
         let client = Client::connect(&properties)?;
-        client.consumer.assign(&places(log, from)?).map_err(refused)?;
+        client.consumer.assign(&places(log, from)?).map_err(ConnectError::client)?;
         let (sender, messages) = mpsc::channel(16);
         let (stop, counts) = (Arc::new(AtomicBool::new(false)), Arc::new(Counts::default()));
         let consumer = Arc::clone(&client.consumer);
@@ -195,7 +195,7 @@ impl LogReader {
 
     /// Reads more partitions, each from the given offset.
     pub fn add(&self, from: &BTreeMap<i32, i64>) -> Result<(), ConnectError> {
-        self.consumer.incremental_assign(&places(self.log, from)?).map_err(refused)
+        self.consumer.incremental_assign(&places(self.log, from)?).map_err(ConnectError::client)
     }
 }
 
@@ -203,14 +203,9 @@ impl LogReader {
 fn places(log: Log, from: &BTreeMap<i32, i64>) -> Result<TopicPartitionList, ConnectError> {
     let mut places = TopicPartitionList::with_capacity(from.len());
     for (partition, offset) in from {
-        places.add_partition_offset(log.topic(), *partition, Offset::Offset(*offset)).map_err(refused)?;
+        places.add_partition_offset(log.topic(), *partition, Offset::Offset(*offset)).map_err(ConnectError::client)?;
     }
     Ok(places)
-}
-
-#[allow(clippy::needless_pass_by_value)] // for map_err
-fn refused(error: KafkaError) -> ConnectError {
-    ConnectError::Client(Name::from(error.to_string()))
 }
 
 impl Drop for LogReader {

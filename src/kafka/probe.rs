@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use rdkafka::bindings as rd;
 use rdkafka::bindings::rd_kafka_timestamp_type_t as Kind;
 use rdkafka::consumer::Consumer;
-use rdkafka::error::{KafkaError, KafkaResult};
+use rdkafka::error::KafkaResult;
 use rdkafka::topic_partition_list::{Offset, TopicPartitionList, TopicPartitionListElem};
 
 use super::client::Client;
@@ -66,16 +66,17 @@ pub fn probe(
     for (topic, partition, offset) in places {
         waiting.entry((topic.clone(), *partition)).or_default().insert(*offset);
     }
-    let refused = |error: KafkaError| ConnectError::Client(Name::from(error.to_string()));
     let mut assignment = TopicPartitionList::with_capacity(waiting.len());
     for ((topic, partition), offsets) in &waiting {
         if let Some(first) = offsets.first() {
-            assignment.add_partition_offset(topic.raw(), *partition, Offset::Offset(*first)).map_err(refused)?;
+            assignment
+                .add_partition_offset(topic.raw(), *partition, Offset::Offset(*first))
+                .map_err(ConnectError::client)?;
         }
     }
     // librdkafka starts an assigned partition on its own thread, and that races with a seek, pause or resume from this
     // one: the partition may never be fetched. So there is one assignment, and a partition moves only after it has answered.
-    client.consumer.assign(&assignment).map_err(refused)?;
+    client.consumer.assign(&assignment).map_err(ConnectError::client)?;
     let mut probed = Probed::new();
     while !waiting.is_empty() && Instant::now() < until {
         let Some((key, answer)) = next(&client) else { continue };
