@@ -4,6 +4,7 @@
 //! time.
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 
+use std::fs::{self, File};
 use std::os::unix::process::CommandExt;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
@@ -13,8 +14,9 @@ use std::time::Duration;
 use rustix::process::{Pid, Signal, kill_process, kill_process_group};
 use serde_json::{Value, json};
 
+use crate::connecting::secured;
 use crate::support::{
-    DEADLINE, GroupSpec, LAGTOP, Running, group, lagtop, run, shared, snapshot, wait_committed, wait_until,
+    DEADLINE, GroupSpec, LAGTOP, Proxy, Running, group, lagtop, run, shared, snapshot, wait_committed, wait_until,
 };
 
 /// What a report says about the rebalances of `billing`.
@@ -126,4 +128,45 @@ fn a_recording_under_nohup_survives_a_hang_up_and_a_second_recorder() {
         let ran = replay(at.as_str().unwrap());
         assert_eq!((ran.err.as_str(), &ran.json()["groups"][0]["lag"]), ("", &json!(lag)));
     }
+}
+
+#[test]
+fn a_recorder_says_when_the_cluster_goes_and_returns() {
+    let (kafka, folder) = (shared(), tempfile::tempdir().unwrap());
+    let proxy = Proxy::tunnel(kafka.bootstrap());
+    kafka.create_topic("away.t", 1);
+    kafka.alter_offsets("away.g", &[("away.t", 0, 0)]);
+    let stderr = folder.path().join("stderr");
+    let mut record = lagtop(&["record", "-b", &kafka.bootstrap(), &proxy.broker_map(), "-g", "away.g", "-o", "r"]);
+    record.args(["-i", "500ms"]).current_dir(&folder).stderr(File::create(&stderr).unwrap());
+    let mut recorder = Running::start(&mut record);
+    wait_until("the group in the recording", DEADLINE, || {
+        let ran = run(lagtop(&["snapshot", "r"]).current_dir(&folder));
+        if ran.out.contains("away.g") { Ok(()) } else { Err(ran.err) }
+    });
+    let wait_for_last_line = |text: &str| {
+        wait_until(text, DEADLINE, || {
+            let messages = fs::read_to_string(&stderr).unwrap();
+            if messages.lines().last().is_some_and(|line| line.contains(text)) { Ok(()) } else { Err(messages) }
+        });
+    };
+
+    proxy.cut();
+    wait_for_last_line("cannot read the cluster");
+    proxy.mend();
+    wait_for_last_line("the cluster is back after");
+
+    kill_process(Pid::from_child(&recorder), Signal::TERM).unwrap();
+    assert!(recorder.wait().unwrap().success());
+}
+
+#[test]
+fn a_wrong_password_is_named_and_fails_a_timed_recording() {
+    let (servers, folder) = (secured().bootstrap_of("SASL"), tempfile::tempdir().unwrap());
+    let login = ["security.protocol=sasl_plaintext", "sasl.mechanism=PLAIN", "sasl.username=ann", "sasl.password=no"];
+    let mut record = lagtop(&["record", "-b", &servers, "--for", "1s", "-o", "r"]);
+    let ran = run(record.args(login.map(|property| format!("-X{property}"))).current_dir(&folder));
+    assert_eq!(ran.code, Some(1), "{ran:?}");
+    let last = ran.err.lines().last().unwrap();
+    assert!(last.contains("nothing was read") && last.contains("authentication failed"), "{ran:?}");
 }
