@@ -4,7 +4,7 @@
 //! `__consumer_offsets`, the rebalances themselves come from the differences between polls. All changes between two
 //! polls count as one rebalance, so their number is exact only while the group epoch rises one step at a time.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -19,7 +19,8 @@ use super::polled_state::{Committed, PackedMember, PolledCommits};
 use super::rebalance::{DepartedMember, GroupEvent, GroupEventKind, MemberIdentity, Rebalance, Took};
 use crate::assign::client::is_cooperative;
 use crate::model::{
-    At, Departure, Description, Event, GroupDefaults, GroupKind, GroupState, LogGap, Name, PartitionTable, Wall,
+    At, Departure, Description, Event, GroupDefaults, GroupKind, GroupState, LogGap, Member, MemberEpoch, Name,
+    PartitionTable, Wall,
 };
 
 /// What one poll showed of a group.
@@ -81,6 +82,8 @@ struct Rest<Members = BTreeMap<Name, There>> {
     commits: Option<Arc<PolledCommits>>,
     assignor: Option<Name>,
     members: Members,
+    /// The instance ids of its static members that were away (member epoch −2) in the last poll that listed them.
+    away: BTreeSet<Name>,
 }
 
 /// A member of a group at rest.
@@ -96,7 +99,25 @@ impl Rest<Vec<PackedMember>> {
     fn unpack(self) -> Rest {
         let members = self.members.into_iter().map(PackedMember::unpack);
         let members = members.map(|(known, partitions)| (known.who.id.clone(), There { known, partitions })).collect();
-        Rest { at: self.at, epoch: self.epoch, commits: self.commits, assignor: self.assignor, members }
+        Rest {
+            at: self.at,
+            epoch: self.epoch,
+            commits: self.commits,
+            assignor: self.assignor,
+            members,
+            away: self.away,
+        }
+    }
+
+    fn note_absences(&mut self, members: &[Member]) {
+        for member in members {
+            let Some(instance) = &member.instance_id else { continue };
+            if member.log.as_ref().is_none_or(|log| log.epoch != Some(MemberEpoch::AWAY)) {
+                self.away.remove(instance);
+            } else if self.members.iter().any(|known| known.instance_id() == Some(instance)) {
+                self.away.insert(instance.clone());
+            }
+        }
     }
 }
 
@@ -171,6 +192,9 @@ impl GroupHistory {
         self.name_members(poll.description);
         self.polled.since.get_or_insert(poll.wall);
         let commits = self.polled.note_commits(poll);
+        if let Some(rest) = &mut self.polled.rest {
+            rest.note_absences(&poll.description.members);
+        }
         let watch = match self.polled.note(poll) {
             Observation::Nothing => return,
             Observation::AtRest => None,
@@ -189,7 +213,7 @@ impl GroupHistory {
             return;
         }
         let members = members.iter().map(PackedMember::from).collect();
-        let now = Rest { at: poll.at, epoch, commits, assignor: assignor.clone(), members };
+        let now = Rest { at: poll.at, epoch, commits, assignor: assignor.clone(), members, away: BTreeSet::new() };
         let (before, now) = (polled.rest.replace(now.clone()).map(Rest::unpack), now.unpack());
         let known = self.polled.kind.replace(poll.kind.clone());
         if let Some(before) = &before {
@@ -418,7 +442,8 @@ fn compare(before: &Rest, now: &Rest, poll: &Poll<'_>, defaults: &GroupDefaults)
     for there in gone {
         let (departure, error) = before.departure(there, poll);
         let left = DepartureTime { wall: poll.wall, error, held_up };
-        let why = DepartureEvidence::of(&departure, left, there.partitions, false, (defaults, Some(poll.kind)));
+        let was_away = there.known.who.instance_id.as_ref().is_some_and(|instance| before.away.contains(instance));
+        let why = DepartureEvidence::of(&departure, left, there.partitions, was_away, (defaults, Some(poll.kind)));
         draft.gone(DepartedMember { who: Arc::clone(&there.known.who), why }, poll.wall);
     }
     for there in now.without(before) {

@@ -88,6 +88,10 @@ impl PartialEq<Member> for PackedMember {
 }
 
 impl PackedMember {
+    pub(super) fn instance_id(&self) -> Option<&Name> {
+        self.who.instance_id.as_ref()
+    }
+
     /// The member, and how many partitions it has in all topics if its assignment can be decoded.
     pub(super) fn unpack(self) -> (TrackedMember, Option<usize>) {
         let member = TrackedMember {
