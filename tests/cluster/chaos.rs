@@ -12,7 +12,7 @@ use lagtop::monitor::view::GroupView;
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use crate::support::{
-    Cluster, ClusterSpec, DEADLINE, Frames, GroupSpec, Member, Parting, Said, Step, Tool, steps, wait_until,
+    Cluster, ClusterSpec, DEADLINE, Frames, GroupSpec, Member, Parting, Step, Tool, steps, wait_until,
 };
 
 const SESSION: Duration = Duration::from_secs(7);
@@ -66,6 +66,8 @@ struct Group<'a> {
     /// Members with their numbers.
     members: Vec<(usize, Member)>,
     next: usize,
+    /// The number of the newest guest.
+    guest: usize,
 }
 
 impl<'a> Group<'a> {
@@ -76,7 +78,7 @@ impl<'a> Group<'a> {
             .config("enable.auto.commit", "true")
             .config("auto.commit.interval.ms", "1000");
         let spec = if is_static { spec.instance("i{}") } else { spec };
-        Self { kafka, id, spec, is_static, members: Vec::new(), next: 0 }
+        Self { kafka, id, spec, is_static, members: Vec::new(), next: 0, guest: 0 }
     }
 
     fn number(&mut self) -> usize {
@@ -96,8 +98,8 @@ impl<'a> Group<'a> {
             0 | 1 if self.members.len() < MOST => self.join(),
             0..=2 if self.members.len() > 1 => {
                 self.members.remove(who).1.close();
-                // A static member of a classic group does not leave the group when it closes.
-                return !self.is_static;
+                // A static member stays in its group, and one that has stalled may have left already.
+                return false;
             }
             3 => {
                 self.members[who].1.stall(POLL + Duration::from_secs(3));
@@ -118,16 +120,23 @@ impl<'a> Group<'a> {
 fn guests(kafka: &Cluster, groups: &mut [Group]) -> (Tool, Vec<Member>) {
     let process = kafka.process();
     let members = groups.iter_mut().map(|group| {
-        let number = group.number();
-        process.join(&group.spec, number)
+        group.guest = group.number();
+        process.join(&group.spec, group.guest)
     });
     let members = members.collect();
     (process, members)
 }
 
-fn expired(kafka: &Cluster, group: &Group) -> usize {
-    let is = |said: &&Said| matches!(said, Said::Went(_, Parting::Expired));
-    kafka.said(group.id).iter().filter(is).count()
+/// Waits until each group has its guest, or until none has.
+fn wait_for_guests(groups: &[Group], are_members: bool) {
+    for group in groups {
+        let client_id = format!("{}-{}", group.id, group.guest);
+        wait_until(&format!("{client_id} to be a member: {are_members}"), DEADLINE, || {
+            let members = group.kafka.try_describe(group.id)?.ok_or("no such group")?.members;
+            let is_member = members.iter().any(|member| member.client_id == client_id);
+            if is_member == are_members { Ok(()) } else { Err(format!("{members:?}")) }
+        });
+    }
 }
 
 fn play(kafka: &Cluster, groups: &mut [Group]) {
@@ -139,8 +148,8 @@ fn play(kafka: &Cluster, groups: &mut [Group]) {
     for (round, fate) in ROUNDS.into_iter().enumerate() {
         kafka.produce_each(&topics, 4);
         let before: Vec<usize> = groups.iter().map(|group| kafka.said(group.id).len()).collect();
-        let sessions: Vec<usize> = groups.iter().map(|group| expired(kafka, group)).collect();
         if let Fate::Freeze = fate {
+            wait_for_guests(groups, true);
             there.0.pause();
         }
         let heard: Vec<bool> = groups.iter_mut().map(|group| group.act(&mut dice)).collect();
@@ -157,12 +166,12 @@ fn play(kafka: &Cluster, groups: &mut [Group]) {
         }
         for (place, group) in groups.iter().enumerate() {
             wait_until(&format!("{} to notice round {round}", group.id), DEADLINE, || {
-                let frozen = matches!(fate, Fate::Freeze) && expired(kafka, group) == sessions[place];
                 let quiet = heard[place] && kafka.said(group.id).len() == before[place];
-                if frozen || quiet { Err(format!("{:?}", kafka.said(group.id).last())) } else { Ok(()) }
+                if quiet { Err(format!("{:?}", kafka.said(group.id).last())) } else { Ok(()) }
             });
         }
         if let Fate::Freeze = fate {
+            wait_for_guests(groups, false);
             there.0.resume();
         }
     }
@@ -310,10 +319,8 @@ fn error(rebalance: &Rebalance) -> Duration {
     }
 }
 
-/// What happens depends on how busy the machine is, so that not every run can be compared. Run it when rules in
-/// `health/rebalances` have changed: `cargo test --test cluster chaos -- --ignored`.
+/// How the actions overlap differs from run to run, so the expected values come from the broker's log.
 #[test]
-#[ignore = "depends on timing"]
 fn chaos() {
     let spec = ClusterSpec::one().property("group.consumer.session.timeout.ms", &SESSION.as_millis().to_string());
     let kafka = Cluster::start(&spec);
@@ -340,9 +347,10 @@ fn chaos() {
     };
     let later = Frames::collect(&bootstrap, &["--coordinator-log", "require"]);
     for group in &groups {
+        // The groups may still rebalance, so the truth must be newer than what polls have seen.
+        let view = polls.view();
         let truth = agree("live", &live, group);
         agree("afterwards", &later, group);
-        let view = polls.view();
         polls_invent_nothing(group, view.group(&group.id.into()).expect("the group"), &truth);
     }
 }
