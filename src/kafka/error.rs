@@ -1,11 +1,9 @@
 //! Why a call to Kafka failed.
 
-use std::ffi::CStr;
-use std::os::raw::c_char;
-
 use rdkafka::bindings as rd;
 use thiserror::Error;
 
+use super::librdkafka::c_values::text_of;
 use crate::model::Name;
 
 /// Error codes. Those of the protocol are positive. For its own failures, the native client uses librdkafka's.
@@ -150,32 +148,4 @@ impl CallError {
     pub fn is_of_broker(&self) -> bool {
         matches!(self, Self::Code { code, .. } if *code > 0)
     }
-}
-
-/// Copies a C string that librdkafka owns. Returns `None` for NULL.
-#[allow(unsafe_code)]
-pub(super) fn name(text: *const c_char) -> Option<Name> {
-    if text.is_null() {
-        return None;
-    }
-    // SAFETY: not NULL, and librdkafka's strings are NUL-terminated and live as long as the
-    // object that the caller holds.
-    Some(Name::from_bytes(unsafe { CStr::from_ptr(text) }.to_bytes()))
-}
-
-#[allow(unsafe_code)]
-fn text_of(code: rd::rd_kafka_resp_err_t) -> Name {
-    // SAFETY: takes a plain enum, returns a static string.
-    name(unsafe { rd::rd_kafka_err2str(code) }).unwrap_or_default()
-}
-
-/// The error of a result object, or `None` if the pointer is NULL or the code means "no error".
-#[allow(unsafe_code)]
-pub(super) fn of(error: *const rd::rd_kafka_error_t) -> Option<CallError> {
-    if error.is_null() {
-        return None;
-    }
-    // SAFETY: not NULL; the object belongs to the event that the caller holds.
-    let (code, text) = unsafe { (rd::rd_kafka_error_code(error), rd::rd_kafka_error_string(error)) };
-    (code as i32 != 0).then(|| CallError::new(code, name(text)))
 }

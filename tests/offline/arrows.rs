@@ -174,12 +174,12 @@ fn areas_of_a_poll_know_no_other_area() {
 }
 
 #[test]
-fn unsafe_code_lives_in_the_kafka_room() {
+fn unsafe_code_lives_in_one_folder() {
     let src = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
     for file in files(&src) {
         let text = fs::read_to_string(&file).unwrap();
-        let kafka = file.starts_with(src.join("kafka"));
-        assert!(kafka || !text.contains("unsafe_code"), "{} allows unsafe code", file.display());
+        let calls_c = file.starts_with(src.join("kafka/librdkafka"));
+        assert!(calls_c || !text.contains("unsafe_code"), "{} allows unsafe code", file.display());
     }
 }
 

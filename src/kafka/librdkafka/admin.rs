@@ -17,8 +17,9 @@ use rdkafka::consumer::{BaseConsumer, Consumer};
 use tokio::sync::oneshot;
 use tokio::sync::oneshot::error::TryRecvError;
 
+use super::c_values::name;
 use super::client::{Client, Context};
-use super::error::{CallError, name};
+use crate::kafka::error::CallError;
 use crate::model::Name;
 
 /// How long to wait for librdkafka's event after librdkafka's own timeout.

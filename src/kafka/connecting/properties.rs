@@ -10,8 +10,8 @@ use crate::model::Name;
 
 const CLIENT: &str = "lagtop.client";
 const BROKER_MAP: &str = "lagtop.broker.map";
-pub(super) const TOKEN: &str = "sasl.oauthbearer.token";
-pub(super) const TOKEN_COMMAND: &str = "sasl.oauthbearer.token.command";
+pub(in crate::kafka) const TOKEN: &str = "sasl.oauthbearer.token";
+pub(in crate::kafka) const TOKEN_COMMAND: &str = "sasl.oauthbearer.token.command";
 const EXTENSIONS: &str = "sasl.oauthbearer.extensions";
 
 /// lagtop's own properties, which librdkafka never sees. In these lists, a name that ends with `.` is a prefix.
@@ -90,7 +90,7 @@ fn is_among(name: &str, list: &[&str]) -> bool {
 }
 
 /// Whether librdkafka must not see this property.
-pub(super) fn is_own(name: &str) -> bool {
+pub(in crate::kafka) fn is_own(name: &str) -> bool {
     is_among(name, OWN)
 }
 
@@ -120,52 +120,56 @@ pub(crate) struct Properties<'a>(pub &'a BTreeMap<String, String>);
 
 impl<'a> Properties<'a> {
     /// The value, unless it is missing or empty.
-    pub(super) fn get(self, name: &str) -> Option<&'a str> {
+    pub(in crate::kafka) fn get(self, name: &str) -> Option<&'a str> {
         self.0.get(name).map(String::as_str).filter(|value| !value.is_empty())
     }
 
     /// Whether a property has this keyword as its value. librdkafka ignores case and leading blanks.
-    pub(super) fn is(self, name: &str, keyword: &str) -> bool {
+    pub(in crate::kafka) fn is(self, name: &str, keyword: &str) -> bool {
         self.get(name).is_some_and(|value| value.trim().eq_ignore_ascii_case(keyword))
     }
 
-    pub(super) fn flag(self, name: &str) -> Option<bool> {
+    pub(in crate::kafka) fn flag(self, name: &str) -> Option<bool> {
         self.get(name).map(|_| !["false", "f", "0"].iter().any(|keyword| self.is(name, keyword)))
     }
 
-    pub(super) fn number(self, name: &str) -> Result<Option<u64>, ConnectError> {
+    pub(in crate::kafka) fn number(self, name: &str) -> Result<Option<u64>, ConnectError> {
         let parsed = self.get(name).map(|value| value.trim().parse()).transpose();
         parsed.map_err(|_| ConnectError::property(name, "expected a whole number"))
     }
 
-    pub(super) fn millis(self, name: &str) -> Result<Option<Duration>, ConnectError> {
+    pub(in crate::kafka) fn millis(self, name: &str) -> Result<Option<Duration>, ConnectError> {
         Ok(self.number(name)?.map(Duration::from_millis))
     }
 
     /// The user's timeout for a request, under Java's name or librdkafka's.
-    pub(super) fn request_timeout(self) -> Result<Option<Duration>, ConnectError> {
+    pub(in crate::kafka) fn request_timeout(self) -> Result<Option<Duration>, ConnectError> {
         Ok(self.millis("request.timeout.ms")?.or(self.millis("socket.timeout.ms")?))
     }
 
     /// The first and the longest pause between connection attempts. A default yields to a value of the user.
-    pub(super) fn reconnect_backoff(self, first: Duration, max: Duration) -> Result<[Duration; 2], ConnectError> {
+    pub(in crate::kafka) fn reconnect_backoff(
+        self,
+        first: Duration,
+        max: Duration,
+    ) -> Result<[Duration; 2], ConnectError> {
         let own_max = self.millis("reconnect.backoff.max.ms")?;
         let first = self.millis("reconnect.backoff.ms")?.unwrap_or(first.min(own_max.unwrap_or(max)));
         Ok([first, own_max.unwrap_or(max).max(first)])
     }
 
-    pub(super) fn uses_tls(self) -> bool {
+    pub(in crate::kafka) fn uses_tls(self) -> bool {
         self.is("security.protocol", "ssl") || self.is("security.protocol", "sasl_ssl")
     }
 
     /// The SASL mechanism, if the protocol has a login.
-    pub(super) fn mechanism(self) -> Option<&'a str> {
+    pub(in crate::kafka) fn mechanism(self) -> Option<&'a str> {
         let uses_sasl = self.is("security.protocol", "sasl_plaintext") || self.is("security.protocol", "sasl_ssl");
         uses_sasl.then(|| self.get("sasl.mechanism").or(self.get("sasl.mechanisms")).unwrap_or("GSSAPI"))
     }
 
     /// The SASL extensions of OAUTHBEARER (RFC 7628, section 3.1).
-    pub(super) fn oauth_extensions(self) -> Result<Vec<(String, String)>, ConnectError> {
+    pub(in crate::kafka) fn oauth_extensions(self) -> Result<Vec<(String, String)>, ConnectError> {
         let is_valid = |(key, value): &(&str, &str)| {
             !["", "auth"].contains(key)
                 && key.bytes().all(|byte| byte.is_ascii_alphabetic())
@@ -194,7 +198,7 @@ impl<'a> Properties<'a> {
     }
 
     /// The bootstrap servers, under their advertised names if the broker map has them.
-    pub(super) fn bootstrap(self) -> Result<Vec<Address>, ConnectError> {
+    pub(in crate::kafka) fn bootstrap(self) -> Result<Vec<Address>, ConnectError> {
         const NAME: &str = "bootstrap.servers";
         let map = self.broker_map()?;
         let servers = self.get(NAME).or(self.get("metadata.broker.list")).unwrap_or_default();
@@ -230,7 +234,7 @@ impl<'a> Properties<'a> {
 
 /// Reads `KEY=VALUE` pairs separated by `;`.
 #[cfg(test)]
-pub(super) fn parse(text: &str) -> BTreeMap<String, String> {
+pub(in crate::kafka) fn parse(text: &str) -> BTreeMap<String, String> {
     text.split(';').filter_map(|pair| pair.split_once('=')).map(|(key, value)| (key.into(), value.into())).collect()
 }
 

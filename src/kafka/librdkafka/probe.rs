@@ -12,9 +12,10 @@ use rdkafka::consumer::Consumer;
 use rdkafka::error::KafkaResult;
 use rdkafka::topic_partition_list::{Offset, TopicPartitionList, TopicPartitionListElem};
 
+use super::c_values::name;
 use super::client::Client;
-use super::connect_error::ConnectError;
-use super::error::{CallError, name};
+use crate::kafka::connecting::connect_error::ConnectError;
+use crate::kafka::error::CallError;
 use crate::model::{Name, Probe, RecordTime, TimestampType, Wall};
 
 /// Topic, partition, and the lowest offset of the wanted record.

@@ -22,9 +22,9 @@ use rdkafka::topic_partition_list::{Offset, TopicPartitionList};
 use tokio::sync::mpsc;
 
 use super::client::{Client, Context};
-use super::connect_error::ConnectError;
-use super::error::CallError;
-use super::records::{self, Key, Value, share_state};
+use crate::kafka::connecting::connect_error::ConnectError;
+use crate::kafka::error::CallError;
+use crate::kafka::records::{self, Key, Value, share_state};
 use crate::model::{Name, Wall};
 
 /// The usual size of a record without its key and value, with its share of the batch header.

@@ -21,7 +21,7 @@ pub enum ConnectError {
     Client(Name),
 }
 
-pub(super) const WITHOUT_PASSWORD: &str = "set sasl.username and sasl.password, such as sasl.password=prompt";
+pub(in crate::kafka) const WITHOUT_PASSWORD: &str = "set sasl.username and sasl.password, such as sasl.password=prompt";
 const WITHOUT_MECHANISM: &str =
     "set sasl.mechanism to PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER: without it, the login is by Kerberos";
 
@@ -40,16 +40,16 @@ const MEANINGS: [(&str, &str); 4] = [
 ];
 
 impl ConnectError {
-    pub(super) fn property(name: &str, cause: impl Display) -> Self {
+    pub(in crate::kafka) fn property(name: &str, cause: impl Display) -> Self {
         Self::Property { name: name.to_owned(), cause: Name::from(cause.to_string()) }
     }
 
-    pub(super) fn client(cause: impl Display) -> Self {
+    pub(in crate::kafka) fn client(cause: impl Display) -> Self {
         Self::Client(Name::from(cause.to_string()))
     }
 
     /// Explains an error of the client with these properties. The text never repeats a value, which may be a secret.
-    pub(super) fn of(error: KafkaError, properties: &BTreeMap<String, String>) -> Self {
+    pub(in crate::kafka) fn of(error: KafkaError, properties: &BTreeMap<String, String>) -> Self {
         let meaning = |text: &str| MEANINGS.iter().find(|(told, _)| text.contains(told)).map(|(_, meaning)| *meaning);
         match error {
             KafkaError::ClientConfig(_, text, name, value) => {
@@ -68,7 +68,7 @@ impl ConnectError {
 
 /// Explains a failed login that librdkafka or the broker tells in the words of a protocol. `address` is the broker's, and
 /// `endpoint` is where the client gets its tokens itself (OIDC).
-pub(super) fn of_login(text: &str, address: Option<&str>, endpoint: Option<&str>) -> Option<Obstacle> {
+pub(in crate::kafka) fn of_login(text: &str, address: Option<&str>, endpoint: Option<&str>) -> Option<Obstacle> {
     let broker = address.unwrap_or("the broker");
     let (cause, remedy) = if text.contains(r#""status":"invalid_token""#) {
         (

@@ -14,8 +14,8 @@ use secrecy::SecretString;
 use serde_json::Value;
 
 use super::connect_error::ConnectError;
-use super::lock;
 use super::properties::{Properties, TOKEN, TOKEN_COMMAND};
+use crate::kafka::lock;
 use crate::model::{Name, Wall};
 
 /// The lifetime of a token that does not state one.
@@ -28,7 +28,7 @@ const MAX_OUTPUT_BYTES: u64 = 64 << 10;
 
 /// Why there is no token. The text never contains one.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub(super) enum TokenError {
+pub(in crate::kafka) enum TokenError {
     #[error("set --token-command, or {TOKEN}: OAUTHBEARER needs a token")]
     NoSource,
     #[error("the token has expired")]
@@ -47,7 +47,7 @@ pub(super) enum TokenError {
 }
 
 impl TokenError {
-    pub(super) fn remedy(&self) -> &'static str {
+    pub(in crate::kafka) fn remedy(&self) -> &'static str {
         match self {
             Self::Expired => "check --token-command or the token, and this machine's clock",
             #[cfg(feature = "msk-iam")]
@@ -58,7 +58,7 @@ impl TokenError {
 }
 
 #[derive(Debug, Clone)]
-pub(super) struct Token {
+pub(in crate::kafka) struct Token {
     pub text: SecretString,
     pub principal: String,
     pub expires_at: Wall,
@@ -74,7 +74,7 @@ enum Source {
 }
 
 /// A source of tokens, and its newest result.
-pub(super) struct Tokens {
+pub(in crate::kafka) struct Tokens {
     source: Source,
     cached: Mutex<Option<Cached>>,
 }
@@ -86,7 +86,7 @@ struct Cached {
 
 impl Tokens {
     /// The one instance for the source in these properties.
-    pub(super) fn shared(properties: Properties<'_>) -> Result<Arc<Self>, ConnectError> {
+    pub(in crate::kafka) fn shared(properties: Properties<'_>) -> Result<Arc<Self>, ConnectError> {
         static INSTANCES: Mutex<Vec<Weak<Tokens>>> = Mutex::new(Vec::new());
         let source = match (properties.get(TOKEN), properties.get(TOKEN_COMMAND)) {
             (Some(token), _) => Source::Fixed(token.to_owned()),
@@ -105,12 +105,12 @@ impl Tokens {
     }
 
     /// A valid token. Blocks while it is refreshed, which happens after 80 % of its lifetime.
-    pub(super) fn get(&self) -> Result<Token, TokenError> {
+    pub(in crate::kafka) fn get(&self) -> Result<Token, TokenError> {
         self.get_by(|| Wall::from(SystemTime::now()))
     }
 
     /// Runs [`Self::get`] on a blocking thread.
-    pub(super) async fn get_async(self: &Arc<Self>) -> Result<Token, TokenError> {
+    pub(in crate::kafka) async fn get_async(self: &Arc<Self>) -> Result<Token, TokenError> {
         let tokens = Arc::clone(self);
         let outcome = tokio::task::spawn_blocking(move || tokens.get()).await;
         outcome.map_err(|error| TokenError::NotStarted(error.to_string().into()))?

@@ -14,10 +14,10 @@ use rdkafka::bindings as rd;
 use rdkafka::consumer::{BaseConsumer, Consumer, ConsumerContext};
 use secrecy::ExposeSecret;
 
-use super::address::Address;
-use super::connect_error::ConnectError;
 use super::resolver::Resolver;
-use super::token::{Token, TokenError, Tokens};
+use crate::kafka::connecting::address::Address;
+use crate::kafka::connecting::connect_error::ConnectError;
+use crate::kafka::connecting::token::{Token, TokenError, Tokens};
 
 /// How often a client checks for a newer token.
 const TOKEN_CHECK_INTERVAL: Duration = Duration::from_millis(500);

@@ -14,9 +14,10 @@ use rdkafka::bindings::rd_kafka_consumer_group_state_t as RawState;
 use rdkafka::bindings::rd_kafka_consumer_group_type_t as RawType;
 
 use super::admin::{Admin, slice};
+use super::c_values::{call_error, name};
 use super::client::Client;
-use super::error::{self, CallError, name};
-use super::records::consumer_protocol::Assignment;
+use crate::kafka::error::CallError;
+use crate::kafka::records::consumer_protocol::Assignment;
 use crate::model::{Commit, Description, Evidence, GroupKind, GroupState, Member, Name, TopicPartitions};
 
 /// A group as DescribeConsumerGroups returns it.
@@ -107,7 +108,7 @@ impl Admin {
                     });
                     let groups = groups.collect();
                     let failed = rd::rd_kafka_ListConsumerGroups_result_errors(result, &raw mut count);
-                    let errors = slice(failed, count).iter().filter_map(|failed| error::of(*failed)).collect();
+                    let errors = slice(failed, count).iter().filter_map(|failed| call_error(*failed)).collect();
                     Ok(GroupList { groups, errors })
                 }
             },
@@ -174,7 +175,7 @@ impl Admin {
                     let mut count = 0;
                     let rows = rd::rd_kafka_ListConsumerGroupOffsets_result_groups(result, &raw mut count);
                     let Some(row) = slice(rows.cast_const(), count).first() else { return Err(CallError::Timeout) };
-                    if let Some(error) = error::of(rd::rd_kafka_group_result_error(*row)) {
+                    if let Some(error) = call_error(rd::rd_kafka_group_result_error(*row)) {
                         return Err(error);
                     }
                     Ok(commits(rd::rd_kafka_group_result_partitions(*row)))
@@ -294,7 +295,7 @@ unsafe fn description(row: *const rd::rd_kafka_ConsumerGroupDescription_t) -> Re
     // SAFETY: the caller's promise; every accessor takes the row and returns a part of it. Node, target assignment and
     // instance id may be NULL, and are checked.
     unsafe {
-        if let Some(error) = error::of(rd::rd_kafka_ConsumerGroupDescription_error(row)) {
+        if let Some(error) = call_error(rd::rd_kafka_ConsumerGroupDescription_error(row)) {
             return Err(error);
         }
         let node = rd::rd_kafka_ConsumerGroupDescription_coordinator(row);

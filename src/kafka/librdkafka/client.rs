@@ -9,13 +9,14 @@ use rdkafka::config::{ClientConfig, RDKafkaLogLevel};
 use rdkafka::consumer::{BaseConsumer, Consumer, ConsumerContext};
 use rdkafka::error::KafkaError;
 
-use super::client_errors::{ClientErrors, endpoint};
-use super::connect_error::ConnectError;
-use super::error::code::TRANSPORT;
-use super::properties::{self, Properties};
+use super::hooks;
 use super::resolver::Resolver;
-use super::token::Tokens;
-use super::{dial, hooks};
+use crate::kafka::connecting::client_errors::{ClientErrors, endpoint};
+use crate::kafka::connecting::connect_error::ConnectError;
+use crate::kafka::connecting::dial;
+use crate::kafka::connecting::properties::{self, Properties};
+use crate::kafka::connecting::token::Tokens;
+use crate::kafka::error::code::TRANSPORT;
 use crate::model::Name;
 
 /// Properties that keep lagtop read-only and let it notice quickly when a broker comes or goes. The user's own
@@ -73,7 +74,7 @@ fn refusal(name: &str, value: &str) -> Option<&'static str> {
 }
 
 /// Checks the names and values of the properties, without starting a client.
-pub(super) fn validate(properties: &BTreeMap<String, String>) -> Result<(), ConnectError> {
+pub(in crate::kafka) fn validate(properties: &BTreeMap<String, String>) -> Result<(), ConnectError> {
     configure(properties, FIXED)?.create_native_config().map(drop).map_err(|error| ConnectError::of(error, properties))
 }
 

@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
-use super::address::{Address, BrokerMap};
-use super::lock;
+use crate::kafka::connecting::address::{Address, BrokerMap};
+use crate::kafka::lock;
 
 /// A healthy client looks an address up as bootstrap server, as broker and as coordinator.
 const BURST: u32 = 5;

@@ -10,12 +10,12 @@ use std::sync::{Arc, Mutex};
 use futures::future::{join_all, ready};
 use tokio::sync::Semaphore;
 
-use super::cluster_client::{
+use crate::kafka::cluster_client::{
     Batch, ClusterClient, ClusterMetadata, CommittedOffset, Limits, Offsets, ShareOffset, Single,
 };
-use super::error::code;
-use super::native::BASE_TIMEOUT;
-use super::{
+use crate::kafka::error::code;
+use crate::kafka::native::BASE_TIMEOUT;
+use crate::kafka::{
     Admin, CallError, Client, ClientErrors, ConnectError, GroupList, Metadata, OffsetSpec, Properties, Resource,
     ResourceConfigs, Timed, TimedRecord, TopicAnswer, lock,
 };
@@ -28,7 +28,7 @@ const CONCURRENT_CALLS_PER_COORDINATOR: usize = 32;
 /// librdkafka takes time quadratic in the partitions, topics or resources of a call.
 const ITEMS_PER_CALL: usize = 250;
 
-pub(super) struct FallbackClient {
+pub(in crate::kafka) struct FallbackClient {
     properties: BTreeMap<String, String>,
     errors: ClientErrors,
     handle: Mutex<Handle>,
@@ -44,7 +44,7 @@ struct Handle {
 }
 
 impl FallbackClient {
-    pub(super) fn new(properties: Properties<'_>) -> Result<Self, ConnectError> {
+    pub(in crate::kafka) fn new(properties: Properties<'_>) -> Result<Self, ConnectError> {
         let client = Client::connect_without_group(properties.0)?;
         // librdkafka does not reveal the round trip, and a call's time includes opening the connection.
         let handshakes = u32::from(properties.uses_tls()) + u32::from(properties.mechanism().is_some());

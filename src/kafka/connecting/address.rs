@@ -61,16 +61,16 @@ impl fmt::Display for Address {
 pub(crate) struct BrokerMap(BTreeMap<Address, Address>);
 
 impl BrokerMap {
-    pub(super) fn is_empty(&self) -> bool {
+    pub(in crate::kafka) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    pub(super) fn reachable<'a>(&'a self, advertised: &'a Address) -> &'a Address {
+    pub(in crate::kafka) fn reachable<'a>(&'a self, advertised: &'a Address) -> &'a Address {
         self.0.get(advertised).unwrap_or(advertised)
     }
 
     /// The advertised address of a bootstrap server that was given as the near end of its tunnel.
-    pub(super) fn advertised(&self, given: Address) -> Address {
+    pub(in crate::kafka) fn advertised(&self, given: Address) -> Address {
         if self.0.contains_key(&given) {
             return given;
         }

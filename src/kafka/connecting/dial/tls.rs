@@ -14,8 +14,8 @@ use openssl::x509::{X509, X509NameRef, X509Ref, X509VerifyResult};
 use tokio::net::TcpStream;
 use tokio_openssl::SslStream;
 
-use crate::kafka::connect_error::ConnectError;
-use crate::kafka::properties::Properties;
+use crate::kafka::connecting::connect_error::ConnectError;
+use crate::kafka::connecting::properties::Properties;
 use crate::model::Name;
 
 /// A certificate that a broker shows.

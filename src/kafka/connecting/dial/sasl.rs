@@ -13,12 +13,12 @@ use rsasl::property::{AuthId, OAuthBearerKV, OAuthBearerToken, Password};
 use secrecy::zeroize::Zeroizing;
 use secrecy::{ExposeSecret, SecretString};
 
-use crate::kafka::address::Address;
-use crate::kafka::connect_error::{ConnectError, WITHOUT_PASSWORD};
+use crate::kafka::connecting::address::Address;
+use crate::kafka::connecting::connect_error::{ConnectError, WITHOUT_PASSWORD};
+use crate::kafka::connecting::obstacle::ConnectionFailure as Failure;
+use crate::kafka::connecting::properties::Properties;
+use crate::kafka::connecting::token::Tokens;
 use crate::kafka::error::code::{AUTHENTICATION, TRANSPORT};
-use crate::kafka::obstacle::ConnectionFailure as Failure;
-use crate::kafka::properties::Properties;
-use crate::kafka::token::Tokens;
 use crate::kafka::wire::{Request, Transport, Versions, WireError};
 
 const UNSUPPORTED_SASL_MECHANISM: i16 = 33;

@@ -9,8 +9,9 @@ use rdkafka::bindings::rd_kafka_ResourceType_t as Type;
 use rdkafka::bindings::rd_kafka_admin_op_t as Op;
 
 use super::admin::{Admin, slice};
-use super::error::{CallError, name};
+use super::c_values::name;
 use super::groups::c_string;
+use crate::kafka::error::CallError;
 use crate::model::Name;
 
 /// What has a configuration (`ConfigResource.Type`).
@@ -36,7 +37,7 @@ impl Resource {
 }
 
 /// The values of a resource by name, or why there are none.
-pub(super) type Values = Result<BTreeMap<String, Name>, CallError>;
+pub(in crate::kafka) type Values = Result<BTreeMap<String, Name>, CallError>;
 
 /// The answer for each resource.
 pub type ResourceConfigs = BTreeMap<Resource, Values>;

@@ -9,11 +9,11 @@ mod tls;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-pub(super) use sasl::Credentials;
-pub(super) use steps::{Attempt, Dialer};
+pub(in crate::kafka) use sasl::Credentials;
+pub(in crate::kafka) use steps::{Attempt, Dialer};
 pub use steps::{Reached, Step};
 pub use tls::Certificate;
-pub(super) use tls::public_authorities;
+pub(in crate::kafka) use tls::public_authorities;
 
 use super::connect_error::ConnectError;
 use super::obstacle::Obstacle;

@@ -6,9 +6,10 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use super::address::{Address, server_address};
-use super::error::ErrorKind;
+use super::connect_error;
 use super::obstacle::{ConnectionFailure, Obstacle};
-use super::{connect_error, lock};
+use crate::kafka::error::ErrorKind;
+use crate::kafka::lock;
 use crate::model::Name;
 
 /// Errors of the background connections, newest last.
@@ -73,7 +74,7 @@ impl Advertised {
 }
 
 /// Where librdkafka gets tokens itself (OIDC).
-pub(super) fn endpoint(properties: &BTreeMap<String, String>) -> Option<&str> {
+pub(in crate::kafka) fn endpoint(properties: &BTreeMap<String, String>) -> Option<&str> {
     let method = properties.get("sasl.oauthbearer.method").filter(|method| *method == "oidc");
     method.and(properties.get("sasl.oauthbearer.token.endpoint.url")).map(String::as_str)
 }
@@ -108,7 +109,7 @@ fn without_time(text: &str) -> String {
 }
 
 impl ClientErrors {
-    pub(super) fn of(properties: &BTreeMap<String, String>) -> Self {
+    pub(in crate::kafka) fn of(properties: &BTreeMap<String, String>) -> Self {
         let servers = ["bootstrap.servers", "metadata.broker.list"].map(|name| properties.get(name));
         let servers = servers.into_iter().flatten().next().map(String::as_str);
         // What follows the address may have a secret in it.
@@ -127,12 +128,17 @@ impl ClientErrors {
     }
 
     /// Stores an error. Returns whether it is new: librdkafka repeats "all brokers are down" many times a second.
-    pub(super) fn push(&self, code: i32, text: &str) -> bool {
+    pub(in crate::kafka) fn push(&self, code: i32, text: &str) -> bool {
         self.store(code, text, None)
     }
 
     /// Stores a failure of the native client.
-    pub(super) fn report(&self, address: &Address, failure: &ConnectionFailure, advertised: Option<Advertised>) {
+    pub(in crate::kafka) fn report(
+        &self,
+        address: &Address,
+        failure: &ConnectionFailure,
+        advertised: Option<Advertised>,
+    ) {
         let cause = &failure.obstacle.cause;
         let diagnosis = Diagnosis { address: address.clone(), obstacle: failure.obstacle.clone(), advertised };
         if self.store(failure.code, &format!("{address}: {cause}"), Some(diagnosis)) {
@@ -141,7 +147,7 @@ impl ClientErrors {
     }
 
     /// Forgets the native client's failures at an address that works again.
-    pub(super) fn resolved(&self, address: &Address) {
+    pub(in crate::kafka) fn resolved(&self, address: &Address) {
         lock(&self.told).retain(|told| told.diagnosis.as_ref().is_none_or(|diagnosis| diagnosis.address != *address));
     }
 

@@ -8,8 +8,9 @@ use rdkafka::bindings as rd;
 use rdkafka::bindings::rd_kafka_admin_op_t as Op;
 
 use super::admin::{Admin, slice};
-use super::error::{self, CallError, name};
+use super::c_values::name;
 use super::groups::c_string;
+use crate::kafka::error::CallError;
 use crate::model::{Name, Wall};
 
 /// Which offset of the log to ask for.
@@ -132,7 +133,7 @@ unsafe fn answer(info: *const rd::rd_kafka_ListOffsetsResultInfo_t) -> Option<An
         (element, rd::rd_kafka_ListOffsetsResultInfo_timestamp(info))
     };
     let partition = (name(element.topic)?, element.partition);
-    Some(Answer { partition, offset: element.offset, timestamp, error: error::CallError::from_code(element.err) })
+    Some(Answer { partition, offset: element.offset, timestamp, error: CallError::from_code(element.err) })
 }
 
 /// The offset, or an error if there is none. If the broker goes down during the call, librdkafka 2.12 returns

@@ -10,8 +10,9 @@ use rdkafka::consumer::Consumer;
 use uuid::Uuid;
 
 use super::admin::{Admin, slice};
-use super::error::{self, CallError, ErrorKind, name};
+use super::c_values::{call_error, name};
 use super::groups::c_string;
+use crate::kafka::error::{CallError, ErrorKind};
 use crate::model::{Broker, Cluster, Name, Partition, Presence, Topic};
 
 /// The answer of plain Metadata: all topics that lagtop is allowed to describe.
@@ -147,7 +148,7 @@ unsafe fn topic(row: *const rd::rd_kafka_TopicDescription_t) -> Option<(Name, To
     // SAFETY: the caller's promise; the topic id may be NULL and is checked.
     unsafe {
         let topic_name = name(rd::rd_kafka_TopicDescription_name(row))?;
-        if let Some(failed) = error::of(rd::rd_kafka_TopicDescription_error(row)) {
+        if let Some(failed) = call_error(rd::rd_kafka_TopicDescription_error(row)) {
             let answer = match failed {
                 // UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, _UNKNOWN_TOPIC
                 CallError::Code { code: 3 | 100 | -188, .. } => TopicAnswer::Gone,

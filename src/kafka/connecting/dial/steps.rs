@@ -13,11 +13,11 @@ use tokio::time::timeout;
 
 use super::sasl::Login;
 use super::tls::{self, Certificate, Fault, Tls};
-use crate::kafka::address::{Address, BrokerMap};
-use crate::kafka::connect_error::ConnectError;
+use crate::kafka::connecting::address::{Address, BrokerMap};
+use crate::kafka::connecting::connect_error::ConnectError;
+use crate::kafka::connecting::obstacle::{ConnectionFailure as Failure, Obstacle};
+use crate::kafka::connecting::properties::Properties;
 use crate::kafka::error::code::{BAD_MESSAGE, RESOLVE, SSL, TRANSPORT};
-use crate::kafka::obstacle::{ConnectionFailure as Failure, Obstacle};
-use crate::kafka::properties::Properties;
 use crate::kafka::wire::{Socket, Transport, Versions, WireError};
 
 /// How long one IP address of a host may stay silent before the next one is tried beside it.

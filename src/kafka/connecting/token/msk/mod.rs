@@ -18,8 +18,8 @@ use reqsign_core::{Context, Error, OsEnv, ProvideCredential, Signer};
 use tracing::subscriber::NoSubscriber;
 
 use super::{Token, TokenError};
-use crate::kafka::connect_error::ConnectError;
-use crate::kafka::properties::Properties;
+use crate::kafka::connecting::connect_error::ConnectError;
+use crate::kafka::connecting::properties::Properties;
 use crate::model::Wall;
 use host::Host;
 
@@ -130,7 +130,7 @@ mod tests {
     use secrecy::ExposeSecret;
 
     use super::*;
-    use crate::kafka::properties::parse;
+    use crate::kafka::connecting::properties::parse;
 
     fn source(more: &str) -> MskIam {
         MskIam::new(Properties(&parse(&format!("lagtop.msk.region=eu-west-1;{more}")))).unwrap()

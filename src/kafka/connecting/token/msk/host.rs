@@ -13,7 +13,7 @@ use reqsign_core::{CommandExecute, CommandOutput, Context, Env, Error, FileRead,
 use ureq::http::{Request, Response};
 use ureq::tls::{RootCerts, TlsConfig, TlsProvider};
 
-use crate::kafka::token::COMMAND_TIMEOUT;
+use crate::kafka::connecting::token::COMMAND_TIMEOUT;
 
 const SERVICE_TIMEOUT: Duration = Duration::from_secs(15);
 /// The credential endpoints of an instance or a container answer at once, or are not there.

@@ -11,17 +11,17 @@ pub struct Obstacle {
 
 /// An obstacle, and the error code with which requests fail because of it.
 #[derive(Debug, Clone)]
-pub(super) struct ConnectionFailure {
+pub(in crate::kafka) struct ConnectionFailure {
     pub code: i32,
     pub obstacle: Obstacle,
 }
 
 impl ConnectionFailure {
-    pub(super) fn transient(code: i32, cause: impl Into<String>, remedy: impl Into<String>) -> Self {
+    pub(in crate::kafka) fn transient(code: i32, cause: impl Into<String>, remedy: impl Into<String>) -> Self {
         Self { code, obstacle: Obstacle { cause: cause.into(), remedy: remedy.into(), lasting: false } }
     }
 
-    pub(super) fn lasting(code: i32, cause: impl Into<String>, remedy: impl Into<String>) -> Self {
+    pub(in crate::kafka) fn lasting(code: i32, cause: impl Into<String>, remedy: impl Into<String>) -> Self {
         let mut failure = Self::transient(code, cause, remedy);
         failure.obstacle.lasting = true;
         failure
