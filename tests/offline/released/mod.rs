@@ -3,6 +3,12 @@
 
 mod library_paths;
 
+/// It never runs. It stops compiling when a released field, variant, signature or trait is gone or has changed.
+#[allow(warnings, clippy::all, clippy::pedantic, clippy::restriction)]
+mod frozen_program {
+    include!("../../data/released/a8913ff.api.rs");
+}
+
 use std::collections::BTreeSet;
 use std::ffi::OsStr;
 use std::fs;
@@ -12,7 +18,9 @@ use serde_json::Value;
 
 use crate::support::{lagtop, run};
 
-const RECORDINGS: [&str; 3] = ["0030ae0.frames", "266deeb.frames", "266deeb.lagtop"];
+const RECORDINGS: [&str; 4] = ["0030ae0.frames", "266deeb.frames", "266deeb.lagtop", "a8913ff.lagtop"];
+/// The moment of a8913ff.lagtop that its snapshot, plan and metrics show.
+const A8913FF_AT: &str = "05:23:20 UTC";
 
 fn path(file: &str) -> String {
     format!("{}/tests/data/released/{file}", env!("CARGO_MANIFEST_DIR"))
@@ -44,10 +52,14 @@ fn json_paths(prefix: &str, value: &Value) -> BTreeSet<String> {
     paths
 }
 
+fn json_values(text: &str) -> Vec<Value> {
+    serde_json::Deserializer::from_str(text).into_iter().map(Result::unwrap).collect()
+}
+
 #[track_caller]
 fn assert_has_paths_of(file: &str, outputs: &[Value]) {
     let current: BTreeSet<String> = outputs.iter().flat_map(|output| json_paths("", output)).collect();
-    let released = json_paths("", &serde_json::from_str(&read(file)).unwrap());
+    let released: BTreeSet<String> = json_values(&read(file)).iter().flat_map(|value| json_paths("", value)).collect();
     let missing: Vec<_> = released.difference(&current).collect();
     assert!(missing.is_empty(), "{file} has {missing:#?}");
 }
@@ -82,8 +94,10 @@ fn the_default_snapshot_has_every_json_path() {
     outputs.extend(moments.map(|at| snapshot("../version-1.lagtop", at)));
     // Only this one has a group that was judged on its past.
     outputs.push(snapshot("../damaged/intact.lagtop", "+0s"));
-    assert_has_paths_of("0030ae0.snapshot.json", &outputs);
-    assert_has_paths_of("266deeb.snapshot.json", &outputs);
+    outputs.push(snapshot("a8913ff.lagtop", A8913FF_AT));
+    for release in ["0030ae0", "266deeb", "a8913ff"] {
+        assert_has_paths_of(&format!("{release}.snapshot.json"), &outputs);
+    }
 }
 
 #[test]
@@ -92,6 +106,44 @@ fn a_saved_plan_opens_with_every_json_path() {
     let plan = run(&mut lagtop(&["plan", "--input", &path(file), "--format", "json"])).json();
     assert_eq!((&plan["group"], &plan["current"]["largest_lag"]), (&"billing".into(), &5280.into()));
     assert_has_paths_of(file, &[plan]);
+
+    let file = "a8913ff.plan.json";
+    let plan = run(&mut lagtop(&["plan", "--input", &path(file), "--format", "json"])).json();
+    assert_eq!(plan["current"], json_values(&read(file))[0]["current"]);
+    let recorded = ["plan", &path("a8913ff.lagtop"), "-g", "skew", "--at", A8913FF_AT, "--format", "json"];
+    assert_has_paths_of(file, &[plan, run(&mut lagtop(&recorded)).json()]);
+}
+
+#[test]
+fn events_have_every_json_path() {
+    let events = |file| json_values(&run(&mut lagtop(&["events", &path(file), "--format", "json"])).out);
+    assert_has_paths_of("a8913ff.events.jsonl", &["a8913ff.lagtop", "266deeb.lagtop"].map(events).concat());
+}
+
+/// The type of each metric, and each metric with the names of its labels.
+fn metric_shapes(exposition: &str) -> BTreeSet<String> {
+    let shape = |line: &str| {
+        if line.starts_with('#') {
+            return line.starts_with("# TYPE").then(|| line.to_owned());
+        }
+        // Every second piece is the value of a label.
+        Some(line.rsplit_once(' ')?.0.split('"').step_by(2).collect())
+    };
+    exposition.lines().filter_map(shape).collect()
+}
+
+#[test]
+fn metrics_have_their_types_and_labels() {
+    let flags = ["--format", "prometheus", "--per-partition", "--compat", "kafka-exporter", "--at", A8913FF_AT];
+    let current = metric_shapes(&run(lagtop(&["snapshot", &path("a8913ff.lagtop")]).args(flags)).out);
+    let released = metric_shapes(&read("a8913ff.metrics.txt"));
+    assert!(released.contains("lagtop_topic_lag_records{group=,topic=}"), "{released:#?}");
+    let missing: Vec<_> = released.difference(&current).collect();
+    assert!(missing.is_empty(), "{missing:#?}");
+}
+
+fn flags() -> String {
+    read("flags.txt") + &read("a8913ff.flags.txt")
 }
 
 /// A line of flags.txt.
@@ -123,7 +175,7 @@ fn commands_take_their_flags() {
         lagtop(command).args([&word, "--help"]).output().unwrap().status.success()
     };
     assert!(!accepts(&["snapshot"], "--no-such-flag", "") && !accepts(&["snapshot"], "--format", "none"));
-    for Flag { names, values, commands } in read("flags.txt").lines().map(Flag::parse) {
+    for Flag { names, values, commands } in flags().lines().map(Flag::parse) {
         for command in &commands {
             assert!(names.iter().all(|name| accepts(command, name, values[0])), "{command:?} {names:?}");
         }
@@ -135,8 +187,7 @@ fn commands_take_their_flags() {
 fn variables_are_read() {
     let connection = ["--bootstrap-server", "--command-config", "--config", "--kcat-config", "--profile", "--property"];
     let without_variable = ["--orders", "--version"];
-    let flags = read("flags.txt");
-    for Flag { names, commands, .. } in flags.lines().map(Flag::parse) {
+    for Flag { names, commands, .. } in flags().lines().map(Flag::parse) {
         let variable = format!("LAGTOP_{}", names[0][2..].replace('-', "_").to_uppercase());
         if connection.contains(&names[0]) {
             let value = if names[0] == "--property" { "client.id=marker:1" } else { "marker:1" };
@@ -146,7 +197,8 @@ fn variables_are_read() {
             let subject: &[&str] = if commands[0] == ["plan"] && names[0] != "--input" { &["-g", "g"] } else { &[] };
             let command = if names[0] == "--input" { &commands[1] } else { &commands[0] };
             let ran = run(lagtop(command).args(subject).env(&variable, OsStr::from_bytes(b"\xff")));
-            assert!(ran.code == Some(2) && ran.err.contains(&variable), "{variable}: {ran:?}");
+            let (code, message) = if command == &["check"] { (3, &ran.out) } else { (2, &ran.err) };
+            assert!(ran.code == Some(code) && message.contains(&variable), "{variable}: {ran:?}");
         }
     }
 }
@@ -154,12 +206,14 @@ fn variables_are_read() {
 #[test]
 fn configuration_keys_and_themes_are_read() {
     let folder = tempfile::tempdir().unwrap();
-    fs::write(folder.path().join("config.toml"), read("266deeb.config.toml")).unwrap();
     fs::write(folder.path().join("client.properties"), "client.id=from-the-file").unwrap();
-    let mut show = lagtop(&["config", "show", "--config", "config.toml", "-P", "test"]);
-    let ran = run(show.current_dir(&folder).env("KAFKA_PASSWORD", "p"));
-    let expected = ["test1:9092", "from-the-file", "orders-*", "10000"];
-    assert!(ran.code == Some(0) && expected.iter().all(|text| ran.out.contains(text)), "{ran:?}");
+    for release in ["266deeb", "a8913ff"] {
+        fs::write(folder.path().join("config.toml"), read(&format!("{release}.config.toml"))).unwrap();
+        let mut show = lagtop(&["config", "show", "--config", "config.toml", "-P", "test"]);
+        let ran = run(show.current_dir(&folder).env("KAFKA_PASSWORD", "p"));
+        let expected = ["test1:9092", "from-the-file", "orders-*", "10000"];
+        assert!(ran.code == Some(0) && expected.iter().all(|text| ran.out.contains(text)), "{ran:?}");
+    }
     let (recording, theme) = (path("266deeb.lagtop"), path("266deeb.theme.toml"));
     let ran = run(&mut lagtop(&["snapshot", &recording, "--format", "svg", "--theme", &theme]));
     assert!(ran.code == Some(0) && ran.out.contains("billing"), "{ran:?}");
