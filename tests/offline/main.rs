@@ -17,6 +17,8 @@ mod pseudonyms;
 mod recording_safety;
 mod recordings;
 mod released;
+#[path = "../../examples/replay_diff/difference.rs"]
+mod replay_diff;
 mod reviews;
 #[path = "../support/mod.rs"]
 mod support;
