@@ -37,7 +37,7 @@ pub use librdkafka::configs::{Resource, ResourceConfigs};
 pub use librdkafka::coordinator_log::{Counts, Log, LogReader, Message, Position, Record};
 pub use librdkafka::groups::{ClassicMember, DescribedGroup, GroupList, GroupOffsets, ListedGroup, OldListRow};
 pub use librdkafka::log_offsets::{LogOffsets, OffsetSpec, Timed, TimedRecord, TimedRecords};
-pub(crate) use librdkafka::pkcs12::pkcs12_keys;
+pub(crate) use librdkafka::pkcs12::pkcs12_entries;
 pub use librdkafka::probe::{Place, Probed, probe};
 pub(crate) use librdkafka::property_names::is_known_property;
 pub use librdkafka::topics::{Metadata, TopicAnswer};

@@ -15,7 +15,7 @@ use thiserror::Error;
 
 use super::pem;
 use crate::cli::input::expand_home;
-use crate::kafka::pkcs12_keys;
+use crate::kafka::pkcs12_entries;
 use crate::text_file::{decode_by_bom, read_bytes};
 
 /// A trust store with every public authority has less than 300 KB.
@@ -81,7 +81,7 @@ pub(super) fn identity(
     };
     let (trusted, now) = (X509::stack_from_pem(trusted.as_bytes())?, Asn1Time::days_from_now(0)?);
     let pairs = keys.iter().flat_map(|key| certificates.iter().map(move |leaf| (key, leaf)));
-    let pairs = pairs.filter(|(key, leaf)| leaf.public_key().is_ok_and(|public| public.public_eq(key)));
+    let pairs = pairs.filter(|(key, leaf)| is_for(leaf, key));
     let best = pairs.map(|(key, leaf)| (key, chain(leaf, &certificates))).min_by_key(|(_, chain)| {
         let is_trusted = chain.iter().any(|certificate| issuer(certificate, &trusted).is_some());
         (!is_trusted, chain.iter().any(|certificate| certificate.not_after() < now))
@@ -107,14 +107,15 @@ fn to_pem(certificates: &[X509]) -> Result<String, ErrorStack> {
     certificates.iter().map(|certificate| Ok(String::from_utf8_lossy(&certificate.to_pem()?).into_owned())).collect()
 }
 
-/// Reads a store by its contents, whatever its declared type. Without a `key_password`, keys may be left out.
+/// Reads a store by its contents, whatever its declared type. Without a `key_password`, it is a trust store: it has no
+/// keys, and of a key's chain only the key's own certificate, as in Java.
 fn read(path: &str, password: Option<&str>, key_password: Option<&str>) -> Result<Store, StoreError> {
     let bytes = read_bytes(File::open(expand_home(path))?, MAX_STORE_BYTES)?;
     match bytes[..] {
         [0xce, 0xce, 0xce, 0xce, ..] if key_password.is_some() => Err(StoreError::Jceks),
         [0xfe, 0xed, 0xfe, 0xed, ..] | [0xce, 0xce, 0xce, 0xce, ..] => read_jks(bytes, password, key_password),
         // A DER sequence.
-        [0x30, ..] => read_pkcs12(&bytes, password),
+        [0x30, ..] => read_pkcs12(&bytes, password, key_password.is_none()),
         _ => {
             let text = decode_by_bom(&bytes).unwrap_or_else(|| String::from_utf8_lossy(&bytes).into_owned());
             if text.contains("-----BEGIN ") { Ok(Store::Pem(text)) } else { Err(StoreError::UnknownFormat) }
@@ -122,14 +123,26 @@ fn read(path: &str, password: Option<&str>, key_password: Option<&str>) -> Resul
     }
 }
 
-fn read_pkcs12(bytes: &[u8], password: Option<&str>) -> Result<Store, StoreError> {
+fn read_pkcs12(bytes: &[u8], password: Option<&str>, is_trust_store: bool) -> Result<Store, StoreError> {
     LazyLock::force(&LEGACY_CIPHERS);
     let store = Pkcs12::from_der(bytes).map_err(|_| StoreError::UnknownFormat)?;
     let refused = if password.is_some() { StoreError::WrongPassword } else { StoreError::NoPassword };
     let password = password.filter(|password| !password.contains('\0')).unwrap_or_default();
     let parsed = store.parse2(password).map_err(|_| refused)?;
-    let certificates = parsed.cert.into_iter().chain(parsed.ca.into_iter().flatten()).collect();
-    Ok(Store::Entries { certificates, keys: parsed.pkey.into_iter().chain(pkcs12_keys(&store, password)).collect() })
+    let entries = pkcs12_entries(&store, password)?;
+    let mut certificates: Vec<X509> = parsed.cert.into_iter().chain(parsed.ca.into_iter().flatten()).collect();
+    let mut keys: Vec<_> = parsed.pkey.into_iter().chain(entries.keys).collect();
+    // Without a key there is no chain, so a store of `openssl pkcs12 -nokeys` counts although nothing in it is marked.
+    if is_trust_store && !keys.is_empty() {
+        certificates.retain(|certificate| keys.iter().any(|key| is_for(certificate, key)));
+        certificates.extend(entries.trusted);
+        keys.clear();
+    }
+    Ok(Store::Entries { certificates, keys })
+}
+
+fn is_for(certificate: &X509, key: &PKey<Private>) -> bool {
+    certificate.public_key().is_ok_and(|public| public.public_eq(key))
 }
 
 fn read_jks(mut bytes: Vec<u8>, password: Option<&str>, key_password: Option<&str>) -> Result<Store, StoreError> {
@@ -163,7 +176,6 @@ fn read_jks(mut bytes: Vec<u8>, password: Option<&str>, key_password: Option<&st
         }
         let chain = store.get_private_key_entry_certificate_chain(&alias)?;
         let Some(password) = key_password else {
-            // In a trust store, Java trusts a key's own certificate, and not its issuers.
             certificates.extend(chain.into_iter().next());
             continue;
         };

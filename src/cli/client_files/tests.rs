@@ -1,5 +1,6 @@
 use std::collections::BTreeMap;
 
+use openssl::x509::X509;
 use secrecy::ExposeSecret;
 
 use super::*;
@@ -48,7 +49,7 @@ fn extensions_survive_a_token_command() {
         "{SASL}sasl.jaas.config=a.OAuthBearerLoginModule required extension_logicalCluster=lkc extension_identityPoolId='a,b';"
     );
     for by_token in [false, true] {
-        let client = client(&text, Overrides { by_token, protocol: None }).unwrap();
+        let client = client(&text, Overrides { by_token, ..Overrides::default() }).unwrap();
         assert_eq!(words(&client), "sasl.oauthbearer.extensions=identityPoolId=a\\,b,logicalCluster=lkc");
     }
 }
@@ -136,4 +137,18 @@ fn spring_properties_are_those_of_its_consumers() {
                 spring.kafka.properties[sasl.mechanism]=PLAIN\n\
                 spring.kafka.properties.sasl.jaas.config=a.PlainLoginModule required username='${kafka.user}';";
     assert_eq!(translated(text), "bootstrap.servers=b:2 sasl.mechanism=PLAIN sasl.username=ann");
+}
+
+/// `keytool` made the store. `own` has a key and is signed by `issuer`; `both` signed the key `second` and is a trusted
+/// entry, too; `marked` is only that. The expected names are the accepted issuers of Java's `TrustManagerFactory`.
+#[test]
+fn a_trust_store_does_not_trust_the_issuers_of_its_keys() {
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/vectors/keys-and-authorities.p12");
+    let pem = stores::trusted(path, Some("secret")).unwrap();
+    let name = |certificate: &X509| certificate.subject_name().entries().next().unwrap().data().to_string().unwrap();
+    let mut names: Vec<String> = X509::stack_from_pem(pem.as_bytes()).unwrap().iter().map(name).collect();
+    names.sort();
+    assert_eq!(names, ["both", "marked", "own", "second"]);
+    let identity = stores::identity(path, Some("secret"), None, "").unwrap().unwrap();
+    assert_eq!(identity.chain.matches("BEGIN").count(), 2, "a key store keeps the chain");
 }
