@@ -11,6 +11,7 @@ use percent_encoding::utf8_percent_encode;
 use reqsign_aws_v4::constants::AWS_QUERY_ENCODE_SET;
 use reqsign_aws_v4::{
     AssumeRoleCredentialProvider, Credential, DefaultCredentialProvider, EMPTY_STRING_SHA256, RequestSigner,
+    SharedConfig,
 };
 use reqsign_core::hash::{hex_hmac_sha256, hex_sha256, hmac_sha256};
 use reqsign_core::time::Timestamp;
@@ -25,6 +26,9 @@ use host::Host;
 
 const LIFETIME_SECONDS: i64 = 900;
 const ALGORITHM: &str = "AWS4-HMAC-SHA256";
+/// A profile with one of these keys has credentials of its own.
+const CREDENTIAL_KEYS: [&str; 5] =
+    ["aws_access_key_id", "credential_process", "role_arn", "sso_session", "sso_start_url"];
 
 #[derive(PartialEq, Eq)]
 pub(super) struct MskIam {
@@ -65,12 +69,7 @@ impl MskIam {
     }
 
     async fn credential(&self, context: Context) -> Result<Credential, Error> {
-        let chain = DefaultCredentialProvider::builder();
-        let chain = match &self.profile {
-            // A named profile must not give way to another identity.
-            Some(profile) => chain.with_profile(profile).no_env().no_ecs().no_imds().build(),
-            None => chain.build(),
-        };
+        let chain = self.providers(&context).await?;
         let found = if let Some(role) = &self.role_arn {
             let sts = Signer::new(context.clone(), chain, RequestSigner::new("sts", &self.region));
             let role = AssumeRoleCredentialProvider::new(role.clone(), sts)
@@ -82,6 +81,25 @@ impl MskIam {
             chain.provide_credential(&context).await?
         };
         found.ok_or_else(|| Error::credential_invalid("none were found"))
+    }
+
+    /// Where to look for credentials. A named profile never gives way to the identity of the pod, the container or the
+    /// instance. As in the AWS tools, keys in the environment override `AWS_PROFILE`, and that variable may name a
+    /// profile that only sets the region or the output format.
+    async fn providers(&self, context: &Context) -> Result<DefaultCredentialProvider, Error> {
+        let all = DefaultCredentialProvider::builder();
+        let of_variable = || context.env_var("AWS_PROFILE").filter(|name| !name.is_empty());
+        let Some(name) = self.profile.clone().or_else(of_variable) else { return Ok(all.build()) };
+        let profile = SharedConfig::new().with_profile(&name).load(context).await?;
+        let has = |keys: &[&str]| keys.iter().any(|key| profile.get(key).is_some());
+        if has(&CREDENTIAL_KEYS) {
+            let own = all.with_profile(name).no_web_identity().no_ecs().no_imds();
+            Ok(if self.profile.is_some() { own.no_env() } else { own }.build())
+        } else if self.profile.is_none() && (name == "default" || has(&["region", "output"])) {
+            Ok(all.build())
+        } else {
+            Err(Error::config_invalid(format!("the profile \"{name}\" does not exist or has no credentials")))
+        }
     }
 
     /// Signature Version 4 with query parameters.
@@ -126,8 +144,10 @@ fn region_of(host: &str) -> Option<&str> {
 
 #[cfg(test)]
 mod tests {
-    use reqsign_core::StaticEnv;
+    use bytes::Bytes;
+    use reqsign_core::{HttpSend, StaticEnv};
     use secrecy::ExposeSecret;
+    use ureq::http::{Request, Response};
 
     use super::*;
     use crate::kafka::connecting::properties::parse;
@@ -153,20 +173,50 @@ mod tests {
         }
     }
 
+    /// Answers every request in this process, as STS does for a pod's web identity.
+    #[derive(Debug)]
+    struct Sts;
+
+    impl HttpSend for Sts {
+        async fn http_send(&self, _: Request<Bytes>) -> Result<Response<Bytes>, Error> {
+            Ok(Response::new(Bytes::from(
+                "<AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>\
+                 <AccessKeyId>OFPOD</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken>\
+                 <Expiration>2999-01-01T00:00:00Z</Expiration>\
+                 </Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>",
+            )))
+        }
+    }
+
     #[tokio::test]
-    async fn a_named_profile_never_gives_way_to_the_environment() {
+    async fn a_named_profile_never_gives_way_to_another_identity() {
+        const KEYS: &str = "AWS_ACCESS_KEY_ID=OFENV;AWS_SECRET_ACCESS_KEY=s";
         let file = tempfile::NamedTempFile::new().unwrap();
-        std::fs::write(&file, "[prod]\naws_access_key_id=OFPROFILE\naws_secret_access_key=s\n").unwrap();
-        let variables = parse(&format!(
-            "AWS_EC2_METADATA_DISABLED=true;AWS_ACCESS_KEY_ID=OFENV;AWS_SECRET_ACCESS_KEY=s;AWS_SHARED_CREDENTIALS_FILE={}",
+        let profiles = "[profile prod]\naws_access_key_id=OFPROFILE\naws_secret_access_key=s\n\
+                        [profile broken]\ncredential_process=false\n[profile bare]\nregion=eu-west-1\n";
+        std::fs::write(&file, profiles).unwrap();
+        let pod = format!(
+            "AWS_EC2_METADATA_DISABLED=true;AWS_REGION=eu-west-1;AWS_ROLE_ARN=arn:aws:iam::123456789012:role/pod;\
+             AWS_WEB_IDENTITY_TOKEN_FILE={0};AWS_CONFIG_FILE={0}",
             file.path().display()
-        ));
-        // This context has no HTTP client.
-        let environment = StaticEnv { home_dir: None, envs: variables.into_iter().collect() };
-        let context = Context::new().with_file_read(Host).with_env(environment);
-        for (profile, key) in [("", Some("OFENV")), ("prod", Some("OFPROFILE")), ("misspelt", None)] {
-            let found = source(&format!("lagtop.msk.profile={profile}")).credential(context.clone()).await;
-            assert_eq!(found.ok().map(|found| found.access_key_id).as_deref(), key);
+        );
+        for (profile, variables, expected) in [
+            ("", "", "OFPOD"),
+            ("", KEYS, "OFENV"),
+            ("prod", KEYS, "OFPROFILE"),
+            ("prodd", "", "\"prodd\" does not exist"),
+            ("broken", KEYS, "none were found"),
+            ("bare", "", "has no credentials"),
+            ("", "AWS_PROFILE=prod", "OFPROFILE"),
+            ("", "AWS_PROFILE=prodd", "\"prodd\" does not exist"),
+            ("", "AWS_PROFILE=broken", "none were found"),
+            ("", "AWS_PROFILE=bare", "OFPOD"),
+        ] {
+            let envs = parse(&format!("{pod};{variables}")).into_iter().collect();
+            let context = Host::context(StaticEnv { home_dir: None, envs }).with_http_send(Sts);
+            let found = source(&format!("lagtop.msk.profile={profile}")).credential(context).await;
+            let found = found.map_or_else(|error| error.to_string(), |found| found.access_key_id);
+            assert!(found.contains(expected), "{profile} {variables}: {found}");
         }
     }
 
