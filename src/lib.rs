@@ -50,7 +50,7 @@
 // | `assign` | the assignors, plan metrics, moves (pure) | model |
 // | `metadata` | topic hash, group hash, metadata changes (pure) | model |
 // | `health` | lag states, rates, verdicts, rebalances (pure) | assign, metadata, model |
-// | `kafka` | rdkafka; the only module with `unsafe` | model |
+// | `kafka` | the Kafka clients; the only module with `unsafe` | model, text_file |
 // | `collector` | schedules Kafka calls, writes frames | clock, frame, kafka, model |
 // | `recording` | recordings: frames in files, compressed | frame, model |
 // | `playback` | goes back and forth in time | frame, health, model, monitor, recording |

@@ -9,6 +9,7 @@ use super::address::{Address, server_address};
 use super::connect_error;
 use super::obstacle::{ConnectionFailure, Obstacle};
 use crate::kafka::error::ErrorKind;
+use crate::kafka::error::code::TRANSPORT;
 use crate::kafka::lock;
 use crate::model::Name;
 
@@ -129,6 +130,8 @@ impl ClientErrors {
 
     /// Stores an error. Returns whether it is new: librdkafka repeats "all brokers are down" many times a second.
     pub(in crate::kafka) fn push(&self, code: i32, text: &str) -> bool {
+        // librdkafka reconnects, and the broker then takes the new principal.
+        let code = if text.contains("Cannot change principals during re-authentication") { TRANSPORT } else { code };
         self.store(code, text, None)
     }
 
@@ -227,6 +230,15 @@ mod tests {
         assert_eq!(address("sasl_ssl://h:1/bootstrap: Disconnected").as_deref(), Some("h:1"));
         assert_eq!(address("[::1]:9092/3: Connect to ipv6#[::1]:9092 failed").as_deref(), Some("[::1]:9092"));
         assert_eq!(address("1/1 brokers are down"), None);
+    }
+
+    #[test]
+    fn a_new_principal_is_no_refused_login() {
+        let errors = ClientErrors::default();
+        let text =
+            "h:1/1: SASL authentication error: Cannot change principals during re-authentication from User.a: User.b";
+        errors.push(-169, text);
+        assert_eq!(errors.newest(Duration::from_secs(60)).unwrap().kind, ErrorKind::Disconnected);
     }
 
     #[test]

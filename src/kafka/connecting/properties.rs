@@ -8,14 +8,17 @@ use super::address::{Address, BrokerMap, server_address};
 use super::connect_error::ConnectError;
 use crate::model::Name;
 
+const SERVERS: &str = "bootstrap.servers";
 const CLIENT: &str = "lagtop.client";
 const BROKER_MAP: &str = "lagtop.broker.map";
 pub(in crate::kafka) const TOKEN: &str = "sasl.oauthbearer.token";
 pub(in crate::kafka) const TOKEN_COMMAND: &str = "sasl.oauthbearer.token.command";
+/// The file that the token was read from, if the collector can read it again.
+pub(in crate::kafka) const TOKEN_FILE: &str = "lagtop.token.file";
 const EXTENSIONS: &str = "sasl.oauthbearer.extensions";
 
 /// lagtop's own properties, which librdkafka never sees. In these lists, a name that ends with `.` is a prefix.
-const OWN: &[&str] = &[CLIENT, BROKER_MAP, "lagtop.msk.", TOKEN, TOKEN_COMMAND];
+const OWN: &[&str] = &[CLIENT, BROKER_MAP, "lagtop.msk.", TOKEN, TOKEN_COMMAND, TOKEN_FILE];
 
 /// The properties of librdkafka that the native client honours.
 const HONOURED: &[&str] = &[
@@ -197,20 +200,32 @@ impl<'a> Properties<'a> {
         self.get(BROKER_MAP).unwrap_or_default().parse().map_err(|error| ConnectError::property(BROKER_MAP, error))
     }
 
+    fn servers(self) -> impl Iterator<Item = &'a str> {
+        let servers = self.get(SERVERS).or(self.get("metadata.broker.list")).unwrap_or_default();
+        servers.split([',', ' ']).filter(|server| !server.is_empty())
+    }
+
+    /// Fails if a server is written as `SSL://HOST` or `SASL_SSL://HOST`, and the connection would be in plaintext.
+    /// Otherwise the scheme is a listener's name, and means nothing.
+    pub(crate) fn check_schemes(self) -> Result<(), ConnectError> {
+        let mut schemes = self.servers().filter_map(|server| Some(server.split_once("://")?.0.to_ascii_lowercase()));
+        match schemes.find(|scheme| ["ssl", "sasl_ssl"].contains(&scheme.trim())) {
+            Some(scheme) if !self.uses_tls() => {
+                Err(ConnectError::property(SERVERS, format!("{scheme}:// needs -X security.protocol={scheme}")))
+            }
+            _ => Ok(()),
+        }
+    }
+
     /// The bootstrap servers, under their advertised names if the broker map has them.
     pub(in crate::kafka) fn bootstrap(self) -> Result<Vec<Address>, ConnectError> {
-        const NAME: &str = "bootstrap.servers";
+        self.check_schemes()?;
         let map = self.broker_map()?;
-        let servers = self.get(NAME).or(self.get("metadata.broker.list")).unwrap_or_default();
         let address = |server: &str| {
-            let scheme = server.split_once("://").map(|(scheme, _)| scheme.to_ascii_lowercase());
-            if let Some(scheme @ ("ssl" | "sasl_ssl")) = scheme.as_deref().filter(|_| !self.uses_tls()) {
-                return Err(ConnectError::property(NAME, format!("{scheme}:// needs security.protocol={scheme}")));
-            }
-            let given = server_address(server).parse().map_err(|error| ConnectError::property(NAME, error))?;
+            let given = server_address(server).parse().map_err(|error| ConnectError::property(SERVERS, error))?;
             Ok(map.advertised(given))
         };
-        servers.split([',', ' ']).filter(|server| !server.is_empty()).map(address).collect()
+        self.servers().map(address).collect()
     }
 
     /// Why the native client cannot be used, or `None` if it can. It never ignores a property that it does not know.

@@ -1,8 +1,10 @@
-//! Tokens for OAUTHBEARER: a fixed one, a command's, or that of MSK IAM. All clients of a process share the newest.
+//! Tokens for OAUTHBEARER: a fixed one, a file's, a command's, or that of MSK IAM. All clients of a process share the
+//! newest.
 
 #[cfg(feature = "msk-iam")]
 mod msk;
 
+use std::fs::File;
 use std::io::Read;
 use std::process::{Command, ExitStatus, Stdio};
 use std::sync::{Arc, Mutex, Weak, mpsc};
@@ -10,21 +12,25 @@ use std::time::{Duration, Instant, SystemTime};
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use secrecy::SecretString;
+use secrecy::{ExposeSecret, SecretString};
 use serde_json::Value;
 
 use super::connect_error::ConnectError;
-use super::properties::{Properties, TOKEN, TOKEN_COMMAND};
+use super::properties::{Properties, TOKEN, TOKEN_COMMAND, TOKEN_FILE};
 use crate::kafka::lock;
 use crate::model::{Name, Wall};
+use crate::text_file;
 
 /// The lifetime of a token that does not state one.
 const DEFAULT_LIFETIME_MS: i64 = 300_000;
 /// The shortest time between two runs of the command, and the same after a failure.
 const MIN_REFRESH_MS: i64 = 1000;
 const RETRY_MS: i64 = 5000;
+/// A token in a file may be replaced long before it expires.
+const FILE_REFRESH_MS: i64 = 5000;
 const COMMAND_TIMEOUT: Duration = Duration::from_secs(30);
 const MAX_OUTPUT_BYTES: u64 = 64 << 10;
+const MAX_FILE_BYTES: u64 = 1 << 20;
 
 /// Why there is no token. The text never contains one.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -35,6 +41,8 @@ pub(in crate::kafka) enum TokenError {
     Expired,
     #[error("this is no token: give the token alone, or JSON with access_token")]
     Malformed,
+    #[error("the token file {path} cannot be read: {cause}")]
+    Unreadable { path: Name, cause: Name },
     #[error("the token command cannot run: {0}")]
     NotStarted(Name),
     #[error("the token command did not end within {}s", COMMAND_TIMEOUT.as_secs())]
@@ -64,10 +72,17 @@ pub(in crate::kafka) struct Token {
     pub expires_at: Wall,
 }
 
+impl PartialEq for Token {
+    fn eq(&self, other: &Self) -> bool {
+        (self.text.expose_secret(), self.expires_at) == (other.text.expose_secret(), other.expires_at)
+    }
+}
+
 #[derive(PartialEq, Eq)]
 enum Source {
     Missing,
     Fixed(String),
+    File(String),
     Command(String),
     #[cfg(feature = "msk-iam")]
     MskIam(msk::MskIam),
@@ -89,7 +104,10 @@ impl Tokens {
     pub(in crate::kafka) fn shared(properties: Properties<'_>) -> Result<Arc<Self>, ConnectError> {
         static INSTANCES: Mutex<Vec<Weak<Tokens>>> = Mutex::new(Vec::new());
         let source = match (properties.get(TOKEN), properties.get(TOKEN_COMMAND)) {
-            (Some(token), _) => Source::Fixed(token.to_owned()),
+            (Some(token), _) => match properties.get(TOKEN_FILE) {
+                Some(path) => Source::File(path.to_owned()),
+                None => Source::Fixed(token.to_owned()),
+            },
             (None, Some(command)) => Source::Command(command.to_owned()),
             (None, None) if properties.flag("lagtop.msk.iam") == Some(true) => msk_source(properties)?,
             (None, None) => Source::Missing,
@@ -98,7 +116,10 @@ impl Tokens {
         instances.retain(|tokens| tokens.strong_count() > 0);
         let known = instances.iter().filter_map(Weak::upgrade).find(|tokens| tokens.source == source);
         Ok(known.unwrap_or_else(|| {
-            let tokens = Arc::new(Self { source, cached: Mutex::default() });
+            // The token that a file had at the start stays in use if the file is gone.
+            let first = properties.get(TOKEN).map(|text| parse(text, Wall::from(SystemTime::now())));
+            let cached = Mutex::new(first.map(|token| Cached { token, refresh_at: Wall(i64::MIN) }));
+            let tokens = Arc::new(Self { source, cached });
             instances.push(Arc::downgrade(&tokens));
             tokens
         }))
@@ -125,6 +146,7 @@ impl Tokens {
         let now = clock();
         let unexpired = |token: Token| if token.expires_at > now { Ok(token) } else { Err(TokenError::Expired) };
         let (pause, token) = match fetched.and_then(unexpired) {
+            Ok(token) if matches!(self.source, Source::File(_)) => (FILE_REFRESH_MS, Ok(token)),
             Ok(token) => (((token.expires_at.0 - now.0) / 5 * 4).max(MIN_REFRESH_MS), Ok(token)),
             Err(error) => {
                 tracing::warn!("no new OAUTHBEARER token: {error}");
@@ -141,6 +163,7 @@ impl Tokens {
         match &self.source {
             Source::Missing => Err(TokenError::NoSource),
             Source::Fixed(text) => parse(text, now),
+            Source::File(path) => parse(&read(path)?, now),
             Source::Command(command) => parse(&run(command)?, now),
             #[cfg(feature = "msk-iam")]
             Source::MskIam(iam) => iam.token(),
@@ -179,6 +202,11 @@ fn parse(text: &str, now: Wall) -> Result<Token, TokenError> {
         principal: claims["sub"].as_str().unwrap_or("lagtop").to_owned(),
         expires_at: Wall(millis(&claims["exp"]).unwrap_or(now.0.saturating_add(lifetime))),
     })
+}
+
+fn read(path: &str) -> Result<String, TokenError> {
+    let text = File::open(path).and_then(|file| text_file::read(file, MAX_FILE_BYTES));
+    text.map_err(|cause| TokenError::Unreadable { path: path.into(), cause: cause.to_string().into() })
 }
 
 /// What the command prints.
@@ -222,8 +250,6 @@ fn drain(pipe: Option<impl Read + Send + 'static>) -> mpsc::Receiver<String> {
 
 #[cfg(test)]
 mod tests {
-    use secrecy::ExposeSecret;
-
     use super::*;
 
     fn of_command(command: &str) -> Arc<Tokens> {
@@ -245,6 +271,26 @@ mod tests {
         for bad in ["", "two words", r#"{"error":"hunter2"}"#] {
             assert_eq!(read(bad), Err(TokenError::Malformed), "{bad}");
         }
+    }
+
+    #[test]
+    fn a_file_is_read_again() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let properties = [(TOKEN, "a"), (TOKEN_FILE, file.path().to_str().unwrap())];
+        let start = Wall::from(SystemTime::now());
+        let tokens = Tokens::shared(Properties(&properties.map(|(key, value)| (key.into(), value.into())).into()));
+        let tokens = tokens.unwrap();
+        let get = |seconds: i64| {
+            tokens.get_by(|| Wall(start.0 + seconds * 1000)).map(|token| token.text.expose_secret().to_owned())
+        };
+        assert_eq!(get(0).unwrap(), "a", "the file is empty while it is written");
+        std::fs::write(&file, "\u{feff}b\r\n").unwrap();
+        assert_eq!(get(5).unwrap(), "b");
+        std::fs::write(&file, "c").unwrap();
+        assert_eq!(get(10).unwrap(), "c");
+        drop(file);
+        assert_eq!(get(15).unwrap(), "c");
+        assert!(matches!(get(310), Err(TokenError::Unreadable { .. })));
     }
 
     #[test]

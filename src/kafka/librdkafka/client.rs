@@ -9,8 +9,8 @@ use rdkafka::config::{ClientConfig, RDKafkaLogLevel};
 use rdkafka::consumer::{BaseConsumer, Consumer, ConsumerContext};
 use rdkafka::error::KafkaError;
 
-use super::hooks;
 use super::resolver::Resolver;
+use super::{hooks, verification};
 use crate::kafka::connecting::client_errors::{ClientErrors, endpoint};
 use crate::kafka::connecting::connect_error::ConnectError;
 use crate::kafka::connecting::dial;
@@ -100,6 +100,7 @@ fn configure(properties: &BTreeMap<String, String>, fixed: &[(&str, &str)]) -> R
         config.set(RELOGIN, "0");
     }
     let settings = Properties(properties);
+    settings.check_schemes()?;
     let millis = |duration: Duration| duration.as_millis().to_string();
     let [first, max] = settings.reconnect_backoff(FIRST_BACKOFF, MAX_BACKOFF)?;
     config.set("reconnect.backoff.ms", millis(first)).set("reconnect.backoff.max.ms", millis(max));
@@ -171,7 +172,7 @@ impl Client {
             config.remove("bootstrap.servers").remove("metadata.broker.list");
         }
         let consumer =
-            hooks::with_partial_chains(|| config.create_with_context(Context { errors: errors.clone(), resolver }));
+            verification::with_java_rules(|| config.create_with_context(Context { errors: errors.clone(), resolver }));
         let consumer: Arc<BaseConsumer<Context>> =
             Arc::new(consumer.map_err(|error| ConnectError::of(error, properties))?);
         if uses_resolver {

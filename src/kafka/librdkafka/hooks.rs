@@ -1,15 +1,12 @@
-//! What the rdkafka crate cannot configure: the broker map, paced reconnects, tokens with SASL extensions, and Java's
-//! rule for trust anchors. With these, librdkafka connects as the native client does.
+//! What the rdkafka crate cannot configure: the broker map, paced reconnects, and tokens with SASL extensions. With
+//! these, librdkafka connects as the native client does.
 #![allow(unsafe_code)]
 
-use std::cell::Cell;
-use std::ffi::{CStr, CString, c_char, c_int, c_long, c_ulong, c_void};
-use std::ptr;
-use std::sync::{Arc, Once};
+use std::ffi::{CStr, CString, c_char, c_int, c_void};
+use std::sync::Arc;
 use std::time::Duration;
 
 use libc::addrinfo;
-use openssl::x509::verify::X509VerifyFlags;
 use rdkafka::bindings as rd;
 use rdkafka::consumer::{BaseConsumer, Consumer, ConsumerContext};
 use secrecy::ExposeSecret;
@@ -21,60 +18,13 @@ use crate::kafka::connecting::token::{Token, TokenError, Tokens};
 
 /// How often a client checks for a newer token.
 const TOKEN_CHECK_INTERVAL: Duration = Duration::from_millis(500);
-const CRYPTO_EX_INDEX_X509_STORE: c_int = 4;
 
 type Resolve =
     unsafe extern "C" fn(*const c_char, *const c_char, *const addrinfo, *mut *mut addrinfo, *mut c_void) -> c_int;
-type OnNewObject = unsafe extern "C" fn(*mut c_void, *mut c_void, *mut c_void, c_int, c_long, *mut c_void);
 
-// Public functions of librdkafka and OpenSSL that their crates do not expose.
+// A public function of librdkafka that its crate does not expose.
 unsafe extern "C" {
     fn rd_kafka_conf_set_resolve_cb(conf: *mut rd::rd_kafka_conf_t, resolve: Resolve);
-    fn X509_STORE_set_flags(store: *mut c_void, flags: c_ulong) -> c_int;
-    fn CRYPTO_get_ex_new_index(
-        class: c_int,
-        number: c_long,
-        pointer: *mut c_void,
-        on_new: OnNewObject,
-        on_copy: *const c_void,
-        on_free: *const c_void,
-    ) -> c_int;
-}
-
-thread_local! {
-    static IS_CREATING_CLIENT: Cell<bool> = const { Cell::new(false) };
-}
-
-/// Creates a client that takes every certificate of its trust store as an anchor.
-///
-/// librdkafka has no such setting and hides its store. OpenSSL reports each new store, and only those that this
-/// thread creates during `create` are changed.
-pub(super) fn with_partial_chains<T>(create: impl FnOnce() -> T) -> T {
-    unsafe extern "C" fn on_new(
-        store: *mut c_void,
-        _: *mut c_void,
-        _: *mut c_void,
-        _: c_int,
-        _: c_long,
-        _: *mut c_void,
-    ) {
-        if IS_CREATING_CLIENT.get() {
-            // SAFETY: `X509_STORE_new` passes its store after it has allocated the parameters that hold the flags.
-            unsafe { X509_STORE_set_flags(store, X509VerifyFlags::PARTIAL_CHAIN.bits()) };
-        }
-    }
-    static REGISTER: Once = Once::new();
-    REGISTER.call_once(|| {
-        openssl::init();
-        // SAFETY: `on_new` has the signature of `CRYPTO_EX_new`, and the other callbacks may be NULL.
-        unsafe {
-            CRYPTO_get_ex_new_index(CRYPTO_EX_INDEX_X509_STORE, 0, ptr::null_mut(), on_new, ptr::null(), ptr::null());
-        }
-    });
-    IS_CREATING_CLIENT.set(true);
-    let created = create();
-    IS_CREATING_CLIENT.set(false);
-    created
 }
 
 /// Makes a client resolve addresses through the resolver of its context, and then gives it its bootstrap servers.
@@ -136,7 +86,7 @@ pub(super) fn supply_tokens<C: ConsumerContext + 'static>(
         let mut supplied = None;
         while client.strong_count() > 0 {
             let token = tokens.get();
-            let version = Some(token.clone().map(|token| token.expires_at));
+            let version = Some(token.clone());
             if let Some(consumer) = client.upgrade().filter(|_| version != supplied) {
                 supplied = version;
                 if let Err(error) = token.and_then(|token| set_token(&consumer, &token, &extensions)) {

@@ -15,3 +15,4 @@ pub(super) mod probe;
 pub(super) mod property_names;
 mod resolver;
 pub(super) mod topics;
+pub(super) mod verification;

@@ -14,12 +14,13 @@ use super::timing::{Backoff, Latency};
 use crate::kafka::address::Address;
 use crate::kafka::client_errors::{Advertised, ClientErrors};
 use crate::kafka::connect_error::ConnectError;
-use crate::kafka::dial::{Attempt, Credentials, Dialer, Reached};
+use crate::kafka::dial::{Attempt, Credentials, Dialer, Opened, Reached};
 use crate::kafka::error::{CallError, code};
 use crate::kafka::lock;
 use crate::kafka::obstacle::ConnectionFailure as Failure;
 use crate::kafka::properties::Properties;
 use crate::kafka::wire::{Request, Transport, Versions, WireError};
+use crate::model::Name;
 
 /// librdkafka's default for `receive.message.max.bytes`.
 const MAX_RESPONSE_BYTES: u64 = 100_000_000;
@@ -125,7 +126,7 @@ struct Status {
 impl Link {
     /// Opens a connection, hands it over, and runs it to its end.
     async fn serve(self: Arc<Self>, is_reconnect: bool, opened: oneshot::Sender<Result<Connection, CallError>>) {
-        let (transport, versions, mut login_due) = match self.open(is_reconnect).await {
+        let (Opened { transport, versions, mut peer }, mut login_due) = match self.open(is_reconnect).await {
             Ok(ready) => ready,
             Err(failure) => {
                 let _ = opened.send(Err(self.back_off(&failure)));
@@ -142,7 +143,17 @@ impl Link {
                 Ok(Pause::Abandoned) => return,
                 Ok(Pause::LoginDue) => match self.log_in(&mut pipeline.transport, &versions).await {
                     Ok(next) => login_due = next,
-                    Err(failure) => break failure,
+                    // A broker refuses a new principal on an open connection, but takes it on a new one. No request
+                    // is in flight, and those that wait move to the new connection.
+                    Err(failure) => match self.open(true).await {
+                        Ok((new, next)) if new.versions == *versions => {
+                            tracing::debug!("reconnected, because {}", Name::new(&failure.obstacle.cause));
+                            (pipeline.transport, peer, login_due) = (new.transport, new.peer, next);
+                        }
+                        // The waiting requests are encoded for the broker as it was before a restart.
+                        Ok(_) => break self.explain(&WireError::Closed),
+                        Err(failure) => break failure,
+                    },
                 },
                 Err(error) => break self.explain(&error),
             }
@@ -155,6 +166,7 @@ impl Link {
                 return;
             }
         }
+        self.context.dialer.demote(peer);
         pipeline.fail(&self.back_off(&failure));
     }
 
@@ -164,11 +176,11 @@ impl Link {
         Attempt { dialer, address: &self.address, timeout, diagnose: lock(directory).brokers.is_empty() }
     }
 
-    async fn open(&self, is_reconnect: bool) -> Result<(Transport, Versions, Option<Instant>), Failure> {
+    async fn open(&self, is_reconnect: bool) -> Result<(Opened, Option<Instant>), Failure> {
         let (attempt, mut reached) = (self.attempt(), Reached::default());
         let opened = attempt.open(&mut reached).await;
         let last_step = reached.steps.last().map_or(Duration::ZERO, |step| step.took);
-        let (mut transport, versions) = match opened {
+        let mut opened = match opened {
             Ok(opened) => opened,
             Err(failure) if reached.is_unreachable() => return Err(self.explain_unreachable(failure)),
             Err(failure) => {
@@ -178,11 +190,23 @@ impl Link {
         };
         // Through a tunnel, only a request shows the distance: the TCP handshake ends at the tunnel.
         lock(&self.latency).record_round_trip(last_step);
-        let login_due = self.log_in(&mut transport, &versions).await?;
+        let login_due = self.prepare(&attempt, &mut opened, is_reconnect).await;
+        let login_due = login_due.inspect_err(|_| self.context.dialer.demote(opened.peer))?;
+        Ok((opened, login_due))
+    }
+
+    /// Makes a new connection ready for requests. Returns when to log in again.
+    async fn prepare(
+        &self,
+        attempt: &Attempt<'_>,
+        Opened { transport, versions, .. }: &mut Opened,
+        is_reconnect: bool,
+    ) -> Result<Option<Instant>, Failure> {
+        let login_due = self.log_in(transport, versions).await?;
         transport.max_response_bytes = self.context.max_response_bytes;
         // After a reconnect another cluster may answer, which must be known before any of its data is.
         if (attempt.diagnose || is_reconnect)
-            && let Err(error) = self.identify_cluster(&mut transport, &versions).await
+            && let Err(error) = self.identify_cluster(transport, versions).await
         {
             // A listener that wants a login closes the connection here, without a word.
             if attempt.diagnose
@@ -193,7 +217,7 @@ impl Link {
             }
             return Err(self.explain(&error));
         }
-        Ok((transport, versions, login_due))
+        Ok(login_due)
     }
 
     async fn identify_cluster(&self, transport: &mut Transport, versions: &Versions) -> Result<(), WireError> {

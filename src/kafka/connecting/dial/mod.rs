@@ -4,13 +4,15 @@
 
 mod sasl;
 mod steps;
+#[cfg(test)]
+mod tests;
 mod tls;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 pub(in crate::kafka) use sasl::Credentials;
-pub(in crate::kafka) use steps::{Attempt, Dialer};
+pub(in crate::kafka) use steps::{Attempt, Dialer, Opened};
 pub use steps::{Reached, Step};
 pub use tls::Certificate;
 pub(in crate::kafka) use tls::public_authorities;

@@ -3,6 +3,7 @@
 use std::io;
 use std::net::SocketAddr;
 use std::pin::Pin;
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
@@ -18,12 +19,15 @@ use crate::kafka::connecting::connect_error::ConnectError;
 use crate::kafka::connecting::obstacle::{ConnectionFailure as Failure, Obstacle};
 use crate::kafka::connecting::properties::Properties;
 use crate::kafka::error::code::{BAD_MESSAGE, RESOLVE, SSL, TRANSPORT};
+use crate::kafka::lock;
 use crate::kafka::wire::{Socket, Transport, Versions, WireError};
 
 /// How long one IP address of a host may stay silent before the next one is tried beside it.
 const NEXT_ADDRESS_DELAY: Duration = Duration::from_millis(750);
 /// A resolver waits 5 s for a name server before it asks the next one.
 const MIN_RESOLVE_TIMEOUT: Duration = Duration::from_secs(12);
+/// More failed IP addresses than a large cluster has at one time.
+const MAX_FAILED_PEERS: usize = 256;
 
 /// A step on the way to a broker.
 #[derive(Debug, Clone)]
@@ -79,6 +83,8 @@ pub(in crate::kafka) struct Dialer {
     is_wanted_family: fn(&SocketAddr) -> bool,
     /// Whether a server has already closed a connection at the first request.
     was_hung_up_on: AtomicBool,
+    /// The IP addresses at which a connection has failed, the latest last.
+    failed_peers: Mutex<Vec<SocketAddr>>,
 }
 
 impl Dialer {
@@ -96,7 +102,18 @@ impl Dialer {
                 _ => |_| true,
             },
             was_hung_up_on: AtomicBool::new(false),
+            failed_peers: Mutex::default(),
         })
+    }
+
+    /// Makes this the last of its host's IP addresses to be tried.
+    pub(in crate::kafka) fn demote(&self, peer: SocketAddr) {
+        let mut failed = lock(&self.failed_peers);
+        failed.retain(|other| *other != peer);
+        if failed.len() == MAX_FAILED_PEERS {
+            failed.remove(0);
+        }
+        failed.push(peer);
     }
 
     async fn open_socket(&self, address: SocketAddr) -> io::Result<TcpStream> {
@@ -105,6 +122,13 @@ impl Dialer {
         socket.set_nodelay(true)?;
         socket.connect(address).await
     }
+}
+
+/// A connection that is ready for the login.
+pub(in crate::kafka) struct Opened {
+    pub transport: Transport,
+    pub versions: Versions,
+    pub peer: SocketAddr,
 }
 
 /// One attempt to connect.
@@ -119,24 +143,61 @@ pub(in crate::kafka) struct Attempt<'a> {
 }
 
 impl Attempt<'_> {
-    /// Opens a connection that is ready for the login, and records each step in `reached`.
-    pub(in crate::kafka) async fn open(&self, reached: &mut Reached) -> Result<(Transport, Versions), Failure> {
+    /// Opens a connection, and records each step in `reached`.
+    pub(in crate::kafka) async fn open(&self, reached: &mut Reached) -> Result<Opened, Failure> {
+        let addresses = record(&mut reached.steps, "resolve", self.resolve()).await?;
+        self.open_any(addresses, reached).await
+    }
+
+    /// Tries one IP address after another until a broker answers: a load balancer accepts TCP even if nothing is behind
+    /// it. The failure that it returns is that of the address that got furthest.
+    pub(super) async fn open_any(&self, mut peers: Vec<SocketAddr>, reached: &mut Reached) -> Result<Opened, Failure> {
+        peers.sort_by_cached_key(|peer| lock(&self.dialer.failed_peers).iter().position(|failed| failed == peer));
+        let (resolved, mut furthest) = (reached.clone(), None::<(Reached, Failure)>);
+        loop {
+            let failure = match record(&mut reached.steps, "connect", self.connect(&peers)).await {
+                Ok((stream, peer)) => match self.greet(stream, peer, reached).await {
+                    Ok(opened) => return Ok(opened),
+                    Err(failure) => {
+                        self.dialer.demote(peer);
+                        peers.retain(|other| *other != peer);
+                        failure
+                    }
+                },
+                Err(failure) => {
+                    peers.clear();
+                    failure
+                }
+            };
+            let progress = |reached: &Reached| (reached.steps.len(), reached.chain.len());
+            let (steps, failure) = match furthest.take() {
+                Some(earlier) if progress(&earlier.0) >= progress(reached) => earlier,
+                _ => (reached.clone(), failure),
+            };
+            if peers.is_empty() {
+                *reached = steps;
+                return Err(failure);
+            }
+            (*reached, furthest) = (resolved.clone(), Some((steps, failure)));
+        }
+    }
+
+    /// The steps between TCP and the login.
+    async fn greet(&self, stream: TcpStream, peer: SocketAddr, reached: &mut Reached) -> Result<Opened, Failure> {
         let Reached { steps, chain, .. } = reached;
-        let addresses = record(steps, "resolve", self.resolve()).await?;
-        let (stream, peer) = record(steps, "connect", self.connect(&addresses)).await?;
         let socket = match &self.dialer.tls {
             Some(tls) => record(steps, "TLS", self.encrypt(tls, stream, peer, chain)).await?,
             None => Box::new(stream),
         };
         let mut transport = Transport::new(socket, &self.dialer.client_id);
         let versions = record(steps, "Kafka", self.ask_versions(&mut transport, peer)).await?;
-        Ok((transport, versions))
+        Ok(Opened { transport, versions, peer })
     }
 
     /// Takes all steps, but only names the login mechanism.
     pub(in crate::kafka) async fn examine(&self) -> Reached {
         let mut reached = Reached::default();
-        if let Ok((mut transport, versions)) = self.open(&mut reached).await {
+        if let Ok(Opened { mut transport, versions, .. }) = self.open(&mut reached).await {
             let mut login = self.login(&mut transport, &versions);
             let handshake = async { Ok(((), login.handshake(self.dialer.mechanism.as_deref()).await?)) };
             let _ = record(&mut reached.steps, "login", handshake).await;
@@ -252,10 +313,14 @@ impl Attempt<'_> {
         let now = jiff::Timestamp::now().strftime("%Y-%m-%d %H:%M UTC");
         let clock = format!("renew it, or set this machine's clock, which says {now}");
         let (cause, remedy) = match fault {
+            Fault::Missing => (
+                "is missing: the cipher suite is anonymous".to_owned(),
+                "add :!aNULL to ssl.cipher.suites, and check that this address is your broker".to_owned(),
+            ),
             Fault::Expired => (format!("expired at {}", day(own.map(|own| own.until))), clock),
             Fault::NotYetValid => (format!("is not valid before {}", day(own.map(|own| own.from))), clock),
             Fault::OtherName => {
-                let names = own.map(|own| own.names.join(", ")).filter(|names| !names.is_empty());
+                let names = own.map(|own| own.valid_names().join(", ")).filter(|names| !names.is_empty());
                 let names = names.unwrap_or_else(|| "no name".to_owned());
                 let cause = format!("is for another name: {names}, not {}", self.address.host);
                 (

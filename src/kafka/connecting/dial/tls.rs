@@ -1,7 +1,7 @@
 //! TLS with the `ssl.*` properties of librdkafka.
 
 use std::net::IpAddr;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use openssl::asn1::{Asn1Time, Asn1TimeRef};
 use openssl::error::ErrorStack;
@@ -9,13 +9,13 @@ use openssl::nid::Nid;
 use openssl::pkcs12::Pkcs12;
 use openssl::pkey::{PKey, Private};
 use openssl::ssl::{Ssl, SslContext, SslContextBuilder, SslMethod, SslMode, SslRef, SslVerifyMode, SslVersion};
-use openssl::x509::verify::{X509CheckFlags, X509VerifyFlags};
 use openssl::x509::{X509, X509NameRef, X509Ref, X509VerifyResult};
 use tokio::net::TcpStream;
 use tokio_openssl::SslStream;
 
 use crate::kafka::connecting::connect_error::ConnectError;
 use crate::kafka::connecting::properties::Properties;
+use crate::kafka::librdkafka::verification::use_java_rules;
 use crate::model::Name;
 
 /// A certificate that a broker shows.
@@ -30,9 +30,20 @@ pub struct Certificate {
     pub until: i64,
 }
 
+impl Certificate {
+    /// The names that a host is compared with. Without a DNS name, the common name counts, but never as an address.
+    pub(super) fn valid_names(&self) -> Vec<&str> {
+        let is_host = |name: &String| name.parse::<IpAddr>().is_err();
+        let common_name = Some(&self.subject).filter(|name| is_host(name) && !self.names.iter().any(is_host));
+        self.names.iter().chain(common_name).map(String::as_str).collect()
+    }
+}
+
 /// What is wrong with a certificate. The codes are those of OpenSSL's `x509_vfy.h`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Fault {
+    /// The cipher suite is anonymous, so OpenSSL had nothing to verify.
+    Missing,
     NotYetValid,
     Expired,
     OtherName,
@@ -56,9 +67,15 @@ impl Fault {
 /// Where the system keeps the certificates of public authorities: a file or a folder. librdkafka's own search fails
 /// with an OpenSSL that is linked statically.
 pub(in crate::kafka) fn public_authorities() -> Option<String> {
-    let found = openssl_probe::probe();
-    let path = found.cert_file.or_else(|| found.cert_dir.into_iter().next())?;
+    // `openssl-probe` does not know the file of macOS, whose /etc/ssl/certs is empty.
+    let path = choose_authorities(openssl_probe::probe(), Path::new("/etc/ssl/cert.pem"))?;
     Some(path.to_string_lossy().into_owned())
+}
+
+fn choose_authorities(found: openssl_probe::ProbeResult, other_file: &Path) -> Option<PathBuf> {
+    let has_files = |folder: &PathBuf| folder.read_dir().is_ok_and(|mut files| files.next().is_some());
+    let folder = || found.cert_dir.into_iter().find(has_files);
+    found.cert_file.or_else(folder).or_else(|| other_file.is_file().then(|| other_file.to_owned()))
 }
 
 /// The authorities, the client certificate and the checks of all connections.
@@ -105,7 +122,6 @@ impl Tls {
         }
         if self.verifies_host {
             let checks = ssl.param_mut();
-            checks.set_hostflags(X509CheckFlags::NO_PARTIAL_WILDCARDS);
             match address {
                 Some(address) => checks.set_ip(address)?,
                 None => checks.set_host(host)?,
@@ -126,7 +142,8 @@ pub(super) fn peer_chain(ssl: &SslRef) -> Vec<Certificate> {
 
 /// Why the broker's certificate was refused, if it was.
 pub(super) fn fault(ssl: &SslRef) -> Option<Fault> {
-    Fault::of(ssl.verify_result()).filter(|_| ssl.verify_mode() != SslVerifyMode::NONE)
+    let missing = (ssl.is_init_finished() && ssl.peer_certificate().is_none()).then_some(Fault::Missing);
+    Fault::of(ssl.verify_result()).or(missing).filter(|_| ssl.verify_mode() != SslVerifyMode::NONE)
 }
 
 fn builder() -> Result<SslContextBuilder, ErrorStack> {
@@ -135,8 +152,7 @@ fn builder() -> Result<SslContextBuilder, ErrorStack> {
     // The send buffer may grow and move between two attempts to write it.
     context.set_mode(SslMode::ACCEPT_MOVING_WRITE_BUFFER | SslMode::ENABLE_PARTIAL_WRITE);
     context.set_verify(SslVerifyMode::PEER);
-    // As in Java, every certificate of a trust store is an anchor: also an intermediate, or the broker's own.
-    context.verify_param_mut().set_flags(X509VerifyFlags::PARTIAL_CHAIN)?;
+    use_java_rules(&mut context);
     Ok(context)
 }
 
@@ -253,4 +269,23 @@ fn common_name(name: &X509NameRef) -> String {
 fn seconds(time: &Asn1TimeRef) -> i64 {
     let since = Asn1Time::from_unix(0).and_then(|epoch| epoch.diff(time));
     since.map_or(0, |since| i64::from(since.days) * 86_400 + i64::from(since.secs))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_authorities_of_macos_are_found_beside_its_empty_folder() {
+        let etc = tempfile::tempdir().unwrap();
+        let (folder, file) = (etc.path().join("certs"), etc.path().join("cert.pem"));
+        let chosen = || {
+            choose_authorities(openssl_probe::ProbeResult { cert_file: None, cert_dir: vec![folder.clone()] }, &file)
+        };
+        std::fs::create_dir(&folder).unwrap();
+        std::fs::write(&file, "").unwrap();
+        assert_eq!(chosen().as_ref(), Some(&file));
+        std::fs::write(folder.join("0a1b2c3d.0"), "").unwrap();
+        assert_eq!(chosen().as_ref(), Some(&folder));
+    }
 }
