@@ -118,7 +118,9 @@ pub(super) fn broker_mapping(text: &str) -> Result<String, String> {
 
 /// Checks that these are addresses of brokers.
 pub(super) fn check_servers(servers: &str) -> Result<(), UsageError> {
-    let bad = |server: &str| UsageError::Bootstrap(safe(server).into_owned());
+    // `USER:PASSWORD@HOST`, or another setting in the same text.
+    let bad =
+        |server: &str| UsageError::Bootstrap(safe(if server.contains(['@', '=']) { "…" } else { server }).into_owned());
     for server in servers.split(',') {
         let server = server.trim();
         let address = server.rsplit_once("://").map_or(server, |(_, address)| address);

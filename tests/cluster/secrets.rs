@@ -1,4 +1,5 @@
 //! Plants a marker in every kind of secret, in well-formed and malformed input, and searches every output for it.
+//! Files that are damaged at random are in `src/cli/connection/tests/joined.rs`.
 #![allow(clippy::unwrap_used)]
 
 use crate::connecting::secured;
@@ -46,6 +47,8 @@ const MALFORMED: &[(&str, &str, &[&str])] = &[
     ),
     ("-F", "ssl.key.pem=-----BEGIN PRIVATE KEY-----\n%==\n-----END PRIVATE KEY-----", &[]),
     ("-F", "sasl.password=\n%=", &[]),
+    ("-c", "PLAIN client.id=a\\\nsasl.jaas.config=a.PlainLoginModule required username=ann password=%;", &[]),
+    ("-F", "PLAIN sasl.username=ann sasl.password=%", &[]),
     ("-F", "sasl.username=a\nsasl.pasword=%", &[]),
     ("-c", "PLAIN sasl.jaas.config=a.PlainLoginModule required\npassword=\"%\";", &[]),
     ("-c", "PLAIN sasl.jaas.config=a.PlainLoginModule required password=a %;", &[]),

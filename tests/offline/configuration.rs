@@ -79,6 +79,22 @@ fn the_example_can_be_saved_and_used() {
 }
 
 #[test]
+fn no_command_prints_a_password_from_joined_lines() {
+    let file = tempfile::NamedTempFile::new().expect("a file");
+    let login = format!("sasl.jaas.config=a.PlainLoginModule required username=\"u\" password=\"{SECRET}\";\n");
+    let start = "bootstrap.servers=127.0.0.1:1\nsecurity.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN";
+    for (text, line) in [(format!("{start}{login}"), 3), (format!("{start}\n").replace('\n', "\\n") + &login, 1)] {
+        std::fs::write(&file, text).expect("a file");
+        for (args, code) in [(&["check"][..], 3), (&["doctor"], 2), (&["config", "show"], 2)] {
+            let ran = run(command(args).arg("-c").arg(file.path()));
+            assert!(!ran.out.contains(SECRET) && !ran.err.contains(SECRET), "{ran:?}");
+            let mistake = format!("line {line}: the value runs into another setting");
+            assert!(ran.code == Some(code) && ran.err.contains(&mistake), "{ran:?}");
+        }
+    }
+}
+
+#[test]
 fn a_variable_is_named_in_its_error() {
     let ran = run(command(&["snapshot", "--demo"]).env("LAGTOP_INTERVAL", "soon"));
     assert!(ran.code == Some(2) && ran.err.starts_with("lagtop: LAGTOP_INTERVAL: invalid value 'soon'"), "{ran:?}");

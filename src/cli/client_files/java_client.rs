@@ -4,7 +4,7 @@
 //! for it (`acks`, `group.id`, deserializers), is listed.
 
 use super::java_properties::Entry;
-use super::names::{is_about_security, is_java, is_printable, java_names};
+use super::names::{is_about_security, is_java, is_misspelling, is_printable, java_names};
 use super::translation::{Overrides, Translation};
 use super::{java_login, java_tls};
 use crate::cli::error::UsageError;
@@ -42,7 +42,11 @@ pub(super) fn translate(file: &mut Translation<'_>, overrides: Overrides<'_>) ->
         let servers: Vec<_> = entry.value.split(',').map(str::trim).filter(|server| !server.is_empty()).collect();
         file.put(SERVERS, servers.join(","), &entry);
     }
-    for key in [PROTOCOL, "client.id", "client.rack"] {
+    // Java refuses an empty protocol. It does not mean plaintext.
+    if let Some(entry) = file.take_even_empty(PROTOCOL)? {
+        file.put(PROTOCOL, entry.value.as_str(), &entry);
+    }
+    for key in ["client.id", "client.rack"] {
         file.rename(key, key)?;
     }
     for (key, least, most) in TIMES {
@@ -62,7 +66,7 @@ pub(super) fn translate(file: &mut Translation<'_>, overrides: Overrides<'_>) ->
         java_login::translate(file)?;
     }
     if protocol.ends_with("SSL") {
-        java_tls::translate(file)?;
+        java_tls::translate(file, overrides)?;
     } else {
         file.ignore_all(|key| key.starts_with("ssl."));
     }
@@ -85,11 +89,12 @@ fn remaining(file: &mut Translation<'_>, entry: &Entry) -> Result<(), UsageError
         if file.get(canonical(key)).is_some_and(|java| java != value) {
             return Err(file.error(entry, "it contradicts the Java client's setting in this file; remove one of them"));
         }
+        file.check(entry)?;
         file.put(canonical(key), value, entry);
         return Ok(());
     }
     // Java ignores a misspelt name, and then connects in plaintext or fails without saying why.
-    let similar = java_names().filter(|name| is_about_security(name) && strsim::damerau_levenshtein(name, key) <= 2);
+    let similar = java_names().filter(|name| is_about_security(name) && is_misspelling(name, key));
     let suggestion = did_you_mean(key, similar);
     if !suggestion.is_empty() {
         let error = file.error(entry, format!("the Java client has no such property{suggestion}"));

@@ -1,11 +1,11 @@
 //! Translates the Java client's TLS properties.
 
 use super::java_properties::Entry;
-use super::translation::Translation;
+use super::translation::{Overrides, Translation};
 use super::{pem, stores};
 use crate::cli::error::UsageError;
 
-pub(super) fn translate(file: &mut Translation<'_>) -> Result<(), UsageError> {
+pub(super) fn translate(file: &mut Translation<'_>, overrides: Overrides<'_>) -> Result<(), UsageError> {
     if let Some(entry) = file.take_even_empty("ssl.endpoint.identification.algorithm")? {
         // In Java, an empty text switches the check of the name off.
         file.put(
@@ -21,7 +21,11 @@ pub(super) fn translate(file: &mut Translation<'_>) -> Result<(), UsageError> {
         file.client.warnings.push(warning.to_string());
         file.ignore(entry);
     }
-    trust(file)?;
+    // A store that was replaced need not open. The trust store still helps to choose among several keys.
+    trust(file).or_else(|error| if overrides.trust { Ok(()) } else { Err(error) })?;
+    if overrides.identity {
+        file.ignore_all(|key| key.starts_with("ssl.keystore."));
+    }
     identity(file)?;
     // A file for both clients names its certificates twice, in two formats.
     if file.get("ssl.ca.pem").is_some() {

@@ -21,12 +21,12 @@ use std::fs::File;
 use std::path::Path;
 
 use java_properties::Malformed;
-use names::{is_java, is_one_of};
+use names::{is_java, is_printable};
 use syntax::{Dialect, MAX_FILE_BYTES, Variables};
 use translation::{Client, Translation};
 
 use super::error::UsageError;
-use super::property::ClientFile;
+use super::property::{ClientFile, is_one_of};
 use crate::kafka::is_known_property;
 use crate::model::name::safe;
 use crate::text_file::read_bytes;
@@ -58,11 +58,17 @@ pub(super) fn read(
     let default = if matches!(file, ClientFile::Any(_)) { Dialect::Java } else { Dialect::Librdkafka };
     let (mut entries, dialect) = syntax::read(&bytes, default).map_err(malformed)?;
     let is_empty = entries.is_empty();
-    if spring::is_spring(&entries) {
+    let is_spring = spring::is_spring(&entries);
+    syntax::check_lines(&entries, is_spring).map_err(malformed)?;
+    if is_spring {
         entries =
             spring::translate(&entries, file.path().parent().unwrap_or(Path::new("")), variables).map_err(malformed)?;
     }
     // Going on would mean plaintext, whatever the file says.
+    if is_empty && overrides.protocol.is_none() && !overrides.by_token {
+        let remedy = "to connect without TLS or a login, write security.protocol=PLAINTEXT into it";
+        return Err(UsageError::Other(format!("{name} is empty: {remedy}")));
+    }
     if !is_empty && !entries.iter().any(|entry| is_java(&entry.key) || is_known_property(&entry.key)) {
         let remedy = "write lines such as bootstrap.servers=HOST:PORT and security.protocol=SSL";
         return Err(UsageError::Other(format!("{name} has no property of a Kafka client: {remedy}")));
@@ -76,6 +82,11 @@ pub(super) fn read(
             // A property may have two names, and the last line wins.
             entries.sort_by_key(|entry| entry.line);
             for entry in &entries {
+                if !is_printable(&entry.key, &entry.value) && !is_known_property(&entry.key) {
+                    let cause = "this is no property of librdkafka; if it continues the line above, join the two";
+                    return Err(malformed(Malformed { line: entry.line, cause }));
+                }
+                translation.check(entry)?;
                 translation.put(&entry.key, entry.value.as_str(), entry);
             }
         }

@@ -2,7 +2,9 @@
 
 use super::java_properties::{self, Entry, Malformed};
 use super::kcat;
-use super::names::is_one_of;
+use super::names::java_names;
+use crate::cli::property::is_one_of;
+use crate::cli::property::joined::{JOINED, inner_names};
 use crate::text_file::decode_by_bom;
 
 /// Real files are far shorter, also with certificates in them.
@@ -95,6 +97,31 @@ pub(super) fn read(bytes: &[u8], default: Dialect) -> Result<(Vec<Entry>, Dialec
         }
     }
     Ok((entries, Dialect::Java))
+}
+
+/// Fails if a value has swallowed a property. Whether or not lagtop uses that value, the property would be lost, and
+/// without `security.protocol` the connection would be in plaintext.
+pub(super) fn check_lines(entries: &[Entry], is_spring: bool) -> Result<(), Malformed> {
+    let of_librdkafka = OF_LIBRDKAFKA.iter().copied();
+    let known: Vec<&str> = java_names().chain(of_librdkafka).filter(|name| name.contains('.')).collect();
+    let is_property = |(name, separator): (&str, char)| match separator {
+        _ if is_spring => separator != ' ' && name.contains("spring.kafka."),
+        '=' => known.iter().any(|known| name.ends_with(known) || known.ends_with('.') && name.contains(known)),
+        ':' => known.iter().any(|known| name.ends_with(known)),
+        _ => false,
+    };
+    let is_joined = |Entry { key, value, .. }: &&Entry| {
+        // These have options that are named like properties. A login module ends with a semicolon.
+        let value = match key.trim_end_matches(']') {
+            key if key.ends_with("jaas.config") => value.rsplit_once(';').map_or("", |(_, after)| after),
+            "sasl.oauthbearer.config" | "sasl.oauthbearer.token.command" => "",
+            key if key.ends_with("url") => value.split('?').next().unwrap_or_default(),
+            _ => value,
+        };
+        let before_protocol = key.strip_suffix("security.protocol").unwrap_or_default();
+        before_protocol.ends_with(char::is_alphanumeric) || inner_names(value).any(is_property)
+    };
+    entries.iter().find(is_joined).map_or(Ok(()), |entry| Err(Malformed { line: entry.line, cause: JOINED }))
 }
 
 fn has_broken_pem(entry: &Entry) -> bool {

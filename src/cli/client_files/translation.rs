@@ -10,6 +10,7 @@ use super::names::is_printable;
 use super::providers::Providers;
 use super::syntax::Variables;
 use crate::cli::error::UsageError;
+use crate::cli::property::joined::{JOINED, may_hide_line};
 use crate::cli::property::{Property, PropertyValue};
 use crate::model::name::safe;
 
@@ -22,12 +23,15 @@ pub(in crate::cli) struct Client {
     pub warnings: Vec<String>,
 }
 
-/// What flags say about the connection, whatever the file says.
+/// What the layers above say about the connection, whatever the file says.
 #[derive(Clone, Copy, Default)]
 pub(in crate::cli) struct Overrides<'a> {
     /// `--token-command` replaces the file's login.
     pub by_token: bool,
     pub protocol: Option<&'a str>,
+    /// Whether they name the authorities, and the client's certificate with its key.
+    pub trust: bool,
+    pub identity: bool,
 }
 
 pub(super) struct Translation<'a> {
@@ -48,8 +52,16 @@ impl<'a> Translation<'a> {
     /// Removes an entry, and returns it as Java reads it: resolved and trimmed.
     pub(super) fn take_even_empty(&mut self, key: &str) -> Result<Option<Entry>, UsageError> {
         let Some(entry) = self.entries.remove(key) else { return Ok(None) };
+        self.check(&entry)?;
         let value = self.providers.resolve(&entry.value).map_err(|cause| self.error(&entry, cause))?;
-        Ok(Some(Entry { value: value.trim_matches(|c| c <= ' ').to_owned(), ..entry }))
+        let entry = Entry { value: value.trim_matches(|c| c <= ' ').to_owned(), ..entry };
+        self.check(&entry)?;
+        Ok(Some(entry))
+    }
+
+    /// Fails if the value is not safe to print.
+    pub(super) fn check(&self, entry: &Entry) -> Result<(), UsageError> {
+        if may_hide_line(&entry.key, &entry.value) { Err(self.error(entry, JOINED)) } else { Ok(()) }
     }
 
     /// The same, but an empty value counts as none.

@@ -1,8 +1,13 @@
 //! How to connect: the client's properties, merged from the command line, the files of other clients, the environment and
 //! the configuration file.
 
+mod sources;
+#[cfg(test)]
+mod tests;
+
 use std::collections::BTreeMap;
 use std::fs::File;
+use std::path::PathBuf;
 
 use secrecy::{ExposeSecret, SecretString};
 
@@ -12,30 +17,57 @@ use super::error::UsageError;
 use super::input::expand_home;
 use super::logging::say;
 use super::parse::check_servers;
+use super::property::joined::{JOINED, may_hide_secret};
 use super::property::{
     ClientFile, ConnectionLayer, KafkaClient, Property, PropertyValue, canonical, is_conventional_variable,
     is_property_name, is_secret,
 };
+use crate::kafka::Properties;
 use crate::model::name::safe;
 use crate::text_file;
+use sources::Chosen;
 
 const MAX_PROPERTY_BYTES: u64 = 1 << 20;
 
 const SERVERS: &str = "bootstrap.servers";
 const PROTOCOL: &str = "security.protocol";
+const MECHANISM: &str = "sasl.mechanism";
+const TOKEN: &str = "sasl.oauthbearer.token";
+const TOKEN_FILE: &str = "lagtop.token.file";
 const TOKEN_COMMAND: &str = "sasl.oauthbearer.token.command";
 const BROKER_MAP: &str = "lagtop.broker.map";
 const CLIENT: &str = "lagtop.client";
 
+const PROTOCOLS: [&str; 4] = ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"];
+const MECHANISMS: [&str; 5] = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "GSSAPI"];
+/// The properties that say who logs in, and the mechanisms that use them.
+const LOGINS: [(&str, &[&str]); 3] = [
+    ("sasl.username", &["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"]),
+    (TOKEN, &["OAUTHBEARER"]),
+    (TOKEN_COMMAND, &["OAUTHBEARER"]),
+];
+
+/// The value of a property that applies.
+#[derive(Debug)]
+struct Setting {
+    value: SecretString,
+    origin: String,
+    /// 0 for flags. A client's file is below the properties that stand beside it.
+    layer: usize,
+}
+
 #[derive(Debug, Default)]
 pub(super) struct Connection {
-    /// The value and the origin of each property.
-    properties: BTreeMap<String, (SecretString, String)>,
+    properties: BTreeMap<String, Setting>,
+    /// The layer that is being added.
+    layer: usize,
     /// The environment variables that secrets came from.
     pub secret_variables: Vec<String>,
     /// Properties in a client's file that lagtop has no use for.
     pub unused: Vec<String>,
     may_prompt: bool,
+    /// Whether the collector runs on this machine, and so can read its files.
+    is_local: bool,
     /// The client's file that was read. It describes a whole connection, so layers below it only name servers.
     file: Option<String>,
 }
@@ -57,27 +89,34 @@ impl Connection {
 
     /// The properties with their secrets, for the Kafka client alone.
     pub(super) fn expose_properties(&self) -> BTreeMap<String, String> {
-        self.properties.iter().map(|(key, (value, _))| (key.clone(), value.expose_secret().to_owned())).collect()
+        self.properties.iter().map(|(key, setting)| (key.clone(), setting.value.expose_secret().to_owned())).collect()
     }
 
     /// Key, value and origin of each property that has no key of its own in the configuration file, without secrets.
     pub(super) fn masked_properties(&self) -> impl Iterator<Item = (&str, String, &str)> {
-        let properties = self.properties.iter().filter(|(key, _)| ![BROKER_MAP, CLIENT].contains(&key.as_str()));
-        properties.map(|(key, (value, origin))| {
+        let properties =
+            self.properties.iter().filter(|(key, _)| ![BROKER_MAP, CLIENT, TOKEN_FILE].contains(&key.as_str()));
+        properties.map(|(key, Setting { value, origin, .. })| {
             let value = value.expose_secret();
             // An unknown name may be that of a password, misspelt.
             let is_public = !is_secret(key) && (key.starts_with("lagtop.") || crate::kafka::is_known_property(key));
             let masked = match value.split_once("-----BEGIN ") {
                 _ if !is_public => "…".to_owned(),
                 Some(_) => "-----BEGIN …".to_owned(),
+                None if key.rsplit('.').next() == Some("url") => without_credentials(value),
                 None => value.to_owned(),
             };
             (key.as_str(), masked, origin.as_str())
         })
     }
 
+    /// The value of a property, unless it is missing or empty.
+    fn get(&self, key: &str) -> Option<&str> {
+        self.properties.get(key).map(|setting| setting.value.expose_secret().trim()).filter(|value| !value.is_empty())
+    }
+
     fn merge(cluster: &Cluster, may_prompt: bool) -> Result<Self, UsageError> {
-        let mut connection = Self { may_prompt, ..Self::default() };
+        let mut connection = Self { may_prompt, is_local: cluster.collector.is_none(), ..Self::default() };
         for layer in std::iter::once(&typed_layer(cluster)?).chain(&cluster.below) {
             connection.add_layer(layer)?;
         }
@@ -88,7 +127,59 @@ impl Connection {
         if cluster.token_command.is_some() {
             connection.add(&Property::literal(PROTOCOL, "sasl_ssl", "--token-command"))?;
         }
+        connection.check_protocol()?;
+        connection.check_identity()?;
         Ok(connection)
+    }
+
+    /// Checks the protocol against the mechanism and the servers, and then removes the names of their listeners.
+    fn check_protocol(&mut self) -> Result<(), UsageError> {
+        if self.get(MECHANISM).is_some_and(|mechanism| !MECHANISMS.contains(&mechanism)) {
+            if self.mechanism().is_some() {
+                return Err(not_one_of(&MECHANISMS, MECHANISM, &self.properties[MECHANISM].origin));
+            }
+            self.properties.remove(MECHANISM);
+            self.unused.push(MECHANISM.to_owned());
+        }
+        let schemes = Properties(&self.expose_properties()).check_schemes();
+        let Some(Setting { value, origin, .. }) = self.properties.get_mut(SERVERS) else { return Ok(()) };
+        schemes.map_err(|error| UsageError::Other(format!("{origin}: {error}")))?;
+        let addresses = value.expose_secret().split(',').filter_map(|server| server.trim().rsplit("://").next());
+        *value = addresses.collect::<Vec<_>>().join(",").into();
+        Ok(())
+    }
+
+    /// The SASL mechanism, if the protocol has a login.
+    fn mechanism(&self) -> Option<&str> {
+        let uses_sasl = self.get(PROTOCOL)?.to_ascii_uppercase().starts_with("SASL");
+        uses_sasl.then(|| self.get(MECHANISM).unwrap_or("GSSAPI"))
+    }
+
+    /// Objects if a layer names a login, and a layer below it would connect as someone else. For flags that is an error.
+    /// The environment and the top of the configuration file may be meant for another cluster.
+    fn check_identity(&self) -> Result<(), UsageError> {
+        let uses_tls = self.get(PROTOCOL).is_some_and(|protocol| protocol.eq_ignore_ascii_case("ssl"));
+        for (key, mechanisms) in LOGINS.into_iter().filter(|(key, _)| self.get(key).is_some()) {
+            let (deciding, other, remedy) = match self.mechanism() {
+                Some(mechanism) if !mechanisms.contains(&mechanism) => (MECHANISM, mechanism, mechanisms.join(" or ")),
+                None if uses_tls && self.chosen().has_identity() => (PROTOCOL, "certificate", "sasl_ssl".to_owned()),
+                _ => continue,
+            };
+            let login = &self.properties[key];
+            if let Some(below) = self.properties.get(deciding).filter(|setting| setting.layer > login.layer) {
+                let cause = format!("{}: {key} would be ignored: {} logs in by {other}", login.origin, below.origin);
+                let text = format!("{cause}. Add -X {deciding}={remedy}");
+                if login.layer == 0 {
+                    return Err(UsageError::Other(text));
+                }
+                say(&text);
+            }
+        }
+        Ok(())
+    }
+
+    fn chosen(&self) -> Chosen {
+        Chosen::of(|key| self.get(key))
     }
 
     fn add_layer(&mut self, layer: &ConnectionLayer) -> Result<(), UsageError> {
@@ -97,8 +188,7 @@ impl Connection {
         if self.file.is_some() {
             return Ok(());
         }
-        // Within one layer the last one wins.
-        layer.properties.iter().rev().try_for_each(|property| self.add(property))?;
+        self.add_properties(&layer.properties)?;
         if let Some(cause) = &layer.file_error {
             return Err(UsageError::Other(cause.clone()));
         }
@@ -106,9 +196,12 @@ impl Connection {
     }
 
     fn add_file(&mut self, file: &ClientFile) -> Result<(), UsageError> {
+        let chosen = self.chosen();
         let overrides = Overrides {
             by_token: self.properties.contains_key(TOKEN_COMMAND),
-            protocol: self.properties.get(PROTOCOL).map(|(value, _)| value.expose_secret()),
+            protocol: self.get(PROTOCOL),
+            trust: chosen.has_trust(),
+            identity: chosen.has_identity(),
         };
         let client = client_files::read(file, overrides, &|name| std::env::var(name).ok())?;
         for warning in &client.warnings {
@@ -116,7 +209,16 @@ impl Connection {
         }
         self.unused.extend(client.unused);
         self.file = Some(safe(&file.path().to_string_lossy()).into_owned());
-        client.properties.iter().rev().try_for_each(|property| self.add(property))
+        self.add_properties(&client.properties)
+    }
+
+    /// Adds a layer below the others. Within it, the last of two properties with one name wins.
+    fn add_properties(&mut self, properties: &[Property]) -> Result<(), UsageError> {
+        let above = self.chosen();
+        let mut properties = properties.iter().rev().filter(|property| !above.replaces(&property.key));
+        properties.try_for_each(|property| self.add(property))?;
+        self.layer += 1;
+        Ok(())
     }
 
     fn add(&mut self, Property { key, value, origin }: &Property) -> Result<(), UsageError> {
@@ -129,14 +231,23 @@ impl Connection {
         if self.properties.contains_key(key) {
             return Ok(());
         }
-        let value = match value {
+        let text = match value {
             PropertyValue::Literal(value) => value.expose_secret().to_owned(),
             PropertyValue::Reference(value) => self.dereference(key, value.expose_secret()).map_err(|error| {
                 if origin == "-X" { error } else { UsageError::Other(format!("{origin}: {error}")) }
             })?,
             PropertyValue::Unavailable(cause) => return Err(UsageError::Other(cause.clone())),
         };
-        self.properties.insert(key.to_owned(), (normalize(key, value)?.into(), origin.clone()));
+        let layer = self.layer;
+        let setting = |text: String| Setting { value: text.into(), origin: origin.clone(), layer };
+        self.properties.insert(key.to_owned(), setting(parse(key, text, origin)?));
+        if let PropertyValue::Reference(reference) = value
+            && key == TOKEN
+            && self.is_local
+            && let Some(path) = reference.expose_secret().strip_prefix('@').and_then(lasting_file)
+        {
+            self.properties.insert(TOKEN_FILE.to_owned(), setting(path.display().to_string()));
+        }
         Ok(())
     }
 
@@ -177,13 +288,46 @@ impl Connection {
     }
 }
 
-fn normalize(key: &str, value: String) -> Result<String, UsageError> {
+/// The absolute path of a file that another process can read again: no pipe, and no descriptor of this process. Links
+/// stay unresolved, because Kubernetes replaces a token by changing one.
+fn lasting_file(path: &str) -> Option<PathBuf> {
+    let path = std::path::absolute(expand_home(path)).ok()?;
+    let is_own = ["/dev/stdin", "/dev/fd", "/proc"].iter().any(|own| path.starts_with(own));
+    (!is_own && path.is_file()).then_some(path)
+}
+
+/// A URL without `USER:PASSWORD@` and without its query.
+fn without_credentials(url: &str) -> String {
+    let (address, query) = url.split_once('?').map_or((url, ""), |(address, _)| (address, "?…"));
+    match address.split_once("://").zip(address.rsplit_once('@')) {
+        Some(((scheme, _), (_, rest))) => format!("{scheme}://…@{rest}{query}"),
+        None => format!("{address}{query}"),
+    }
+}
+
+fn not_one_of(words: &[&str], key: &str, origin: &str) -> UsageError {
+    UsageError::Other(format!("{origin}: {key}: write one of {}", words.join(", ")))
+}
+
+/// The value as the client takes it. Unless it is a secret, it may be printed from here on.
+fn parse(key: &str, value: String, origin: &str) -> Result<String, UsageError> {
+    let is_flag = origin.starts_with('-');
+    if may_hide_secret(key, &value) {
+        let cause =
+            if is_flag { "the value has several lines or another setting: give each its own -X" } else { JOINED };
+        return Err(UsageError::Other(format!("{origin}: {key}: {cause}")));
+    }
     Ok(match key {
-        SERVERS => {
-            check_servers(&value)?;
-            // Like the Java client, ignore the name of a listener.
-            let addresses = value.split(',').filter_map(|server| server.trim().rsplit("://").next());
-            addresses.collect::<Vec<_>>().join(",")
+        SERVERS => match check_servers(&value) {
+            Ok(()) => value,
+            Err(error) if is_flag => return Err(error),
+            Err(_) => {
+                let remedy = "write HOST:PORT, several with commas, and an IPv6 address as [::1]:9092";
+                return Err(UsageError::Other(format!("{origin}: {key}: {remedy}")));
+            }
+        },
+        PROTOCOL if !PROTOCOLS.iter().any(|protocol| protocol.eq_ignore_ascii_case(value.trim())) => {
+            return Err(not_one_of(&PROTOCOLS, key, origin));
         }
         // librdkafka logs certificates, and one PEM file often holds the private key, too.
         "ssl.ca.pem" | "ssl.certificate.pem" | "https.ca.pem" if value.contains("PRIVATE KEY") => {
@@ -231,83 +375,4 @@ fn typed_layer(cluster: &Cluster) -> Result<ConnectionLayer, UsageError> {
 fn without_trailing_lines(text: &str) -> &str {
     let end = text.trim_end().len();
     text[end..].find(['\r', '\n']).map_or(text, |spaces| &text[..end + spaces])
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use std::io::Write;
-
-    fn cluster(properties: &[&str]) -> Cluster {
-        Cluster {
-            bootstrap_server: Some("localhost:9092".into()),
-            properties: properties.iter().map(ToString::to_string).collect(),
-            ..Cluster::default()
-        }
-    }
-
-    #[test]
-    fn properties_come_from_text_file_and_environment() {
-        let mut file = tempfile::NamedTempFile::new().unwrap();
-        writeln!(file, "a,b\"c;d=e\\").unwrap();
-        let typed = format!("sasl.password=@{}", file.path().display());
-        let read = Connection::of(&cluster(&[&typed, "ssl.ca.location=/ca.pem", "x=a=b", "home=env:PATH"])).unwrap();
-        assert_eq!(read.expose_properties()["sasl.password"], "a,b\"c;d=e\\");
-        assert_eq!(read.expose_properties()["x"], "a=b");
-        assert_eq!(read.expose_properties()["home"], std::env::var("PATH").unwrap());
-        assert_eq!(read.secret_variables, ["PATH"]);
-    }
-
-    #[test]
-    fn bad_input_is_named_and_secrets_are_not_repeated() {
-        for (typed, named) in [
-            ("nonsense", "bad property \"nonsense\""),
-            ("=hunter2", "bad property"),
-            ("sasl.password=@/no/such/file", "the file /no/such/file cannot be read"),
-            ("sasl.password=env:LAGTOP_NO_SUCH", "LAGTOP_NO_SUCH is not set"),
-        ] {
-            let error = Connection::of(&cluster(&[typed])).err().map(|error| error.to_string()).unwrap();
-            assert!(error.contains(named) && !error.contains("hunter2"), "{error}");
-        }
-        assert!(matches!(Connection::of(&Cluster::default()), Err(UsageError::NoCluster)));
-    }
-
-    #[test]
-    fn a_clients_file_describes_a_whole_connection() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("client.properties");
-        let property = |key: &str, value: &str| Property::literal(key, value, "");
-        let below = |servers: &str| ConnectionLayer {
-            servers: Some(property(SERVERS, servers)),
-            properties: vec![property("sasl.mechanisms", "PLAIN"), property("client.id", "below")],
-            ..ConnectionLayer::default()
-        };
-        let connect = |text: &str, typed: &[&str]| {
-            std::fs::write(&path, text).unwrap();
-            let cluster = Cluster {
-                bootstrap_server: None,
-                command_config: Some(path.clone()),
-                below: vec![below("one:1"), below("two:2")],
-                ..cluster(typed)
-            };
-            Connection::of(&cluster).unwrap().expose_properties().into_iter().collect::<Vec<_>>()
-        };
-        let of = |pairs: &[(&str, &str)]| -> Vec<_> {
-            pairs.iter().map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect()
-        };
-        assert_eq!(connect("security.protocol=SSL", &[]), of(&[(SERVERS, "one:1"), ("security.protocol", "SSL")]));
-        let mut alone = Cluster { command_config: Some(path.clone()), ..Cluster::default() };
-        alone.last_resort = Some(ClientFile::Kcat("/no/such/kcat.conf".into()));
-        let error = Connection::of(&alone).err().unwrap().to_string();
-        assert!(error.contains("client.properties names no bootstrap.servers: add -b HOST:PORT"), "{error}");
-        let own = connect("bootstrap.servers=own:1\nclient.id=@x", &["security.protocol=plaintext"]);
-        assert_eq!(own, of(&[(SERVERS, "own:1"), ("client.id", "@x"), ("security.protocol", "plaintext")]));
-    }
-
-    #[test]
-    fn blank_lines_after_a_value_are_dropped() {
-        for end in ["", "\n", "\r\n", "\r", "\n\n  \n"] {
-            assert_eq!(without_trailing_lines(&format!("a\nb {end}")), "a\nb ");
-        }
-    }
 }

@@ -1,5 +1,7 @@
 //! Client properties and where they come from. Any value may be a secret, so none can be printed by accident.
 
+pub(super) mod joined;
+
 use std::path::{Path, PathBuf};
 
 use secrecy::SecretString;
@@ -32,6 +34,11 @@ pub(super) fn is_conventional_variable(name: &str) -> bool {
 pub(super) fn is_property_name(name: &str) -> bool {
     !name.is_empty()
         && name.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"._".contains(&byte))
+}
+
+/// A name that ends with `.` stands for all properties that begin with it.
+pub(super) fn is_one_of(names: &[&str], key: &str) -> bool {
+    names.iter().any(|name| key == *name || name.ends_with('.') && key.starts_with(name))
 }
 
 /// librdkafka has two names for some properties. With one for each, a layer can replace what is below it.
