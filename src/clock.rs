@@ -2,21 +2,47 @@
 //! Linux, `Instant` stands still then (`CLOCK_MONOTONIC`). Facts that are hours old would look seconds old after a
 //! laptop was opened.
 
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 
-use crate::model::At;
+use crate::model::{At, Wall};
 
 /// A clock that counts from its start.
 #[derive(Debug, Clone, Copy)]
-pub struct Clock(Duration);
+pub struct Clock(Start);
+
+#[derive(Debug, Clone, Copy)]
+enum Start {
+    Real(Duration),
+    #[cfg(test)]
+    Simulated(tokio::time::Instant, Wall),
+}
 
 impl Clock {
     pub fn start() -> Self {
-        Self(reading())
+        Self(Start::Real(reading()))
+    }
+
+    /// A clock that follows tokio's, which a test can pause.
+    #[cfg(test)]
+    pub(crate) fn simulated() -> Self {
+        Self(Start::Simulated(tokio::time::Instant::now(), SystemTime::now().into()))
     }
 
     pub fn elapsed(self) -> Duration {
-        reading().saturating_sub(self.0)
+        match self.0 {
+            Start::Real(start) => reading().saturating_sub(start),
+            #[cfg(test)]
+            Start::Simulated(start, _) => start.elapsed(),
+        }
+    }
+
+    /// The time on the wall clock.
+    pub(crate) fn wall(self) -> Wall {
+        match self.0 {
+            Start::Real(_) => SystemTime::now().into(),
+            #[cfg(test)]
+            Start::Simulated(start, wall) => wall.plus(start.elapsed()),
+        }
     }
 
     /// The time since the start, as the time of a stream that began with the clock.

@@ -52,6 +52,8 @@ impl Figure {
 pub(super) struct Lag {
     pub records: Figure,
     pub seconds: Figure,
+    /// How long ago its oldest part was read.
+    pub age: Option<Duration>,
     /// Partitions that could not be read, or not recently.
     pub unknown: usize,
     /// Partitions that have no lag by definition: there is no commit, or it is past the end.
@@ -72,7 +74,7 @@ impl Reading {
     /// Whether something that each poll reads is current, if it was last read at `at`.
     pub(super) fn is_current(&self, at: Option<At>) -> bool {
         let progress = &self.view.progress;
-        let poll = Duration::from_millis(progress.interval_ms.max(progress.took_ms));
+        let poll = Duration::from_millis(progress.interval_ms.saturating_add(progress.delay_ms).max(progress.took_ms));
         at.is_some_and(|at| self.now.since(at) <= fresh(poll))
     }
 
@@ -124,12 +126,13 @@ impl Reading {
     /// The lag of these partitions. Unless they `are_all` that belong in the sum, it is a lower bound.
     pub(super) fn lag(&self, partitions: &[PartitionView], are_all: bool) -> Lag {
         let mut totals = LagTotals::default();
-        let (mut longest, mut is_timed) = (None, true);
+        let (mut longest, mut is_timed, mut age) = (None, true, None);
         for partition in partitions {
             if !has_lag(partition) {
                 totals.add(&partition.lag);
             } else if self.is_current(partition.end_at) {
                 totals.add(&partition.lag);
+                age = age.max(partition.end_at.map(|at| self.now.since(at)));
                 longest = longest.max(partition.time_lag.at_least());
                 is_timed &= matches!(partition.time_lag, TimeLag::None | TimeLag::Known { .. });
             } else {
@@ -140,6 +143,7 @@ impl Reading {
         Lag {
             records: Figure::new(totals.behind().map(|records| records as f64), is_whole),
             seconds: Figure::new(longest.map(|time| time.as_secs_f64()), is_whole && is_timed),
+            age,
             unknown: totals.stale + totals.unknown + totals.no_leader,
             uncommitted: totals.no_commit + totals.not_initialised + totals.past_end,
         }

@@ -12,19 +12,24 @@ mod output;
 mod poll;
 mod selection;
 mod shared_snapshot;
+#[cfg(test)]
+mod tests;
 mod trouble;
 
 use std::collections::BTreeMap;
 use std::io::Write;
-use std::time::{Duration, Instant, SystemTime};
+use std::sync::Arc;
+use std::time::{Duration, SystemTime};
 
 use anyhow::Context;
 use tokio::sync::mpsc;
+use tokio::time::Instant;
 
 use crate::clock::Clock;
 use crate::frame::{Extent, FORMAT, Frame, Hello, Level, Note, Order, Settings, Stamped};
-use crate::kafka;
+use crate::kafka::{self, ClusterClient};
 use crate::model::{At, Cluster, Name, Snapshot, Wall};
+use output::Sink;
 use shared_snapshot::SharedSnapshot;
 use trouble::Trouble;
 
@@ -59,7 +64,10 @@ pub async fn run(
     }));
     let mut asked = Asked { interval: Duration::from_millis(settings.interval_ms), settings, orders, on_screen: None };
     let ended = loop {
-        match observe(&mut asked, &output, clock).await {
+        let observed = async {
+            observe(kafka::connect(&asked.settings.properties)?, poll::open_log(), &mut asked, &output, clock).await
+        };
+        match observed.await {
             Ok(Some(id)) => {
                 // The note also keeps apart the snapshots of the two clusters while they wait for a slow reader.
                 let text = format!("now connected to another cluster ({id}); starting over");
@@ -90,13 +98,18 @@ struct Asked {
 }
 
 /// Observes one cluster. Returns the id of another cluster if that one answers instead, and `None` at the end.
-async fn observe(asked: &mut Asked, output: &output::Output, clock: Clock) -> anyhow::Result<Option<Name>> {
+async fn observe(
+    client: Arc<dyn ClusterClient>,
+    open_log: poll::OpenLog,
+    asked: &mut Asked,
+    output: &impl Sink,
+    clock: Clock,
+) -> anyhow::Result<Option<Name>> {
     let settings = &asked.settings;
     let selection = Selection::new(settings)?;
-    let client = kafka::connect(&settings.properties)?;
     let errors = client.errors().clone();
     let mut trouble = Trouble { errors, clock, properties: settings.properties.clone(), told: None, looking: None };
-    let mut poller = poll::Poller::new(client, settings.clone(), selection, clock);
+    let mut poller = poll::Poller::new(client, open_log, settings.clone(), selection, clock);
     (poller.interval, poller.on_screen) = (asked.interval, asked.on_screen.clone());
     let mut last_full = None;
     let mut next_poll = Some(Instant::now());
@@ -124,6 +137,13 @@ async fn observe(asked: &mut Asked, output: &output::Output, clock: Clock) -> an
                 output.send_snapshot(Extent::Partial, at, partial);
             }
             next_poll = (!asked.interval.is_zero()).then(|| (began + asked.interval).max(Instant::now()));
+        }
+        while let Some(partial) = poller.poll_late_groups().await {
+            if let Some(id) = poller.another_cluster() {
+                return Ok(Some(id));
+            }
+            send_events(&mut poller, output, clock);
+            output.send_snapshot(Extent::Partial, clock.now(), partial);
         }
         let unreached = !poller.has_listed();
         let has_delta = poller.has_late_delta();
@@ -162,12 +182,7 @@ async fn observe(asked: &mut Asked, output: &output::Output, clock: Clock) -> an
 }
 
 /// Runs one poll. Until a broker has answered, connection errors are sent while the poll goes on.
-async fn polled(
-    poller: &mut poll::Poller,
-    forced: bool,
-    trouble: &mut Trouble,
-    output: &output::Output,
-) -> SharedSnapshot {
+async fn polled(poller: &mut poll::Poller, forced: bool, trouble: &mut Trouble, output: &impl Sink) -> SharedSnapshot {
     let listed = poller.has_listed();
     let poll = poller.poll(forced);
     tokio::pin!(poll);
@@ -179,7 +194,7 @@ async fn polled(
     }
 }
 
-fn send_events(poller: &mut poll::Poller, output: &output::Output, clock: Clock) {
+fn send_events(poller: &mut poll::Poller, output: &impl Sink, clock: Clock) {
     for note in poller.take_notes() {
         output.send(Frame::Note(Stamped { at: clock.now(), body: note }));
     }

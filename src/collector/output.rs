@@ -16,6 +16,14 @@ use crate::model::{At, Event, Name, Wall};
 /// The most frames that wait for a slow reader. Further events are dropped, and a note reports them.
 const LONGEST_QUEUE: usize = 100_000;
 
+/// Where the collector's frames go. Sending never blocks.
+pub(super) trait Sink {
+    fn send(&self, frame: Frame);
+    fn send_snapshot(&self, extent: Extent, at: At, body: SharedSnapshot);
+    /// Waits until nobody takes frames any more.
+    async fn closed(&self);
+}
+
 /// Handle of the writer thread.
 pub(super) struct Output {
     shared: Arc<Shared>,
@@ -106,8 +114,22 @@ impl Output {
         Ok(Self { shared, thread: Some(thread) })
     }
 
-    /// Queues a frame.
-    pub(super) fn send(&self, frame: Frame) {
+    /// Writes the waiting frames and ends the thread. A closed pipe is not an error.
+    pub(super) fn finish(&mut self) -> std::io::Result<()> {
+        self.shared.lock().finished = true;
+        self.shared.wake.notify_one();
+        if let Some(thread) = self.thread.take() {
+            let _ = thread.join();
+        }
+        match self.shared.lock().broken.take() {
+            Some(error) if error.kind() != std::io::ErrorKind::BrokenPipe => Err(error),
+            _ => Ok(()),
+        }
+    }
+}
+
+impl Sink for Output {
+    fn send(&self, frame: Frame) {
         let mut frame = match frame {
             Frame::Full(Stamped { at, body }) => return self.send_snapshot(Extent::Full, at, body.into()),
             Frame::Partial(Stamped { at, body }) => return self.send_snapshot(Extent::Partial, at, body.into()),
@@ -130,7 +152,7 @@ impl Output {
     }
 
     /// Queues a snapshot, or merges it into one that is still waiting.
-    pub(super) fn send_snapshot(&self, extent: Extent, at: At, body: SharedSnapshot) {
+    fn send_snapshot(&self, extent: Extent, at: At, body: SharedSnapshot) {
         let mut queue = self.shared.lock();
         let at = queue.stamp(at);
         if extent == Extent::Full {
@@ -149,21 +171,8 @@ impl Output {
     }
 
     /// Waits until the writer thread has ended, because the reader closed the pipe or writing failed.
-    pub(super) async fn closed(&self) {
+    async fn closed(&self) {
         self.shared.closed.notified().await;
-    }
-
-    /// Writes the waiting frames and ends the thread. A closed pipe is not an error.
-    pub(super) fn finish(&mut self) -> std::io::Result<()> {
-        self.shared.lock().finished = true;
-        self.shared.wake.notify_one();
-        if let Some(thread) = self.thread.take() {
-            let _ = thread.join();
-        }
-        match self.shared.lock().broken.take() {
-            Some(error) if error.kind() != std::io::ErrorKind::BrokenPipe => Err(error),
-            _ => Ok(()),
-        }
     }
 }
 

@@ -262,6 +262,7 @@ impl Pseudonyms {
             description_asked_at: _,
             commits,
             commits_at: _,
+            commits_took_ms: _,
             share,
             probes,
             no_records,

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::model::At;
+use crate::model::{At, Progress};
 
 /// The number of polls in a row that may fail before facts are stale.
 const MISSED: u32 = 3;
@@ -12,6 +12,12 @@ const SLACK: Duration = Duration::from_secs(5);
 /// How long a fact stays fresh if every poll reads it. A longer gap between two samples is an outage.
 pub fn fresh(interval: Duration) -> Duration {
     interval.saturating_mul(MISSED).saturating_add(SLACK)
+}
+
+/// How long a fact stays fresh after this poll. While a broker is slow, its facts are old when they arrive, and the next
+/// ones take as long.
+pub(crate) fn fresh_after(poll: Progress) -> Duration {
+    fresh(Duration::from_millis(poll.interval_ms.saturating_add(poll.delay_ms)))
 }
 
 /// The times at which lagtop read a group's commits. If there are many groups, lagtop reads some of them in turn, and

@@ -20,6 +20,11 @@ pub struct PartitionFacts {
     pub commit: Option<i64>,
     /// When lagtop learned of the commit, or of what a share group has done. The commit itself may be older.
     pub told: Option<At>,
+    /// The commit from before the end was asked for, if `commit` is newer than that.
+    pub earlier: Option<i64>,
+    /// When lagtop last asked for the commit that goes with the end, and when it had the answer. `None` if the
+    /// end was read right after that.
+    pub confirmed: Option<(At, At)>,
     /// Log start offset.
     pub start: Option<i64>,
     /// High watermark, and when it was read.
@@ -45,6 +50,60 @@ pub struct PartitionFacts {
     pub owned: bool,
     /// Whether nothing was committed here for [`super::Thresholds::abandoned_after`].
     pub at_rest: bool,
+}
+
+/// A lag or backlog, and when its end was read.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Measured {
+    records: u64,
+    pub at: At,
+    /// The position that it counts from, or `None` if it is the lag of an earlier poll.
+    pub position: Option<i64>,
+}
+
+impl PartitionFacts {
+    /// The commit or, for a share group, the start offset plus the records that are done above it.
+    pub(crate) fn position(&self) -> Option<i64> {
+        match self.share {
+            Some(share) => Some(share.start?.saturating_add(share.done?.into())),
+            None => self.commit,
+        }
+    }
+
+    /// How far the group can read, and when lagtop asked for that.
+    pub(crate) fn readable_end(&self, now: At, fresh: Duration) -> Option<(i64, At)> {
+        let (end, read_at) = self.end?;
+        let stable = self.stable.filter(|(_, at)| self.share.is_none() && now.since(*at) <= fresh);
+        Some(stable.map_or((end, read_at), |(stable, at)| (stable.min(end), at.min(read_at))))
+    }
+
+    /// The position that the group had when lagtop asked for an end, if that is known.
+    fn position_at(&self, read_at: At) -> Option<i64> {
+        if self.told.is_some_and(|told| told > read_at) { self.earlier } else { self.position() }
+    }
+
+    /// The commit that can be compared with the log end offset.
+    pub(crate) fn commit_at_end(&self) -> Option<i64> {
+        self.commit.and(self.position_at(self.end?.1))
+    }
+
+    /// The newest lag whose commit and end belong together.
+    ///
+    /// A later commit minus an earlier end may be any number below the real lag, and an old commit minus a new end any
+    /// number above it. So an end goes only with the commit that was read last before it, and only if it is the first
+    /// end since then and follows within `fresh`. Otherwise the lag stays the one of an earlier poll.
+    pub(crate) fn measure(&self, now: At, fresh: Duration) -> Option<Measured> {
+        let (end, at) = self.readable_end(now, fresh)?;
+        let is_close = self.confirmed.is_none_or(|(asked, answered)| {
+            at.since(asked) <= fresh && self.before.is_none_or(|(_, since)| since < answered || since == at)
+        });
+        let position = self.position_at(at).filter(|_| is_close);
+        let paired =
+            position.map(|position| Measured { records: distance(position, end), at, position: Some(position) });
+        let before = self.before.map(|(records, at)| Measured { records, at, position: None });
+        // An end that is stale when it arrives may have been read at any time since it was asked for.
+        if now.since(at) <= fresh { paired.or(before) } else { before.or(paired) }
+    }
 }
 
 /// The lag of one partition, in records.
@@ -77,7 +136,7 @@ pub enum PartitionLag {
     /// is end − commit, and counts in no total.
     Abandoned { behind: Option<u64> },
     /// The last known lag or backlog, and when it was current. Since then the end or the commit could not be read, or
-    /// the end was read before the commit. The lag may now be larger or smaller.
+    /// not together. The lag may now be larger or smaller.
     Stale { last: u64, since: At },
     /// Not read yet, or not readable with our rights.
     #[default]
@@ -100,10 +159,6 @@ impl PartitionLag {
     }
 
     /// The state that follows from the commit and the log offsets.
-    ///
-    /// An end can be compared only with commits that lagtop knew before it read that end. A later commit minus an
-    /// earlier end may be any number below the real lag. In that case the result is the lag as of that end, marked
-    /// stale.
     fn by_offsets(facts: &PartitionFacts, now: At, fresh: Duration) -> Self {
         match facts.presence {
             Presence::Gone => return Self::TopicGone,
@@ -113,46 +168,35 @@ impl PartitionLag {
         if facts.exists && !facts.has_leader {
             return Self::NoLeader;
         }
-        let Some((high_watermark, read_at)) = facts.end else { return Self::Unknown };
-        let stable = facts.stable.filter(|(_, at)| now.since(*at) <= fresh);
-        let end = stable.map_or(high_watermark, |(stable, _)| stable.min(high_watermark));
-        let fresh = !facts.unanswered && now.since(read_at) <= fresh;
-        let later = facts.told.is_some_and(|told| told > read_at);
-        let before = || facts.before.map_or(Self::Unknown, |(last, since)| Self::Stale { last, since });
-        if let Some(share) = facts.share {
-            if share.start.is_none() && !facts.unread {
-                return Self::NotInitialised {
-                    held: facts.start.filter(|_| fresh).map(|start| distance(start, high_watermark)),
-                };
-            }
-            let read_at = share.until.map_or(read_at, |until| until.min(read_at));
-            return match share.backlog(high_watermark) {
-                Some(last) if share.until.is_some() => Self::Stale { last, since: read_at },
-                Some(_) if later => before(),
-                Some(last) if !fresh => Self::Stale { last, since: read_at },
-                backlog => backlog.map_or(Self::Unknown, Self::Backlog),
+        let Some(((high_watermark, _), (end, read_at))) = facts.end.zip(facts.readable_end(now, fresh)) else {
+            return Self::Unknown;
+        };
+        let is_current = |at: At| !facts.unanswered && now.since(at) <= fresh;
+        if facts.position().is_none() {
+            let held = facts.start.filter(|_| is_current(read_at)).map(|start| distance(start, end));
+            return match facts.share {
+                _ if facts.unread => Self::Unknown,
+                Some(share) if share.start.is_some() => Self::Unknown,
+                Some(_) => Self::NotInitialised { held },
+                None => Self::NoCommit { held },
             };
         }
-        let Some(commit) = facts.commit else {
-            if facts.unread {
-                return Self::Unknown;
-            }
-            return Self::NoCommit { held: facts.start.filter(|_| fresh).map(|start| distance(start, end)) };
-        };
-        if later {
-            return before();
+        let Some(Measured { records, at, position }) = facts.measure(now, fresh) else { return Self::Unknown };
+        if let Some(until) = facts.share.and_then(|share| share.until) {
+            return Self::Stale { last: records, since: until.min(at) };
         }
-        if !fresh {
-            return Self::Stale { last: distance(commit, end), since: read_at };
+        if !is_current(at) {
+            return Self::Stale { last: records, since: at };
         }
-        match facts.start {
-            _ if commit > high_watermark && facts.past_end_before => {
+        match (facts.commit, facts.start, position) {
+            _ if facts.share.is_some() => Self::Backlog(records),
+            (.., Some(commit)) if commit > high_watermark && facts.past_end_before => {
                 Self::PastEnd { by: distance(high_watermark, commit) }
             }
-            Some(start) if commit < start => {
+            (Some(commit), Some(start), _) if commit < start => {
                 Self::Expired { lost: distance(commit, start), readable: distance(start, end) }
             }
-            _ => Self::Known(distance(commit, end)),
+            _ => Self::Known(records),
         }
     }
 

@@ -70,6 +70,11 @@ pub(crate) trait ClusterClient: Send + Sync {
 
     /// How much and how fast this client can be asked at present.
     fn limits(&self) -> Limits;
+
+    /// The brokers that have throttled this client lately (KIP-219), each with its longest pause.
+    fn throttles(&self) -> BTreeMap<i32, Duration> {
+        BTreeMap::new()
+    }
 }
 
 /// What a scheduler must know about a client.

@@ -56,6 +56,9 @@ pub struct Group {
     pub commits: Option<Commits>,
     /// When the commits were last read, even if they are not repeated here.
     pub commits_at: Option<At>,
+    /// How long the call took that ended at `commits_at`, in milliseconds, if it was slow. It goes with that field.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub commits_took_ms: Option<u32>,
     /// Share groups: how far they have read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub share: Option<ShareOffsets>,

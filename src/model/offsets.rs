@@ -92,8 +92,8 @@ pub struct TopicOffsets {
 pub struct Column {
     /// When lagtop asked for the newest value. The broker read it at that time or later.
     pub at: At,
-    /// When lagtop last asked for the values, whether it got an answer or not. `None` if an older
-    /// collector did not report it.
+    /// Values from before this time are outdated: lagtop asked for them again, and the call failed. Older collectors
+    /// set it for every call.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub asked: Option<At>,
     /// The values by partition number. `None` means never read.
@@ -104,7 +104,7 @@ pub struct Column {
 }
 
 impl Column {
-    /// Whether a value from that time answers the newest call.
+    /// Whether no call has failed since a value from that time.
     pub fn answers(&self, at: At) -> bool {
         self.asked.is_none_or(|asked| at >= asked)
     }

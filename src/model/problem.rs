@@ -86,6 +86,8 @@ missing! {
     LogStarts "log start offsets"
     StableOffsets "last stable offsets"
     LogEnds "end offsets"
+    /// A broker is slow, or throttles lagtop. Its facts arrive late.
+    TimelyAnswers "timely answers"
     /// See [`crate::model::Probes`].
     Record "record at the commit (exact time lag)"
     CoordinatorLog "coordinator log (history, epochs, share and streams groups)"
@@ -165,6 +167,7 @@ impl fmt::Display for Problem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.missing {
             Missing::Topic => write!(f, "cannot describe {}: {}", self.scope, self.cause)?,
+            Missing::TimelyAnswers => write!(f, "{}", self.cause)?,
             _ => write!(f, "{}: no {}: {}", self.scope, self.missing(), self.cause)?,
         }
         match self.remedy() {

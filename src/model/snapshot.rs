@@ -84,8 +84,16 @@ pub struct Progress {
     pub interval_ms: u64,
     /// How long the last poll took, in milliseconds.
     pub took_ms: u64,
+    /// How long the slowest broker takes to return commits or log end offsets, in milliseconds. 0 if none is slow.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub delay_ms: u64,
     /// Whether the consumers use `isolation.level=read_committed`. They can read up to the last stable offset.
     pub read_committed: bool,
+}
+
+#[allow(clippy::trivially_copy_pass_by_ref)] // serde's signature
+fn is_zero(millis: &u64) -> bool {
+    *millis == 0
 }
 
 impl Snapshot {
@@ -122,7 +130,9 @@ impl Group {
         replace(&mut self.described_at, newer.described_at);
         replace(&mut self.description_asked_at, newer.description_asked_at);
         replace(&mut self.commits, newer.commits);
-        replace(&mut self.commits_at, newer.commits_at);
+        if newer.commits_at.is_some() {
+            (self.commits_at, self.commits_took_ms) = (newer.commits_at, newer.commits_took_ms);
+        }
         replace(&mut self.share, newer.share);
         replace(&mut self.probes, newer.probes);
         replace(&mut self.no_records, newer.no_records);

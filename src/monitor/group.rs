@@ -26,7 +26,7 @@ pub(super) fn build(id: &Name, group: &Group, memory: &mut GroupMemory, context:
     let BuildContext { facts, rebalance, preferences, .. } = *context;
     let nothing = Description::default();
     let description = group.description.as_ref().unwrap_or(&nothing);
-    let (mut partitions, known) = partitions::gather(group, description, context);
+    let (mut partitions, known) = partitions::gather(group, description, context, &mut memory.late);
     let mut members = members(description, &mut partitions);
     let abandoned_after = preferences.thresholds.of(id).abandoned_after;
     memory.progress.take(&GroupPoll { id, group, context, abandoned_after }, known, &mut partitions, &mut members);

@@ -1,6 +1,7 @@
 //! What the monitor remembers about a group between snapshots.
 
 use super::events::Reported;
+use super::pairing::LatePartitions;
 use super::progress::GroupProgress;
 use super::standing::VerdictSince;
 use crate::health::Samples;
@@ -16,6 +17,7 @@ pub(super) struct GroupMemory {
     pub polled: Option<At>,
     pub flow: FlowHistory,
     pub progress: GroupProgress,
+    pub late: LatePartitions,
     /// Where a backfill began, and since when its last verdict holds.
     pub lived_since: Option<At>,
     pub standing: Option<VerdictSince>,

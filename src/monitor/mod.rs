@@ -14,6 +14,7 @@ mod members;
 mod memory;
 pub mod metadata;
 mod packed;
+mod pairing;
 mod partitions;
 mod past;
 pub mod plan;
@@ -28,10 +29,9 @@ pub mod view;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
-use std::time::Duration;
 
 use crate::frame::{Frame, Gap, Level, Note, Stamped};
-use crate::health::freshness::fresh;
+use crate::health::freshness::fresh_after;
 use crate::health::rebalances::{History, Reach, ReadAt};
 use crate::model::{At, GroupPast, Name, NoPast, Past, Snapshot, Wall};
 use context::BuildContext;
@@ -257,7 +257,7 @@ impl Monitor {
     fn backfill(&mut self, id: &Name, past: &GroupPast, coordinators: Wall, now: At) {
         let Self { facts, logs, preferences, view, memory, .. } = self;
         let Some(group) = facts.groups.get(id) else { return };
-        let fresh = fresh(Duration::from_millis(facts.progress.unwrap_or_default().interval_ms));
+        let fresh = fresh_after(facts.progress.unwrap_or_default());
         let index = view.groups.binary_search_by(|group| group.id.cmp(id));
         let standing = index.map(|index| view.groups[index].standing).unwrap_or_default();
         let backfill = past::Backfill { id, past, coordinators, group, facts, logs, now, fresh, preferences };
@@ -279,7 +279,7 @@ impl Monitor {
 
     /// The groups without news whose commits are stale at `now`. While no broker answers, no snapshot names them.
     fn overdue(&self, now: At, touched: &BTreeSet<Name>) -> Vec<Name> {
-        let fresh = fresh(Duration::from_millis(self.facts.progress.unwrap_or_default().interval_ms));
+        let fresh = fresh_after(self.facts.progress.unwrap_or_default());
         let overdue = self.facts.groups.iter().filter(|(id, group)| {
             progress::commits_seen_at(group, &self.facts).is_some_and(|seen| now.since(seen) > fresh)
                 && !touched.contains(*id)
@@ -301,7 +301,7 @@ impl Monitor {
         let new_metadata = self.watch_metadata(touched, topics);
         let previous = std::mem::take(&mut self.view.groups);
         let Self { facts, logs, preferences, view, watch, no_past, history, memory, .. } = self;
-        let (started, fresh) = (view.started, fresh(Duration::from_millis(view.progress.interval_ms)));
+        let (started, fresh) = (view.started, fresh_after(view.progress));
         let context = BuildContext { facts, logs, now: at, started, fresh, rebalance: None, preferences, past: None };
         let refresh = Refresh {
             context,

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use super::context::BuildContext;
 use super::members::subscribed;
+use super::pairing::{self, LatePartitions};
 use super::view::PartitionView;
 use crate::health::{Judgement, PartitionFacts};
 use crate::model::{Column, Description, Group, GroupKind, Name, Presence, SharePartition};
@@ -14,11 +15,14 @@ pub(super) fn gather(
     group: &Group,
     description: &Description,
     context: &BuildContext<'_>,
+    late: &mut LatePartitions,
 ) -> (Vec<PartitionView>, Vec<PartitionFacts>) {
     if !group.kind.reads_partitions() {
         return Default::default();
     }
-    let facts = context.facts;
+    let BuildContext { facts, now, fresh, .. } = *context;
+    let confirmed = pairing::confirmed(group, facts);
+    late.expire(now, fresh);
     let committed_only = facts.progress.is_some_and(|progress| progress.read_committed);
     let subscribed = subscribed(description);
     // The group's commits, or a share group's progress, were not read yet. That is not the same as "no commit".
@@ -35,6 +39,7 @@ pub(super) fn gather(
         let topic = facts.topics.get(name);
         let offsets = facts.offsets.get(name);
         let ends = offsets.and_then(|offsets| offsets.end.as_ref());
+        let confirmed = confirmed.filter(|_| !late.is_in_step(confirmed, ends, facts));
         let read = |column: Option<&Column>, partition| column.and_then(|column| column.get(partition));
         let subscribed = subscribed.as_ref().map(|topics| topics.contains(name));
         let numbers = numbers.ascending();
@@ -51,27 +56,13 @@ pub(super) fn gather(
             let stable = read(offsets.and_then(|offsets| offsets.stable.as_ref()), number).filter(|_| end.is_some());
             let share = share_facts(group, name, number);
             let told = if share.is_some() { group.share.as_ref().map(|share| share.at) } else { group.commits_at };
-            partitions.push(PartitionView {
-                topic: row_topic,
-                partition: number,
-                commit: commit.map(|commit| commit.offset),
-                start,
-                end: end.map(|(end, _)| end),
-                end_at: end.map(|(_, at)| at),
-                stable: stable.map(|(stable, _)| stable),
-                share,
-                leader: partition.and_then(|partition| partition.leader),
-                denied: presence == Presence::Denied,
-                subscribed,
-                judgement: Judgement::default(),
-                ..blank
-            });
-            known.push(PartitionFacts {
+            let mut facts = PartitionFacts {
                 presence,
                 exists: partition.is_some(),
                 has_leader: partition.is_some_and(|partition| partition.leader.is_some()),
                 commit: commit.map(|commit| commit.offset),
                 told,
+                confirmed,
                 start,
                 end,
                 unanswered: end.is_some_and(|(_, at)| ends.is_some_and(|ends| !ends.answers(at))),
@@ -80,7 +71,28 @@ pub(super) fn gather(
                 unread,
                 subscribed,
                 ..PartitionFacts::default()
+            };
+            let doubtful = confirmed.map_or(0, |(asked, _)| {
+                late.pair((name, number), &mut facts, now, fresh);
+                late.doubt((name, number), &facts, asked, context)
             });
+            partitions.push(PartitionView {
+                topic: row_topic,
+                partition: number,
+                commit: facts.commit,
+                start,
+                end: end.map(|(end, _)| end),
+                end_at: end.map(|(_, at)| at),
+                stable: stable.map(|(stable, _)| stable),
+                doubtful,
+                share,
+                leader: partition.and_then(|partition| partition.leader),
+                denied: presence == Presence::Denied,
+                subscribed,
+                judgement: Judgement::default(),
+                ..blank
+            });
+            known.push(facts);
         }
     }
     (partitions, known)

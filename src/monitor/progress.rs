@@ -129,7 +129,7 @@ impl GroupProgress {
             let mut histories = (0..).zip(histories.iter_mut().zip(logs.of(name))).peekable();
             for (partition, known) in same_topic.iter_mut().zip(known.by_ref()) {
                 let Some((_, (history, log))) = histories.next_if(|(number, _)| *number == partition.partition) else {
-                    partition.lag = PartitionLag::of(&known, now, fresh);
+                    super::pairing::set_lag(partition, &known, now, fresh);
                     continue;
                 };
                 let owner = partition.owner.and_then(|owner| members.get(owner)).map(|member| &member.id);
@@ -290,13 +290,13 @@ impl Fold<'_> {
             // A purge can pass a commit that lagtop read a moment earlier.
             start: known.start.map(|start| known.commit.filter(|_| purging).map_or(start, |commit| commit.min(start))),
             before: history.last_lag(),
-            past_end_before: history.past_end(known.commit, known.end),
+            past_end_before: history.past_end(known.commit_at_end(), known.end),
             stale_since: self.stale_since,
             owned: partition.owner.is_some(),
             at_rest: behind >= abandoned_after || history.at_rest_for(abandoned_after, now),
             ..known
         };
-        partition.lag = PartitionLag::of(&known, now, fresh);
+        super::pairing::set_lag(partition, &known, now, fresh);
         let lag = partition.lag.behind();
         let probed = without_records(self.poll.group, partition);
         let record_found = probed == Some(0);
@@ -308,12 +308,15 @@ impl Fold<'_> {
         if let Some(lag) = lag {
             let unreadable = partition.control_record || partition.without_records >= lag;
             history.record_lag(now, if unreadable { 0 } else { lag }, preferences.keep);
-            history.known(lag, partition.end_at.unwrap_or(now));
+            // A lag of the past is an estimate, and must never be shown as the last known one.
+            if self.poll.context.past.is_none() {
+                history.known(lag, partition.end_at.unwrap_or(now));
+            }
         }
         partition.doubtful = match partition.lag.records() {
             Some(lag) if topic.is_compacted => lag,
             Some(lag) if partition.without_records > 0 => partition.without_records.min(lag),
-            lag => u64::from(lag.is_some() && partition.control_record),
+            lag => partition.doubtful.max(u64::from(lag.is_some() && partition.control_record)),
         };
         let (offset, before) = (committed.map(|new| new.offset), last.map(|last| last.offset));
         self.fill_view(partition, history, log, offset, rewound);

@@ -1,3 +1,5 @@
+use std::time::Duration;
+
 use super::*;
 use crate::assign::Assignor;
 use crate::frame::{Gap, Hello, Note};
@@ -262,8 +264,8 @@ fn a_share_group_whose_log_is_not_read_any_more_is_stale() {
         assert_eq!(look(number, None, Some(number)).0, PartitionLag::Backlog((5000 + 40 * number) as u64));
     }
     // lagtop loses the right to read the log. Log end offsets still arrive.
-    assert_eq!(look(50, None, None).0, PartitionLag::Backlog(7000), "two looks may be missing");
-    let stale = PartitionLag::Stale { last: 7400, since: At(98_000) };
+    assert_eq!(look(50, None, None).0, PartitionLag::Backlog(6960), "two looks may be missing");
+    let stale = PartitionLag::Stale { last: 6960, since: At(98_000) };
     assert_eq!(look(60, None, None), (stale, 1));
     assert_eq!(look(61, Some(7000), Some(61)), (PartitionLag::Backlog(440), 0));
 }

@@ -5,12 +5,13 @@ use std::fs::{self, File};
 use std::net::TcpListener;
 use std::path::Path;
 use std::process::{Command, Stdio};
+use std::time::Duration;
 
 use regex::Regex;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 
-use crate::support::exporter::{Exporter, get};
+use crate::support::exporter::{Exporter, get, samples};
 use crate::support::{Cluster, ClusterSpec, DEADLINE, GroupSpec, Proxy, Running, lagtop, run, shared, wait_until};
 
 const ASSETS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/assets/monitoring");
@@ -141,7 +142,8 @@ fn alerts_and_checks_follow_an_incident() {
 }
 
 #[test]
-fn a_scrape_causes_no_request_and_an_outage_ends() {
+fn a_scrape_causes_no_request_a_slow_broker_is_read_and_an_outage_ends() {
+    const LIST_OFFSETS: i16 = 2;
     const OFFSET_FETCH: i16 = 9;
     let kafka = shared();
     let proxy = Proxy::tunnel(kafka.bootstrap());
@@ -161,10 +163,26 @@ fn a_scrape_causes_no_request_and_an_outage_ends() {
     assert_eq!(proxy.requests()[&OFFSET_FETCH], before);
 
     let exporter = start("500ms");
+    let connections = proxy.connections();
+    proxy.slow_down(LIST_OFFSETS, Duration::from_secs(2));
+    kafka.produce("scraped.t", 0, 1);
+    wait_until("the new lag, the problem, and connections beside the slow one", DEADLINE, || {
+        let text = exporter.scrape();
+        let samples = samples(&text);
+        let lag = *samples.get(r#"lagtop_group_lag_records{group="scraped.g"}"#).expect(&text);
+        (lag > 9.0 && samples["lagtop_problems"] > 0.0 && proxy.connections() >= connections + 2)
+            .then_some(())
+            .ok_or(text)
+    });
+    proxy.slow_down(LIST_OFFSETS, Duration::ZERO);
+    // The throttle time follows the tags of the header.
+    proxy.rewrite(OFFSET_FETCH, |_, body| body[1..5].copy_from_slice(&200_i32.to_be_bytes()));
+    let text = run(&mut lagtop(&["doctor", "-b", &kafka.bootstrap(), &proxy.broker_map(), "-g", "scraped.g"])).out;
+    assert!(text.contains("slow    answers    throttled by broker 1"), "{text}");
     proxy.cut();
     assert!(!exporter.wait_for("lagtop_up", 0).contains("lag_records{"));
     proxy.mend();
-    exporter.wait_for(r#"lagtop_group_lag_records{group="scraped.g"}"#, 9);
+    exporter.wait_for(r#"lagtop_group_lag_records{group="scraped.g"}"#, 10);
     let stderr = exporter.stderr();
     assert!(stderr.contains("cannot read the cluster") && stderr.contains("the cluster is back"), "{stderr}");
 }

@@ -106,7 +106,7 @@ fn a_moved_coordinator_is_looked_up_again() {
 fn dropped_packets_are_reported_and_polling_resumes() {
     let proxy = lagging("dropped");
     let args = ["collect", "-i", "500ms", NO_LOG, "-g", "dropped", "-b", &proxy.address(), &proxy.broker_map()];
-    let mut collector = Collector::start(&mut lagtop(&args));
+    let mut collector = Collector::start(lagtop(&args).args(["-X", "request.timeout.ms=3000"]));
     collector.until("the group", |view| view.progress.all_seen && view.problems.is_empty());
     proxy.drop_packets(true);
     collector.until("the silence", |view| view.problems.iter().any(|problem| problem.cause.raw().contains("answer")));

@@ -59,7 +59,9 @@ fn commits_without_ends_are_no_small_lag() {
     for view in shown.views() {
         let Ok((lag, commit)) = lag_of(&view, "o.g") else { continue };
         let true_or_marked = match lag {
-            PartitionLag::Known(100) => commit == Some(0) && view.now < marked,
+            PartitionLag::Known(100) => {
+                view.now < marked && (commit == Some(0) || view.groups[0].partitions[0].is_unpaired)
+            }
             PartitionLag::Known(lag) => lag == 2900 && commit == Some(100),
             PartitionLag::Stale { last: 100, .. } | PartitionLag::Unknown => true,
             _ => false,

@@ -39,6 +39,8 @@ struct Seen {
     accepted: usize,
     response_bytes: usize,
     round_trip: Duration,
+    /// How long the broker seems to work on each request with this API key.
+    slow: BTreeMap<i16, Duration>,
     drops_packets: bool,
     hides_offsets_topic: bool,
     rewrites: BTreeMap<i16, Rewrite>,
@@ -113,6 +115,11 @@ impl Proxy {
     /// Adds this round trip to everything, and once more to a new connection, for its TCP handshake.
     pub(crate) fn delay(&self, round_trip: Duration) {
         lock(&self.seen).round_trip = round_trip;
+    }
+
+    /// Holds each request with this API key back, as a busy broker does. Those behind it on its connection wait, too.
+    pub(crate) fn slow_down(&self, key: i16, delay: Duration) {
+        lock(&self.seen).slow.insert(key, delay);
     }
 
     /// Drops everything without closing a connection, as a firewall does. A connection that lost a packet stays silent.
@@ -254,7 +261,9 @@ fn serve(client: &TcpStream, broker: &TcpStream, connection: usize, seen: &Mutex
                 is_lost |= seen.drops_packets;
                 let bytes = if is_tls { Some(bytes) } else { change(&mut seen, connection, bytes) };
                 if let Some(bytes) = bytes.filter(|_| !is_lost) {
-                    let _ = sender.send((Instant::now() + seen.round_trip / 2, bytes));
+                    let key = (!is_tls && std::ptr::eq(from, client)).then(|| i16::from_be_bytes([bytes[4], bytes[5]]));
+                    let work = key.and_then(|key| seen.slow.get(&key).copied()).unwrap_or_default();
+                    let _ = sender.send((Instant::now() + seen.round_trip / 2, work, bytes));
                 }
             }
             drop(sender);
@@ -267,11 +276,11 @@ fn serve(client: &TcpStream, broker: &TcpStream, connection: usize, seen: &Mutex
     lock(seen).unanswered.retain(|(of, _), _| *of != connection);
 }
 
-/// Writes each piece when it is due, and hangs up after the last.
-fn deliver(pieces: mpsc::Receiver<(Instant, Vec<u8>)>, mut to: &TcpStream) {
+/// Writes each piece when it is due and its own delay has passed, and hangs up after the last.
+fn deliver(pieces: mpsc::Receiver<(Instant, Duration, Vec<u8>)>, mut to: &TcpStream) {
     let _ = to.set_nodelay(true);
-    let _ = pieces.into_iter().try_for_each(|(due, bytes)| {
-        std::thread::sleep(due.saturating_duration_since(Instant::now()));
+    let _ = pieces.into_iter().try_for_each(|(due, delay, bytes)| {
+        std::thread::sleep(due.saturating_duration_since(Instant::now()) + delay);
         to.write_all(&bytes)
     });
     let _ = to.shutdown(Shutdown::Both);

@@ -78,7 +78,7 @@ impl Scrape {
         out.scalar("lagtop_poll_duration_seconds", "Duration of the last poll.", poll)?;
         out.scalar(
             "lagtop_problems",
-            "Things that cannot be read; lagtop doctor names them.",
+            "Things that cannot be read, and slow brokers; lagtop doctor names them.",
             Some(view.problems.len() as f64),
         )?;
         let restarts = self.collector_restarts.map(|restarts| ([], restarts));

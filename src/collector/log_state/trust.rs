@@ -4,7 +4,9 @@
 //! reached that watermark knows everything that the poll saw. Any other reader is behind, whatever the reason.
 
 use std::collections::BTreeMap;
-use std::time::{Duration, Instant};
+use std::time::Duration;
+
+use tokio::time::Instant;
 
 use super::start::Plan;
 use crate::model::LogGap;

@@ -3,9 +3,10 @@
 //! among the cluster's problems, not a problem of each group.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use futures::future::join_all;
+use tokio::time::Instant;
 
 use super::calls::{Answer, Call, Calls};
 use super::schedule;

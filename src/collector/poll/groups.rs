@@ -1,7 +1,8 @@
 //! Asks for the members and offsets of the selected groups, in one batch for each coordinator.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Instant;
+
+use tokio::time::Instant;
 
 use super::calls::{Answer, Call, Calls};
 use super::group_table::{GroupEntry, GroupOffsets, GroupResponse, Route};
@@ -55,9 +56,9 @@ pub(super) fn take_coordinators(answers: Vec<(Name, Result<Option<i32>, CallErro
     }
 }
 
-/// Asks for every group that is due, and returns their number. A client that cannot batch gets those on screen, and of
-/// the others those that have waited longest.
-pub(super) fn ask(forced: bool, on_screen: Option<&[Name]>, calls: &mut Calls, state: &mut ClusterState) -> usize {
+/// Asks for every group that is due. A client that cannot batch gets those on screen, and of the others those that
+/// have waited longest.
+pub(super) fn ask(forced: bool, on_screen: Option<&[Name]>, calls: &mut Calls, state: &mut ClusterState) {
     let due = state.groups.entries_mut().filter_map(|(name, group)| {
         let Route::Coordinator(coordinator) = group.route else { return None };
         let is_free = !calls.is_in_flight(&Call::Groups(coordinator));
@@ -69,7 +70,8 @@ pub(super) fn ask(forced: bool, on_screen: Option<&[Name]>, calls: &mut Calls, s
         due.sort_by_key(|(_, name, group)| (!on_screen.contains(name), group.requested));
         due.truncate(due.partition_point(|(_, name, _)| on_screen.contains(name)) + limit);
     }
-    let (count, now) = (due.len(), Instant::now());
+    calls.group_count = calls.group_count.max(due.len());
+    let now = Instant::now();
     let mut batches: BTreeMap<Option<i32>, Vec<(Name, GroupKind)>> = BTreeMap::new();
     for (coordinator, name, group) in due {
         group.requested = Some(now);
@@ -90,7 +92,6 @@ pub(super) fn ask(forced: bool, on_screen: Option<&[Name]>, calls: &mut Calls, s
             Answer::Groups(groups.into_iter().map(|(name, _)| name).zip(responses).collect())
         });
     }
-    count
 }
 
 /// The offsets of each group, from the request for its kind.
@@ -109,8 +110,9 @@ async fn offsets(client: &dyn ClusterClient, groups: &[(Name, GroupKind)]) -> Ve
     offsets.map(|offsets| offsets.unwrap_or(GroupOffsets::NotRequested)).collect()
 }
 
-/// Stores responses until a poll merges them. That poll reads the log end offsets afterwards.
+/// Stores responses until they are merged. The log end offsets are read afterwards.
 pub(super) fn take(responses: Vec<(Name, GroupResponse)>, state: &mut ClusterState) {
+    state.has_group_responses = true;
     for (name, response) in responses {
         if response.description.is_ok() {
             state.last_response_at = state.last_response_at.max(response.received_at);

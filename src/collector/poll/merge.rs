@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use super::calls::PATIENCE;
 use super::group_table::{Existence, GroupEntry, GroupOffsets, GroupResponse};
 use super::state::{ClusterState, ListStatus};
 use crate::collector::Selection;
@@ -35,6 +36,7 @@ pub(super) fn follow_log(state: &mut ClusterState) -> Vec<Name> {
 /// that records of the share log could not be decoded.
 pub(super) fn publish_groups(lacks_share_records: bool, state: &mut ClusterState) {
     follow_log(state);
+    state.has_group_responses = false;
     let mut groups = std::mem::take(&mut state.groups);
     let mut merger = Merger::new(state);
     let mut vanished = Vec::new();
@@ -55,6 +57,28 @@ pub(super) fn publish_groups(lacks_share_records: bool, state: &mut ClusterState
     }
     groups.index_topics(|topic| state.selection.topic(topic));
     state.groups = groups;
+}
+
+/// Publishes the responses that arrived after their poll. Returns whether there were any. Groups whose log is current
+/// wait for the next poll, which checks the log again and takes their commits from it.
+pub(super) fn publish_late_groups(lacks_share_records: bool, state: &mut ClusterState) -> bool {
+    if !std::mem::take(&mut state.has_group_responses) {
+        return false;
+    }
+    let mut groups = std::mem::take(&mut state.groups);
+    let (mut merger, mut has_merged) = (Merger::new(state), false);
+    for (name, group) in groups.entries_mut() {
+        group.is_refreshed = false;
+        let is_log_current = || merger.log.partition(name).is_some() && merger.log.gap(name).is_none();
+        if group.response.is_some() && !is_log_current() && !merger.has_vanished(name, group) {
+            merger.merge(name, group);
+            merger.read_share_log(name, group, lacks_share_records);
+            has_merged = true;
+        }
+    }
+    groups.index_topics(|topic| state.selection.topic(topic));
+    state.groups = groups;
+    has_merged
 }
 
 /// Publishes, between two polls, the new members and epochs of groups that follow the log. Commits wait for the poll,
@@ -155,9 +179,18 @@ impl<'a> Merger<'a> {
 
     fn merge(&mut self, name: &Name, group: &mut GroupEntry) {
         group.is_seen |= group.response.is_some() || !group.is_describable(self.is_batched);
-        // A late response would take the commits back behind those that the log has supplied since.
-        let response = group.response.take().filter(|response| Some(response.requested_at) >= group.log_confirmed_at);
-        let polled = response.map(|response| self.unpack(name, group, response)).unwrap_or_default();
+        let polled = match group.response.take() {
+            Some(response) if Some(response.requested_at) >= group.log_confirmed_at => {
+                self.unpack(name, group, response)
+            }
+            // A late response would take members and commits back behind those that the log has supplied since. But
+            // that log has no share offsets.
+            Some(GroupResponse { offsets: GroupOffsets::Share(offsets), received_at, .. }) => {
+                self.unpack_share_offsets(name, group, offsets, received_at);
+                Polled::default()
+            }
+            _ => Polled::default(),
+        };
         if let Some(described) = &polled.description {
             group.is_dirty |=
                 group.polled.replace(Arc::clone(described)).is_none_or(|old| !Arc::ptr_eq(&old, described));
@@ -348,7 +381,9 @@ impl<'a> Merger<'a> {
         }
         if let Some(commits) = polled.commits {
             self.set_commits(group, commits);
-            group.delta_mut().commits_at = Some(polled.received_at);
+            let (took, delta) = (polled.received_at.since(polled.requested_at), group.delta_mut());
+            delta.commits_at = Some(polled.received_at);
+            delta.commits_took_ms = u32::try_from(took.as_millis()).ok().filter(|_| took > PATIENCE);
         }
         let marks = group.outline().map(|description| (description.evidence, description.log_gap));
         if let Some(described) = polled.description {

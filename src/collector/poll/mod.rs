@@ -1,6 +1,6 @@
 //! The polls. A poll makes every call that is due, each on its own, and merges the answers as they arrive. A broker
-//! that does not answer delays only the facts that no other broker has. A poll waits for it briefly, and a later poll
-//! merges the late answer. Until then lagtop does not repeat the call.
+//! that is slow delays only the facts that no other broker has. A poll waits for it briefly, and not at all once it is
+//! known to be slow. Its answer is published when it arrives. Until then lagtop does not repeat the call.
 //!
 //! This file sets the order of the steps. `schedule` says how often lagtop makes each call, `calls` which calls are in
 //! flight, and `state` with `group_table` what is known. Each of the other files is one area, which makes its calls
@@ -18,12 +18,15 @@ mod offsets;
 mod past;
 mod probe;
 mod schedule;
+mod slowness;
 mod standstill;
 mod state;
 mod topic_names;
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
+
+use tokio::time::Instant;
 
 use super::Selection;
 use super::shared_snapshot::SharedSnapshot;
@@ -31,28 +34,29 @@ use crate::clock::Clock;
 use crate::frame::order::{Isolation, LogMode};
 use crate::frame::{Note, Settings};
 use crate::kafka::{ClusterClient, Log, OffsetSpec};
-use crate::model::{Event, Name, Past, Progress, millis};
+use crate::model::{At, Event, Name, Past, Progress, millis};
 
-use calls::{Answer, Call, Calls, Reply};
+use calls::{Answer, Call, Calls, PATIENCE, Reply, SlowCall};
 use configs::Configs;
 use listing::Listing;
+#[cfg(test)]
+pub(super) use log::Feed;
 use log::Readers;
+pub(super) use log::{OpenLog, open_log};
 use metadata::Metadata;
-use offsets::Offsets;
+use offsets::{Occasion, Offsets};
 use past::PastFacts;
 use probe::Probe;
 use standstill::Standstill;
 use state::ClusterState;
 use topic_names::UnnamedTopics;
 
-/// How long a poll waits for the calls of one step before it goes on without the late ones.
-const STEP_TIMEOUT: Duration = Duration::from_millis(1500);
-/// The same for the first poll, which has nothing to show without them.
-const FIRST_STEP_TIMEOUT: Duration = Duration::from_secs(4);
-/// What each group adds to the time for describing the groups.
-const TIMEOUT_PER_GROUP: Duration = Duration::from_micros(500);
-/// The round trips that every wait gets on top. They are enough to connect and log in.
-const ROUND_TRIPS: u32 = 10;
+/// Whether the collector was stopped, or its machine asleep, during a step that `took` this long without that. Commits or
+/// ends from such a step may be from before or after the pause, so they are dropped.
+fn was_paused(began: At, took: Duration, state: &ClusterState) -> bool {
+    const MAX_PAUSE: Duration = Duration::from_secs(2);
+    state.clock.now().since(began) > took + MAX_PAUSE
+}
 
 pub(super) struct Poller {
     pub interval: Duration,
@@ -73,7 +77,13 @@ pub(super) struct Poller {
 }
 
 impl Poller {
-    pub(super) fn new(client: Arc<dyn ClusterClient>, settings: Settings, selection: Selection, clock: Clock) -> Self {
+    pub(super) fn new(
+        client: Arc<dyn ClusterClient>,
+        open_log: OpenLog,
+        settings: Settings,
+        selection: Selection,
+        clock: Clock,
+    ) -> Self {
         let errors = client.errors().clone();
         let is_batched = client.limits().max_groups_per_poll.is_none();
         Self {
@@ -84,7 +94,7 @@ impl Poller {
             listing: Listing::default(),
             metadata: Metadata::default(),
             unnamed: UnnamedTopics::default(),
-            log: Readers::new(&settings),
+            log: Readers::new(&settings, open_log),
             offsets: Offsets::default(),
             past: PastFacts::default(),
             configs: Configs::default(),
@@ -101,44 +111,35 @@ impl Poller {
     /// seems to be ahead of its log.
     pub(super) async fn poll(&mut self, forced: bool) -> SharedSnapshot {
         let began = Instant::now();
-        let timeout = if self.polls == 0 { FIRST_STEP_TIMEOUT } else { STEP_TIMEOUT };
         self.calls.begin_poll();
 
         // A new group hash means that a topic or a rack has changed.
         let refresh_metadata = std::mem::take(&mut self.state.group_hash_changed) || forced;
         self.metadata.ask(refresh_metadata, &mut self.calls, &self.state);
         Listing::ask(forced, &mut self.calls, &self.state);
-        self.wait(|call| matches!(call, Call::Listing | Call::Metadata), timeout).await;
+        self.wait(|call| matches!(call, Call::Listing | Call::Metadata)).await;
 
-        self.poll_groups(forced, timeout).await;
+        self.poll_groups(forced).await;
         self.listing.publish(&mut self.calls, &mut self.state);
+        self.poll_offsets(if forced { Occasion::Forced } else { Occasion::Poll }).await;
+        // A broker answers in order, so what only adds to the figures comes last.
+        self.log.ask(&mut self.calls, &mut self.state);
 
-        self.metadata.ask_for_new_topics(&mut self.calls, &self.state);
-        self.wait(|call| matches!(call, Call::Metadata), timeout).await;
-        self.unnamed.ask(&mut self.calls, &mut self.state);
-        self.configs.ask(&mut self.calls, &self.state);
-        self.offsets.ask_stables(forced, &mut self.calls, &self.state);
-        self.wait(|call| matches!(call, Call::Offsets(_, OffsetSpec::Stable)), timeout).await;
-        self.offsets.ask(forced, &mut self.calls, &mut self.state);
-        self.wait(|call| matches!(call, Call::Offsets(..) | Call::Configs | Call::TopicNames), timeout).await;
-        self.metadata.publish(&self.configs.topics, self.configs.defaults, &mut self.state);
-        self.offsets.publish(&mut self.state);
-        merge::publish_share_lags(&mut self.state);
-
-        if self.past.follows_silence(self.state.last_response_at, self.interval) {
+        if self.past.follows_silence(self.state.last_response_at, self.interval + slowness::delay(&self.calls)) {
             self.log.reread_history(&mut self.calls, &mut self.state);
         }
         self.past.ask(self.interval, &self.configs.topics, &mut self.calls, &self.state);
         // A report ends with the past, so another poll would take longer.
-        let patience = if self.interval.is_zero() { STEP_TIMEOUT } else { past::PATIENCE };
-        self.wait(|call| matches!(call, Call::Past(_)), patience).await;
+        let patience = if self.interval.is_zero() { PATIENCE } else { past::PATIENCE };
+        self.wait_for(|call| matches!(call, Call::Past(_)), patience).await;
         self.past.tell_commits(&mut self.state);
 
+        slowness::publish(&self.calls, &mut self.state);
         self.standstill.ask(&self.configs.topics, &mut self.calls, &mut self.state);
         if !self.probe.is_over() && self.has_seen_all() {
             self.probe.ask(&mut self.calls, &self.state);
         }
-        self.wait(|call| matches!(call, Call::Probe), probe::PATIENCE).await;
+        self.wait_for(|call| matches!(call, Call::Probe), probe::PATIENCE).await;
 
         self.polls += 1;
         self.state.delta.progress = Some(Progress {
@@ -146,54 +147,102 @@ impl Poller {
             all_seen: self.has_seen_all() && self.probe.is_over(),
             interval_ms: millis(self.interval),
             took_ms: millis(began.elapsed()),
+            delay_ms: millis(slowness::delay(&self.calls)),
             read_committed: self.state.settings.isolation == Isolation::ReadCommitted,
         });
         self.state.take_delta()
     }
 
     /// Reads members and commits, checks the log against them, and publishes the result.
-    async fn poll_groups(&mut self, forced: bool, timeout: Duration) {
-        self.log.ask(&mut self.calls, &mut self.state);
-        if self.interval.is_zero() && !self.log.is_settled(&self.state) {
-            // A report would otherwise poll again and again until the history is read. A dashboard never waits here.
-            self.wait(|call| matches!(call, Call::LogStart(_)), STEP_TIMEOUT).await;
-            self.wait_while(|poller| log::is_reading_history(&poller.state), STEP_TIMEOUT).await;
+    async fn poll_groups(&mut self, forced: bool) {
+        if self.interval.is_zero() {
+            self.log.ask(&mut self.calls, &mut self.state);
+            if !self.log.is_settled(&self.state) {
+                // A report would otherwise poll again and again until the history is read. A dashboard never waits here.
+                self.wait_for(|call| matches!(call, Call::LogStart(_)), PATIENCE).await;
+                self.wait_while(|poller| log::is_reading_history(&poller.state), PATIENCE).await;
+            }
         }
         merge::follow_log(&mut self.state);
         groups::find_coordinators(forced, &mut self.calls, &mut self.state);
-        self.wait(|call| matches!(call, Call::Coordinators), timeout).await;
+        self.wait(|call| matches!(call, Call::Coordinators)).await;
         let requested_at = self.state.clock.now();
-        let count = groups::ask(forced, self.on_screen.as_deref(), &mut self.calls, &mut self.state);
-        self.wait(|call| matches!(call, Call::Groups(_)), timeout + TIMEOUT_PER_GROUP * count as u32).await;
+        groups::ask(forced, self.on_screen.as_deref(), &mut self.calls, &mut self.state);
+        self.wait(|call| matches!(call, Call::Groups(_))).await;
         let answered_at = self.state.clock.now();
 
-        log::ask_watermarks(&mut self.calls, &mut self.state);
-        self.wait(|call| matches!(call, Call::LogOffsets(..)), STEP_TIMEOUT).await;
-        self.wait_while(|poller| log::is_about_to_catch_up(&poller.state), STEP_TIMEOUT).await;
-        log::ask_last_stable_offsets(&mut self.calls, &self.state);
-        self.wait(|call| matches!(call, Call::LogOffsets(.., OffsetSpec::Stable)), STEP_TIMEOUT).await;
+        let ((), took) = calls::timed(self.check_log()).await;
+        if was_paused(answered_at, took, &self.state) {
+            log::expire_watermarks(&mut self.state);
+        }
         self.log.supervise(&mut self.calls, &mut self.state);
 
         merge::publish_groups(self.log.skipped_share_records(), &mut self.state);
         self.log.publish_progress((requested_at, answered_at), &mut self.state);
     }
 
-    /// Merges answers until none of the `wanted` calls is in flight, or until the timeout. Does not wait again for a
-    /// call that an earlier poll gave up on.
-    async fn wait(&mut self, wanted: impl Fn(&Call) -> bool, timeout: Duration) {
-        let is_pending =
-            |Self { calls, .. }: &Self| calls.any_in_flight(|call| wanted(call) && calls.is_of_this_poll(call));
-        self.wait_while(is_pending, timeout).await;
+    /// Finds out whether the readers have seen everything that the groups answered.
+    async fn check_log(&mut self) {
+        log::ask_watermarks(&mut self.calls, &mut self.state);
+        self.wait(|call| matches!(call, Call::LogOffsets(..))).await;
+        self.wait_while(|poller| log::is_about_to_catch_up(&poller.state), PATIENCE).await;
+        log::ask_last_stable_offsets(&mut self.calls, &self.state);
+        self.wait(|call| matches!(call, Call::LogOffsets(.., OffsetSpec::Stable))).await;
+    }
+
+    /// Reads and publishes the topics and offsets of the groups that were just published.
+    async fn poll_offsets(&mut self, occasion: Occasion) {
+        self.metadata.ask_for_new_topics(&mut self.calls, &self.state);
+        self.wait(|call| matches!(call, Call::Metadata)).await;
+        self.unnamed.ask(&mut self.calls, &mut self.state);
+        self.offsets.ask_stables(occasion, &mut self.calls, &self.state);
+        self.wait(|call| matches!(call, Call::Offsets(_, OffsetSpec::Stable))).await;
+        self.offsets.ask(occasion, &mut self.calls, &mut self.state);
+        self.configs.ask(&mut self.calls, &self.state);
+        self.wait(|call| matches!(call, Call::Offsets(..) | Call::Configs | Call::TopicNames)).await;
+        self.metadata.publish(&self.configs.topics, self.configs.defaults, &mut self.state);
+        self.offsets.publish(&mut self.state);
+        merge::publish_share_lags(&mut self.state);
+    }
+
+    /// Publishes the groups that answered after their poll, with log end offsets that are read now. The next poll's
+    /// would be up to an interval newer than these commits. Returns `None` if there are no such groups.
+    pub(super) async fn poll_late_groups(&mut self) -> Option<SharedSnapshot> {
+        if !merge::publish_late_groups(self.log.skipped_share_records(), &mut self.state) {
+            return None;
+        }
+        self.calls.begin_poll();
+        self.poll_offsets(Occasion::LateGroups).await;
+        Some(self.state.take_delta())
+    }
+
+    /// Merges answers until the `wanted` calls have ended, or have had their time. See [`Calls::deadline`].
+    async fn wait(&mut self, wanted: impl Fn(&Call) -> bool) {
+        // The round trip may become known while this waits.
+        while let Some(deadline) = self.calls.deadline(&wanted).filter(|deadline| *deadline > Instant::now()) {
+            let _ = tokio::time::timeout_at(deadline, self.listen()).await;
+        }
+        self.take_arrived();
+    }
+
+    /// Merges answers until the `wanted` calls of this poll have ended, or until the timeout.
+    async fn wait_for(&mut self, wanted: impl Fn(&Call) -> bool, timeout: Duration) {
+        self.wait_while(|poller| poller.calls.of_this_poll().any(&wanted), timeout).await;
     }
 
     async fn wait_while(&mut self, is_pending: impl Fn(&Self) -> bool, timeout: Duration) {
         let began = Instant::now();
         while is_pending(self) {
-            // The round trip may become known while this waits.
-            let timeout = timeout + self.calls.limits().round_trip * ROUND_TRIPS;
-            let Some(left) = timeout.checked_sub(began.elapsed()) else { break };
-            let _ = tokio::time::timeout(left, self.listen()).await;
+            let deadline = began + timeout + self.calls.time_to_connect();
+            if deadline <= Instant::now() {
+                break;
+            }
+            let _ = tokio::time::timeout_at(deadline, self.listen()).await;
         }
+        self.take_arrived();
+    }
+
+    fn take_arrived(&mut self) {
         while let Some(reply) = self.calls.try_next() {
             self.take(reply);
         }
@@ -212,10 +261,10 @@ impl Poller {
     }
 
     /// Passes an answer to its area.
-    fn take(&mut self, (call, answer): Reply) {
-        self.calls.done(&call);
+    fn take(&mut self, reply: Reply) {
+        let is_of_this_poll = self.calls.done(&reply);
         let (calls, state) = (&mut self.calls, &mut self.state);
-        match answer {
+        match reply.answer {
             Answer::Listing(answer) => self.listing.take(answer, calls, state),
             Answer::Metadata(answer) => {
                 let recreated = self.metadata.take(answer, calls, state);
@@ -224,13 +273,17 @@ impl Poller {
             Answer::TopicNames(answer) => topic_names::take(answer, state),
             Answer::Configs(answer) => self.configs.take(answer, state),
             Answer::Coordinators(answer) => groups::take_coordinators(answer, state),
+            Answer::Groups(answer)
+                if answer.first().is_some_and(|(_, it)| was_paused(it.requested_at, reply.took, state)) => {}
             Answer::Groups(answer) => groups::take(answer, state),
+            Answer::Offsets(answer)
+                if answer.spec == OffsetSpec::Latest && was_paused(answer.requested_at, reply.took, state) => {}
             Answer::Offsets(answer) => self.offsets.take(answer, calls, state),
             Answer::Past(leader, answer) => self.past.take(leader, answer, state),
             Answer::Probe(answer) => self.probe.take(answer, state),
             Answer::Standstill(answer) => self.standstill.take(&answer, state),
             Answer::LogStart(log, answer) => self.log.take_start(log, answer, state),
-            Answer::LogOffsets(log, spec, offsets) if calls.is_of_this_poll(&call) => {
+            Answer::LogOffsets(log, spec, offsets) if is_of_this_poll => {
                 log::take_offsets(log, spec, offsets, state);
             }
             // An older watermark does not prove that the reader has seen what this poll saw.
@@ -238,15 +291,37 @@ impl Poller {
         }
     }
 
-    /// Whether every selected group has answered or failed, and the log ends of its topics are known.
+    /// Whether every selected group has answered or failed, and the log ends of its topics are known. What only adds
+    /// to the figures counts until it is overdue.
     fn has_seen_all(&self) -> bool {
-        let state = &self.state;
+        let Self { state, calls, .. } = self;
+        let is_awaited = |(call, waited): (&Call, Duration)| match call {
+            Call::Listing
+            | Call::Metadata
+            | Call::Coordinators
+            | Call::Groups(_)
+            | Call::Offsets(_, OffsetSpec::Latest) => true,
+            Call::Standstill | Call::Past(_) => false,
+            _ => waited < slowness::OVERDUE,
+        };
         state.newest(|snapshot| snapshot.listing).is_some()
             && state.groups.iter().all(|(_, group)| group.is_seen)
-            && self.log.is_settled(state)
+            && (self.log.is_settled(state) || self.is_log_slow())
             && offsets::ends_are_known(state)
             && self.past.is_settled()
-            && !self.calls.any_in_flight(|call| *call != Call::Standstill)
+            && !calls.unanswered().any(is_awaited)
+            && !(self.interval.is_zero() && slowness::is_undecided(calls, state))
+    }
+
+    /// Whether a slow broker is all that keeps the log from being current. Waiting would not help then.
+    fn is_log_slow(&self) -> bool {
+        let is_optional = self.state.settings.log == LogMode::Auto && self.state.is_batched;
+        let holds_log_up = |slow: SlowCall<'_>| match slow.call {
+            Call::LogStart(_) => is_optional && slow.takes >= slowness::OVERDUE,
+            Call::LogOffsets(..) => slow.is_repeated,
+            _ => false,
+        };
+        !log::is_reading_history(&self.state) && self.calls.slow().any(holds_log_up)
     }
 }
 

@@ -2,7 +2,9 @@
 //! before log end offsets, so that none is above the end of the same poll.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::{Duration, Instant};
+use std::time::Duration;
+
+use tokio::time::Instant;
 
 use super::calls::{Answer, Call, Calls, LeaderOffsets};
 use super::schedule;
@@ -22,14 +24,28 @@ type Read = BTreeMap<i32, (i64, At)>;
 pub(super) struct Offsets {
     /// Answers that were not reported yet, by kind and topic.
     read: BTreeMap<OffsetSpec, BTreeMap<Name, Read>>,
-    /// Topics whose log ends lagtop has asked for since the last report, and when.
-    ends_asked: BTreeMap<Name, At>,
+    /// Topics in which a call for log ends has failed since the last report, and when it was made.
+    ends_failed: BTreeMap<Name, At>,
+    /// Topics that a leader was not asked for, because it had not answered the call before.
+    postponed: BTreeMap<(i32, OffsetSpec), BTreeSet<Name>>,
+    /// Leaders whose postponed calls cannot wait for the next poll.
+    urgent: BTreeSet<i32>,
     starts_asked: BTreeMap<Name, Instant>,
     stables_asked: BTreeMap<Name, Instant>,
     /// Topics that had an open transaction when last asked.
     open: BTreeSet<Name>,
     /// What a broker refused in the last poll, because it does not lead the topic's partitions or does not know them.
     refused: BTreeSet<(Name, OffsetSpec)>,
+}
+
+/// Why offsets are read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Occasion {
+    Poll,
+    /// The user asked for the poll.
+    Forced,
+    /// Groups have answered between two polls.
+    LateGroups,
 }
 
 /// The fact that is missing if offsets of this kind cannot be read.
@@ -44,37 +60,74 @@ fn missing(spec: OffsetSpec) -> Missing {
 impl Offsets {
     /// Asks for the last stable offsets that are due. If consumers cannot read beyond them, that is every topic.
     /// Otherwise they are rarely due, except while a transaction is open.
-    pub(super) fn ask_stables(&mut self, forced: bool, calls: &mut Calls, state: &ClusterState) {
-        let always = forced || state.settings.isolation == Isolation::ReadCommitted;
+    pub(super) fn ask_stables(&mut self, occasion: Occasion, calls: &mut Calls, state: &ClusterState) {
+        let always = occasion == Occasion::Forced || state.settings.isolation == Isolation::ReadCommitted;
         let is_due = |topic: &Name| {
             let asked = self.stables_asked.get(topic);
             always || self.open.contains(topic) || asked.is_none_or(|at| at.elapsed() >= schedule::STABLE_OFFSETS)
         };
         let topics: BTreeSet<Name> = state.groups.refreshed_topics().into_iter().filter(is_due).collect();
         self.stables_asked.extend(topics.iter().map(|topic| (topic.clone(), Instant::now())));
-        ask_leaders(&topics, OffsetSpec::Stable, state.clock.now(), calls, state);
+        self.ask_leaders(&topics, OffsetSpec::Stable, calls, state);
     }
 
     /// Asks for the log ends of every topic whose groups answered in this poll, and for the log starts that are due.
-    pub(super) fn ask(&mut self, forced: bool, calls: &mut Calls, state: &mut ClusterState) {
+    pub(super) fn ask(&mut self, occasion: Occasion, calls: &mut Calls, state: &mut ClusterState) {
         self.end_problems(state);
         let topics = state.groups.refreshed_topics();
-        let every = if forced { Duration::ZERO } else { schedule::LOG_STARTS };
+        let every = if occasion == Occasion::Forced { Duration::ZERO } else { schedule::LOG_STARTS };
         let near_start = near_log_start(state);
         let is_due = |topic: &&Name| {
             self.starts_asked.get(*topic).is_none_or(|at| at.elapsed() >= every) || near_start.contains(*topic)
         };
         let starts: BTreeSet<Name> = topics.iter().filter(is_due).cloned().collect();
         self.starts_asked.extend(starts.iter().map(|topic| (topic.clone(), Instant::now())));
-        let now = state.clock.now();
-        self.ends_asked.extend(topics.iter().map(|topic| (topic.clone(), now)));
-        ask_leaders(&topics, OffsetSpec::Latest, now, calls, state);
-        ask_leaders(&starts, OffsetSpec::Earliest, now, calls, state);
+        self.ask_leaders(&topics, OffsetSpec::Latest, calls, state);
+        self.ask_leaders(&starts, OffsetSpec::Earliest, calls, state);
+        if occasion == Occasion::LateGroups {
+            self.urgent.extend(self.postponed.keys().map(|(leader, _)| *leader));
+        }
     }
 
-    /// Whether log ends arrived after the poll that asked for them.
+    /// Asks each leader for its partitions of these topics, and for those that were postponed. An answer counts as of
+    /// now, however late it arrives, since it cannot be older.
+    fn ask_leaders(&mut self, topics: &BTreeSet<Name>, spec: OffsetSpec, calls: &mut Calls, state: &ClusterState) {
+        let mut by_leader: BTreeMap<i32, Vec<(Name, i32)>> = BTreeMap::new();
+        let led = |topic: &Name| {
+            let partitions = (0..).zip(state.partitions.get(topic).into_iter().flatten());
+            partitions.filter_map(|(number, partition)| Some((partition.leader?, number)))
+        };
+        for topic in topics {
+            led(topic).for_each(|(leader, number)| by_leader.entry(leader).or_default().push((topic.clone(), number)));
+        }
+        self.postponed.retain(|(leader, of), postponed| {
+            for topic in postponed.difference(topics).filter(|_| *of == spec) {
+                let numbers = led(topic).filter(|(now, _)| now == leader).map(|(_, number)| (topic.clone(), number));
+                by_leader.entry(*leader).or_default().extend(numbers);
+            }
+            *of != spec
+        });
+        let requested_at = state.clock.now();
+        for (leader, partitions) in by_leader.into_iter().filter(|(_, partitions)| !partitions.is_empty()) {
+            let call = Call::Offsets(leader, spec);
+            // A last stable offset that is read after an end may be above it.
+            let ends_late =
+                spec == OffsetSpec::Stable && calls.is_in_flight(&Call::Offsets(leader, OffsetSpec::Latest));
+            if calls.is_in_flight(&call) || ends_late {
+                self.postponed.insert((leader, spec), partitions.into_iter().map(|(topic, _)| topic).collect());
+                continue;
+            }
+            calls.ask(call, |client| async move {
+                let offsets = client.list_offsets(leader, &partitions, spec).await;
+                let offsets = partitions.into_iter().zip(offsets).collect();
+                Answer::Offsets(LeaderOffsets { leader, spec, requested_at, offsets })
+            });
+        }
+    }
+
+    /// Whether log ends arrived, or failed, after the poll that asked for them.
     pub(super) fn has_late_ends(&self) -> bool {
-        self.read.get(&OffsetSpec::Latest).is_some_and(|ends| !ends.is_empty())
+        !self.ends_failed.is_empty() || self.read.get(&OffsetSpec::Latest).is_some_and(|ends| !ends.is_empty())
     }
 
     pub(super) fn take(&mut self, answer: LeaderOffsets, calls: &mut Calls, state: &mut ClusterState) {
@@ -91,6 +144,10 @@ impl Offsets {
                 } else {
                     leader_failed = Some(error);
                 }
+            }
+            if spec == OffsetSpec::Latest && rows.iter().any(|(_, offset)| offset.is_err()) {
+                let failed_at = self.ends_failed.entry(topic.clone()).or_insert(asked);
+                *failed_at = asked.max(*failed_at);
             }
             if rows.iter().any(|(_, offset)| offset.is_ok()) {
                 let offsets = rows.iter().filter_map(|(key, offset)| Some((key.1, *offset.as_ref().ok()?)));
@@ -125,6 +182,11 @@ impl Offsets {
             let first = error.kind() == ErrorKind::LeaderMoved && self.refused.insert((topic.clone(), spec));
             if !first {
                 state.problems.failed(Scope::Topic(topic), missing(spec), &error, now);
+            }
+        }
+        if spec == OffsetSpec::Latest && self.urgent.remove(&leader) {
+            for spec in [OffsetSpec::Stable, OffsetSpec::Latest] {
+                self.ask_leaders(&BTreeSet::new(), spec, calls, state);
             }
         }
     }
@@ -173,7 +235,8 @@ impl Offsets {
         self.follow_transactions(state);
         for spec in SPECS {
             let mut read = self.read.remove(&spec).unwrap_or_default();
-            let asked = if spec == OffsetSpec::Latest { std::mem::take(&mut self.ends_asked) } else { BTreeMap::new() };
+            let asked =
+                if spec == OffsetSpec::Latest { std::mem::take(&mut self.ends_failed) } else { BTreeMap::new() };
             // Report a missing answer, too.
             for topic in asked.keys().filter(|topic| state.offsets(topic, spec).is_some()) {
                 read.entry(topic.clone()).or_default();
@@ -223,32 +286,6 @@ fn near_log_start(state: &ClusterState) -> BTreeSet<&Name> {
     near.map(|(topic, _)| topic).collect()
 }
 
-/// Asks each leader for its partitions of these topics. `asked` is the current time. An answer counts as of that time,
-/// however late it arrives, since it cannot be older.
-fn ask_leaders(topics: &BTreeSet<Name>, spec: OffsetSpec, asked: At, calls: &mut Calls, state: &ClusterState) {
-    let mut by_leader: BTreeMap<i32, Vec<(Name, i32)>> = BTreeMap::new();
-    for topic in topics {
-        for (number, partition) in (0..).zip(state.partitions.get(topic).into_iter().flatten()) {
-            if let Some(leader) = partition.leader {
-                by_leader.entry(leader).or_default().push((topic.clone(), number));
-            }
-        }
-    }
-    for (leader, partitions) in by_leader {
-        let call = Call::Offsets(leader, spec);
-        // A last stable offset that is read after an end may be above it.
-        let ends_late = spec == OffsetSpec::Stable && calls.is_in_flight(&Call::Offsets(leader, OffsetSpec::Latest));
-        if calls.is_in_flight(&call) || ends_late {
-            continue;
-        }
-        calls.ask(call, |client| async move {
-            let offsets = client.list_offsets(leader, &partitions, spec).await;
-            let offsets = partitions.into_iter().zip(offsets).collect();
-            Answer::Offsets(LeaderOffsets { leader, spec, requested_at: asked, offsets })
-        });
-    }
-}
-
 fn column_mut(offsets: &mut TopicOffsets, spec: OffsetSpec) -> &mut Option<Column> {
     match spec {
         OffsetSpec::Earliest => &mut offsets.start,
@@ -264,7 +301,7 @@ fn is_open(stables: &Read, end: impl Fn(i32) -> Option<i64>) -> bool {
     stables.iter().any(|(partition, (stable, _))| end(*partition).is_some_and(|end| *stable < end))
 }
 
-/// The column after some of its values were read. The others keep their time. `asked` is when lagtop asked for them.
+/// The column after some of its values were read. The others keep their time. `asked` is when a call failed.
 fn updated(known: Option<&Column>, count: usize, read: &Read, asked: Option<At>) -> Column {
     let newest = |partition: i32| {
         let known = known.and_then(|known| known.get(partition));
@@ -275,7 +312,7 @@ fn updated(known: Option<&Column>, count: usize, read: &Read, asked: Option<At>)
     let older = (0..).zip(&values).filter_map(|(partition, value)| Some((partition, (*value)?.1)));
     Column {
         at,
-        asked: asked.or(known.and_then(|known| known.asked)),
+        asked: asked.max(known.and_then(|known| known.asked)),
         older: older.filter(|(_, of)| *of < at).collect(),
         values: values.iter().map(|value| value.map(|(offset, _)| offset)).collect(),
     }

@@ -3,9 +3,10 @@
 //! record at such a commit, if it is allowed to and the record is not in tiered storage.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use futures::future::join_all;
+use tokio::time::Instant;
 use uuid::Uuid;
 
 use super::calls::{Answer, Call, Calls};

@@ -14,6 +14,7 @@ use crate::kafka::{CallError, ClientErrors, OffsetSpec, Place, TopicAnswer};
 use crate::model::{At, Column, Missing, Name, Partition, Presence, Scope, Snapshot};
 
 /// The state that the areas of a poll share.
+#[allow(clippy::struct_excessive_bools)] // They are independent.
 pub(super) struct ClusterState {
     pub settings: Settings,
     pub selection: Selection,
@@ -44,6 +45,8 @@ pub(super) struct ClusterState {
     pub needs_share_log: bool,
     /// Whether a coordinator has stored another group hash since the last Metadata request.
     pub group_hash_changed: bool,
+    /// Whether a coordinator has answered since the groups were last published.
+    pub has_group_responses: bool,
 }
 
 /// How many brokers answered the last ListGroups.
@@ -104,6 +107,7 @@ impl ClusterState {
             log: LogState::default(),
             needs_share_log: false,
             group_hash_changed: false,
+            has_group_responses: false,
         }
     }
 

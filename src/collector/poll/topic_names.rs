@@ -2,8 +2,9 @@
 //! it does not, lagtop looks among all topics for a while.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
+use tokio::time::Instant;
 use uuid::Uuid;
 
 use super::calls::{Answer, Call, Calls};

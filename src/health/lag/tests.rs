@@ -119,9 +119,15 @@ fn an_end_proves_nothing_of_a_commit_that_was_told_after_it() {
     let stale = PartitionLag::Stale { last: 165, since: At(0) };
     for commit in [998, 1000, 1700] {
         let later = PartitionFacts { commit: Some(commit), told: Some(At(1)), ..base };
-        for (unanswered, past_end_before) in [(false, false), (true, false), (true, true)] {
-            assert_eq!(lag(&PartitionFacts { unanswered, past_end_before, ..later }), stale);
+        for past_end_before in [false, true] {
+            assert_eq!(
+                lag(&PartitionFacts { past_end_before, ..later }),
+                PartitionLag::Known(165),
+                "the next end is due"
+            );
+            assert_eq!(lag(&PartitionFacts { unanswered: true, past_end_before, ..later }), stale);
         }
+        assert_eq!(lag(&PartitionFacts { earlier: Some(900), ..later }), PartitionLag::Known(100));
         assert_eq!(lag(&PartitionFacts { before: None, ..later }), PartitionLag::Unknown, "nothing is known below");
     }
     // The commit stays, but the end cannot be read and may have moved.
@@ -135,7 +141,7 @@ fn an_end_proves_nothing_of_a_commit_that_was_told_after_it() {
     };
     assert_eq!(lag(&share), PartitionLag::Backlog(165));
     assert_eq!(lag(&PartitionFacts { unanswered: true, ..share }), stale);
-    assert_eq!(lag(&PartitionFacts { told: Some(At(1)), ..share }), stale);
+    assert_eq!(lag(&PartitionFacts { told: Some(At(1)), earlier: Some(800), ..share }), PartitionLag::Backlog(200));
 }
 
 #[test]

@@ -99,7 +99,7 @@ impl Coordinators {
             for (&broker, indices) in &by_broker {
                 let (ask, groups) = (&ask, names(indices));
                 calls.push(async move {
-                    match pool.connection(broker, Lane::Poll).await {
+                    match pool.connection(broker, Lane::Groups).await {
                         Ok(connection) => ask(connection, broker, groups).await,
                         Err(error) => fail_all(groups.len(), &error),
                     }
@@ -125,7 +125,7 @@ impl Coordinators {
 }
 
 async fn list_at(pool: &Pool, broker: i32) -> Result<ListGroupsResponse, CallError> {
-    Ok(pool.connection(broker, Lane::Poll).await?.send(Request::ListGroups).await?.decode()?)
+    Ok(pool.connection(broker, Lane::Cluster).await?.send(Request::ListGroups).await?.decode()?)
 }
 
 /// Before ListGroups version 5 there is no group type, and a KIP-848 group looks like a classic one.

@@ -4,6 +4,7 @@ use kafka_protocol::messages::ListOffsetsResponse;
 
 use super::batch::{Results, align, fail_all, in_chunks};
 use super::pool::{Lane, Pool};
+use crate::kafka::Log;
 use crate::kafka::error::CallError;
 use crate::kafka::log_offsets::{OffsetSpec, Timed, TimedRecord};
 use crate::kafka::wire::{Api, Request};
@@ -21,11 +22,18 @@ const EARLIEST_LOCAL: i64 = -4;
 
 pub(super) async fn list(pool: &Pool, leader: i32, partitions: &[(Name, i32)], spec: OffsetSpec) -> Results<i64> {
     let timestamp = if spec == OffsetSpec::Earliest { EARLIEST } else { LATEST };
-    offsets(pool, leader, partitions, timestamp, spec == OffsetSpec::Stable).await
+    let is_of_log = |(topic, _): &(Name, i32)| Log::BOTH.iter().any(|log| log.topic() == topic.raw());
+    let lane = match spec {
+        _ if partitions.iter().all(is_of_log) => Lane::Poll,
+        OffsetSpec::Earliest => Lane::Poll,
+        OffsetSpec::Stable => Lane::Stables,
+        OffsetSpec::Latest => Lane::Ends,
+    };
+    offsets(pool, leader, lane, partitions, timestamp, spec == OffsetSpec::Stable).await
 }
 
 pub(super) async fn local_starts(pool: &Pool, leader: i32, partitions: &[(Name, i32)]) -> Results<i64> {
-    offsets(pool, leader, partitions, EARLIEST_LOCAL, false).await
+    offsets(pool, leader, Lane::Poll, partitions, EARLIEST_LOCAL, false).await
 }
 
 pub(super) async fn find(pool: &Pool, leader: i32, wanted: &[((Name, i32), Timed)]) -> Results<Option<TimedRecord>> {
@@ -43,12 +51,13 @@ pub(super) async fn find(pool: &Pool, leader: i32, wanted: &[((Name, i32), Timed
 async fn offsets(
     pool: &Pool,
     leader: i32,
+    lane: Lane,
     partitions: &[(Name, i32)],
     timestamp: i64,
     read_committed: bool,
 ) -> Results<i64> {
     let lookups: Vec<_> = partitions.iter().map(|(topic, partition)| (topic, *partition, timestamp)).collect();
-    let found = look_up(pool, leader, Lane::Poll, &lookups, read_committed).await.into_iter();
+    let found = look_up(pool, leader, lane, &lookups, read_committed).await.into_iter();
     let no_offset = || CallError::unsupported("the broker reports no such offset");
     found.map(|record| Some(record?.offset).filter(|offset| *offset >= 0).ok_or_else(no_offset)).collect()
 }

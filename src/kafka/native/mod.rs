@@ -16,8 +16,9 @@ mod pipeline;
 mod pool;
 mod timing;
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
+use std::time::Duration;
 
 pub(super) use timing::BASE_TIMEOUT;
 
@@ -107,5 +108,9 @@ impl ClusterClient for NativeClient {
 
     fn limits(&self) -> Limits {
         self.pool.limits()
+    }
+
+    fn throttles(&self) -> BTreeMap<i32, Duration> {
+        self.pool.throttles()
     }
 }

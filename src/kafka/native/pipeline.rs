@@ -96,7 +96,11 @@ impl Pipeline {
                 }
             }
             silent_since = silent_since.max(self.throttled_until);
-            let timeout = fixed_timeout.unwrap_or_else(|| lock(latency).timeout());
+            let timeout = {
+                let mut latency = lock(latency);
+                latency.silent_since = (!self.in_flight.is_empty()).then_some(silent_since);
+                fixed_timeout.unwrap_or_else(|| latency.answer_timeout())
+            };
             tokio::select! {
                 // Calls come first, so that those made together leave in one packet.
                 biased;
@@ -113,7 +117,7 @@ impl Pipeline {
                         lock(latency).record_round_trip(silent_since.elapsed());
                     }
                     silent_since = Instant::now();
-                    self.deliver()?;
+                    self.deliver(latency)?;
                 }
                 () = sleep_until(self.throttled_until), if is_throttled => {}
                 () = sleep_until(silent_since + timeout), if !self.in_flight.is_empty() => {
@@ -124,13 +128,15 @@ impl Pipeline {
         }
     }
 
-    fn deliver(&mut self) -> Result<(), WireError> {
+    fn deliver(&mut self, latency: &Mutex<Latency>) -> Result<(), WireError> {
         while let Some((id, frame)) = self.transport.next_frame()? {
             let position = self.in_flight.iter().position(|(sent, _)| *sent == id).ok_or(WireError::Unsolicited)?;
             let response = Response::to(&self.in_flight[position].1.request, frame)?;
             if let Ok(millis @ 1..) = response.peek().i32() {
                 tracing::debug!("a broker throttles lagtop for {millis} ms");
-                self.throttled_until = Instant::now() + Duration::from_millis(millis as u64).min(MAX_THROTTLE);
+                let pause = Duration::from_millis(millis as u64).min(MAX_THROTTLE);
+                lock(latency).record_throttle(pause);
+                self.throttled_until = Instant::now() + pause;
             }
             // Brokers answer in order, so an earlier request was lost on the way.
             let mut response = Some(response);
@@ -217,6 +223,22 @@ mod tests {
         let started = Instant::now();
         for seconds in [0, 20, 40] {
             assert_eq!((errors(&connection, 1).await, started.elapsed().as_secs()), (vec![None], seconds));
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_broker_that_becomes_slow_keeps_its_connection() {
+        let (connection, mut broker) = connect();
+        tokio::spawn(async move {
+            // Slowly rising delays, and then steady ones for longer than one of them is remembered.
+            for seconds in [0, 10, 19].into_iter().chain([18; 11]) {
+                let bytes = response(&mut broker, 0).await;
+                sleep(Duration::from_secs(seconds)).await;
+                broker.write_all(&bytes).await.unwrap();
+            }
+        });
+        for _ in 0..14 {
+            assert_eq!(errors(&connection, 1).await, [None]);
         }
     }
 

@@ -29,6 +29,12 @@ const PREFERENCE_LIFETIME: Duration = Duration::from_secs(30);
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Lane {
     Poll,
+    /// What a lag is made of: metadata and the list of groups, members and commits, last stable offsets, and log end
+    /// offsets. These lanes share the connection of the polls until the broker is slow.
+    Cluster,
+    Groups,
+    Stables,
+    Ends,
     /// Lookups by timestamp, which may read from disk or object storage.
     Search,
 }
@@ -66,9 +72,42 @@ impl Pool {
     pub(super) async fn connection(&self, broker: i32, lane: Lane) -> Result<Connection, CallError> {
         let address = lock(&self.context.directory).brokers.get(&broker).cloned();
         let address = address.ok_or_else(|| CallError::local(code::TRANSPORT, format!("broker {broker} is down")))?;
+        self.connection_to(&address, lane).await
+    }
+
+    async fn connection_to(&self, address: &Address, lane: Lane) -> Result<Connection, CallError> {
         // Only one lane tries to reach a broker that is down.
-        let connection = self.endpoint(&address, Lane::Poll).connection().await?;
-        if lane == Lane::Poll { Ok(connection) } else { self.endpoint(&address, lane).connection().await }
+        let connection = self.endpoint(address, Lane::Poll).connection().await?;
+        match lane {
+            Lane::Search => self.endpoint(address, lane).connection().await,
+            // A broker that takes no more connections is still read.
+            _ if lane != Lane::Poll && self.is_slow(address) => {
+                Ok(self.endpoint(address, lane).connection().await.unwrap_or(connection))
+            }
+            _ => Ok(connection),
+        }
+    }
+
+    /// Whether any lane of the polls to this address is slow. If none is, the extra ones are closed.
+    fn is_slow(&self, address: &Address) -> bool {
+        let mut endpoints = lock(&self.endpoints);
+        let mut lanes = endpoints.iter().filter(|((of, lane), _)| of == address && *lane != Lane::Search);
+        let is_slow = lanes.any(|(_, endpoint)| lock(endpoint.latency()).is_slow());
+        if !is_slow {
+            endpoints.retain(|(of, lane), _| of != address || matches!(lane, Lane::Poll | Lane::Search));
+        }
+        is_slow
+    }
+
+    /// The brokers that have throttled a connection lately, each with its longest pause.
+    pub(super) fn throttles(&self) -> BTreeMap<i32, Duration> {
+        let brokers = lock(&self.context.directory).brokers.clone();
+        let endpoints = lock(&self.endpoints);
+        let longest = |address: &Address| {
+            let lanes = endpoints.iter().filter(|((of, _), _)| of == address);
+            lanes.filter_map(|(_, endpoint)| lock(endpoint.latency()).throttle()).max()
+        };
+        brokers.iter().filter_map(|(id, address)| Some((*id, longest(address)?))).collect()
     }
 
     /// Runs `ask` on one broker after another until it succeeds. It does not wait long for a silent one.
@@ -81,7 +120,7 @@ impl Pool {
         loop {
             if let Some(address) = untried.next() {
                 running.push(async move {
-                    let connection = self.endpoint(&address, Lane::Poll).connection().await?;
+                    let connection = self.connection_to(&address, Lane::Cluster).await?;
                     Ok((ask(connection).await?, address))
                 });
             }
@@ -141,7 +180,7 @@ impl Pool {
         let (round_trip, timeout) =
             polled.fold((Duration::ZERO, BASE_TIMEOUT), |(round_trip, timeout), (_, endpoint)| {
                 let latency = lock(endpoint.latency());
-                (round_trip.max(latency.round_trip()), timeout.max(latency.timeout()))
+                (round_trip.max(latency.round_trip()), timeout.max(latency.answer_timeout()))
             });
         Limits {
             round_trip,

@@ -112,8 +112,10 @@ pub struct PartitionView {
     pub commit: Option<i64>,
     pub start: Option<i64>,
     pub end: Option<i64>,
-    /// When the end was read.
+    /// When the end was read that the lag counts to.
     pub end_at: Option<At>,
+    /// Whether `commit` and `end` were not read together, so that the lag is not their difference.
+    pub is_unpaired: bool,
     /// The last stable offset, as last read. That may be a while ago.
     pub stable: Option<i64>,
     /// Records that an open transaction holds back: from the last stable offset to the end, if that offset stands
@@ -122,7 +124,7 @@ pub struct PartitionView {
     /// How long the oldest of them has waited.
     pub open_for: TimeLag,
     pub lag: PartitionLag,
-    /// Records of the lag that may not exist, because of compaction, transaction markers or aborted transactions.
+    /// Records of the lag that may not exist, because of compaction, transactions or a slow broker.
     pub doubtful: u64,
     /// Offsets from the commit on that have no committed record, as lagtop found when it read there.
     pub without_records: u64,
@@ -177,7 +179,7 @@ impl PartitionView {
     /// Log end offset − committed offset, as Apache's own tool prints it. Negative for a commit past the end. `None` if
     /// the two were read at different times and cannot be compared.
     pub fn raw(&self) -> Option<i64> {
-        if matches!(self.lag, PartitionLag::Stale { .. }) {
+        if self.is_unpaired || matches!(self.lag, PartitionLag::Stale { .. }) {
             return None;
         }
         Some(self.end? - self.commit?)

@@ -96,6 +96,7 @@ impl Frames {
             all_seen: self.live,
             interval_ms: self.interval_ms,
             took_ms: 0,
+            delay_ms: 0,
             read_committed: self.options.isolation == Isolation::ReadCommitted,
         });
         self.known.apply(news.clone());

@@ -133,7 +133,8 @@ fn of_lag(group: &GroupView, look: &Look) -> Vec<Entry> {
     let lag = if totals.has_known() { lag } else { "unknown".to_owned() };
     entries.push(Entry::new("total", lag));
     if totals.doubtful > 0 {
-        let doubtful = format!("{} records may not exist: transaction markers, compaction", totals.doubtful);
+        let doubtful =
+            format!("{} records may not exist: transaction markers, compaction, a slow broker", totals.doubtful);
         entries.push(Entry::new("uncertain", doubtful));
     }
     entries.push(detail_verdict::of_time_lag(group.time_lag));

@@ -133,7 +133,7 @@ pub(super) fn of_signs(partition: &PartitionView, now: At) -> Vec<Entry> {
         entries.push(Entry::new("last stable", held));
     }
     if partition.doubtful > 0 {
-        let why = "transaction markers, aborted transactions, compaction";
+        let why = "transaction markers, aborted transactions, compaction, a slow broker";
         entries
             .push(Entry::new("uncertain", format!("{} records of the lag may not exist: {why}", partition.doubtful)));
     }

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use crate::health::freshness::fresh_after;
 use crate::model::{At, Missing, Name, Problem, Scope, Wall};
 use crate::monitor::view::{Feed, GroupView, Switched};
 use crate::tui::state::State;
@@ -63,7 +64,7 @@ impl State {
             Feed::Failed { cause } => Freshness::Failed(cause.clone()),
             Feed::Live => {
                 let interval = self.view.progress.interval_ms;
-                let fresh = Duration::from_millis(interval.saturating_mul(3)).saturating_add(Duration::from_secs(5));
+                let fresh = fresh_after(self.view.progress);
                 let stale = interval > 0 && !self.paused && self.age().is_none_or(|age| age > fresh);
                 if stale { Freshness::Stale(None) } else { Freshness::Live }
             }
@@ -80,7 +81,8 @@ impl State {
     pub fn is_fresh_group(&self, group: &GroupView) -> bool {
         let interval = self.view.progress.interval_ms;
         // Groups that are not on screen are polled in turn.
-        let fresh = Duration::from_millis(interval.saturating_mul(3)).max(IN_TURN);
+        let fresh =
+            Duration::from_millis(interval.saturating_add(self.view.progress.delay_ms).saturating_mul(3)).max(IN_TURN);
         let read = [self.view.described_at(group), self.view.commits_at(group)];
         let late = |at: &At| self.view.now.since(*at) > fresh;
         let silent = interval > 0 && group.kind.reads_partitions() && read.iter().flatten().any(late);
@@ -119,6 +121,9 @@ impl State {
         }
         if matches!(self.freshness(), Freshness::Stale(None)) {
             return Some(format!("STALE no data{}.", tried(self.age())));
+        }
+        if let Some(slow) = self.view.problems.iter().find(|problem| problem.missing == Missing::TimelyAnswers) {
+            return Some(format!("DELAYED {}.", slow.cause));
         }
         let switched = self.view.switched.as_ref().filter(|switched| self.since(switched.at) < SWITCHED)?;
         let (age, Switched { from, to, .. }) = (duration(self.since(switched.at)), switched);

@@ -250,6 +250,7 @@ fn what_is_missing_of_the_cluster_alone_is_no_error_of_all() {
     assert!(missing("list of groups").contains("ERROR"), "{}", missing("list of groups"));
     let racks = missing("racks");
     assert!(!racks.contains("ERROR") && racks.contains("1 problem [3]"), "{racks}");
+    assert!(missing("timely answers").contains("DELAYED "), "a slow broker has a banner");
 }
 
 #[test]

@@ -5,6 +5,7 @@ use std::fmt::Write;
 use serde::Serialize;
 
 use crate::kafka::{Address, BrokerMap, Certificate, Reached, Step};
+use crate::model::Problem;
 use crate::model::name::safe;
 
 #[derive(Debug, Default, Serialize)]
@@ -27,6 +28,8 @@ pub(super) struct Checkup {
     /// Whether the cluster lists its groups, with the user's own login.
     pub answer: Option<Finding>,
     pub brokers: Vec<BrokerLine>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub slow: Vec<SlowLine>,
     pub log: Option<LogLine>,
     pub features: Vec<Feature>,
 }
@@ -66,6 +69,19 @@ pub(super) struct BrokerLine {
     /// Why it cannot be reached there.
     pub problem: Option<String>,
     pub remedy: Option<String>,
+}
+
+/// A broker that answers late, or throttles lagtop.
+#[derive(Debug, Serialize)]
+pub(super) struct SlowLine {
+    found: String,
+    remedy: Option<String>,
+}
+
+impl SlowLine {
+    pub(super) fn of(problem: &Problem) -> Self {
+        Self { found: problem.cause.to_string(), remedy: problem.remedy().map(Into::into) }
+    }
 }
 
 /// The coordinator log, `__consumer_offsets`.
@@ -190,6 +206,9 @@ impl Checkup {
                 Some(problem) => ("FAILED", format!("it advertises {}: {problem}", broker.address)),
             };
             text += &line(mark, &format!("broker {}", broker.broker), &found, broker.remedy.as_deref());
+        }
+        for slow in &self.slow {
+            text += &line("slow", "answers", &slow.found, slow.remedy.as_deref());
         }
         if let Some(log) = &self.log {
             let LogLine { partitions, caught_up, records, took_ms } = log;

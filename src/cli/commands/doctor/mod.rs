@@ -19,7 +19,7 @@ use crate::model::figures::plural;
 use crate::model::{Missing, Name, Problem, Snapshot};
 use crate::report::{Format, print_text};
 use crate::source::{Input, Source, live};
-use checkup::{BrokerLine, Checkup, Finding, LogLine, Server};
+use checkup::{BrokerLine, Checkup, Finding, LogLine, Server, SlowLine};
 
 /// The longest time for a step on the way to a broker.
 const STEP: Duration = Duration::from_secs(5);
@@ -146,6 +146,8 @@ fn add_facts(checkup: &mut Checkup, facts: &Snapshot, log_took: Option<Duration>
         records: log.read,
         took_ms: log_took.map(|took| took.as_millis()),
     });
+    let slow = problems.iter().filter(|problem| problem.missing == Missing::TimelyAnswers);
+    checkup.slow = slow.map(|problem| SlowLine::of(problem)).collect();
     checkup.features = features::all(facts);
 }
 

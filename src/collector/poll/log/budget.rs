@@ -1,6 +1,8 @@
 //! The bandwidth that `--coordinator-log auto` may spend on following a log.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
+
+use tokio::time::Instant;
 
 pub(super) const BYTES_PER_SECOND: f64 = 1e6;
 /// The time over which the rate is averaged, so that a burst of commits does not end the reading.

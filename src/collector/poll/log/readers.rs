@@ -2,12 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering::Relaxed;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use thiserror::Error;
 use tokio::sync::mpsc::Receiver;
+use tokio::time::Instant;
 
 use super::budget::{self, Budget};
+use super::feed::{Feed, OpenLog};
 use super::start::{Search, find_start};
 use super::wanted;
 use crate::collector::causes::{self, Cause};
@@ -18,7 +20,7 @@ use crate::collector::poll::state::ClusterState;
 use crate::collector::wall_now;
 use crate::frame::order::{History, LogMode, PastMode, Settings};
 use crate::frame::{Gap, Level, Note};
-use crate::kafka::{CallError, ConnectError, Log, LogReader, Message};
+use crate::kafka::{CallError, ConnectError, Log, Message};
 use crate::model::{At, LogProgress, Missing, Name, Presence, Scope};
 
 /// How long a report waits for the history with `--coordinator-log auto`. Its figures do not depend on it.
@@ -47,6 +49,7 @@ impl From<CallError> for Unavailable {
 
 /// The readers of both logs.
 pub(crate) struct Readers {
+    open: OpenLog,
     groups: Reading,
     shares: Reading,
     /// How far the previous reader or collector read the partitions of `__consumer_offsets`.
@@ -68,7 +71,7 @@ struct Reading {
 }
 
 struct Running {
-    reader: LogReader,
+    reader: Box<dyn Feed>,
     plan: Plan,
     started: Instant,
     budget: Budget,
@@ -76,13 +79,14 @@ struct Running {
 
 impl Reading {
     fn messages(&mut self) -> Option<&mut Receiver<Message>> {
-        Some(&mut self.running.as_mut()?.reader.messages)
+        Some(self.running.as_mut()?.reader.messages())
     }
 }
 
 impl Readers {
-    pub(in crate::collector::poll) fn new(settings: &Settings) -> Self {
+    pub(in crate::collector::poll) fn new(settings: &Settings, open: OpenLog) -> Self {
         Self {
+            open,
             groups: Reading::default(),
             shares: Reading::default(),
             resume: settings.resume.clone(),
@@ -203,25 +207,21 @@ impl Readers {
         state: &mut ClusterState,
     ) -> Result<(), Unavailable> {
         state.learn_topic_ids(&topics);
-        let reading = self.of_mut(log);
-        if let Some(running) = &mut reading.running {
+        if let Some(running) = &mut self.of_mut(log).running {
             running.reader.add(&plan.from).map_err(Unavailable::Client)?;
             running.plan.add(plan.clone());
             state.log.add(log, &plan);
         } else {
-            let (selection, Settings { properties, interval_ms, .. }) = (state.selection.clone(), &state.settings);
-            let is_selected = Box::new(move |group: &str| selection.group(group));
-            // Each poll waits for a fetch.
-            let fetch_wait = (*interval_ms > 0).then(|| Duration::from_millis(interval_ms / 4));
-            let reader = LogReader::with_fetch_wait(properties, log, &plan.from, is_selected, fetch_wait);
+            let reader = (self.open)(log, &plan.from, &state.settings, &state.selection);
             let (reader, started) = (reader.map_err(Unavailable::Client)?, Instant::now());
-            reading.running = Some(Running { reader, plan: plan.clone(), started, budget: Budget::new(started) });
+            self.of_mut(log).running =
+                Some(Running { reader, plan: plan.clone(), started, budget: Budget::new(started) });
             match log {
                 Log::Groups => state.log.begin(&plan),
                 Log::Shares => state.log.begin_shares(&plan),
             }
         }
-        reading.is_settled = false;
+        self.of_mut(log).is_settled = false;
         // The plan may be older than this poll's commits.
         plan.from.keys().for_each(|partition| state.log.trust_mut(log).expire_watermark(*partition));
         self.note_missed(log, &plan);
@@ -386,7 +386,7 @@ impl Readers {
 
     /// Whether the reader skipped records of the share log because they could not be decoded.
     pub(in crate::collector::poll) fn skipped_share_records(&self) -> bool {
-        let counts = self.shares.running.as_ref().map(|running| &running.reader.counts);
+        let counts = self.shares.running.as_ref().map(|running| running.reader.counts());
         counts.is_some_and(|counts| counts.unknown.load(Relaxed) + counts.damaged.load(Relaxed) > 0)
     }
 
@@ -399,7 +399,7 @@ impl Readers {
             state.delta.log = unfinished.map(|log| LogProgress { left: 0, caught_up: 0, held: Vec::new(), ..log });
             return;
         };
-        let (counts, trust, previous) = (&reader.counts, state.log.trust(Log::Groups), state.published.log.as_ref());
+        let (counts, trust, previous) = (reader.counts(), state.log.trust(Log::Groups), state.published.log.as_ref());
         let any_answered = trust.watermarks().any(|(_, watermark)| watermark.is_some());
         let previous = previous.filter(|_| !any_answered);
         let (partitions, caught_up, held) = state.log.progress();

@@ -1,7 +1,8 @@
 //! Asks where the coordinator logs end, so that each poll knows whether their readers are current.
 
 use std::collections::BTreeMap;
-use std::time::Instant;
+
+use tokio::time::Instant;
 
 use crate::collector::causes::Cause;
 use crate::collector::poll::calls::{Answer, Call, Calls, LogOffset};
@@ -9,12 +10,19 @@ use crate::collector::poll::state::ClusterState;
 use crate::kafka::{Log, OffsetSpec};
 use crate::model::{Missing, Name, Scope};
 
-/// Asks for the high watermarks. The groups' answers must have arrived.
-pub(in crate::collector::poll) fn ask_watermarks(calls: &mut Calls, state: &mut ClusterState) {
+/// Distrusts the readers until they have reached new watermarks.
+pub(in crate::collector::poll) fn expire_watermarks(state: &mut ClusterState) {
     for log in Log::BOTH {
-        update_leaders(log, state);
         let trust = state.log.trust_mut(log);
         trust.positions().into_keys().for_each(|partition| trust.expire_watermark(partition));
+    }
+}
+
+/// Asks for the high watermarks. The groups' answers must have arrived.
+pub(in crate::collector::poll) fn ask_watermarks(calls: &mut Calls, state: &mut ClusterState) {
+    expire_watermarks(state);
+    for log in Log::BOTH {
+        update_leaders(log, state);
         let readable = state.log.trust(log).watermarks().map(|(partition, _)| partition);
         ask(log, OffsetSpec::Latest, readable, calls, state);
     }

@@ -9,9 +9,10 @@ mod search;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use futures::future::join_all;
+use tokio::time::Instant;
 
 use super::calls::{Answer, Call, Calls, PastEnds};
 use super::group_table::GroupEntry;
