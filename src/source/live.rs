@@ -1,5 +1,6 @@
-//! The live source: a collector in a child process, which is started again with backoff whenever it dies. librdkafka
-//! can abort its process when a broker drops. That must not touch the terminal, or lose what is known.
+//! The live source: a collector in a child process, which is started again with backoff whenever it dies or falls
+//! silent. librdkafka can abort its process when a broker drops. That must not touch the terminal, or lose what
+//! is known.
 
 use std::collections::VecDeque;
 use std::process::{ExitStatus, Stdio};
@@ -10,9 +11,11 @@ use tokio::process::{Child, ChildStdin, ChildStdout, Command};
 use tokio::sync::mpsc;
 
 use super::backoff::Backoff;
+use super::watchdog::{POLL_TIMEOUT, Watchdog};
 use super::{Input, Source};
 use crate::clock::Clock;
 use crate::frame::{Decoder, Frame, Level, Order, Settings, Stamped};
+use crate::model::figures::duration;
 use crate::model::{At, Name, name};
 
 /// How a collector is started.
@@ -53,6 +56,8 @@ enum End {
     Unwanted,
     /// The collector closed its output. A cause means that a new collector would fail in the same way.
     Closed(Option<Name>),
+    /// The collector has sent nothing, or has taken no order, for this long.
+    Silent(Duration),
 }
 
 struct Keeper {
@@ -173,10 +178,14 @@ impl Keeper {
         let end = self.relay(&mut stdin, &mut stdout, offset).await;
         drop(stdin);
         drop(stdout);
-        let status = reap(child, if matches!(end, End::Unwanted) { GRACE } else { Duration::from_secs(2) }).await;
+        let status = reap(child, if matches!(end, End::Closed(_)) { Duration::from_secs(2) } else { GRACE }).await;
         match end {
             End::Unwanted => return Death::Unwanted,
             End::Closed(Some(cause)) => return Death::Final(cause),
+            End::Silent(silence) => {
+                let cause = format!("the collector was silent for {}, so lagtop replaces it", duration(silence));
+                return Death::Lost(Name::from(cause));
+            }
             End::Closed(None) => {}
         }
         let words = tokio::time::timeout(Duration::from_millis(500), last_words).await;
@@ -193,28 +202,40 @@ impl Keeper {
     async fn relay(&mut self, stdin: &mut ChildStdin, stdout: &mut ChildStdout, offset: At) -> End {
         let mut decoder = Decoder::default();
         let mut buffer = vec![0; 64 << 10];
+        let mut watchdog = Watchdog::new(Duration::from_millis(self.launch.settings.interval_ms));
         let mut fatal = None;
         loop {
             tokio::select! {
                 read = stdout.read(&mut buffer) => {
                     let Ok(length @ 1..) = read else { return End::Closed(fatal) };
                     decoder.push(&buffer[..length]);
-                    match self.pass_frames(&mut decoder, offset).await {
+                    match self.pass_frames(&mut decoder, offset, &mut watchdog).await {
                         Ok(cause) => fatal = cause.or(fatal),
                         Err(end) => return end,
                     }
+                    watchdog.reset();
                 }
                 order = self.orders.recv() => {
-                    if !self.pass_order(order, stdin).await {
-                        return End::Unwanted;
+                    if let Some(order) = &order { watchdog.observe_order(order); }
+                    // The pipe to a frozen collector fills up.
+                    match tokio::time::timeout(POLL_TIMEOUT, self.pass_order(order, stdin)).await {
+                        Ok(true) => {}
+                        Ok(false) => return End::Unwanted,
+                        Err(_) => return End::Silent(POLL_TIMEOUT),
                     }
                 }
+                silence = watchdog.expired() => return End::Silent(silence),
             }
         }
     }
 
     /// Passes on all complete frames. Returns the cause if one of them says that the collector cannot go on.
-    async fn pass_frames(&mut self, decoder: &mut Decoder, offset: At) -> Result<Option<Name>, End> {
+    async fn pass_frames(
+        &mut self,
+        decoder: &mut Decoder,
+        offset: At,
+        watchdog: &mut Watchdog,
+    ) -> Result<Option<Name>, End> {
         let mut fatal = None;
         loop {
             let frame = decoder.next_frame().map_err(|error| {
@@ -223,6 +244,7 @@ impl Keeper {
             let Some(mut frame) = frame else { return Ok(fatal) };
             self.greeted = true;
             self.follow(&frame);
+            watchdog.observe_frame(&frame);
             if let Frame::Note(note) = &frame
                 && note.body.level == Level::Fatal
             {
@@ -321,6 +343,28 @@ fn obituary(status: Option<ExitStatus>, words: &[String]) -> Name {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::frame::{FORMAT, Hello, encode};
+    use crate::source::availability::Availability;
+
+    #[tokio::test]
+    async fn a_frozen_collector_is_replaced_and_the_user_is_told() {
+        let (file, mut hello) = (tempfile::NamedTempFile::new().unwrap(), Vec::new());
+        encode(&Frame::Hello(Hello { format: FORMAT, ..Hello::default() }), &mut hello).unwrap();
+        std::fs::write(&file, hello).unwrap();
+        let command = ["sh", "-c", "cat \"$0\"; kill -STOP $$", &file.path().to_string_lossy()].map(str::to_owned);
+        let mut source = start(Launch { command: command.into(), hide: Vec::new(), settings: Settings::default() });
+        let mut next = async || match tokio::time::timeout(Duration::from_secs(600), source.inputs.recv()).await {
+            Ok(Some(Input::Frame(frame))) => frame,
+            other => panic!("{other:?}"),
+        };
+        assert!(matches!(next().await, Frame::Hello(_)));
+        tokio::time::pause();
+        let message = Availability::default().observe(&next().await).unwrap().to_string();
+        assert!(message.ends_with("the collector was silent for 1m30s, so lagtop replaces it"), "{message}");
+        tokio::time::resume();
+        while !matches!(next().await, Frame::Hello(_)) {}
+        source.end().await;
+    }
 
     #[tokio::test]
     async fn a_line_without_end_takes_little_memory() {

@@ -6,6 +6,7 @@ mod backoff;
 pub mod demo;
 pub mod live;
 pub mod recording;
+mod watchdog;
 
 use std::time::Duration;
 
