@@ -61,7 +61,7 @@ pub(super) struct GroupEntry {
     pub route: Route,
     pub requested: Option<Instant>,
     pub is_denied: bool,
-    /// Whether the broker has no request that describes a group of this kind.
+    /// Whether the broker had no request that describes a group of this kind when it was last asked.
     pub is_unsupported: bool,
     /// Whether it has answered or failed at least once.
     pub is_seen: bool,
@@ -112,10 +112,14 @@ impl GroupEntry {
         self.outline().is_some_and(Description::follows_log)
     }
 
-    /// Whether a request can describe it. librdkafka has none for share and streams groups.
+    /// Whether the client has a request for it. librdkafka has none for share and streams groups.
+    pub(super) fn has_request(&self, is_batched: bool) -> bool {
+        is_batched || !matches!(self.kind, GroupKind::Share | GroupKind::Streams | GroupKind::ShareOrStreams)
+    }
+
+    /// Whether a request can describe it, as far as its coordinator has shown.
     pub(super) fn is_describable(&self, is_batched: bool) -> bool {
-        let is_new_kind = matches!(self.kind, GroupKind::Share | GroupKind::Streams | GroupKind::ShareOrStreams);
-        !self.is_unsupported && (is_batched || !is_new_kind)
+        !self.is_unsupported && self.has_request(is_batched)
     }
 
     pub(super) fn no_records(&self) -> Option<&BTreeMap<Name, BTreeMap<i32, NoRecords>>> {

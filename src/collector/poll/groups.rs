@@ -19,7 +19,9 @@ fn is_due(group: &GroupEntry, forced: bool, is_batched: bool) -> bool {
         let is_rebalancing = group.listed_state.is_none_or(GroupState::is_between_generations);
         group.follows_log() && !group.is_dirty && !is_rebalancing && !has_rested(schedule::COVERED_GROUP)
     };
-    group.is_describable(is_batched)
+    // A broker that lacks the request may be upgraded, or the group may move to another.
+    group.has_request(is_batched)
+        && (!group.is_unsupported || forced || has_rested(schedule::FAILED))
         && (!group.is_denied || forced || has_rested(schedule::DENIED))
         && (is_batched || !is_covered())
 }
