@@ -97,6 +97,7 @@ fn an_outage_of_all_brokers_is_told_as_one() {
     let slow = GroupSpec::classic("o.reader", "range").topics(&["o.t"]).commit_after_poll();
     let slow = slow.slowly(1, Duration::from_millis(700)).session_timeout(Duration::from_secs(30));
     let _members = kafka.start_group(&slow, 1);
+    two_brokers_behind_one_port_give_no_complete_list(&kafka);
     let with_log = Frames::live(&kafka, "o.*");
     let without_log = Frames::live_with(&kafka, "o.*", Settings { log: LogMode::Off, ..Settings::default() });
     let both = [with_log.frames(), without_log.frames()];
@@ -124,6 +125,16 @@ fn an_outage_of_all_brokers_is_told_as_one() {
         });
         check(&shown.views(), killed[index], last[index], back[index]);
     }
+}
+
+fn two_brokers_behind_one_port_give_no_complete_list(kafka: &Cluster) {
+    let [first, second] = [1, 2].map(|id| kafka.address_of(id, "PLAINTEXT"));
+    let shown = Frames::collect(&first, &["--coordinator-log=off", &format!("--broker-map={second}={first}")]);
+    shown.until_shown("both brokers to be named", |view| {
+        let is_named =
+            view.problems.iter().any(|problem| problem.cause.raw().contains("brokers 1 and 2 lead to the same"));
+        is(&(view.listing.map(|listing| listing.complete), is_named), &(Some(false), true))
+    });
 }
 
 /// Checks every view. The probe's lag must be true or marked. Data must not become fresh during the outage, and the

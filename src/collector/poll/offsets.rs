@@ -34,8 +34,8 @@ pub(super) struct Offsets {
     stables_asked: BTreeMap<Name, Instant>,
     /// Topics that had an open transaction when last asked.
     open: BTreeSet<Name>,
-    /// What a broker refused in the last poll, because it does not lead the topic's partitions or does not know them.
-    refused: BTreeSet<(Name, OffsetSpec)>,
+    /// The leaders whose last answer about a topic was an error.
+    refused: BTreeMap<(Name, OffsetSpec), BTreeSet<i32>>,
 }
 
 /// Why offsets are read.
@@ -171,16 +171,25 @@ impl Offsets {
             state.last_response_at = state.last_response_at.max(asked);
         }
         for topic in read.into_iter().filter(|topic| !failed.contains_key(topic)) {
-            self.refused.remove(&(topic.clone(), spec));
-            state.problems.cleared(Scope::Topic(topic), &missing(spec));
+            let key = (topic, spec);
+            // The problem lasts while another leader of the topic refuses.
+            if let Some(leaders) = self.refused.get_mut(&key) {
+                let partitions = state.partitions.get(&key.0).map_or(&[][..], Vec::as_slice);
+                leaders.retain(|id| *id != leader && partitions.iter().any(|partition| partition.leader == Some(*id)));
+                if !leaders.is_empty() {
+                    continue;
+                }
+                self.refused.remove(&key);
+            }
+            state.problems.cleared(Scope::Topic(key.0), &missing(spec));
         }
         for (topic, error) in failed {
             // The leader moved, or the topic is gone. Ask for Metadata before the next poll. A moved leader is a
             // problem only if the next answer fails, too.
             calls.repeat(&Call::Metadata);
             self.ask_again(spec, &topic);
-            let first = error.kind() == ErrorKind::LeaderMoved && self.refused.insert((topic.clone(), spec));
-            if !first {
+            let is_first = self.refused.entry((topic.clone(), spec)).or_default().insert(leader);
+            if !is_first || error.kind() != ErrorKind::LeaderMoved {
                 state.problems.failed(Scope::Topic(topic), missing(spec), &error, now);
             }
         }
@@ -214,7 +223,7 @@ impl Offsets {
     /// Ends the problems of brokers that no longer lead any of these logs, and of topics that were deleted or that no
     /// group reads any more. lagtop no longer asks for them, so no answer would end these problems.
     fn end_problems(&mut self, state: &mut ClusterState) {
-        self.refused.retain(|(topic, _)| state.partitions.contains_key(topic));
+        self.refused.retain(|(topic, _), _| state.partitions.contains_key(topic));
         if !SPECS.iter().any(|spec| state.problems.any(&missing(*spec))) {
             return;
         }

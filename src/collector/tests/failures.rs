@@ -17,3 +17,19 @@ async fn a_group_is_asked_for_again_after_unsupported_version() {
     let lag = |second| seen.scrape(second)("lagtop_group_lag_records{group=\"behind\"}");
     assert_eq!((lag(39), lag(49).is_some(), seen.problems(49)), (None, true, Vec::new()));
 }
+
+#[tokio::test(start_paused = true)]
+async fn one_leader_does_not_erase_the_error_of_another() {
+    for code in [6, 56] {
+        let cluster = Scripted::new(readers(), move |api, broker, now| match (api, broker) {
+            (Api::ListOffsets, 2) if now < At(20_000) => error(code),
+            // The others answer last.
+            (Api::ListOffsets, _) => Fate { after: Duration::from_millis(50), ..Fate::default() },
+            _ => Fate::default(),
+        });
+        let seen = watch_for(cluster, 30).await;
+        let is_named = |second| seen.problems(second).iter().any(|text| text.starts_with("topic t: no end offsets"));
+        assert!((3..20).all(is_named), "{code}: {:?}", seen.problems(19));
+        assert_eq!(seen.problems(29), [""; 0]);
+    }
+}

@@ -9,6 +9,7 @@ use kafka_protocol::messages::{FindCoordinatorResponse, ListGroupsResponse};
 use super::batch::{GROUPS_PER_REQUEST, Results, align, fail_all, in_chunks};
 use super::pipeline::Connection;
 use super::pool::{Lane, Pool};
+use super::twins::Twins;
 use crate::kafka::address::Address;
 use crate::kafka::classic_member::classic_kind;
 use crate::kafka::error::{CallError, ErrorKind};
@@ -27,12 +28,31 @@ impl Coordinators {
     }
 
     /// Lists the groups of all brokers. A broker lists those that it coordinates, which saves FindCoordinator.
-    pub(super) async fn list_groups(&self, pool: &Pool) -> Result<GroupList, CallError> {
+    pub(super) async fn list_groups(&self, pool: &Pool, twins: &Twins) -> Result<GroupList, CallError> {
         let brokers = pool.broker_ids().await?;
         let responses = join_all(brokers.iter().map(|broker| list_at(pool, *broker))).await;
-        let mut known = lock(&self.0);
+        let (mut list, listed) = self.merge(&brokers, &responses);
+        let answers = brokers.iter().zip(&responses).filter_map(|(id, response)| Some((*id, response.as_ref().ok()?)));
+        let answers: Vec<_> = answers.collect();
+        let has_duplicates = answers.iter().map(|(_, body)| body.groups.len()).sum::<usize>() > list.groups.len();
+        list.errors.extend(twins.check(pool, &answers, has_duplicates).await);
+        match list.errors.first() {
+            Some(error) if answers.is_empty() => return Err(error.clone()),
+            Some(_) => lock(&self.0).extend(listed),
+            None => *lock(&self.0) = listed,
+        }
+        Ok(list)
+    }
+
+    /// One list of the brokers' responses, and the broker that listed each group.
+    fn merge(
+        &self,
+        brokers: &[i32],
+        responses: &[Result<ListGroupsResponse, CallError>],
+    ) -> (GroupList, HashMap<Name, i32>) {
+        let known = lock(&self.0);
         let (mut list, mut listed) = (GroupList::default(), HashMap::with_capacity(known.len()));
-        for (broker, response) in brokers.iter().zip(&responses) {
+        for (broker, response) in brokers.iter().zip(responses) {
             let complete = response.as_ref().map_err(Clone::clone).and_then(|body| CallError::check(body.error_code));
             list.errors.extend(complete.err());
             for group in response.iter().flat_map(|body| &body.groups) {
@@ -45,12 +65,7 @@ impl Coordinators {
                 }
             }
         }
-        match list.errors.first() {
-            Some(error) if responses.iter().all(Result::is_err) => return Err(error.clone()),
-            Some(_) => known.extend(listed),
-            None => *known = listed,
-        }
-        Ok(list)
+        (list, listed)
     }
 
     /// The coordinator of each group. It asks only for those that are not known.

@@ -15,6 +15,7 @@ mod metadata;
 mod pipeline;
 mod pool;
 mod timing;
+mod twins;
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -30,17 +31,24 @@ use crate::model::{FlatGroup, GroupKind, Name};
 use coordinators::Coordinators;
 use describe::Descriptions;
 use pool::Pool;
+use twins::Twins;
 
 pub(super) struct NativeClient {
     pool: Pool,
     coordinators: Coordinators,
     descriptions: Descriptions,
+    twins: Twins,
 }
 
 impl NativeClient {
     pub(super) fn new(properties: Properties<'_>) -> Result<Self, ConnectError> {
         let pool = Pool::new(endpoint::Context::new(properties)?);
-        Ok(Self { pool, coordinators: Coordinators::default(), descriptions: Descriptions::default() })
+        Ok(Self {
+            pool,
+            coordinators: Coordinators::default(),
+            descriptions: Descriptions::default(),
+            twins: Twins::new(properties)?,
+        })
     }
 }
 
@@ -51,7 +59,7 @@ impl ClusterClient for NativeClient {
 
     fn list_groups(&self) -> Single<'_, GroupList> {
         Box::pin(async {
-            let list = self.coordinators.list_groups(&self.pool).await?;
+            let list = self.coordinators.list_groups(&self.pool, &self.twins).await?;
             self.descriptions.retain(|group| self.coordinators.knows(group));
             Ok(list)
         })
