@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::view::{GroupView, Hidden};
-use crate::model::{Description, Group, GroupKind, Member, Missing, Name, Presence, Snapshot};
+use crate::model::{Description, Group, GroupKind, Member, Missing, Name, Presence, Problem, Snapshot};
 
 /// What missing ACLs may hide, if anything. `view` must already have the group's problems.
 pub(super) fn hidden(view: &GroupView, group: &Group, description: &Description, facts: &Snapshot) -> Option<Hidden> {
@@ -40,14 +40,16 @@ pub(super) fn hidden(view: &GroupView, group: &Group, description: &Description,
         return None;
     }
     let none = group.commits.iter().flat_map(|commits| commits.topics.values()).all(BTreeMap::is_empty);
-    let more = facts.cluster.as_ref().is_some_and(|cluster| cluster.hides_topics);
+    // Whatever was denied, it shows that ACLs apply to lagtop.
+    let more = facts.cluster.as_ref().is_some_and(|cluster| cluster.hides_topics)
+        || facts.problems.iter().flatten().any(Problem::is_access_gap);
     none.then_some(Hidden::Commits).or(more.then_some(Hidden::More))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::{Cluster, Commit, Commits, Evidence, Problem, Scope, ShareOffsets, Topic};
+    use crate::model::{Cluster, Commit, Commits, Evidence, Scope, ShareOffsets, Topic};
 
     /// What is hidden about a group that has committed to the topics `commits` and has one member for each topic in
     /// `held`.
@@ -110,6 +112,13 @@ mod tests {
             lasting: true,
             since: crate::model::At(0),
         };
+        let beside = |missing, remedy: &str| {
+            let other = Problem { scope: Scope::Cluster, missing, remedy: Some(remedy.to_owned()), ..problem.clone() };
+            of(Evidence::Admin, &["t"], &[], &Snapshot { problems: Some(vec![other]), ..rights(false) }, Vec::new())
+        };
+        assert_eq!(beside(Missing::CoordinatorLog, "needs READ and DESCRIBE on topic"), Some(Hidden::More));
+        assert_eq!(beside(Missing::TopicConfigs, "needs DESCRIBE_CONFIGS on the topics"), Some(Hidden::More));
+        assert_eq!(beside(Missing::CoordinatorLog, "select fewer groups"), None);
         assert_eq!(of(Evidence::Admin, &["t"], &["t"], &rights(false), vec![problem]), Some(Hidden::Group));
     }
 }
