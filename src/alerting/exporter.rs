@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use globset::GlobMatcher;
 use hyper::StatusCode;
 use tokio::net::TcpListener;
 use tokio::sync::mpsc;
@@ -11,27 +12,27 @@ use super::metrics::{Extras, Scrape};
 use super::server::{self, Endpoint, MAX_CONNECTIONS, Page};
 use super::watcher::{SourceEnded, Watcher};
 use crate::clock::Clock;
-use crate::source::availability::Change;
 
 /// Scrapes within this time share one body, so that neither CPU nor memory grows with the number of scrapers.
 const CACHE_TTL: Duration = Duration::from_secs(2);
 
-/// Serves metrics until the source ends.
+/// Serves metrics until the source ends. Each of the `topics` should match one that a group reads.
 pub(crate) async fn run(
     watcher: &mut Watcher,
     listener: TcpListener,
     extras: Extras,
-    announce: fn(&Change),
+    topics: Vec<GlobMatcher>,
+    announce: fn(&str),
 ) -> SourceEnded {
     let (sender, mut queries) = mpsc::channel(MAX_CONNECTIONS);
     tokio::spawn(server::serve(listener, sender));
-    let mut exporter = Exporter { extras, ..Exporter::default() };
+    let mut exporter = Exporter { extras, topics, ..Exporter::default() };
     loop {
         tokio::select! {
             advanced = watcher.advance() => match advanced {
                 Ok(change) => {
-                    change.iter().for_each(announce);
-                    exporter.observe(watcher, change.is_some());
+                    if let Some(change) = &change { announce(&change.to_string()); }
+                    exporter.observe(watcher, change.is_some(), announce);
                 }
                 Err(ended) => return ended,
             },
@@ -43,6 +44,7 @@ pub(crate) async fn run(
 #[derive(Default)]
 struct Exporter {
     extras: Extras,
+    topics: Vec<GlobMatcher>,
     counters: Counters,
     /// Whether every group was asked for once.
     has_started: bool,
@@ -50,10 +52,13 @@ struct Exporter {
 }
 
 impl Exporter {
-    fn observe(&mut self, watcher: &Watcher, availability_changed: bool) {
-        let view = watcher.reading().view;
-        self.counters.observe(&view);
-        let starts = view.progress.all_seen && !self.has_started;
+    fn observe(&mut self, watcher: &Watcher, availability_changed: bool, announce: fn(&str)) {
+        let reading = watcher.reading();
+        self.counters.observe(&reading.view);
+        let starts = reading.view.progress.all_seen && !self.has_started;
+        if let Some(gap) = starts.then(|| reading.topic_gap(&self.topics)).flatten() {
+            announce(&gap);
+        }
         self.has_started |= starts;
         self.cached.take_if(|(age, _)| starts || availability_changed || age.elapsed() >= CACHE_TTL);
     }
@@ -74,8 +79,10 @@ impl Exporter {
     fn metrics(&mut self, watcher: &Watcher) -> Page {
         self.cached.take_if(|(age, _)| age.elapsed() >= CACHE_TTL);
         let (_, page) = self.cached.get_or_insert_with(|| {
+            let reading = watcher.reading();
             let scrape = Scrape {
-                reading: watcher.reading(),
+                has_all_topics: reading.topic_gap(&self.topics).is_none(),
+                reading,
                 counts: self.counters.groups.clone(),
                 collector_restarts: Some(watcher.collector_restarts()),
                 extras: self.extras,

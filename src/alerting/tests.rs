@@ -42,7 +42,12 @@ fn view(change: impl FnOnce(&mut GroupView)) -> View {
 fn status_and_metrics(reading: Reading) -> (Status, String) {
     let status = Check::default().evaluate(&reading).status;
     let extras = Extras { partitions: true, kafka_exporter: true };
-    (status, Scrape { reading, counts: BTreeMap::new(), collector_restarts: None, extras }.render().unwrap())
+    (
+        status,
+        Scrape { reading, has_all_topics: true, counts: BTreeMap::new(), collector_restarts: None, extras }
+            .render()
+            .unwrap(),
+    )
 }
 
 #[test]

@@ -35,7 +35,7 @@ use trouble::Trouble;
 
 pub use orders::read as read_orders;
 pub use selection::{PatternError, Selection};
-pub(crate) use selection::{glob, leave_out};
+pub(crate) use selection::{glob, leave_out, matchers};
 
 /// The longest time between two full snapshots, so that a reader who joins a recording late catches up.
 const FULL_EVERY: Duration = Duration::from_secs(300);

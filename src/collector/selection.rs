@@ -1,6 +1,6 @@
 //! The groups and topics that the user selected with globs.
 
-use globset::{Glob, GlobBuilder, GlobSet, GlobSetBuilder};
+use globset::{Glob, GlobBuilder, GlobMatcher, GlobSet, GlobSetBuilder};
 use thiserror::Error;
 
 use crate::frame::Settings;
@@ -99,6 +99,11 @@ impl PatternError {
 pub(crate) fn glob(pattern: &str) -> Result<Glob, PatternError> {
     let glob = GlobBuilder::new(pattern).backslash_escape(true).empty_alternates(true).build();
     glob.map_err(|cause| PatternError::new(pattern, &cause))
+}
+
+/// A matcher for each pattern.
+pub(crate) fn matchers(patterns: &[String]) -> Result<Vec<GlobMatcher>, PatternError> {
+    patterns.iter().map(|pattern| Ok(glob(pattern)?.compile_matcher())).collect()
 }
 
 impl Patterns {

@@ -30,6 +30,7 @@ fn check_follows_the_plugin_convention() {
         ("check FILE -g audit -g typo", 3, "no visible group matches typo"),
         ("check FILE --exclude-group *", 3, "no visible consumer group"),
         ("check --demo -g payroll", 3, "no DESCRIBE"),
+        ("check --demo -g billing -t no-such-topic", 3, "topic that matches no-such-topic"),
         ("check --no-such-flag", 3, "--no-such-flag"),
         ("--lag many check", 3, "--lag"),
         ("check", 3, "no cluster given"),
@@ -106,6 +107,15 @@ fn bad_clients_and_many_scrapers_do_no_harm() {
     let ran = run_line(&format!("exporter --demo --listen {address}"));
     assert!(ran.code == Some(1) && ran.err.contains("another port"), "{ran:?}");
     assert_eq!(run_line("exporter --demo --listen 9308").code, Some(2));
+}
+
+#[test]
+fn an_exporter_whose_topic_matches_nothing_is_incomplete() {
+    for (topic, complete) in [("payments", 1), ("no-such-topic", 0)] {
+        let exporter = Exporter::start(&mut lagtop(&["exporter", "--demo", "-g", "billing", "-t", topic]));
+        exporter.wait_for("lagtop_complete", complete);
+        assert_eq!(exporter.stderr().contains(&format!("matches {topic}")), complete == 0);
+    }
 }
 
 #[test]

@@ -28,6 +28,8 @@ const CAUGHT_UP: Duration = Duration::from_secs(10);
 pub(crate) struct Check {
     /// Each must match a group.
     pub patterns: Vec<GlobMatcher>,
+    /// Each must match a topic of those groups.
+    pub topics: Vec<GlobMatcher>,
     pub limits: Vec<Limit>,
     /// Whether groups must also be stable and caught up.
     pub is_gate: bool,
@@ -90,14 +92,17 @@ impl Check {
         outcome
     }
 
-    /// Why groups that the user means may be missing.
+    /// Why groups or topics that the user means may be missing.
     fn selection_gap(&self, reading: &Reading) -> Option<String> {
         if !reading.has_all_groups() {
             return Some("not all groups could be listed and read in time (see lagtop doctor)".to_owned());
         }
         let matches_none =
             |pattern: &&GlobMatcher| !reading.view.groups.iter().any(|group| pattern.is_match(group.id.raw()));
-        self.patterns.iter().find(matches_none).map(|pattern| format!("no visible group matches {}", pattern.glob()))
+        let unmatched = self.patterns.iter().find(matches_none);
+        unmatched
+            .map(|pattern| format!("no visible group matches {}", pattern.glob()))
+            .or_else(|| reading.topic_gap(&self.topics))
     }
 
     fn judge(&self, group: &GroupReading<'_>, reading: &Reading) -> Outcome {

@@ -29,6 +29,8 @@ pub(crate) struct Extras {
 #[derive(Debug)]
 pub(super) struct Scrape {
     pub reading: Reading,
+    /// Whether each pattern of `--topic` matches.
+    pub has_all_topics: bool,
     pub counts: BTreeMap<Name, GroupCounts>,
     /// `None` if there is no exporter that counts them.
     pub collector_restarts: Option<u64>,
@@ -39,7 +41,8 @@ pub(super) struct Scrape {
 pub(crate) fn render_once(view: View, extras: Extras) -> Result<String, fmt::Error> {
     let mut counters = Counters::default();
     counters.observe(&view);
-    Scrape { reading: view.into(), counts: counters.groups, collector_restarts: None, extras }.render()
+    Scrape { reading: view.into(), has_all_topics: true, counts: counters.groups, collector_restarts: None, extras }
+        .render()
 }
 
 impl Scrape {
@@ -56,7 +59,7 @@ impl Scrape {
         out.gauge("lagtop_info", "The bootstrap servers, and the version of lagtop.", [(labels, Some(1.0))])?;
         out.scalar("lagtop_up", "Whether the cluster is being read.", Some(is_up.into()))?;
         let incomplete = view.groups.len() - groups.iter().filter(|group| group.is_complete).count();
-        let is_complete = is_up && reading.has_all_groups() && incomplete == 0;
+        let is_complete = is_up && reading.has_all_groups() && self.has_all_topics && incomplete == 0;
         out.scalar(
             "lagtop_complete",
             "Whether all selected groups are listed and wholly known.",

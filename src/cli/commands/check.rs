@@ -9,13 +9,13 @@ use crate::cli::args::{self, monitoring::Limits};
 use crate::cli::recordings::reading_at;
 use crate::cli::settings::Settings;
 use crate::cli::sources;
-use crate::collector::glob;
+use crate::collector::matchers;
 use crate::report::print_text;
 
 pub(in crate::cli) fn run(args: &args::Check, settings: &Settings) -> anyhow::Result<ExitCode> {
-    let patterns = settings.watch.groups.iter().map(|pattern| glob(pattern).map(|glob| glob.compile_matcher()));
     let check = Check {
-        patterns: patterns.collect::<Result<_, _>>()?,
+        patterns: matchers(&settings.watch.groups)?,
+        topics: matchers(&settings.watch.topics)?,
         limits: limits(&args.limits)?,
         is_gate: args.wait.is_some(),
     };

@@ -11,12 +11,14 @@ use crate::cli::error::UsageError;
 use crate::cli::logging::say;
 use crate::cli::settings::Settings;
 use crate::cli::sources;
+use crate::collector::matchers;
 
 pub(in crate::cli) fn run(args: &Exporter, settings: &Settings) -> anyhow::Result<ExitCode> {
+    let topics = matchers(&settings.watch.topics)?;
     sources::watch::<()>(settings, async |watcher| {
         let listener = listen(&args.listen).await?;
         say(&format!("serving http://{}/metrics", listener.local_addr()?));
-        Err(exporter::run(watcher, listener, args.series.extras(), |change| say(&change.to_string())).await.into())
+        Err(exporter::run(watcher, listener, args.series.extras(), topics, say).await.into())
     })?;
     Ok(ExitCode::SUCCESS)
 }
