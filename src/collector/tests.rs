@@ -2,6 +2,7 @@
 
 mod cluster;
 mod failures;
+mod past;
 mod slow;
 
 use std::cell::RefCell;
@@ -77,7 +78,7 @@ async fn watch(cluster: &Arc<Scripted>, interval: u64, meanwhile: impl Future<Ou
     let (_sender, orders) = mpsc::channel(1);
     let mut asked = Asked { settings, orders, interval: seconds(interval), on_screen: None };
     let seen = RefCell::<Seen>::default();
-    seen.send(Frame::Hello(Hello { format: FORMAT, started: wall_now(), ..Hello::default() }));
+    seen.send(Frame::Hello(Hello { format: FORMAT, started: cluster.clock.wall(), ..Hello::default() }));
     let (client, open_log) = (Arc::clone(cluster), Arc::clone(cluster).open_log());
     tokio::select! {
         biased;

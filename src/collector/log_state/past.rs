@@ -9,8 +9,9 @@ use crate::model::{At, Name, PastCommit, Wall, millis};
 
 /// Older commits are not kept, except for the last of them.
 const KEPT: Duration = Duration::from_secs(3600);
-/// The most partitions of groups whose commits are kept. Each takes up to 2 KB until they are reported.
-const MOST: usize = 10_000;
+/// The most partitions of groups whose commits are kept at the usual spacing. Each takes up to 2 KB until they are
+/// reported. With more, the commits are further apart, so that all partitions fit into about as much.
+const MOST_IN_FULL: usize = 10_000;
 
 /// Commits by topic and partition, oldest first. Their times are those of their records, by the coordinators' clock.
 type Trail = BTreeMap<Name, BTreeMap<i32, Vec<PastCommit>>>;
@@ -60,13 +61,9 @@ impl PastCommits {
         };
         let topics = self.groups.entry(group.clone()).or_default();
         let partitions = topics.entry(topic.clone()).or_default();
-        if !partitions.contains_key(&partition) {
-            if self.partitions == MOST {
-                return;
-            }
-            self.partitions += 1;
-        }
-        partitions.entry(partition).or_default().push(offset, wall, now);
+        self.partitions += usize::from(!partitions.contains_key(&partition));
+        let spacing = 2 * self.partitions.div_ceil(MOST_IN_FULL) - 1;
+        partitions.entry(partition).or_default().push(offset, wall, now, spacing as u32);
     }
 
     pub(super) fn groups(&self) -> impl Iterator<Item = &Name> {
@@ -97,7 +94,8 @@ impl PastCommits {
 }
 
 impl Commits {
-    fn push(&mut self, offset: i64, wall: Wall, now: Wall) {
+    /// `spacing` is a multiple of the usual one.
+    fn push(&mut self, offset: i64, wall: Wall, now: Wall, spacing: u32) {
         let last = self.kept.last().copied();
         let moves = last.is_none_or(|last| last.offset != offset);
         let pause = self.moved.filter(|_| moves).map_or(Duration::ZERO, |moved| wall.since(moved));
@@ -110,7 +108,7 @@ impl Commits {
             // What was committed before the time that is kept matters only as the state at its beginning.
             self.kept = vec![PastCommit { pause_ms: 0, ..commit }];
         } else {
-            commit.add_to(&mut self.kept, now, 1);
+            commit.add_to(&mut self.kept, now, spacing);
         }
     }
 }
@@ -147,6 +145,17 @@ mod tests {
         let mut pauses: Vec<u32> = commits.iter().skip(1).map(|trace| trace.pause_ms / 1000).collect();
         pauses.sort_unstable();
         assert_eq!((pauses[0], pauses[pauses.len() - 2], pauses[pauses.len() - 1]), (5, 5, 105));
+    }
+
+    #[test]
+    fn with_many_partitions_each_keeps_fewer_commits_and_none_is_left_out() {
+        let (mut past, group, topic) = (PastCommits::default(), Name::new("g"), Name::new("t"));
+        (1..=2 * MOST_IN_FULL as i32).for_each(|partition| past.take(&group, (&topic, partition), Some(0), NOW, NOW));
+        for step in 0..720 {
+            past.take(&group, (&topic, 0), Some(step), Wall(NOW.0 - 5000 * (719 - step)), NOW);
+        }
+        let kept = &past.remove(&group)["t"];
+        assert!(kept.len() > 2 * MOST_IN_FULL && (10..30).contains(&kept[&0].len()), "{}", kept[&0].len());
     }
 
     #[test]

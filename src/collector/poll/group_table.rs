@@ -79,12 +79,15 @@ pub(super) struct GroupEntry {
     pub is_checked_against_log: bool,
     /// When the log last supplied its figures.
     pub log_confirmed_at: Option<At>,
+    /// Whether lagtop has looked for its past since it began to read another topic.
+    pub is_past_queued: bool,
     /// Share offsets from a response. They wait for this poll's log end offsets.
     pub share_lags: Option<(At, Offsets<ShareOffset>)>,
     description: Option<Arc<FlatGroup>>,
     commits: Option<Arc<CommitTable>>,
-    /// The selected topics that it reads, or `None` if they may have changed.
-    topics: Option<Vec<Name>>,
+    /// The selected topics that it reads, in order.
+    topics: Vec<Name>,
+    is_indexed: bool,
     /// What frames have reported, except the description and the commits.
     published: Group,
     delta: Option<Box<SharedGroup>>,
@@ -102,6 +105,15 @@ impl GroupEntry {
 
     pub(super) fn commits(&self) -> Option<&CommitTable> {
         self.commits.as_deref()
+    }
+
+    pub(super) fn share_offsets(&self) -> Option<&ShareOffsets> {
+        self.newest(|group| group.share.as_ref())
+    }
+
+    /// The selected topics that it has committed to, owns or subscribes to, as of [`GroupTable::index_topics`].
+    pub(super) fn topics(&self) -> &[Name] {
+        &self.topics
     }
 
     pub(super) fn has_members(&self) -> bool {
@@ -155,7 +167,7 @@ impl GroupEntry {
         let has_changed = self.description() != Some(&described);
         if has_changed {
             self.shared_delta_mut().description = Some(Arc::clone(&described));
-            self.topics = None;
+            self.is_indexed = false;
         }
         self.description = Some(described);
         has_changed
@@ -167,7 +179,7 @@ impl GroupEntry {
             return false;
         }
         if !commits.topics().map(|(topic, _)| topic).eq(self.committed_topics()) {
-            self.topics = None;
+            self.is_indexed = false;
         }
         let commits = Arc::new(commits);
         self.shared_delta_mut().commits = Some(Arc::clone(&commits));
@@ -176,9 +188,8 @@ impl GroupEntry {
     }
 
     pub(super) fn set_share_offsets(&mut self, offsets: ShareOffsets) {
-        if self.newest(|group| group.share.as_ref()).is_none_or(|known| !known.topics.keys().eq(offsets.topics.keys()))
-        {
-            self.topics = None;
+        if self.share_offsets().is_none_or(|known| !known.topics.keys().eq(offsets.topics.keys())) {
+            self.is_indexed = false;
         }
         self.delta_mut().share = Some(offsets);
     }
@@ -188,7 +199,7 @@ impl GroupEntry {
     }
 
     fn all_topics(&self) -> BTreeSet<&Name> {
-        let shared = self.newest(|group| group.share.as_ref()).into_iter().flat_map(|share| share.topics.keys());
+        let shared = self.share_offsets().into_iter().flat_map(|share| share.topics.keys());
         let described = self.description().into_iter().flat_map(FlatGroup::topics);
         self.committed_topics().chain(shared).chain(described).collect()
     }
@@ -272,15 +283,17 @@ impl GroupTable {
 
     fn topics_where(&self, is_wanted: impl Fn(&GroupEntry) -> bool) -> BTreeSet<Name> {
         let entries = self.iter().filter(|(_, entry)| is_wanted(entry));
-        entries.flat_map(|(_, entry)| entry.topics.iter().flatten()).cloned().collect()
+        entries.flat_map(|(_, entry)| &entry.topics).cloned().collect()
     }
 
     /// Updates the topics of the groups that have changed.
     pub(super) fn index_topics(&mut self, is_selected: impl Fn(&Name) -> bool) {
         let mut has_changed = !self.gone.is_empty();
-        for entry in self.entries.values_mut().filter(|entry| entry.topics.is_none()) {
-            entry.topics = Some(entry.all_topics().into_iter().filter(|topic| is_selected(topic)).cloned().collect());
-            has_changed = true;
+        for entry in self.entries.values_mut().filter(|entry| !entry.is_indexed) {
+            let topics: Vec<Name> =
+                entry.all_topics().into_iter().filter(|topic| is_selected(topic)).cloned().collect();
+            entry.is_past_queued &= topics.iter().all(|topic| entry.topics.binary_search(topic).is_ok());
+            (entry.topics, entry.is_indexed, has_changed) = (topics, true, true);
         }
         if has_changed {
             self.topics = self.topics_where(|_| true);

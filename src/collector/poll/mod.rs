@@ -125,10 +125,11 @@ impl Poller {
         // A broker answers in order, so what only adds to the figures comes last.
         self.log.ask(&mut self.calls, &mut self.state);
 
-        if self.past.follows_silence(self.state.last_response_at, self.interval + slowness::delay(&self.calls)) {
+        let delay = slowness::delay(&self.calls);
+        if self.past.follows_silence(self.interval, delay, &mut self.state) {
             self.log.reread_history(&mut self.calls, &mut self.state);
         }
-        self.past.ask(self.interval, &self.configs.topics, &mut self.calls, &self.state);
+        self.past.ask(self.interval + delay, &self.configs.topics, &mut self.calls, &mut self.state);
         // A report ends with the past, so another poll would take longer.
         let patience = if self.interval.is_zero() { PATIENCE } else { past::PATIENCE };
         self.wait_for(|call| matches!(call, Call::Past(_)), patience).await;
@@ -279,7 +280,10 @@ impl Poller {
             Answer::Offsets(answer)
                 if answer.spec == OffsetSpec::Latest && was_paused(answer.requested_at, reply.took, state) => {}
             Answer::Offsets(answer) => self.offsets.take(answer, calls, state),
-            Answer::Past(leader, answer) => self.past.take(leader, answer, state),
+            Answer::Past(leader, answer) => {
+                self.past.take(leader, answer, state);
+                self.past.ask_next(&self.configs.topics, calls, state);
+            }
             Answer::Probe(answer) => self.probe.take(answer, state),
             Answer::Standstill(answer) => self.standstill.take(&answer, state),
             Answer::LogStart(log, answer) => self.log.take_start(log, answer, state),

@@ -72,8 +72,6 @@ pub(super) struct TopicConfigs {
 /// A commit below the log end offset.
 pub(super) struct Lagging {
     pub group: Name,
-    /// Records behind.
-    pub lag: i64,
     /// Where the group reads next: at the commit, or at the log start offset if that is higher.
     pub place: Place,
     /// The newest last stable offset, or the log end offset if that is lower.
@@ -223,7 +221,6 @@ impl ClusterState {
                     let next = offset(starts).map_or(commit.offset, |start| start.max(commit.offset));
                     (next < end).then(|| Lagging {
                         group: group.clone(),
-                        lag: end - next,
                         place: (topic.clone(), *partition, next),
                         readable: offset(stables).map_or(next, |stable| stable.min(end)),
                     })

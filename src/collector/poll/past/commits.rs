@@ -6,20 +6,26 @@ use std::collections::BTreeMap;
 use crate::collector::log_state::GroupTrail;
 use crate::model::{At, GroupPast, Name, PastCommit, Wall};
 
-/// The most commits that are reported at once. Each takes about 18 bytes.
+/// The most commits in the first report. Each takes about 18 bytes. Later groups are better off, and get fewer.
 const MOST: usize = 60_000;
 /// The fewest commits of a partition that are of use.
 const LEAST: usize = 8;
 
 /// What groups did, on the clock of the stream, and the coordinators' clock at the stream's time 0. `now` and `wall` are
-/// the same moment on both clocks.
-pub(super) fn told(trails: BTreeMap<Name, GroupTrail>, now: At, wall: Wall) -> (BTreeMap<Name, GroupPast>, Wall) {
+/// the same moment on both clocks. `reported` counts the partitions of this and earlier reports.
+pub(super) fn told(
+    trails: BTreeMap<Name, GroupTrail>,
+    reported: &mut usize,
+    now: At,
+    wall: Wall,
+) -> (BTreeMap<Name, GroupPast>, Wall) {
     let commits = || trails.values().flat_map(|trail| trail.commits.values()).flat_map(BTreeMap::values);
     // A coordinator cannot have written in the future. If it seems so, its clock is ahead.
     let newest = commits().filter_map(|commits| commits.last()).map(|commit| Wall(commit.at.0)).max();
     let wall = newest.map_or(wall, |newest| newest.max(wall));
     let at = |written: Wall| now.minus(wall.since(written));
-    let most = (MOST / commits().count().max(1)).max(LEAST);
+    *reported += commits().count();
+    let most = (MOST / (*reported).max(1)).max(LEAST);
     let told = |commit: PastCommit| PastCommit { at: at(Wall(commit.at.0)), ..commit };
     let told = |commits| PastCommit::thinned(commits, At(wall.0), most).into_iter().map(told).collect();
     let past = |trail: GroupTrail| GroupPast {
@@ -52,7 +58,7 @@ mod tests {
             empty: None,
         };
         let told = |newest: i64| {
-            let (groups, zero) = told([("g".into(), trail(newest))].into(), At(5000), Wall(1_000_000));
+            let (groups, zero) = told([("g".into(), trail(newest))].into(), &mut 0, At(5000), Wall(1_000_000));
             let group = &groups["g"];
             let times: Vec<i64> = group.commits["t"][&0].iter().map(|commit| commit.at.0).collect();
             assert_eq!(zero.at(At(times[0])), Wall(970_000));

@@ -1,36 +1,40 @@
 //! What was before lagtop looked: where logs ended, from ListOffsets by time, and what groups committed, from the
-//! coordinator log. lagtop asks once for each group that is behind when it is first seen, and again after a time in which
-//! no broker answered. In between it watches.
+//! coordinator log. lagtop asks once for each group that is behind when it is first seen or begins to read a topic, and
+//! again after a time in which no broker answered. In between it watches.
 //!
-//! `search` decides which times to ask for, and `commits` how many commits are reported.
+//! All such logs are queued, those of the group with the largest backlog first. Each leader searches one batch at a time,
+//! and a group's results are reported together.
+//!
+//! `backlog` finds the logs, `search` decides which times to ask for, `rounds` asks, and `commits` decides how many commits
+//! are reported.
 
+mod backlog;
 mod commits;
+mod rounds;
 mod search;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use futures::future::join_all;
 use tokio::time::Instant;
 
 use super::calls::{Answer, Call, Calls, PastEnds};
 use super::group_table::GroupEntry;
 use super::schedule;
-use super::state::{ClusterState, Lagging, TopicConfigs};
-use crate::collector::wall_now;
+use super::state::{ClusterState, TopicConfigs};
 use crate::frame::order::PastMode;
-use crate::kafka::{CallError, ClusterClient, OffsetSpec, Timed};
+use crate::kafka::{CallError, OffsetSpec};
 use crate::model::{At, Name, NoPast, Past};
-use search::{ROUNDS, Search};
+use backlog::Backlog;
+use search::Search;
 
-/// The most partitions that lagtop asks for, those with the largest lag of each group. With many more, the calls about
-/// groups time out behind these on a busy broker.
-const MOST: usize = 250;
+/// The most partitions that one leader searches at a time. A search occupies one of its threads.
+const BATCH: usize = 250;
+/// How long a report waits for the queue. The groups that are worst off come first.
+const QUEUE_TIMEOUT: Duration = Duration::from_secs(5);
 /// The most commits in one partition whose records are searched for. Many groups may read the same topic.
 const COMMITS: usize = 8;
-/// How long the age of commits is narrowed down.
-const LONGEST: Duration = Duration::from_secs(2);
 /// How often a leader that does not answer is asked.
 const ATTEMPTS: u8 = 3;
 /// lagtop asks again if no broker answered for this long, and for this many polls.
@@ -44,83 +48,128 @@ type Log = (Name, i32);
 /// The logs of one leader.
 type Searches = BTreeMap<Log, Search>;
 
+/// The place of a group in the queue: the more records wait, the earlier.
+type Rank = (Reverse<i64>, Name);
+
+/// A log whose past is wanted.
+struct Wanted {
+    /// That of the worst group that reads it.
+    rank: Rank,
+    /// The offsets of the oldest waiting records.
+    commits: Vec<i64>,
+    /// The number of calls that failed.
+    attempts: u8,
+}
+
 /// What is known of the past, and what is still to be asked.
 #[derive(Default)]
 pub(super) struct PastFacts {
-    /// Groups that were looked at.
-    looked: BTreeSet<Name>,
     /// When a broker had last answered, as of the last poll.
     heard: At,
-    /// Logs whose past is wanted, with the number of calls that failed.
-    wanted: BTreeMap<Log, u8>,
+    wanted: BTreeMap<Log, Wanted>,
+    /// Since when `wanted` has logs that were not asked for yet.
+    queued_at: Option<Instant>,
     /// Logs whose past was ever wanted.
     asked: BTreeSet<Log>,
     /// Logs whose end could not be read for a while.
     unread: BTreeSet<Log>,
     /// Leaders that did not answer, and when.
     failed: BTreeMap<i32, Instant>,
+    /// What was found for groups that wait for more.
+    partial: BTreeMap<Rank, Past>,
     /// What was found and not reported yet.
     found: Past,
+    /// The partitions whose commits were reported since the queue began.
+    reported: usize,
 }
 
 impl PastFacts {
-    /// Asks where logs ended in the past, for groups that are behind and were not looked at yet.
+    /// Queues the logs of groups that are behind and were not looked at yet, and asks for the first ones.
     pub(super) fn ask(
         &mut self,
         interval: Duration,
         configs: &BTreeMap<Name, TopicConfigs>,
         calls: &mut Calls,
-        state: &ClusterState,
+        state: &mut ClusterState,
     ) {
         if state.settings.past == PastMode::Off {
             return;
         }
-        let new: BTreeSet<Name> = state.groups.names().filter(|group| self.is_new(group, state)).cloned().collect();
         let back = self.take_back(interval, state);
-        let told = state.log.with_past().any(|group| is_history_read(group, state));
-        if new.is_empty() && back.is_empty() && self.wanted.is_empty() && !told {
-            return;
-        }
-        let (mut commits, mut groups) = (BTreeMap::<Log, Vec<i64>>::new(), BTreeSet::new());
-        let mut behind: BTreeMap<Name, Vec<(Reverse<i64>, Log)>> = BTreeMap::new();
-        for Lagging { group, place: (topic, partition, offset), lag, .. } in state.lagging() {
-            let log = (topic, partition);
-            if new.contains(&group) || back.contains(&log) {
-                behind.entry(group.clone()).or_default().push((Reverse(lag), log.clone()));
+        let (with_commits, mut new): (BTreeSet<&Name>, _) = (state.log.with_past().collect(), Vec::new());
+        for (name, group) in state.groups.iter() {
+            let is_new = !group.is_past_queued && backlog::is_known(group, state);
+            let has_commits = with_commits.contains(name) && is_history_read(name, state);
+            if !is_new && !has_commits && back.is_empty() {
+                continue;
             }
-            commits.entry(log).or_default().push(offset);
-            groups.insert(group);
-        }
-        for log in by_importance(behind) {
-            self.want(log, configs);
-        }
-        // Where such a group has read everything, its lag may have been larger, too.
-        let moved =
-            groups.iter().filter(|group| is_history_read(group, state)).flat_map(|group| state.log.moved_lately(group));
-        let moved: Vec<Log> = moved.filter(|log| !self.asked.contains(log)).collect();
-        for log in moved {
-            self.want(log, configs);
-        }
-        self.looked.retain(|group| state.groups.contains(group));
-        self.looked.extend(new);
-        for (leader, searches) in self.searches(&commits, configs, state) {
-            let rests = self.failed.get(&leader).is_some_and(|at| at.elapsed() < schedule::PAST_FAILED);
-            let call = Call::Past(leader);
-            if !rests && !calls.is_in_flight(&call) {
-                calls.ask(call, |client| async move { Answer::Past(leader, search(&*client, leader, searches).await) });
+            new.extend(is_new.then(|| name.clone()));
+            let backlogs = backlog::of(group, state);
+            let rank = (Reverse(backlogs.iter().map(|it| it.records).fold(0, i64::saturating_add)), name.clone());
+            let is_behind = !backlogs.is_empty();
+            for Backlog { log, from, .. } in backlogs.into_iter().filter(|it| is_new || back.contains(&it.log)) {
+                self.want(log, &rank, Some(from), configs);
+            }
+            // Where such a group has read everything, its lag may have been larger, too.
+            for log in (has_commits && is_behind).then(|| state.log.moved_lately(name)).into_iter().flatten() {
+                if !self.asked.contains(&log) {
+                    self.want(log, &rank, None, configs);
+                }
             }
         }
+        if !new.is_empty() {
+            self.asked.retain(|(topic, _)| state.partitions.contains_key(topic));
+        }
+        for name in new {
+            state.groups.entry(&name).is_past_queued = true;
+        }
+        self.ask_next(configs, calls, state);
     }
 
-    /// Whether no broker had answered for a while before the last answer, which came at `heard`. What was asked for is
-    /// then forgotten. An `interval` of zero means that lagtop polls only on request, so that a long silence is no outage.
-    pub(super) fn follows_silence(&mut self, heard: At, interval: Duration) -> bool {
-        let silent = !interval.is_zero() && heard.since(self.heard) > SILENT + SILENT_POLLS * interval;
+    /// Gives each leader that is free its next batch.
+    pub(super) fn ask_next(&mut self, configs: &BTreeMap<Name, TopicConfigs>, calls: &mut Calls, state: &ClusterState) {
+        let now = state.clock.wall();
+        for (leader, logs) in self.queues(state) {
+            let rests = self.failed.get(&leader).is_some_and(|at| at.elapsed() < schedule::PAST_FAILED);
+            let call = Call::Past(leader);
+            if rests || calls.is_in_flight(&call) {
+                continue;
+            }
+            let mut logs: Vec<_> = logs.into_iter().map(|log| (&self.wanted[&log].rank, log)).collect();
+            logs.sort_unstable();
+            let search_in = |(_, log): (_, Log)| {
+                let offset = |spec| Some(state.offsets(&log.0, spec)?.get(log.1)?.0);
+                let bounds = (offset(OffsetSpec::Earliest).unwrap_or(i64::MAX), offset(OffsetSpec::Latest)?);
+                let whole = configs.get(&log.0).is_some_and(|configs| configs.compacted == Some(false));
+                let search = Search::new(now, bounds, some_of(self.wanted[&log].commits.clone()), whole);
+                Some((log, search))
+            };
+            let searches: Searches = logs.into_iter().take(BATCH).filter_map(search_in).collect();
+            calls.ask(
+                call,
+                |client| async move { Answer::Past(leader, rounds::search(&*client, leader, searches).await) },
+            );
+        }
+        let untried: BTreeSet<&Rank> = self.wanted.values().filter(|it| it.attempts == 0).map(|it| &it.rank).collect();
+        self.queued_at = self.queued_at.filter(|_| !untried.is_empty());
+        self.partial.retain(|rank, past| {
+            let is_whole = !untried.contains(rank);
+            if is_whole {
+                self.found.add(Past { coordinators: self.found.coordinators, ..std::mem::take(past) });
+            }
+            !is_whole
+        });
+    }
+
+    /// Whether no broker had answered for a while before the last answer. What was asked for is then forgotten. An
+    /// `interval` of zero means that lagtop polls only on request, so that a long silence is no outage.
+    pub(super) fn follows_silence(&mut self, interval: Duration, delay: Duration, state: &mut ClusterState) -> bool {
+        let silence = state.last_response_at.since(std::mem::replace(&mut self.heard, state.last_response_at));
+        let silent = !interval.is_zero() && silence > SILENT + SILENT_POLLS * (interval + delay);
         if silent {
-            self.looked.clear();
+            state.groups.entries_mut().for_each(|(_, group)| group.is_past_queued = false);
             self.asked.clear();
         }
-        self.heard = heard;
         silent
     }
 
@@ -142,65 +191,54 @@ impl PastFacts {
         back
     }
 
-    /// Whether the group was not looked at yet, and its lag is known.
-    fn is_new(&self, group: &Name, state: &ClusterState) -> bool {
-        !self.looked.contains(group) && is_lag_known(group, state)
-    }
-
-    fn want(&mut self, log: Log, configs: &BTreeMap<Name, TopicConfigs>) {
+    fn want(&mut self, log: Log, rank: &Rank, commit: Option<i64>, configs: &BTreeMap<Name, TopicConfigs>) {
         if configs.get(&log.0).is_some_and(|configs| configs.remote) {
             self.found.unknown.insert(log.0, NoPast::Remote);
-        } else if self.asked.len() < MOST || self.asked.contains(&log) {
-            self.asked.insert(log.clone());
-            self.wanted.entry(log).or_insert(0);
+            return;
         }
+        if self.queued_at.is_none() {
+            (self.queued_at, self.reported) = (Some(Instant::now()), 0);
+        }
+        self.asked.insert(log.clone());
+        let wanted =
+            self.wanted.entry(log).or_insert_with(|| Wanted { rank: rank.clone(), commits: Vec::new(), attempts: 0 });
+        wanted.rank = rank.min(&wanted.rank).clone();
+        wanted.commits.extend(commit);
     }
 
-    /// What to search for, by leader. `commits` are the commits with lag.
-    fn searches(
-        &mut self,
-        commits: &BTreeMap<Log, Vec<i64>>,
-        configs: &BTreeMap<Name, TopicConfigs>,
-        state: &ClusterState,
-    ) -> BTreeMap<i32, Searches> {
-        let now = wall_now();
-        let mut by_leader: BTreeMap<i32, Searches> = BTreeMap::new();
+    /// The wanted logs that can be searched now, by leader.
+    fn queues(&mut self, state: &ClusterState) -> BTreeMap<i32, Vec<Log>> {
+        let mut by_leader: BTreeMap<i32, Vec<Log>> = BTreeMap::new();
         // The coordinator log still has commits of topics that were deleted.
         self.wanted.retain(|(topic, _), _| state.partitions.contains_key(topic));
-        for (log, attempts) in &mut self.wanted {
-            let (topic, partition) = log;
-            let offset = |spec| Some(state.offsets(topic, spec)?.get(*partition)?.0);
-            let Some((leader, end)) = state.leader(topic, *partition).zip(offset(OffsetSpec::Latest)) else {
+        for (log, Wanted { attempts, .. }) in &mut self.wanted {
+            let has_end = state.offsets(&log.0, OffsetSpec::Latest).is_some_and(|ends| ends.get(log.1).is_some());
+            match state.leader(&log.0, log.1).filter(|_| has_end) {
+                Some(leader) => by_leader.entry(leader).or_default().push(log.clone()),
                 // Do not wait for a log without a leader. lagtop asks for it when it has one again.
-                *attempts = (*attempts).max(1);
-                continue;
-            };
-            let start = offset(OffsetSpec::Earliest).unwrap_or(i64::MAX);
-            let commits = some_of(commits.get(log).cloned().unwrap_or_default());
-            let whole = configs.get(topic).is_some_and(|configs| configs.compacted == Some(false));
-            let search = Search::new(now, (start, end), commits, whole);
-            by_leader.entry(leader).or_default().insert(log.clone(), search);
+                None => *attempts = (*attempts).max(1),
+            }
         }
         by_leader
     }
 
-    /// Takes what a leader answered about its logs.
+    /// Takes what a leader answered about its logs. [`Self::ask_next`] reports it.
     pub(super) fn take(&mut self, leader: i32, answer: Result<PastEnds, CallError>, state: &ClusterState) {
         let answer = match answer {
             Ok(answer) => answer,
             Err(error) => return self.leader_failed(leader, &error, state),
         };
         self.failed.remove(&leader);
-        let (now, wall) = (state.clock.now(), wall_now());
+        let (now, wall) = (state.clock.now(), state.clock.wall());
         for (log, ends) in answer {
-            self.wanted.remove(&log);
-            let (topic, partition) = log;
+            let Some(Wanted { rank, .. }) = self.wanted.remove(&log) else { continue };
+            let ((topic, partition), found) = (log, self.partial.entry(rank).or_default());
             match ends {
                 Ok(ends) => {
                     let ends = ends.into_iter().map(|(at, end)| (now.minus(wall.since(at)), end));
-                    self.found.ends.entry(topic).or_default().insert(partition, ends.collect());
+                    found.ends.entry(topic).or_default().insert(partition, ends.collect());
                 }
-                Err(why) => _ = self.found.unknown.insert(topic, why),
+                Err(why) => _ = found.unknown.insert(topic, why),
             }
         }
     }
@@ -208,7 +246,7 @@ impl PastFacts {
     fn leader_failed(&mut self, leader: i32, error: &CallError, state: &ClusterState) {
         tracing::debug!("the past of logs at broker {leader}: {error}");
         self.failed.insert(leader, Instant::now());
-        self.wanted.retain(|(topic, partition), attempts| {
+        self.wanted.retain(|(topic, partition), Wanted { attempts, .. }| {
             *attempts += u8::from(state.leader(topic, *partition) == Some(leader));
             *attempts < ATTEMPTS
         });
@@ -216,46 +254,41 @@ impl PastFacts {
 
     /// Reports what the coordinator log says about the past of groups that are behind. The others are forgotten.
     pub(super) fn tell_commits(&mut self, state: &mut ClusterState) {
-        let is_ready = |group: &&Name| is_history_read(group, state) && is_lag_known(group, state);
-        let groups: Vec<Name> = state.log.with_past().filter(is_ready).cloned().collect();
-        if groups.is_empty() {
-            return;
-        }
-        // Without the log ends, commits say nothing about the lag.
-        let is_asked = |lagging: &Lagging| self.is_awaited(&(lagging.place.0.clone(), lagging.place.1));
-        let mut behind: BTreeMap<Name, bool> = BTreeMap::new();
-        for lagging in state.lagging() {
-            *behind.entry(lagging.group.clone()).or_default() |= is_asked(&lagging);
-        }
         let is_off = state.settings.past == PastMode::Off;
+        // Without the log ends, commits say nothing about the lag.
+        let held: BTreeSet<Log> = self.partial.values().flat_map(logs_of).collect();
+        let is_awaited = |log: &Log| self.wanted.contains_key(log) || held.contains(log);
+        let due = state.log.with_past().filter(|name| is_history_read(name, state)).filter_map(|name| {
+            let group = state.groups.get(name).filter(|group| backlog::is_known(group, state))?;
+            let backlogs = if is_off { Vec::new() } else { backlog::of(group, state) };
+            let is_due = match backlogs[..] {
+                // While brokers start, a group may only seem to have no lag.
+                [] => is_off || has_read_all(name, state),
+                _ => {
+                    !backlogs.iter().any(|it| is_awaited(&it.log))
+                        && !state.log.moved_lately(name).any(|log| is_awaited(&log))
+                }
+            };
+            is_due.then(|| (name.clone(), !backlogs.is_empty()))
+        });
         let mut trails = BTreeMap::new();
-        let is_due = |group: &Name| match behind.get(group) {
-            Some(is_awaited) => !is_awaited,
-            // While brokers start, a group may only seem to have no lag.
-            None => has_read_all(group, state),
-        };
-        let due: Vec<Name> = groups.into_iter().filter(|group| is_off || is_due(group)).collect();
-        for group in due {
+        for (group, is_behind) in due.collect::<Vec<_>>() {
             let trail = state.log.take_past(&group);
-            if !is_off && behind.contains_key(&group) {
+            if is_behind {
                 trails.insert(group, trail);
             }
         }
         if !trails.is_empty() {
-            let (groups, coordinators) = commits::told(trails, state.clock.now(), wall_now());
+            let (groups, coordinators) =
+                commits::told(trails, &mut self.reported, state.clock.now(), state.clock.wall());
             self.found.groups.extend(groups);
             self.found.coordinators = coordinators;
         }
     }
 
-    /// Whether lagtop still asks where the log ended. Its leader may not have answered in time.
-    fn is_awaited(&self, log: &Log) -> bool {
-        self.wanted.contains_key(log)
-    }
-
-    /// Whether lagtop has asked for everything that it wants.
+    /// Whether a report should stop waiting: lagtop has asked for everything that it wants, or that takes too long.
     pub(super) fn is_settled(&self) -> bool {
-        self.wanted.values().all(|attempts| *attempts > 0)
+        self.queued_at.is_none_or(|at| at.elapsed() >= QUEUE_TIMEOUT)
     }
 
     pub(super) fn has_found(&self) -> bool {
@@ -268,27 +301,13 @@ impl PastFacts {
     }
 }
 
-/// The logs of groups that are behind. The log with the largest lag of each group comes first, then the second of each,
-/// so that there is something to judge every group by.
-fn by_importance(behind: BTreeMap<Name, Vec<(Reverse<i64>, Log)>>) -> impl Iterator<Item = Log> {
-    let ranked = behind.into_values().flat_map(|mut logs| {
-        logs.sort_unstable();
-        logs.into_iter().enumerate()
-    });
-    let mut ranked: Vec<(usize, (Reverse<i64>, Log))> = ranked.collect();
-    ranked.sort_unstable();
-    ranked.into_iter().map(|(_, (_, log))| log)
+fn logs_of(past: &Past) -> impl Iterator<Item = Log> {
+    past.ends.iter().flat_map(|(topic, partitions)| partitions.keys().map(|partition| (topic.clone(), *partition)))
 }
 
 /// Whether the log has all of the group's past. The reader may have restarted since the group was published.
 fn is_history_read(group: &Name, state: &ClusterState) -> bool {
     state.groups.follows_log(group) && state.log.gap(group).is_none()
-}
-
-/// Whether the group's commits and the ends of their logs are known.
-fn is_lag_known(group: &Name, state: &ClusterState) -> bool {
-    let commits = state.groups.get(group).and_then(GroupEntry::commits);
-    commits.is_some_and(|commits| commits.topics().all(|(topic, _)| state.ends_are_known(topic)))
 }
 
 /// Whether the end of every log is known in which the group commits.
@@ -311,55 +330,11 @@ fn some_of(mut offsets: Vec<i64>) -> Vec<i64> {
     if count <= COMMITS { offsets } else { (0..COMMITS).map(|place| offsets[place * last / (COMMITS - 1)]).collect() }
 }
 
-/// Searches the logs of one leader, all at the same time.
-async fn search(client: &dyn ClusterClient, leader: i32, mut logs: Searches) -> Result<PastEnds, CallError> {
-    let began = Instant::now();
-    let first = logs.iter().map(|(log, search)| (log.clone(), search.first())).collect();
-    ask(client, leader, &mut logs, first).await?;
-    let mut is_down = false;
-    for _ in 0..ROUNDS {
-        let next: BTreeMap<Log, Vec<Timed>> = logs.iter().map(|(log, search)| (log.clone(), search.next())).collect();
-        // If the leader goes down meanwhile, the ages of the commits stay less exact.
-        let is_over = (is_down || began.elapsed() > LONGEST) && logs.values().all(Search::is_answered);
-        if is_over || next.values().all(Vec::is_empty) {
-            break;
-        }
-        is_down = ask(client, leader, &mut logs, next).await.is_err();
-    }
-    Ok(logs.into_iter().map(|(log, search)| (log, search.flaw().map_or_else(|| Ok(search.ends()), Err))).collect())
-}
-
-/// Asks for several times of each log. It is an error if no call was answered.
-async fn ask(
-    client: &dyn ClusterClient,
-    leader: i32,
-    logs: &mut Searches,
-    wanted: BTreeMap<Log, Vec<Timed>>,
-) -> Result<(), CallError> {
-    let most = wanted.values().map(Vec::len).max().unwrap_or(0);
-    // A call may name a partition only once.
-    let layers = (0..most).map(|place| {
-        let layer = wanted.iter().filter_map(|(log, times)| Some((log.clone(), *times.get(place)?)));
-        layer.collect::<Vec<_>>()
-    });
-    let layers: Vec<Vec<(Log, Timed)>> = layers.collect();
-    let answers = join_all(layers.iter().map(|layer| client.find_records(leader, layer))).await;
-    let (mut answered, mut failed) = (false, None);
-    for ((log, timed), answer) in layers.iter().flatten().zip(answers.into_iter().flatten()) {
-        answered |= answer.as_ref().err().is_none_or(|error| error.is_of_broker() && !error.is_unsupported());
-        match (answer, logs.get_mut(log)) {
-            (Ok(record), Some(search)) => search.take(*timed, record),
-            (answer, _) => failed = answer.err(),
-        }
-    }
-    failed.filter(|_| !answered).map_or(Ok(()), Err)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::collector::commit_table::CommitTable;
-    use crate::model::{Column, Commit, Partition, TopicOffsets};
+    use crate::model::{Column, Commit, Partition, Presence, TopicOffsets};
 
     /// Facts with topic `t`, whose only partition has this leader.
     fn state(leader: Option<i32>) -> ClusterState {
@@ -369,35 +344,44 @@ mod tests {
     }
 
     fn wanted() -> PastFacts {
-        PastFacts { wanted: [(("t".into(), 0), 0)].into(), ..PastFacts::default() }
+        let mut past = PastFacts::default();
+        past.want(("t".into(), 0), &(Reverse(1), "g".into()), Some(0), &BTreeMap::new());
+        past
+    }
+
+    fn attempts(past: &PastFacts) -> Option<u8> {
+        past.wanted.values().next().map(|wanted| wanted.attempts)
     }
 
     #[test]
     fn nobody_waits_for_a_log_without_a_leader_and_it_is_asked_for_later() {
         let (mut past, mut state) = (wanted(), state(None));
-        assert!(!past.is_settled());
-        assert!(past.searches(&BTreeMap::new(), &BTreeMap::new(), &state).is_empty());
-        assert!(past.is_settled() && past.wanted.len() == 1);
+        assert!(past.queues(&state).is_empty() && attempts(&past) == Some(1));
         state.partitions.clear();
-        past.searches(&BTreeMap::new(), &BTreeMap::new(), &state);
+        past.queues(&state);
         assert!(past.wanted.is_empty(), "the topic was deleted");
     }
 
     #[test]
     fn a_topic_that_may_not_be_described_hides_only_itself() {
         let mut state = state(Some(1));
+        state.missing_topics.insert("denied".into(), Presence::Denied);
         let mut commits = CommitTable::default();
         for topic in ["denied", "t"] {
             commits.insert(&topic.into(), 0, Commit { offset: 5, ..Commit::default() });
         }
-        state.groups.entry(&"g".into()).set_commits(commits);
-        let past = PastFacts::default();
-        assert!(!past.is_new(&"g".into(), &state) && !has_read_all(&"g".into(), &state), "no end is known yet");
+        let name = Name::new("g");
+        state.groups.entry(&name).set_commits(commits);
+        state.groups.index_topics(|_| true);
+        let known = |state: &ClusterState| {
+            [backlog::is_known(state.groups.get(&name).unwrap(), state), has_read_all(&name, state)]
+        };
+        assert_eq!(known(&state), [false; 2], "no end is known yet");
         let end = Some(Column { values: vec![Some(9)], ..Column::default() });
         state.published.offsets.insert("t".into(), TopicOffsets { end, ..TopicOffsets::default() });
-        assert!(past.is_new(&"g".into(), &state) && has_read_all(&"g".into(), &state));
-        let lagging: Vec<_> = state.lagging().map(|lagging| (lagging.place.0, lagging.lag)).collect();
-        assert_eq!(lagging, [("t".into(), 4)]);
+        assert_eq!(known(&state), [true; 2]);
+        let backlogs = backlog::of(state.groups.get(&name).unwrap(), &state);
+        assert_eq!(backlogs.iter().map(|it| (it.log.0.raw(), it.records)).collect::<Vec<_>>(), [("t", 4)]);
     }
 
     #[test]
@@ -405,10 +389,9 @@ mod tests {
         let (mut past, state) = (wanted(), state(Some(1)));
         let mut left = |leader| {
             past.take(leader, Err(CallError::Timeout), &state);
-            (past.is_settled(), past.is_awaited(&("t".into(), 0)))
+            attempts(&past)
         };
-        // Until then, commits of the past are not reported: nothing would follow from them.
-        assert_eq!([left(2), left(1), left(1), left(1)], [(false, true), (true, true), (true, true), (true, false)]);
+        assert_eq!([left(2), left(1), left(1), left(1)], [Some(0), Some(1), Some(2), None]);
     }
 
     #[test]
@@ -429,10 +412,12 @@ mod tests {
 
     #[test]
     fn after_a_silence_the_past_is_asked_for_again() {
-        let mut past = PastFacts { looked: ["g".into()].into(), ..PastFacts::default() };
+        let (mut past, mut state) = (PastFacts::default(), state(None));
+        state.groups.entry(&"g".into()).is_past_queued = true;
         let mut knows = |second: i64, interval: u64| {
-            let silent = past.follows_silence(At(second * 1000), Duration::from_secs(interval));
-            assert_eq!(silent, past.looked.is_empty());
+            state.last_response_at = At(second * 1000);
+            let silent = past.follows_silence(Duration::from_secs(interval), Duration::ZERO, &mut state);
+            assert_ne!(silent, state.groups.entry(&"g".into()).is_past_queued);
             !silent
         };
         assert!(knows(2, 2) && knows(13, 2) && knows(300, 0) && knows(400, 60));

@@ -1,0 +1,45 @@
+//! The partitions in which records wait for a group.
+
+use std::collections::BTreeSet;
+
+use super::Log;
+use crate::collector::poll::group_table::GroupEntry;
+use crate::collector::poll::state::ClusterState;
+use crate::kafka::OffsetSpec;
+use crate::model::{FlatGroup, Name, Presence};
+
+/// Records that wait in one partition.
+pub(super) struct Backlog {
+    pub log: Log,
+    /// The offset of the oldest.
+    pub from: i64,
+    pub records: i64,
+}
+
+/// Whether the group's positions, and the ends of their logs, are known.
+pub(super) fn is_known(group: &GroupEntry, state: &ClusterState) -> bool {
+    let is_read = |topic: &Name| state.presence(topic.raw()) != Presence::Unknown && state.ends_are_known(topic);
+    (group.commits().is_some() || group.share_offsets().is_some()) && group.topics().iter().all(is_read)
+}
+
+/// A group's backlogs. Where it subscribes or is assigned but has never committed, the whole log may be waiting.
+pub(super) fn of(group: &GroupEntry, state: &ClusterState) -> Vec<Backlog> {
+    let subscribed: BTreeSet<&Name> = group.description().into_iter().flat_map(FlatGroup::topics).collect();
+    let mut backlogs = Vec::new();
+    for topic in group.topics() {
+        let [starts, ends] = [OffsetSpec::Earliest, OffsetSpec::Latest].map(|spec| state.offsets(topic, spec));
+        let position = |partition| match group.share_offsets() {
+            Some(share) => share.topics.get(topic)?.get(&partition)?.position(),
+            None => {
+                group.commits()?.get(topic, partition).map(|it| it.offset).or(subscribed.contains(topic).then_some(0))
+            }
+        };
+        let backlog = |(partition, end): (i32, &Option<i64>)| {
+            let start = starts.and_then(|starts| starts.get(partition)).map_or(0, |(start, _)| start);
+            let (from, end) = (position(partition)?.max(start), (*end)?);
+            (from < end).then(|| Backlog { log: (topic.clone(), partition), from, records: end - from })
+        };
+        backlogs.extend((0..).zip(ends.into_iter().flat_map(|ends| &ends.values)).filter_map(backlog));
+    }
+    backlogs
+}

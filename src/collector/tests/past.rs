@@ -1,0 +1,43 @@
+//! The history from before the first poll.
+
+use std::collections::BTreeSet;
+
+use super::cluster::BEFORE;
+use super::*;
+use crate::health::TimeLag;
+use crate::model::Past;
+
+fn pasts(seen: &Seen) -> impl Iterator<Item = &Past> {
+    seen.others.iter().filter_map(|frame| if let Frame::Past(past) = frame { Some(&past.body) } else { None })
+}
+
+#[tokio::test(start_paused = true)]
+async fn every_lagging_partition_gets_its_past_whole_groups_at_a_time_and_the_worst_first() {
+    const PARTITIONS: usize = 600;
+    let readers =
+        [("a", 100), ("b", 300), ("c", 200)].map(|(id, behind)| Reader::new(id, 1, id, Pace::Stopped(behind)));
+    // Each batch takes a while, and longer at one leader.
+    let fate =
+        |broker: i32| Fate { after: Duration::from_millis(if broker == 3 { 100 } else { 50 }), ..Fate::default() };
+    let mut cluster = Scripted::new(readers.into(), move |_, broker, _| fate(broker));
+    cluster.partitions = PARTITIONS as i32;
+    let cluster = Arc::new(cluster);
+    let seen = watch(&cluster, 2, tokio::time::sleep(seconds(5))).await;
+
+    let reported = pasts(&seen).flat_map(|past| &past.ends).map(|(topic, ends)| (topic.raw(), ends.len()));
+    assert_eq!(reported.collect::<Vec<_>>(), [("b", PARTITIONS), ("c", PARTITIONS), ("a", PARTITIONS)]);
+    assert_eq!(cluster.searches.lock().unwrap().iter().map(Vec::len).max(), Some(250));
+    for group in &seen.at(5).groups {
+        let is_timed = |time_lag| matches!(time_lag, TimeLag::Known { time, .. } if time > seconds(90));
+        assert!(group.partitions.iter().all(|partition| is_timed(partition.time_lag)), "{}", group.id);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_subscription_without_a_commit_gets_the_age_of_its_oldest_record() {
+    let readers = vec![Reader::new("new", 1, "t", Pace::Never)];
+    let seen = watch_for(Scripted::new(readers, |_, _, _| Fate::default()), 5).await;
+    let ends: Vec<_> = pasts(&seen).flat_map(|past| past.ends["t"].values()).collect();
+    let first_written = ends.iter().map(|ends| ends.iter().find(|(_, end)| *end > 0).unwrap().0.0.abs() + 500);
+    assert_eq!((ends.len(), first_written.map(|millis| millis / 1000).collect()), (3, BTreeSet::from([BEFORE])));
+}
