@@ -8,6 +8,8 @@ tests:
         values: 1x30
       - series: lagtop_group_severity{group="a'$(id)",severity="critical"}
         values: 1x5 stale
+      - series: lagtop_group_severity{group="a'$(id)",severity="ok"}
+        values: _x6 1x10
     alert_rule_test:
       - eval_time: 1m
         alertname: KafkaConsumerGroupCritical
@@ -19,9 +21,69 @@ tests:
             exp_annotations:
               summary: Consumer group a'$(id) is stopped, stalled or falling behind
               command: lagtop -b 'b:9092' --group='a*id*'
-      - eval_time: 7m
+      - eval_time: 12m
         alertname: KafkaConsumerGroupCritical
         exp_alerts: []
+
+  - name: a lost scrape does not restart the wait, and a restart of lagtop resolves nothing
+    interval: 1m
+    input_series:
+      - series: lagtop_info{bootstrap="b:9092",version="1"}
+        values: 1 stale 1x3 stale
+      - series: lagtop_info{bootstrap="b:9092",version="2"}
+        values: _x8 1x10
+      - series: lagtop_group_severity{group="g",severity="critical"}
+        values: 1 stale 1x3 stale _x4 1x10
+      - series: lagtop_group_severity{group="g",severity="unknown"}
+        values: _x9 1x1 stale
+    alert_rule_test:
+      - &firing
+        eval_time: 2m
+        alertname: KafkaConsumerGroupCritical
+        exp_alerts:
+          - exp_labels: { bootstrap: "b:9092", group: g, severity: critical }
+            exp_annotations:
+              summary: Consumer group g is stopped, stalled or falling behind
+              command: lagtop -b 'b:9092' --group='g'
+      - { <<: *firing, eval_time: 7m }
+      - { <<: *firing, eval_time: 10m }
+      - { <<: *firing, eval_time: 11m }
+
+  - name: a short critical spell does not fire
+    interval: 1m
+    input_series:
+      - series: lagtop_info{bootstrap="b:9092"}
+        values: 1x30
+      - series: lagtop_group_severity{group="g",severity="critical"}
+        values: 1 1 stale
+      - series: lagtop_group_severity{group="g",severity="ok"}
+        values: _x2 1x10
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: KafkaConsumerGroupCritical
+        exp_alerts: []
+
+  - name: a group that stays unknown fires, unless it reads no partitions
+    interval: 1m
+    input_series:
+      - series: lagtop_info{bootstrap="b:9092"}
+        values: 1x30
+      - series: lagtop_group_severity{group="g",severity="unknown"}
+        values: 1x7 stale 1x20
+      - series: lagtop_group_info{group="g",type="consumer"}
+        values: 1x7 stale 1x20
+      - series: lagtop_group_severity{group="workers",severity="unknown"}
+        values: 1x30
+      - series: lagtop_group_info{group="workers",type="connect"}
+        values: 1x30
+    alert_rule_test:
+      - eval_time: 16m
+        alertname: KafkaConsumerGroupUnknown
+        exp_alerts:
+          - exp_labels: { bootstrap: "b:9092", group: g, severity: warning }
+            exp_annotations:
+              summary: lagtop has had no verdict on g for 15 minutes, so its other alerts cannot fire
+              command: lagtop -b 'b:9092' --group='g'
 
   - name: a change of severity does not restart the wait
     interval: 1m
@@ -81,7 +143,7 @@ tests:
       - eval_time: 16m
         alertname: LagtopNoData
         exp_alerts: []
-      - eval_time: 23m
+      - eval_time: 24m
         alertname: LagtopIncompleteData
         exp_alerts: []
       - eval_time: 23m

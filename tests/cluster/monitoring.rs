@@ -39,15 +39,17 @@ impl Prometheus {
         Self { _process: Running::start(command.current_dir(folder).stderr(Stdio::null())), address }
     }
 
+    /// The first series that a query returns now.
+    fn query(&self, query: &str) -> Result<Value, String> {
+        let encoded: Vec<String> = query.bytes().map(|byte| format!("%{byte:02x}")).collect();
+        let (_, body) = get(&self.address, &format!("/api/v1/query?query={}", encoded.concat())).unwrap_or_default();
+        serde_json::from_str::<Value>(&body).unwrap_or_default().pointer("/data/result/0").cloned().ok_or(body)
+    }
+
     /// Waits until a query returns series. Returns the first.
     #[track_caller]
     fn wait_for(&self, query: &str) -> Value {
-        let encoded: Vec<String> = query.bytes().map(|byte| format!("%{byte:02x}")).collect();
-        wait_until(query, DEADLINE, || {
-            let (_, body) =
-                get(&self.address, &format!("/api/v1/query?query={}", encoded.concat())).unwrap_or_default();
-            serde_json::from_str::<Value>(&body).unwrap_or_default().pointer("/data/result/0").cloned().ok_or(body)
-        })
+        wait_until(query, DEADLINE, || self.query(query))
     }
 }
 
@@ -116,6 +118,23 @@ fn alerts_and_checks_follow_an_incident() {
         });
     };
     wait_for_events("billing  verdict  STOPPED", 1);
+
+    // The alert keeps firing while collectors are killed, until Prometheus has seen an outage of some seconds.
+    let since = || {
+        prometheus.wait_for(r#"ALERTS_FOR_STATE{alertname="KafkaConsumerGroupCritical",group="billing"}"#)["value"][1]
+            .clone()
+    };
+    let (firing_since, mut restarts) = (since(), 0);
+    let mut kill_collector = || {
+        kill_process(Pid::from_raw(exporter.collector().cast_signed()).unwrap(), Signal::KILL).unwrap();
+        restarts += 1;
+        exporter.wait_for("lagtop_collector_restarts_total", restarts);
+    };
+    while prometheus.query("count_over_time((lagtop_up == 0)[1m:1s]) >= 3").is_err() {
+        kill_collector();
+    }
+    prometheus.wait_for(r#"lagtop_group_severity{group="billing",severity="critical"}"#);
+    assert_eq!(since(), firing_since);
     members.push(kafka.join(&billing, 1));
     prometheus.wait_for(&format!(r#"lagtop_group_lag_records{{group="billing"}} == 0 unless on (group) {alert}"#));
     wait_for_events("billing  rebalance", 2);
@@ -127,8 +146,7 @@ fn alerts_and_checks_follow_an_incident() {
         r#"lagtop_group_hash_changes_total{group="billing"}"#,
     ];
     exporter.wait_for(counters[1], 1);
-    kill_process(Pid::from_raw(exporter.collector().cast_signed()).unwrap(), Signal::KILL).unwrap();
-    exporter.wait_for("lagtop_collector_restarts_total", 1);
+    kill_collector();
     let text = exporter.wait_for("lagtop_complete", 1);
     assert!(counters.iter().all(|counter| text.contains(&format!("{counter} 1\n"))), "{text}");
     assert!(exporter.stderr().contains("the cluster is back"), "{}", exporter.stderr());
