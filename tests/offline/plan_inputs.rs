@@ -25,6 +25,7 @@ fn a_paste_reads_the_same_however_it_was_copied() {
         ),
         format!("\u{feff}{}", DESCRIBE.trim().replace('\n', "\r\n")),
         format!("```{}```", DESCRIBE.replace('\n', "\n> ")),
+        format!("{{noformat}}{DESCRIBE}{{noformat}}"),
         squeezed.join("\n"),
     ] {
         assert_eq!(plan(&text, &[]).json(), clean, "{text}");
@@ -72,4 +73,14 @@ fn a_plan_of_a_recording_has_the_lags_of_that_moment() {
     let lags = plan["input"]["topics"].as_array().unwrap().iter().flat_map(|topic| topic["lag"].as_array().unwrap());
     assert_eq!(group["lag"], lags.map(|lag| lag.as_u64().unwrap()).sum::<u64>());
     assert_eq!(plan["input"]["taken_at"], snapshot["taken_at"]);
+}
+
+#[test]
+fn flags_supply_the_name_and_the_members_that_a_paste_lacks() {
+    let bare = "TOPIC PARTITION CURRENT-OFFSET LOG-END-OFFSET LAG\nt 0 0 9 9\nt 1 0 5 5\nt 2 0 4 4\n";
+    let ran = plan(bare, &[]);
+    assert!(ran.code == Some(2) && ran.err.contains("--members +N"), "{ran:?}");
+    let planned = plan(bare, &["-g", "pay", "--members", "+2"]).json();
+    assert_eq!((&planned["group"], planned["plan"]["members"].as_array().unwrap().len()), (&json!("pay"), 2));
+    assert_eq!(planned["plan"]["largest_lag"], 9);
 }

@@ -33,7 +33,7 @@ pub struct Plan {
     #[arg(short, long, value_name = "ID", required_unless_present = "input")]
     pub group: Option<String>,
     /// Use a saved group instead of a cluster: the output of `lagtop plan --format json` or of
-    /// `kafka-consumer-groups.sh --describe`; `-` is standard input.
+    /// `kafka-consumer-groups.sh --describe` or `rpk group describe`; `-` is standard input.
     #[arg(
         long,
         value_name = "FILE",

@@ -30,14 +30,15 @@ use crate::report::{self, Outcome, Stay};
 const INTERVAL: Duration = Duration::from_secs(1);
 
 pub(in crate::cli) fn run(args: &Plan, settings: &Settings) -> anyhow::Result<ExitCode> {
+    let mut more_members = args.members.unwrap_or(0);
     let (saved, members) = match &args.input {
-        Some(file) => read(file, args, settings)?,
+        Some(file) => read(file, args, settings, &mut more_members)?,
         None => observed(args, settings)?,
     };
     let question = Question {
         assignor: args.assignor,
         max_moves: args.max_moves,
-        members: args.members.unwrap_or(0),
+        members: more_members,
         without: args.without.iter().map(|typed| members.names.id(typed)).collect(),
         partitions: args.partitions.iter().map(|(topic, count)| (Name::new(topic), *count)).collect(),
     };
@@ -47,12 +48,18 @@ pub(in crate::cli) fn run(args: &Plan, settings: &Settings) -> anyhow::Result<Ex
     Ok(ExitCode::SUCCESS)
 }
 
-/// The group in a saved input, or in a paste of Apache's tool.
-fn read(file: &std::path::Path, args: &Plan, settings: &Settings) -> Result<(Saved, MemberDetails), UsageError> {
+/// The group in a saved input or in a paste. A paste without owners uses up `more_members`.
+fn read(
+    file: &std::path::Path,
+    args: &Plan,
+    settings: &Settings,
+    more_members: &mut i32,
+) -> Result<(Saved, MemberDetails), UsageError> {
     let (text, name) = read_input(file)?;
     let error = |cause: &dyn std::fmt::Display| UsageError::Other(format!("--input {name}: {cause}"));
     let selection = settings.watch.selection()?;
-    if text.trim_start().starts_with('{') {
+    // A ticket's fence begins with a brace, too: `{noformat}`.
+    if text.trim_start().strip_prefix('{').is_some_and(|rest| !rest.starts_with(char::is_alphabetic)) {
         let (saved, members) = Saved::read_with_details(&text).map_err(|cause| error(&cause))?;
         let unknown = input::unknown_keys(&text);
         if !unknown.is_empty() {
@@ -66,12 +73,15 @@ fn read(file: &std::path::Path, args: &Plan, settings: &Settings) -> Result<(Sav
     }
     let mut groups = describe::read(&text).map_err(|cause| error(&cause))?;
     let all = shortened(groups.keys().map(ToString::to_string).collect());
-    groups.retain(|id, _| selection.group(id.raw()));
+    let is_alone = groups.len() == 1;
+    groups.retain(|id, group| selection.group(id.raw()) || (is_alone && group.is_unnamed));
     let exact = args.group.as_deref().and_then(|id| groups.remove_entry(id));
     let only = exact.or_else(|| groups.pop_first().filter(|_| groups.is_empty()));
     let (id, group) = only.ok_or_else(|| error(&format!("of its groups, name one with --group: {all}")))?;
+    let id = args.group.as_deref().filter(|_| is_alone && group.is_unnamed).map_or(id, Name::new);
     let reset = settings.preferences.thresholds.reset_of(&id).unwrap_or(settings.preferences.reset);
-    let saved = group.into_saved(id).map_err(|cause| error(&cause))?;
+    let new_members = if group.has_owners() { 0 } else { std::mem::take(more_members) };
+    let saved = group.into_saved(id, usize::try_from(new_members).unwrap_or(0)).map_err(|cause| error(&cause))?;
     let members = MemberDetails::from_ids(&saved.basis.input.members);
     Ok((Saved { basis: saved.basis.with_reset(reset), ..saved }, members))
 }
