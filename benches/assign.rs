@@ -11,7 +11,9 @@ use lagtop::assign::{
     Assignor, GroupInput, MemberInput, TopicInput, TopicPartition, cooperative_sticky, lag_balanced, lag_based, range,
     roundrobin, server_range, share_simple, sticky, uniform,
 };
+use lagtop::health::Pace;
 use lagtop::model::Name;
+use lagtop::monitor::plan::{Basis, Question};
 use uuid::Uuid;
 
 const SIZES: [(u32, u32); 4] = [(10, 100), (100, 1_000), (500, 2_000), (1_000, 10_000)];
@@ -70,6 +72,26 @@ fn skewed(mut group: GroupInput) -> GroupInput {
     group
 }
 
+/// The group after ten minutes of Zipf inputs that take 80 % of the capacity of its members, which differ by ±20 %.
+fn with_rates(mut input: GroupInput) -> Basis {
+    let mut random = fastrand::Rng::with_seed(1);
+    let capacity = input.members.iter().map(|member| (member.id.clone(), 80.0 + 40.0 * random.f64())).collect();
+    let mut pace = Pace { capacity, ..Pace::default() };
+    let mut rates = |topic: &TopicInput| (0..topic.count()).map(|_| f64::from(random.u8(1..=32)).powf(-0.6)).collect();
+    let rates: Vec<Vec<f64>> = input.topics.iter().map(&mut rates).collect();
+    let scale = 0.8 * pace.capacity.values().sum::<f64>() / rates.iter().flatten().sum::<f64>();
+    let rate = |tp: &TopicPartition| scale * rates[tp.topic as usize][tp.partition as usize];
+    for member in &input.members {
+        let behind = 600.0 * (1.0 - pace.capacity[&member.id] / member.owned.iter().map(rate).sum::<f64>()).max(0.0);
+        for tp in &member.owned {
+            input.topics[tp.topic as usize].lags[tp.partition as usize] = (rate(tp) * behind) as u64;
+        }
+    }
+    pace.written = rates.iter().map(|rates| rates.iter().map(|rate| Some(scale * rate)).collect()).collect();
+    pace.backlog = input.topics.iter().map(|topic| topic.lags.clone()).collect();
+    Basis { input, pace, ..Basis::default() }
+}
+
 fn bench(c: &mut Criterion, name: &str, size: &str, group: &GroupInput, run: impl Fn(&GroupInput) -> usize) {
     c.bench_function(&format!("{name}/{size}"), |b| b.iter(|| run(black_box(group))));
 }
@@ -96,6 +118,10 @@ fn assignors(c: &mut Criterion) {
             });
             let left = one_left(new.clone(), Assignor::Uniform);
             bench(c, "uniform, one left", &size, &left, |g| uniform::assign(g).map_or(0, |plan| plan.len()));
+            let basis = with_rates(skewed(new.clone()));
+            bench(c, "lag-balanced, by rates", &size, &new, |_| {
+                basis.answer(&Question::default()).map_or(0, |it| it.plan.moves)
+            });
             bench(c, "lag-balanced, from ranges", &size, &skewed(new), |g| lag_balanced::assign(g).len());
         }
     }

@@ -9,6 +9,8 @@ use crate::model::Name;
 
 /// The class in examples/lag-based-assignor.
 const LAG_BASED_CLASS: &str = "lagtop.assignor.LagBasedAssignor";
+/// The class in examples/planned-assignor.
+pub(crate) const PLANNED_CLASS: &str = "lagtop.assignor.PlannedAssignor";
 /// kafkajs's name for its round-robin assignor.
 pub(super) const KAFKAJS_ASSIGNOR: &str = "RoundRobinAssigner";
 
@@ -187,9 +189,10 @@ impl Client {
     /// The setting that selects an assignor, and its value; `None` if the library lacks it. An unknown client gets
     /// Java's value: see [`Self::knows_value`].
     pub(crate) fn setting(self, assignor: Assignor) -> Option<(&'static str, &'static str)> {
-        use Assignor::{CooperativeSticky, LagBased, Range, RoundRobin, ServerRange, Sticky, Uniform};
+        use Assignor::{CooperativeSticky, LagBalanced, LagBased, Range, RoundRobin, ServerRange, Sticky, Uniform};
         let value = match (self, assignor) {
             (Self::Java | Self::Unknown, LagBased) => LAG_BASED_CLASS,
+            (Self::Java | Self::Unknown, LagBalanced) => PLANNED_CLASS,
             (Self::Java | Self::Unknown, _) | (Self::Librdkafka, Uniform | ServerRange) => return assignor.setting(),
             (Self::Librdkafka, Range | RoundRobin | CooperativeSticky) => assignor.kafka_name(),
             (Self::Sarama, Range) => "sarama.NewBalanceStrategyRange()",
@@ -239,7 +242,7 @@ impl Client {
 
 /// Whether the classic protocol of this name moves partitions in two rounds (KIP-429). `stream` is Kafka Streams.
 pub(crate) fn is_cooperative(protocol: &Name) -> bool {
-    protocol.raw().contains("cooperative") || protocol.raw() == "stream"
+    protocol.raw().contains("cooperative") || ["stream", Assignor::LagBalanced.name()].contains(&protocol.raw())
 }
 
 /// An id without the `-UUID` that a coordinator appends to a client id.

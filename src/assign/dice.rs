@@ -75,7 +75,7 @@ impl Dice {
 
 /// Checks that every partition of a subscribed topic has an owner, that owners subscribe, and that no member has a
 /// partition twice. Except in share groups, no partition may have two owners.
-fn check_sound(assignor: Assignor, group: &GroupInput, plan: &Assignment) {
+pub(super) fn check_sound(assignor: Assignor, group: &GroupInput, plan: &Assignment) {
     let mut owners: Vec<TopicPartition> = Vec::new();
     for (member, list) in group.members.iter().zip(&plan.members) {
         assert!(list.iter().all(|tp| member.topics.contains(&tp.topic)), "{assignor}: not subscribed");

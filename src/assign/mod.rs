@@ -2,14 +2,15 @@
 //!
 //! Each assignor has its own file. [`Assignor`] lists them all. They read a [`GroupInput`] and return an
 //! [`Assignment`]. [`metrics`] and [`moves`] rate an assignment, and [`what_if`] changes the group first. There
-//! is no clock, environment, randomness or I/O here. There is also no estimate of how fast members consume: the
-//! drain forecast is in `health`.
+//! is no clock, environment, randomness or I/O here. There is also no estimate of how fast members consume:
+//! `by_rate` is given the rates, and the drain forecast is in `health`.
 //!
 //! Names appear only where Java sorts by them. Everything else uses indexes: a member is its index in
 //! [`GroupInput::members`], and a topic its index in [`GroupInput::topics`].
 
 pub mod assignment;
 pub mod assignor;
+pub(crate) mod by_rate;
 pub(crate) mod client;
 pub mod cooperative_sticky;
 mod coordinator;

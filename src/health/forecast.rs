@@ -1,7 +1,7 @@
 //! How long the lag takes to drain, now and under a plan. For a member that is its backlog ÷ (capacity − write rate).
 //!
 //! A member's capacity is its recent throughput with a backlog. Members without one are assumed to have the median
-//! capacity of the others, but never less than they keep up with now. The drain time is `unknown` if no capacity or no
+//! capacity of the others, but never less than they keep up with now, with a little to spare. The drain time is `unknown` if no capacity or no
 //! write rate is known.
 
 use std::cell::LazyCell;
@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, HashSet};
 use std::fmt;
 use std::time::Duration;
 
+use crate::assign::by_rate::USABLE;
 use crate::assign::{Assignment, GroupInput, TopicPartition};
 use crate::model::Name;
 
@@ -17,6 +18,8 @@ use crate::model::Name;
 pub struct Pace {
     /// Records written per second, by topic and partition; `None` if not known.
     pub written: Vec<Vec<Option<f64>>>,
+    /// Records consumed per second, in the same way. Only a group with several topics and a capacity has them.
+    pub consumed: Vec<Vec<Option<f64>>>,
     /// Records behind, by topic and partition. Records in flight between two commits do not count.
     pub backlog: Vec<Vec<u64>>,
     /// Records per second that each member can consume. Only members seen with a backlog are listed.
@@ -134,12 +137,12 @@ const LONGEST: Duration = Duration::from_secs(100 * 365 * 86_400);
 
 impl Pace {
     /// Records written per second to a partition. A partition that does not exist yet gets none.
-    pub(super) fn written(&self, tp: TopicPartition) -> Option<f64> {
+    pub(crate) fn written(&self, tp: TopicPartition) -> Option<f64> {
         let topic = self.written.get(tp.topic as usize);
         topic.and_then(|topic| topic.get(tp.partition as usize)).copied().unwrap_or(Some(0.0))
     }
 
-    pub(super) fn backlog(&self, tp: TopicPartition) -> u64 {
+    pub(crate) fn backlog(&self, tp: TopicPartition) -> u64 {
         let topic = self.backlog.get(tp.topic as usize);
         topic.and_then(|topic| topic.get(tp.partition as usize)).copied().unwrap_or(0)
     }
@@ -149,15 +152,24 @@ impl Pace {
         median(self.capacity.values().copied().collect())
     }
 
+    /// The capacity of each member, measured or assumed; `None` if no member's is measured.
+    pub(crate) fn capacities<'a>(&'a self, group: &'a GroupInput) -> impl Iterator<Item = Option<f64>> + 'a {
+        let typical = self.typical();
+        group.members.iter().map(move |member| {
+            let capacity = self.capacity.get(&member.id).copied().or(typical)?;
+            // Without some room, it would not keep up all the time.
+            Some(capacity.max(self.keeps_up_with(&member.owned).unwrap_or(0.0) / (USABLE - 1e-6)))
+        })
+    }
+
     /// The forecast for `group` under the assignment `plan`, which moves `moves` partitions.
     pub fn forecast(&self, group: &GroupInput, plan: &Assignment, moves: usize) -> Forecast {
-        let typical = self.typical();
+        let pause = self.rebalance.filter(|_| moves > 0).unwrap_or_default();
         let mut forecast = Forecast { unheld: self.unheld(group, plan), ..Forecast::default() };
-        for (member, held) in group.members.iter().zip(&plan.members) {
+        for ((member, held), capacity) in group.members.iter().zip(&plan.members).zip(self.capacities(group)) {
             let own = self.capacity.get(&member.id).copied();
             forecast.measured += usize::from(own.is_some());
-            let handled = self.keeps_up_with(&member.owned).unwrap_or(0.0);
-            let drain = self.drain(held, own.or(typical).map(|capacity| capacity.max(handled)));
+            let drain = self.drain(held, capacity, pause);
             let assumed = own.is_none() && matches!(drain, Drain::In(_) | Drain::Never);
             forecast.members.push(MemberForecast { drain, assumed });
         }
@@ -175,7 +187,7 @@ impl Pace {
         forecast.group = *last;
         forecast.last = (last.drain != Drain::Done).then_some(place);
         match (&mut forecast.group.drain, forecast.unheld) {
-            (Drain::In(time), None) if moves > 0 => *time += self.rebalance.unwrap_or_default(),
+            (Drain::In(time), None) => *time = time.saturating_add(pause),
             (drain @ (Drain::Done | Drain::In(_)), Some(_)) => {
                 *drain = Drain::Unknown;
                 forecast.last = None;
@@ -199,14 +211,18 @@ impl Pace {
         owned.iter().map(|tp| self.written(*tp)).sum()
     }
 
-    fn drain(&self, held: &[TopicPartition], capacity: Option<f64>) -> Drain {
+    /// The time after a pause, in which records keep arriving.
+    fn drain(&self, held: &[TopicPartition], capacity: Option<f64>, pause: Duration) -> Drain {
         let backlog = held.iter().map(|tp| u128::from(self.backlog(*tp))).sum::<u128>();
-        if backlog == 0 {
-            return Drain::Done;
+        let rates = capacity
+            .and_then(|capacity| Some((capacity, held.iter().map(|tp| self.written(*tp)).sum::<Option<f64>>()?)));
+        match rates {
+            Some((capacity, written)) if backlog > 0 || written > capacity => {
+                Drain::of(backlog as f64 + written * pause.as_secs_f64(), capacity, written)
+            }
+            None if backlog > 0 => Drain::Unknown,
+            _ => Drain::Done,
         }
-        let written: Option<f64> = held.iter().map(|tp| self.written(*tp)).sum();
-        let (Some(capacity), Some(written)) = (capacity, written) else { return Drain::Unknown };
-        Drain::of(backlog as f64, capacity, written)
     }
 
     /// The first partition with a backlog that a member subscribes to but the plan does not assign.
@@ -304,7 +320,7 @@ mod tests {
             backlog: vec![backlog.to_vec()],
             capacity: capacity.iter().map(|(id, rate)| ((*id).into(), *rate)).collect(),
             rebalance: Some(Duration::from_secs(3)),
-            none: None,
+            ..Pace::default()
         }
     }
 
@@ -322,7 +338,11 @@ mod tests {
         assert_eq!(drains, [seconds(60), Drain::Done, seconds(10)]);
         assert_eq!((forecast.group.drain, forecast.group.assumed), (seconds(60), false));
         assert_eq!((forecast.last, forecast.measured), (Some(0), 2));
-        assert_eq!(pace.forecast(&group, &now, 1).group.drain, seconds(63), "a rebalance comes first");
+        assert_eq!(
+            pace.forecast(&group, &now, 1).group.drain,
+            seconds(3 + 60 + 12),
+            "120 more arrive during the rebalance"
+        );
     }
 
     #[test]
@@ -333,6 +353,15 @@ mod tests {
         assert_eq!(drain(50.0), Drain::Never);
         assert_eq!(drain(51.0), Drain::Never);
         assert_eq!(drain(50.0 - 1e-9), Drain::Never, "in a hundred years");
+    }
+
+    #[test]
+    fn a_member_without_a_backlog_can_be_given_too_much() {
+        let (group, _) = group(&[600, 0, 0]);
+        let pace = pace(&[600, 0, 0], &[Some(10.0), Some(40.0), Some(40.0)], &[("a", 50.0)]);
+        let piled = Assignment { members: vec![vec![tp(0)], vec![tp(1), tp(2)], Vec::new()] };
+        let forecast = pace.forecast(&group, &piled, 1);
+        assert_eq!((forecast.group.drain, forecast.last), (Drain::Never, Some(1)));
     }
 
     #[test]

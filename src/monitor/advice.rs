@@ -2,19 +2,19 @@
 //! screen or a report first asks for it: how many members are enough takes several plans to find out.
 
 use std::collections::BTreeMap;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use super::plan::{Change, PlanOption};
+use super::plan::{Change, PlanOption, Question, Terms, recommending};
 use super::preferences::Preferences;
 use super::view::{GroupView, PartitionView, View};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::health::advice::{
-    Advice, Context, Limit, Member, Needed, Partition, Plan, Planner, Retention, Situation, advise_in,
+    Advice, Context, Figure, Limit, Member, Needed, Partition, Plan, Planner, Retention, Situation, advise_in,
 };
 use crate::health::rebalances::MemberIdentity;
-use crate::health::{Direction, Drain, NoDrain, Severity};
+use crate::health::{Direction, Drain, NoDrain, Severity, Verdict};
 use crate::model::{MemberLog, Name, Topic, Wall};
 
 /// How long after a switch to another cluster no advice is given. Offsets that came from the old cluster, and consumers
@@ -33,6 +33,8 @@ pub struct LazyAdvice {
     basis: Option<AdviceBasis>,
     made: OnceLock<Vec<Advice>>,
     options: OnceLock<Vec<PlanOption>>,
+    /// The view with the recommended plan, if that is not its own.
+    recommending: OnceLock<Option<Arc<GroupView>>>,
 }
 
 /// What advice depends on besides the group's view.
@@ -97,25 +99,56 @@ impl GroupView {
         Client::of_group(current.chain(former), self.assignor.as_ref())
     }
 
-    /// The changes that would drain its lag sooner, the fastest first.
+    /// The changes that would drain its lag sooner, the recommended one first.
     pub(crate) fn options(&self) -> &[PlanOption] {
         if self.advice().iter().any(Advice::rules_out_scaling) { &[] } else { self.simulated_options() }
     }
 
     fn simulated_options(&self) -> &[PlanOption] {
         self.lazy_advice.options.get_or_init(|| {
-            let both = self.basis.as_ref().zip(self.lazy_advice.basis.as_ref());
-            both.map(|(basis, advice)| basis.options(self.client(), advice.drain_within, &self.capacity_errors()))
-                .unwrap_or_default()
+            let (Some(basis), Some(advice)) = (&self.basis, &self.lazy_advice.basis) else { return Vec::new() };
+            let (terms, errors) =
+                (Terms { client: self.client(), within: advice.drain_within }, self.capacity_errors());
+            self.held()
+                .map_or_else(|| basis.options(&basis.review(terms, None), &errors), |it| basis.options(it, &errors))
         })
     }
 
-    /// The options that switch the assignor.
-    fn switches(&self) -> impl Iterator<Item = (Assignor, &PlanOption)> {
-        self.simulated_options().iter().filter_map(|option| match option.change {
-            Change::Assignor(assignor) => Some((assignor, option)),
+    /// The options that change the assignor or the number of members.
+    fn scaling_options(&self) -> impl Iterator<Item = &PlanOption> {
+        self.simulated_options().iter().filter(|it| matches!(it.change, Change::Assignor(..) | Change::Members(_)))
+    }
+
+    /// The other assignment that the first piece of advice is about or, while it catches up, that would speed it up.
+    fn recommended_plan(&self) -> Option<Question> {
+        let Some(first) = self.advice().first() else {
+            let best = self.options().first().filter(|_| self.judgement.verdict == Verdict::CatchingUp)?;
+            return best.change.reassignment();
+        };
+        match (first.remedy, first.found.figures.iter().find(|(name, _)| *name == "assignor")) {
+            ("skewed_lag", _) => self.scaling_options().next()?.change.reassignment(),
+            ("small_topics", Some((_, Figure::Name(name)))) if !self.would_gain() => {
+                Assignor::of_group(self.basis.as_ref()?.protocol?, name.raw()).map(Question::of)
+            }
             _ => None,
-        })
+        }
+    }
+
+    /// The view whose plan is the recommended one. That is this view, unless another assignment is recommended.
+    pub(crate) fn as_recommended(&self) -> &Self {
+        let other = || {
+            let question =
+                self.recommended_plan().filter(|it| *it != Question::default() && !self.is_plan_requested())?;
+            recommending(self, &question).map(Arc::new)
+        };
+        self.lazy_advice.recommending.get_or_init(other).as_deref().unwrap_or(self)
+    }
+
+    /// Makes the plans and the advice, so that a screen need not.
+    pub(crate) fn prepare(&self) {
+        self.plan();
+        self.options();
+        self.as_recommended().plan();
     }
 
     /// What would help, the root cause first.
@@ -132,21 +165,22 @@ fn make(group: &GroupView, basis: &AdviceBasis) -> Vec<Advice> {
         idle_assumed: member.idle_assumed,
         capacity: member.capacity,
     });
-    // A setting is easier to change than a class path, so the custom assignor must be clearly better.
-    let effect = |option: &PlanOption| (option.drain.drain, option.largest_lag);
-    let best = group.switches().next().map(|best| {
-        let built_in = group.switches().find(|(assignor, _)| assignor.is_built_in());
-        built_in.filter(|(_, option)| !super::plan::is_worthwhile(effect(option), effect(best.1))).unwrap_or(best)
-    });
-    let plan = best.zip(group.metrics.as_ref()).map(|((assignor, option), metrics)| Plan {
-        assignor,
+    let best = group.scaling_options().next().and_then(|option| Some((option.change.reassignment()?, option)));
+    let plan = best.as_ref().zip(group.metrics.as_ref()).map(|((question, option), metrics)| Plan {
+        assignor: question.assignor,
         moves: option.moves,
         largest: (metrics.largest_lag, option.largest_lag),
         drain: option.drain.drain,
         // Without capacities, a skew cannot be told from a slow member.
         gains: matches!(option.drain.drain, Drain::In(_)),
     });
-    let plan_is_approximate = best.is_some_and(|(_, option)| option.approximate);
+    let mut context = context(group, basis);
+    if let Some((question, option)) = best {
+        (context.plan_is_approximate, context.plan_adds) =
+            (option.approximate, question.members.unsigned_abs() as usize);
+        let without_java = group.scaling_options().find(|option| !option.change.needs_java());
+        context.without_java = without_java.map(|option| format!("{} ({})", option.change, option.effect()));
+    }
     let situation = Situation {
         kind: &group.kind,
         assignor: group.assignor.as_ref(),
@@ -161,7 +195,7 @@ fn make(group: &GroupView, basis: &AdviceBasis) -> Vec<Advice> {
         plan,
         planner: group,
     };
-    advise_in(&situation, &Context { plan_is_approximate, ..context(group, basis) })
+    advise_in(&situation, &context)
 }
 
 /// The current drain time. A group whose capacity about equals its input has none that could be shown, and still needs
@@ -169,7 +203,7 @@ fn make(group: &GroupView, basis: &AdviceBasis) -> Vec<Advice> {
 fn drain(group: &GroupView) -> Drain {
     let shown = group.drains.unwrap_or_default().group.drain;
     let stagnates = shown == Drain::None(NoDrain::Uncertain) && group.direction == Direction::Flat;
-    group.basis.as_ref().filter(|_| stagnates).map_or(shown, |basis| basis.now().drains.group.drain)
+    if stagnates { group.drain_at_present_rates() } else { shown }
 }
 
 fn context(group: &GroupView, basis: &AdviceBasis) -> Context {
@@ -193,9 +227,9 @@ fn context(group: &GroupView, basis: &AdviceBasis) -> Context {
         identities: identities.collect(),
         rebalance_timeout: shortest(|log| log.rebalance_timeout_ms).map(Duration::from_millis),
         session_timeout: session.map(Duration::from_millis),
-        plan_is_approximate: false,
         slow_member: group.basis.as_ref().and_then(|basis| basis.slow_member(&group.capacity_errors())),
         drain_without_slow: without.map_or(Drain::Unknown, |option| option.drain.drain),
+        ..Context::default()
     }
 }
 
@@ -232,12 +266,16 @@ fn partition<'a>(partition: &'a PartitionView, retention: &[(Name, Retention)]) 
 
 impl Planner for GroupView {
     fn nearest(&self) -> Option<(&'static str, &'static str, Assignor, u128)> {
-        let (assignor, option) = self.switches().find(|(assignor, _)| assignor.is_built_in())?;
+        let (assignor, option) = self.scaling_options().find_map(|option| match option.change {
+            Change::Assignor(assignor, 0) if assignor.is_built_in() => Some((assignor, option)),
+            _ => None,
+        })?;
         let (property, value) = self.client().setting(assignor)?;
         Some((property, value, assignor, option.largest_lag))
     }
 
     fn needed(&self, within: Duration) -> Option<Needed> {
-        self.basis.as_ref()?.needed(within)
+        let is_held = self.lazy_advice.basis.as_ref().is_some_and(|advice| advice.drain_within == within);
+        self.held().filter(|_| is_held).map_or_else(|| self.basis.as_ref()?.needed(within), |held| held.needed)
     }
 }

@@ -43,6 +43,16 @@ pub(super) fn finish(group: &mut GroupView) {
     }
 }
 
+impl GroupView {
+    /// The drain time that a plan must beat. It is also known while the trend is too young or too flat to confirm it.
+    pub(crate) fn drain_at_present_rates(&self) -> Drain {
+        match self.drains.unwrap_or_default().group.drain {
+            shown @ Drain::None(NoDrain::Uncertain) => self.any_basis().map_or(shown, |it| it.now().drains.group.drain),
+            shown => shown,
+        }
+    }
+}
+
 /// Sets the forecast of a group whose consumers assign themselves.
 pub(super) fn of_standalone(group: &mut GroupView, progress: &ConsumerProgress, now: At) {
     let running = group.partitions.iter().any(|partition| partition.signs.unheld);

@@ -2,6 +2,7 @@
 
 use super::events::Reported;
 use super::pairing::LatePartitions;
+use super::plan::PlanMemory;
 use super::progress::GroupProgress;
 use super::standing::VerdictSince;
 use crate::health::Samples;
@@ -22,4 +23,5 @@ pub(super) struct GroupMemory {
     pub lived_since: Option<At>,
     pub standing: Option<VerdictSince>,
     pub events: Reported,
+    pub plan: PlanMemory,
 }

@@ -122,6 +122,7 @@ impl Refresh<'_> {
         if let Some(pace) = rebalances::pace(view, now) {
             self.history.pace(&view.id, pace);
         }
+        memory.plan.hold(view, now, preferences.drain_within);
         let is_healthy_job = view.runs_on_schedule() && view.judgement.verdict == Verdict::Ok;
         view.lazy_advice = if preferences.advice && !advice::is_new_cluster(self.view) && !is_healthy_job {
             LazyAdvice::of(view, &facts.topics, self.view, preferences)

@@ -229,7 +229,7 @@ impl GroupView {
     /// Whether the plan is worth its moves: the lag drains clearly sooner or, without drain times, the most loaded
     /// member has clearly less of it. No assignment cures a consumer that hangs or is stuck.
     pub fn would_gain(&self) -> bool {
-        let drain = self.drains.unwrap_or_default().group.drain;
+        let drain = self.drain_at_present_rates();
         let is_blocked = matches!(self.judgement.rank(), (Severity::Critical, Verdict::Stopped | Verdict::Stalled));
         let plan = (drain != Drain::Done && !is_blocked).then(|| self.plan()).flatten().filter(|plan| plan.moves > 0);
         plan.zip(self.metrics.as_ref()).is_some_and(|(plan, now)| {

@@ -10,8 +10,8 @@ use comfy_table::{CellAlignment, Table, presets};
 
 use super::document::{self, Document, Item, Part, Title};
 use super::{Outcome, VanishedGroup};
-use crate::health::Severity;
 use crate::health::advice::Advice;
+use crate::health::{Drain, Severity};
 use crate::model::figures::{and_more, duration, plural};
 use crate::model::{GroupKind, Probe};
 use crate::monitor::view::{GroupView, NO_GROUPS, View};
@@ -247,8 +247,13 @@ fn would(group: &GroupView) -> String {
             let (now, then) = (metrics.largest_lag, plan.metrics.largest_lag);
             let bound = bound(group);
             let if_used = if plan.if_used { format!("if it used {}: ", plan.assignor) } else { String::new() };
-            format!("{if_used}{}, largest {bound}{now} -> {bound}{then}", plural(plan.moves, "move"))
+            let effect = match crate::wording::plan_effect::drain_times(group, plan) {
+                (now, then) if matches!(then.drain, Drain::In(_)) => format!("drains {now} -> {then}"),
+                _ => format!("largest {bound}{now} -> {bound}{then}"),
+            };
+            format!("{if_used}{}, {effect}", plural(plan.moves, "move"))
         }
+        (Some(_), _) if group.drain_at_present_rates() == Drain::Unknown => "no rates yet".to_owned(),
         (Some(_), _) => "would not help".to_owned(),
         (None, _) if group.kind == GroupKind::ShareOrStreams => "needs the coordinator log".to_owned(),
         (None, _) => group.no_plan().unwrap_or("-").to_owned(),

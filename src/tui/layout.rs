@@ -8,6 +8,7 @@ use crate::look::text;
 use crate::monitor::view::GroupView;
 use crate::tui::pages;
 use crate::tui::state::{Pane, Screen, State};
+use crate::wording::plan_effect::folded;
 
 /// The smallest usable screen, in columns and rows.
 pub(super) const SMALLEST: (u16, u16) = (20, 5);
@@ -153,7 +154,8 @@ pub(super) fn group(state: &State, shown: Option<&GroupView>, area: Rect) -> Gro
     let title = cut(&mut rest, 1);
     let nothing = Rect { height: 0, ..title };
     let Some(group) = shown else { return GroupPlaces { title, why: rest, ..GroupPlaces::default() } };
-    let members = group.members.len();
+    // The members that the plan leaves alone are counted in one row. The cursor scrolls to them.
+    let members = group.members.len() - folded(group).saturating_sub(1);
     let wanted = |count: usize| if count == 0 { 0 } else { u16::try_from(count).unwrap_or(u16::MAX).saturating_add(1) };
     let (wants_members, wants_partitions) = (wanted(members), wanted(group.partitions.len()));
     let wants_metrics = match (&group.metrics, rest.height) {

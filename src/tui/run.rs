@@ -219,8 +219,13 @@ impl Dashboard {
         self.draw()?;
         let mut drawn = Instant::now();
         let mut due = false;
-        let mut summing = JoinSet::new();
+        let (mut summing, mut answering) = (JoinSet::new(), JoinSet::new());
         loop {
+            if answering.is_empty()
+                && let Some(work) = self.state.begin_answering()
+            {
+                answering.spawn_blocking(work);
+            }
             if summing.is_empty()
                 && let Some(work) = self.state.begin_summing()
             {
@@ -232,6 +237,10 @@ impl Dashboard {
                 Some(happening) = happenings.recv() => self.happened(happening)?,
                 Some(typed) = keys.recv() => self.typed(typed)?,
                 () = sleep_until(drawn + FRAME), if due => Next::Draw,
+                Some(answered) = answering.join_next() => {
+                    self.state.take_answer(answered?);
+                    self.act(Action::Tick, Next::Draw)?
+                }
                 Some(summed) = summing.join_next() => {
                     self.state.take_summed(summed?);
                     self.act(Action::Tick, Next::Draw)?

@@ -8,6 +8,7 @@ use tokio::runtime::Handle;
 use tokio::sync::mpsc;
 
 use crate::frame::Frame;
+use crate::health::Drain;
 use crate::model::Name;
 use crate::monitor::Monitor;
 use crate::monitor::view::{GroupView, View};
@@ -16,6 +17,9 @@ use crate::source::{Input, Source};
 
 /// How many rebuilt groups go to the screen at a time. Fewer arrive only with their view.
 const BATCH_GROUPS: usize = 32;
+/// The plans and the advice of a group with this many partitions or members are ready before a screen gets it. For a
+/// smaller one, the screen adds up the figures of the plans that the monitor holds.
+const LARGE_GROUP: usize = 200;
 
 pub(super) enum Update {
     /// Groups of the next view.
@@ -75,7 +79,12 @@ impl Task {
         }) {
             match event {
                 Event::Control(control) => self.deck.control(control, &self.monitor),
-                Event::Answer(answer) => _ = self.updates.blocking_send(Update::Past(answer)),
+                Event::Answer(answer) => {
+                    if let Answer::Moment(moment) = &answer {
+                        moment.view.groups.iter().for_each(prepare);
+                    }
+                    let _ = self.updates.blocking_send(Update::Past(answer));
+                }
                 Event::Input(Some(input)) => self.take(*input),
                 Event::Input(None) => {
                     is_open = false;
@@ -104,7 +113,9 @@ impl Task {
             }
         }
         if is_changed {
-            let _ = self.updates.blocking_send(Update::View(Box::new(self.monitor.view())));
+            let view = self.monitor.view();
+            view.groups.iter().for_each(prepare);
+            let _ = self.updates.blocking_send(Update::View(Box::new(view)));
         }
     }
 
@@ -112,6 +123,7 @@ impl Task {
         self.deck.keep(&frame);
         let (is_shown, mut batch) = (frame.is_shown(), Vec::new());
         self.monitor.fold_streaming(frame, &mut |group| {
+            prepare(group);
             batch.push(Arc::clone(group));
             if batch.len() == BATCH_GROUPS {
                 let _ = self.updates.blocking_send(Update::Groups(std::mem::take(&mut batch)));
@@ -120,5 +132,15 @@ impl Task {
         if is_shown {
             self.deck.look(&self.monitor);
         }
+    }
+}
+
+/// Makes what a screen would have to wait for. A small group, or one without a backlog, has nothing of that kind.
+fn prepare(group: &Arc<GroupView>) {
+    let size = group.partition_count().max(group.metrics.as_ref().map_or(0, |metrics| metrics.loads.len()));
+    let has_backlog = group.drains.is_some_and(|drains| drains.group.drain != Drain::Done);
+    if size >= LARGE_GROUP && has_backlog {
+        group.plan();
+        group.unpacked().prepare();
     }
 }

@@ -6,7 +6,7 @@ use crate::health::advice::Advice;
 use crate::look::Look;
 use crate::monitor::view::{GroupView, PlanView};
 use crate::wording::figures::{capital, count, plural};
-use crate::wording::plan_effect::is_requested;
+use crate::wording::plan_effect::drain_times;
 use crate::wording::verdict;
 
 /// The greatest width of a name.
@@ -27,7 +27,7 @@ pub(crate) fn next_step(group: &GroupView, look: &Look) -> Option<NextStep> {
     // Secondary advice does not explain why a group is in trouble.
     let diagnosis = all.first().filter(|advice| !advice.is_secondary() || verdict::is_quiet(group));
     let (cause, action) = diagnosis.and_then(|advice| advice.brief(|name| look.name(name, PART))).unzip();
-    if let Some(plan) = group.plan().filter(|plan| is_requested(plan)) {
+    if let Some(plan) = group.plan().filter(|_| group.is_plan_requested()) {
         return Some(NextStep { cause, action: of_plan(group, plan, look), more: all.len() });
     }
     let first = all.first()?;
@@ -44,6 +44,9 @@ fn of_plan(group: &GroupView, plan: &PlanView, look: &Look) -> String {
     let assignor = plan.assignor;
     if !group.would_gain() {
         return match assignor {
+            _ if plan.question.max_moves.is_some() => {
+                format!("{} would not help.", capital(&plural(plan.moves, "move")))
+            }
             Assignor::LagBalanced | Assignor::LagBased => "Balancing by lag would not help.".to_owned(),
             other => format!("Assigning by {other} would not help."),
         };
@@ -51,7 +54,7 @@ fn of_plan(group: &GroupView, plan: &PlanView, look: &Look) -> String {
     let (bound, to) = (verdict::bound(&group.totals, look), look.glyphs().to);
     let now = group.metrics.as_ref().map_or(0, |metrics| metrics.largest_lag);
     let (now, then) = (count(now), count(plan.metrics.largest_lag));
-    let (before, after) = (group.drains.unwrap_or_default().group, plan.drains.group);
+    let (before, after) = drain_times(group, plan);
     let drains = match (before.drain, after.drain) {
         (_, Drain::Unknown | Drain::None(_) | Drain::Done) | (Drain::Unknown | Drain::None(_), _) => String::new(),
         _ => format!(", drain time {before} {to} {after}"),

@@ -5,7 +5,7 @@ use crate::look::text;
 use crate::monitor::Question;
 use crate::monitor::plan::{Change, PlanOption};
 use crate::monitor::view::{Fit, GroupView, PlanView};
-use crate::wording::figures::{capital, count, plural};
+use crate::wording::figures::{capital, plural};
 use crate::wording::plan_effect::shown_plan;
 
 /// The what-if question, such as `sticky, 2 more members`.
@@ -23,29 +23,33 @@ pub(crate) fn question(question: &Question) -> String {
     words.join(", ")
 }
 
-/// How to get to the planned assignment.
+/// The name of a plan for a title, such as `roundrobin +1`.
+pub(crate) fn name(plan: &PlanView) -> String {
+    match plan.question.members {
+        0 => plan.assignor.to_string(),
+        members => format!("{} {members:+}", plan.assignor),
+    }
+}
+
+/// What the group can do or, for a what-if, how to get to the planned assignment.
 pub(crate) fn way(group: &GroupView, plan: &PlanView, room: usize) -> String {
-    if plan.question == Question::of(Assignor::default()) && !group.options().is_empty() {
+    if !group.is_plan_requested() && !group.options().is_empty() {
         let wordings = (1..=group.options().len()).rev().map(|shown| options(&group.options()[..shown]));
         return text::first_fitting(wordings, room);
     }
     if shown_plan(group).is_none() {
         return String::new();
     }
-    let mut words = match group.way() {
-        None if plan.moves == 0 => "No moves needed.".to_owned(),
-        None => "No built-in assignor beats the current assignment.".to_owned(),
-        Some(way) if way.exact => match group.client().setting(way.assignor) {
-            Some((property, value)) if group.client().knows_value(way.assignor) => format!("Set {property}={value}."),
-            _ => format!("Select the client's {} assignor.", way.assignor),
-        },
-        Some(way) if way.same => {
-            format!("Built-in {} gives the same result.", way.assignor)
+    let client = group.client();
+    let mut words = match client.setting(plan.assignor) {
+        _ if plan.fit == Fit::NotThisProtocol => String::new(),
+        _ if plan.moves == 0 && !plan.assignor.is_built_in() => "No moves needed.".to_owned(),
+        None => format!("Not available for {}.", client.name()),
+        Some(_) if plan.assignor == Assignor::LagBalanced => "To apply it: lagtop plan --format properties.".to_owned(),
+        Some((property, value)) if client.knows_value(plan.assignor) || !plan.assignor.is_built_in() => {
+            format!("Set {property}={value}.")
         }
-        Some(way) => {
-            let (largest, moves) = (count(way.largest_lag), plural(way.moves, "move"));
-            format!("Nearest built-in: {}, largest {largest}, {moves}.", way.assignor)
-        }
+        Some(_) => format!("Select the client's {} assignor.", plan.assignor),
     };
     if plan.fit == Fit::NotThisProtocol {
         words.insert_str(0, "Not available for this group's protocol. ");
@@ -61,12 +65,15 @@ pub(crate) fn option(option: &PlanOption) -> String {
     match option.change {
         Change::Without(_) => format!("stop the slow member ({})", option.effect()),
         Change::Replace(_) => format!("replace the slow member ({})", option.effect()),
-        Change::Assignor(assignor) => format!("{assignor} ({})", option.effect()),
+        Change::Assignor(assignor, 0) => format!("{assignor} ({})", option.effect()),
+        Change::Assignor(assignor, more) => {
+            format!("{assignor} and {} ({})", plural(more, "more member"), option.effect())
+        }
         Change::Members(_) => format!("{} ({})", option.change, option.effect()),
     }
 }
 
-/// What the group can do, best first. The details page has the settings.
+/// What the group can do, the recommended change first. The details page has the settings.
 fn options(options: &[PlanOption]) -> String {
     format!("Options: {}.", options.iter().map(option).collect::<Vec<_>>().join(", "))
 }

@@ -1,7 +1,6 @@
 //! The effect of a plan, short enough for a table.
 
-use crate::assign::Assignor;
-use crate::health::Drain;
+use crate::health::{Drain, MemberForecast};
 use crate::look::Look;
 use crate::look::text;
 use crate::monitor::view::{GroupView, PlanView};
@@ -14,14 +13,9 @@ pub(crate) enum PlanEffect {
     Nothing,
 }
 
-/// Whether the user asked for this plan, with a what-if question or `--assignor`.
-pub(crate) fn is_requested(plan: &PlanView) -> bool {
-    !plan.question.is_plain() || plan.assignor != Assignor::default()
-}
-
-/// The plan, if its moves are worth showing: they would help, or the user asked for them.
+/// The plan, if its moves are worth showing: they would help, are recommended, or were asked for.
 pub(crate) fn shown_plan(group: &GroupView) -> Option<&PlanView> {
-    group.plan().filter(|plan| is_requested(plan) || group.would_gain())
+    group.plan().filter(|_| group.shows_plan())
 }
 
 /// The effect of the group's plan, or `None` without a plan.
@@ -30,7 +24,7 @@ pub(crate) fn plan_effect(group: &GroupView, look: &Look) -> Option<PlanEffect> 
     if !group.would_gain() {
         return Some(PlanEffect::Nothing);
     }
-    let (now, then) = (group.drains.unwrap_or_default().group, plan.drains.group);
+    let (now, then) = drain_times(group, plan);
     let sooner = match (now.drain, then.drain) {
         (Drain::In(now), Drain::In(then)) => then < now,
         (Drain::Never, Drain::In(_)) => true,
@@ -44,6 +38,36 @@ pub(crate) fn plan_effect(group: &GroupView, look: &Look) -> Option<PlanEffect> 
         (lag(metrics.largest_lag), lag(plan.metrics.largest_lag))
     };
     Some(PlanEffect::Gain { moves: plan.moves, now, then })
+}
+
+/// The drain time now and under the plan. One that the trend does not confirm yet is marked as an estimate.
+pub(crate) fn drain_times(group: &GroupView, plan: &PlanView) -> (MemberForecast, MemberForecast) {
+    let (shown, drain) = (group.drains.unwrap_or_default().group, group.drain_at_present_rates());
+    (MemberForecast { drain, assumed: shown.assumed || drain != shown.drain }, plan.drains.group)
+}
+
+/// Whether a member has no backlog, now or under the plan, and would stay.
+pub(crate) fn is_bystander(group: &GroupView, place: usize) -> bool {
+    let planned = group.plan().and_then(|plan| plan.members.get(place));
+    planned.zip(group.members.get(place)).is_some_and(|(planned, now)| planned.is_bystander(now.drain))
+}
+
+pub(crate) fn bystanders(group: &GroupView) -> usize {
+    (0..group.members.len()).filter(|place| is_bystander(group, *place)).count()
+}
+
+/// How many members share one row beside the plan that is shown.
+pub(crate) fn folded(group: &GroupView) -> usize {
+    shown_plan(group).map_or(0, |plan| plan.folded(bystanders(group)))
+}
+
+/// Why no plan is shown, the longest wording first.
+pub(crate) fn no_gain(group: &GroupView) -> [&'static str; 2] {
+    if group.drain_at_present_rates() == Drain::Unknown {
+        ["No plan until the rates are known", "No rates yet"]
+    } else {
+        ["Balancing by lag would not help", "By lag: no gain"]
+    }
 }
 
 impl PlanEffect {

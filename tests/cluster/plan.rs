@@ -183,7 +183,7 @@ fn what_cannot_be_planned_is_said() {
 
 #[test]
 fn people_get_a_table_or_markdown() {
-    let args = ["plan", "--demo", "-g", "checkout", "--observe", "0s"];
+    let args = ["plan", "--demo", "-g", "checkout", "--observe", "0s", "--stats"];
     let table = run(&mut lagtop(&args));
     for words in ["checkout  classic  range now", "SIMULATED", "Moves: ", "How to get there", "largest member lag"] {
         assert!(table.out.contains(words), "{words} in {}", table.out);
@@ -228,12 +228,15 @@ fn a_group_that_switches_to_the_java_assignor_gets_the_predicted_partitions() {
     let before = plan(id, &["--assignor", "lag-based"]);
     let predicted = partition_sets(&before, rows(&before["moves"]));
     assert_ne!(predicted, partition_sets(&before, &[]));
-    let best = &before["options"][0];
-    assert_eq!(best["assignor"], "lag-based", "{before:#}");
+    let balanced = plan(id, &[]);
+    assert!(rows(&balanced["options"]).iter().any(|option| option["assignor"] == "lag-balanced"), "{balanced:#}");
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&file, balanced.to_string()).unwrap();
+    let settings = run(lagtop(&["plan", "--format", "properties", "--input"]).arg(file.path())).out;
     members.into_iter().for_each(Member::close);
 
     let switched = |timeout_ms: &str| {
-        let spec = spec(best["value"].as_str().unwrap()).config("lag.assignor.timeout.ms", timeout_ms);
+        let spec = spec("lagtop.assignor.LagBasedAssignor").config("lag.assignor.timeout.ms", timeout_ms);
         let members = shared().start_group(&spec.config("session.timeout.ms", "45000"), 3);
         let after = plan(id, &[]);
         assert_eq!((&after["current"]["assignor"], &after["plan"]["if_used"]), (&json!("lag-based"), &json!(false)));
@@ -242,4 +245,53 @@ fn a_group_that_switches_to_the_java_assignor_gets_the_predicted_partitions() {
     };
     assert_eq!(switched("30000"), predicted);
     assert_eq!(switched("0"), [vec![0, 3, 6], vec![1, 4, 7], vec![2, 5]], "an even split without the lags");
+
+    let settings = settings.lines().filter(|line| !line.starts_with('#')).filter_map(|line| line.split_once('='));
+    let _members = shared().start_group(&settings.fold(spec("range"), |spec, (key, value)| spec.config(key, value)), 3);
+    let after = plan(id, &[]);
+    assert_eq!(after["current"]["assignor"], "lag-balanced", "{after:#}");
+    assert_eq!(partition_sets(&after, &[]), partition_sets(&balanced, rows(&balanced["moves"])));
+}
+
+/// What the members own after each rebalance under a plan of three sets for topic `t`.
+fn planned_rounds(partitions: usize, owned: &Value) -> Vec<BTreeMap<String, Vec<usize>>> {
+    let config = json!({
+        "lagtop.plan.1.partitions": "t-0", "lagtop.plan.1.member": "fast",
+        "lagtop.plan.2.partitions": "t-1, t-2", "lagtop.plan.3.partitions": "t-3,t-4,t-5,gone-0",
+    });
+    let rounds = shared().call("planned", json!({"config": config, "partitions": partitions, "owned": owned}));
+    serde_json::from_value(rounds).unwrap()
+}
+
+#[test]
+fn the_planned_assignor_gives_a_set_to_its_member_or_to_who_owns_most_of_it() {
+    let rounds = planned_rounds(6, &json!({"a": [3, 4], "b": [0, 1], "c": [2, 5]}));
+    let expected = json!([{"a": [3, 4], "b": [0], "c": [2]}, {"a": [3, 4, 5], "b": [0], "c": [1, 2]}]);
+    assert_eq!(json!(rounds), expected);
+    let named = planned_rounds(6, &json!({"a": [0, 1], "b": [2, 3], "fast": [4, 5]})).pop().unwrap();
+    assert_eq!(json!(named), json!({"a": [1, 2], "b": [3, 4, 5], "fast": [0]}));
+}
+
+#[test]
+fn the_planned_assignor_copes_with_other_members_and_partitions() {
+    let mut random = fastrand::Rng::with_seed(1);
+    for _ in 0..300 {
+        let (members, partitions) = (random.usize(1..7), random.usize(1..12));
+        let mut before: BTreeMap<String, Vec<usize>> = (0..members).map(|it| (format!("m{it}"), Vec::new())).collect();
+        for partition in 0..partitions {
+            before.values_mut().nth(random.usize(..=members)).into_iter().for_each(|owned| owned.push(partition));
+        }
+        let rounds = planned_rounds(partitions, &json!(before));
+        assert!(rounds.len() <= 4, "{before:?}: {rounds:?}");
+        for after in &rounds {
+            let is_free =
+                |id: &String, partition| before.iter().all(|(other, owned)| other == id || !owned.contains(partition));
+            assert!(after.iter().all(|(id, owned)| owned.iter().all(|it| is_free(id, it))), "{before:?}: {after:?}");
+            before.clone_from(after);
+        }
+        let mut all: Vec<usize> = before.values().flatten().copied().collect();
+        all.sort_unstable();
+        assert_eq!(all, (0..partitions).collect::<Vec<_>>());
+        assert_eq!(before.values().filter(|owned| !owned.is_empty()).count(), members.min(partitions), "{before:?}");
+    }
 }

@@ -35,12 +35,8 @@ const ENDS: [End; 10] = [
         scene: "skew",
         group: "billing",
         screen: "group:billing",
-        shows: &["CATCHING UP", "4 moves, drains in", "roundrobin (drains in"],
-        holds: |group| {
-            let drains = |of: &Value| of["drains"]["ms"].as_f64().unwrap_or(0.0);
-            let times = drains(group) / drains(&group["plan"]);
-            (2.7..3.3).contains(&times)
-        },
+        shows: &["LAGGING", "Do Apply the lag-balanced plan", "moves, drains in"],
+        holds: |group| group["drains"]["drain"] == "never" && group["plan"]["drains"]["drain"] == "in",
     },
     End {
         scene: "idle",

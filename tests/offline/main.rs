@@ -13,6 +13,7 @@ mod monitoring;
 mod oracle;
 mod pictures;
 mod plan_inputs;
+mod plans;
 mod pseudonyms;
 mod recording_safety;
 mod recordings;

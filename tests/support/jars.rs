@@ -110,6 +110,7 @@ impl Java {
         let jars = jars(&lib);
         let mut sources = files(&project.join("src/lagtop"));
         sources.push(project.join("../../examples/lag-based-assignor/LagBasedAssignor.java"));
+        sources.push(project.join("../../examples/planned-assignor/PlannedAssignor.java"));
         let jar = home.join("harness.jar");
         let classes_wanted = hash(&sources, &jars_wanted);
         make(&home.join("classes.stamp"), &classes_wanted, || {

@@ -12,7 +12,7 @@
 //! plan in any order of members and topics, since member id, topic name and partition break ties.
 
 mod even;
-mod problem;
+pub(super) mod problem;
 mod state;
 #[cfg(test)]
 mod tests;

@@ -8,31 +8,31 @@ use super::super::moves::{Owner, owners};
 pub(super) const NOBODY: u32 = u32::MAX;
 
 /// Everything that stays the same during a search. Members are ranks in the order of member ids.
-pub(super) struct Problem {
-    pub(super) members: usize,
+pub(in crate::assign) struct Problem {
+    pub(in crate::assign) members: usize,
     /// Whether all members subscribe to the same topics.
-    pub(super) equal: bool,
+    pub(in crate::assign) equal: bool,
     /// The existing partitions of subscribed topics, by topic name.
-    pub(super) flat: Flat,
+    pub(in crate::assign) flat: Flat,
     /// The lag of each partition.
     pub(super) lags: Vec<u128>,
     /// The partitions by lag, the largest first, then by number.
     pub(super) by_lag: Vec<u32>,
     /// The current owner of each partition if it may keep it, else [`NOBODY`].
-    pub(super) homes: Vec<u32>,
+    pub(in crate::assign) homes: Vec<u32>,
     /// The number of partitions whose owner left or does not subscribe.
-    pub(super) forced: u32,
+    pub(in crate::assign) forced: u32,
     /// The number of all topics of the group, and the topics with partitions and subscribers, by name.
-    pub(super) topics: usize,
-    pub(super) named: Vec<u32>,
+    pub(in crate::assign) topics: usize,
+    pub(in crate::assign) named: Vec<u32>,
     /// `reads[member * topics + topic]`.
     reads: Vec<bool>,
     /// The member of each rank, as its index in the group.
-    pub(super) by_rank: Vec<u32>,
+    pub(in crate::assign) by_rank: Vec<u32>,
 }
 
 impl Problem {
-    pub(super) fn of(group: &GroupInput) -> Self {
+    pub(in crate::assign) fn of(group: &GroupInput) -> Self {
         let topics = group.topics.len();
         let by_rank = group.members_by_id();
         let mut ranks = vec![0; by_rank.len()];
@@ -79,7 +79,7 @@ impl Problem {
         self.equal || self.reads(member, self.flat.topic(number))
     }
 
-    pub(super) fn reads(&self, member: u32, topic: u32) -> bool {
+    pub(in crate::assign) fn reads(&self, member: u32, topic: u32) -> bool {
         self.reads[member as usize * self.topics + topic as usize]
     }
 
@@ -95,7 +95,7 @@ impl Problem {
         self.lags.iter().sum::<u128>().div_ceil(self.members as u128).max(largest)
     }
 
-    pub(super) fn assignment(&self, owners: &[u32]) -> Assignment {
+    pub(in crate::assign) fn assignment(&self, owners: &[u32]) -> Assignment {
         let mut plan = Assignment::empty(self.members);
         for (number, &owner) in owners.iter().enumerate() {
             plan.members[self.by_rank[owner as usize] as usize].push(self.flat.partition(number as u32));

@@ -15,7 +15,7 @@ use crate::report::plan::PlanFormat;
 
 #[derive(Debug, ClapArgs)]
 #[command(
-    after_help = "Examples:\n  lagtop plan -b broker:9092 --group billing\n  lagtop plan -b broker:9092 --group billing --members +2 --format json > plan.json\n  lagtop plan --input plan.json --assignor sticky\n  lagtop plan night.lagtop --at 03:12 --group billing"
+    after_help = "Examples:\n  lagtop plan -b broker:9092 --group billing\n  lagtop plan -b broker:9092 --group billing --members +2 --format json > plan.json\n  lagtop plan -b broker:9092 --group billing --format properties\n  lagtop plan --input plan.json --assignor sticky\n  lagtop plan night.lagtop --at 03:12 --group billing"
 )]
 pub struct Plan {
     /// Recordings of one cluster to take the group from, instead of the cluster; `-` is standard input.
@@ -64,6 +64,9 @@ pub struct Plan {
     pub max_moves: Option<u32>,
     #[arg(long, value_enum, default_value_t)]
     pub format: PlanFormat,
+    /// Also show every member, how even both assignments are, and the lag to expect later.
+    #[arg(long)]
+    pub stats: bool,
     /// Watch the group for up to this long, until its rates and drain times are known; 0s: do not watch.
     #[arg(long, value_name = "TIME", default_value = "30s", value_parser = wait)]
     pub observe: Duration,

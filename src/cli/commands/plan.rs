@@ -23,7 +23,7 @@ use crate::model::{Name, rfc3339};
 use crate::monitor::metadata::around;
 use crate::monitor::view::{Feed, GroupView, View};
 use crate::monitor::{Monitor, Question, QuestionError};
-use crate::report::plan::{MemberDetails, MemberNames, PlanReport, Saved, describe, input};
+use crate::report::plan::{MemberDetails, MemberNames, PlanFormat, PlanReport, Saved, describe, input};
 use crate::report::{self, Outcome, Stay};
 
 /// The time between polls while the rates are not known.
@@ -43,7 +43,10 @@ pub(in crate::cli) fn run(args: &Plan, settings: &Settings) -> anyhow::Result<Ex
         partitions: args.partitions.iter().map(|(topic, count)| (Name::new(topic), *count)).collect(),
     };
     let report = PlanReport::with_details(&saved, members, &question).map_err(|error| refused(&error, &saved))?;
-    let text = report.print(args.format)?;
+    if let Some(obstacle) = report.obstacle().filter(|_| args.format == PlanFormat::Properties) {
+        return Err(UsageError::Other(format!("--format properties: {obstacle}")).into());
+    }
+    let text = report.with_statistics(args.stats).print(args.format)?;
     report::print_text(&text)?;
     Ok(ExitCode::SUCCESS)
 }
@@ -60,7 +63,7 @@ fn read(
     let selection = settings.watch.selection()?;
     // A ticket's fence begins with a brace, too: `{noformat}`.
     if text.trim_start().strip_prefix('{').is_some_and(|rest| !rest.starts_with(char::is_alphabetic)) {
-        let (saved, members) = Saved::read_with_details(&text).map_err(|cause| error(&cause))?;
+        let (saved, mut members) = Saved::read_with_details(&text).map_err(|cause| error(&cause))?;
         let unknown = input::unknown_keys(&text);
         if !unknown.is_empty() {
             say(&format!("--input {name}: unknown keys are ignored: {}", shortened(unknown)));
@@ -68,6 +71,7 @@ fn read(
         if !selection.group(saved.group.raw()) {
             say(&format!("--input {name} has only group {}; --group is ignored", saved.group));
         }
+        members.held.take_if(|_| args.assume_reset.is_some_and(|reset| reset != saved.basis.reset));
         let basis = if let Some(reset) = args.assume_reset { saved.basis.with_reset(reset) } else { saved.basis };
         return Ok((Saved { basis, ..saved }, members));
     }
@@ -154,7 +158,7 @@ fn saved(outcome: &Outcome, name: &str) -> anyhow::Result<(Saved, MemberDetails)
         basis,
     };
     let names = MemberNames(group.members.iter().map(|member| (member.id.clone(), member.name())).collect());
-    Ok((saved, MemberDetails { names, capacity_errors: group.capacity_errors() }))
+    Ok((saved, MemberDetails { names, capacity_errors: group.capacity_errors(), held: group.held().cloned() }))
 }
 
 fn why_not(group: &GroupView) -> String {

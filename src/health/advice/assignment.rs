@@ -20,7 +20,11 @@ fn switching(case: &Case<'_>, found: Found, to: Assignor) -> Found {
     let setting = if client.knows_value(to) { Setting::is(name, &value) } else { Setting::named(name) };
     let found = found.setting(setting.now(case.assignor));
     match (client, to) {
-        (_, Assignor::LagBased) => found.adding("It is a Java class in lagtop's examples."),
+        (Client::Java, Assignor::LagBalanced) => found,
+        (_, Assignor::LagBalanced) => match &case.context.without_java {
+            Some(other) => found.adding(&format!("It needs Java. Other clients: {other}.")),
+            None => found.adding("It needs Java."),
+        },
         _ if case.assignor() == Some(Assignor::CooperativeSticky) => {
             found.adding("Stop all members first; rebalances will then pause all of them.")
         }
@@ -33,7 +37,7 @@ fn switching(case: &Case<'_>, found: Found, to: Assignor) -> Found {
     }
 }
 
-/// A group in trouble whose lag another assignor would spread better.
+/// A group in trouble whose lag another assignment would drain, perhaps with a few more members.
 pub(super) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
     let plan = case.plan.as_ref().filter(|plan| plan.gains && case.judgement.severity <= Severity::Warn)?;
     // An assignment that is being handed over only looks skewed.
@@ -43,11 +47,20 @@ pub(super) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
     let (now, then) = plan.largest;
     let effect = match (case.drain, plan.drain) {
         (before @ (Drain::In(_) | Drain::Never), after @ Drain::In(_)) => format!("drains in {after} (now {before})"),
+        (_, after @ Drain::In(_)) => format!("drains in {after}"),
         _ => format!("largest member lag {} (now {})", count(then), count(now)),
     };
-    let text =
-        format!("Switch to the {} assignor: {effect}, {}.", plan.assignor.kafka_name(), plural(plan.moves, "move"));
-    let mut found = Found::new(text).figure("moves", plan.moves);
+    let (adds, moves) = (case.context.plan_adds, plural(plan.moves, "move"));
+    let more = if adds > 0 { format!(" and add {}", plural(adds, "member")) } else { String::new() };
+    let text = if plan.assignor == Assignor::LagBalanced {
+        let flag = if adds > 0 { format!(" --members +{adds}") } else { String::new() };
+        format!(
+            "Apply the lag-balanced plan{more}: {effect}, {moves}. `lagtop plan{flag} --format properties` prints it."
+        )
+    } else {
+        format!("Switch to the {} assignor{more}: {effect}, {moves}.", plan.assignor.kafka_name())
+    };
+    let mut found = Found::new(text).figure("moves", plan.moves).figure("more_members", adds);
     if case.context.plan_is_approximate {
         found = found.adding("This is approximate: the client assigns differently than Java.");
     }

@@ -25,6 +25,10 @@ pub(crate) struct Context {
     pub session_timeout: Option<Duration>,
     /// The client may not assign as [`Situation::plan`] predicts.
     pub plan_is_approximate: bool,
+    /// How many more members that plan needs.
+    pub plan_adds: usize,
+    /// The best change that needs no Java class, with its effect.
+    pub without_java: Option<String>,
     pub slow_member: Option<SlowMember>,
     /// The drain time if the slow member stopped.
     pub drain_without_slow: Drain,

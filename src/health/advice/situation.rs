@@ -116,7 +116,7 @@ pub trait Planner {
 }
 
 /// The number of members that a group needs, if its own assignor deals them their partitions.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Needed {
     /// For the lag to fall; `None` if no number of members is enough.
     pub to_fall: Option<usize>,

@@ -1,15 +1,15 @@
 //! From a [`Basis`] and a [`Question`] to a [`PlanView`].
 
-use std::borrow::Cow;
 use std::collections::HashMap;
 
 use super::pauses::Pauses;
+use super::solver::{Solved, Solver};
 use super::view::{DrainView, Fit, MemberChange, PlanView, PlannedMember};
-use super::{Basis, Question, QuestionError, ways};
-use crate::assign::lag_balanced::{self, FrontierPoint};
+use super::{Basis, Held, Question, QuestionError, ways};
+use crate::assign::by_rate::USABLE;
 use crate::assign::metrics::Metrics;
 use crate::assign::moves::{Moves, Owner};
-use crate::assign::{Assignment, Assignor, GroupInput, Protocol, what_if};
+use crate::assign::{Assignment, Assignor, GroupInput};
 use crate::health::{Drain, Forecast, MemberForecast};
 use crate::model::Name;
 
@@ -44,15 +44,6 @@ pub struct Answered {
     pub members: Vec<MemberForecast>,
 }
 
-/// What an assignor made of a group.
-struct Solved {
-    asked: GroupInput,
-    assignment: Assignment,
-    frontier: Vec<FrontierPoint>,
-    moves: Moves,
-    forecast: Forecast,
-}
-
 impl Basis {
     /// The current assignment. It is empty during a rebalance, and if the group has no topics.
     pub fn current(&self) -> Assignment {
@@ -71,38 +62,20 @@ impl Basis {
         }
     }
 
-    /// Runs the assignor on the group as the question wants it.
-    fn solve(&self, question: &Question) -> Result<Solved, QuestionError> {
-        if self.assigns_tasks() {
-            return Err(QuestionError::Tasks);
-        }
-        if question.max_moves.is_some() && question.assignor != Assignor::LagBalanced {
-            return Err(QuestionError::MaxMoves(question.assignor));
-        }
-        let asked = self.asked(question)?;
-        let (assignment, mut frontier) = assign(&asked, question)?;
-        let moves = Moves::between(&asked, &assignment);
-        for point in &mut frontier {
-            point.moves += moves.forced.len() as u32;
-        }
-        let forecast = self.pace.forecast(&asked, &assignment, moves.count());
-        Ok(Solved { asked, assignment, frontier, moves, forecast })
-    }
-
-    /// When the lag would be gone, without the rest of the answer.
-    ///
-    /// # Errors
-    /// If the question makes no sense for this group.
-    pub(super) fn drain(&self, question: &Question) -> Result<Drain, QuestionError> {
-        Ok(self.solve(question)?.forecast.group.drain)
-    }
-
     /// The answer to a question.
     ///
     /// # Errors
     /// If the question makes no sense for this group.
     pub fn answer(&self, question: &Question) -> Result<Answer, QuestionError> {
-        let Solved { asked, assignment, frontier, moves, forecast } = self.solve(question)?;
+        self.answer_holding(question, None)
+    }
+
+    /// The same, with the plan that is held for the question if there is one.
+    pub(crate) fn answer_holding(&self, question: &Question, held: Option<&Held>) -> Result<Answer, QuestionError> {
+        let solver = Solver::new(self, held);
+        let result = solver.solve(question)?;
+        let (remarks, cost_assumption) = (solver.remarks(&result), solver.cost_assumption(&result));
+        let Solved { asked, assignment, frontier, moves, forecast, .. } = result;
         let metrics = Metrics::of(&asked, &assignment);
         let members = self.members(&asked, &metrics, &forecast, &moves);
         let places: HashMap<&Name, usize> =
@@ -117,7 +90,9 @@ impl Basis {
             }
         }
         let rebalance = self.pace.rebalance.filter(|_| moves.count() > 0);
-        let ahead = self.pace.outlook(&asked, &assignment, moves.count());
+        // The outlook counts records as if all cost the same.
+        let ahead =
+            if solver.costs.is_some() { [None; 2] } else { self.pace.outlook(&asked, &assignment, moves.count()) };
         let mut drains = DrainView::of(&forecast, rebalance, ahead);
         drains.last = drains.last.and_then(place);
         let pauses = self.pauses(question.assignor, moves.count());
@@ -127,13 +102,17 @@ impl Basis {
             assignor: question.assignor,
             question: question.clone(),
             if_used: self.unknown_assignor().is_some(),
-            notes: doubt.into_iter().chain(self.notes(question.assignor, &asked, &metrics, pauses)).collect(),
+            notes: doubt
+                .into_iter()
+                .chain(remarks)
+                .chain(self.notes(question.assignor, &asked, &metrics, pauses))
+                .collect(),
             pauses,
             fit: self.fit(question.assignor),
             hash_order: question.assignor.depends_on_hash_order(),
             moves: moves.count(),
             forced: moves.forced.len(),
-            assumptions: self.assumptions_of(question, &drains),
+            assumptions: self.assumptions_of(question, &drains).into_iter().chain(cost_assumption).collect(),
             members,
             metrics,
             drains,
@@ -153,23 +132,6 @@ impl Basis {
         }
     }
 
-    /// The group with the changes that the question asks for.
-    fn asked(&self, question: &Question) -> Result<GroupInput, QuestionError> {
-        let mut asked = self.input.clone();
-        for id in &question.without {
-            asked = what_if::without_member(&asked, id.raw())?;
-        }
-        for (topic, count) in &question.partitions {
-            asked = what_if::with_partitions(&asked, topic.raw(), *count)?;
-        }
-        let by = question.members.unsigned_abs() as usize;
-        Ok(match question.members {
-            ..0 => what_if::with_fewer_members(&asked, by)?,
-            0 => asked,
-            _ => what_if::with_more_members(&asked, by),
-        })
-    }
-
     fn notes(&self, assignor: Assignor, asked: &GroupInput, metrics: &Metrics, pauses: Option<Pauses>) -> Vec<String> {
         let mut notes = ways::notes(assignor, asked, metrics, self.protocol);
         notes.extend(pauses.map(Pauses::words));
@@ -184,14 +146,21 @@ impl Basis {
         let mut gained = vec![0; asked.members.len()];
         let mut lost = vec![0; asked.members.len()];
         let mut departed = vec![0; asked.departed.len()];
+        let mut moves_backlog = vec![false; asked.members.len()];
         for moved in moves.voluntary.iter().chain(&moves.forced) {
+            let has_backlog = self.pace.backlog(moved.partition) > 0;
+            moves_backlog[moved.to as usize] |= has_backlog;
             gained[moved.to as usize] += 1;
             match moved.from {
-                Owner::Member(from) => lost[from as usize] += 1,
+                Owner::Member(from) => {
+                    lost[from as usize] += 1;
+                    moves_backlog[from as usize] |= has_backlog;
+                }
                 Owner::Former(from) => departed[from as usize] += 1,
             }
         }
-        for (_, to) in &moves.taken {
+        for (partition, to) in &moves.taken {
+            moves_backlog[*to as usize] |= self.pace.backlog(*partition) > 0;
             gained[*to as usize] += 1;
         }
         let mut known: HashMap<&Name, PlannedMember> = HashMap::with_capacity(asked.members.len());
@@ -204,6 +173,7 @@ impl Basis {
                 lag: load.lag,
                 gained: gained[place],
                 lost: lost[place],
+                moves_backlog: moves_backlog[place],
                 drain: *drain,
             };
             known.insert(&member.id, planned);
@@ -243,23 +213,44 @@ impl Basis {
     }
 }
 
-/// Runs the assignor. A coordinator leaves topics that do not exist out of subscriptions, so its assignors never see
-/// them.
-fn assign(asked: &GroupInput, question: &Question) -> Result<(Assignment, Vec<FrontierPoint>), QuestionError> {
-    if question.assignor == Assignor::LagBalanced {
-        let plan = lag_balanced::plan(asked, question.max_moves);
-        return Ok((plan.assignment, plan.frontier));
-    }
-    let by_client = question.assignor.protocols().contains(&Protocol::Classic);
-    let missing = |topic: &u32| asked.topics.get(*topic as usize).is_none_or(|topic| topic.partitions.is_none());
-    let asked = if by_client || !asked.members.iter().flat_map(|member| &member.topics).any(missing) {
-        Cow::Borrowed(asked)
-    } else {
-        let mut existing = asked.clone();
-        for member in &mut existing.members {
-            member.topics.retain(|topic| !missing(topic));
+impl Solver<'_> {
+    /// What a reader would not expect of a plan by rates.
+    fn remarks(&self, solved: &Solved<'_>) -> Vec<String> {
+        let mut remarks = Vec::new();
+        if !solved.is_by_rate {
+            return remarks;
         }
-        Cow::Owned(existing)
-    };
-    Ok((question.assignor.assign(&asked)?, Vec::new()))
+        let is_tight = |(input, capacity): &(f64, Option<f64>)| capacity.is_some_and(|it| *input > USABLE * it + 1e-9);
+        if solved.drain() == Drain::Never {
+            remarks.push("no assignment found that drains the lag; it grows most slowly under this one".to_owned());
+        } else if self.loads(solved).iter().any(is_tight) {
+            remarks.push("a member has less than 5 % of its capacity to spare".to_owned());
+        }
+        let counts = || solved.assignment.members.iter().map(Vec::len);
+        let (least, most) = (counts().min().unwrap_or(0), counts().max().unwrap_or(0));
+        if most > least + 1 && solved.moves.count() > 0 {
+            remarks.push(format!("partition counts are uneven on purpose: {least} to {most}"));
+        }
+        remarks
+    }
+
+    /// What the drain time of a plan for several topics assumes about their records.
+    fn cost_assumption(&self, solved: &Solved<'_>) -> Option<String> {
+        let topics = &self.basis.input.topics;
+        let read = (0..topics.len()).filter(|topic| self.pace.written.get(*topic).is_some_and(|it| !it.is_empty()));
+        if read.clone().count() < 2 || solved.moves.count() == 0 || !self.basis.is_planned_by_rate() {
+            return None;
+        }
+        let Some(costs) = &self.costs else {
+            let spread = if solved.is_by_rate { ", but each topic stays spread" } else { "" };
+            return Some(format!("records of all topics cost the same{spread}"));
+        };
+        let by_cost = |a: &usize, b: &usize| costs[*a].total_cmp(&costs[*b]);
+        let (cheap, dear) = read.clone().min_by(by_cost).zip(read.max_by(by_cost))?;
+        let (ratio, cheap, dear) = (costs[dear] / costs[cheap], &topics[cheap].name, &topics[dear].name);
+        Some(format!(
+            "a record of {dear} costs {ratio:.1} times as much as one of {cheap}, going by the members' throughput; \
+             members that keep up have room"
+        ))
+    }
 }

@@ -44,6 +44,7 @@ impl Basis {
             assumptions: assumptions(facts),
         };
         let places = basis.take_topics(facts);
+        basis.take_consumed(facts, &places);
         basis.take_members(facts.description, &places);
         basis.with_reset(facts.reset)
     }
@@ -89,6 +90,20 @@ impl Basis {
             }
         }
         places
+    }
+
+    /// Adds what [`Self::topic_costs`] needs.
+    fn take_consumed(&mut self, facts: &Facts<'_>, places: &BTreeMap<&Name, u32>) {
+        if places.len() < 2 || facts.capacity.is_empty() {
+            return;
+        }
+        self.pace.consumed = self.pace.written.iter().map(|rates| vec![None; rates.len()]).collect();
+        for partition in facts.partitions {
+            let rates = &mut self.pace.consumed[places[&partition.topic] as usize];
+            if let Some(rate) = usize::try_from(partition.partition).ok().and_then(|number| rates.get_mut(number)) {
+                *rate = partition.rates.consumed.map(|rate| rounded(rate.per_second));
+            }
+        }
     }
 
     fn take_members(&mut self, description: &Description, places: &BTreeMap<&Name, u32>) {

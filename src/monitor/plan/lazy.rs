@@ -1,19 +1,34 @@
 //! The plan of a group's view. It is made when a screen, a report or advice first asks for it, because most groups of a
 //! cluster are on no screen.
 
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 
 use super::answer::Answer;
 use super::view::{PlanView, Way};
-use super::{Basis, Question};
+use super::{Basis, Held, Question, Terms};
+use crate::assign::Assignor;
 use crate::monitor::view::{GroupView, PartitionView};
 
 /// A plan that is made on demand.
 #[derive(Debug, Clone, Default)]
 pub struct LazyPlan {
     question: Question,
+    origin: Origin,
+    /// What the monitor's last review chose.
+    reviewed: Option<(Arc<Held>, Terms)>,
+    /// The same, or what a new review chooses if the newest figures do not bear that out.
+    held: OnceLock<Option<Arc<Held>>>,
     made: OnceLock<Option<Box<Placed>>>,
     way: OnceLock<Option<Way>>,
+}
+
+/// Why a view has the plan that it has.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum Origin {
+    #[default]
+    Configured,
+    Asked,
+    Recommended,
 }
 
 /// A plan, and the owner of each partition of the view under it.
@@ -47,20 +62,33 @@ impl LazyPlan {
         Self { question, ..Self::default() }
     }
 
-    /// An answer that is known already.
-    pub(super) fn known(answer: Answer, partitions: &[PartitionView]) -> Self {
-        let question = answer.plan.question.clone();
-        Self { question, made: Some(Placed::new(answer, partitions)).into(), way: OnceLock::new() }
+    /// The same group's plan for another question, with its answer.
+    pub(super) fn answered(&self, answer: Answer, partitions: &[PartitionView], origin: Origin) -> Self {
+        let (question, made) = (answer.plan.question.clone(), Some(Placed::new(answer, partitions)).into());
+        Self { question, origin, reviewed: self.reviewed.clone(), held: self.held.clone(), made, way: OnceLock::new() }
+    }
+
+    pub(super) fn hold(&mut self, held: Arc<Held>, terms: Terms) {
+        self.forget();
+        self.reviewed = Some((held, terms));
     }
 
     /// Forgets the plan, because the group's basis has changed.
     pub(in crate::monitor) fn forget(&mut self) {
-        (self.made, self.way) = (OnceLock::new(), OnceLock::new());
+        (self.held, self.made, self.way) = Default::default();
+    }
+
+    fn held(&self, basis: &Basis) -> Option<&Held> {
+        let checked = || {
+            let (held, terms) = self.reviewed.as_ref()?;
+            Some(if basis.bears_out(held, *terms) { Arc::clone(held) } else { basis.review(*terms, Some(held)).into() })
+        };
+        self.held.get_or_init(checked).as_deref()
     }
 
     fn make(&self, basis: Option<&Basis>, partitions: &[PartitionView]) -> Option<Box<Placed>> {
         let basis = basis.filter(|basis| !basis.current().is_empty())?;
-        Some(Placed::new(basis.answer(&self.question).ok()?, partitions))
+        Some(Placed::new(basis.answer_holding(&self.question, self.held(basis)).ok()?, partitions))
     }
 }
 
@@ -68,14 +96,19 @@ impl LazyPlan {
 impl From<PlanView> for LazyPlan {
     fn from(plan: PlanView) -> Self {
         let question = plan.question.clone();
-        Self { question, made: Some(Box::new(Placed { plan, owners: Vec::new() })).into(), way: OnceLock::new() }
+        Self { question, made: Some(Box::new(Placed { plan, owners: Vec::new() })).into(), ..Self::default() }
     }
 }
 
 impl GroupView {
+    /// The basis, also of a packed group.
+    pub(in crate::monitor) fn any_basis(&self) -> Option<Arc<Basis>> {
+        self.basis.clone().or_else(|| self.packed.as_ref()?.basis())
+    }
+
     fn placed(&self) -> Option<&Placed> {
-        let basis = || self.basis.clone().or_else(|| self.packed.as_ref()?.basis());
-        let made = self.lazy_plan.made.get_or_init(|| self.lazy_plan.make(basis().as_deref(), &self.partitions));
+        let made =
+            self.lazy_plan.made.get_or_init(|| self.lazy_plan.make(self.any_basis().as_deref(), &self.partitions));
         made.as_deref()
     }
 
@@ -83,6 +116,25 @@ impl GroupView {
     /// or without topics), for groups that assign no partitions, and if it is not known who owns what.
     pub fn plan(&self) -> Option<&PlanView> {
         self.placed().map(|placed| &placed.plan)
+    }
+
+    /// The plans and the recommendation that hold for a group with a backlog and known rates.
+    pub(crate) fn held(&self) -> Option<&Held> {
+        self.lazy_plan.held(self.basis.as_ref()?)
+    }
+
+    /// Whether the user asked for the plan, with a what-if question or `--plan-assignor`.
+    pub(crate) fn is_plan_requested(&self) -> bool {
+        match self.lazy_plan.origin {
+            Origin::Configured => self.lazy_plan.question != Question::of(Assignor::default()),
+            Origin::Asked => true,
+            Origin::Recommended => false,
+        }
+    }
+
+    /// Whether the plan is worth showing: it is asked for, recommended, or would help.
+    pub(crate) fn shows_plan(&self) -> bool {
+        self.is_plan_requested() || self.lazy_plan.origin == Origin::Recommended || self.would_gain()
     }
 
     /// How to get the plan, or come close to it, with an assignor that Kafka ships. `None` if none beats the current

@@ -6,11 +6,15 @@
 
 mod answer;
 mod basis;
+mod costs;
 mod lazy;
 mod needed;
 mod options;
 mod pauses;
+mod review;
+mod schedule;
 mod slow_member;
+mod solver;
 pub mod view;
 mod ways;
 mod what_if;
@@ -29,7 +33,10 @@ pub use answer::{Answer, Answered};
 pub use basis::{Facts, rounded};
 pub use lazy::LazyPlan;
 pub(crate) use options::{Change, PlanOption, is_worthwhile};
+pub(crate) use review::{Held, Terms};
+pub(super) use schedule::PlanMemory;
 pub(crate) use slow_member::CapacityErrors;
+pub(super) use what_if::recommending;
 pub use what_if::what_if;
 
 /// The input of a plan.
@@ -99,7 +106,7 @@ impl Basis {
     }
 
     /// The group's assignor, if lagtop knows it.
-    fn own_assignor(&self) -> Option<Assignor> {
+    pub(crate) fn own_assignor(&self) -> Option<Assignor> {
         Assignor::of_group(self.protocol?, self.assignor.as_ref()?.raw())
     }
 

@@ -1,7 +1,9 @@
 //! How many members a group needs for its lag to fall, or to be gone in time.
 
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
+use super::solver::Solver;
 use super::{Basis, Question};
 use crate::assign::Assignor;
 use crate::health::Drain;
@@ -18,44 +20,81 @@ impl Basis {
             let by_range = Self { assignor: Some(Assignor::Range.name().into()), ..self.clone() };
             return by_range.needed(within).filter(|needed| needed.to_fall.is_some());
         }
-        let cautious = self.with_headroom().needed_at_capacity(within)?;
+        let (solver, assignor) = (Solver::new(self, None), self.own_assignor().unwrap_or_default());
+        let cautious = solver.with_capacity(USABLE_CAPACITY).needed(assignor, within)?;
         if cautious.in_time.is_some() {
             return Some(cautious);
         }
-        let Needed { to_fall, in_time, most } = self.needed_at_capacity(within)?;
+        let Needed { to_fall, in_time, most } = solver.needed(assignor, within)?;
         Some(Needed { to_fall: cautious.to_fall.or(to_fall.and(Some(most))), in_time: in_time.and(Some(most)), most })
     }
 
-    /// The same group with only the capacity that advice plans with.
-    fn with_headroom(&self) -> Self {
-        let mut cautious = self.clone();
-        cautious.pace.capacity.values_mut().for_each(|capacity| *capacity *= USABLE_CAPACITY);
-        cautious
-    }
-
-    fn needed_at_capacity(&self, within: Duration) -> Option<Needed> {
-        let capacity = self.pace.typical().filter(|capacity| *capacity > 0.0 && self.pace.none.is_none())?;
-        let written: f64 = self.pace.written.iter().flatten().copied().sum::<Option<f64>>()?;
-        let backlog: u128 = self.pace.backlog.iter().flatten().map(|backlog| u128::from(*backlog)).sum();
+    /// More members than this have nothing to do.
+    pub(super) fn readable_partitions(&self) -> usize {
         let read = |topic: &u32| self.input.members.iter().any(|member| member.topics.contains(topic));
         let topics = (0..self.input.topics.len() as u32).filter(read);
-        let most = topics.map(|topic| self.input.topics[topic as usize].count() as usize).sum();
-        // Fewer members than this cannot be enough, however even their partitions are.
-        let least = |rate: f64| (rate / capacity).floor() as usize + 1;
+        topics.map(|topic| self.input.topics[topic as usize].count() as usize).sum()
+    }
+
+    /// The assignor that stands for the group's own if only the number of members changes. `None` if the group follows
+    /// a plan, since more members need a new one.
+    pub(super) fn scaled_assignor(&self) -> Option<Assignor> {
+        let own = self.own_assignor();
+        (own != Some(Assignor::LagBalanced)).then(|| own.unwrap_or_default())
+    }
+
+    /// Whether the group needs other settings to get this assignor's result.
+    pub(super) fn is_switch(&self, assignor: Assignor) -> bool {
+        self.scaled_assignor() != Some(assignor)
+    }
+
+    /// The question for this many members in all.
+    pub(super) fn question_for(&self, assignor: Assignor, members: usize) -> Option<Question> {
+        let more = i32::try_from(members.checked_sub(self.input.members.len())?).ok()?;
+        Some(Question { members: more, ..Question::of(assignor) })
+    }
+}
+
+impl Solver<'_> {
+    fn needed(&self, assignor: Assignor, within: Duration) -> Option<Needed> {
+        let most = self.basis.readable_partitions();
         let falls = |drain| matches!(drain, Drain::Done | Drain::In(_));
-        let in_time = |drain| drain == Drain::Done || matches!(drain, Drain::In(time) if time <= within);
-        let rate = written + backlog as f64 / within.as_secs_f64().max(1.0);
-        let to_fall = self.first_enough(least(written), most, falls);
-        let in_time = to_fall.and_then(|fall| self.first_enough(least(rate).max(fall), most, in_time));
+        let to_fall = self.first_enough(assignor, self.least_members(Duration::MAX)?..=most, falls);
+        let in_time = to_fall.and_then(|fall| self.fewest_in_time(assignor, within, fall..=most));
         Some(Needed { to_fall, in_time, most })
     }
 
-    /// The smallest number of members from `least` to `most` with a drain time that is `enough`. More members are never
-    /// worse, so it looks further and further ahead, and then between the last two numbers.
-    fn first_enough(&self, least: usize, most: usize, enough: impl Fn(Drain) -> bool) -> Option<usize> {
-        let is_enough = |members: usize| self.drain_with(members).is_some_and(&enough);
-        let least = least.max(self.input.members.len() + 1);
-        let (mut under, mut step) = (least.checked_sub(1)?, 1);
+    /// Fewer members than this cannot be enough, however even their partitions are. `None` without rates.
+    fn least_members(&self, within: Duration) -> Option<usize> {
+        let capacity = self.pace.typical().filter(|capacity| *capacity > 0.0 && self.pace.none.is_none())?;
+        let written: f64 = self.pace.written.iter().flatten().copied().sum::<Option<f64>>()?;
+        let backlog: f64 = self.pace.backlog.iter().flatten().map(|backlog| *backlog as f64).sum();
+        Some((((written + backlog / within.as_secs_f64().max(1.0)) / capacity).floor() as usize).saturating_add(1))
+    }
+
+    /// The fewest members, more than there are, with which the lag is gone in time.
+    pub(super) fn fewest_in_time(
+        &self,
+        assignor: Assignor,
+        within: Duration,
+        members: RangeInclusive<usize>,
+    ) -> Option<usize> {
+        let in_time = |drain| drain == Drain::Done || matches!(drain, Drain::In(time) if time <= within);
+        self.first_enough(assignor, self.least_members(within)?.max(*members.start())..=*members.end(), in_time)
+    }
+
+    /// The smallest number of members with a drain time that is `enough`. More members are never worse, so it looks
+    /// further and further ahead, and then between the last two numbers.
+    fn first_enough(
+        &self,
+        assignor: Assignor,
+        members: RangeInclusive<usize>,
+        enough: impl Fn(Drain) -> bool,
+    ) -> Option<usize> {
+        let drain = |members: usize| self.drain(&self.basis.question_for(assignor, members)?);
+        let is_enough = |members: usize| drain(members).is_some_and(&enough);
+        let (least, most) = members.into_inner();
+        let (mut under, mut step) = (least.saturating_sub(1).max(self.basis.input.members.len()), 1);
         while under < most {
             let next = (under + step).min(most);
             if !is_enough(next) {
@@ -70,16 +109,5 @@ impl Basis {
             return Some(over);
         }
         None
-    }
-
-    /// When the lag would be gone with this many members.
-    fn drain_with(&self, members: usize) -> Option<Drain> {
-        self.drain(&self.question_for(members)?).ok()
-    }
-
-    /// The question for this many members in all, under the group's own assignor.
-    pub(super) fn question_for(&self, members: usize) -> Option<Question> {
-        let more = i32::try_from(members.checked_sub(self.input.members.len())?).ok()?;
-        Some(Question { members: more, ..Question::of(self.own_assignor().unwrap_or_default()) })
     }
 }

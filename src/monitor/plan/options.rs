@@ -1,27 +1,26 @@
-//! What a group can really do about its lag, ranked by drain time: another assignor that its client has, more members,
-//! or doing without a slow member.
+//! What a group can really do about its lag, with the effect of each change: another assignor that its client has, more
+//! members, both, or doing without a slow member. `review` chooses and ranks them.
 
 use std::fmt;
-use std::time::Duration;
 
-use super::{Basis, CapacityErrors, Question};
+use super::review::Choice;
+use super::solver::Solver;
+use super::{Basis, CapacityErrors, Held, Question};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::health::advice::{SlowMember, USABLE_CAPACITY};
 use crate::health::{Drain, MemberForecast};
 use crate::model::Name;
+use crate::model::figures::plural;
 
 /// A change must cut the drain time, or else the largest member lag, to this share. Less is within the forecast's error.
 const WORTHWHILE: f64 = 0.85;
-/// The assignors to try, built-in ones first. The classic sticky ones are missing: a switch restarts the members, and
-/// their result depends on the order of the restarts.
-const CANDIDATES: [Assignor; 5] =
-    [Assignor::RoundRobin, Assignor::Range, Assignor::ServerRange, Assignor::Uniform, Assignor::LagBased];
 
 /// A change that the group's operator can make.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Change {
-    Assignor(Assignor),
+    /// Switch to an assignor, and add this many members.
+    Assignor(Assignor, usize),
     /// Run this many members in all.
     Members(usize),
     /// Stop the slow member with this id.
@@ -52,8 +51,8 @@ pub(crate) fn is_worthwhile(before: (Drain, u128), after: (Drain, u128)) -> bool
 }
 
 impl Basis {
-    /// The changes that would help, the fastest first. `within` is the time in which the lag should be gone.
-    pub(crate) fn options(&self, client: Client, within: Duration, errors: &CapacityErrors) -> Vec<PlanOption> {
+    /// The changes that would help, the recommended one first.
+    pub(crate) fn options(&self, held: &Held, errors: &CapacityErrors) -> Vec<PlanOption> {
         let now = self.now();
         let before = (now.drains.group.drain, now.metrics.largest_lag);
         if before.0 == Drain::Done || self.is_blocked() || self.current().is_empty() {
@@ -63,57 +62,24 @@ impl Basis {
         let mut options = slow.map(|slow| self.slow_member_options(&slow)).unwrap_or_default();
         // Whatever the assignor or the number of members, the slow one would get its share.
         if slow.is_none_or(|slow| !slow.peers_keep_up) {
-            let others = self.assignor_options(client).into_iter().chain(self.members_option(within));
+            let others = held.choices.iter().filter_map(|it| self.option(self.change(*it), &it.question(), Some(held)));
             options.extend(others.filter(|option| is_worthwhile(before, (option.drain.drain, option.largest_lag))));
         }
-        options.sort_by_key(|option| match option.drain.drain {
-            Drain::In(time) => (time.as_secs(), 0),
-            _ if slow.is_some() => (u64::MAX, 0),
-            _ => (u64::MAX, option.largest_lag),
-        });
         options
     }
 
-    fn option(&self, change: Change, question: &Question) -> Option<PlanOption> {
-        let plan = self.answer(question).ok()?.plan;
+    fn change(&self, Choice { assignor, more_members }: Choice) -> Change {
+        if self.is_switch(assignor) {
+            Change::Assignor(assignor, more_members)
+        } else {
+            Change::Members(self.input.members.len() + more_members)
+        }
+    }
+
+    fn option(&self, change: Change, question: &Question, held: Option<&Held>) -> Option<PlanOption> {
+        let plan = self.answer_holding(question, held).ok()?.plan;
         let (drain, largest_lag) = (plan.drains.group, plan.metrics.largest_lag);
         Some(PlanOption { change, drain, largest_lag, moves: plan.moves, approximate: plan.approximate })
-    }
-
-    /// Whether some member would be left without headroom, even one that gets no backlog.
-    fn overloads(&self, question: &Question) -> bool {
-        let (Ok(answer), Some(typical)) = (self.answer(question), self.pace.typical()) else { return false };
-        let mut inputs = vec![0.0; answer.plan.members.len()];
-        for (topic, rates) in self.pace.written.iter().enumerate() {
-            for (partition, rate) in (0..).zip(rates) {
-                if let Some(owner) = answer.owner(topic, partition) {
-                    inputs[owner] += rate.unwrap_or(0.0);
-                }
-            }
-        }
-        self.input.members.iter().zip(inputs).any(|(member, input)| {
-            let capacity = self.pace.capacity.get(&member.id).copied().unwrap_or(typical);
-            input > (USABLE_CAPACITY * capacity).max(self.pace.keeps_up_with(&member.owned).unwrap_or(0.0))
-        })
-    }
-
-    fn assignor_options(&self, client: Client) -> Vec<PlanOption> {
-        // An application with an assignor of its own probably depends on it.
-        let Some((own, protocol)) = self.own_assignor().zip(self.protocol) else { return Vec::new() };
-        let usable = CANDIDATES.into_iter().filter(|assignor| {
-            *assignor != own
-                && assignor.protocols().contains(&protocol)
-                && client.setting(*assignor).is_some()
-                && !client.differs(*assignor)
-                && !self.overloads(&Question::of(*assignor))
-        });
-        usable.filter_map(|assignor| self.option(Change::Assignor(assignor), &Question::of(assignor))).collect()
-    }
-
-    fn members_option(&self, within: Duration) -> Option<PlanOption> {
-        let needed = self.needed(within)?;
-        let members = needed.in_time.or(needed.to_fall)?;
-        self.option(Change::Members(members), &self.question_for(members)?)
     }
 
     fn slow_member_options(&self, slow: &SlowMember) -> Vec<PlanOption> {
@@ -130,17 +96,39 @@ impl Basis {
             approximate: false,
         };
         let question = Question { without: vec![id.clone()], ..Question::of(self.own_assignor().unwrap_or_default()) };
-        let has_room = !healthy.overloads(&question);
-        let without = healthy.option(Change::Without(id.clone()), &question).filter(|_| has_room);
+        let has_room = !Solver::new(&healthy, None).overloads(&question);
+        let without = healthy.option(Change::Without(id.clone()), &question, None).filter(|_| has_room);
         std::iter::once(replace).chain(without).collect()
     }
 }
 
+impl Solver<'_> {
+    /// Whether some member would be left without headroom, even one that gets no backlog.
+    pub(super) fn overloads(&self, question: &Question) -> bool {
+        let Ok(solved) = self.solve(question) else { return false };
+        solved.asked.members.iter().zip(self.loads(&solved)).any(|(member, (input, capacity))| {
+            let handled = self.pace.keeps_up_with(&member.owned).unwrap_or(0.0);
+            capacity.is_some_and(|capacity| input > (USABLE_CAPACITY * capacity).max(handled + 1e-9))
+        })
+    }
+}
+
 impl Change {
+    /// The question that shows a switch of the assignor.
+    pub(crate) fn reassignment(&self) -> Option<Question> {
+        let Self::Assignor(assignor, more_members) = *self else { return None };
+        Some(Choice { assignor, more_members }.question())
+    }
+
+    /// Whether it takes one of the Java classes in examples/.
+    pub(crate) fn needs_java(&self) -> bool {
+        matches!(self, Self::Assignor(assignor, _) if !assignor.is_built_in())
+    }
+
     /// The name in JSON.
     pub(crate) fn name(&self) -> &'static str {
         match self {
-            Self::Assignor(_) => "assignor",
+            Self::Assignor(..) => "assignor",
             Self::Members(_) => "members",
             Self::Without(_) => "without_member",
             Self::Replace(_) => "replace_member",
@@ -149,16 +137,27 @@ impl Change {
 
     /// How to make the change, if it takes a setting.
     pub(crate) fn instruction(&self, client: Client) -> Option<String> {
-        let Self::Assignor(assignor) = self else { return None };
-        let source = if assignor.is_built_in() { "" } else { ", from lagtop's examples/lag-based-assignor" };
-        Some(format!("{}{source}", client.instruction(*assignor)?))
+        let Self::Assignor(assignor, more_members) = *self else { return None };
+        let setting = client.instruction(assignor)?;
+        Some(match assignor {
+            Assignor::LagBalanced => {
+                let more = if more_members > 0 { format!(" --members +{more_members}") } else { String::new() };
+                let only = if client == Client::Java { "" } else { " (Java only)" };
+                format!(
+                    "what `lagtop plan{more} --format properties` prints, for lagtop's examples/planned-assignor{only}"
+                )
+            }
+            Assignor::LagBased => format!("{setting}, from lagtop's examples/lag-based-assignor"),
+            _ => setting,
+        })
     }
 }
 
 impl fmt::Display for Change {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Assignor(assignor) => write!(f, "{assignor} assignor"),
+            Self::Assignor(assignor, 0) => write!(f, "{assignor} assignor"),
+            Self::Assignor(assignor, more) => write!(f, "{assignor} assignor and {}", plural(*more, "more member")),
             Self::Members(members) => write!(f, "{members} members"),
             Self::Without(member) => write!(f, "stop slow member {member}"),
             Self::Replace(member) => write!(f, "replace slow member {member}"),

@@ -23,11 +23,11 @@ impl Basis {
             return None;
         }
         let own = self.assignor.as_ref().and_then(|name| Assignor::of_group(Protocol::Classic, name.raw()));
-        // An assignor of one's own takes over the way of the present one.
+        // An assignor of one's own takes over the way of the present one, which stays in the list during the switch.
         let way = if assignor.is_built_in() { Some(assignor) } else { own };
         match (self.protocol?, way) {
             (Protocol::Consumer, _) => Some(Pauses { partitions: moves, of, rebalances: 1 }),
-            (Protocol::Classic, Some(Assignor::CooperativeSticky)) => {
+            (Protocol::Classic, Some(Assignor::CooperativeSticky | Assignor::LagBalanced)) => {
                 Some(Pauses { partitions: moves, of, rebalances: 2 })
             }
             (Protocol::Classic, Some(_)) => Some(Pauses { partitions: of, of, rebalances: 1 }),

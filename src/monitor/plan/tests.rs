@@ -1,3 +1,6 @@
+mod by_rates;
+mod recommendation;
+
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -32,9 +35,20 @@ fn basis(protocol: Protocol) -> Basis {
         backlog: vec![lags],
         capacity: BTreeMap::from([("m0".into(), 12.0)]),
         rebalance: Some(Duration::from_secs(2)),
-        none: None,
+        ..Pace::default()
     };
     Basis { protocol: Some(protocol), assignor: Some("range".into()), input, pace, ..Basis::default() }
+}
+
+/// The same group before any capacity is known.
+fn without_rates(protocol: Protocol) -> Basis {
+    let mut basis = basis(protocol);
+    basis.pace.capacity.clear();
+    basis
+}
+
+fn terms(client: Client) -> Terms {
+    Terms { client, within: Duration::from_secs(1800) }
 }
 
 fn asked(assignor: Assignor) -> Question {
@@ -49,24 +63,21 @@ fn the_plan_stands_beside_the_assignment_now() {
     assert_eq!((now.drains.measured, now.drains.of, now.drains.rebalance), (1, 3, None));
     let answer = basis.answer(&asked(Assignor::LagBalanced)).unwrap();
     let plan = &answer.plan;
-    assert_eq!((plan.metrics.lower_bound, plan.metrics.largest_lag), (600, 610));
+    assert_eq!((plan.metrics.lower_bound, plan.metrics.largest_lag, plan.moves), (600, 600, 1));
     assert_eq!(plan.metrics.largest_lag, plan.frontier.last().unwrap().largest_lag);
     assert_eq!(plan.frontier[0].largest_lag, 900);
     assert_eq!(plan.drains.rebalance, Some(Duration::from_secs(2)));
     let Drain::In(time) = plan.drains.group.drain else { panic!("{plan:?}") };
-    assert_eq!(time, Duration::from_secs(61 + 2), "610 ÷ (12 − 2), and the rebalance");
+    assert_eq!(time.as_secs(), 2 + 54, "the rebalance, and (600 + 2) ÷ (12 − 1)");
     assert!(plan.drains.group.assumed && plan.assumptions[0].contains("(1 of 3 measured)"), "{:?}", plan.assumptions);
-    for partition in 0..6 {
-        let owner = answer.owner(0, partition).unwrap();
-        assert!(plan.members[owner].partitions == 2);
-    }
+    assert_eq!((0..6).map(|it| answer.owner(0, it).unwrap()).collect::<Vec<_>>(), [0, 2, 1, 1, 2, 2]);
     assert_eq!((answer.owner(0, 6), answer.owner(1, 0), answer.owner(0, -1)), (None, None, None));
 }
 
 /// The whole log counts with `earliest` alone.
 #[test]
 fn partitions_without_a_commit_count_by_their_reset_policy() {
-    let basis = Basis { uncommitted: vec![(tp(0, 5), 5000)], ..basis(Protocol::Classic) };
+    let basis = Basis { uncommitted: vec![(tp(0, 5), 5000)], ..without_rates(Protocol::Classic) };
     let largest = |reset: Reset| {
         let basis = basis.clone().with_reset(reset);
         let plan = basis.answer(&asked(Assignor::LagBalanced)).unwrap().plan;
@@ -86,7 +97,7 @@ fn the_outlook_stands_beside_the_drain_time() {
     let slower = Basis { pace: Pace { capacity: BTreeMap::from([("m0".into(), 1.0)]), ..basis.pace.clone() }, ..basis };
     let soon = slower.now().drains.ahead[0].unwrap();
     assert_eq!((soon.largest_lag, soon.assumed), (900 + 600, true));
-    assert!(slower.answer(&asked(Assignor::LagBalanced)).unwrap().plan.drains.ahead[0].unwrap().largest_lag < 1500);
+    assert!(slower.answer(&asked(Assignor::LagBased)).unwrap().plan.drains.ahead[0].unwrap().largest_lag < 1500);
 }
 
 #[test]
@@ -120,8 +131,8 @@ fn questions_without_sense_are_refused() {
 
 #[test]
 fn who_could_use_what_and_how() {
-    let classic = basis(Protocol::Classic);
-    let consumer = basis(Protocol::Consumer);
+    let classic = without_rates(Protocol::Classic);
+    let consumer = without_rates(Protocol::Consumer);
     let fits = |basis: &Basis| Assignor::ALL.map(|assignor| basis.fit(assignor) == Fit::BuiltIn);
     assert_eq!(fits(&classic), [false, false, true, true, true, true, false, false, false]);
     assert_eq!(fits(&consumer), [false, false, false, false, false, false, true, true, false]);
@@ -148,7 +159,7 @@ fn who_could_use_what_and_how() {
 
 #[test]
 fn lag_based_says_where_it_goes_topic_by_topic() {
-    let mut basis = basis(Protocol::Classic);
+    let mut basis = without_rates(Protocol::Classic);
     basis.input.topics = (0..3)
         .map(|topic| TopicInput {
             name: format!("t{topic}").into(),
@@ -177,7 +188,7 @@ fn a_coordinator_does_not_mind_a_topic_that_is_gone() {
 
 #[test]
 fn a_built_in_assignor_that_gives_the_same_is_named() {
-    let mut basis = basis(Protocol::Classic);
+    let mut basis = without_rates(Protocol::Classic);
     // One hot partition and five that are nearly empty, all unassigned. An assignor that takes turns does as well as
     // the plan.
     let lags = vec![1_000_000, 1, 1, 1, 1, 1];
@@ -190,7 +201,7 @@ fn a_built_in_assignor_that_gives_the_same_is_named() {
         (Assignor::Range, true, false, 1_000_001, 0)
     });
     // An assignor with less even counts or more moves does not do as well.
-    let basis = self::basis(Protocol::Classic);
+    let basis = without_rates(Protocol::Classic);
     let plan = basis.answer(&asked(Assignor::LagBalanced)).unwrap().plan;
     let way = basis.way(&plan).unwrap();
     assert!(!way.same && way.largest_lag > plan.metrics.largest_lag, "{way:?}");
@@ -217,7 +228,7 @@ fn kafka_streams_has_no_plan_and_an_unknown_assignor_a_condition() {
 
 #[test]
 fn the_frontier_of_the_largest_lags_is_not_capped() {
-    let mut basis = basis(Protocol::Classic);
+    let mut basis = without_rates(Protocol::Classic);
     basis.input.topics[0].lags = vec![9_200_000_000_000_000_000, 9_200_000_000_000_000_000, 0, 0, 0, 0];
     let plan = basis.answer(&asked(Assignor::LagBalanced)).unwrap().plan;
     let largest: Vec<u128> = plan.frontier.iter().map(|point| point.largest_lag).collect();
@@ -242,18 +253,15 @@ fn a_plan_says_what_pauses_on_the_way() {
 }
 
 fn changes(basis: &Basis, client: Client) -> Vec<Change> {
-    basis
-        .options(client, Duration::from_secs(1800), &CapacityErrors::new())
-        .into_iter()
-        .map(|option| option.change)
-        .collect()
+    let options = basis.options(&basis.review(terms(client), None), &CapacityErrors::new());
+    options.into_iter().map(|option| option.change).collect()
 }
 
 #[test]
 fn options_are_what_the_client_and_the_protocol_have() {
-    let [lag_based, round_robin] = [Assignor::LagBased, Assignor::RoundRobin].map(Change::Assignor);
+    let [planned, round_robin] = [Assignor::LagBalanced, Assignor::RoundRobin].map(|it| Change::Assignor(it, 0));
     let classic = basis(Protocol::Classic);
-    assert_eq!(changes(&classic, Client::Java), [lag_based, round_robin.clone()]);
+    assert_eq!(changes(&classic, Client::Java), [round_robin.clone(), planned]);
     assert_eq!(changes(&classic, Client::Librdkafka), [round_robin]);
     assert_eq!(changes(&classic, Client::KafkaGo), []);
     assert_eq!(changes(&basis(Protocol::Consumer), Client::Java), []);
@@ -286,7 +294,7 @@ fn no_option_blames_a_member_that_one_more_commit_would_clear() {
     let mut basis = basis(Protocol::Classic);
     basis.pace.capacity = ["m0", "m1", "m2"].map(Name::new).into_iter().zip([7.0, 12.0, 12.0]).collect();
     let is_blamed = |error| {
-        let options = basis.options(Client::Java, Duration::from_secs(1800), &[("m0".into(), error)].into());
+        let options = basis.options(&Held::default(), &[("m0".into(), error)].into());
         options.iter().any(|option| option.change == Change::Replace("m0".into()))
     };
     assert_eq!([1.0, 4.0].map(is_blamed), [true, false]);
@@ -305,8 +313,8 @@ fn a_what_if_is_approximate_if_the_current_assignment_is_not_reproduced() {
 fn no_assignor_is_offered_that_would_overload_a_member_without_a_backlog() {
     let mut basis = basis(Protocol::Classic);
     basis.pace.backlog = vec![vec![600, 300, 0, 0, 0, 0]];
-    assert!(changes(&basis, Client::Librdkafka).contains(&Change::Assignor(Assignor::RoundRobin)));
+    assert!(changes(&basis, Client::Librdkafka).contains(&Change::Assignor(Assignor::RoundRobin, 0)));
     // Roundrobin puts these two together.
     (basis.pace.written[0][2], basis.pace.written[0][5]) = (Some(8.0), Some(8.0));
-    assert!(!changes(&basis, Client::Librdkafka).contains(&Change::Assignor(Assignor::RoundRobin)));
+    assert!(!changes(&basis, Client::Librdkafka).contains(&Change::Assignor(Assignor::RoundRobin, 0)));
 }

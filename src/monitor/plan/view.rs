@@ -26,7 +26,7 @@ pub struct PlanView {
     /// How many of these moves any plan needs, because the owner left or does not subscribe to the topic.
     pub forced: usize,
     /// The smallest possible lag of the most loaded member for each number of moves, while more moves still help.
-    /// Forced moves count. Only `lag-balanced` has it.
+    /// Forced moves count. Only `lag-balanced` has it. A plan by rates has two points: no moves, and the plan.
     pub frontier: Vec<FrontierPoint>,
     pub fit: Fit,
     /// The plan depends on the order of a Java hash table. Another run may assign other partitions, but the same
@@ -55,6 +55,8 @@ pub struct PlannedMember {
     /// How many partitions the member would get, and how many it would give up.
     pub gained: usize,
     pub lost: usize,
+    /// Some of them have a backlog.
+    pub moves_backlog: bool,
     pub drain: MemberForecast,
 }
 
@@ -110,6 +112,20 @@ pub struct Way {
     /// The largest member lag, and the number of moves, that it gives.
     pub largest_lag: u128,
     pub moves: usize,
+}
+
+impl PlannedMember {
+    /// Whether it stays, and has no backlog under the plan, nor with its drain time `now`.
+    pub(crate) fn is_bystander(&self, now: MemberForecast) -> bool {
+        self.presence == MemberChange::Stays && !self.moves_backlog && [now.drain, self.drain.drain] == [Drain::Done; 2]
+    }
+}
+
+impl PlanView {
+    /// How many of its members share one row: the bystanders, if they are many and not all.
+    pub(crate) fn folded(&self, bystanders: usize) -> usize {
+        if (6..self.members.len()).contains(&bystanders) { bystanders } else { 0 }
+    }
 }
 
 impl Fit {

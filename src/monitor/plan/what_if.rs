@@ -1,6 +1,7 @@
 //! The view of a group under a what-if question.
 
-use super::{LazyPlan, Question, QuestionError};
+use super::lazy::Origin;
+use super::{Question, QuestionError};
 use crate::monitor::view::{GroupView, MemberChange, MemberView};
 
 /// The group's view with the answer to `question` as its plan. New members come last. Members that leave stay in the
@@ -9,14 +10,23 @@ use crate::monitor::view::{GroupView, MemberChange, MemberView};
 /// # Errors
 /// If the question makes no sense for this group.
 pub fn what_if(group: &GroupView, question: &Question) -> Result<GroupView, QuestionError> {
-    let Some(basis) = group.basis.clone() else { return Ok(group.clone()) };
-    let answer = basis.answer(question)?;
+    with_plan(group, question, Origin::Asked)
+}
+
+/// The group's view with the plan that its advice recommends.
+pub(in crate::monitor) fn recommending(group: &GroupView, question: &Question) -> Option<GroupView> {
+    with_plan(group, question, Origin::Recommended).ok()
+}
+
+fn with_plan(group: &GroupView, question: &Question, origin: Origin) -> Result<GroupView, QuestionError> {
+    let Some(basis) = &group.basis else { return Ok(group.clone()) };
+    let answer = basis.answer_holding(question, group.held())?;
     // The advice is about the group as it is, without the question.
     group.advice();
     let mut asked = group.clone();
     for member in answer.plan.members.iter().filter(|member| member.presence == MemberChange::New) {
         asked.members.push(MemberView { id: member.id.clone(), partitions: Some(Vec::new()), ..MemberView::default() });
     }
-    asked.lazy_plan = LazyPlan::known(answer, &asked.partitions);
+    asked.lazy_plan = group.lazy_plan.answered(answer, &asked.partitions, origin);
     Ok(asked)
 }

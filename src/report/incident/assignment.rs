@@ -40,13 +40,14 @@ pub(super) fn table(incident: &Incident, story: &Story) -> Option<Table> {
     if labels.is_empty() {
         return None;
     }
-    let planned = Planned::of(&story.worst.group);
+    let recommended = story.worst.group.as_recommended();
+    let planned = Planned::of(recommended);
     let is_planned = |moment: &Moment| planned.is_some() && moment.at == story.worst.at;
     let mut head = vec![Title::Text("MEMBER".to_owned())];
     for moment in moments.iter().copied() {
         let time = incident.time(moment.at);
         head.push(Title::Text(format!("AT {time}")));
-        if let Some(plan) = story.worst.group.plan().filter(|_| is_planned(moment)) {
+        if let Some(plan) = recommended.plan().filter(|_| is_planned(moment)) {
             head.push(Title::Text(format!("{} THEN", plan.assignor.column())));
         }
     }
@@ -57,7 +58,7 @@ pub(super) fn table(incident: &Incident, story: &Story) -> Option<Table> {
             let nothing = || "-".to_owned();
             cells.push(place.map_or_else(nothing, |place| held(&moment.group, place)).into());
             if let Some(planned) = planned.as_ref().filter(|_| is_planned(moment)) {
-                cells.push(place.map_or_else(nothing, |place| planned.held(&moment.group, place)).into());
+                cells.push(place.map_or_else(nothing, |place| planned.held(recommended, place)).into());
             }
         }
         cells

@@ -16,7 +16,7 @@ use crate::health::{Pace, Reset};
 use crate::metadata::changes::Observation;
 use crate::metadata::what_if::Reader;
 use crate::model::{Name, millis};
-use crate::monitor::plan::{Basis, CapacityErrors};
+use crate::monitor::plan::{Basis, CapacityErrors, Held};
 use crate::report::hash::Input as Metadata;
 
 /// A group at one moment, with everything that a plan for it needs.
@@ -92,6 +92,16 @@ pub struct Input {
     /// The same as the `input` of `lagtop hash`, for this group.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     metadata: Option<Metadata>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    held: Option<HeldRow>,
+}
+
+/// What lagtop had chosen while it watched the group. It counts only for the same figures, and only while this version
+/// can read it.
+#[derive(Debug, Serialize, Deserialize)]
+struct HeldRow {
+    figures: String,
+    choice: serde_json::Value,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -132,6 +142,9 @@ struct TopicRow {
     /// Records written per second.
     #[serde(default)]
     written: Option<Vec<Option<f64>>>,
+    /// Records consumed per second. They show what the records of each topic cost.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    consumed: Vec<Option<f64>>,
     /// The racks of each partition's replicas.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     racks: Vec<Vec<Name>>,
@@ -155,11 +168,13 @@ fn latest() -> String {
 pub(crate) struct MemberDetails {
     pub names: MemberNames,
     pub capacity_errors: CapacityErrors,
+    /// The plans and the recommendation that a screen shows for the group.
+    pub held: Option<Held>,
 }
 
 impl MemberDetails {
     pub(crate) fn from_ids(members: &[MemberInput]) -> Self {
-        Self { names: MemberNames::from_ids(members), capacity_errors: CapacityErrors::new() }
+        Self { names: MemberNames::from_ids(members), capacity_errors: CapacityErrors::new(), held: None }
     }
 }
 
@@ -169,7 +184,15 @@ impl Input {
             row.name = Some(details.names.name(&row.member).clone());
             row.capacity_error = details.capacity_errors.get(&row.member).copied();
         }
+        let choice = details.held.as_ref().and_then(|held| serde_json::to_value(held).ok());
+        self.held = choice.map(|choice| HeldRow { figures: self.digest(), choice });
         self
+    }
+
+    /// A hash of everything that a plan follows from.
+    fn digest(&self) -> String {
+        let figures = (&self.r#type, &self.assignor, self.rebalance_ms, &self.members, &self.topics, &self.departed);
+        format!("{:016x}", xxhash_rust::xxh3::xxh3_64(&serde_json::to_vec(&figures).unwrap_or_default()))
     }
 
     pub fn of(saved: &Saved) -> Self {
@@ -204,6 +227,7 @@ impl Input {
             lag: topic.partitions.map(|_| topic.lags.clone()),
             backlog: topic.partitions.and_then(|_| pace.backlog.get(place).cloned()),
             written: topic.partitions.and_then(|_| pace.written.get(place).cloned()),
+            consumed: pace.consumed.get(place).cloned().unwrap_or_default(),
             racks: topic.racks.iter().map(|racks| racks.iter().filter_map(rack).collect()).collect(),
             no_commit: uncommitted(place),
         };
@@ -223,6 +247,7 @@ impl Input {
             departed: departed.collect(),
             assumptions: basis.assumptions.clone(),
             metadata: metadata.as_ref().map(|(observation, reader)| Metadata::of(observation, slice::from_ref(reader))),
+            held: None,
         }
     }
 }
@@ -241,9 +266,12 @@ impl Saved {
         let rows = input.members.iter();
         let names: Option<_> = rows.clone().map(|row| Some((row.member.clone(), row.name.clone()?))).collect();
         let capacity_errors = rows.filter_map(|row| Some((row.member.clone(), row.capacity_error?))).collect();
+        let held = input.held.as_ref().filter(|held| held.figures == input.digest());
+        let held = held.and_then(|held| Held::deserialize(&held.choice).ok());
         let saved = Self::from_input(input)?;
+        let held = held.filter(|held| held.fits(&saved.basis));
         let names = names.map_or_else(|| MemberNames::from_ids(&saved.basis.input.members), MemberNames);
-        Ok((saved, MemberDetails { names, capacity_errors }))
+        Ok((saved, MemberDetails { names, capacity_errors, held }))
     }
 
     fn from_input(input: Input) -> Result<Self, InputError> {
@@ -369,6 +397,11 @@ fn take_topic(row: TopicRow, group: &mut GroupInput, pace: &mut Pace) -> Result<
     let written = row.written.unwrap_or_else(|| vec![None; lags.len()]);
     check("backlog", backlog.len())?;
     check("written", written.len())?;
+    if !row.consumed.is_empty() {
+        check("consumed", row.consumed.len())?;
+        pace.consumed.resize(group.topics.len(), Vec::new());
+        pace.consumed.push(row.consumed);
+    }
     if !row.racks.is_empty() {
         check("racks", row.racks.len())?;
     }

@@ -4,9 +4,8 @@ use serde::Serialize;
 
 use super::input::{Input, Saved};
 use super::{Moved, PlanReport};
-use crate::assign::client::Client;
 use crate::model::Name;
-use crate::monitor::plan::{Change, PlanOption, Question};
+use crate::monitor::plan::{Basis, Change, PlanOption, Question};
 use crate::report::hash::GroupRow;
 use crate::report::json::plans::{self, DrainRow, GroupDrainRow, Judged, Plan, WayRow};
 
@@ -101,10 +100,10 @@ pub(super) fn plan<'a>(report: &'a PlanReport<'a>) -> Report<'a> {
         moves: report
             .moves()
             .into_iter()
-            .map(|Moved { topic, partition, from, to }| Move { topic, partition, from, to })
+            .map(|Moved { topic, id, from, to }| Move { topic, partition: id.partition, from, to })
             .collect(),
         way: report.way.as_ref().map(plans::way),
-        options: report.options.iter().map(|option| option_row(option, basis.client())).collect(),
+        options: report.options.iter().map(|option| option_row(option, basis)).collect(),
         by_itself: report.by_itself.as_ref().map(GroupRow::of),
         input: Input::of(report.saved).with_details(&report.members),
     }
@@ -125,9 +124,10 @@ struct OptionRow<'a> {
     approximate: bool,
 }
 
-fn option_row(option: &PlanOption, client: Client) -> OptionRow<'_> {
+fn option_row<'a>(option: &'a PlanOption, basis: &Basis) -> OptionRow<'a> {
+    let (client, now) = (basis.client(), basis.input.members.len());
     let (assignor, members, member) = match &option.change {
-        Change::Assignor(assignor) => (Some(*assignor), None, None),
+        Change::Assignor(assignor, more) => (Some(*assignor), (*more > 0).then_some(now + more), None),
         Change::Members(members) => (None, Some(*members), None),
         Change::Without(member) | Change::Replace(member) => (None, None, Some(member)),
     };

@@ -5,12 +5,14 @@ pub(crate) mod describe;
 pub mod input;
 mod json;
 mod names;
+mod properties;
 mod text;
 
+use crate::assign::{Assignor, Protocol, TopicPartition};
 use crate::metadata::edit::{Count, Edit};
 use crate::metadata::what_if::{Foreseen, foresee};
 use crate::model::{Name, name};
-use crate::monitor::plan::{Answer, Answered, PlanOption, Question, QuestionError};
+use crate::monitor::plan::{Answer, Answered, Change, PlanOption, Question, QuestionError, Terms};
 use crate::monitor::view::{PlanView, Way};
 
 pub(crate) use input::MemberDetails;
@@ -27,6 +29,8 @@ pub enum PlanFormat {
     Json,
     /// For a ticket.
     Markdown,
+    /// Consumer settings that apply the plan, for the Java assignor in examples/planned-assignor.
+    Properties,
 }
 
 /// The answer to a question about a saved group.
@@ -41,12 +45,14 @@ pub struct PlanReport<'a> {
     options: Vec<PlanOption>,
     /// What the partitions that the question adds would do by themselves.
     by_itself: Option<Foreseen>,
+    /// Whether the text has the statistics of both assignments.
+    with_statistics: bool,
 }
 
 /// A partition that changes hands, or that is newly assigned.
 struct Moved<'a> {
     topic: &'a Name,
-    partition: u32,
+    id: TopicPartition,
     from: Option<&'a Name>,
     to: &'a Name,
 }
@@ -66,7 +72,7 @@ impl<'a> PlanReport<'a> {
         question: &Question,
     ) -> Result<Self, QuestionError> {
         let basis = &saved.basis;
-        let answer = basis.answer(question)?;
+        let answer = basis.answer_holding(question, members.held.as_ref())?;
         let by_itself = saved.metadata.as_ref().and_then(|(observation, reader)| {
             let count = |(topic, count): &(Name, u32)| Edit::Partitions {
                 topic: topic.clone(),
@@ -75,8 +81,40 @@ impl<'a> PlanReport<'a> {
             let edits: Vec<Edit> = question.partitions.iter().map(count).collect();
             foresee(observation, [reader.clone()], &edits).ok()?.groups.pop()
         });
-        let options = basis.options(basis.client(), crate::monitor::DRAIN_WITHIN, &members.capacity_errors);
-        Ok(Self { saved, members, options, now: basis.now(), way: basis.way(&answer.plan), answer, by_itself })
+        let terms = Terms { client: basis.client(), within: crate::monitor::DRAIN_WITHIN };
+        let held = members.held.clone().unwrap_or_else(|| basis.review(terms, None));
+        let (options, way) = (basis.options(&held, &members.capacity_errors), basis.way(&answer.plan));
+        Ok(Self { saved, members, options, now: basis.now(), way, answer, by_itself, with_statistics: false })
+    }
+
+    pub(crate) fn with_statistics(self, with_statistics: bool) -> Self {
+        Self { with_statistics, ..self }
+    }
+
+    /// Why the group cannot use the Java assignor that follows a plan, and the best that it can do instead.
+    pub(crate) fn obstacle(&self) -> Option<String> {
+        let basis = &self.saved.basis;
+        let why = match basis.protocol {
+            Some(Protocol::Classic) if basis.client().setting(Assignor::LagBalanced).is_some() => return None,
+            Some(Protocol::Classic) => {
+                format!("only Java consumers can follow a plan, and this group uses {}", basis.client().name())
+            }
+            _ => "only classic groups can follow a plan; the broker assigns this one".to_owned(),
+        };
+        Some(match self.options.first() {
+            Some(best) => format!("{why}. The best that it can do: {}", self.option(best)),
+            None => format!("{why}. No other change is known to help"),
+        })
+    }
+
+    /// A change with its effect and its setting.
+    fn option(&self, option: &PlanOption) -> String {
+        let setting = option.change.instruction(self.saved.basis.client()).map(|setting| format!("; set {setting}"));
+        let mut change = option.change.clone();
+        if let Change::Without(member) | Change::Replace(member) = &mut change {
+            *member = self.members.names.name(member).clone();
+        }
+        format!("{change}: {}{}", option.effect(), setting.unwrap_or_default())
     }
 
     /// The report as text.
@@ -87,6 +125,7 @@ impl<'a> PlanReport<'a> {
         Ok(match format {
             PlanFormat::Table => text::print(self, false),
             PlanFormat::Markdown => text::print(self, true),
+            PlanFormat::Properties => properties::print(self),
             PlanFormat::Json => name::safe_json(&serde_json::to_string_pretty(&json::plan(self))?).into_owned() + "\n",
         })
     }
@@ -114,7 +153,12 @@ impl<'a> PlanReport<'a> {
                 let Some(to) = owner.and_then(|owner| self.plan().members.get(owner)) else { continue };
                 let from = before[place].get(partition as usize).copied().flatten();
                 if from != Some(&to.id) {
-                    moves.push(Moved { topic: &topic.name, partition, from, to: &to.id });
+                    moves.push(Moved {
+                        topic: &topic.name,
+                        id: TopicPartition { topic: place as u32, partition },
+                        from,
+                        to: &to.id,
+                    });
                 }
             }
         }

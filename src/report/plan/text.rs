@@ -7,11 +7,13 @@ use std::fmt::Write;
 use comfy_table::{CellAlignment, Table, presets};
 
 use super::{Moved, PlanReport, Saved};
+use crate::assign::Assignor;
+use crate::assign::client::Client;
 use crate::assign::metrics::Metrics;
 use crate::health::{AHEAD, Outlook};
 use crate::metadata::what_if::Foreseen;
 use crate::model::Name;
-use crate::model::figures::{duration, plural};
+use crate::model::figures::duration;
 use crate::model::name::safe;
 use crate::monitor::plan::Change;
 use crate::monitor::view::{DrainView, Fit, MemberChange, PlannedMember};
@@ -82,14 +84,16 @@ pub(super) fn print(report: &PlanReport<'_>, markdown: bool) -> String {
     let mut page = Page { out: String::new(), markdown };
     head(&mut page, report);
     members(&mut page, report);
-    options(&mut page, report);
-    page.line("");
-    figures(&mut page, report);
     moves(&mut page, report);
-    frontier(&mut page, report);
     page.title("How to get there");
-    let way = how(report);
+    let way = page.text(&how(report));
     page.item(&way);
+    options(&mut page, report);
+    if report.with_statistics {
+        page.line("");
+        figures(&mut page, report);
+        frontier(&mut page, report);
+    }
     let plan = report.plan();
     if !plan.notes.is_empty() || report.by_itself.is_some() {
         page.title("Notes");
@@ -172,7 +176,15 @@ fn members(page: &mut Page, report: &PlanReport<'_>) {
         row.push(format!("{gained}{lost}").trim_end().to_owned());
         row
     };
-    let rows = report.plan().members.iter().enumerate().map(row).collect();
+    let is_bystander = |(place, planned): &(usize, &PlannedMember)| {
+        now.members.get(*place).is_some_and(|now| planned.is_bystander(*now))
+    };
+    let mut members: Vec<(usize, &PlannedMember)> = report.plan().members.iter().enumerate().collect();
+    members.sort_by_key(|member| (!member.1.moves_backlog, is_bystander(member)));
+    let others = report.plan().folded(members.iter().filter(|member| is_bystander(member)).count());
+    let folds = others > 0 && !report.with_statistics;
+    let mut rows: Vec<Vec<String>> = members.into_iter().filter(|it| !(folds && is_bystander(it))).map(row).collect();
+    rows.extend(folds.then(|| vec![format!("{others} more, no backlog")]));
     let head = ["MEMBER", "PARTITIONS", "LAG", "DRAINS", "", "PARTITIONS", "LAG", "DRAINS", "MOVES"];
     page.table(&head, rows, &[1, 2, 3, 5, 6, 7]);
 }
@@ -208,7 +220,12 @@ fn figures(page: &mut Page, report: &PlanReport<'_>) {
 }
 
 fn moves(page: &mut Page, report: &PlanReport<'_>) {
-    let moves = report.moves();
+    let rates = &report.saved.basis.pace;
+    let input = |moved: &Moved<'_>| rates.written(moved.id);
+    let mut moves = report.moves();
+    moves.sort_by(|a, b| {
+        rates.backlog(b.id).cmp(&rates.backlog(a.id)).then(input(b).unwrap_or(0.0).total_cmp(&input(a).unwrap_or(0.0)))
+    });
     let plan = report.plan();
     let taken = moves.iter().filter(|moved| moved.from.is_none()).count();
     let mut title = format!("Moves: {}", plan.moves);
@@ -219,9 +236,11 @@ fn moves(page: &mut Page, report: &PlanReport<'_>) {
         let _ = write!(title, "; newly assigned: {taken}");
     }
     page.title(&title);
-    for Moved { topic, partition, from, to } in moves.iter().take(LISTED) {
+    for moved @ Moved { topic, id, from, to } in moves.iter().take(LISTED) {
         let from = from.map_or_else(|| "unassigned".to_owned(), |from| page.name(report.members.names.name(from)));
-        let line = format!("{}-{partition}  {from} -> {}", page.name(topic), page.name(report.members.names.name(to)));
+        let (topic, to) = (page.name(topic), page.name(report.members.names.name(to)));
+        let input = input(moved).map(|rate| format!(", {rate:.1}/s in")).unwrap_or_default();
+        let line = format!("{topic}-{}  {from} -> {to}  (backlog {}{input})", id.partition, rates.backlog(*id));
         page.item(&line);
     }
     if moves.len() > LISTED {
@@ -242,38 +261,31 @@ fn frontier(page: &mut Page, report: &PlanReport<'_>) {
     page.table(&["MOVES", "LARGEST MEMBER LAG", ""], rows.collect(), &[0, 1]);
 }
 
-/// The setting that gives the plan, or comes closest to it.
+/// The settings that give the plan, or why there are none.
 fn how(report: &PlanReport<'_>) -> String {
-    let client = report.saved.basis.client();
-    if report.plan().fit != Fit::NotThisProtocol
-        && let Some(setting) = Change::Assignor(report.plan().assignor).instruction(client)
-    {
-        return setting;
+    let (client, plan) = (report.saved.basis.client(), report.plan());
+    let is_planned = plan.assignor == Assignor::LagBalanced;
+    if let Some(obstacle) = report.obstacle().filter(|_| is_planned) {
+        return obstacle;
     }
-    let Some((way, setting)) = report.way.as_ref().and_then(|way| Some((way, client.instruction(way.assignor)?)))
-    else {
-        return "no built-in assignor beats the current assignment".to_owned();
-    };
-    let effect = format!("largest member lag {}, {}", way.largest_lag, plural(way.moves, "move"));
-    if way.same {
-        format!("{setting} gives the same ({effect}, equal partition counts)")
-    } else {
-        format!("nearest: {setting} ({effect})")
+    match Change::Assignor(plan.assignor, 0).instruction(client) {
+        _ if plan.fit == Fit::NotThisProtocol => plan.fit.words().to_owned(),
+        Some(_) if is_planned => {
+            let only = if client == Client::Java { "" } else { " (Java only)" };
+            format!("add --format properties, and use the settings with lagtop's examples/planned-assignor{only}")
+        }
+        Some(setting) => setting,
+        None => format!("{} has no {} assignor", client.name(), plan.assignor),
     }
 }
 
 /// The changes that would help, each with its effect and its setting.
 fn options(page: &mut Page, report: &PlanReport<'_>) {
     if !report.options.is_empty() {
-        page.title("What this group can do, best first");
+        page.title("What this group can do, the recommended change first");
     }
     for option in &report.options {
-        let setting = option.change.instruction(report.saved.basis.client()).map(|setting| format!("; set {setting}"));
-        let mut change = option.change.clone();
-        if let Change::Without(member) | Change::Replace(member) = &mut change {
-            *member = report.members.names.name(member).clone();
-        }
-        let change = page.escaped(change.to_string().into());
-        page.item(&format!("{change}: {}{}", option.effect(), setting.unwrap_or_default()));
+        let option = page.text(&report.option(option));
+        page.item(&option);
     }
 }

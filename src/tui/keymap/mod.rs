@@ -95,7 +95,7 @@ pub enum Change {
     To(Assignor),
     More,
     Fewer,
-    /// The next number of moves that lowers the largest lag. After the highest one, the plan has no limit again.
+    /// The lag-balanced plan with a quarter fewer moves. After the fewest that help, it has no limit again.
     Moves,
     /// Reset the question.
     Nothing,

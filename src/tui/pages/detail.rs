@@ -4,7 +4,8 @@ use crate::assign::metrics::Metrics;
 use crate::health::AHEAD;
 use crate::look::Look;
 use crate::model::{At, Evidence, GroupKind, Name};
-use crate::monitor::view::{DrainView, GroupView, MemberView, PartitionRates, PartitionView, PlanView, Rates, Way};
+use crate::monitor::plan::Change;
+use crate::monitor::view::{DrainView, Fit, GroupView, MemberView, PartitionRates, PartitionView, PlanView, Rates};
 use crate::tui::pages::Entry;
 use crate::tui::pages::detail_advice;
 use crate::tui::pages::detail_event;
@@ -163,18 +164,9 @@ fn of_plan(group: &GroupView, plan: &PlanView) -> Vec<Entry> {
         entries.push(Entry::new("largest lag by moves", points.join(", ")));
     }
     entries.push(Entry::new("availability", plan.fit.words()));
-    let way = group.way().and_then(|way| Some((way, group.client().instruction(way.assignor)?)));
-    entries.extend(way.map(|(way, setting)| {
-        let figures = format!("largest {}, {}", way.largest_lag, plural(way.moves, "move"));
-        Entry::new(
-            match way {
-                Way { exact: true, .. } => "set",
-                Way { same: true, .. } => "same result",
-                _ => "nearest",
-            },
-            format!("{setting}: {figures}"),
-        )
-    }));
+    let change = Change::Assignor(plan.assignor, plan.question.members.max(0).unsigned_abs() as usize);
+    let setting = change.instruction(group.client()).filter(|_| plan.fit != Fit::NotThisProtocol);
+    entries.extend(setting.map(|setting| Entry::new("set", setting)));
     entries.extend(plan.notes.iter().map(|note| Entry::new("note", note.clone())));
     entries.extend(of_assumptions(plan));
     entries

@@ -22,7 +22,7 @@ pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
     }
     for (rank, option) in group.options().iter().enumerate() {
         if rank == 0 {
-            entries.push(Entry::title("What this group can do, best first"));
+            entries.push(Entry::title("What this group can do, the recommended change first"));
         }
         entries.push(Entry::new(format!("option {}", rank + 1), format!("{}: {}", option.change, option.effect())));
         entries.extend(option.change.instruction(group.client()).map(|setting| Entry::new("  set", setting)));

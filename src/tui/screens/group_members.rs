@@ -19,7 +19,7 @@ use crate::tui::widgets::bar::bar;
 use crate::tui::widgets::table::{self, Fitted, cell};
 use crate::wording::figures::{count, drain};
 use crate::wording::member::{self, lag_now};
-use crate::wording::plan_effect::shown_plan;
+use crate::wording::plan_effect::{bystanders, is_bystander, no_gain, shown_plan};
 use crate::wording::verdict::{self, WORD};
 
 /// The columns of the current assignment, in screen order.
@@ -230,17 +230,20 @@ fn head(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView, t
     tables.line(canvas, area.y);
     if shown_plan(group).is_none() {
         let room = area.right().saturating_sub(tables.then_x);
-        let wordings = ["Balancing by lag would not help", "By lag: no gain"].map(str::to_owned);
-        let words = text::first_fitting(wordings, usize::from(room));
+        let words = text::first_fitting(no_gain(group).map(str::to_owned), usize::from(room));
         canvas.put(tables.then_x, area.y, room, &words, look.style(Role::Muted));
         return;
     }
-    titles(canvas, (tables.then_x, area.y), &tables.then, state, Then::sorts);
-    // `LAG` does not fill its column. The rest of the column is free for this title.
-    let room = (bar + LAG).saturating_sub(5);
-    let wordings = [format!("THEN {}", plan.assignor), plan.assignor.to_string(), "THEN".to_owned()];
-    let then = text::first_fitting(wordings, usize::from(room));
-    canvas.put(tables.then_x, area.y, room, &then, bold);
+    // `LAG` does not fill its column. The rest of the column is free for the name, which matters more than other titles.
+    let (name, room) = (crate::wording::plan::name(plan), usize::from((bar + LAG).saturating_sub(3)));
+    let name = if text::width(&name) + 5 < room { format!("THEN {name}") } else { name };
+    let (mut x, mut columns) = (tables.then_x, &tables.then[..]);
+    let end = tables.then_x + text::width(&name) as u16;
+    while let Some((first, rest)) = columns.split_first().filter(|_| x <= end && text::width(&name) >= room) {
+        (x, columns) = (x + first.width + 1, rest);
+    }
+    titles(canvas, (x, area.y), columns, state, Then::sorts);
+    canvas.put(tables.then_x, area.y, area.right().saturating_sub(tables.then_x), &name, bold);
 }
 
 fn rows(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView, tables: &Tables) {
@@ -261,7 +264,7 @@ fn rows(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView, t
         let row = Rect { y, height: 1, ..area };
         table::mark(canvas, row, &tables.now, &Now::Member, (selected && focused, fresh));
     }
-    if let Some(y) = more(canvas, area, state) {
+    if let Some(y) = more(canvas, area, state, group) {
         tables.line(canvas, y);
     }
     if state.members.is_empty() {
@@ -271,13 +274,15 @@ fn rows(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView, t
 }
 
 /// Counts the members that do not fit, below the others. Returns the row of that line, if there is one.
-fn more(canvas: &mut Canvas<'_>, area: Rect, state: &State) -> Option<u16> {
+fn more(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView) -> Option<u16> {
     let shown = state.members.visible().count();
     let y = area.y + 1 + shown as u16;
     if shown == 0 || shown == state.members.len() || y >= area.bottom() {
         return None;
     }
-    let more = format!("+{} more", state.members.len() - shown);
+    let involved = state.members.visible().filter(|(_, place, _)| !is_bystander(group, *place)).count();
+    let hides_bystanders = shown_plan(group).is_some() && involved + bystanders(group) == group.members.len();
+    let more = format!("+{} more{}", state.members.len() - shown, if hides_bystanders { ", no backlog" } else { "" });
     canvas.put(area.x + 2, y, area.width, &more, canvas.look.style(Role::Muted));
     Some(y)
 }
@@ -426,7 +431,7 @@ pub(super) fn draw_without_partitions(canvas: &mut Canvas<'_>, area: Rect, state
         table::mark(canvas, Rect { y, height: 1, ..area }, &columns, &Some(MemberColumn::Member), marks);
         y += 1;
     }
-    y = more(canvas, area, state).map_or(y, |line| line + 1);
+    y = more(canvas, area, state, group).map_or(y, |line| line + 1);
     let rest = Rect { y: y + 1, height: area.bottom().saturating_sub(y + 1), ..area };
     let explained = format!("Groups of type {} commit no offsets, so they have no lag and no plan.", group.kind);
     canvas.paragraph(rest, &explained, canvas.look.style(Role::Muted));

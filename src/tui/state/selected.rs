@@ -7,7 +7,10 @@ use crate::tui::state::{Focus, Page, Screen, State};
 impl State {
     /// The selected group in the list of groups.
     pub fn selected_group(&self) -> Option<&GroupView> {
-        self.groups.selected().and_then(|(_, place)| self.view.groups.get(*place)).map(|group| &**group.unpacked())
+        self.groups
+            .selected()
+            .and_then(|(_, place)| self.view.groups.get(*place))
+            .map(|group| group.unpacked().as_recommended())
     }
 
     /// The group whose members and partitions are on screen: the open one, or the selected one on the groups screen.

@@ -1,65 +1,111 @@
 //! The what-if question about the open group, and the group's view with the answer. The monitor computes the answer.
 
+use std::sync::Arc;
+
 use crate::assign::Assignor;
 use crate::model::Name;
 use crate::monitor::view::{Fit, GroupView};
-use crate::monitor::{Question, what_if};
+use crate::monitor::{Question, QuestionError, what_if};
 use crate::tui::keymap::Change;
+use crate::tui::state::breakdown::Summing;
 use crate::tui::state::{Screen, State};
 
-/// A question about a group, and the view that answers it.
+/// A question about the open group, and the view that answers it.
 #[derive(Debug)]
 pub(crate) struct Asked {
-    pub question: Question,
-    /// `None` if the group no longer exists or has no plan.
+    question: Question,
+    /// The newest answer. Until the next one is made, it may be to an earlier question or from an earlier poll.
     view: Option<GroupView>,
+    is_due: bool,
 }
+
+/// A question about a group, and its answer.
+pub(in crate::tui) struct Answered(Question, Name, Result<GroupView, QuestionError>);
 
 /// The most members that a question can add. No real group needs more.
 const MOST_MEMBERS: i32 = 1000;
 
 impl State {
-    /// The group with this id, as the screen shows it. For the open group this is the answer to the question.
+    /// The group with this id, as the screen shows it: with the answer to the question, or else the recommended plan.
     pub fn group(&self, id: &Name) -> Option<&GroupView> {
         let asked = self.asked.as_ref().and_then(|asked| asked.view.as_ref()).filter(|group| group.id == *id);
-        asked.or_else(|| self.view.group(id).map(|group| &**group))
+        asked.or_else(|| self.view.group(id).map(|group| group.as_recommended()))
     }
 
-    /// The question about the open group, unless it is the default one.
+    /// The question about the open group that the screen answers.
     pub fn question(&self) -> Option<&Question> {
-        let usual = Question::of(self.view.assignor);
-        self.asked.as_ref().map(|asked| &asked.question).filter(|question| **question != usual)
+        Some(&self.asked.as_ref()?.view.as_ref()?.plan()?.question)
     }
 
     /// Resets the question, for a group that was just opened.
     pub(in crate::tui) fn ask_anew(&mut self) {
-        self.asked = Some(Asked { question: Question::of(self.view.assignor), view: None });
-        self.ask_again();
+        self.asked = None;
     }
 
-    /// Answers the same question again from the newest data.
-    pub(in crate::tui) fn ask_again(&mut self) {
-        let open = self.screens.iter().rev().find_map(|screen| match screen {
-            Screen::Group(id) => Some(id.clone()),
+    /// The group that the question is about, without the answer.
+    fn asked_group(&self) -> Option<&Arc<GroupView>> {
+        self.screens.iter().rev().find_map(|screen| match screen {
+            Screen::Group(id) => Some(self.view.group(id)),
             _ => None,
-        });
-        let Some((id, asked)) = open.zip(self.asked.as_mut()) else {
-            self.asked = None;
-            return;
-        };
-        let Some(group) = self.view.group(&id) else {
-            asked.view = None;
-            return;
-        };
-        match what_if(group, &asked.question) {
-            Ok(view) => asked.view = Some(view),
-            // The group has changed, and the question no longer applies.
-            Err(error) => {
-                asked.question = Question::of(self.view.assignor);
-                asked.view = what_if(group, &asked.question).ok();
-                self.say(format!("{error}; the what-if was reset"));
+        })?
+    }
+
+    /// Has the same question answered again from the newest data.
+    pub(in crate::tui) fn ask_again(&mut self) {
+        let exists = self.asked_group().is_some();
+        self.asked.take_if(|_| !exists);
+        self.asked.iter_mut().for_each(|asked| asked.is_due = true);
+        if self.summing == Summing::Inline
+            && let Some(work) = self.begin_answering()
+        {
+            self.take_answer(work());
+        }
+    }
+
+    /// The work for another thread, if any is due. Its result goes to [`Self::take_answer`].
+    pub(in crate::tui) fn begin_answering(&mut self) -> Option<impl FnOnce() -> Answered + use<>> {
+        let asked = self.asked.as_mut().filter(|asked| asked.is_due)?;
+        asked.is_due = false;
+        let (question, group) = (asked.question.clone(), Arc::clone(self.asked_group()?));
+        Some(move || {
+            group.prepare();
+            let answer = what_if(&group, &question);
+            Answered(question, group.id.clone(), answer)
+        })
+    }
+
+    pub(in crate::tui) fn take_answer(&mut self, Answered(question, id, answer): Answered) {
+        let shown = self.question().cloned();
+        let is_open = self.asked_group().is_some_and(|group| group.id == id);
+        let Some(asked) = self.asked.as_mut().filter(|asked| is_open && asked.question == question) else { return };
+        let moves_nothing = |view: &GroupView| view.plan().is_some_and(|plan| plan.moves == plan.forced);
+        match (answer, shown) {
+            (Ok(view), shown)
+                if question.max_moves.is_some() && shown.as_ref() != Some(&question) && moves_nothing(&view) =>
+            {
+                self.say("no plan with fewer moves helps");
+                self.pose(Question { max_moves: None, ..question });
+            }
+            (Ok(view), _) => asked.view = Some(view),
+            (Err(error), Some(shown)) if shown != question => {
+                self.say(error.to_string());
+                self.pose(shown);
+            }
+            (Err(error), shown) => {
+                self.asked = None;
+                self.say(if shown.is_some() { format!("{error}; the what-if was reset") } else { error.to_string() });
             }
         }
+        self.arrange(true);
+    }
+
+    /// Asks a question, unless the screen answers it without being asked.
+    fn pose(&mut self, question: Question) {
+        let usual = self.asked_group().and_then(|group| group.as_recommended().plan());
+        let is_usual = usual.is_some_and(|plan| plan.question == question);
+        let view = self.asked.take().and_then(|asked| asked.view);
+        self.asked = (!is_usual).then_some(Asked { question, view, is_due: true });
+        self.ask_again();
     }
 
     /// Changes the question about the open group. Shows a message if the new question makes no sense.
@@ -69,9 +115,12 @@ impl State {
             self.say("this group has no plan");
             return;
         };
-        let mut question = plan.question.clone();
+        let mut question = self.asked.as_ref().map_or(&plan.question, |asked| &asked.question).clone();
         match change {
-            Change::Nothing => question = Question::of(self.view.assignor),
+            Change::Nothing => {
+                self.asked = None;
+                return self.arrange(true);
+            }
             Change::Assignor => {
                 question.assignor = next_assignor(group, question.assignor);
                 question.max_moves = None;
@@ -82,26 +131,13 @@ impl State {
             }
             Change::More => question.members = (question.members + 1).min(MOST_MEMBERS),
             Change::Fewer => question.members -= 1,
+            // A quarter fewer moves each time. Only lag-balanced can do with fewer.
             Change::Moves if question.assignor == Assignor::LagBalanced => {
-                let steps = plan.frontier.iter().map(|point| point.moves);
-                let most = plan.moves as u32;
-                question.max_moves = match question.max_moves {
-                    None => steps.min().filter(|least| *least < most),
-                    Some(now) => steps.filter(|moves| *moves > now).min(),
-                };
+                question.max_moves = Some(plan.moves as u32 * 3 / 4);
             }
-            Change::Moves => {
-                let only = format!("only lag-balanced supports a move limit, not {}", question.assignor);
-                self.say(only);
-                return;
-            }
+            Change::Moves => question = Question { assignor: Assignor::LagBalanced, ..question },
         }
-        let Some(id) = self.open_group().map(|group| group.id.clone()) else { return };
-        let Some(group) = self.view.group(&id) else { return };
-        match what_if(group, &question) {
-            Ok(view) => self.asked = Some(Asked { question, view: Some(view) }),
-            Err(error) => self.say(error.to_string()),
-        }
+        self.pose(question);
         self.arrange(true);
     }
 }

@@ -157,8 +157,7 @@ fn what_if() {
     for (width, height) in SIZES {
         let mut bench = Bench::new((width, height));
         bench.open("billing");
-        bench.press("++ax");
-        assert!(bench.text().contains("only lag-balanced") || width < 60, "{}", bench.text());
+        bench.press("++a");
         bench.later(4000);
         insta::assert_snapshot!(format!("what_if_{width}x{height}"), bench.text());
     }
@@ -181,6 +180,38 @@ fn what_if() {
     bench.key(Key::Esc);
     bench.open("reports").press("a+-x0");
     assert!(bench.text().contains("this group has no plan"), "{}", bench.text());
+}
+
+#[test]
+fn the_plan_has_its_name_at_every_width() {
+    for width in 40..=160 {
+        let mut bench = Bench::new((width, 24));
+        bench.open("billing");
+        let titles = bench.lines().into_iter().find(|line| line.contains("MEMBER")).unwrap();
+        assert!(titles.contains("lag-balanced"), "{}", bench.text());
+    }
+}
+
+#[test]
+fn fewer_moves_never_means_none() {
+    let mut bench = Bench::new((120, 40));
+    bench.open("billing").press("x");
+    assert!(bench.text().contains("no plan with fewer moves helps"), "{}", bench.text());
+    assert!(bench.text().contains("1 move, drains in"), "{}", bench.text());
+}
+
+#[test]
+fn on_the_dashboard_another_thread_answers_a_question() {
+    let mut bench = Bench::new((120, 40));
+    bench.state.summing = crate::tui::state::breakdown::Summing::Due;
+    bench.open("billing").press("+");
+    let outdated = bench.state.begin_answering().unwrap();
+    bench.press("+");
+    bench.state.take_answer(outdated());
+    assert!(!bench.text().contains("What if"), "{}", bench.text());
+    let work = bench.state.begin_answering().unwrap();
+    bench.state.take_answer(work());
+    assert!(bench.text().contains("2 more members") && bench.state.begin_answering().is_none(), "{}", bench.text());
 }
 
 #[test]

@@ -95,6 +95,8 @@ fn the_default_snapshot_has_every_json_path() {
     // Only this one has a group that was judged on its past.
     outputs.push(snapshot("../damaged/intact.lagtop", "+0s"));
     outputs.push(snapshot("a8913ff.lagtop", A8913FF_AT));
+    // This group needs more members.
+    outputs.push(snapshot("../incidents/turn-batch.lagtop", "00:36:30Z"));
     for release in ["0030ae0", "266deeb", "a8913ff"] {
         assert_has_paths_of(&format!("{release}.snapshot.json"), &outputs);
     }
@@ -111,7 +113,9 @@ fn a_saved_plan_opens_with_every_json_path() {
     let plan = run(&mut lagtop(&["plan", "--input", &path(file), "--format", "json"])).json();
     assert_eq!(plan["current"], json_values(&read(file))[0]["current"]);
     let recorded = ["plan", &path("a8913ff.lagtop"), "-g", "skew", "--at", A8913FF_AT, "--format", "json"];
-    assert_has_paths_of(file, &[plan, run(&mut lagtop(&recorded)).json()]);
+    // Only a plan that leaves a lag has a ratio of lags later.
+    let by_range = run(lagtop(&recorded).args(["--assignor", "range"])).json();
+    assert_has_paths_of(file, &[plan, run(&mut lagtop(&recorded)).json(), by_range]);
 }
 
 #[test]

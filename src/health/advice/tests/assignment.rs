@@ -22,6 +22,13 @@ fn a_skewed_lag_needs_another_assignment() {
         scene.value("partition.assignment.strategy").as_deref(),
         Some("org.apache.kafka.clients.consumer.RoundRobinAssignor")
     );
+    scene.plan.iter_mut().for_each(|plan| plan.assignor = Assignor::LagBalanced);
+    scene.context.plan_adds = 1;
+    let expected = "Apply the lag-balanced plan and add 1 member: drains in 2m40s (now never), 2 moves. `lagtop plan \
+                    --members +1 --format properties` prints it.";
+    assert_eq!(scene.says("skewed_lag").unwrap(), expected);
+    (scene.context.client, scene.context.without_java) = (Client::Unknown, Some("12 members".into()));
+    assert!(scene.says("skewed_lag").unwrap().ends_with("It needs Java. Other clients: 12 members."));
     scene.judgement.severity = Severity::Note;
     assert_eq!(scene.says("skewed_lag"), None, "moving partitions of a group that is fine helps nobody");
 }

@@ -22,6 +22,7 @@ fn saved() -> Saved {
     input.departed = vec![FormerMember { id: "d".into(), owned: vec![tp(0, 1)] }];
     let pace = Pace {
         written: vec![vec![Some(0.125), None], Vec::new()],
+        consumed: vec![vec![None, Some(2.5)]],
         backlog: vec![vec![0, 70], Vec::new()],
         capacity: BTreeMap::from([("n".into(), 12.345)]),
         rebalance: Some(Duration::from_millis(1500)),
@@ -95,7 +96,7 @@ proptest::proptest! {
         let saved = Saved::read(&value.to_string()).unwrap();
         let question = crate::monitor::plan::Question::of(crate::assign::Assignor::LagBalanced);
         let report = PlanReport::of(&saved, &question).unwrap();
-        for format in [PlanFormat::Table, PlanFormat::Markdown, PlanFormat::Json] {
+        for format in [PlanFormat::Table, PlanFormat::Markdown, PlanFormat::Json, PlanFormat::Properties] {
             let text = report.print(format).unwrap();
             for line in text.lines() {
                 proptest::prop_assert_eq!(line, crate::model::name::safe(line));

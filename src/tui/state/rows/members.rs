@@ -8,6 +8,7 @@ use crate::tui::state::filter::Filter;
 use crate::tui::state::searched::MemberRow;
 use crate::tui::state::sorting::{Sort, SortKey, sorted};
 use crate::wording::member;
+use crate::wording::plan_effect::{is_bystander, shown_plan};
 
 /// The columns: those of the current assignment, then those of the plan.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -56,7 +57,7 @@ impl TableColumn for MemberColumn {
     }
 }
 
-fn key(group: &GroupView, member: &MemberView, place: usize, column: MemberColumn) -> SortKey {
+fn key(group: &GroupView, member: &MemberView, place: usize, column: MemberColumn, shows_plan: bool) -> SortKey {
     let planned = || group.plan()?.members.get(place);
     let held = member.partitions.as_ref().map_or(0, Vec::len);
     let partitions = member.partitions.iter().flatten().filter_map(|index| group.partitions.get(*index));
@@ -68,6 +69,12 @@ fn key(group: &GroupView, member: &MemberView, place: usize, column: MemberColum
         MemberColumn::Member => SortKey::text(&member.name()),
         MemberColumn::Host => SortKey::text(&member::host(member)),
         MemberColumn::Partitions => SortKey::number(Some(held)),
+        // Beside a plan, those that give or receive a backlog come first, and those without any last.
+        MemberColumn::Lag if shows_plan => {
+            let rank =
+                if planned().is_some_and(|it| it.moves_backlog) { 2 } else { u128::from(!is_bystander(group, place)) };
+            SortKey::number(Some((rank << 100) + lag)).then(Some(held))
+        }
         MemberColumn::Lag => SortKey::number(Some(lag)).then(Some(held)),
         MemberColumn::Behind => SortKey::number(member.time_lag.at_least().map(|time| time.as_millis())),
         MemberColumn::PlannedLag => SortKey::number(planned().map(|planned| planned.lag)),
@@ -79,13 +86,13 @@ fn key(group: &GroupView, member: &MemberView, place: usize, column: MemberColum
 
 /// The members of a group that the filter accepts, sorted.
 pub(crate) fn rows(group: &GroupView, sort: Sort<MemberColumn>, filter: &Filter) -> Vec<(Name, usize)> {
-    let all = group.members.iter().enumerate();
+    let (all, shows_plan) = (group.members.iter().enumerate(), shown_plan(group).is_some());
     let shown = all.filter(|(_, member)| filter.is_empty() || filter.accepts(&MemberRow(group, member)));
     let mut shown: Vec<(Name, &MemberView, usize)> =
         shown.map(|(place, member)| (member.name(), member, place)).collect();
     shown.sort_by(|(a, ..), (b, ..)| a.cmp(b));
     let rows = shown.into_iter().map(|(_, member, place)| {
-        let key = key(group, member, place, sort.by);
+        let key = key(group, member, place, sort.by, shows_plan);
         (member.id.clone(), place, key)
     });
     sorted(rows.collect(), sort.descending())

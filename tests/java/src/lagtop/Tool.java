@@ -56,6 +56,7 @@ public final class Tool {
         new ApacheTools(clients).addTo(commands);
         Worker.addTo(commands, dir);
         commands.put("lag_based", AssignorVectors::assign);
+        commands.put("planned", PlannedRounds::run);
         commands.put("watch", a -> PROCESSES.add(a.get("pid").asLong()));
         commands.put("unwatch", a -> PROCESSES.remove(a.get("pid").asLong()));
         commands.put("ping", a -> true);

@@ -1,0 +1,362 @@
+//! [`Packing`]: partitions on members, and the local search that makes every member meet a [`Goal`].
+
+use std::ops::{Add, Sub};
+
+/// The owner of a partition that has none, or whose owner must give it up.
+pub(super) const NOBODY: u32 = u32::MAX;
+/// In a larger group, a step looks at this many of the members with the most room, and at as many others in turn.
+const PARTNERS: usize = 6;
+/// A step looks at about this many partitions of each member.
+const CANDIDATES: usize = 12;
+/// A member that weighs this much for each member of its group is in a cycle, which so many arbitrary steps break.
+const MAX_WEIGHT: f64 = 10.0;
+const SHAKES: usize = 4;
+
+/// What partitions ask of their owner.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub(crate) struct Demand {
+    /// Records per second.
+    pub input: f64,
+    pub backlog: f64,
+}
+
+impl Add for Demand {
+    type Output = Self;
+
+    fn add(self, other: Self) -> Self {
+        Self { input: self.input + other.input, backlog: self.backlog + other.backlog }
+    }
+}
+
+impl Sub for Demand {
+    type Output = Self;
+
+    fn sub(self, other: Self) -> Self {
+        Self { input: self.input - other.input, backlog: self.backlog - other.backlog }
+    }
+}
+
+/// Every member has caught up within a time, and its input takes at most a share of its capacity.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Goal {
+    /// 1 ÷ that time in seconds; 0 for no limit.
+    pub urgency: f64,
+    pub usable: f64,
+}
+
+impl Goal {
+    /// The records per second that a member lacks. Negative if it has room.
+    fn shortfall(self, demand: Demand, capacity: f64) -> f64 {
+        demand.input + (demand.backlog * self.urgency - capacity).max(-self.usable * capacity)
+    }
+}
+
+/// A group as numbers.
+pub(super) struct Instance<'a> {
+    /// By partition.
+    pub demands: Vec<Demand>,
+    pub homes: &'a [u32],
+    pub topics: Vec<u32>,
+    /// By member.
+    pub capacities: Vec<f64>,
+    /// Whether a member subscribes to a topic; `None` if all subscribe to all.
+    pub reads: Option<&'a dyn Fn(u32, u32) -> bool>,
+    /// Each topic's input ÷ the capacity of its subscribers. A member that has more than this share of a topic takes no
+    /// more of it. Empty if topics need not be spread.
+    pub shares: Vec<f64>,
+    /// The most partitions that may be away from their homes.
+    pub max_moves: usize,
+}
+
+/// A partition goes to a member, which may give one back.
+#[derive(Debug, Clone, Copy)]
+struct Step {
+    partition: u32,
+    to: u32,
+    back: Option<u32>,
+}
+
+#[derive(Clone)]
+pub(super) struct Packing<'a> {
+    of: &'a Instance<'a>,
+    pub owners: Vec<u32>,
+    held: Vec<Vec<u32>>,
+    loads: Vec<Demand>,
+    /// The input of each topic on each member, if topics are spread.
+    topic_loads: Vec<f64>,
+    /// Members that own something now, and so must keep something.
+    is_working: Vec<bool>,
+    pub moves: usize,
+    pub max_moves: usize,
+    /// Shifts the samples of members and partitions from step to step.
+    turn: usize,
+}
+
+impl<'a> Packing<'a> {
+    /// Partitions without an owner go to the subscribers with the most room under `goal`, the heaviest first.
+    pub(super) fn new(of: &'a Instance<'a>, owners: &[u32], goal: Goal) -> Self {
+        let members = of.capacities.len();
+        let mut packing = Self {
+            of,
+            owners: vec![NOBODY; owners.len()],
+            held: vec![Vec::new(); members],
+            loads: vec![Demand::default(); members],
+            topic_loads: vec![0.0; members * of.shares.len()],
+            is_working: vec![false; members],
+            moves: 0,
+            max_moves: of.max_moves,
+            turn: 0,
+        };
+        of.homes.iter().filter(|home| **home != NOBODY).for_each(|home| packing.is_working[*home as usize] = true);
+        let mut orphans = Vec::new();
+        for (partition, &owner) in (0..).zip(owners) {
+            if owner == NOBODY { orphans.push(partition) } else { packing.put(partition, owner) }
+        }
+        let weight = |partition: &u32| goal.shortfall(of.demands[*partition as usize], 0.0);
+        orphans.sort_by(|a, b| weight(b).total_cmp(&weight(a)));
+        for partition in orphans {
+            let count = |member: &u32| packing.held[*member as usize].len();
+            let need = |member: &u32| if weight(&partition) > 0.0 { packing.shortfall(*member, goal) } else { 0.0 };
+            let subscribers = (0..members as u32).filter(|member| packing.reads(*member, partition));
+            let best = subscribers.min_by(|a, b| need(a).total_cmp(&need(b)).then(count(a).cmp(&count(b))));
+            packing.put(partition, best.unwrap_or(0));
+        }
+        packing
+    }
+
+    /// The time in seconds until the last member has caught up.
+    pub(super) fn drain_time(&self) -> f64 {
+        let time = |(load, capacity): (&Demand, &f64)| match capacity - load.input {
+            spare if spare > 0.0 => load.backlog / spare,
+            _ if load.backlog > 1e-6 => f64::INFINITY,
+            _ => 0.0,
+        };
+        self.loads.iter().zip(&self.of.capacities).map(time).fold(0.0, f64::max)
+    }
+
+    /// The records per second that all members lack together.
+    pub(super) fn excess(&self, goal: Goal) -> f64 {
+        (0..self.held.len() as u32).map(|member| self.shortfall(member, goal).max(0.0)).sum()
+    }
+
+    /// The lower, the more even are the partition counts.
+    pub(super) fn squares(&self) -> usize {
+        self.held.iter().map(|held| held.len().pow(2)).sum()
+    }
+
+    fn shortfall(&self, member: u32, goal: Goal) -> f64 {
+        self.shortfall_with(member, Demand::default(), goal)
+    }
+
+    fn shortfall_with(&self, member: u32, more: Demand, goal: Goal) -> f64 {
+        goal.shortfall(self.loads[member as usize] + more, self.of.capacities[member as usize])
+    }
+
+    fn reads(&self, member: u32, partition: u32) -> bool {
+        self.of.reads.is_none_or(|reads| reads(member, self.of.topics[partition as usize]))
+    }
+
+    /// Whether a member may take a partition, if it gives up `given` for it.
+    fn may_take(&self, member: u32, partition: u32, given: Option<u32>) -> bool {
+        let Instance { homes, topics, shares, demands, capacities, .. } = self.of;
+        let is_below_share = || {
+            let topic = topics[partition as usize];
+            let given = given.filter(|given| topics[*given as usize] == topic);
+            let load = self.topic_loads[member as usize * shares.len() + topic as usize];
+            load - given.map_or(0.0, |given| demands[given as usize].input)
+                <= shares[topic as usize] * capacities[member as usize] + 1e-9
+        };
+        self.reads(member, partition) && (shares.is_empty() || homes[partition as usize] == member || is_below_share())
+    }
+
+    fn is_allowed(&self, step @ Step { partition, to, back }: Step) -> bool {
+        let from = self.owners[partition as usize];
+        self.moves.saturating_add_signed(self.added_moves(step)) <= self.max_moves
+            && self.may_take(to, partition, back)
+            && match back {
+                Some(back) => self.may_take(from, back, Some(partition)),
+                None => self.held[from as usize].len() > usize::from(self.is_working[from as usize]),
+            }
+    }
+
+    fn is_away(&self, partition: u32, owner: u32) -> bool {
+        let home = self.of.homes[partition as usize];
+        home != owner && home != NOBODY && owner != NOBODY
+    }
+
+    fn added_moves(&self, Step { partition, to, back }: Step) -> isize {
+        let from = self.owners[partition as usize];
+        let change = |it, from, to| isize::from(self.is_away(it, to)) - isize::from(self.is_away(it, from));
+        change(partition, from, to) + back.map_or(0, |back| change(back, to, from))
+    }
+
+    /// What the receiver of a step gains and its giver loses.
+    fn transfer(&self, step: Step) -> Demand {
+        let demand = |partition: u32| self.of.demands[partition as usize];
+        demand(step.partition) - step.back.map(demand).unwrap_or_default()
+    }
+
+    fn put(&mut self, partition: u32, to: u32) {
+        let (from, demand) = (self.owners[partition as usize], self.of.demands[partition as usize]);
+        self.moves = self.moves + usize::from(self.is_away(partition, to)) - usize::from(self.is_away(partition, from));
+        self.owners[partition as usize] = to;
+        let (topic, topics) = (self.of.topics[partition as usize] as usize, self.of.shares.len());
+        if from != NOBODY {
+            self.held[from as usize].retain(|held| *held != partition);
+            self.loads[from as usize] = self.loads[from as usize] - demand;
+            if topics > 0 {
+                self.topic_loads[from as usize * topics + topic] -= demand.input;
+            }
+        }
+        self.held[to as usize].push(partition);
+        self.loads[to as usize] = self.loads[to as usize] + demand;
+        if topics > 0 {
+            self.topic_loads[to as usize * topics + topic] += demand.input;
+        }
+    }
+
+    /// Takes a step, and notes in `undo` where its partitions were.
+    fn take(&mut self, Step { partition, to, back }: Step, undo: &mut Vec<(u32, u32)>) {
+        let from = self.owners[partition as usize];
+        undo.push((partition, from));
+        self.put(partition, to);
+        if let Some(back) = back {
+            undo.push((back, to));
+            self.put(back, from);
+        }
+    }
+
+    /// Moves and swaps partitions until the excess is at most `enough`, and returns whether it is. Otherwise it gives up
+    /// after looking at `patience` steps without progress, and leaves the best packing that it saw.
+    ///
+    /// A member that no step helps weighs more from then on, until its excess is worth passing on to another member (the
+    /// breakout method of Morris, 1993). Members that only pass it back and forth are shaken out of that.
+    pub(super) fn repair(&mut self, goal: Goal, enough: f64, patience: usize) -> bool {
+        let members = self.held.len() as u32;
+        let mut weights = vec![1.0; members as usize];
+        let (mut best, mut tried, mut undo) = (self.excess(goal), 0, Vec::new());
+        let (mut order, mut roomy): (Vec<(f64, u32)>, Vec<u32>) = Default::default();
+        while best > enough && tried <= patience {
+            order.clear();
+            order.extend((0..members).map(|member| (self.shortfall(member, goal), member)));
+            order.sort_unstable_by(|a, b| b.0.total_cmp(&a.0).then(a.1.cmp(&b.1)));
+            roomy.clear();
+            roomy.extend(order.iter().map(|(_, member)| *member));
+            tried += order.len();
+            for &(_, member) in order.iter().take_while(|(shortfall, _)| *shortfall > 0.0) {
+                if self.shortfall(member, goal) <= 0.0 {
+                    continue;
+                }
+                match self.best_step(member, &roomy, goal, &weights, &mut tried) {
+                    Some(step) => {
+                        self.take(step, &mut undo);
+                        if roomy.len() > 2 * PARTNERS
+                            && let Some(index) = roomy.iter().rev().take(PARTNERS).position(|it| *it == step.to)
+                        {
+                            roomy.remove(roomy.len() - 1 - index);
+                        }
+                    }
+                    None => weights[member as usize] *= 2.0,
+                }
+            }
+            let excess = self.excess(goal);
+            if excess < best * (1.0 - 1e-9) {
+                tried = if excess < 0.98 * best { 0 } else { tried };
+                best = excess;
+                undo.clear();
+            } else if weights.iter().any(|weight| *weight > MAX_WEIGHT * f64::from(members)) {
+                weights.fill(1.0);
+                self.shake(&mut undo);
+            }
+        }
+        undo.into_iter().rev().for_each(|(partition, owner)| self.put(partition, owner));
+        best <= enough
+    }
+
+    /// Takes a few arbitrary steps, the same in every run.
+    fn shake(&mut self, undo: &mut Vec<(u32, u32)>) {
+        for _ in 0..SHAKES {
+            self.turn += 1;
+            let bits = (self.turn as u64).pow(2).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+            let [partition, other] =
+                [bits >> 40, (bits >> 16) & 0xff_ffff].map(|it| (it % self.owners.len() as u64) as u32);
+            let step =
+                Step { partition, to: self.owners[other as usize], back: self.turn.is_multiple_of(2).then_some(other) };
+            if step.to != self.owners[partition as usize] && self.is_allowed(step) {
+                self.take(step, undo);
+            }
+        }
+    }
+
+    /// The step that takes the most weighted excess off `from` and its partner for each move that it adds. `roomy` ends
+    /// with the members that have the most room.
+    fn best_step(&mut self, from: u32, roomy: &[u32], goal: Goal, weights: &[f64], tried: &mut usize) -> Option<Step> {
+        self.turn += 1;
+        let members = self.held.len();
+        let others = (0..PARTNERS).map(|index| ((self.turn * PARTNERS + index) % members) as u32);
+        let is_large = members > 2 * PARTNERS;
+        let partners = roomy.iter().rev().copied().take(if is_large { PARTNERS } else { members });
+        let candidates = |member: u32| {
+            let held = &self.held[member as usize];
+            let stride = held.len().div_ceil(CANDIDATES).max(1);
+            held.iter().copied().skip(self.turn % stride).step_by(stride)
+        };
+        let excess = |member: u32, more| weights[member as usize] * self.shortfall_with(member, more, goal).max(0.0);
+        let (mut best, mut best_value) = (None, 1e-9 * self.of.capacities[from as usize]);
+        for to in partners.chain(others.filter(|_| is_large)).filter(|to| *to != from) {
+            let before = excess(from, Demand::default()) + excess(to, Demand::default());
+            for partition in candidates(from) {
+                for back in std::iter::once(None).chain(candidates(to).map(Some)) {
+                    *tried += 1;
+                    let step = Step { partition, to, back };
+                    let transfer = self.transfer(step);
+                    let gain = before - excess(from, Demand::default() - transfer) - excess(to, transfer);
+                    if gain <= best_value {
+                        continue;
+                    }
+                    let value = gain / (1.0 + self.added_moves(step).max(0) as f64);
+                    if value > best_value && self.is_allowed(step) {
+                        (best, best_value) = (Some(step), value);
+                    }
+                }
+            }
+        }
+        best
+    }
+
+    /// Sends partitions home, and then evens out the counts with those that stay away, while the excess is at most
+    /// `enough`.
+    pub(super) fn simplify(&mut self, goal: Goal, enough: f64) {
+        let mut room = (enough - self.excess(goal)).max(0.0);
+        loop {
+            let before = (self.moves, self.squares());
+            let mut by_count: Vec<u32> = (0..self.held.len() as u32).collect();
+            by_count.sort_by_key(|member| self.held[*member as usize].len());
+            for partition in 0..self.owners.len() as u32 {
+                let (from, home) = (self.owners[partition as usize], self.of.homes[partition as usize]);
+                if from == home {
+                    continue;
+                }
+                let guests = self.held.get(home as usize).into_iter().flatten().filter(|it| self.is_away(**it, home));
+                let backs = std::iter::once(None).chain(guests.take(CANDIDATES).copied().map(Some));
+                let home = backs.filter(|_| home != NOBODY).map(|back| Step { partition, to: home, back });
+                let has_fewer = |to: &&u32| self.held[**to as usize].len() + 1 < self.held[from as usize].len();
+                let evener = by_count.iter().take(2 * PARTNERS).filter(has_fewer);
+                let cost = |step: Step| {
+                    let change = |member, more| {
+                        self.shortfall_with(member, more, goal).max(0.0) - self.shortfall(member, goal).max(0.0)
+                    };
+                    change(from, Demand::default() - self.transfer(step)) + change(step.to, self.transfer(step))
+                };
+                let mut steps = home.chain(evener.map(|to| Step { partition, to: *to, back: None }));
+                if let Some(step) = steps.find(|step| cost(*step) <= room && self.is_allowed(*step)) {
+                    room -= cost(step);
+                    self.take(step, &mut Vec::new());
+                }
+            }
+            if (self.moves, self.squares()) == before {
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,158 @@
+//! The best drain time that can be found, and then the simplest packing that comes near it.
+
+use super::packing::{Demand, Goal, Instance, Packing};
+
+/// The share of its capacity that a member's input may take.
+pub(crate) const USABLE: f64 = 0.95;
+/// The same if no assignment leaves that much to spare. Rates are rounded, so a smaller surplus means nothing.
+const BARELY: f64 = 0.997;
+/// A plan may be this much worse than the best one, to save moves.
+const TOLERANCE: f64 = 1.1;
+/// The search for the best time ends when it is known this closely.
+const PRECISION: f64 = 1.02;
+/// Then it tries harder for this share of the best time.
+const LAST_TRY: f64 = 0.97;
+const MAX_LAST_TRIES: usize = 16;
+/// How many steps a repair looks at without progress, for each partition and at most.
+const PATIENCE: usize = 400;
+const MAX_PATIENCE: usize = 30_000;
+/// The most moves for which it is worth trying to do without one more.
+const FEW_MOVES: usize = 16;
+
+/// What the best assignment achieves.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Outcome {
+    Drains,
+    /// It drains, but some member has less than 5 % to spare.
+    Tight,
+    /// The lag grows, as slowly as possible.
+    Grows,
+}
+
+pub(super) struct Best<'a> {
+    pub packing: Packing<'a>,
+    pub outcome: Outcome,
+    start: Packing<'a>,
+    patience: usize,
+}
+
+impl Outcome {
+    fn goal(self, seconds: f64) -> Goal {
+        let usable = match self {
+            Self::Drains => USABLE,
+            Self::Tight => BARELY,
+            Self::Grows => 1.0,
+        };
+        Goal { urgency: 1.0 / seconds.max(1e-3), usable }
+    }
+}
+
+impl Instance<'_> {
+    fn total(&self) -> (Demand, f64) {
+        (self.demands.iter().fold(Demand::default(), |sum, demand| sum + *demand), self.capacities.iter().sum())
+    }
+
+    fn fastest(&self) -> f64 {
+        self.capacities.iter().copied().fold(0.0, f64::max)
+    }
+
+    /// No assignment drains sooner, in seconds: neither all partitions on all members, nor one on the fastest member.
+    pub(super) fn least_time(&self) -> f64 {
+        let time = |demand: Demand, capacity: f64| match capacity - demand.input {
+            spare if spare > 0.0 => demand.backlog / spare,
+            _ => f64::INFINITY,
+        };
+        let ((total, capacity), fastest) = (self.total(), self.fastest());
+        self.demands.iter().map(|demand| time(*demand, fastest)).fold(time(total, capacity), f64::max)
+    }
+
+    /// No assignment has less input beyond this share of the capacities, in records per second.
+    fn least_excess(&self, usable: f64) -> f64 {
+        let ((total, capacity), limit) = (self.total(), usable * self.fastest());
+        let too_hot: f64 = self.demands.iter().map(|demand| (demand.input - limit).max(0.0)).sum();
+        too_hot.max(total.input - usable * capacity)
+    }
+
+    fn start(&self) -> Packing<'_> {
+        Packing::new(self, self.homes, Outcome::Drains.goal(self.least_time()))
+    }
+
+    fn patience(&self) -> usize {
+        (PATIENCE * self.demands.len()).min(MAX_PATIENCE)
+    }
+
+    /// The packing with the shortest drain time that was found, or else with the slowest growth.
+    pub(super) fn best<'a>(&'a self) -> Best<'a> {
+        let (start, patience) = (self.start(), self.patience());
+        let mut packing = start.clone();
+        let outcome = [Outcome::Drains, Outcome::Tight].into_iter().find(|outcome| {
+            let goal = outcome.goal(f64::INFINITY);
+            self.least_excess(goal.usable) <= 0.0 && packing.repair(goal, 0.0, 4 * patience)
+        });
+        let Some(outcome) = outcome else {
+            packing.repair(Outcome::Grows.goal(f64::INFINITY), PRECISION * self.least_excess(1.0), patience);
+            return Best { packing, outcome: Outcome::Grows, start, patience };
+        };
+        let mut too_short = self.least_time().max(1e-3);
+        let mut tried = packing.clone();
+        let mut improve = |packing: &mut Packing<'a>, seconds: f64, patience| {
+            let is_met =
+                tried.repair(outcome.goal(seconds), 0.0, patience) && tried.drain_time() < packing.drain_time();
+            if is_met {
+                packing.clone_from(&tried);
+            }
+            is_met
+        };
+        while packing.drain_time() > PRECISION * too_short {
+            let seconds = (packing.drain_time() * too_short).sqrt();
+            if !improve(&mut packing, seconds, patience / 2) {
+                too_short = seconds.max(PRECISION * too_short);
+            }
+        }
+        // A repair that gave up early may have ruled out too much.
+        let least = self.least_time().max(1e-3);
+        for _ in 0..MAX_LAST_TRIES {
+            let seconds = LAST_TRY * packing.drain_time();
+            if seconds < least || !improve(&mut packing, seconds, (3 * patience).min(MAX_PATIENCE)) {
+                break;
+            }
+        }
+        Best { packing, outcome, start, patience }
+    }
+}
+
+impl<'a> Best<'a> {
+    /// The drain time in seconds, or the growth in records per second.
+    pub(super) fn score(&self, packing: &Packing<'_>) -> f64 {
+        match self.outcome {
+            Outcome::Grows => packing.excess(self.outcome.goal(f64::INFINITY)),
+            Outcome::Drains | Outcome::Tight => packing.drain_time(),
+        }
+    }
+
+    /// Of the packings within [`TOLERANCE`], the one with the fewest moves, and then the most even counts.
+    pub(super) fn simplest(&self) -> Packing<'a> {
+        let limit = TOLERANCE * self.score(&self.packing);
+        let (goal, enough) = match self.outcome {
+            Outcome::Grows => (self.outcome.goal(f64::INFINITY), limit),
+            Outcome::Drains | Outcome::Tight => (self.outcome.goal(limit), 0.0),
+        };
+        let mut simplest = self.packing.clone();
+        simplest.simplify(goal, enough);
+        let mut max_moves = self.start.max_moves;
+        loop {
+            let mut tried = self.start.clone();
+            tried.max_moves = max_moves;
+            if tried.repair(goal, enough, self.patience) {
+                tried.simplify(goal, enough);
+                if (tried.moves, tried.squares()) < (simplest.moves, simplest.squares()) {
+                    simplest = tried;
+                }
+            }
+            match simplest.moves.checked_sub(1) {
+                Some(fewer) if fewer < max_moves.min(FEW_MOVES) => max_moves = fewer,
+                _ => return simplest,
+            }
+        }
+    }
+}

@@ -1,0 +1,261 @@
+//! The search for what to recommend: assignor and member count together, the cheapest change first. What an earlier
+//! review chose stays until something else is clearly better.
+
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+use super::options::is_worthwhile;
+use super::solver::{Solved, Solver};
+use super::{Basis, Question};
+use crate::assign::client::Client;
+use crate::assign::metrics::Metrics;
+use crate::assign::{Assignment, Assignor, TopicPartition};
+use crate::health::Drain;
+use crate::health::advice::{Needed, USABLE_CAPACITY};
+
+/// The assignors to try. The classic sticky ones are missing: a switch restarts the members, and their result depends on
+/// the order of the restarts.
+const CANDIDATES: [Assignor; 5] =
+    [Assignor::RoundRobin, Assignor::Range, Assignor::ServerRange, Assignor::Uniform, Assignor::LagBalanced];
+/// A plan is clearly worse than another if its lag lasts, or grows, this many times as long or as fast. Noise in the
+/// rates explains less.
+const CLEARLY_WORSE: f64 = 1.5;
+/// A shorter wait is not worth another plan.
+const NOTICEABLE: Duration = Duration::from_secs(30);
+/// A cheaper change replaces the recommended one if it needs at most this share of the time allowed.
+const CLEARLY_IN_TIME: f64 = 0.8;
+/// It must do so in this many reviews in a row, which span more than the window of a rate.
+const CHALLENGES: u8 = 4;
+
+/// An assignor, and how many members to add.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Choice {
+    pub assignor: Assignor,
+    pub more_members: usize,
+}
+
+/// The plans and the recommendation that a review chose. They hold while the members own the same partitions.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Held {
+    /// The lag-balanced plans, with the number of members that each adds.
+    plans: Vec<(usize, Vec<Vec<TopicPartition>>)>,
+    /// The review found a clearly better plan. The next one takes it, if it finds one, too.
+    pub(super) is_doubted: bool,
+    /// How many reviews in a row found a cheaper change than the recommended one.
+    pub(super) challenges: u8,
+    /// What would help, the recommendation first.
+    pub(super) choices: Vec<Choice>,
+    /// How many members the group's own assignor needs.
+    pub needed: Option<Needed>,
+}
+
+impl Choice {
+    const BALANCED: Self = Self { assignor: Assignor::LagBalanced, more_members: 0 };
+
+    pub(crate) fn question(self) -> Question {
+        Question { members: i32::try_from(self.more_members).unwrap_or(i32::MAX), ..Question::of(self.assignor) }
+    }
+}
+
+impl Held {
+    /// The lag-balanced plan that answers a question, if this has one.
+    pub(super) fn assignment(&self, question: &Question) -> Option<Assignment> {
+        let is_answer = |more_members| Choice { more_members, ..Choice::BALANCED }.question() == *question;
+        self.plans.iter().find(|(more, _)| is_answer(*more)).map(|(_, members)| Assignment { members: members.clone() })
+    }
+
+    /// Whether each plan gives existing partitions to the members that it is for. A file may say anything.
+    pub(crate) fn fits(&self, basis: &Basis) -> bool {
+        let partitions: usize = basis.input.topics.iter().map(|topic| topic.count() as usize).sum();
+        self.choices.iter().all(|choice| choice.more_members <= partitions)
+            && self.plans.iter().all(|(more, members)| {
+                members.len().checked_sub(*more) == Some(basis.input.members.len())
+                    && members.iter().flatten().all(|tp| basis.input.exists(*tp))
+            })
+    }
+}
+
+/// What a review needs besides the group.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Terms {
+    pub client: Client,
+    /// The time in which the lag should be gone.
+    pub within: Duration,
+}
+
+/// How well a change does, the best first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Effect {
+    InTime,
+    Late,
+    /// Without rates: the largest member lag.
+    Evener(u128),
+}
+
+/// A change that is worth making.
+#[derive(Debug, Clone, Copy)]
+struct Candidate {
+    choice: Choice,
+    effect: Effect,
+    drain: Drain,
+    /// In tenths of a member.
+    cost: usize,
+}
+
+struct Review<'a> {
+    basis: &'a Basis,
+    terms: Terms,
+    /// The drain time and the largest member lag now.
+    now: (Drain, u128),
+}
+
+impl Basis {
+    /// Chooses the plan and the recommendation. `earlier` must be for the same members and assignment.
+    pub(crate) fn review(&self, terms: Terms, earlier: Option<&Held>) -> Held {
+        let review = Review::of(self, terms);
+        let mut held = Held::default();
+        if review.now.0 == Drain::Done || self.is_blocked() || self.current().is_empty() {
+            return held;
+        }
+        let (fresh, kept) = (Solver::new(self, None), Solver::new(self, earlier));
+        let mut candidates: Vec<Candidate> = Vec::new();
+        if let Ok(best) = fresh.solve(&Choice::BALANCED.question()) {
+            let incumbent = earlier.and_then(|earlier| Some((earlier, kept.solve(&Choice::BALANCED.question()).ok()?)));
+            let incumbent = incumbent.filter(|(earlier, plan)| {
+                held.is_doubted = is_clearly_worse(&fresh, plan, &best);
+                let has_failed = plan.drain() == Drain::Never && best.drain() != Drain::Never;
+                !(has_failed || held.is_doubted && earlier.is_doubted)
+            });
+            held.is_doubted &= incumbent.is_some();
+            held.plans.push((0, incumbent.map_or(best, |(_, plan)| plan).assignment.members));
+        }
+        held.needed = self.needed(terms.within);
+        let solver = Solver::new(self, Some(&held));
+        let own = held.needed.and_then(|needed| needed.in_time.or(needed.to_fall)).zip(self.scaled_assignor());
+        let own = own.map(|(members, assignor)| Choice { assignor, more_members: members - self.input.members.len() });
+        candidates.extend(own.and_then(|choice| review.rate(&solver, choice)));
+        let mut plans = Vec::new();
+        for assignor in review.assignors() {
+            let alone = Choice { assignor, more_members: 0 };
+            let has_room = assignor == Assignor::LagBalanced || !solver.overloads(&alone.question());
+            candidates.extend(review.rate(&solver, alone).filter(|_| has_room));
+        }
+        for assignor in review.assignors() {
+            let cheapest = candidates.iter().filter(|it| it.effect == Effect::InTime).map(|it| it.cost).min();
+            let Some((choice, assignment)) = review.with_more_members(&fresh, assignor, cheapest) else { continue };
+            plans.extend((assignor == Assignor::LagBalanced).then_some((choice.more_members, assignment.members)));
+            let with_plan = Held { plans: plans.clone(), ..Held::default() };
+            candidates.extend(review.rate(&Solver::new(self, Some(&with_plan)), choice));
+        }
+        held.plans.extend(plans);
+        candidates.sort_by_key(|candidate| (candidate.effect, candidate.cost));
+        held.choices = candidates.iter().map(|candidate| candidate.choice).collect();
+        if let Some(earlier) = earlier {
+            review.keep_recommendation(earlier, candidates.first(), &mut held);
+        }
+        held
+    }
+
+    /// Whether what a review recommended still does what it was chosen for, or comes close.
+    pub(super) fn bears_out(&self, held: &Held, terms: Terms) -> bool {
+        let (review, solver) = (Review::of(self, terms), Solver::new(self, Some(held)));
+        held.choices.first().is_none_or(|choice| review.rate(&solver, *choice).is_some())
+    }
+}
+
+impl<'a> Review<'a> {
+    fn of(basis: &'a Basis, terms: Terms) -> Self {
+        let now = basis.now();
+        Self { basis, terms, now: (now.drains.group.drain, now.metrics.largest_lag) }
+    }
+
+    /// The assignors that the group can switch to. A new plan is a switch, too.
+    fn assignors(&self) -> impl Iterator<Item = Assignor> + '_ {
+        // An application with an assignor of its own probably depends on it.
+        let own = self.basis.own_assignor().zip(self.basis.protocol);
+        CANDIDATES.into_iter().filter(move |assignor| {
+            own.is_some_and(|(_, protocol)| assignor.protocols().contains(&protocol))
+                && self.basis.is_switch(*assignor)
+                && self.terms.client.setting(*assignor).is_some()
+                && !self.terms.client.differs(*assignor)
+        })
+    }
+
+    /// A setting is cheaper than a class, and either is cheaper than a member. Two changes at once must save two members.
+    fn cost(&self, Choice { assignor, more_members }: Choice) -> usize {
+        let switch = if assignor.is_built_in() { 5 } else { 9 } + if more_members > 0 { 10 } else { 0 };
+        10 * more_members + if self.basis.is_switch(assignor) { switch } else { 0 }
+    }
+
+    /// `None` if the change is not worth making.
+    fn rate(&self, solver: &Solver<'_>, choice: Choice) -> Option<Candidate> {
+        let plan = solver.solve(&choice.question()).ok()?;
+        let (drain, largest_lag) = (plan.drain(), Metrics::of(&plan.asked, &plan.assignment).largest_lag);
+        let effect = match drain {
+            Drain::In(time) if time <= self.terms.within => Effect::InTime,
+            Drain::In(_) => Effect::Late,
+            _ => Effect::Evener(largest_lag),
+        };
+        let candidate = Candidate { choice, effect, drain, cost: self.cost(choice) };
+        is_worthwhile(self.now, (drain, largest_lag)).then_some(candidate)
+    }
+
+    /// The fewest members with which another assignor is in time, with headroom, if that costs less than `cheapest`.
+    fn with_more_members(
+        &self,
+        solver: &Solver<'_>,
+        assignor: Assignor,
+        cheapest: Option<usize>,
+    ) -> Option<(Choice, Assignment)> {
+        let (now, cautious) = (self.basis.input.members.len(), solver.with_capacity(USABLE_CAPACITY));
+        let choice = |members: usize| Choice { assignor, more_members: members - now };
+        let mut affordable =
+            (now + 1..=self.basis.readable_partitions()).map(|members| (members, self.cost(choice(members))));
+        let most = affordable.rfind(|(_, cost)| cheapest.is_none_or(|cheapest| *cost < cheapest))?.0;
+        let members = cautious.fewest_in_time(assignor, self.terms.within, 0..=most)?;
+        Some((choice(members), cautious.solve(&choice(members).question()).ok()?.assignment))
+    }
+
+    /// Puts the earlier recommendation first, unless it has failed or `best` is clearly better.
+    fn keep_recommendation(&self, earlier: &Held, best: Option<&Candidate>, held: &mut Held) {
+        let Some(&choice) = earlier.choices.first() else { return };
+        let adds_members = choice.more_members > 0;
+        // Added members may lose half of their headroom.
+        let share = if adds_members { f64::midpoint(USABLE_CAPACITY, 1.0) } else { 1.0 };
+        let solver = Solver::new(self.basis, Some(if adds_members { earlier } else { held })).with_capacity(share);
+        let Some(kept) = self.rate(&solver, choice) else { return };
+        let clearly_in_time = self.terms.within.mul_f64(CLEARLY_IN_TIME);
+        let is_cheaper = |best: &Candidate| {
+            let is_quick = matches!(best.drain, Drain::In(time) if time <= clearly_in_time);
+            is_quick && kept.cost.saturating_sub(best.cost) > if adds_members { kept.cost / 10 } else { 0 }
+        };
+        let challenges = if best.is_some_and(is_cheaper) { earlier.challenges.saturating_add(1) } else { 0 };
+        if challenges >= CHALLENGES || best.is_some_and(|best| best.effect < kept.effect) {
+            return;
+        }
+        if self.basis.scaled_assignor() == Some(choice.assignor) {
+            let falls = |members| solver.drain(&self.basis.question_for(choice.assignor, members)?);
+            let to_fall = earlier.needed.and_then(|needed| needed.to_fall);
+            let members = self.basis.input.members.len() + choice.more_members;
+            let to_fall = to_fall.filter(|count| matches!(falls(*count), Some(Drain::In(_)))).or(Some(members));
+            held.needed = earlier.needed.map(|needed| Needed { to_fall, ..needed });
+        }
+        if choice.assignor == Assignor::LagBalanced && adds_members {
+            held.plans.retain(|(more, _)| *more == 0);
+            held.plans.extend(earlier.plans.iter().filter(|(more, _)| *more == choice.more_members).cloned());
+        }
+        held.choices.retain(|other| other.assignor != choice.assignor || (other.more_members > 0) != adds_members);
+        held.choices.insert(0, choice);
+        held.challenges = challenges;
+    }
+}
+
+fn is_clearly_worse(solver: &Solver<'_>, plan: &Solved<'_>, best: &Solved<'_>) -> bool {
+    match (plan.drain(), best.drain()) {
+        (Drain::In(time), Drain::In(best)) => time > best.mul_f64(CLEARLY_WORSE) + NOTICEABLE,
+        (Drain::In(_), _) => false,
+        (_, Drain::In(_)) => true,
+        _ => solver.growth(plan) > CLEARLY_WORSE * solver.growth(best),
+    }
+}

@@ -1,0 +1,139 @@
+//! What `lagtop plan` recommends and prints for groups with known rates.
+#![allow(clippy::unwrap_used)]
+
+use std::fs::File;
+
+use lagtop::model::Zone;
+use lagtop::monitor::{Monitor, Preferences};
+use lagtop::recording::Stream;
+use lagtop::tui::picture::{self, Shot};
+use lagtop::tui::{Charset, Look, Theme};
+use serde_json::{Value, json};
+
+use crate::support::{Ran, lagtop, run};
+
+const NEVER_DRAINS: &str = include_str!("../data/plans/never-drains.json");
+/// Four Java members of 10 records a second on range, and 25 a second with Zipf keys.
+const ZIPF: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/plans/pzipf.lagtop");
+
+fn plan(input: &str, args: &[&str]) -> Ran {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&file, input).unwrap();
+    run(lagtop(&["plan", "--input"]).arg(file.path()).args(args))
+}
+
+#[test]
+fn the_moves_that_matter_come_first_and_statistics_on_request() {
+    let text = plan(NEVER_DRAINS, &[]).out;
+    assert!(text.contains("With lag-balanced: 3m40s, 1 move"), "{text}");
+    let first = text.lines().skip_while(|line| !line.starts_with("Moves")).nth(1).unwrap();
+    assert!(first.contains("(backlog 5500"), "{text}");
+    assert!(!text.contains("max / mean") && plan(NEVER_DRAINS, &["--stats"]).out.contains("max / mean"));
+}
+
+#[test]
+fn the_settings_name_each_set_and_keep_the_old_assignor_for_the_restart() {
+    let text =
+        plan(&NEVER_DRAINS.replace("\"member\": \"c\"", "\"member\": \"c\\né\""), &["--format", "properties"]).out;
+    let settings: Vec<&str> = text.lines().filter(|line| !line.starts_with('#')).collect();
+    let classes = "lagtop.assignor.PlannedAssignor,org.apache.kafka.clients.consumer.RangeAssignor";
+    assert_eq!(settings[0], format!("partition.assignment.strategy={classes}"));
+    assert_eq!(
+        settings[5..],
+        ["lagtop.plan.3.member=c\\u000a\\u00e9", "lagtop.plan.3.partitions=payments-1,payments-4,payments-5"]
+    );
+    assert_eq!(settings.len(), 7, "{text}");
+}
+
+#[test]
+fn a_group_that_cannot_follow_a_plan_is_told_what_it_can_do() {
+    let mut input: Value = serde_json::from_str(NEVER_DRAINS).unwrap();
+    for (number, member) in input["members"].as_array_mut().unwrap().iter_mut().enumerate() {
+        member["member"] = json!(format!("rdkafka-7a90c4d1-2b6e-4f38-8c15-00000000000{number}"));
+    }
+    let ran = plan(&input.to_string(), &["--format", "properties"]);
+    assert!(ran.code == Some(2) && ran.err.contains("uses librdkafka. The best that it can do: "), "{ran:?}");
+    let ran = plan(&NEVER_DRAINS.replace("classic", "consumer"), &["--format", "properties"]);
+    assert!(ran.code == Some(2) && ran.err.contains("the broker assigns"), "{ran:?}");
+}
+
+#[test]
+fn on_a_real_group_the_plan_and_the_advice_hold_still() {
+    let mut stream = Stream::open(File::open(ZIPF).unwrap()).unwrap();
+    let mut monitor = Monitor::new(Preferences::default());
+    let (mut polls, mut plans, mut remedies) = (0, Vec::new(), Vec::new());
+    while let Some(frame) = stream.next_frame().unwrap() {
+        let is_shown = frame.is_shown();
+        monitor.fold(frame);
+        let view = monitor.view();
+        // From 05:24:00 to 05:32:20 UTC.
+        let second = view.wall(view.now).map_or(0, |wall| wall.0 / 1000 % 86_400);
+        if let Some(group) = view.groups.first().filter(|_| is_shown && (19_440..19_940).contains(&second)) {
+            polls += 1;
+            plans.push((0..group.partitions.len()).map(|index| group.planned_owner(index)).collect::<Vec<_>>());
+            remedies.push(group.advice().first().map(|advice| advice.text().split(':').next().unwrap().to_owned()));
+        }
+    }
+    plans.dedup();
+    remedies.dedup();
+    assert!(polls > 200 && plans.len() <= 4, "{} plans in {polls} polls", plans.len());
+    assert_eq!(remedies, [Some("Apply the lag-balanced plan".to_owned())]);
+}
+
+#[test]
+fn snapshot_plan_and_a_saved_plan_agree_until_its_figures_are_changed() {
+    let at = [ZIPF, "--at", "05:30:00Z", "--format", "json"];
+    let report = run(lagtop(&["plan", "-g", "pzipf"]).args(at)).json();
+    assert_eq!(report["plan"], run(lagtop(&["snapshot"]).args(at)).json()["groups"][0]["plan"]);
+    assert_eq!(plan(&report.to_string(), &["--format", "json"]).json(), report);
+    let mut input = report["input"].clone();
+    input["members"][0]["capacity"] = json!(1000);
+    let changed = plan(&input.to_string(), &["--format", "json"]).json();
+    assert!(changed["input"]["held"].is_null() && changed["moves"] != report["moves"], "{changed:#}");
+}
+
+#[test]
+fn in_the_demo_lag_alone_picks_a_wrong_move() {
+    let args = ["plan", "--demo", "--scenario", "skew@end", "-g", "billing", "--format", "json"];
+    let mut input = run(&mut lagtop(&args)).json()["input"].clone();
+    let with_rates = input.clone();
+    input["members"].as_array_mut().unwrap().iter_mut().for_each(|member| member["capacity"] = Value::Null);
+    let drain_after_plan_for = |input: &Value| {
+        let mut moved = with_rates.clone();
+        for step in plan(&input.to_string(), &["--format", "json"]).json()["moves"].as_array().unwrap() {
+            for member in moved["members"].as_array_mut().unwrap() {
+                let is_receiver = member["member"] == step["to"];
+                let owned = member["owned"]["payments"].as_array_mut().unwrap();
+                owned.retain(|partition| *partition != step["partition"]);
+                owned.extend(is_receiver.then(|| step["partition"].clone()));
+            }
+        }
+        plan(&moved.to_string(), &["--format", "json"]).json()["current"]["drains"]["drain"].clone()
+    };
+    assert_eq!([&input, &with_rates].map(drain_after_plan_for), ["never", "in"]);
+}
+
+#[test]
+fn the_right_half_shows_what_is_recommended_and_who_receives_the_backlog() {
+    let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/plans/real-names.lagtop");
+    let mut stream = Stream::open(File::open(recording).unwrap()).unwrap();
+    let (mut monitor, group) = (Monitor::new(Preferences::default()), "prod.payments.ledger-writer.v2");
+    while monitor.view().group(&group.into()).is_none_or(|group| group.advice().is_empty()) {
+        monitor.fold(stream.next_frame().unwrap().unwrap());
+    }
+    let look = Look { theme: Theme::mono(), charset: Charset::Ascii, zone: Zone::default() };
+    let shot = Shot { screen: format!("group:{group}").parse().ok(), timeline: None, size: (80, 24), look };
+    let svg = picture::shoot(vec![monitor.view()], &shot).unwrap();
+    let texts = svg.split("</text>").filter_map(|line| line.rsplit_once('>'));
+    let text = texts.flat_map(|(_, text)| text.split_whitespace()).collect::<Vec<_>>().join(" ");
+    for words in [
+        "Switch to the roundrobin assignor",
+        "roundrobin PART",
+        " more, no backlog",
+        "#b5f5",
+        "#dd6d",
+        "69 moves, drains in",
+    ] {
+        assert!(text.contains(words), "{words} in {text}");
+    }
+}
