@@ -15,6 +15,7 @@ mod config;
 mod connection;
 mod error;
 mod harden;
+mod help;
 #[cfg(target_os = "linux")]
 mod hide;
 mod input;

@@ -6,6 +6,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use super::error::UsageError;
+use super::help::is_address;
 use super::logging::say;
 use super::settings::Settings;
 use crate::alerting::reading::Reading;
@@ -51,7 +52,9 @@ pub(super) fn open(
         } else {
             File::open(path).map_err(Into::into).and_then(|file| load(file, depth))
         };
-        let Loaded { blocks, losses } = loaded.map_err(|error| UsageError::Other(format!("{name}: {error}")))?;
+        let is_broker = is_address(&name) && !path.exists();
+        let hint = if is_broker { format!("; to connect to a broker, write -b {name}") } else { String::new() };
+        let Loaded { blocks, losses } = loaded.map_err(|error| UsageError::Other(format!("{name}: {error}{hint}")))?;
         // Warnings become part of a report, and a path may name a cluster or a user.
         let is_anonymous =
             pseudonyms.is_some() || blocks.iter().find_map(Block::hello).is_some_and(|hello| hello.pseudonyms);

@@ -331,3 +331,26 @@ fn the_doctor_names_the_step_that_fails() {
     });
     insta::assert_snapshot!(said);
 }
+
+#[test]
+fn habits_from_other_tools_get_the_right_flag() {
+    for (args, hint) in [
+        (&["kafka-1:9092"][..], "write -b kafka-1:9092"),
+        (&["--utc", "a:1,b:2"], "write -b a:1,b:2"),
+        (&["snapshot", "kafka-1:9092"], "write -b kafka-1:9092"),
+        (&["--brokers", "kafka-1:9092"], "-b HOST:PORT"),
+        (&["snapshot", "--brokers=kafka-1:9092"], "-b HOST:PORT"),
+        (&["--json"], "--format json"),
+        (&["snapshot", "--json"], "--format json"),
+    ] {
+        let ran = run(&mut command(args));
+        assert!(ran.code == Some(2) && ran.err.contains(hint) && !ran.err.contains("similar"), "{args:?}: {ran:?}");
+    }
+}
+
+#[test]
+fn only_the_long_help_has_every_flag() {
+    let [short, long] = ["-h", "--help"].map(|flag| run(&mut command(&[flag])).out);
+    assert!(short.lines().count() <= 50 && !short.contains("--keep-frames"), "{short}");
+    assert!(long.contains("--keep-frames") && long.contains("  completions "), "{long}");
+}

@@ -17,6 +17,7 @@ use clap::{Arg, ArgMatches, CommandFactory, FromArgMatches};
 use super::args::{Args, Command};
 use super::config::{Arguments, Config, Environment, KEYS, Key, Kind, Provenance};
 use super::error::UsageError;
+use super::help;
 use super::parse::months_warning;
 use super::settings::CommonFlags;
 use crate::health::Thresholds;
@@ -64,12 +65,12 @@ pub(super) fn is_check(words: Vec<OsString>) -> bool {
 }
 
 fn resolve(words: Vec<OsString>, environment: Environment<'_>) -> Result<Args, ResolveError> {
-    let mut root = Args::command();
+    let mut root = if words.iter().any(|word| word == "-h") { help::brief(Args::command()) } else { Args::command() };
     root.build();
     let words = order::command_first(&root, words);
     let typed = match root.clone().try_get_matches_from(&words) {
         Err(error) if is_incomplete(&error) => Args::command().ignore_errors(true).try_get_matches_from(&words)?,
-        typed => typed?,
+        typed => typed.map_err(help::with_hint)?,
     };
     let mut line = CommandLine::new(&root, words, &typed);
     // The parent has resolved everything, and sends it in orders.

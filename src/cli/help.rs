@@ -1,0 +1,106 @@
+//! The short help (`-h`), and hints for what people type out of habit from other tools.
+
+use clap::builder::StyledStr;
+use clap::error::{ContextKind, ContextValue, ErrorKind};
+use clap::{Arg, Command};
+
+use super::parse::check_servers;
+
+/// The commands that `-h` describes.
+const MAIN_COMMANDS: [(&str, &str); 8] = [
+    ("demo", "Try the dashboard on a simulated cluster"),
+    ("snapshot", "Print the groups once, as a table or JSON"),
+    ("doctor", "Find out why a cluster cannot be read"),
+    ("plan", "Show a better assignment for one group"),
+    ("check", "Exit with 0, 1, 2 or 3, for Nagios or a deployment gate"),
+    ("exporter", "Serve metrics to Prometheus"),
+    ("record", "Record the groups to a file"),
+    ("replay", "Play a recording"),
+];
+
+/// The dashboard's flags that `-h` describes, by their ids.
+const MAIN_FLAGS: [(&str, &str); 8] = [
+    ("bootstrap_server", "Brokers to connect to first"),
+    ("command_config", "Client properties file, for TLS and login"),
+    ("properties", "A librdkafka property"),
+    ("profile", "A profile of the configuration file"),
+    ("groups", "Only these groups"),
+    ("topics", "Only these topics"),
+    ("interval", "Time between two polls"),
+    ("time_lag", "Longest healthy time lag"),
+];
+
+const EXAMPLES: &str = "Examples:
+  lagtop -b broker:9092
+  lagtop -c client.properties -g 'billing*'
+  lagtop snapshot -b broker:9092 --format json";
+
+/// The command line as `-h` shows it: the main commands and flags. It parses as before.
+pub(super) fn brief(root: Command) -> Command {
+    let others = root.get_subcommands().map(Command::get_name).filter(|name| find(&MAIN_COMMANDS, name).is_none());
+    let others = others.collect::<Vec<_>>().join(", ");
+    let shared: Vec<Arg> = root.get_arguments().cloned().collect();
+    let flag = |arg: Arg| match find(&MAIN_FLAGS, arg.get_id().as_str()) {
+        // A command may give a flag of the same name another meaning.
+        _ if !shared.iter().any(|it| it.get_id() == arg.get_id() && it.get_help() == arg.get_help()) => arg,
+        Some((place, help)) => arg.help(help).help_heading(None).display_order(place),
+        None => arg.hide(true),
+    };
+    root.about("top for Apache Kafka consumer groups. Without a command: the dashboard.")
+        .mut_args(flag)
+        .mut_subcommands(|command| {
+            let command = match find(&MAIN_COMMANDS, command.get_name()) {
+                Some((place, about)) => command.about(about).display_order(place),
+                None => command.hide(true),
+            };
+            command.mut_args(flag)
+        })
+        .next_line_help(false)
+        .after_help(format!("{EXAMPLES}\n\nMore commands: {others}.\n--help lists every command and flag."))
+}
+
+fn find(list: &[(&str, &'static str)], name: &str) -> Option<(usize, &'static str)> {
+    list.iter().position(|(known, _)| *known == name).map(|place| (place, list[place].1))
+}
+
+/// Whether a word is a list of brokers with their ports.
+pub(super) fn is_address(word: &str) -> bool {
+    word.contains(':') && check_servers(word).is_ok()
+}
+
+/// Replaces clap's guess by spelling, where the meaning of a wrong word is known.
+pub(super) fn with_hint(mut error: clap::Error) -> clap::Error {
+    let word = error.get(ContextKind::InvalidArg).or_else(|| error.get(ContextKind::InvalidSubcommand));
+    let hint = match word.map(ToString::to_string).unwrap_or_default().as_str() {
+        _ if matches!(error.kind(), ErrorKind::InvalidValue | ErrorKind::ValueValidation) => return error,
+        "--brokers" | "--broker" | "--broker-list" | "--bootstrap-servers" | "--bootstrap" => {
+            "name the brokers with -b HOST:PORT".to_owned()
+        }
+        "--json" => "for JSON, write --format json, as in: lagtop snapshot --format json".to_owned(),
+        word if is_address(word) => format!("to connect to a broker, write -b {word}"),
+        _ => return error,
+    };
+    error.remove(ContextKind::SuggestedArg);
+    error.remove(ContextKind::SuggestedSubcommand);
+    error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![StyledStr::from(hint)]));
+    error
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::CommandFactory;
+
+    use super::*;
+    use crate::cli::Args;
+
+    #[test]
+    fn the_short_help_fits_into_fifty_lines_of_a_narrow_terminal() {
+        let help = brief(Args::command()).term_width(80).render_help().to_string();
+        assert!(help.lines().count() <= 50, "{help}");
+        let words = help.split_whitespace().collect::<Vec<_>>().join(" ");
+        for (_, text) in MAIN_COMMANDS.iter().chain(&MAIN_FLAGS) {
+            assert!(words.contains(text), "{text}: {help}");
+        }
+        assert!(Args::command().get_subcommands().all(|command| help.contains(command.get_name())), "{help}");
+    }
+}
