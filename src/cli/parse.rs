@@ -3,6 +3,8 @@
 use std::net::Ipv6Addr;
 use std::time::Duration;
 
+use ratatui::style::Color;
+
 use super::error::UsageError;
 use crate::frame::order::History;
 use crate::model::millis;
@@ -150,6 +152,10 @@ pub fn history(text: &str) -> Result<History, String> {
     }
     let back = time(text, "6h, 30m or all")?;
     Ok(History::Last(millis(back)))
+}
+
+pub(super) fn colour(text: &str) -> Result<Color, String> {
+    text.parse().map_err(|_| "write a colour such as red, light-blue or #ff8800".to_owned())
 }
 
 /// The columns and rows of a picture, from a text such as `120x40`.

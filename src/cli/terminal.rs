@@ -87,6 +87,7 @@ pub(super) fn screen(
         keymap: args.keymap.clone(),
         columns: args.columns.clone(),
         profiles: Vec::new(),
+        profile: None,
         journal,
         label,
         interval_ms: millis(settings.interval()),

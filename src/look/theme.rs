@@ -152,6 +152,11 @@ impl Theme {
         self.styles[role as usize]
     }
 
+    /// Text in the nearest colour that the terminal can show.
+    pub(crate) fn coloured(&self, colour: Color) -> Style {
+        Style { fg: colour::fitted(colour, self.depth), ..Style::new() }
+    }
+
     fn plain() -> Self {
         Self { name: "mono".to_owned(), depth: Depth::True, light: false, styles: [Style::new(); ROLES.len()] }
     }

@@ -11,6 +11,7 @@ use std::time::{Duration, SystemTime};
 use anyhow::Context;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
+use ratatui::style::Color;
 use rustix::process::{Signal, getpid, kill_current_process_group, kill_process};
 use rustix::termios::tcgetwinsize;
 use tokio::sync::mpsc::{self, UnboundedReceiver};
@@ -72,6 +73,8 @@ pub struct Options {
     pub interval_ms: u64,
     /// What the palette can switch to.
     pub profiles: Vec<Profile>,
+    /// The name of the profile in use, and its colour.
+    pub profile: Option<(Name, Option<Color>)>,
     /// The source is a recording.
     pub replay: bool,
     /// Stdin carries frames, so keys come from /dev/tty.
@@ -137,6 +140,7 @@ pub async fn run(source: Source, deck: Deck, monitor: Monitor, options: Options)
             travel: Travel::new(options.replay, deck.has_past()),
             keymap: options.keymap,
             profiles: options.profiles,
+            profile: options.profile,
             columns: options.columns,
             summing: Summing::Due,
             ..State::new(look, options.label, options.interval_ms, size())

@@ -169,7 +169,7 @@ fn another_profile_is_another_cluster() {
     let profile = |name: &str, port| format!("[profile.{name}]\nbootstrap-server = \"127.0.0.1:{port}\"\n");
     std::fs::write(&file, profile("east", 1) + &profile("west", 2)).unwrap();
     let mut terminal = Terminal::start(&["--config", file.to_str().unwrap(), "-P", "east"], (100, 30), &[]);
-    terminal.shows("127.0.0.1:1");
+    assert!(terminal.shows("127.0.0.1:1").lines().next().unwrap().contains(" east "));
     terminal.press(":profile w");
     terminal.shows("start again with this profile");
     terminal.press("\r");

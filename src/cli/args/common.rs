@@ -5,9 +5,10 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::Args as ClapArgs;
+use ratatui::style::Color;
 
 use crate::assign::Assignor;
-use crate::cli::parse::{broker_mapping, bytes, history, interval, keep, longer_than, records, wait};
+use crate::cli::parse::{broker_mapping, bytes, colour, history, interval, keep, longer_than, records, wait};
 use crate::cli::property::{ClientFile, ConnectionLayer, KafkaClient};
 use crate::collector::{PatternError, Selection};
 use crate::frame::order::{History, Isolation, LogMode, PastMode, Settings};
@@ -197,6 +198,10 @@ pub struct Screen {
     /// When to use colours; auto: depends on the terminal, NO_COLOR and CLICOLOR_FORCE.
     #[arg(long, value_enum, value_name = "WHEN", default_value_t)]
     pub color: ColourWish,
+    /// The colour of the profile's name in the header, such as red or #ff8800. Set it in the profile, to tell
+    /// production from test.
+    #[arg(long, value_name = "COLOR", value_parser = colour)]
+    pub profile_color: Option<Color>,
     /// Draw with ASCII characters only, as in a terminal without UTF-8.
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_value_t = false, default_missing_value = "true")]
     pub ascii: bool,

@@ -16,7 +16,8 @@ use crate::tui;
 pub(in crate::cli) fn run(args: &Dashboard, settings: &Settings, journal: Journal) -> anyhow::Result<ExitCode> {
     let launch = sources::launch(settings, &Connection::of(&settings.cluster)?, Polling::every(settings.interval()))?;
     let options = screen(settings, journal, Name::new(launch.settings.cluster()), false)?;
-    let options = tui::Options { profiles: args.profiles.clone(), ..options };
+    let profile = settings.provenance.profile.as_ref().map(|name| (Name::new(name), settings.screen.profile_color));
+    let options = tui::Options { profiles: args.profiles.clone(), profile, ..options };
     let deck = deck(&settings.recording, &settings.preferences)?;
     show(|| live::start(launch), deck, Monitor::new(settings.preferences.clone()), options)
 }

@@ -79,6 +79,7 @@ pub(in crate::cli) const KEYS: &[Key] = &[
     Key::new("drain-within", TIME, |text| checked(parse::longer_than(text))),
     Key::new("theme", "a theme such as \"mono\"", |text| checked(Theme::load(text, Depth::None))).kind(Kind::Path),
     Key::new("color", WORD, choice::<ColourWish>),
+    Key::new("profile-color", "a colour such as \"red\"", |text| checked(parse::colour(text))),
     Key::switch("ascii"),
     Key::switch("mouse"),
     Key::switch("utc"),

@@ -47,6 +47,8 @@ pub(super) struct Config {
 pub(super) struct Provenance {
     /// The configuration file, if there is one.
     pub path: Option<String>,
+    /// The profile in use.
+    pub profile: Option<String>,
     /// Its profiles, each with its servers or its client file, as written.
     pub profiles: BTreeMap<String, String>,
     /// Every setting except the servers and the properties.
@@ -106,6 +108,7 @@ impl Config {
         let root = document.parse()?;
         let mut config = Self::default();
         config.provenance.path = Some(document.path.clone());
+        config.provenance.profile = profile.map(str::to_owned);
         config.add_section(document, &root)?;
         let no_table = |value| document.error(value, "profile: write a table: [profile.NAME]");
         let profiles =

@@ -52,7 +52,16 @@ fn parts(canvas: &Canvas<'_>, state: &State) -> Vec<Part> {
     let view = &state.view;
     part(6, "lagtop".to_owned(), bold);
     let room = (usize::from(state.size.0) / 3).clamp(16, 60);
-    part(0, look.name(state.cluster(), room), look.style(Role::Accent).add_modifier(Modifier::BOLD));
+    if let Some((name, colour)) = &state.profile {
+        let style = colour.map_or_else(|| look.style(Role::Accent), |colour| look.theme.coloured(colour));
+        part(0, format!(" {} ", look.name(name, room)), style.add_modifier(Modifier::BOLD | Modifier::REVERSED));
+    }
+    // On a narrow screen, the profile's name is enough.
+    part(
+        u8::from(state.profile.is_some()),
+        look.name(state.cluster(), room),
+        look.style(Role::Accent).add_modifier(Modifier::BOLD),
+    );
     if let Some(brokers) = view.cluster.brokers() {
         part(7, plural(brokers, "broker"), plain);
     }

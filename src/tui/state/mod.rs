@@ -25,6 +25,8 @@ pub(super) mod widths;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use ratatui::style::Color;
+
 use crate::journal::Logged;
 use crate::look::Look;
 use crate::model::{At, Name};
@@ -138,6 +140,8 @@ pub struct State {
     pub keymap: Keymap,
     /// What the palette can switch to.
     pub profiles: Vec<Profile>,
+    /// The name of the profile in use, and its colour.
+    pub(in crate::tui) profile: Option<(Name, Option<Color>)>,
     /// The groups that the user has marked.
     pub marked: BTreeSet<Name>,
     /// The row of the last click, and its time. A second click soon after opens the row.
@@ -218,6 +222,7 @@ impl State {
             palette: None,
             keymap: Keymap::default(),
             profiles: Vec::new(),
+            profile: None,
             marked: BTreeSet::new(),
             clicked: None,
             groups: List::default(),

@@ -97,3 +97,13 @@ fn the_details_have_the_rest_of_the_advice_from_every_pane() {
         assert!(bench.text().contains("members are surplus"), "{}", bench.text());
     }
 }
+
+#[test]
+fn the_header_names_the_profile_in_its_colour() {
+    for width in [40, 80] {
+        let mut bench = Bench::new((width, 24));
+        bench.state.profile = Some((Name::new("live-eu"), Some(ratatui::style::Color::Rgb(250, 10, 10))));
+        let (x, y) = bench.find("live-eu");
+        assert_eq!((y, bench.buffer()[(x, y)].fg), (0, ratatui::style::Color::LightRed), "of 16 colours");
+    }
+}

@@ -58,6 +58,7 @@ const CASES: &[Case] = &[
     ("drain-within", "7s", "30m", JUDGE, |s| s.preferences.drain_within.as_secs() == 7),
     ("theme", "mono", "light", &[SCREENS], |s| s.screen.theme.as_deref() == Some("mono")),
     ("color", "always", "auto", &[SCREENS], |s| s.screen.color == ColourWish::Always),
+    ("profile-color", "red", "green", &[SCREENS], |s| s.screen.profile_color == Some(ratatui::style::Color::Red)),
     ("ascii", "true", "false", &[SCREENS], |s| s.screen.ascii),
     ("mouse", "true", "false", &[SCREENS], |s| s.screen.mouse),
     ("utc", "true", "false", &[SCREENS, REPORTS, REPORTS_OF_FILES, &["plan f -g g"]], |s| s.screen.utc),
