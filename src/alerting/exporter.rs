@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use globset::GlobMatcher;
 use hyper::StatusCode;
 use tokio::net::TcpListener;
 use tokio::sync::mpsc;
@@ -12,6 +11,7 @@ use super::metrics::{Extras, Scrape};
 use super::server::{self, Endpoint, MAX_CONNECTIONS, Page};
 use super::watcher::{SourceEnded, Watcher};
 use crate::clock::Clock;
+use crate::model::pattern::Pattern;
 
 /// Scrapes within this time share one body, so that neither CPU nor memory grows with the number of scrapers.
 const CACHE_TTL: Duration = Duration::from_secs(2);
@@ -21,7 +21,7 @@ pub(crate) async fn run(
     watcher: &mut Watcher,
     listener: TcpListener,
     extras: Extras,
-    topics: Vec<GlobMatcher>,
+    topics: Vec<Pattern>,
     announce: fn(&str),
 ) -> SourceEnded {
     let (sender, mut queries) = mpsc::channel(MAX_CONNECTIONS);
@@ -44,7 +44,7 @@ pub(crate) async fn run(
 #[derive(Default)]
 struct Exporter {
     extras: Extras,
-    topics: Vec<GlobMatcher>,
+    topics: Vec<Pattern>,
     counters: Counters,
     /// Whether every group was asked for once.
     has_started: bool,

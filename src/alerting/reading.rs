@@ -2,12 +2,10 @@
 
 use std::time::Duration;
 
-use globset::GlobMatcher;
-
 use crate::health::freshness::fresh;
 use crate::health::{LagTotals, PartitionLag, Rate, Severity, TimeLag, Verdict};
 use crate::model::figures::duration;
-use crate::model::name::safe;
+use crate::model::pattern::Pattern;
 use crate::model::{At, GroupKind, GroupState, Missing, Problem, Scope};
 use crate::monitor::view::{Feed, GroupView, Hidden, PartitionView, View};
 
@@ -119,10 +117,10 @@ impl Reading {
     }
 
     /// Names the first of these patterns that matches no topic of any group. The groups only seem to have no lag then.
-    pub(super) fn topic_gap(&self, patterns: &[GlobMatcher]) -> Option<String> {
+    pub(super) fn topic_gap(&self, patterns: &[Pattern]) -> Option<String> {
         let partitions = || self.view.groups.iter().flat_map(|group| &group.partitions);
         let pattern = patterns.iter().find(|pattern| !partitions().any(|it| pattern.is_match(it.topic.raw())))?;
-        Some(format!("no selected group reads a visible topic that matches {}", safe(pattern.glob().glob())))
+        Some(format!("no selected group reads a visible topic that matches {pattern}"))
     }
 
     pub(super) fn group<'a>(&self, view: &'a GroupView) -> GroupReading<'a> {

@@ -3,6 +3,7 @@
 use std::fs::File;
 use std::io::{self, IsTerminal};
 use std::path::Path;
+use std::sync::Arc;
 use std::time::Duration;
 
 use super::error::UsageError;
@@ -121,6 +122,10 @@ pub(super) fn views_at(
         let mut view = player.view();
         if at.since(view.now) > MAX_VIEW_AGE {
             say(&format!("nothing was recorded at {}. This is from {}.", time(at), time(view.now)));
+        }
+        if pseudonyms.is_none() {
+            let near_miss = selection.near_miss(view.groups.iter().map(|group| group.id.raw()), view.now);
+            Arc::make_mut(&mut view.problems).extend(near_miss);
         }
         view.groups.retain(|group| selected(&group.id));
         views.push(view);

@@ -78,6 +78,11 @@ impl Settings {
         }
     }
 
+    /// Whether `--topic` leaves out any topic.
+    pub(super) fn selects_topics(&self) -> bool {
+        !self.watch.topics.is_empty() && !self.watch.topics.iter().any(|pattern| pattern == "*")
+    }
+
     /// The time between two polls.
     pub(super) fn interval(&self) -> Duration {
         self.watch.interval.unwrap_or_default()

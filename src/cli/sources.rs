@@ -12,7 +12,7 @@ use super::signals;
 use crate::alerting::watcher::{SourceEnded, Watcher};
 use crate::frame::order;
 use crate::model::name::safe;
-use crate::model::{Name, millis};
+use crate::model::{At, Name, millis};
 use crate::source::live::{self, Launch};
 use crate::source::{Source, demo};
 
@@ -46,6 +46,7 @@ pub(super) fn prepare(settings: &Settings, polling: Polling) -> Result<Box<dyn F
 pub(super) fn simulation(settings: &Settings, polling: Polling) -> Result<demo::Options, UsageError> {
     let (watch, simulation) = (&settings.watch, settings.simulation.unwrap_or_default());
     let selection = Arc::new(watch.selection()?);
+    let near_miss = selection.near_miss(demo::group_ids(), At::default());
     let (groups, topics) = (Arc::clone(&selection), selection);
     Ok(demo::Options {
         interval: polling.interval,
@@ -54,6 +55,7 @@ pub(super) fn simulation(settings: &Settings, polling: Polling) -> Result<demo::
         scenario: simulation.scenario,
         groups: Some(Arc::new(move |group| groups.group(group.raw()))),
         topics: Some(Arc::new(move |topic| topics.topic(topic))),
+        near_miss,
         log: watch.coordinator_log,
         isolation: watch.isolation,
         captions: true,

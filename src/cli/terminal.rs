@@ -88,6 +88,7 @@ pub(super) fn screen(
         columns: args.columns.clone(),
         profiles: Vec::new(),
         profile: None,
+        selects_topics: settings.selects_topics(),
         journal,
         label,
         interval_ms: millis(settings.interval()),

@@ -1,10 +1,18 @@
 //! The groups and topics that the user selected with globs.
 
-use globset::{Glob, GlobBuilder, GlobMatcher, GlobSet, GlobSetBuilder};
+use std::collections::BTreeSet;
+
+use globset::{Glob, GlobBuilder, GlobSet};
 use thiserror::Error;
 
 use crate::frame::Settings;
-use crate::model::{Description, Name, TopicPartitions, name};
+use crate::model::figures::and_more;
+use crate::model::nearest::resembles;
+use crate::model::pattern::{Pattern, split};
+use crate::model::{At, Description, Missing, Name, Problem, Scope, TopicPartitions, name};
+
+/// The most groups to suggest.
+const SUGGESTIONS: usize = 3;
 
 /// A glob with a syntax error.
 #[derive(Debug, Error, PartialEq, Eq)]
@@ -17,56 +25,66 @@ pub struct PatternError {
 /// The groups and topics that the user selected.
 #[derive(Debug, Clone)]
 pub struct Selection {
-    groups: Option<Patterns>,
-    excluded: Option<Patterns>,
-    topics: Option<Patterns>,
+    /// Without patterns, all groups or topics are selected.
+    groups: Vec<Pattern>,
+    excluded: Vec<Pattern>,
+    topics: Vec<Pattern>,
 }
 
 impl Selection {
     pub fn new(settings: &Settings) -> Result<Self, PatternError> {
         Ok(Self {
-            groups: Patterns::new(&settings.groups)?,
-            excluded: Patterns::new(&settings.exclude_groups)?,
-            topics: Patterns::new(&settings.topics)?,
+            groups: matchers(&settings.groups)?,
+            excluded: matchers(&settings.exclude_groups)?,
+            topics: matchers(&settings.topics)?,
         })
     }
 
     pub fn group(&self, group: &str) -> bool {
-        self.groups.as_ref().is_none_or(|patterns| patterns.matches(group))
-            && !self.excluded.as_ref().is_some_and(|patterns| patterns.matches(group))
+        (self.groups.is_empty() || any_matches(&self.groups, group)) && !any_matches(&self.excluded, group)
     }
 
     /// The selected groups that the user named in full.
     pub fn named_groups(&self) -> impl Iterator<Item = Name> {
-        let patterns = self.groups.iter().flat_map(|patterns| &patterns.exact);
-        patterns.filter(|pattern| is_literal(pattern) && self.group(pattern)).map(Name::new)
+        self.groups.iter().filter(|it| it.is_literal() && self.group(&it.text)).map(|it| Name::new(&it.text))
     }
 
-    /// Whether [`Self::named_groups`] are all that can be selected.
+    /// Whether the user named every group in full.
     pub fn has_only_named_groups(&self) -> bool {
-        self.groups.as_ref().is_some_and(|patterns| patterns.exact.iter().all(|pattern| is_literal(pattern)))
+        !self.groups.is_empty() && self.groups.iter().all(Pattern::is_literal)
     }
 
     pub fn has_all_groups(&self) -> bool {
-        self.excluded.is_none() && self.groups.as_ref().is_none_or(|patterns| patterns.exact.iter().any(|it| it == "*"))
+        self.excluded.is_empty() && (self.groups.is_empty() || self.groups.iter().any(|it| it.text == "*"))
     }
 
     pub fn has_all_topics(&self) -> bool {
-        self.topics.is_none()
+        self.topics.is_empty()
     }
 
     pub fn topic(&self, topic: &Name) -> bool {
-        self.topics.as_ref().is_none_or(|patterns| patterns.matches(topic.raw()))
+        self.topics.is_empty() || any_matches(&self.topics, topic.raw())
+    }
+
+    /// If none of these groups is selected: a problem that suggests those that the user may have meant.
+    pub(crate) fn near_miss<'a>(&self, groups: impl Iterator<Item = &'a str> + Clone, since: At) -> Option<Problem> {
+        if groups.clone().any(|group| self.group(group)) {
+            return None;
+        }
+        let is_near = |group: &&str| self.groups.iter().any(|it| resembles(it.text.trim_matches('*'), group));
+        let near: BTreeSet<&str> = groups.filter(is_near).filter(|it| !any_matches(&self.excluded, it)).collect();
+        // Pseudonyms replace what is in quotes.
+        let named: Vec<String> = near.iter().take(SUGGESTIONS).map(|it| format!("\"{}\"", name::safe(it))).collect();
+        let more = and_more(near.len() - named.len());
+        let remedy = Some(format!("did you mean {}{more}?", named.join(", ")));
+        let (cause, missing) = (Name::new("a pattern must match the whole group id"), Missing::SelectedGroup);
+        (!near.is_empty()).then_some(Problem { scope: Scope::Cluster, missing, cause, remedy, lasting: false, since })
     }
 
     /// See [`leave_out`].
     pub fn leave_out(&self, description: &mut Description) {
         leave_out(description, |topic| self.topic(topic));
     }
-}
-
-fn is_literal(pattern: &str) -> bool {
-    !pattern.contains(['*', '?', '[', '{', '\\'])
 }
 
 /// Removes topics that are not selected from the members' assignments, and counts the removed partitions.
@@ -82,13 +100,6 @@ pub(crate) fn leave_out(description: &mut Description, is_selected: impl Fn(&Nam
     }
 }
 
-#[derive(Debug, Clone)]
-struct Patterns {
-    globs: GlobSet,
-    /// The patterns as typed. A name matches itself, whatever special characters it contains.
-    exact: Vec<String>,
-}
-
 impl PatternError {
     fn new(pattern: &str, cause: &globset::Error) -> Self {
         Self { pattern: name::safe(pattern).into_owned(), cause: cause.kind().to_string() }
@@ -101,28 +112,17 @@ pub(crate) fn glob(pattern: &str) -> Result<Glob, PatternError> {
     glob.map_err(|cause| PatternError::new(pattern, &cause))
 }
 
-/// A matcher for each pattern.
-pub(crate) fn matchers(patterns: &[String]) -> Result<Vec<GlobMatcher>, PatternError> {
-    patterns.iter().map(|pattern| Ok(glob(pattern)?.compile_matcher())).collect()
+/// The patterns of these lists.
+pub(crate) fn matchers(lists: &[String]) -> Result<Vec<Pattern>, PatternError> {
+    let parse = |(list, text): (&String, &str)| {
+        let globs = GlobSet::new([glob(text)?, glob(list)?]).map_err(|cause| PatternError::new(list, &cause))?;
+        Ok(Pattern { text: text.to_owned(), list: list.clone(), globs })
+    };
+    lists.iter().flat_map(|list| split(list).into_iter().map(move |text| (list, text))).map(parse).collect()
 }
 
-impl Patterns {
-    /// Returns `None` if there are no patterns.
-    fn new(patterns: &[String]) -> Result<Option<Self>, PatternError> {
-        if patterns.is_empty() {
-            return Ok(None);
-        }
-        let mut globs = GlobSetBuilder::new();
-        for pattern in patterns {
-            globs.add(glob(pattern)?);
-        }
-        let globs = globs.build().map_err(|cause| PatternError::new(&patterns.join(" "), &cause))?;
-        Ok(Some(Self { globs, exact: patterns.to_vec() }))
-    }
-
-    fn matches(&self, name: &str) -> bool {
-        self.globs.is_match(name) || self.exact.iter().any(|exact| exact == name)
-    }
+fn any_matches(patterns: &[Pattern], name: &str) -> bool {
+    patterns.iter().any(|pattern| pattern.is_match(name))
 }
 
 #[cfg(test)]
@@ -148,6 +148,26 @@ mod tests {
         ] {
             assert_eq!(some.group(group), selected, "{group}");
         }
+    }
+
+    #[test]
+    fn commas_separate_patterns_and_may_be_part_of_an_id() {
+        let selected = |list: &str| {
+            let groups = ["a", "b", "a,b", "ax", "c"].into_iter();
+            groups.filter(|group| selection(&[list], &[]).group(group)).collect::<Vec<_>>().join(" ")
+        };
+        assert_eq!(["a,b", "b, a?,", "a\\,b", "{a,b},c", ","].map(selected), ["a b a,b", "b ax", "a,b", "a b c", ""]);
+        assert_eq!(selection(&["a,b"], &["x,b"]).named_groups().collect::<Vec<_>>(), [Name::new("a")]);
+    }
+
+    #[test]
+    fn a_part_of_an_id_or_a_slip_suggests_groups() {
+        let groups = ["prod.payments.ledger-writer.v1", "prod.payments.ledger-writer.v2", "prod.fraud.v1", "billing"];
+        let remedy = |typed: &str| selection(&[typed], &["*.v1"]).near_miss(groups.into_iter(), At(0))?.remedy;
+        for typed in ["ledger-writer", "Ledger*", "ledger-writter", "prod.payment.ledger-writer.v2"] {
+            assert_eq!(remedy(typed).unwrap(), "did you mean \"prod.payments.ledger-writer.v2\"?", "{typed}");
+        }
+        assert_eq!(["billing", "billing,ledger", "shipping", "fraud"].map(remedy), [None, None, None, None]);
     }
 
     #[test]

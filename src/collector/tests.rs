@@ -74,9 +74,13 @@ fn seconds(count: u64) -> Duration {
 
 /// Polls every `interval` seconds for as long as `meanwhile` takes.
 async fn watch(cluster: &Arc<Scripted>, interval: u64, meanwhile: impl Future<Output = ()>) -> Seen {
-    let settings = Settings { interval_ms: interval * 1000, ..Settings::default() };
+    watch_with(Settings { interval_ms: interval * 1000, ..Settings::default() }, cluster, meanwhile).await
+}
+
+async fn watch_with(settings: Settings, cluster: &Arc<Scripted>, meanwhile: impl Future<Output = ()>) -> Seen {
+    let interval = Duration::from_millis(settings.interval_ms);
     let (_sender, orders) = mpsc::channel(1);
-    let mut asked = Asked { settings, orders, interval: seconds(interval), on_screen: None };
+    let mut asked = Asked { settings, orders, interval, on_screen: None };
     let seen = RefCell::<Seen>::default();
     seen.send(Frame::Hello(Hello { format: FORMAT, started: cluster.clock.wall(), ..Hello::default() }));
     let (client, open_log) = (Arc::clone(cluster), Arc::clone(cluster).open_log());

@@ -11,6 +11,7 @@ pub mod name;
 pub mod nearest;
 pub mod offsets;
 pub mod past;
+pub(crate) mod pattern;
 pub mod probe;
 pub mod problem;
 pub mod snapshot;

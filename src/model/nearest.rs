@@ -10,6 +10,15 @@ pub fn nearest<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -> Opt
     alike.filter(|(how, _)| *how > ALIKE).max_by(|(a, _), (b, _)| a.total_cmp(b)).map(|(_, name)| name)
 }
 
+/// Whether the user typed a part of `name`, or misspelt the name or one of its parts between dots.
+pub(crate) fn resembles(typed: &str, name: &str) -> bool {
+    let (typed, name) = (typed.to_lowercase(), name.to_lowercase());
+    let slips = (typed.len() / 4).min(2);
+    let is_slip =
+        |part: &str| part.len().abs_diff(typed.len()) <= slips && strsim::damerau_levenshtein(&typed, part) <= slips;
+    !typed.is_empty() && (name.contains(&typed) || is_slip(&name) || name.split('.').any(is_slip))
+}
+
 /// Text to append to an error, such as `; did you mean range?`, or nothing.
 pub fn did_you_mean<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -> String {
     nearest(typed, names).map_or_else(String::new, |name| format!("; did you mean {name}?"))

@@ -66,6 +66,8 @@ missing! {
     Metadata "metadata"
     Racks "racks"
     Groups "list of groups"
+    /// No group is selected, but some have similar ids.
+    SelectedGroup "selected group"
     /// Some coordinators did not list their groups.
     SomeGroups "complete list of groups"
     /// The old list call did not return all groups, and without the log nothing else has them.

@@ -27,6 +27,7 @@ use crate::model::{Missing, Name, Problem, Scope, Wall, millis};
 use crate::monitor::Monitor;
 use crate::monitor::view::{Feed, GroupView, PartitionView, View};
 use crate::source::{Input, Source};
+use crate::wording::selection::suggestion;
 
 /// What a report has seen of a source.
 #[derive(Debug)]
@@ -355,7 +356,8 @@ pub(crate) fn verdict(outcome: &Outcome) -> (u8, Option<String>) {
         return (1, Some(format!("no group matches the selection among {listed} listed groups: {}", gap(view))));
     }
     if view.groups.is_empty() && listing.total > 0 && outcome.gone.is_empty() {
-        return (1, Some(format!("none of the {} groups matches the selection", listing.total)));
+        let near = suggestion(view).map(|remedy| format!("; {remedy}")).unwrap_or_default();
+        return (1, Some(format!("none of the {} groups matches the selection{near}", listing.total)));
     }
     let read = |group: &GroupView| group.described_at.is_some() || group.commits_at.is_some();
     let any = view.groups.is_empty() || view.groups.iter().any(|group| read(group) || !group.kind.is_consumer());

@@ -51,6 +51,7 @@ const FRAME: Duration = Duration::from_millis(100);
 const NOTE: Duration = Duration::from_secs(10);
 
 /// How the dashboard looks and behaves.
+#[allow(clippy::struct_excessive_bools)] // each is a setting of its own
 pub struct Options {
     pub theme: Theme,
     /// How long to wait for the terminal's background colour, to switch to a light theme if it is light. Later answers
@@ -75,6 +76,8 @@ pub struct Options {
     pub profiles: Vec<Profile>,
     /// The name of the profile in use, and its colour.
     pub profile: Option<(Name, Option<Color>)>,
+    /// Leaves out the groups that read none of the selected topics.
+    pub selects_topics: bool,
     /// The source is a recording.
     pub replay: bool,
     /// Stdin carries frames, so keys come from /dev/tty.
@@ -141,6 +144,7 @@ pub async fn run(source: Source, deck: Deck, monitor: Monitor, options: Options)
             keymap: options.keymap,
             profiles: options.profiles,
             profile: options.profile,
+            selects_topics: options.selects_topics,
             columns: options.columns,
             summing: Summing::Due,
             ..State::new(look, options.label, options.interval_ms, size())

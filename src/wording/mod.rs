@@ -10,5 +10,6 @@ pub(crate) mod member;
 pub(crate) mod plan;
 pub(crate) mod plan_effect;
 pub(crate) mod rebalance;
+pub(crate) mod selection;
 pub(crate) mod time;
 pub(crate) mod verdict;

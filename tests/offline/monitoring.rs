@@ -28,6 +28,8 @@ fn check_follows_the_plugin_convention() {
         ("check FILE -g billing --critical-time-lag 5s", 2, "billing: time lag"),
         ("check FILE", 2, "LAGTOP CRITICAL - nightly: STOPPED"),
         ("check FILE -g audit -g typo", 3, "no visible group matches typo"),
+        ("check FILE -g audit,typo", 3, "no visible group matches typo"),
+        ("check FILE -g audit,nightly", 2, "nightly: STOPPED"),
         ("check FILE --exclude-group *", 3, "no visible consumer group"),
         ("check --demo -g payroll", 3, "no DESCRIBE"),
         ("check --demo -g billing -t no-such-topic", 3, "topic that matches no-such-topic"),
@@ -140,4 +142,12 @@ fn events_end_quietly_when_their_reader_does() {
     BufReader::new(events.stdout.take().unwrap()).lines().next().unwrap().unwrap();
     assert!(wait_until("the end", DEADLINE, || events.try_wait().unwrap().ok_or("it runs")).success());
     assert_eq!(std::io::read_to_string(events.stderr.take().unwrap()).unwrap(), "");
+}
+
+#[test]
+fn a_group_that_matches_nothing_gets_a_suggestion() {
+    for line in ["snapshot FILE -g bill", "snapshot --demo -g biling"] {
+        let ran = run_line(line);
+        assert!(ran.code == Some(1) && ran.err.contains("did you mean \"billing\"?"), "{line}: {ran:?}");
+    }
 }

@@ -6,7 +6,6 @@ mod outcome;
 use std::cmp::Reverse;
 use std::time::Duration;
 
-use globset::GlobMatcher;
 use tokio::time::{Instant, timeout_at};
 
 use super::reading::{GroupReading, Reading, has_lag, tracks_offsets};
@@ -15,6 +14,7 @@ use crate::health::verdict::Distance;
 use crate::health::{Reason, Severity, TimeLag, Verdict};
 use crate::model::GroupState;
 use crate::model::figures::{duration, plural};
+use crate::model::pattern::Pattern;
 use crate::monitor::view::{GroupView, PartitionView};
 pub(crate) use limits::{Limit, Measure};
 pub(crate) use outcome::{Outcome, Status};
@@ -27,9 +27,9 @@ const CAUGHT_UP: Duration = Duration::from_secs(10);
 #[derive(Debug, Default)]
 pub(crate) struct Check {
     /// Each must match a group.
-    pub patterns: Vec<GlobMatcher>,
+    pub patterns: Vec<Pattern>,
     /// Each must match a topic of those groups.
-    pub topics: Vec<GlobMatcher>,
+    pub topics: Vec<Pattern>,
     pub limits: Vec<Limit>,
     /// Whether groups must also be stable and caught up.
     pub is_gate: bool,
@@ -98,10 +98,10 @@ impl Check {
             return Some("not all groups could be listed and read in time (see lagtop doctor)".to_owned());
         }
         let matches_none =
-            |pattern: &&GlobMatcher| !reading.view.groups.iter().any(|group| pattern.is_match(group.id.raw()));
+            |pattern: &&Pattern| !reading.view.groups.iter().any(|group| pattern.is_match(group.id.raw()));
         let unmatched = self.patterns.iter().find(matches_none);
         unmatched
-            .map(|pattern| format!("no visible group matches {}", pattern.glob()))
+            .map(|pattern| format!("no visible group matches {pattern}"))
             .or_else(|| reading.topic_gap(&self.topics))
     }
 

@@ -98,13 +98,14 @@ impl fmt::Debug for Cluster {
 #[derive(Debug, Clone, Default, ClapArgs)]
 #[command(next_help_heading = "Selection")]
 pub struct Watch {
-    /// Groups to watch (glob, repeatable); all groups if not given.
+    /// Groups to watch (globs with commas between them, repeatable); all groups if not given.
     #[arg(short = 'g', long = "group", value_name = "GLOB")]
     pub groups: Vec<String>,
     /// Groups to leave out (glob, repeatable); overrides --group.
     #[arg(long = "exclude-group", value_name = "GLOB")]
     pub exclude_groups: Vec<String>,
-    /// Topics whose partitions count (glob, repeatable); all topics if not given.
+    /// Topics whose partitions count (globs, repeatable); all topics if not given. The dashboard and the table leave
+    /// out groups that read none of them.
     #[arg(short = 't', long = "topic", value_name = "GLOB")]
     pub topics: Vec<String>,
     /// Time between two polls, such as 2s or 1m; at least 500ms.

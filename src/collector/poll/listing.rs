@@ -12,7 +12,7 @@ use crate::collector::LATELY;
 use crate::collector::causes::{self, Cause};
 use crate::kafka::{CallError, GroupList, Log};
 use crate::model::figures::{and_more, plural};
-use crate::model::{self, At, GroupKind, Missing, Name, Partition, Scope};
+use crate::model::{self, At, GroupKind, Missing, Name, Partition, Problem, Scope};
 
 /// The most groups in a cluster whose list is so short that lagtop asks for it often.
 const SMALL_CLUSTER_GROUPS: usize = 200;
@@ -64,6 +64,14 @@ impl Listing {
             state.groups.entries_mut().for_each(|(_, group)| group.listed_state = None);
         }
         state.listed_groups = state.listed_groups.max(list.groups.len());
+        let now = state.clock.now();
+        let near_miss = state.selection.near_miss(list.groups.iter().map(|row| row.id.raw()), now);
+        match near_miss.filter(|_| list.errors.is_empty()) {
+            Some(Problem { scope, missing, cause: text, remedy, lasting, .. }) => {
+                state.problems.set(scope, missing, Cause { text, remedy, lasting }, now);
+            }
+            None => state.problems.cleared(Scope::Cluster, &Missing::SelectedGroup),
+        }
         let mut unselected = 0;
         for row in list.groups {
             if !state.selection.group(row.id.raw()) {

@@ -33,3 +33,13 @@ async fn one_leader_does_not_erase_the_error_of_another() {
         assert_eq!(seen.problems(29), [""; 0]);
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_selection_without_groups_suggests_listed_ones() {
+    for (typed, suggestion) in [("stop*d-", None), ("stop", Some("did you mean \"stopped\"?")), ("stop*", None)] {
+        let settings = Settings { interval_ms: 2000, groups: vec![typed.to_owned()], ..Settings::default() };
+        let cluster = Arc::new(Scripted::new(readers(), |_, _, _| Fate::default()));
+        let seen = watch_with(settings, &cluster, tokio::time::sleep(seconds(5))).await;
+        assert_eq!(crate::wording::selection::suggestion(&seen.at(5)).as_deref(), suggestion, "{typed}");
+    }
+}

@@ -173,6 +173,7 @@ impl Frames {
         seen.offsets.retain(|name, _| is_read(name));
         if let Some(problems) = &mut seen.problems {
             problems.retain(|problem| !matches!(&problem.scope, Scope::Topic(name) if !is_read(name)));
+            problems.extend(self.options.near_miss.clone());
         }
         seen
     }

@@ -39,7 +39,7 @@ use tokio::time::{Instant, sleep_until};
 use super::{Input, Source};
 use crate::frame::order::{Isolation, LogMode};
 use crate::frame::{Frame, Order};
-use crate::model::{Name, Wall, millis};
+use crate::model::{Name, Problem, Wall, millis};
 
 #[allow(deprecated)]
 pub use deprecated::Simulation;
@@ -70,6 +70,8 @@ pub struct Options {
     pub groups: Option<Selected>,
     /// The topics whose partitions count; `None`: all.
     pub topics: Option<Selected>,
+    /// What to report about a selection that has no group.
+    pub near_miss: Option<Problem>,
     /// Topics that are reported even if no group reads them.
     pub named: Vec<Name>,
     /// Whether to read the coordinator log.
@@ -79,6 +81,11 @@ pub struct Options {
     pub history: Duration,
     /// The wall clock at the stream's time 0. [`start`] sets it.
     pub started: Wall,
+}
+
+/// The ids of the simulated groups.
+pub(crate) fn group_ids() -> impl Iterator<Item = &'static str> + Clone {
+    cast::GROUPS.iter().map(|role| role.name)
 }
 
 const HISTORY: Duration = Duration::from_secs(3600);
@@ -97,6 +104,7 @@ impl Default for Options {
             captions: false,
             groups: None,
             topics: None,
+            near_miss: None,
             named: Vec::new(),
             log: LogMode::default(),
             isolation: Isolation::default(),

@@ -82,6 +82,7 @@ const FILTER: &[(&str, &str)] = &[
     ("billing*", "a whole name; * is any text, ? any character"),
     ("topic=pay", "exactly this name"),
     ("idle: storm:", "groups with idle members; groups that rebalance too often"),
+    ("pay|fraud", "either of them"),
     ("!test", "everything that does not match"),
     ("pay !host:10.0", "both terms must hold"),
 ];

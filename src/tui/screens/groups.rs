@@ -9,6 +9,7 @@ use crate::tui::canvas::Canvas;
 use crate::tui::layout;
 use crate::tui::screens::{group, group_cells, start, tally};
 use crate::tui::state::{Freshness, State};
+use crate::wording::selection::{NO_READERS, suggestion};
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     let places = layout::groups(state, area);
@@ -39,7 +40,11 @@ fn nothing(state: &State) -> String {
         Some(listing) if !listing.complete => {
             "No group matches the selection yet. The list of groups is incomplete; 3 shows why.".to_owned()
         }
-        Some(listing) if listing.total > 0 => "No group matches --group and --exclude-group.".to_owned(),
+        Some(listing) if listing.total > 0 => match suggestion(&state.view) {
+            Some(near) => format!("No group matches --group; {near}"),
+            None if state.selects_topics => NO_READERS.to_owned(),
+            None => "No group matches --group and --exclude-group.".to_owned(),
+        },
         Some(_) => NO_GROUPS.to_owned(),
     }
 }

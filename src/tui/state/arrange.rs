@@ -6,10 +6,12 @@ use crate::monitor::view::{GroupView, View};
 use crate::tui::state::list::List;
 use crate::tui::state::rows::{members, partitions, problems, slices};
 use crate::tui::state::{Screen, State, event_rows};
+use crate::wording::selection::may_read_selected_topics;
 
 impl State {
     /// Replaces the view. Call [`arrange`](Self::arrange) to rebuild the rows.
-    pub(in crate::tui) fn replace_view(&mut self, view: View) {
+    pub(in crate::tui) fn replace_view(&mut self, mut view: View) {
+        view.groups.retain(|group| !self.selects_topics || may_read_selected_topics(group));
         self.index.adopt(&self.view.groups, &view.groups, &self.groups.filter);
         let earlier = std::mem::replace(&mut self.view, view);
         self.outdate_slices(&earlier);

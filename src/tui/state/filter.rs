@@ -1,6 +1,6 @@
 //! The filter of a list. A row must match all terms: `bill` matches anywhere in a row, `topic:pay` only in its topics,
-//! `topic=pay` a whole topic, and `billing*` a whole text with a wildcard. `!` negates a term. Lower case ignores case
-//! (smart case).
+//! `topic=pay` a whole topic, and `billing*` a whole text with a wildcard. `a|b` matches either, and `!` negates a term.
+//! Lower case ignores case (smart case).
 
 use std::cell::RefCell;
 use std::ops::Range;
@@ -87,6 +87,12 @@ struct Term {
     /// `None` searches [`anywhere`].
     field: Option<Field>,
     negated: bool,
+    /// One of them must match.
+    texts: Vec<Alternative>,
+}
+
+#[derive(Debug, Clone)]
+struct Alternative {
     /// `None` if the text is too long for a pattern.
     pattern: Option<Regex>,
     /// The text in lower case, if it is plain ASCII and ignores case. Searching it is quicker than the pattern.
@@ -158,7 +164,8 @@ impl Filter {
     pub fn marks(&self, field: Field, text: &str) -> Vec<Range<usize>> {
         let terms = self.terms.iter().filter(|term| !term.negated && term.field.is_none_or(|of| of == field));
         let mut marks: Vec<Range<usize>> = Vec::new();
-        for found in terms.filter_map(|term| term.pattern.as_ref()).flat_map(|pattern| pattern.captures_iter(text)) {
+        let patterns = terms.flat_map(|term| &term.texts).filter_map(|text| text.pattern.as_ref());
+        for found in patterns.flat_map(|pattern| pattern.captures_iter(text)) {
             // A pattern with wildcards has groups for the text between them. Any other pattern marks its whole match.
             let parts = if found.len() == 1 { 0..1 } else { 1..found.len() };
             marks.extend(
@@ -190,7 +197,7 @@ impl Term {
             Some((field, word[end..].starts_with('='), &word[end + 1..]))
         });
         let Some((field, whole, value)) = named else {
-            return Some(Self { field: None, negated, pattern: pattern(word, false), plain: plain(word) });
+            return Some(Self { field: None, negated, texts: Alternative::all(word, false) });
         };
         let (negated, value) = match (field, value) {
             (Field::Idle | Field::Storm, "no") => (!negated, ""),
@@ -198,12 +205,23 @@ impl Term {
             _ => (negated, value),
         };
         // Without a value, any text matches: `storm:`, `!member:`.
-        let whole = whole && !value.is_empty();
-        let plain = plain(value).filter(|_| !whole);
-        Some(Self { field: Some(field), negated, pattern: pattern(value, whole), plain })
+        Some(Self { field: Some(field), negated, texts: Alternative::all(value, whole && !value.is_empty()) })
     }
 
     fn accepts<'a>(&self, row: &impl Searched, texts: &impl Fn() -> Option<&'a str>) -> bool {
+        self.texts.iter().any(|text| text.is_in(row, self.field, texts)) != self.negated
+    }
+}
+
+impl Alternative {
+    /// The texts between bars. An empty one does not count: the user is still typing.
+    fn all(value: &str, whole: bool) -> Vec<Self> {
+        let parse = |text| Self { pattern: pattern(text, whole), plain: plain(text).filter(|_| !whole) };
+        let texts: Vec<Self> = value.split('|').filter(|text| !text.is_empty()).map(parse).collect();
+        if texts.is_empty() { vec![parse(value)] } else { texts }
+    }
+
+    fn is_in<'a>(&self, row: &impl Searched, field: Option<Field>, texts: &impl Fn() -> Option<&'a str>) -> bool {
         let is = |text: &str| match &self.plain {
             Some(plain) if text.is_ascii() => contains(text.as_bytes(), plain.as_bytes()),
             _ => self.pattern.as_ref().is_some_and(|pattern| pattern.is_match(text)),
@@ -212,8 +230,7 @@ impl Term {
             Some((plain, texts)) => texts.contains(plain),
             None => anywhere().any(|field| row.has(field, &is)),
         };
-        let found = self.field.map_or_else(everywhere, |field| row.has(field, &is));
-        found != self.negated
+        field.map_or_else(everywhere, |field| row.has(field, &is))
     }
 }
 
@@ -303,6 +320,12 @@ mod tests {
             ("*-eu", "billing-eu", true),
             ("b?lling", "billing", true),
             ("a.c", "abc", false),
+            ("ledger|fraud", "fraud-check", true),
+            ("ledger|fraud", "billing", false),
+            ("!ledger|fraud", "fraud-check", false),
+            ("ledger|", "billing", false),
+            ("group=bill|audit", "billing", false),
+            ("group=billing|audit", "billing", true),
             ("bill eu", "billing-eu", true),
             ("bill us", "billing-eu", false),
             ("bill !eu", "billing-eu", false),
@@ -400,7 +423,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn a_word_is_a_part_whatever_it_is(text in "\\PC{0,12}", word in "[a-z.+(\\[|组]{1,3}") {
+        fn a_word_is_a_part_whatever_it_is(text in "\\PC{0,12}", word in "[a-z.+(\\[组]{1,3}") {
             prop_assert_eq!(finds(&word, &text), text.to_lowercase().contains(&word));
             prop_assert_eq!(finds(&format!("!{word}"), &text), !finds(&word, &text));
             let longer = text + &word;

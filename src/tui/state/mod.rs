@@ -109,6 +109,7 @@ pub enum Focus {
 
 /// The state of the dashboard.
 #[derive(Debug)]
+#[allow(clippy::struct_excessive_bools)] // they are independent
 pub struct State {
     pub view: View,
     /// The totals of all groups in the view.
@@ -142,6 +143,8 @@ pub struct State {
     pub profiles: Vec<Profile>,
     /// The name of the profile in use, and its colour.
     pub(in crate::tui) profile: Option<(Name, Option<Color>)>,
+    /// The user selected topics, so groups that read none of them are left out.
+    pub(in crate::tui) selects_topics: bool,
     /// The groups that the user has marked.
     pub marked: BTreeSet<Name>,
     /// The row of the last click, and its time. A second click soon after opens the row.
@@ -223,6 +226,7 @@ impl State {
             keymap: Keymap::default(),
             profiles: Vec::new(),
             profile: None,
+            selects_topics: false,
             marked: BTreeSet::new(),
             clicked: None,
             groups: List::default(),

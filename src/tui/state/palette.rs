@@ -214,9 +214,9 @@ fn typed(state: &State, text: &str) -> Option<Entry> {
     }
 }
 
-/// The filter term for a name. A space or a `*` in it becomes `?`, which matches any character.
+/// The filter term for a name. A space, a `*` or a `|` in it becomes `?`, which matches any character.
 pub(crate) fn term(name: &Name) -> String {
-    name.safe().chars().map(|c| if c.is_whitespace() || c == '*' { '?' } else { c }).collect()
+    name.safe().chars().map(|c| if c.is_whitespace() || c == '*' || c == '|' { '?' } else { c }).collect()
 }
 
 /// How well a line matches all typed words, or `None` if it does not. The start of a word counts most, then the middle

@@ -107,3 +107,16 @@ fn the_header_names_the_profile_in_its_colour() {
         assert_eq!((y, bench.buffer()[(x, y)].fg), (0, ratatui::style::Color::LightRed), "of 16 colours");
     }
 }
+
+#[test]
+fn selected_topics_hide_only_groups_that_are_known_not_to_read_them() {
+    let mut view = incident::view();
+    let audit = view.groups.iter_mut().find(|group| group.id.raw() == "audit").unwrap();
+    std::sync::Arc::make_mut(audit).partitions.clear();
+    let mut bench = Bench::with(view.clone(), (120, 50));
+    assert!(bench.text().contains("audit"));
+    bench.state.selects_topics = true;
+    bench.act(Action::View(Box::new(view)));
+    let text = bench.text();
+    assert!(!text.contains("audit") && text.contains("billing") && text.contains("secret-sauce"), "{text}");
+}
