@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::events::EventCursor;
+use crate::health::SkipCause;
 use crate::health::rebalances::{CauseKind, DepartureCause, GroupEventKind, Rebalance};
 use crate::model::Name;
 use crate::monitor::view::View;
@@ -15,6 +16,7 @@ pub(super) const CAUSES: [&str; 8] =
 pub(super) struct GroupCounts {
     pub rebalances: BTreeMap<&'static str, u64>,
     pub metadata_changes: u64,
+    pub skipped_records: BTreeMap<SkipCause, u64>,
 }
 
 #[derive(Debug, Default)]
@@ -30,6 +32,9 @@ impl Counters {
             match event.what {
                 GroupEventKind::Rebalance(rebalance) => *counts.rebalances.entry(cause(&rebalance)).or_default() += 1,
                 GroupEventKind::Metadata { .. } => counts.metadata_changes += 1,
+                GroupEventKind::Skipped { cause, records, .. } => {
+                    *counts.skipped_records.entry(cause).or_default() += records
+                }
                 _ => {}
             }
         }

@@ -47,7 +47,8 @@ impl Looks {
         self.newest.filter(|newest| now.since(*newest) > self.longest(fresh))
     }
 
-    fn longest(&self, fresh: Duration) -> Duration {
+    /// The longest gap between two reads that is no outage.
+    pub(crate) fn longest(&self, fresh: Duration) -> Duration {
         fresh.max(self.every.saturating_mul(MISSED))
     }
 }

@@ -8,7 +8,7 @@ use crate::model::calendar::Zone;
 use crate::model::figures::{count, duration};
 use crate::model::{At, Name, Wall};
 
-/// The most samples of a group, of 24 bytes each.
+/// The most samples of a group, of 32 bytes each.
 const MAX_SAMPLES: usize = 128;
 /// The time before a rise that gives the usual rates: at least the first, and about the second if it is known.
 const BASELINE: (Duration, Duration) = (Duration::from_secs(15), Duration::from_secs(300));
@@ -67,6 +67,8 @@ struct Sample {
     /// The sum of the log end offsets.
     written: f64,
     lag: f64,
+    /// All records that commits have leapt over so far.
+    skipped: f64,
 }
 
 impl Sample {
@@ -76,7 +78,10 @@ impl Sample {
 
     fn flow_to(self, later: Self) -> Flow {
         let (written, seconds) = (later.written - self.written, self.seconds_to(later));
-        Flow { input: written / seconds, output: (written - (later.lag - self.lag)) / seconds }
+        Flow {
+            input: written / seconds,
+            output: (written - (later.lag - self.lag) - (later.skipped - self.skipped)) / seconds,
+        }
     }
 }
 
@@ -89,13 +94,21 @@ pub(crate) struct FlowHistory {
 
 impl FlowHistory {
     /// Adds the log end offset and the lag of each partition that has both. Replaces samples from `at` on.
-    pub(crate) fn record(&mut self, at: At, partitions: impl Iterator<Item = (i64, u64)>, keep: Duration) {
-        let (mut sample, mut known) = (Sample { at, written: 0.0, lag: 0.0 }, 0);
+    pub(crate) fn record(
+        &mut self,
+        at: At,
+        partitions: impl Iterator<Item = (i64, u64)>,
+        skipped: u64,
+        keep: Duration,
+    ) {
+        let (mut sample, mut known) = (Sample { at, written: 0.0, lag: 0.0, skipped: skipped as f64 }, 0);
         for (end, lag) in partitions {
             sample.written += end as f64;
             sample.lag += lag as f64;
             known += 1;
         }
+        // A replay of the past counts from zero.
+        let recounted = self.samples.iter().rfind(|old| old.at < at).is_some_and(|old| old.skipped > sample.skipped);
         // Partitions drop out while their broker is away.
         if known < self.partitions
             && self.samples.last().is_some_and(|last| last.at <= at && at.since(last.at) < BASELINE.1)
@@ -103,7 +116,10 @@ impl FlowHistory {
             return;
         }
         self.samples.retain(|old| old.at < at && at.since(old.at) <= keep);
-        if known != self.partitions || self.samples.last().is_some_and(|last| last.written > sample.written) {
+        if recounted
+            || known != self.partitions
+            || self.samples.last().is_some_and(|last| last.written > sample.written)
+        {
             self.samples.clear();
         }
         self.partitions = known;
@@ -289,7 +305,7 @@ mod tests {
                 commit = position;
             }
             if second % 2 == 0 {
-                history.record(At(second * 1000), [(end, (end - commit) as u64)].into_iter(), Duration::MAX);
+                history.record(At(second * 1000), [(end, (end - commit) as u64)].into_iter(), 0, Duration::MAX);
             }
         }
         history

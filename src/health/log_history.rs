@@ -147,29 +147,39 @@ impl LogHistory {
     /// if the commit is below the oldest sample, or if the end passed it during an outage. Gaps up to `interval` are
     /// normal.
     pub fn time_lag(&self, commit: i64, now: At, interval: Duration) -> TimeLag {
-        let Some((_, end)) = self.ends.newest() else { return TimeLag::Unknown };
-        if end <= commit {
-            return TimeLag::None;
+        match self.ends.newest() {
+            Some((_, end)) if end <= commit => TimeLag::None,
+            _ => self.written(commit).map_or(TimeLag::Unknown, |written| written.time_lag(now, interval)),
         }
-        let mut before: Option<(At, i64)> = None;
-        for (at, end) in self.ends.since_value(commit) {
-            if end <= commit {
-                before = Some((at, end));
-                continue;
-            }
-            let age = now.since(at);
-            let Some((then, offset)) = before else {
-                return more_than(age);
-            };
-            let gap = at.since(then);
-            let part = end.abs_diff(commit) as f64 / end.abs_diff(offset) as f64;
-            let time = age + gap.mul_f64(part.clamp(0.0, 1.0));
-            if gap > interval.max(time / LOOKED_AWAY) {
-                return more_than(age);
-            }
-            return TimeLag::Known { time, error: gap };
+    }
+
+    /// When the record at `offset` was written; `None` if the log has not reached it.
+    pub(crate) fn written(&self, offset: i64) -> Option<Written> {
+        let mut samples = self.ends.since_value(offset);
+        let (first, first_end) = samples.next()?;
+        if first_end > offset {
+            return Some(Written { earliest: None, estimate: first, latest: first });
         }
-        TimeLag::Unknown
+        let (latest, end) = samples.next()?;
+        let part = end.abs_diff(offset) as f64 / end.abs_diff(first_end) as f64;
+        let estimate = latest.minus(latest.since(first).mul_f64(part.clamp(0.0, 1.0)));
+        Some(Written { earliest: Some(first), estimate, latest })
+    }
+
+    /// [`Self::grew_within`] for a moment that may be before the newest sample.
+    pub(crate) fn grew_before(&self, window: Duration, now: At) -> bool {
+        if self.ends.newest().is_none_or(|(newest, _)| newest <= now) {
+            return self.grew_within(window, now);
+        }
+        self.end_at(now) > self.end_at(now.minus(window)).or(self.ends.oldest().map(|(_, end)| end))
+    }
+
+    /// [`Self::produced`] for a moment that may be before the newest sample.
+    pub(crate) fn produced_before(&self, window: Duration, now: At) -> Option<Rate> {
+        if self.ends.newest()?.0 <= now {
+            return self.produced(window);
+        }
+        Some(Rate::of(self.end_at(now)? - self.end_at(now.minus(window))?, window))
     }
 
     /// How long until retention reaches the offset `commit`. This assumes that the log start keeps its speed, and that
@@ -188,9 +198,34 @@ impl LogHistory {
     }
 }
 
-/// The lower bound `age`, or `Unknown` if that is too short to say anything.
-fn more_than(age: Duration) -> TimeLag {
-    if age < Duration::from_secs(1) { TimeLag::Unknown } else { TimeLag::MoreThan(age) }
+/// When a record was written: between two samples of the log end offset.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Written {
+    /// `None` if the record is older than the first sample.
+    pub earliest: Option<At>,
+    pub estimate: At,
+    pub latest: At,
+}
+
+impl Written {
+    pub(crate) fn gap(self) -> Duration {
+        self.earliest.map_or(Duration::ZERO, |earliest| self.latest.since(earliest))
+    }
+
+    /// The record's age. It is a lower bound if it was written during an outage. Gaps up to `interval` are normal.
+    pub(crate) fn time_lag(self, now: At, interval: Duration) -> TimeLag {
+        let (time, error) = (now.since(self.estimate), self.gap());
+        if self.earliest.is_none() || error > interval.max(time / LOOKED_AWAY) {
+            return self.at_least(now);
+        }
+        TimeLag::Known { time, error }
+    }
+
+    /// The lower bound of its age, or `Unknown` if that is too short to say anything.
+    pub(crate) fn at_least(self, now: At) -> TimeLag {
+        let age = now.since(self.latest);
+        if age < Duration::from_secs(1) { TimeLag::Unknown } else { TimeLag::MoreThan(age) }
+    }
 }
 
 #[cfg(test)]

@@ -5,21 +5,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::rebalances::{DepartedMember, DepartureCause, Move, Rebalance};
+use super::tuning::{CRASH_LOOP_OWNERS, CRASH_LOOP_TIME, MIN_ABSENCE, MIN_POLL_INTERVAL};
 use crate::assign::client::Client;
 use crate::model::{Name, Wall};
 
-/// A group without members or commits for this long is dormant. A service that died last night is not.
-pub(crate) const DORMANT_AFTER: Duration = Duration::from_secs(24 * 3600);
 /// How the group ids begin that tools generate for one run.
 const THROWAWAY_PREFIXES: [&str; 5] =
     ["console-consumer-", "perf-consumer-", "spark-kafka-source-", "spark-kafka-relation-", "anonymous."];
-/// A shorter absence is a restart, not the time between two runs.
-const MIN_ABSENCE: Duration = Duration::from_secs(30);
-/// How many owners must stop at one offset, and for how long, to make a crash loop.
-pub(crate) const CRASH_LOOP_OWNERS: usize = 3;
-pub(crate) const CRASH_LOOP_TIME: Duration = Duration::from_secs(30);
-/// No sensible `max.poll.interval.ms` is shorter.
-const MIN_POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Whether a tool generated this group id, so that no consumer will come back to it.
 pub(crate) fn is_throwaway(group: &Name) -> bool {
@@ -67,9 +59,6 @@ pub(crate) fn crash_loop(
     assignor: Option<&Name>,
     now: Wall,
 ) -> Option<usize> {
-    if stalled.stalled_for < CRASH_LOOP_TIME {
-        return None;
-    }
     let (mut owners, mut evicted, mut newest) = (0_usize, 0, None);
     let recent = rebalances.iter().take_while(|rebalance| now.since(rebalance.ended) <= stalled.stalled_for);
     for (index, rebalance) in recent.enumerate() {
@@ -82,8 +71,9 @@ pub(crate) fn crash_loop(
         let (cause, poll_interval) = owner.map(|it| (it.why.verdict, it.why.rebalance_timeout)).unwrap_or_default();
         let poll_interval =
             poll_interval.or_else(|| Client::of_group([&owner?.who.client_id], assignor).batch_timeout());
-        let assigned =
-            rebalances[index + 1..].iter().find(|earlier| earlier.emptied || move_of(earlier, stalled).is_some());
+        let assigned = rebalances[index + 1..]
+            .iter()
+            .find(|earlier| earlier.emptied || move_of(earlier, stalled.topic, stalled.partition).is_some());
         let left = if rebalance.emptied { rebalance.began } else { rebalance.ended };
         let crashed = match (cause, poll_interval.zip(assigned)) {
             (DepartureCause::SlowPoll, _) => false,
@@ -99,12 +89,24 @@ pub(crate) fn crash_loop(
     (owners >= CRASH_LOOP_OWNERS && owners > 2 * evicted && goes_on).then_some(owners)
 }
 
-fn move_of<'a>(rebalance: &'a Rebalance, stalled: &StalledPartition<'_>) -> Option<&'a Move> {
+/// Whether a partition got or lost an owner within the last `time`.
+pub(crate) fn moved_within(
+    topic: &Name,
+    partition: i32,
+    rebalances: &[Arc<Rebalance>],
+    time: Duration,
+    now: Wall,
+) -> bool {
+    let mut recent = rebalances.iter().take_while(|rebalance| now.since(rebalance.ended) < time);
+    recent.any(|rebalance| move_of(rebalance, topic, partition).is_some())
+}
+
+fn move_of<'a>(rebalance: &'a Rebalance, topic: &Name, partition: i32) -> Option<&'a Move> {
     let moves = &rebalance.moves.as_ref()?.list;
-    moves.get(moves.binary_search_by(|it| (&it.topic, it.partition).cmp(&(stalled.topic, stalled.partition))).ok()?)
+    moves.get(moves.binary_search_by(|it| (&it.topic, it.partition).cmp(&(topic, partition))).ok()?)
 }
 
 fn departed_owner<'a>(rebalance: &'a Rebalance, stalled: &StalledPartition<'_>) -> Option<&'a DepartedMember> {
-    let owner = move_of(rebalance, stalled)?.from.as_ref()?;
+    let owner = move_of(rebalance, stalled.topic, stalled.partition)?.from.as_ref()?;
     rebalance.gone.list.iter().find(|gone| gone.who.is(owner))
 }

@@ -1,33 +1,41 @@
-//! The health of a group, computed by pure functions from facts and time.
+//! The health of a group, computed from facts and time, without I/O. A verdict takes three stages, and each only reads
+//! the values of the one before: [`evidence`], the rules in [`verdict`], and [`incident`]. [`tuning`] has their numbers.
 
 pub mod advice;
+mod compat;
+pub(crate) mod evidence;
 pub mod forecast;
 pub mod freshness;
 pub mod idle;
+pub(crate) mod incident;
 pub mod lag;
 pub mod lag_rise;
 pub mod log_history;
 pub mod member_name;
 pub(crate) mod membership;
 pub mod outlook;
-pub mod partition_history;
 pub(crate) mod progress;
 pub(crate) mod purge;
 pub mod rate;
 pub mod rebalances;
 pub mod reset;
 pub mod samples;
+#[cfg(test)]
+mod tests;
 pub mod thresholds;
 pub mod time_lag;
 pub mod trend;
+pub(crate) mod tuning;
 pub mod verdict;
 
+pub use compat::partition_history::{self, PartitionHistory};
+pub use evidence::{AgeTrend, Away, Between, Committed, Dormancy, Rewound, Skip, SkipCause};
 pub use forecast::{Drain, Forecast, MemberForecast, NoDrain, Pace};
 pub use idle::IdleReason;
+pub use incident::{Incident, StuckOffset, VerdictSpan};
 pub use lag::{LagTotals, PartitionFacts, PartitionLag};
 pub use log_history::LogHistory;
 pub use outlook::{AHEAD, Outlook};
-pub use partition_history::{Away, Between, Committed, PartitionHistory, Rewound};
 pub use rate::Rate;
 pub use reset::Reset;
 pub use samples::Samples;

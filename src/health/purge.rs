@@ -1,10 +1,8 @@
 //! Tells a purge from retention. An application that deletes what it has read moves the log start up to its commit and
 //! never past it, as Kafka Streams does with its repartition topics.
 
+use super::tuning::PURGE_DELAY_SECONDS;
 use crate::model::Name;
-
-/// How many seconds of consumption a purge may trail the commit: Streams purges, and lagtop reads the start, every 30 s.
-const PURGE_DELAY_SECONDS: f64 = 75.0;
 
 /// Whether `topic` is a repartition topic of the Kafka Streams application `group`.
 pub(crate) fn is_repartition_topic(topic: &Name, group: &Name) -> bool {

@@ -4,8 +4,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-/// The shortest window that a rate is measured over.
-pub const SHORTEST: Duration = Duration::from_secs(10);
+pub use super::tuning::SHORTEST;
 
 /// Records per second, and the window that they were measured over.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]

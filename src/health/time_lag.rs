@@ -6,6 +6,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use crate::model::figures::duration;
+use crate::model::millis;
 
 /// How long ago the first record was written that the group has not committed past.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,6 +30,21 @@ impl TimeLag {
             Self::Known { time, .. } | Self::MoreThan(time) => Some(time),
             Self::Unknown => None,
         }
+    }
+
+    /// Its state, its time and the error of that, as JSON has them.
+    pub(crate) fn parts(self) -> (&'static str, Option<u64>, Option<u64>) {
+        match self {
+            Self::None => ("none", Some(0), None),
+            Self::Known { time, error } => ("known", Some(millis(time)), Some(millis(error))),
+            Self::MoreThan(time) => ("more_than", Some(millis(time)), None),
+            Self::Unknown => ("unknown", None, None),
+        }
+    }
+
+    pub(super) fn figures(self) -> serde_json::Value {
+        let (state, ms, error_ms) = self.parts();
+        serde_json::json!({ "state": state, "ms": ms, "error_ms": error_ms })
     }
 
     /// `for 12m` or `for more than 12m`; `None` if there is no lag or nothing is known.

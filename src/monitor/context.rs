@@ -21,8 +21,6 @@ pub(super) struct BuildContext<'a> {
     pub started: Option<Wall>,
     /// How long the facts that every poll reads stay fresh.
     pub fresh: Duration,
-    /// How long the group's rebalances take.
-    pub rebalance: Option<Duration>,
     pub preferences: &'a Preferences,
     /// Set during a backfill.
     pub past: Option<&'a Since>,

@@ -1,18 +1,15 @@
-//! Events for the feed that are in no log record: new verdicts, commits that polls saw moving back, topics that lost
+//! Events for the feed that are in no log record: new verdicts, commits that leapt or moved back, topics that lost
 //! their last subscriber, and metadata changes, for each group that they concern.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::time::Duration;
 
 use super::members::subscribed;
 use super::view::{GroupView, MetadataLine};
 use crate::health::rebalances::{GroupEvent, GroupEventKind};
-use crate::health::{Judgement, Severity, Verdict};
+use crate::health::tuning::EVENT_AFTER;
+use crate::health::{Judgement, Reason, Severity, Skip, Verdict};
 use crate::model::{At, Description, Evidence, GroupState, Name, Wall};
-
-/// How long a new verdict must hold before the feed reports it.
-const HOLDS: Duration = Duration::from_secs(5);
 
 /// What the feed has already reported about a group.
 #[derive(Debug, Clone, Default)]
@@ -25,6 +22,8 @@ pub(super) struct Reported {
     subscribed: Option<BTreeSet<Name>>,
     /// When the newest of the reported commits that moved back was seen.
     back: Option<At>,
+    /// The same for commits that leapt, and the count of skipped records then.
+    skipped: Option<(At, u64)>,
 }
 
 impl Reported {
@@ -53,6 +52,9 @@ impl Reported {
         {
             line(seen, what);
         }
+        if let Some((seen, what)) = self.skipped(group) {
+            line(seen, what);
+        }
         for topic in self.left(group, description) {
             line(now, GroupEventKind::TopicLeft { topic });
         }
@@ -65,6 +67,7 @@ impl Reported {
         // A rebalance has a line of its own. An unknown state is no news, unless a fault causes it.
         let news = match verdict {
             Verdict::Rebalancing if self.verdict.is_none() => true,
+            Verdict::Unknown if judgement.lead().is_some_and(|it| matches!(it.reason, Reason::Unresolved(_))) => false,
             Verdict::Rebalancing | Verdict::Unknown => judgement.severity == Severity::Critical,
             _ => true,
         };
@@ -74,13 +77,31 @@ impl Reported {
         }
         let since = self.other.filter(|(other, _)| *other == verdict).map_or(now, |(_, since)| since);
         self.other = Some((verdict, since));
-        if now.since(since) < HOLDS {
+        if now.since(since) < EVENT_AFTER {
             return None;
         }
         self.other = None;
         // The first verdict is not an event: it comes from a single look, which the next one may correct.
         let told = self.verdict.replace(verdict)?;
         Some((told, since))
+    }
+
+    /// The commits that leapt since the last look, as one event.
+    fn skipped(&mut self, group: &GroupView) -> Option<(At, GroupEventKind)> {
+        let (reported, before) = self.skipped.unzip();
+        let before = before.filter(|before| *before <= group.skipped).unwrap_or(0);
+        let records = Some(group.skipped - before).filter(|records| *records > 0)?;
+        let mut leapt = group.partitions.iter().filter_map(|partition| Some((partition, partition.signs.skipped?)));
+        let first = leapt.find(|(_, skip)| Some(skip.at) > reported);
+        let Some((first, Skip { cause, at, .. })) = first else {
+            // A replay of the past has counted the same leaps again.
+            self.skipped = reported.map(|at| (at, group.skipped));
+            return None;
+        };
+        self.skipped = Some((at, group.skipped));
+        let partitions = 1 + leapt.filter(|(_, skip)| Some(skip.at) > reported).count();
+        let (topic, partition) = (first.topic.clone(), first.partition);
+        Some((at, GroupEventKind::Skipped { cause, partitions, records, topic, partition }))
     }
 
     /// Topics that lost their last subscriber.

@@ -4,9 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::view::{DrainView, GroupView, MemberView, PartitionView};
-use crate::health::progress::ConsumerProgress;
-use crate::health::{Direction, Drain, Judgement, LagTotals, MemberForecast, NoDrain, Severity, Verdict};
-use crate::model::At;
+use crate::health::evidence::Speed;
+use crate::health::{Direction, Drain, Judgement, LagTotals, MemberForecast, NoDrain, PartitionLag, Severity, Verdict};
 
 /// The least relative error of a drain time, and the largest that still helps: a range from 0.67 to 2 times the figure.
 const MIN_ERROR: f64 = 0.05;
@@ -54,11 +53,11 @@ impl GroupView {
 }
 
 /// Sets the forecast of a group whose consumers assign themselves.
-pub(super) fn of_standalone(group: &mut GroupView, progress: &ConsumerProgress, now: At) {
+pub(super) fn of_standalone(group: &mut GroupView, speed: Speed) {
     let running = group.partitions.iter().any(|partition| partition.signs.unheld);
-    let Some((capacity, written)) = progress.capacity(now).zip(group.rates.written).filter(|_| running) else { return };
+    let Some((capacity, written)) = speed.capacity.zip(group.rates.written).filter(|_| running) else { return };
+    let Some(error) = speed.drain_error.map(|error| error.max(MIN_ERROR)) else { return };
     let backlog = |it: &PartitionView| it.lag.records().unwrap_or(0).saturating_sub(it.rates.uncommitted) as f64;
-    let error = progress.relative_error().unwrap_or(ASSUMED_ERROR).max(MIN_ERROR);
     let drain = match Drain::of(group.partitions.iter().map(backlog).sum(), capacity, written.per_second) {
         Drain::In(_) if error > MAX_ERROR => Drain::None(NoDrain::Uncertain),
         drain => drain,
@@ -68,7 +67,7 @@ pub(super) fn of_standalone(group: &mut GroupView, progress: &ConsumerProgress, 
 }
 
 /// The trend of the consumer that is worst off. One that catches up does not make up for one that falls behind.
-fn trend<'a>(partitions: impl Iterator<Item = &'a PartitionView>) -> Direction {
+pub(super) fn trend<'a>(partitions: impl Iterator<Item = &'a PartitionView>) -> Direction {
     let ranked = partitions.filter(|partition| partition.lag.records().is_some()).map(|partition| {
         let (judgement, backlog) = (&partition.judgement, partition.signs.owner_trend);
         let direction = backlog.unwrap_or(partition.direction);
@@ -107,14 +106,18 @@ fn range(drain: Drain, error: f64) -> Option<(Duration, Duration)> {
 fn no_drain<'a>(
     judgement: &Judgement,
     totals: &LagTotals,
-    mut partitions: impl Iterator<Item = &'a PartitionView>,
+    mut partitions: impl Iterator<Item = &'a PartitionView> + Clone,
 ) -> Option<NoDrain> {
+    // A consumer with a backlog may not have come to a partition yet. Nothing shows where it will begin there.
+    let is_unstarted =
+        |it: &PartitionView| matches!(it.lag, PartitionLag::NoCommit { held: None | Some(1..) }) && it.signs.in_turn;
+    let unstarted = partitions.clone().any(is_unstarted) && partitions.clone().any(|it| it.signs.owner_trend.is_some());
     let rewound = partitions.any(|partition| partition.signs.rewound.is_some() && partition.rates.consumed.is_none());
     match judgement.verdict {
         Verdict::Stopped => Some(NoDrain::Stopped),
         Verdict::Stalled => Some(NoDrain::Stalled),
         _ if rewound => Some(NoDrain::Rewound),
-        _ if totals.at_least() => Some(NoDrain::NotKnown),
+        _ if totals.at_least() || unstarted => Some(NoDrain::NotKnown),
         _ => totals.at_most().then_some(NoDrain::UpperBound),
     }
 }

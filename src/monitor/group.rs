@@ -1,56 +1,62 @@
 //! The view of one group, built from its facts.
 
-use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 use std::time::Duration;
 
 use super::context::BuildContext;
 use super::members::{is_reconciling, members};
 use super::memory::GroupMemory;
+use super::pairing::LatePartitions;
 use super::plan::{Answered, Basis, Facts, LazyPlan, Question};
 use super::preferences::Preferences;
-use super::progress::GroupPoll;
-use super::view::{GroupView, MemberView, PartitionView};
-use super::{forecasts, hidden, partitions, progress};
+use super::view::{GroupView, MemberView, PartitionView, RebalanceView};
+use super::{forecasts, hidden, partitions, progress, verdicts};
 use crate::health::idle::AssignmentState;
-use crate::health::{IdleReason, LagTotals, trend};
-use crate::model::{At, Description, Evidence, Group, GroupKind, GroupState, Name, Problem, Scope, Snapshot};
+use crate::health::{IdleReason, LagTotals, PartitionFacts};
+use crate::model::{Description, Evidence, Group, GroupKind, GroupState, Name, Problem, Scope, Snapshot};
 
-/// The number of points in a group's trend, and the time that they span.
-const TREND: u32 = 60;
-const SPAN: Duration = Duration::from_secs(600);
-/// The most samples of a group's lag that are kept, of 16 bytes each.
-const LAGS: usize = 256;
+/// The members and partitions of a group as one poll has them, and the facts that decide the state of each partition.
+pub(super) struct Rows {
+    pub partitions: Vec<PartitionView>,
+    pub known: Vec<PartitionFacts>,
+    members: Vec<MemberView>,
+}
 
-pub(super) fn build(id: &Name, group: &Group, memory: &mut GroupMemory, context: &BuildContext<'_>) -> GroupView {
-    let BuildContext { facts, rebalance, preferences, .. } = *context;
+impl Rows {
+    pub(super) fn of(group: &Group, late: &mut LatePartitions, context: &BuildContext<'_>) -> Self {
+        let nothing = Description::default();
+        let description = group.description.as_ref().unwrap_or(&nothing);
+        let (mut partitions, known) = partitions::gather(group, description, context, late);
+        Self { members: members(description, &mut partitions), partitions, known }
+    }
+}
+
+/// Adds a poll to what is remembered of a group, and returns its view with its verdicts.
+pub(super) fn build(
+    (id, group): (&Name, &Group),
+    Rows { mut partitions, known, mut members }: Rows,
+    rebalances: RebalanceView,
+    memory: &mut GroupMemory,
+    context: &BuildContext<'_>,
+) -> (GroupView, verdicts::JudgedAt) {
+    let BuildContext { facts, preferences, .. } = *context;
     let nothing = Description::default();
     let description = group.description.as_ref().unwrap_or(&nothing);
-    let (mut partitions, known) = partitions::gather(group, description, context, &mut memory.late);
-    let mut members = members(description, &mut partitions);
-    let abandoned_after = preferences.thresholds.of(id).abandoned_after;
-    memory.progress.take(&GroupPoll { id, group, context, abandoned_after }, known, &mut partitions, &mut members);
+    let evidence =
+        progress::observe(&mut memory.tracker, (id, group, description), (&partitions, known), &rebalances, context);
+    progress::show(&evidence, group, &mut partitions, &mut members);
     let totals = totals(&partitions);
     for member in &mut members {
         let held = member.partitions.iter().flatten().filter_map(|place| partitions.get(*place));
         member.totals = self::totals(held);
     }
-    // A sum over other partitions cannot be compared with the old one.
-    let summed = summed(&partitions);
-    if summed != memory.summed || memory.progress.begins {
-        memory.lags.clear();
-        memory.summed = summed;
-    }
-    if let Some((behind, read_at)) = totals.behind().zip(ends_read_at(&partitions, facts)) {
-        // Leave out a sum that does not fit into a sample: the trend would show it capped.
-        if let Ok(behind) = i64::try_from(behind) {
-            memory.lags.push(read_at, behind, preferences.keep, LAGS);
-        }
-    }
+    let gap = if context.past.is_some() { Duration::MAX } else { memory.tracker.longest_gap(context.fresh) };
+    memory.lags.record(totals.behind(), &partitions, gap, preferences.keep);
+    let trend = memory.lags.trend();
     let mut view = GroupView {
         id: id.clone(),
         kind: group.kind.clone(),
-        state: state(group, description),
+        state: state(group),
         evidence: description.evidence,
         assignor: description.assignor.clone(),
         coordinator: description.coordinator,
@@ -68,10 +74,15 @@ pub(super) fn build(id: &Name, group: &Group, memory: &mut GroupMemory, context:
         probes: group.probes.clone(),
         configs: group.configs.clone(),
         totals,
-        trend: trend::spark(&memory.lags, SPAN, TREND),
+        trend: trend.values,
+        trend_gaps: trend.gaps,
         lived_since: memory.lived_since,
-        trend_span: trend::known(&memory.lags, SPAN),
-        last_commit_age: memory.progress.last_commit_age,
+        trend_span: trend.span,
+        last_commit_age: evidence.last_commit_age,
+        skipped: memory.tracker.skipped,
+        rebalances,
+        thresholds: preferences.thresholds.of(id),
+        storm: preferences.storm,
         problems: problems(id, &partitions, facts),
         ..GroupView::default()
     };
@@ -84,6 +95,7 @@ pub(super) fn build(id: &Name, group: &Group, memory: &mut GroupMemory, context:
     let assigns = (group.kind.is_consumer() || group.kind == GroupKind::Streams) && !members.is_empty();
     // The past needs no plans.
     if assigns && context.past.is_none() {
+        let capacity = members.iter().filter_map(|member| Some((member.id.clone(), member.capacity?))).collect();
         let facts = Facts {
             kind: &group.kind,
             description,
@@ -91,19 +103,23 @@ pub(super) fn build(id: &Name, group: &Group, memory: &mut GroupMemory, context:
             partitions: &partitions,
             reset: preferences.thresholds.reset_of(id).unwrap_or(preferences.reset),
             reconciling: members.iter().any(|member| member.reconciling),
-            capacity: &memory.progress.capacity,
-            rebalance,
+            capacity: &capacity,
+            rebalance: progress::rebalance_time(&view.rebalances),
         };
         let basis = Basis::of(&facts);
         judge(&mut view, basis, &mut members, preferences);
     }
-    super::lag_rise::record(&mut memory.flow, &partitions, preferences.keep);
+    super::lag_rise::record(&mut memory.flow, &partitions, view.skipped, preferences.keep);
     view.members = members;
     view.partitions = partitions;
-    if let Some(progress) = memory.progress.standalone().filter(|_| view.members.is_empty()) {
-        forecasts::of_standalone(&mut view, progress, context.now);
+    if view.members.is_empty() {
+        forecasts::of_standalone(&mut view, evidence.standalone);
     }
-    view
+    let judged_at = verdicts::judge_all(&mut view, &mut memory.incidents, context);
+    let span = view.incident().and_then(|incident| incident.verdicts.last());
+    memory.standing = memory.standing.then(view.judgement.verdict, span.map_or(context.now, |span| span.at));
+    view.standing = memory.standing;
+    (view, judged_at)
 }
 
 /// Judges the current assignment, explains why members are idle, and notes what a plan is made from. If the assignment
@@ -157,33 +173,11 @@ fn standing(view: &GroupView, member: &MemberView) -> AssignmentState {
     }
 }
 
-/// A hash of the partitions that the total includes.
-fn summed(partitions: &[PartitionView]) -> u64 {
-    let mut hasher = DefaultHasher::new();
-    for topic in partitions.chunk_by(|a, b| a.topic == b.topic) {
-        let mut known = topic.iter().filter(|partition| partition.lag.records().is_some()).peekable();
-        if known.peek().is_some() {
-            topic[0].topic.hash(&mut hasher);
-            known.for_each(|partition| partition.partition.hash(&mut hasher));
-        }
-    }
-    hasher.finish()
-}
-
-/// When log end offsets were last read. The lag is a sample from that moment.
-fn ends_read_at(partitions: &[PartitionView], facts: &Snapshot) -> Option<At> {
-    let mut topics: Vec<&Name> = partitions.iter().map(|partition| &partition.topic).collect();
-    topics.dedup();
-    topics.into_iter().filter_map(|topic| Some(facts.offsets.get(topic)?.end.as_ref()?.at)).max()
-}
-
 /// The group's state. librdkafka does not know Assigning and Reconciling: they follow from current and target
 /// assignment.
-fn state(group: &Group, description: &Description) -> GroupState {
-    let described = match group.description {
-        Some(_) => description.state,
-        None => group.listed_state.unwrap_or_default(),
-    };
+pub(super) fn state(group: &Group) -> GroupState {
+    let Some(description) = &group.description else { return group.listed_state.unwrap_or_default() };
+    let described = description.state;
     if described != GroupState::Unknown || group.kind != GroupKind::Consumer || description.members.is_empty() {
         return described;
     }

@@ -4,14 +4,19 @@ use std::time::Duration;
 
 use super::view::{GroupView, PartitionView};
 use crate::health::lag_rise::{FlowHistory, LagRise};
-use crate::health::{Drain, Severity, Verdict};
+use crate::health::{Drain, PartitionLag, Severity, Verdict};
 use crate::model::Wall;
 
 /// Adds the offsets of a poll.
-pub(super) fn record(history: &mut FlowHistory, partitions: &[PartitionView], keep: Duration) {
+pub(super) fn record(history: &mut FlowHistory, partitions: &[PartitionView], skipped: u64, keep: Duration) {
     if let Some(at) = partitions.iter().filter_map(|partition| partition.end_at).max() {
-        let known = partitions.iter().filter_map(|partition| partition.end.zip(partition.lag.records()));
-        history.record(at, known, keep);
+        // Retention does not read.
+        let unread = |partition: &PartitionView| match partition.lag {
+            PartitionLag::Expired { lost, readable } => Some(lost.saturating_add(readable)),
+            lag => lag.records(),
+        };
+        let known = partitions.iter().filter_map(|partition| partition.end.zip(unread(partition)));
+        history.record(at, known, skipped, keep);
     }
 }
 

@@ -75,16 +75,6 @@ impl Logs {
         }
     }
 
-    /// Empty histories of the same logs.
-    pub(super) fn blank<'a>(&self, topics: impl Iterator<Item = &'a Name>) -> Self {
-        let blank = |name: &Name| {
-            let Topic { id, partitions } = self.topics.get(name)?;
-            let partitions = partitions.iter().map(LogHistory::blank).collect();
-            Some((name.clone(), Topic { id: *id, partitions }))
-        };
-        Self { topics: topics.filter_map(blank).collect() }
-    }
-
     /// The history of one partition.
     pub(super) fn log(&self, topic: &Name, partition: i32) -> Option<&LogHistory> {
         self.of(topic).get(usize::try_from(partition).ok()?)

@@ -8,6 +8,7 @@ mod events;
 mod forecasts;
 mod group;
 mod hidden;
+mod lag_curve;
 mod lag_rise;
 mod logs;
 mod members;
@@ -38,7 +39,6 @@ use context::BuildContext;
 use memory::GroupMemory;
 use rebalances::Polls;
 use refresh::{OnGroup, Refresh};
-use standing::VerdictSince;
 use view::{Caption, Feed, GroupView, View};
 
 pub use plan::{Question, QuestionError, Reset, what_if};
@@ -94,7 +94,7 @@ impl Monitor {
 
     /// The total lag of a group in records, as far back as it is known, oldest first. The older, the further apart.
     pub fn lags(&self, group: &Name) -> impl Iterator<Item = (At, i64)> + '_ {
-        self.memory.get(group).into_iter().flat_map(|memory| memory.lags.iter())
+        self.memory.get(group).into_iter().flat_map(|memory| memory.lags.samples.iter())
     }
 
     /// The input and output rates of a group over time, oldest first.
@@ -124,7 +124,9 @@ impl Monitor {
                 self.facts = body;
                 let all = self.facts.groups.keys().chain(self.memory.keys()).cloned().collect();
                 self.logs.take(&self.facts, self.facts.topics.keys(), self.preferences.keep);
-                self.logs.tidy(&self.facts);
+                if self.facts.progress.is_none_or(|progress| progress.all_seen) {
+                    self.logs.tidy(&self.facts);
+                }
                 self.apply_history(at);
                 self.refresh(at, &all, None, on_group);
             }
@@ -217,7 +219,7 @@ impl Monitor {
 
     /// Whether some commit is past the end of its log. Only another poll shows if that lasts.
     pub fn unconfirmed_past_end(&self) -> bool {
-        self.memory.values().any(|memory| memory.progress.unconfirmed)
+        self.memory.values().any(|memory| memory.tracker.has_unconfirmed)
     }
 
     /// Takes in what is known of the past, as of `now`. Returns the groups that it is about.
@@ -246,8 +248,7 @@ impl Monitor {
         let readers: BTreeSet<Name> = self.readers(&topics.iter().map(|(topic, _)| topic).collect()).cloned().collect();
         for reader in &readers {
             if let Some(memory) = self.memory.get_mut(reader).filter(|memory| memory.lived_since.is_some()) {
-                let standing = Some(VerdictSince::default());
-                **memory = GroupMemory { polled: memory.polled, standing, ..GroupMemory::default() };
+                **memory = GroupMemory { polled: memory.polled, ..GroupMemory::default() };
             }
         }
         readers
@@ -255,13 +256,13 @@ impl Monitor {
 
     /// Replays a group's historical commits to backfill its lag and verdict.
     fn backfill(&mut self, id: &Name, past: &GroupPast, coordinators: Wall, now: At) {
-        let Self { facts, logs, preferences, view, memory, .. } = self;
+        let Self { facts, logs, preferences, view, memory, history, reach, .. } = self;
         let Some(group) = facts.groups.get(id) else { return };
         let fresh = fresh_after(facts.progress.unwrap_or_default());
-        let index = view.groups.binary_search_by(|group| group.id.cmp(id));
-        let standing = index.map(|index| view.groups[index].standing).unwrap_or_default();
-        let backfill = past::Backfill { id, past, coordinators, group, facts, logs, now, fresh, preferences };
-        backfill.run(memory.entry(id.clone()).or_default(), standing);
+        let context = BuildContext { facts, logs, now, started: view.started, fresh, preferences, past: None };
+        let rebalances = rebalances::summary(history, (id, group), &view::RebalanceView::default(), *reach, &context);
+        let backfill = past::Backfill { id, past, coordinators, group, rebalances: &rebalances.list, context };
+        backfill.run(memory.entry(id.clone()).or_default()).into_iter().for_each(|event| history.add(event));
     }
 
     /// The groups that a partial snapshot has news about.
@@ -283,7 +284,7 @@ impl Monitor {
         let overdue = self.facts.groups.iter().filter(|(id, group)| {
             progress::commits_seen_at(group, &self.facts).is_some_and(|seen| now.since(seen) > fresh)
                 && !touched.contains(*id)
-                && self.memory.get(*id).is_some_and(|memory| memory.progress.is_stale(now, fresh))
+                && self.memory.get(*id).is_some_and(|memory| memory.tracker.is_stale(now, fresh))
         });
         overdue.map(|(id, _)| id.clone()).collect()
     }
@@ -297,12 +298,13 @@ impl Monitor {
     /// means any).
     fn refresh(&mut self, at: At, touched: &BTreeSet<Name>, topics: Option<&BTreeSet<Name>>, on_group: OnGroup<'_>) {
         self.view.now = at;
+        let polls_before = self.view.progress.polls;
         self.show_cluster();
         let new_metadata = self.watch_metadata(touched, topics);
         let previous = std::mem::take(&mut self.view.groups);
         let Self { facts, logs, preferences, view, watch, no_past, history, memory, .. } = self;
         let (started, fresh) = (view.started, fresh_after(view.progress));
-        let context = BuildContext { facts, logs, now: at, started, fresh, rebalance: None, preferences, past: None };
+        let context = BuildContext { facts, logs, now: at, started, fresh, preferences, past: None };
         let refresh = Refresh {
             context,
             view,
@@ -311,6 +313,7 @@ impl Monitor {
             polls: self.polls,
             reach: self.reach,
             is_packing: self.is_packing,
+            ends_poll: topics.is_none() || view.progress.polls != polls_before,
             history,
             events: Vec::new(),
         };

@@ -10,7 +10,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::plan::Basis;
-use super::verdicts::{JudgedAt, set_judgements};
+use super::verdicts::{JudgedAt, judge_rows};
 use super::view::{GroupView, MemberView, PartitionView};
 use crate::health::Rate;
 use crate::model::{At, GroupKind, MemberLog, Name, TopicSet, Unnamed};
@@ -136,7 +136,7 @@ impl GroupView {
         let topics = packed.topics.iter().flat_map(|topic| std::iter::repeat_n(&topic.name, topic.partitions));
         rows.iter_mut().zip(topics).for_each(|(row, topic)| row.topic = topic.clone());
         self.partitions = rows;
-        set_judgements(self, packed.judged_at);
+        judge_rows(self, packed.judged_at);
         // Sorting by gain makes plans, which then lack the owner of each row.
         self.lazy_plan.forget();
     }

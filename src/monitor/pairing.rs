@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::context::BuildContext;
-use super::view::{PartitionView, seen_at};
-use crate::health::{PartitionFacts, PartitionLag};
+use super::view::seen_at;
+use crate::health::PartitionFacts;
 use crate::model::{At, Column, Description, Group, GroupKind, Name, Snapshot};
 
 /// A commit and an end that were read within this time count as simultaneous.
@@ -124,17 +124,4 @@ fn excess(facts: &PartitionFacts, newest: At, partition: (&Name, i32), context: 
         end.saturating_sub(log.and_then(|log| log.end_at(read_at.minus(uncovered))).unwrap_or(0))
     };
     u64::try_from(consumed.max(0).saturating_add(written)).unwrap_or(0)
-}
-
-/// Decides a partition's lag, and notes as of when it holds.
-pub(super) fn set_lag(partition: &mut PartitionView, facts: &PartitionFacts, now: At, fresh: Duration) {
-    partition.lag = PartitionLag::of(facts, now, fresh);
-    if facts.confirmed.is_none() {
-        return;
-    }
-    partition.doubtful = partition.doubtful.min(partition.lag.records().unwrap_or(0));
-    if let Some(measured) = partition.lag.behind().and_then(|_| facts.measure(now, fresh)) {
-        partition.end_at = Some(measured.at);
-        partition.is_unpaired = measured.position != facts.position();
-    }
 }

@@ -4,16 +4,18 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::Excluded;
+use std::sync::Arc;
 use std::time::Duration;
 
 use super::context::{BuildContext, Since};
-use super::logs::Logs;
+use super::events::Reported;
+use super::group;
 use super::memory::GroupMemory;
-use super::preferences::Preferences;
-use super::standing::VerdictSince;
-use super::view::PartitionView;
-use super::{group, verdicts};
-use crate::health::{Between, Samples};
+use super::pairing::LatePartitions;
+use super::view::{PartitionView, RebalanceView};
+use crate::health::Between;
+use crate::health::incident::Incidents;
+use crate::health::rebalances::{GroupEvent, Rebalance};
 use crate::model::past::spacing;
 use crate::model::{
     At, Column, Commit, Commits, Description, Group, GroupPast, GroupState, Member, Name, NoPast, PastCommit, Snapshot,
@@ -39,71 +41,82 @@ pub(super) struct Backfill<'a> {
     pub coordinators: Wall,
     /// The facts about now.
     pub group: &'a Group,
-    pub facts: &'a Snapshot,
-    pub logs: &'a Logs,
-    pub now: At,
-    pub fresh: Duration,
-    pub preferences: &'a Preferences,
+    /// Newest first.
+    pub rebalances: &'a [Arc<Rebalance>],
+    pub context: BuildContext<'a>,
 }
 
 impl Backfill<'_> {
-    /// Replays the past, and remembers that instead of what `memory` has. `standing` is since when the group's
-    /// verdict holds. Nothing happens if the past is known for too short a time, or if the monitor has missed nothing
-    /// of it.
-    pub(super) fn run(&self, memory: &mut GroupMemory, standing: VerdictSince) {
-        let missed = memory.progress.missed(self.now, self.fresh);
-        let begin = self.begin().filter(|begin| missed.is_none_or(|missed| *begin < missed));
-        let Some(begin) = begin else { return };
-        let mut standing = standing.held_at(begin);
-        let watched = std::mem::take(&mut memory.progress);
-        (memory.lags, memory.lived_since) = (Samples::default(), Some(begin));
-        let known = |topic: &Name| Some((topic.clone(), self.facts.topics.get(topic)?.clone()));
+    /// Replays the past, and remembers that instead of what `memory` has. Verdicts from before an outage stay as they
+    /// were seen. Returns the events of the rest. Nothing happens if the past is known for too short a time, or if the
+    /// monitor has missed nothing of it.
+    pub(super) fn run(&self, memory: &mut GroupMemory) -> Vec<GroupEvent> {
+        let BuildContext { facts: present, now: end, fresh, .. } = self.context;
+        let missed = memory.tracker.missed(end, fresh);
+        let Some(begin) = self.begin().filter(|begin| missed.is_none_or(|missed| *begin < missed)) else {
+            return Vec::new();
+        };
+        let outage = missed.filter(|_| memory.tracker.has_had_outage(end, fresh));
+        let watched = std::mem::take(&mut memory.tracker);
+        let mut seen = outage.map(|outage| {
+            // Nobody could commit while the brokers were away, so that time gets no verdicts.
+            let judged_until = if watched.brokers_were_away(end) { end.plus(fresh) } else { outage };
+            let mut incidents = std::mem::take(&mut memory.incidents);
+            incidents.rewind(judged_until);
+            (judged_until, incidents, memory.standing)
+        });
+        (memory.incidents, memory.standing) = (Incidents::default(), memory.standing.held_at(begin));
+        memory.lived_since = Some(begin);
+        if outage.is_none() {
+            memory.events = Reported::default();
+        }
+        let known = |topic: &Name| Some((topic.clone(), present.topics.get(topic)?.clone()));
         let topics = self.past.commits.keys().filter_map(known).collect();
-        let mut facts = Snapshot { topics, progress: self.facts.progress, ..Snapshot::default() };
-        let mut logs = self.logs.blank(facts.topics.keys());
-        let mut before = begin;
+        let mut facts = Snapshot { topics, progress: present.progress, ..Snapshot::default() };
+        let (mut before, mut events) = (begin, Vec::new());
         for now in self.times(begin) {
+            if let Some((_, incidents, standing)) = seen.take_if(|(judged_until, ..)| now >= *judged_until) {
+                (memory.incidents, memory.standing) = (incidents, standing);
+            }
             let (commits, since) = self.commits(before, now);
             facts.offsets =
                 commits.topics.iter().map(|(topic, of)| (topic.clone(), self.ends(topic, of, now))).collect();
-            logs.take(&facts, facts.topics.keys(), self.preferences.keep);
+            let later = self.rebalances.partition_point(|rebalance| rebalance.ended > self.coordinators.at(now));
+            let rebalances = &self.rebalances[later..];
             let group = Group {
                 kind: self.group.kind.clone(),
-                description: Some(self.description(now)),
+                description: Some(self.description(now, rebalances.first().is_some_and(|last| last.emptied))),
                 described_at: Some(now),
                 commits: Some(commits),
                 commits_at: Some(now),
                 ..Group::default()
             };
-            let context = BuildContext {
-                facts: &facts,
-                logs: &logs,
-                now,
-                started: Some(self.coordinators),
-                fresh: self.fresh,
-                rebalance: None,
-                preferences: self.preferences,
-                past: Some(&since),
-            };
-            let mut view = group::build(self.id, &group, memory, &context);
-            let thresholds = self.preferences.thresholds.of(self.id);
-            verdicts::judge_all(&mut view, now, None, self.preferences.storm, thresholds);
-            standing = standing.then(view.judgement.verdict, now);
+            let started = Some(self.coordinators);
+            let context = BuildContext { facts: &facts, now, started, past: Some(&since), ..self.context };
+            let summary = RebalanceView { list: Arc::new(rebalances.to_vec()), ..RebalanceView::default() };
+            let rows = group::Rows::of(&group, &mut LatePartitions::default(), &context);
+            let (view, _) = group::build((self.id, &group), rows, summary, memory, &context);
+            if let Some(started) = self.context.started.filter(|_| seen.is_none()) {
+                events.extend(memory.events.look(&view, None, now, started));
+            }
             before = now;
         }
-        memory.standing = Some(standing);
-        memory.progress.inherit(&watched, self.now);
+        if let Some((_, incidents, standing)) = seen {
+            (memory.incidents, memory.standing) = (incidents, standing);
+        }
+        memory.tracker.inherit(&watched, end);
+        events
     }
 
-    /// Since when the commits and the log ends of the partitions with lag are known. Those without a past do not count.
+    /// Since when the commits and the log ends of any partition with lag are known.
     fn begin(&self) -> Option<At> {
         let known = |(topic, partition, trail): (&Name, i32, &[PastCommit])| {
-            let log = self.logs.log(topic, partition)?;
-            let lags = log.end_at(self.now)? > trail.last()?.offset;
+            let log = self.context.logs.log(topic, partition)?;
+            let lags = log.end_at(self.context.now)? > trail.last()?.offset;
             let since = log.known_since()?.max(trail.first()?.at);
-            (lags && self.now.since(since) >= LEAST).then_some(since)
+            (lags && self.context.now.since(since) >= LEAST).then_some(since)
         };
-        self.trails().filter_map(known).max()
+        self.trails().filter_map(known).min()
     }
 
     /// The moments to replay, oldest first. The older, the further apart. Where the group stopped or changed, there
@@ -118,9 +131,9 @@ impl Backfill<'_> {
         let held = self.past.held.values().flat_map(BTreeMap::values).copied();
         let happened: BTreeSet<At> = stops.chain(held).chain(self.past.empty).collect();
         let mut times = Vec::new();
-        let mut until = self.now.minus(spacing(Duration::ZERO));
+        let mut until = self.context.now.minus(spacing(Duration::ZERO));
         while until > begin {
-            let from = until.minus(spacing(self.now.since(until)));
+            let from = until.minus(spacing(self.context.now.since(until)));
             times.push(until);
             times.extend(happened.range((Excluded(from), Excluded(until))).next_back());
             until = from;
@@ -159,13 +172,13 @@ impl Backfill<'_> {
     /// Where the logs of a topic ended at a time.
     fn ends(&self, topic: &Name, commits: &BTreeMap<i32, Commit>, now: At) -> TopicOffsets {
         let end = |partition: i32| {
-            let (log, commit) = (self.logs.log(topic, partition)?, commits.get(&partition)?.offset);
+            let (log, commit) = (self.context.logs.log(topic, partition)?, commits.get(&partition)?.offset);
             let newest = self.past.commits.get(topic)?.get(&partition)?.last()?.offset;
             // lagtop does not ask for the past of a log that the group has read to its end. It counts as read before, too.
-            let kept_up = log.end_at(self.now).is_some_and(|end| end <= newest);
+            let kept_up = log.end_at(self.context.now).is_some_and(|end| end <= newest);
             log.end_at(now).map(|end| end.max(commit)).or(kept_up.then_some(commit))
         };
-        let count = self.facts.topics.get(topic).map_or(0, |topic| topic.partitions.len());
+        let count = self.context.facts.topics.get(topic).map_or(0, |topic| topic.partitions.len());
         let values = (0..count as i32).map(end).collect();
         TopicOffsets {
             end: Some(Column { at: now, asked: Some(now), values, ..Column::default() }),
@@ -174,10 +187,12 @@ impl Backfill<'_> {
     }
 
     /// The members at a time. Of those before the present ones only the partitions are known.
-    fn description(&self, now: At) -> Description {
+    fn description(&self, now: At, is_empty: bool) -> Description {
         let mut description = self.group.description.clone().unwrap_or_default();
         let mut others = TopicPartitions::new();
-        if self.past.empty.is_some_and(|empty| now < empty) {
+        if is_empty {
+            description.members.clear();
+        } else if self.past.empty.is_some_and(|empty| now < empty) {
             description.members.clear();
             for (topic, partition, _) in self.trails() {
                 others.entry(topic.clone()).or_default().push(partition);

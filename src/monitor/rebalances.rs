@@ -2,10 +2,13 @@
 
 use std::time::Duration;
 
+use super::context::BuildContext;
+use super::group::{self, Rows};
 use super::memory::GroupMemory;
 use super::view::{GroupView, PartitionView, RebalanceView};
-use crate::health::rebalances::{Asked, Committed, History, Pace, Poll, Reach, Storm};
-use crate::model::{At, Evidence, Group, GroupKind, GroupState, LogGap, LogProgress, Wall};
+use crate::health::PartitionLag;
+use crate::health::rebalances::{Asked, Committed, History, Pace, Poll, Reach};
+use crate::model::{At, Evidence, Group, GroupKind, GroupState, LogGap, LogProgress, Name, Wall};
 
 /// The times of the last two polls. A fact that did not change was still true at the poll before the newest.
 #[derive(Debug, Clone, Copy, Default)]
@@ -40,15 +43,15 @@ impl Polls {
     }
 }
 
-/// What the newest description says, unless it was used before. `view` is the group's view, built so far.
+/// What the newest description says, unless it was used before.
 pub(super) fn poll<'a>(
-    group: &'a Group,
-    view: &'a GroupView,
+    (id, group): (&'a Name, &'a Group),
+    rows: &'a Rows,
     memory: &mut GroupMemory,
     polls: Polls,
-    now: At,
-    started: Option<Wall>,
+    context: &BuildContext<'_>,
 ) -> Option<Poll<'a>> {
+    let BuildContext { now, started, fresh, .. } = *context;
     let description = group.description.as_ref()?;
     let by_log = description.evidence == Evidence::Log;
     // The log is always current. Only the state of a classic group comes from a poll.
@@ -66,15 +69,15 @@ pub(super) fn poll<'a>(
     memory.polled = Some(at);
     let wall = started.unwrap_or_default().at(at);
     let alone = !by_log && matches!(description.log_gap, None | Some(LogGap::Failed));
-    let commits = view.partitions.iter().filter_map(|partition| {
-        let lag_waiting = partition.lag.records().map(|lag| lag > 0);
+    let commits = rows.partitions.iter().zip(&rows.known).filter_map(|(partition, facts)| {
+        let lag_waiting = PartitionLag::of(facts, now, fresh).records().map(|lag| lag > 0);
         let (topic, partition, offset) = (&partition.topic, partition.partition, partition.commit?);
         Some(Committed { topic, partition, offset, lag_waiting })
     });
     Some(Poll {
-        group: &view.id,
-        kind: &view.kind,
-        state: view.state,
+        group: id,
+        kind: &group.kind,
+        state: group::state(group),
         description,
         asked,
         at,
@@ -97,25 +100,25 @@ pub(super) fn pace(group: &GroupView, at: At) -> Option<Pace> {
     Some(Pace { at, consumed: group.rates.consumed?.per_second, written, lag })
 }
 
-/// The summary of the group's rebalances so far.
+/// The summary of the group's rebalances so far. It shares the lists that have not changed with `before`.
 pub(super) fn summary(
     history: &History,
-    group: &GroupView,
-    at: At,
-    wall: Option<Wall>,
+    (id, group): (&Name, &Group),
+    before: &RebalanceView,
     reach: Reach,
-    storm: Storm,
+    context: &BuildContext<'_>,
 ) -> RebalanceView {
+    let description = group.description.as_ref();
     let asked = Asked {
-        at,
-        wall,
-        storm,
-        told_by_log: group.evidence == Evidence::Log,
+        at: context.now,
+        wall: context.started.map(|zero| zero.at(context.now)),
+        storm: context.preferences.storm,
+        told_by_log: description.is_some_and(|description| description.evidence == Evidence::Log),
         reach,
-        gap: group.log_gap.is_some(),
-        at_rest: matches!(group.state, GroupState::Stable | GroupState::Empty),
+        gap: description.is_some_and(|description| description.log_gap.is_some()),
+        at_rest: matches!(group::state(group), GroupState::Stable | GroupState::Empty),
     };
-    history.summary(&group.id, asked, &group.rebalances)
+    history.summary(id, asked, before)
 }
 
 /// A history with this many records may have hit its size limit. Then it does not reach back as far as was asked for.

@@ -9,8 +9,8 @@ use super::context::BuildContext;
 use super::memory::GroupMemory;
 use super::metadata::MetadataWatch;
 use super::rebalances::{self, Polls};
-use super::view::{GroupView, RebalanceView, View};
-use super::{group, lag_rise, past, progress, verdicts};
+use super::view::{GroupView, View};
+use super::{group, lag_rise, past};
 use crate::health::Verdict;
 use crate::health::rebalances::{GroupEvent, History, Reach};
 use crate::model::{Group, Name, NoPast};
@@ -27,6 +27,8 @@ pub(super) struct Refresh<'a> {
     pub polls: Polls,
     pub reach: Reach,
     pub is_packing: bool,
+    /// The snapshot ends a poll. Otherwise it only has news from the coordinator log.
+    pub ends_poll: bool,
     pub history: &'a mut History,
     /// The events that the verdicts of this pass have caused.
     pub events: Vec<GroupEvent>,
@@ -53,12 +55,13 @@ impl Refresh<'_> {
                     view.metadata = self.watch.of(&view.id).cloned().unwrap_or_default();
                 }
                 // The time since a rebalance changes a verdict, too.
-                if (new_history.contains(&view.id) || view.rebalances.moves_on())
-                    && let Some(summary) = Some(self.rebalances(&view)).filter(|summary| *summary != view.rebalances)
-                    && let Some((group, memory)) =
-                        self.context.facts.groups.get(&view.id).zip(memories.get_mut(&view.id))
+                if (new_history.contains(&view.id) || (self.ends_poll && view.rebalances.moves_on()))
+                    && let Some((id, group)) = self.context.facts.groups.get_key_value(&view.id)
+                    && let Some(memory) = memories.get_mut(id)
+                    && rebalances::summary(self.history, (id, group), &view.rebalances, self.reach, &self.context)
+                        != view.rebalances
                 {
-                    self.judge(Arc::make_mut(&mut view), summary, group, memory);
+                    view = self.rebuild(id, group, Some(view), memory);
                     on_group(&view);
                 }
                 groups.push(view);
@@ -71,7 +74,11 @@ impl Refresh<'_> {
                 groups.push(view);
                 continue;
             }
-            memories.remove(id);
+            // A new collector knows no groups until it has listed them. Their incidents must outlast that.
+            let facts = self.context.facts;
+            if facts.progress.is_none_or(|it| it.all_seen) && facts.listing.is_none_or(|listing| listing.complete) {
+                memories.remove(id);
+            }
             if before.is_some() {
                 self.history.gone(id, self.view.wall(self.view.now));
                 self.history.set_session_timeout(id, None);
@@ -90,52 +97,33 @@ impl Refresh<'_> {
         before: Option<Arc<GroupView>>,
         memory: &mut GroupMemory,
     ) -> Arc<GroupView> {
-        let context = BuildContext { rebalance: progress::rebalance_time(before.as_deref()), ..self.context };
-        let carried = before.map(|before| (before.rebalances.clone(), before.standing));
+        let context = self.context;
+        let BuildContext { facts, now, started, preferences, .. } = context;
+        let before = before.map(|before| before.rebalances.clone()).unwrap_or_default();
         self.history.set_session_timeout(id, group.session_timeout_ms());
-        let mut view = group::build(id, group, memory, &context);
-        if let Some(poll) = rebalances::poll(group, &view, memory, self.polls, context.now, context.started) {
+        let rows = group::Rows::of(group, &mut memory.late, &context);
+        if let Some(poll) = rebalances::poll((id, group), &rows, memory, self.polls, &context) {
             self.history.poll(&poll);
         }
-        if let Some(carried) = carried {
-            (view.rebalances, view.standing) = carried;
-        }
-        view.standing = memory.standing.take().unwrap_or(view.standing);
+        let summary = rebalances::summary(self.history, (id, group), &before, self.reach, &context);
+        let (mut view, judged_at) = group::build((id, group), rows, summary, memory, &context);
         view.no_past = past::unknown(self.no_past, &view.partitions);
         view.metadata = self.watch.of(id).cloned().unwrap_or_default();
-        let summary = self.rebalances(&view);
-        self.judge(&mut view, summary, group, memory);
-        Arc::new(view)
-    }
-
-    fn rebalances(&self, view: &GroupView) -> RebalanceView {
-        let BuildContext { now, preferences, .. } = self.context;
-        rebalances::summary(self.history, view, now, self.view.wall(now), self.reach, preferences.storm)
-    }
-
-    fn judge(&mut self, view: &mut GroupView, summary: RebalanceView, group: &Group, memory: &mut GroupMemory) {
-        let BuildContext { facts, now, started, preferences, .. } = self.context;
-        view.unpack();
-        view.rebalances = summary;
-        let judged_at =
-            verdicts::judge_all(view, now, self.view.wall(now), preferences.storm, preferences.thresholds.of(&view.id));
-        if let Some(pace) = rebalances::pace(view, now) {
-            self.history.pace(&view.id, pace);
+        if let Some(pace) = rebalances::pace(&view, now) {
+            self.history.pace(id, pace);
         }
-        memory.plan.hold(view, now, preferences.drain_within);
+        memory.plan.hold(&mut view, now, preferences.drain_within);
         let is_healthy_job = view.runs_on_schedule() && view.judgement.verdict == Verdict::Ok;
-        view.lazy_advice = if preferences.advice && !advice::is_new_cluster(self.view) && !is_healthy_job {
-            LazyAdvice::of(view, &facts.topics, self.view, preferences)
-        } else {
-            LazyAdvice::default()
-        };
-        view.standing = view.standing.then(view.judgement.verdict, now);
+        if preferences.advice && !advice::is_new_cluster(self.view) && !is_healthy_job {
+            view.lazy_advice = LazyAdvice::of(&view, &facts.topics, self.view, preferences);
+        }
         if let Some(started) = started {
-            view.lag_rise = lag_rise::explain(&memory.flow, view, started);
-            self.events.extend(memory.events.look(view, group.description.as_ref(), now, started));
+            view.lag_rise = lag_rise::explain(&memory.flow, &view, started);
+            self.events.extend(memory.events.look(&view, group.description.as_ref(), now, started));
         }
         if self.is_packing {
             view.pack(judged_at);
         }
+        Arc::new(view)
     }
 }

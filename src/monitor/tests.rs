@@ -32,6 +32,11 @@ fn snapshot(at: i64, evidence: Evidence, state: GroupState, members: &[&str]) ->
     Stamped { at: At(at), body }
 }
 
+fn poll_without_news(at: i64) -> Frame {
+    let body = Snapshot { groups: BTreeMap::new(), ..snapshot(at, Evidence::Log, GroupState::Stable, &[]).body };
+    Frame::Partial(Stamped { at: At(at), body })
+}
+
 fn generation(at: i64, offset: i64, generation: i32, members: &[&str]) -> Frame {
     let member = |id: &&str| EventMember { id: (*id).into(), held: Some(BTreeMap::new()), ..EventMember::default() };
     let members = members.iter().map(member).collect();
@@ -68,8 +73,7 @@ fn events_reach_the_view_with_the_next_snapshot() {
     assert_eq!((view.groups[0].rebalances.total, view.events.len()), (2, 3));
 
     // An hour passes without news of the group, so the hourly count drops to 0.
-    let body = Snapshot { listing: Some(listing()), ..Snapshot::default() };
-    monitor.fold(Frame::Partial(Stamped { at: At(3_700_000), body }));
+    monitor.fold(poll_without_news(3_700_000));
     let view = monitor.view();
     assert_eq!(view.groups[0].rebalances.frequency.per_hour, 0);
     assert_eq!(view.groups[0].rebalances.list.len(), 2);
@@ -103,8 +107,7 @@ fn without_the_log_polls_count() {
     let ongoing = view.groups[0].rebalances.ongoing.as_ref().unwrap();
     assert_eq!((ongoing.lasting, ongoing.at_least), (Duration::ZERO, false));
     // There is no news of the group, but its rebalance goes on.
-    let body = Snapshot { listing: Some(listing()), ..Snapshot::default() };
-    monitor.fold(Frame::Partial(Stamped { at: At(3000), body }));
+    monitor.fold(poll_without_news(3000));
     assert_eq!(monitor.view().groups[0].rebalances.ongoing.as_ref().unwrap().lasting, Duration::from_secs(1));
     monitor.fold(Frame::Partial(snapshot(4000, Evidence::Admin, GroupState::Stable, &["a", "b"])));
     let view = monitor.view();

@@ -4,70 +4,87 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use super::forecasts;
+use super::context::BuildContext;
 use super::view::{GroupView, MemberView, PartitionView};
+use super::{forecasts, progress};
 use crate::assign::client::is_cooperative;
-use crate::health::membership::{self, DORMANT_AFTER, StalledPartition};
-use crate::health::rebalances::Storm;
+use crate::health::incident::{Incidents, Judged};
+use crate::health::tuning::SECOND_ROUND_WITHIN;
 use crate::health::verdict::{
-    GroupSigns, Grouped, Hidden, Owner, PartitionSigns, Readers, Remark, Unread, is_quiet, judge, judge_group,
-    judge_member,
+    GroupSigns, Grouped, Hidden, Owner, PartitionSigns, Remark, Unread, is_quiet, judge, judge_group, judge_member,
 };
-use crate::health::{Finding, Judgement, Reason, Records, Severity, Thresholds, TimeLag, Verdict};
+use crate::health::{Judgement, Reason, Thresholds, TimeLag};
 use crate::model::{At, GroupKind, GroupState, Name, Wall};
 
 /// How long a rebalance has lasted, and whether it may have lasted longer.
 type Lasting = Option<(Duration, bool)>;
 
-/// How soon the members of a cooperative group rejoin after they have revoked partitions.
-const SECOND_ROUND_WITHIN: Duration = Duration::from_secs(10);
-
-/// Judges a group as of `now`: its partitions, then its members, then the whole group.
-pub(super) fn judge_all(
-    group: &mut GroupView,
-    now: At,
-    wall: Option<Wall>,
-    storm: Storm,
-    thresholds: Thresholds,
-) -> JudgedAt {
-    (group.thresholds, group.storm) = (thresholds, storm);
-    let wall = wall.map(|wall| wall.plus(group.rebalances.clock_ahead.unwrap_or_default()));
+/// Judges a group whose rows have their evidence: its partitions, then its members, then the whole group. Earlier
+/// trouble stays at each level until something shows a recovery.
+pub(super) fn judge_all(group: &mut GroupView, incidents: &mut Incidents, context: &BuildContext<'_>) -> JudgedAt {
+    let now = context.now;
+    let wall = context.started.map(|zero| zero.at(now).plus(group.rebalances.clock_ahead.unwrap_or_default()));
     let between_rounds = wall.and_then(|wall| between_rounds(group, wall));
     if between_rounds.is_some() {
         group.idle = 0;
         group.members.iter_mut().for_each(|member| member.idle = None);
     }
-    let rebalancing = rebalancing(group).or(between_rounds);
-    if let Some(wall) = wall {
-        add_membership_signs(group, wall);
+    if group.runs_on_schedule() {
+        group.rebalances.frequency.storm = None;
     }
-    let judged_at = JudgedAt { now, wall, rebalancing };
-    set_judgements(group, judged_at);
-    let counts = |partition: &&PartitionView| partition.lag.records().is_some();
-    group.time_lag = TimeLag::longest(group.partitions.iter().filter(counts).map(|partition| partition.time_lag));
+    let at = JudgedAt { now, rebalancing: rebalancing(group).or(between_rounds) };
+    judge_partitions(group, at);
+    // A new collector may not have read the commits yet.
+    if group.progress_read {
+        let judged = group.partitions.iter().map(|it| Judged {
+            topic: &it.topic,
+            partition: it.partition,
+            commit: it.commit,
+            time_lag: it.time_lag,
+            judgement: &it.judgement,
+        });
+        for (index, unresolved) in incidents.review_partitions(judged, now) {
+            group.partitions[index].unresolved = Some(unresolved);
+            group.partitions[index].judgement.carry(unresolved);
+        }
+    }
+    let judgement = judge_members(group, at);
+    group.time_lag = progress::time_lag(group.partitions.iter());
     if let (TimeLag::Known { time, .. }, true) = (group.time_lag, group.totals.at_least()) {
         group.time_lag = TimeLag::MoreThan(time);
     }
+    let oldest = progress::time_lag(group.partitions.iter().filter(|it| it.signs.owner_trend.is_some()));
+    let trend = forecasts::trend(group.partitions.iter());
+    group.judgement = incidents.review_group(judgement, (oldest, trend), group.thresholds.time_lag, now);
+    incidents.record(&group.judgement, now, context.preferences.keep);
+    group.incident_list = incidents.list();
     forecasts::finish(group);
-    judged_at
+    at
 }
 
 /// What the verdicts of a group depend on besides its view.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(super) struct JudgedAt {
     now: At,
-    /// By the coordinator's clock.
-    wall: Option<Wall>,
     rebalancing: Lasting,
 }
 
-pub(super) fn set_judgements(group: &mut GroupView, at: JudgedAt) {
-    let group_commits =
-        group.partitions.iter().any(|partition| partition.commit.is_some() || partition.share.is_some());
+/// Restores the verdicts on the rows of a group that was judged before.
+pub(super) fn judge_rows(group: &mut GroupView, at: JudgedAt) {
+    judge_partitions(group, at);
+    judge_members(group, at);
+}
+
+fn judge_partitions(group: &mut GroupView, at: JudgedAt) {
     for index in 0..group.partitions.len() {
-        group.partitions[index].judgement = judge(&partition_signs(group, &group.partitions[index], at, group_commits));
+        let mut judgement = judge(&partition_signs(group, &group.partitions[index], at));
+        group.partitions[index].unresolved.into_iter().for_each(|unresolved| judgement.carry(unresolved));
+        group.partitions[index].judgement = judgement;
     }
-    mark_dormant(group, at.wall);
+}
+
+/// Judges the members, and returns the verdict that the rules give the whole group.
+fn judge_members(group: &mut GroupView, at: JudgedAt) -> Judgement {
     let judged: Vec<Judgement> = group.members.iter().map(|member| of_member(group, member, at.rebalancing)).collect();
     for (member, judgement) in group.members.iter_mut().zip(judged) {
         member.judgement = judgement;
@@ -79,65 +96,19 @@ pub(super) fn set_judgements(group: &mut GroupView, at: JudgedAt) {
         }
     }
     let signs = group_signs(group, &quiet, at.rebalancing);
-    group.judgement = judge_group(&signs, (0..group.partitions.len()).filter_map(|place| grouped(group, place)));
-    for reason in group.judgement.reasons.iter().map(|finding| finding.reason) {
+    let judgement = judge_group(&signs, (0..group.partitions.len()).filter_map(|place| grouped(group, place)));
+    for reason in judgement.reasons.iter().map(|finding| finding.reason) {
         if let Reason::Remark(remark @ Remark::Uneven { member, .. }) = reason
             && let Some(member) = group.members.get_mut(member)
         {
             member.judgement.note(remark);
         }
     }
+    judgement
 }
 
-/// Adds to the signs of the partitions what the group's rebalances show: a crash loop, or runs on a schedule.
-fn add_membership_signs(group: &mut GroupView, now: Wall) {
-    let rebalances = &group.rebalances.list;
-    let period = membership::run_period(rebalances, now);
-    for partition in &mut group.partitions {
-        let stalled_for = partition.signs.stalled_for;
-        let stalled = StalledPartition { topic: &partition.topic, partition: partition.partition, stalled_for };
-        let suspect = !partition.rates.in_flight && group.rebalances.restart.is_none();
-        let owners =
-            suspect.then(|| membership::crash_loop(&stalled, rebalances, group.assignor.as_ref(), now)).flatten();
-        partition.signs.crash_loop = partition.signs.crash_loop.max(owners);
-        // Runs that commit nothing are failed starts.
-        partition.signs.run_period = period.filter(|period| stalled_for <= *period + *period / 2);
-    }
-    if group.runs_on_schedule() {
-        group.rebalances.frequency.storm = None;
-    }
-    // Partitions that stopped later only share their owners with the one that is to blame.
-    let most = group.partitions.iter().filter_map(|partition| partition.signs.crash_loop).max();
-    for partition in group.partitions.iter_mut().filter(|partition| partition.signs.crash_loop != most) {
-        partition.signs.crash_loop = None;
-    }
-}
-
-/// Replaces the verdicts on the unread partitions of a group that nobody uses any more.
-fn mark_dormant(group: &mut GroupView, now: Option<Wall>) {
-    let in_use = |partition: &PartitionView| partition.signs.unheld || partition.signs.run_period.is_some();
-    if !group.members.is_empty() || group.state != GroupState::Empty || group.partitions.iter().any(in_use) {
-        return;
-    }
-    let emptied = now.zip(group.rebalances.list.first()).map(|(now, newest)| now.since(newest.ended));
-    let unused_for =
-        Some(group.last_commit_age.min(emptied.unwrap_or(Duration::MAX))).filter(|it| *it >= DORMANT_AFTER);
-    if unused_for.is_none() && !membership::is_throwaway(&group.id) {
-        return;
-    }
-    let (verdict, severity) = (Verdict::Stopped, Severity::Note);
-    for partition in group.partitions.iter_mut().filter(|partition| partition.judgement.verdict != Verdict::Ok) {
-        let Some(lag) = partition.lag.records() else { continue };
-        let lag = Records { count: lag.into(), doubtful: partition.doubtful.into() };
-        let reason = Readers::Dormant { lag, unused_for }.into();
-        let reasons = vec![Finding { verdict, severity, reason, partition: None, count: 1 }];
-        partition.judgement = Judgement { verdict, severity, reasons, ..partition.judgement };
-    }
-}
-
-/// `group_commits` means that some partition has a commit, or that a share group reads it.
-fn partition_signs(group: &GroupView, partition: &PartitionView, at: JudgedAt, group_commits: bool) -> PartitionSigns {
-    let JudgedAt { now, rebalancing, .. } = at;
+fn partition_signs(group: &GroupView, partition: &PartitionView, at: JudgedAt) -> PartitionSigns {
+    let JudgedAt { now, rebalancing } = at;
     let until_next_run = partition.signs.run_period.map_or(Duration::ZERO, |period| period + period / 2);
     PartitionSigns {
         now,
@@ -157,7 +128,7 @@ fn partition_signs(group: &GroupView, partition: &PartitionView, at: JudgedAt, g
             .in_flight
             .then(|| partition.rates.two_steps.max(partition.lag.records()).unwrap_or(0)),
         commit: partition.signs,
-        group_commits,
+        group_commits: partition.signs.group_committed,
         rebalancing,
         thresholds: Thresholds {
             time_lag: group.thresholds.time_lag.saturating_add(until_next_run),

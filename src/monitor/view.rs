@@ -11,7 +11,7 @@ use crate::assign::Assignor;
 use crate::assign::metrics::Metrics;
 use crate::health::member_name::NameParts;
 use crate::health::rebalances::{GroupEvent, MemberIdentity, Storm};
-use crate::health::{Direction, Drain, Judgement, LagTotals, Reason, Severity, Thresholds, TimeLag, Verdict};
+use crate::health::{Direction, Drain, Incident, Judgement, LagTotals, Reason, Severity, Thresholds, TimeLag, Verdict};
 use crate::metadata::changes::Observation;
 use crate::model::{
     At, Broker, Evidence, GroupKind, GroupState, Listing, LogGap, LogProgress, Name, NoPast, Probes, Problem, Progress,
@@ -187,6 +187,8 @@ pub struct GroupView {
     /// The total lag over the last 10 minutes, or as much of them as is known. The samples are evenly spaced, oldest
     /// first.
     pub trend: Vec<u64>,
+    /// Bit `n` is set if sample `n` lies in a time in which the lag could not be read.
+    pub trend_gaps: u64,
     /// The time from the first sample to the last.
     pub trend_span: Duration,
     /// The trend of the consumer that is worst off.
@@ -200,6 +202,10 @@ pub struct GroupView {
     pub lazy_advice: LazyAdvice,
     /// Since when the verdict holds.
     pub standing: VerdictSince,
+    /// See [`Self::incidents`].
+    pub incident_list: Option<Arc<Vec<Incident>>>,
+    /// All records that its commits have leapt over since its history begins.
+    pub skipped: u64,
     /// Since when the group's past is known from the timestamps of records and commits. `None` if lagtop only knows what
     /// it has watched itself.
     pub lived_since: Option<At>,
@@ -248,6 +254,21 @@ impl GroupView {
     pub fn is_falling_behind(&self) -> bool {
         let never = self.drains.is_some_and(|drains| drains.group.drain == Drain::Never);
         never && self.judgement.verdict == Verdict::Ok && self.direction == Direction::Rising
+    }
+
+    /// [`Self::trend`], with `None` for its gaps.
+    pub(crate) fn lag_curve(&self) -> impl Iterator<Item = Option<u64>> {
+        self.trend.iter().zip(0..).map(|(lag, bit)| (self.trend_gaps.unbounded_shr(bit) & 1 == 0).then_some(*lag))
+    }
+
+    /// Its incidents within `--keep`, oldest first.
+    pub fn incidents(&self) -> &[Incident] {
+        self.incident_list.as_ref().map_or(&[], |list| list)
+    }
+
+    /// The incident that is open.
+    pub fn incident(&self) -> Option<&Incident> {
+        self.incidents().last().filter(|incident| incident.ended.is_none())
     }
 
     /// Whether nobody uses the group any more, so that its lag does not matter.

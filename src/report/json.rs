@@ -12,7 +12,6 @@ pub mod metadata;
 mod partition;
 pub mod plans;
 mod probe;
-mod reasons;
 mod rebalances;
 mod stream;
 
@@ -133,6 +132,8 @@ struct Group {
     trend: &'static str,
     /// The total lag over the last 10 minutes, evenly spaced, oldest first.
     lag_history: Vec<u64>,
+    /// The indexes of the samples that lie in a time in which the lag could not be read.
+    lag_history_gaps: Vec<usize>,
     #[serde(flatten)]
     totals: Totals,
     rates: plans::RatesRow,
@@ -339,6 +340,12 @@ fn group_row(group: &GroupView, view: &View) -> Group {
         time_lag: health::time_lag(group.time_lag),
         trend: health::direction(group.direction),
         lag_history: group.trend.clone(),
+        lag_history_gaps: group
+            .lag_curve()
+            .enumerate()
+            .filter(|(_, lag)| lag.is_none())
+            .map(|(index, _)| index)
+            .collect(),
         totals: totals(&group.totals),
         rates: plans::rates(group.rates),
         drains: group.drains.as_ref().map(|drains| plans::group_drain(drains, called)),

@@ -163,6 +163,7 @@ pub(crate) fn kind(what: &GroupEventKind) -> &'static str {
         GroupEventKind::StaticAway(_) => "static away",
         GroupEventKind::StaticRestarted(_) => "static restart",
         GroupEventKind::CommitsBack { .. } => "rewind",
+        GroupEventKind::Skipped { .. } => "skipped",
         GroupEventKind::Verdict { .. } => "verdict",
         GroupEventKind::TopicLeft { .. } => "topic left",
         GroupEventKind::Metadata { .. } => "metadata",

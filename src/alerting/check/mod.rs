@@ -10,11 +10,11 @@ use tokio::time::{Instant, timeout_at};
 
 use super::reading::{GroupReading, Reading, has_lag, tracks_offsets};
 use super::watcher::{SourceEnded, Watcher};
-use crate::health::verdict::Distance;
+use crate::health::verdict::{COMPLETE, Distance};
 use crate::health::{Reason, Severity, TimeLag, Verdict};
-use crate::model::GroupState;
 use crate::model::figures::{duration, plural};
 use crate::model::pattern::Pattern;
+use crate::model::{At, GroupState};
 use crate::monitor::view::{GroupView, PartitionView};
 pub(crate) use limits::{Limit, Measure};
 pub(crate) use outcome::{Outcome, Status};
@@ -106,7 +106,7 @@ impl Check {
     }
 
     fn judge(&self, group: &GroupReading<'_>, reading: &Reading) -> Outcome {
-        let mut worst = by_severity(group);
+        let mut worst = by_severity(group, reading.now);
         let unready = self.is_gate.then(|| why_not_ready(group.view)).flatten();
         let unready = unready.map(|text| Outcome::pending(Status::Warning, text));
         for other in self.limits.iter().filter_map(|limit| limit.judge(group, reading)).chain(unready) {
@@ -120,7 +120,7 @@ impl Check {
     }
 }
 
-fn by_severity(group: &GroupReading<'_>) -> Outcome {
+fn by_severity(group: &GroupReading<'_>, now: At) -> Outcome {
     let (view, judgement) = (group.view, &group.view.judgement);
     let is_undecided = judgement.verdict == Verdict::Unknown;
     let status = match judgement.severity {
@@ -138,7 +138,12 @@ fn by_severity(group: &GroupReading<'_>) -> Outcome {
         let partition = lead.and_then(|lead| view.partitions.get(lead.partition?));
         let place = partition.map(|partition| format!(" at {}-{}", partition.topic, partition.partition));
         let reason = lead.map(|lead| format!(", {}", lead.reason));
-        format!("{}{}{}", judgement.verdict, place.unwrap_or_default(), reason.unwrap_or_default())
+        let lasting = view.incident().map(|incident| (now.since(incident.began), incident.or_earlier));
+        let lasting = lasting.filter(|(time, _)| *time >= COMPLETE).map(|(time, or_longer)| {
+            format!("; incident open for {}{}", if or_longer { "at least " } else { "" }, duration(time))
+        });
+        let [place, reason, lasting] = [place, reason, lasting].map(Option::unwrap_or_default);
+        format!("{}{place}{reason}{lasting}", judgement.verdict)
     };
     // Waiting does not bring what an ACL hides.
     Outcome {

@@ -82,6 +82,10 @@ pub(super) fn write(out: &mut Families<'_>, reading: &Reading, groups: &[GroupRe
     for (name, help, value) in GAUGES {
         out.gauge(name, help, labelled.iter().map(|(id, group)| ([id.clone()], value(group))))?;
     }
+    let lasting =
+        |group: &GroupReading<'_>| group.view.incident().map_or(0.0, |it| reading.now.since(it.began).as_secs_f64());
+    let incidents = labelled.iter().map(|(id, group)| ([id.clone()], Some(lasting(group))));
+    out.gauge("lagtop_group_incident_seconds", "Age of the open incident, or 0.", incidents)?;
     let topics: Vec<_> = topics(reading, groups, "group").collect();
     let records = topics.iter().map(|(labels, lag)| (labels.clone(), lag.records.exact()));
     out.gauge("lagtop_topic_lag_records", "Lag of a group in a topic.", records)?;

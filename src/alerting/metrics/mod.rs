@@ -13,6 +13,7 @@ use prometheus_client::registry::Registry;
 
 use super::counters::{CAUSES, Counters, GroupCounts};
 use super::reading::{GroupReading, Reading};
+use crate::health::SkipCause;
 use crate::metadata::has_hash;
 use crate::model::Name;
 use crate::monitor::view::View;
@@ -101,6 +102,13 @@ impl Scrape {
             })
         });
         out.counter("lagtop_group_rebalances", "Rebalances that lagtop saw, by their first cause.", rebalances)?;
+        let skipped = groups.clone().flat_map(|(group, counts)| {
+            SkipCause::ALL.map(|cause| {
+                let records = counts.skipped_records.get(&cause).copied().unwrap_or(0);
+                ([("group", (&group.id).into()), ("cause", cause.name().into())], records)
+            })
+        });
+        out.counter("lagtop_group_skipped_records", "Records that commits leapt over, by cause.", skipped)?;
         let hashed = groups.filter(|(group, _)| has_hash(&group.kind) == Some(true));
         let changes = hashed.map(|(group, counts)| ([("group", (&group.id).into())], counts.metadata_changes));
         out.counter("lagtop_group_hash_changes", "Changes of what goes into the metadata hash (KIP-1101).", changes)

@@ -1,6 +1,7 @@
 //! Too many members, too few, or a slow one.
 
 use super::{CAPACITY, Case, Found, Needed, Setting, rate};
+use crate::health::verdict::rules;
 use crate::health::{Drain, IdleReason, Verdict};
 use crate::model::Name;
 use crate::model::figures::{and_more, duration, plural};
@@ -26,7 +27,7 @@ pub(super) fn surplus_members(case: &Case<'_>) -> Option<Found> {
 /// A member with a backlog that is much slower than its peers.
 pub(super) fn slow_member(case: &Case<'_>) -> Option<Found> {
     // A slow member commits seldom, so the trend of its backlog may be unknown.
-    let slow = case.context.slow_member.filter(|_| is_behind(case) || case.finding("no_trend").is_some())?;
+    let slow = case.context.slow_member.filter(|_| is_behind(case) || case.finding(&rules::NO_TREND).is_some())?;
     let (who, label) = (case.context.identities.get(slow.member)?, case.label(Some(slow.member)));
     let host = Name::new(who.host.raw().trim_start_matches('/'));
     let least = if slow.peer_measured { "" } else { "at least " };

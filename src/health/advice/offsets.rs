@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use super::{CAPACITY, CHURN, Case, Found, Partition, Setting};
 use crate::health::PartitionLag;
+use crate::health::verdict::rules;
 use crate::model::figures::{and_more, capital, count};
 
 /// How long a new group may take for its first commit.
@@ -13,8 +14,9 @@ const FIRST_COMMIT: Duration = Duration::from_secs(180);
 
 /// A consumer that is alive and does not get past an offset, or successive owners that stop there.
 pub(super) fn stuck_record(case: &Case<'_>) -> Option<Found> {
-    let crashes = case.finding("crash_loop");
-    let (finding, partition) = crashes.or_else(|| case.finding("repeats")).or_else(|| case.finding("stuck"))?;
+    let crashes = case.finding(&rules::CRASH_LOOP);
+    let (finding, partition) =
+        crashes.or_else(|| case.finding(&rules::REPEATS)).or_else(|| case.finding(&rules::STUCK))?;
     let (name, offset, label) = (partition.name(), partition.commit?, case.label(partition.owner));
     let who = if crashes.is_some() { "every owner stops at".to_owned() } else { format!("{label} does not get past") };
     let found = Found::new(format!("Check the consumer's log: {who} offset {offset} of {name}."));
@@ -52,7 +54,7 @@ fn reset_command(case: &Case<'_>, partition: &Partition<'_>, target: &[&str]) ->
 
 /// A commit past the end of the log.
 pub(super) fn past_end(case: &Case<'_>) -> Option<Found> {
-    let (finding, partition) = case.finding("past_end")?;
+    let (finding, partition) = case.finding(&rules::PAST_END)?;
     let held = held(partition)?;
     let name = partition.name();
     let text = match held {
@@ -79,7 +81,7 @@ fn is_new(case: &Case<'_>) -> bool {
 
 /// Members that read, as it seems, and commit nothing.
 pub(super) fn commits_nothing(case: &Case<'_>) -> Option<Found> {
-    let (finding, _) = case.finding("commits_nothing")?;
+    let (finding, _) = case.finding(&rules::COMMITS_NOTHING)?;
     let written: f64 = case.partitions.iter().filter_map(|partition| partition.written).sum();
     if case.members.is_empty() || is_new(case) || written <= 0.0 {
         return None;
@@ -113,7 +115,7 @@ pub(super) fn first_commit(case: &Case<'_>) -> Option<Found> {
 
 /// Commits of a topic that no member subscribes to.
 pub(super) fn not_subscribed(case: &Case<'_>) -> Option<Found> {
-    let (finding, partition) = case.finding("not_subscribed")?;
+    let (finding, partition) = case.finding(&rules::NOT_SUBSCRIBED)?;
     let text = format!(
         "If the group no longer needs {}, delete its offsets there. The group then forgets its progress.",
         partition.topic

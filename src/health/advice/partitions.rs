@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use super::{CAPACITY, Case, Found, Limit, Partition, Retention, Setting, longer_than, rate};
+use crate::health::verdict::rules;
 use crate::health::{Drain, Severity};
 use crate::model::figures::{count, duration};
 
@@ -16,7 +17,7 @@ const LONGEST_TRANSACTION: Duration = Duration::from_secs(900);
 
 /// Nobody can read a partition without a leader.
 pub(super) fn no_leader(case: &Case<'_>) -> Option<Found> {
-    let (finding, partition) = case.finding("no_leader")?;
+    let (finding, partition) = case.finding(&rules::NO_LEADER)?;
     let name = partition.name();
     let text = format!(
         "Bring back a broker with an in-sync replica of {name}. An unclean leader election would lose records."
@@ -60,8 +61,8 @@ pub(super) fn hot_partition(case: &Case<'_>) -> Option<Found> {
 
 /// A partition whose unread records retention deletes, or will soon.
 pub(super) fn retention(case: &Case<'_>) -> Option<Found> {
-    let near = case.finding("near_loss");
-    let (_, partition) = near.or_else(|| case.finding("lost"))?;
+    let near = case.finding(&rules::NEAR_LOSS);
+    let (_, partition) = near.or_else(|| case.finding(&rules::LOST))?;
     let name = partition.name();
     let consumed = partition.consumed.unwrap_or(0.0);
     let limits = limits(partition, case.drain);
@@ -136,7 +137,7 @@ fn round(value: f64) -> u64 {
 
 /// A transaction that has been open for long. Consumers that read committed records cannot go past it.
 pub(super) fn open_transaction(case: &Case<'_>) -> Option<Found> {
-    let (finding, partition) = case.finding("open_transaction")?;
+    let (finding, partition) = case.finding(&rules::OPEN_TRANSACTION)?;
     let (open_for, offset) = (partition.open_for.at_least()?, partition.stable?);
     if finding.severity == Severity::Ok {
         return None;

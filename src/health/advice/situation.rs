@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use crate::assign::{Assignor, Protocol};
 use crate::health::rebalances::Summary;
+use crate::health::verdict::rules::Rule;
 use crate::health::{Drain, Finding, IdleReason, Judgement, LagTotals, PartitionLag, TimeLag};
 use crate::model::{GroupKind, Name, Wall};
 
@@ -134,8 +135,8 @@ impl<'a> Situation<'a> {
     }
 
     /// The finding with this rule, and the partition that shows it most.
-    pub(super) fn finding(&self, rule: &str) -> Option<(&'a Finding, &Partition<'a>)> {
-        let finding = self.judgement.reasons.iter().find(|finding| finding.reason.rule() == rule)?;
+    pub(super) fn finding(&self, rule: &Rule) -> Option<(&'a Finding, &Partition<'a>)> {
+        let finding = self.judgement.reasons.iter().find(|finding| finding.reason.declaration() == rule)?;
         Some((finding, self.partitions.get(finding.partition?)?))
     }
 

@@ -11,26 +11,16 @@ mod window;
 
 use std::time::Duration;
 
-use super::partition_history::PATIENCE;
-use super::rate::SHORTEST;
+use super::tuning::{
+    BATCH_MARGIN, BATCHED_CYCLE, CAPACITY_LIFETIME, COMMIT_GRACE, LONG_CYCLE, LONGEST_CYCLE, PATIENCE, POLL_BATCH,
+    RATE_NOISE,
+};
 use super::{Direction, Rate};
 use crate::assign::client::CommitBatch;
 use crate::model::At;
 use series::Series;
 pub(crate) use series::{CommitTime, Offsets};
 use window::Window;
-
-/// A consumer that commits this rarely is judged at its commits only.
-const LONG_CYCLE: Duration = Duration::from_secs(25);
-/// A commit is late after two cycles and this long.
-const COMMIT_GRACE: Duration = Duration::from_secs(15);
-/// Java's default `max.poll.records`. A longer cycle than the second value shows that such batches delay the commits.
-const POLL_BATCH: f64 = 500.0;
-const BATCHED_CYCLE: Duration = Duration::from_secs(7);
-/// The longest commit cycle that lagtop allows for before it has seen one.
-pub(crate) const LONGEST_CYCLE: Duration = Duration::from_secs(660);
-/// How long a capacity counts after the backlog that showed it.
-const CAPACITY_LIFETIME: Duration = Duration::from_secs(1800);
 
 /// The progress of one consumer. Partitions are addressed by their index in the offsets that it is given.
 #[derive(Debug, Clone, Default)]
@@ -44,6 +34,8 @@ pub(crate) struct ConsumerProgress {
     behind: bool,
     /// A member of a KIP-848 group. Its Java client commits on a thread of its own, with or without the batch in hand.
     pub commits_in_background: bool,
+    /// Some of its partitions could not be read, so its throughput says nothing about its capacity.
+    pub is_partial: bool,
 }
 
 /// One partition's part of the estimate.
@@ -59,7 +51,7 @@ pub(crate) struct PartitionEstimate {
 impl PartitionEstimate {
     /// The same with a newer input rate.
     pub(crate) fn with_input(self, written: Rate) -> Self {
-        let error = 0.1 * self.consumed.per_second;
+        let error = RATE_NOISE * self.consumed.per_second;
         Self { written, direction: Direction::of_change(written.per_second - self.consumed.per_second, error), ..self }
     }
 }
@@ -84,12 +76,12 @@ impl ConsumerProgress {
         self.behind = self.series.newest().is_some_and(|sample| sample.behind);
         self.window = Window::choose(self.series.samples(), self.commit_lead());
         let Some(window) = self.window else { return };
-        if window.saturated {
+        if window.saturated && !self.is_partial {
             // A surplus within the noise would give a drain time to a lag that does not fall.
-            let level = window.direction() == Direction::Flat && window.throughput < 1.1 * window.input;
+            let level = window.direction() == Direction::Flat && window.throughput < (1.0 + RATE_NOISE) * window.input;
             let capacity = if level { window.throughput.min(window.input) } else { window.throughput };
             self.capacity = Some((capacity, time.at));
-        } else if self.capacity.is_some_and(|(capacity, _)| window.throughput > 1.1 * capacity) {
+        } else if self.capacity.is_some_and(|(capacity, _)| window.throughput > (1.0 + RATE_NOISE) * capacity) {
             self.capacity = None;
         }
     }
@@ -135,7 +127,7 @@ impl ConsumerProgress {
             CommitBatch::Poll => (waiting.sum::<f64>().min(POLL_BATCH), PATIENCE),
             CommitBatch::Fetch => (waiting.fold(0.0, f64::max), LONGEST_CYCLE),
         };
-        let seconds = self.throughput().filter(|pace| *pace > 0.0).map_or(0.0, |pace| 1.25 * records / pace);
+        let seconds = self.throughput().filter(|pace| *pace > 0.0).map_or(0.0, |pace| BATCH_MARGIN * records / pace);
         Duration::from_secs_f64(seconds.clamp(0.0, longest.as_secs_f64()))
     }
 
@@ -144,7 +136,7 @@ impl ConsumerProgress {
     pub(crate) fn trend_after_burst(&self, input: impl FnOnce() -> Option<f64>) -> Option<Direction> {
         let window = self.window.filter(|window| window.direction() == Direction::Rising && !window.has_bursts)?;
         let input = input().filter(|input| *input < window.input / 2.0)?;
-        if input < 0.9 * window.throughput {
+        if input < (1.0 - RATE_NOISE) * window.throughput {
             return Some(Direction::Falling);
         }
         // Without a backlog, the throughput was only a lower bound.
@@ -161,19 +153,19 @@ impl ConsumerProgress {
         self.behind
     }
 
-    /// Whether it worked on a backlog up to its last commit, so that it had no time for other partitions.
-    pub(crate) fn is_busy(&self) -> bool {
-        self.series.newest().is_some_and(|sample| sample.busy)
-    }
-
     /// Whether it has worked on a backlog for the whole window.
     pub(crate) fn is_saturated(&self) -> bool {
         self.window.is_some_and(|window| window.saturated)
     }
 
+    /// Records per second that its partitions receive.
+    pub(crate) fn input(&self) -> Option<f64> {
+        self.window.map(|window| window.input)
+    }
+
     /// Records per second that it consumes.
     pub(crate) fn throughput(&self) -> Option<f64> {
-        self.window.map(|window| window.throughput)
+        self.window.filter(|_| !self.is_partial).map(|window| window.throughput)
     }
 
     /// Its most recent throughput with a backlog, in records per second.
@@ -189,12 +181,6 @@ impl ConsumerProgress {
     /// The uncertainty of the rate at which its lag changes, as a fraction of that rate.
     pub(crate) fn relative_error(&self) -> Option<f64> {
         self.window.map(|window| window.error / (window.throughput - window.input).abs().max(f64::EPSILON))
-    }
-
-    /// The lag that the last commit left in a partition; `None` if the series has no commit yet.
-    pub(crate) fn lag_at_commit(&self, partition: usize) -> Option<u64> {
-        let newest = self.series.samples().len().checked_sub(1)?;
-        Some(self.series.offsets(newest, partition)?.lag().unsigned_abs())
     }
 
     /// A partition's rates over the consumer's window. They add up to the consumer's.
@@ -218,40 +204,4 @@ impl ConsumerProgress {
 
 fn late_after(cycle: Duration) -> Duration {
     cycle.saturating_mul(2).saturating_add(COMMIT_GRACE)
-}
-
-/// Evidence that an owner with time to spare leaves a partition unread.
-#[derive(Debug, Clone, Copy, Default, PartialEq)]
-pub(crate) struct Neglect {
-    /// The first of the owner's commits in a row that left the partition out, and their number.
-    streak: Option<(At, u8)>,
-    proven: bool,
-    /// How many static owners kept up elsewhere and left the partition out, and when the last of them got it.
-    owners: (u8, Option<At>),
-}
-
-impl Neglect {
-    /// Adds a commit of the owner that did not advance this partition although it has lag. Proof outlasts a later
-    /// backlog elsewhere.
-    pub(crate) fn passed_over(&mut self, at: At, owner_busy: bool) {
-        let (since, commits) = self.streak.unwrap_or((at, 0));
-        self.streak = (!owner_busy).then_some((since, commits.saturating_add(1)));
-        self.proven |= !owner_busy && commits >= 2 && at.since(since) >= 3 * SHORTEST;
-    }
-
-    /// Counts the static owner that has had the partition since `owned_since`. Its restarts cause no rebalance.
-    pub(crate) fn passed_over_by(&mut self, owned_since: Option<At>) {
-        if self.owners.1 != owned_since {
-            self.owners = (self.owners.0.saturating_add(1), owned_since);
-        }
-    }
-
-    /// How many of those owners have been replaced.
-    pub(crate) fn former_owners(self) -> usize {
-        self.owners.0.saturating_sub(1).into()
-    }
-
-    pub(crate) fn is_proven(self) -> bool {
-        self.proven
-    }
 }

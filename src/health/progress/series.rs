@@ -2,19 +2,11 @@
 
 use std::time::Duration;
 
+use crate::health::tuning::{
+    BATCH_MARGIN, BUSY_SHARE, CYCLE_SAMPLES, FALLS_BEHIND, KEPT_PACE, LATENCY_SECONDS, LEAST_PATIENCE, MAX_SAMPLES,
+    MAX_SAMPLES_CAUGHT_UP, NEGLIGIBLE_LAG, SAMPLE_SPACING,
+};
 use crate::model::At;
-
-/// The least time between two samples, except for the newest. It is just under two default commit intervals.
-const SPACING: Duration = Duration::from_millis(9500);
-/// The most samples of a consumer with a backlog, and of one without.
-const MAX_SAMPLES: usize = 64;
-const MAX_SAMPLES_CAUGHT_UP: usize = 6;
-/// The number of samples whose median gives the commit cycle.
-const CYCLE_SAMPLES: usize = 5;
-/// A consumer that keeps up may be this many seconds behind the log end when it commits.
-const LATENCY_SECONDS: f64 = 2.0;
-/// A lag this small may be transaction markers, or a commit that is one too low.
-const NEGLIGIBLE_LAG: i64 = 2;
 
 /// A partition's committed offset, and its log end offset at the time of the commit.
 #[derive(Debug, Clone, Copy, Default)]
@@ -43,7 +35,6 @@ pub(crate) struct CommitTime {
 
 /// A consumer at one of its commits.
 #[derive(Debug, Clone, Copy, Default)]
-#[allow(clippy::struct_excessive_bools)] // each is a fact of its own
 pub(super) struct Sample {
     pub at: At,
     /// How many seconds earlier the commit may have been.
@@ -56,8 +47,6 @@ pub(super) struct Sample {
     active: f64,
     /// The commit left more lag than a consumer that keeps up would.
     pub behind: bool,
-    /// The partitions that advanced had a backlog.
-    pub busy: bool,
     /// It was busy and behind since the sample before, so its throughput was its capacity.
     pub saturated: bool,
     /// Commits paused since the sample before.
@@ -122,7 +111,7 @@ impl Series {
         let gap = sample.at.since(last.at) / time.commits.max(1);
         // Batches grow with a backlog. A commit that is late but as much larger follows no pause.
         let kept_pace =
-            matches!(self.samples[..], [.., before, _] if last.pace_to(&sample) > 0.6 * before.pace_to(&last));
+            matches!(self.samples[..], [.., before, _] if last.pace_to(&sample) > KEPT_PACE * before.pace_to(&last));
         let paused = (sample.behind || last.behind) && !kept_pace && late_after.is_some_and(|late| gap > late);
         if self.starts_mid_cycle && self.samples.len() == 2 {
             self.starts_mid_cycle = false;
@@ -132,8 +121,8 @@ impl Series {
             }
         }
         // The first commit after an outage is often a retry with old offsets, and the next one leaps. They count as one.
-        let crowded = matches!(self.samples[..], [.., before, _] if last.at.since(before.at) < SPACING);
-        let replaces = !paused && self.samples.len() > 1 && (crowded || (self.resuming && gap < SPACING));
+        let crowded = matches!(self.samples[..], [.., before, _] if last.at.since(before.at) < SAMPLE_SPACING);
+        let replaces = !paused && self.samples.len() > 1 && (crowded || (self.resuming && gap < SAMPLE_SPACING));
         if replaces {
             self.samples.pop();
             self.offsets.truncate(self.samples.len() * self.width);
@@ -159,10 +148,10 @@ impl Series {
         self.offsets.drain(..count * self.width);
     }
 
-    /// The sample for a commit, compared with one that is at least [`SPACING`] older if there is one.
+    /// The sample for a commit, compared with one that is at least [`SAMPLE_SPACING`] older if there is one.
     fn measure(&self, time: CommitTime, offsets: &[Offsets], last: &Sample) -> Sample {
         let at = time.at.max(last.at.plus(Duration::from_millis(1)));
-        let index = self.samples.iter().rposition(|sample| at.since(sample.at) >= SPACING).unwrap_or(0);
+        let index = self.samples.iter().rposition(|sample| at.since(sample.at) >= SAMPLE_SPACING).unwrap_or(0);
         let base = self.samples[index];
         let (mut consumed, mut written, mut lag, mut lag_before, mut had_waited) = (0.0, 0.0, 0.0, 0.0, 0.0);
         let mut unfinished = false;
@@ -180,15 +169,15 @@ impl Series {
         let seconds = at.since(base.at).as_secs_f64().max(0.001);
         // If every poll sees a new commit, that is probably only seconds old, however far apart the polls are.
         let every_poll = at.since(last.at) <= time.error + time.error / 2;
-        let error = if every_poll { time.error.min(SPACING / 2) } else { time.error }.as_secs_f64();
+        let error = if every_poll { time.error.min(SAMPLE_SPACING / 2) } else { time.error }.as_secs_f64();
         // A consumer that commits after each batch is one batch behind when it does.
         let step = consumed / f64::from(commits.wrapping_sub(base.commits).max(1));
-        let normal_lag = 1.25 * step + written.min(consumed) / seconds * (LATENCY_SECONDS + error);
+        let normal_lag = BATCH_MARGIN * step + written.min(consumed) / seconds * (LATENCY_SECONDS + error);
         // With minutes between commits, a whole step of backlog would take too long to show.
-        let over_a_minute = lag > (60.0 + error) * written / seconds;
-        let behind =
-            lag > normal_lag || (over_a_minute && (consumed < 0.7 * written || (base.behind && lag > step / 2.0)));
-        let busy = unfinished || had_waited >= 0.9 * consumed;
+        let over_a_minute = lag > (LEAST_PATIENCE.as_secs_f64() + error) * written / seconds;
+        let behind = lag > normal_lag
+            || (over_a_minute && (consumed < FALLS_BEHIND * written || (base.behind && lag > step / 2.0)));
+        let busy = unfinished || had_waited >= BUSY_SHARE * consumed;
         Sample {
             at,
             error,
@@ -197,7 +186,6 @@ impl Series {
             written: base.written + written,
             active: last.active + at.since(last.at).min(time.waited).as_secs_f64(),
             behind,
-            busy,
             saturated: busy && behind && (base.behind || lag_before > normal_lag),
             after_pause: false,
         }

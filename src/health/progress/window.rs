@@ -7,18 +7,10 @@ use std::time::Duration;
 
 use super::series::Sample;
 use crate::health::Direction;
-use crate::health::rate::SHORTEST;
-
-/// The length of a window after a change, and the length at which it stops growing.
-const RECENT: Duration = Duration::from_secs(28);
-const LONGEST: Duration = Duration::from_secs(180);
-/// The fewest commits in a window that is shorter than [`RECENT`].
-const MIN_COMMITS: u32 = 3;
-/// How many bursts of input, or pauses of the consumer, make a pattern.
-const MIN_BURSTS: usize = 2;
-const MIN_PAUSES: usize = 3;
-/// How many samples back a swing of the commits counts.
-const JITTER_SAMPLES: usize = 16;
+use crate::health::tuning::{
+    BURST, BURST_EDGE, CHANCE, CHANGE_OF_PACE, JITTER, LONGEST_WINDOW, MIN_BURSTS, MIN_COMMITS, MIN_PAUSES,
+    MIN_RATE_ERROR, RECENT_WINDOW, SHORTEST,
+};
 
 /// A range of samples, by index.
 #[derive(Debug, Clone, Copy)]
@@ -58,15 +50,15 @@ impl Span {
     }
 
     fn is_enough(self, samples: &[Sample]) -> bool {
-        self.length >= RECENT || (self.length >= SHORTEST && self.commits(samples) >= MIN_COMMITS)
+        self.length >= RECENT_WINDOW || (self.length >= SHORTEST && self.commits(samples) >= MIN_COMMITS)
     }
 
     /// Whether its rates are those of `other`, within `tolerance` and what timing, chance and `jitter` explain.
     fn agrees(self, other: Self, samples: &[Sample], tolerance: f64, jitter: f64, with_input: bool) -> bool {
         let slack = tolerance + (1.0 + samples[self.last].error) / self.seconds();
         let (input, throughput) = (other.input(samples), other.throughput(samples));
-        let chance = 3.0 * (input / self.seconds()).sqrt();
-        (self.throughput(samples) - throughput).abs() <= (slack * throughput).max(1.5 * jitter / self.seconds())
+        let chance = CHANCE * (input / self.seconds()).sqrt();
+        (self.throughput(samples) - throughput).abs() <= (slack * throughput).max(JITTER.1 * jitter / self.seconds())
             && (!with_input || (self.input(samples) - input).abs() <= slack * input + chance)
     }
 
@@ -132,7 +124,7 @@ impl Window {
             correction: if committed > 0.0 { throughput / committed } else { 1.0 },
             error: (2.0 * scatter).max(timing).max(commit_lead).max(1.0) / output_span.seconds()
                 + burst_error
-                + 0.01 * throughput,
+                + MIN_RATE_ERROR * throughput,
             saturated,
             usual_pause: usual_pause.unwrap_or_default(),
         })
@@ -148,20 +140,20 @@ fn steady_span(samples: &[Sample], with_input: bool, commit_lead: f64) -> Option
     let last = samples.len().checked_sub(1)?;
     let mut span = Span::new(samples, last, last);
     let (mut recent, jitter) = (None, commit_jitter(samples).max(commit_lead));
-    while span.first > 0 && span.length < LONGEST && !samples[span.first].after_pause {
+    while span.first > 0 && span.length < LONGEST_WINDOW && !samples[span.first].after_pause {
         let (longer, added) =
             (Span::new(samples, span.first - 1, last), Span::new(samples, span.first - 1, span.first));
         let backlog_began = samples[last].saturated && !samples[span.first].saturated;
-        let burst = with_input && added.input(samples) > 3.0 * span.input(samples).max(span.throughput(samples));
+        let burst = with_input && added.input(samples) > BURST * span.input(samples).max(span.throughput(samples));
         if (backlog_began || burst) && span.is_enough(samples) {
             break;
         }
-        if span.length >= RECENT {
+        if span.length >= RECENT_WINDOW {
             // The added step shows an abrupt change, and the recent part a gradual one.
             let recent = *recent.get_or_insert(span);
             if !samples[last].behind
-                || !added.agrees(span, samples, 0.15, jitter, with_input)
-                || !recent.agrees(longer, samples, 0.03, jitter, with_input)
+                || !added.agrees(span, samples, CHANGE_OF_PACE.0, jitter, with_input)
+                || !recent.agrees(longer, samples, CHANGE_OF_PACE.1, jitter, with_input)
             {
                 break;
             }
@@ -174,7 +166,7 @@ fn steady_span(samples: &[Sample], with_input: bool, commit_lead: f64) -> Option
 /// By how many records commits have lately run ahead and fallen back. The KIP-848 Java client commits in the background,
 /// so a batch may land in one commit or the next. A lasting change of pace does not count.
 fn commit_jitter(samples: &[Sample]) -> f64 {
-    let recent = samples.windows(4).rev().take(JITTER_SAMPLES);
+    let recent = samples.windows(4).rev().take(JITTER.0);
     let steady = recent.take_while(|four| four[1..].iter().all(|sample| sample.saturated && !sample.after_pause));
     let swings = steady.map(|four| {
         let [before, pace, after] = [0, 1, 2].map(|index| four[index].pace_to(&four[index + 1]));
@@ -190,8 +182,8 @@ fn burst_starts(samples: &[Sample], from: usize) -> Vec<usize> {
     let input = |index: usize| Span::new(samples, index, index + 1).input(samples);
     let mut quiet = false;
     let starts = (from..last).filter(|index| {
-        quiet |= input(*index) < 0.7 * mean;
-        input(*index) > 1.4 * mean && std::mem::take(&mut quiet)
+        quiet |= input(*index) < BURST_EDGE.0 * mean;
+        input(*index) > BURST_EDGE.1 * mean && std::mem::take(&mut quiet)
     });
     starts.collect()
 }

@@ -10,7 +10,7 @@ use super::group::{GroupHistory, KEPT, ReadAt};
 use super::history_gap::HistoryGap;
 use super::polled::Poll;
 use super::rebalance::{GroupEvent, GroupEventKind, Ongoing, Rebalance};
-use super::restart::RollingRestart;
+use super::restart::{Planned, RollingRestart};
 use crate::model::{At, Event, Evidence, GroupDefaults, Name, Wall};
 
 /// The most lines in the feed.
@@ -299,6 +299,7 @@ impl History {
                 GroupEventKind::TopicLeft { .. } => 7,
                 GroupEventKind::Metadata { .. } => 8,
                 GroupEventKind::OtherCluster { .. } => 9,
+                GroupEventKind::Skipped { .. } => 10,
             };
             let who = match &line.what {
                 GroupEventKind::StaticRestarted(who) => who.as_ref().map(|who| who.id.clone()),
@@ -351,9 +352,10 @@ impl History {
         let lasting = ongoing.as_ref().map(|ongoing| now.minus(ongoing.lasting));
         let mut frequency =
             Frequency::of(list.iter().map(|rebalance| &**rebalance), lasting, now, since.unwrap_or(now), asked.storm);
-        let newest_first = list.iter().rev().map(|rebalance| &**rebalance);
-        let restart = RollingRestart::of(newest_first, now, asked.storm.window);
-        frequency.storm = frequency.storm.filter(|_| restart.is_none());
+        let recent = list.iter().rev().take_while(|rebalance| now.since(rebalance.began) < asked.storm.window).count();
+        let Planned { excused, restart } = Planned::among(list.range(list.len() - recent..).map(|it| &**it));
+        frequency.storm =
+            frequency.storm.map(|count| count.saturating_sub(excused)).filter(|it| *it >= asked.storm.count);
         let from_the_beginning = by_log && (group.complete || asked.reach == Reach::Whole);
         let reaches_back = from_the_beginning || since.is_some_and(|since| now.since(since) >= HOUR);
         let missing = group.missing.filter(|_| by_log);

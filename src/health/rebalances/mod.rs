@@ -12,7 +12,7 @@
 //! | `moves` | which partitions moved |
 //! | `history_gap` | why a part of a history is missing |
 //! | `frequency` | how often, storms, time not Stable |
-//! | `restart` | rolling restarts, which are no storm |
+//! | `restart` | deployments and scaling, which are no storm |
 //!
 //! Events are ordered as in the log. Their times are from the coordinators' clocks, so a duration is only taken between
 //! records of the same log partition.

@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use super::cause::{Cause, DepartureEvidence};
 use super::cost::Cost;
-use crate::health::{Reason, Severity, Verdict};
-use crate::model::figures::plural;
+use crate::health::{Reason, Severity, SkipCause, Verdict};
+use crate::model::figures::{and_more, plural};
 use crate::model::{EventMember, Evidence, GroupKind, Member, MemberEpoch, Name, Wall};
 
 /// A rebalance that has ended.
@@ -301,6 +301,16 @@ pub enum GroupEventKind {
         from: i64,
         to: i64,
     },
+    /// Commits leapt over records that no consumer read.
+    Skipped {
+        cause: SkipCause,
+        partitions: usize,
+        /// The sum over all partitions.
+        records: u64,
+        /// The first of them.
+        topic: Name,
+        partition: i32,
+    },
     /// The verdict changed, and the new one has held for a while.
     Verdict {
         from: Verdict,
@@ -337,6 +347,7 @@ impl GroupEventKind {
             Self::StaticAway(_) => "static_away",
             Self::StaticRestarted(_) => "static_restarted",
             Self::CommitsBack { .. } => "commits_back",
+            Self::Skipped { .. } => "skipped",
             Self::Verdict { .. } => "verdict",
             Self::TopicLeft { .. } => "topic_left",
             Self::Metadata { .. } => "metadata",
@@ -362,6 +373,9 @@ impl fmt::Display for GroupEventKind {
                     Some((topic, number)) => write!(f, "{topic}-{number}: {reason}"),
                     None => write!(f, "{reason}"),
                 }
+            }
+            Self::Skipped { cause, partitions, records, topic, partition } => {
+                write!(f, "{topic}-{partition}{}: {}", and_more(partitions - 1), cause.describe((*records).into()))
             }
             Self::Metadata { subject, text } => write!(f, "{subject}: {text}"),
             Self::TopicLeft { topic } => write!(f, "no member subscribes to {topic} any more"),

@@ -1,12 +1,12 @@
-//! Rolling restarts: each member leaves and comes back once, one after the other. They cause many rebalances within a
-//! short time, but they are no storm, since they end by themselves.
+//! Rebalances that were planned: deployments, scaling, and the runs of a job. They may be many within a short time, but
+//! they are no storm, since they end by themselves. In a deployment, no member that replaced another one leaves again.
 
 use std::collections::BTreeSet;
-use std::time::Duration;
 
 use super::cause::DepartureCause;
-use super::rebalance::Rebalance;
-use crate::model::{Name, Wall};
+use super::rebalance::{DepartedMember, Rebalance};
+use crate::health::tuning::{COMMIT_GRACE, MAX_DEPLOYMENTS};
+use crate::model::Name;
 
 /// A rolling restart that is under way, or has just ended.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -16,34 +16,81 @@ pub struct RollingRestart {
     pub rebalances: usize,
 }
 
-impl RollingRestart {
-    /// The newest rebalances up to the first pause of length `pause`, if all of them belong to a rolling restart. `list`
-    /// begins with the newest one.
-    pub(super) fn of<'a>(list: impl Iterator<Item = &'a Rebalance>, now: Wall, pause: Duration) -> Option<Self> {
-        let mut restart = Self::default();
-        let mut left: BTreeSet<&Name> = BTreeSet::new();
-        let (mut joined, mut later) = (0, now);
+/// The planned ones among some rebalances.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Planned {
+    /// By how many they lower the count of a storm.
+    pub excused: usize,
+    /// Set if all of them are one deployment.
+    pub restart: Option<RollingRestart>,
+}
+
+impl Planned {
+    /// `list` begins with the oldest one.
+    pub(super) fn among<'a>(list: impl Iterator<Item = &'a Rebalance>) -> Self {
+        let (mut left, mut replacements) = (BTreeSet::<&Name>::new(), BTreeSet::<&Name>::new());
+        let (mut deployments, mut planned, mut finished_runs) = (1, 0_usize, 0);
+        let (mut all, mut joined, mut is_pure) = (0, 0, true);
+        // Members that failed and have not been replaced yet.
+        let mut failed = 0_usize;
         for rebalance in list {
-            if later.since(rebalance.ended) > pause {
-                break;
-            }
-            later = rebalance.began;
-            let clean = |why| matches!(why, DepartureCause::Left | DepartureCause::CannotTell);
             let (came, went) = (&rebalance.joined, &rebalance.gone);
-            // A member that joined during the restart and has left again does not take part in one.
-            let again = came.list.iter().any(|who| left.contains(&who.id));
-            let known = came.count == came.list.len() && went.count == went.list.len();
-            if came.count > 1 || went.count > 1 || again || !known {
-                return None;
+            all += 1;
+            if rebalance.is_second_round() && rebalance.causes.len() == 1 {
+                continue;
             }
-            if !went.list.iter().all(|gone| clean(gone.why.verdict)) {
-                return None;
-            }
+            let is_listed = came.count == came.list.len() && went.count == went.list.len();
+            // A member that comes back under its id was not restarted.
+            let returns = came.list.iter().any(|who| left.contains(&who.id));
             left.extend(went.list.iter().map(|gone| &gone.who.id));
+            failed += went.list.iter().filter(|gone| !may_be_planned(gone, rebalance)).count();
+            let follows_failure = failed > 0 && came.count > 0;
+            failed = failed.saturating_sub(came.count);
+            if !is_listed
+                || follows_failure
+                || returns
+                || came.count + went.count == 0
+                || !went.list.iter().all(|gone| may_be_planned(gone, rebalance))
+            {
+                is_pure = false;
+                continue;
+            }
+            planned += 1;
             joined += came.count;
-            restart.rebalances += 1;
+            if rebalance.emptied && went.list.iter().all(|gone| gone.why.lag_waiting == Some(false)) {
+                finished_runs += std::mem::take(&mut planned);
+                (deployments, is_pure) = (1, false);
+                (left, replacements) = Default::default();
+                continue;
+            }
+            if went.list.iter().any(|gone| replacements.contains(&gone.who.id)) {
+                deployments += 1;
+                replacements.clear();
+            }
+            if !left.is_empty() {
+                replacements.extend(came.list.iter().map(|who| &who.id));
+            }
         }
-        restart.members = left.len();
-        (restart.members > 1 && restart.members.abs_diff(joined) <= 1).then_some(restart)
+        let is_restart = is_pure && deployments == 1 && left.len() > 1 && 2 * joined >= left.len();
+        Self {
+            excused: finished_runs
+                + if deployments <= MAX_DEPLOYMENTS { planned.saturating_sub(deployments) } else { 0 },
+            restart: is_restart.then_some(RollingRestart { members: left.len(), rebalances: all }),
+        }
+    }
+}
+
+/// Whether a member may have been stopped on purpose. One that is killed loses its session, but does not come back.
+fn may_be_planned(gone: &DepartedMember, rebalance: &Rebalance) -> bool {
+    match gone.why.verdict {
+        DepartureCause::Left => true,
+        // A consumer commits its work when it closes. Polls may miss that.
+        DepartureCause::CannotTell => {
+            rebalance.log.is_none()
+                || gone.why.lag_waiting != Some(true)
+                || gone.why.quiet.is_none_or(|it| it <= COMMIT_GRACE)
+        }
+        DepartureCause::Crashed => gone.why.back_after.is_none(),
+        DepartureCause::SlowPoll | DepartureCause::CrashedOrSlowPoll => false,
     }
 }

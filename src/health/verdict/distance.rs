@@ -1,13 +1,43 @@
-//! How far behind a partition is, and whether it catches up: LAGGING, CATCHING UP or OK.
+//! The symptom: the oldest record of a partition has waited too long. Only positive evidence excuses it.
 
 use std::fmt;
 use std::time::Duration;
 
-use super::{Explains, Finding, PartitionSigns, Records, Severity, Verdict};
-use crate::health::rate::SHORTEST;
-use crate::health::{Away, Direction, PartitionLag, Thresholds, TimeLag};
+use serde_json::{Value, json};
+
+use super::rules::{self, Rule, declare};
+use super::{Explains, Finding, PartitionSigns, Records, Severity, Verdict, number};
+use crate::health::tuning::{AGE_MARGIN, SHORTEST};
+use crate::health::{AgeTrend, Away, Direction, PartitionLag, Thresholds, TimeLag};
 use crate::model::figures::{count, duration};
 use crate::model::millis;
+
+declare! {
+    CAUGHT_UP = "caught_up", "OK",
+        "no lag";
+    IN_FLIGHT = "in_flight", "OK",
+        "the lag waits for the next commit: it is young and no more than usual, or the last commit caught up and the \
+         next is on time by the group's rhythm";
+    WITHIN = "within", "OK",
+        "behind by less than the thresholds";
+    USUAL_PEAK = "usual_peak", "OK, note",
+        "older than `--time-lag`, but within 1.5 times a peak that the group has drained from within `--keep`, and within \
+         2.5 times `--time-lag`";
+    CATCHING_UP = "catching_up", "CATCHING UP, note",
+        "past a threshold, and the backlog drains. A lag that only falls because of retention does not";
+    STEADILY_BEHIND = "steadily_behind", "LAGGING, warn",
+        "older than `--time-lag`, and the age has been the same for as long as it took to get there (2 to 15 min)";
+    BEHIND = "behind", "LAGGING, warn; critical if `growing`",
+        "older than `--time-lag`. It is growing from when the age passes its earlier peaks while the backlog has \
+         risen for 45 s, until it drains or is steady. If the age is only a lower bound, lag ÷ write rate counts, too";
+    BEHIND_BY = "behind_by", "LAGGING, warn; critical if rising",
+        "more records than `--lag`, and not draining";
+    NO_TREND = "no_trend", "UNKNOWN, warn",
+        "older than `--time-lag`, and there are too few commits to show whether it drains";
+    WATCHED_SHORTLY = "watched_shortly", "UNKNOWN",
+        "records wait and their age is not known yet, or they are only old because of an outage. Also a group that \
+         never had members, until the patience is over: only commits show whether its consumer lives";
+}
 
 /// A shorter time counts as a single sample.
 const MOMENT: Duration = Duration::from_secs(1);
@@ -55,6 +85,16 @@ pub enum Distance {
     WatchedShortly {
         watched: Duration,
     },
+    /// Commits come this long after their records, and have done so for a while.
+    Steady {
+        level: Duration,
+        threshold: Duration,
+    },
+    /// Behind for longer than the threshold, but not for much longer than a peak that it has caught up from.
+    UsualPeak {
+        time: TimeLag,
+        peak: Duration,
+    },
 }
 
 pub(super) fn caught_up() -> Finding {
@@ -65,17 +105,17 @@ pub(super) fn caught_up() -> Finding {
 pub(super) fn find(signs: &PartitionSigns) -> Finding {
     let Thresholds { lag: most, time_lag: longest, .. } = signs.thresholds;
     let (lag, time, direction) = (signs.waiting(), signs.time_lag, signs.direction());
-    let growing = direction == Direction::Rising;
+    let rising = direction == Direction::Rising;
     let estimate = estimate(signs);
-    let severity = if growing { Severity::Critical } else { Severity::Warn };
+    let severity = |growing: bool| if growing { Severity::Critical } else { Severity::Warn };
     // Retention alone also makes a lag fall, so the commit must move. A share group may finish records while its start
     // stays.
     let goes_on = signs.commit.moves || signs.commit.owner_moves || matches!(signs.lag, PartitionLag::Backlog(_));
     let falling = direction == Direction::Falling && goes_on;
     let catching_up = || Finding::new(Severity::Note, Verdict::CatchingUp, Distance::CatchingUp { time, estimate });
     if let Some(threshold) = most.map(u128::from).filter(|most| lag.count > *most) {
-        let reason = Distance::BehindBy { lag, threshold, growing };
-        return if falling { catching_up() } else { Finding::new(severity, Verdict::Lagging, reason) };
+        let reason = Distance::BehindBy { lag, threshold, growing: rising };
+        return if falling { catching_up() } else { Finding::new(severity(rising), Verdict::Lagging, reason) };
     }
     if let Some(threshold) = signs.in_flight {
         return Finding::new(Severity::Ok, Verdict::Ok, Distance::InFlight { lag, threshold: threshold.into() });
@@ -85,21 +125,25 @@ pub(super) fn find(signs: &PartitionSigns) -> Finding {
         let seen = |away: &Away| time.at_least().map(|time| time.saturating_sub(away.time)).max(estimate);
         let excused = signs.commit.away.filter(|away| seen(away) <= Some(longest));
         let awaits_trend = signs.commit.owner_trend == Some(Direction::Unknown);
-        return match excused {
-            _ if falling => catching_up(),
-            Some(away) => watched_shortly(away.since),
-            None if signs.commit.watched < SHORTEST || awaits_trend => {
-                let reason = Distance::NoTrend { time, threshold: longest, watched: signs.commit.watched };
-                Finding::new(Severity::Warn, Verdict::Unknown, reason)
+        return match (signs.commit.age_trend, excused) {
+            (Some(AgeTrend::Steady(level)), _) => {
+                Finding::new(Severity::Warn, Verdict::Lagging, Distance::Steady { level, threshold: longest })
             }
-            None => {
+            (Some(AgeTrend::Usual(peak)), _) => {
+                Finding::new(Severity::Note, Verdict::Ok, Distance::UsualPeak { time, peak })
+            }
+            _ if falling => catching_up(),
+            (_, Some(away)) => watched_shortly(away.since),
+            _ if signs.commit.watched < SHORTEST || awaits_trend => no_trend(signs),
+            (age_trend, None) => {
+                let growing = rising && age_trend.is_none_or(|trend| trend == AgeTrend::Growing);
                 let reason = Distance::Behind { time, estimate, threshold: longest, growing };
-                Finding::new(severity, Verdict::Lagging, reason)
+                Finding::new(severity(growing), Verdict::Lagging, reason)
             }
         };
     }
-    // The lag is not old as far as it is known. Only its exact age, or the write rate, shows whether it is older.
-    let told = signs.commit.watched >= SHORTEST && (estimate.is_some() || signs.commit.moves);
+    // The lag is not old as far as it is known. That says little until its commit has moved.
+    let told = signs.commit.watched >= SHORTEST && signs.commit.moves;
     if told || matches!(time, TimeLag::Known { .. }) {
         return Finding::new(Severity::Ok, Verdict::Ok, Distance::Within { time, estimate, threshold: longest });
     }
@@ -114,21 +158,55 @@ fn estimate(signs: &PartitionSigns) -> Option<Duration> {
     Some(Duration::try_from_secs_f64(time).unwrap_or(Duration::MAX))
 }
 
-fn watched_shortly(watched: Duration) -> Finding {
+pub(super) fn no_trend(signs: &PartitionSigns) -> Finding {
+    let (time, threshold, watched) = (signs.time_lag, signs.thresholds.time_lag, signs.commit.watched);
+    Finding::new(Severity::Warn, Verdict::Unknown, Distance::NoTrend { time, threshold, watched })
+}
+
+pub(super) fn watched_shortly(watched: Duration) -> Finding {
     Finding::new(Severity::Unknown, Verdict::Unknown, Distance::WatchedShortly { watched })
 }
 
 impl Explains for Distance {
-    fn rule(&self) -> &'static str {
+    fn rule(&self) -> &'static Rule {
         match self {
-            Self::Behind { .. } => "behind",
-            Self::BehindBy { .. } => "behind_by",
-            Self::CatchingUp { .. } => "catching_up",
-            Self::CaughtUp => "caught_up",
-            Self::InFlight { .. } => "in_flight",
-            Self::Within { .. } => "within",
-            Self::NoTrend { .. } => "no_trend",
-            Self::WatchedShortly { .. } => "watched_shortly",
+            Self::Behind { .. } => &rules::BEHIND,
+            Self::BehindBy { .. } => &rules::BEHIND_BY,
+            Self::CatchingUp { .. } => &rules::CATCHING_UP,
+            Self::CaughtUp => &rules::CAUGHT_UP,
+            Self::InFlight { .. } => &rules::IN_FLIGHT,
+            Self::Within { .. } => &rules::WITHIN,
+            Self::NoTrend { .. } => &rules::NO_TREND,
+            Self::WatchedShortly { .. } => &rules::WATCHED_SHORTLY,
+            Self::Steady { .. } => &rules::STEADILY_BEHIND,
+            Self::UsualPeak { .. } => &rules::USUAL_PEAK,
+        }
+    }
+
+    fn figures(&self) -> Value {
+        match *self {
+            Self::Behind { time, estimate, threshold, growing } => {
+                json!({ "time_lag": time.figures(), "estimate_ms": estimate.map(millis), "threshold_ms": millis(threshold), "growing": growing })
+            }
+            Self::BehindBy { lag, threshold, growing } => {
+                lag.figures(json!({ "threshold": number(threshold), "growing": growing }))
+            }
+            Self::CatchingUp { time, estimate } => {
+                json!({ "time_lag": time.figures(), "estimate_ms": estimate.map(millis) })
+            }
+            Self::InFlight { lag, threshold } => lag.figures(json!({ "threshold": number(threshold) })),
+            Self::Within { time, estimate, threshold } => {
+                json!({ "time_lag": time.figures(), "estimate_ms": estimate.map(millis), "threshold_ms": millis(threshold) })
+            }
+            Self::NoTrend { time, threshold, watched } => {
+                json!({ "time_lag": time.figures(), "threshold_ms": millis(threshold), "watched_ms": millis(watched) })
+            }
+            Self::WatchedShortly { watched } => json!({ "watched_ms": millis(watched) }),
+            Self::Steady { level, threshold } => {
+                json!({ "level_ms": millis(level), "threshold_ms": millis(threshold) })
+            }
+            Self::UsualPeak { time, peak } => json!({ "time_lag": time.figures(), "peak_ms": millis(peak) }),
+            Self::CaughtUp => Value::Null,
         }
     }
 
@@ -142,7 +220,10 @@ impl Explains for Distance {
             Self::Behind { time, estimate, .. }
             | Self::CatchingUp { time, estimate }
             | Self::Within { time, estimate, .. } => millis(time.at_least().max(*estimate).unwrap_or_default()).into(),
-            Self::NoTrend { time, .. } => millis(time.at_least().unwrap_or_default()).into(),
+            Self::NoTrend { time, .. } | Self::UsualPeak { time, .. } => {
+                millis(time.at_least().unwrap_or_default()).into()
+            }
+            Self::Steady { level, .. } => millis(*level).into(),
             Self::CaughtUp | Self::WatchedShortly { .. } => 0,
         }
     }
@@ -153,7 +234,7 @@ impl Explains for Distance {
 }
 
 /// `behind for 12m`, `behind for more than 4.0s`, or `backlog equals 9m of input` if that says more.
-fn behind(time: TimeLag, estimate: Option<Duration>) -> String {
+pub(super) fn behind(time: TimeLag, estimate: Option<Duration>) -> String {
     // Use the estimate if the time is not known, or if the estimate is longer than its lower bound.
     let tells_more = |estimate: &Duration| match time {
         TimeLag::Known { .. } => false,
@@ -165,6 +246,12 @@ fn behind(time: TimeLag, estimate: Option<Duration>) -> String {
         (None, Some(lasting)) => format!("behind {lasting}"),
         (None, None) => "behind".to_owned(),
     }
+}
+
+/// An age without the digits that are only noise.
+fn rounded(age: Duration) -> Duration {
+    let step = AGE_MARGIN.as_secs();
+    Duration::from_secs((age.as_secs() + step / 2) / step * step)
 }
 
 impl fmt::Display for Distance {
@@ -182,6 +269,10 @@ impl fmt::Display for Distance {
             Self::InFlight { lag, .. } => write!(f, "{lag} in flight"),
             Self::Within { time, estimate, threshold } => {
                 write!(f, "{}, less than {}", behind(time, estimate), duration(threshold))
+            }
+            Self::Steady { level, .. } => write!(f, "steadily {} behind", duration(rounded(level))),
+            Self::UsualPeak { time, peak } => {
+                write!(f, "{}; it has caught up from {} before", behind(time, None), duration(rounded(peak)))
             }
             Self::NoTrend { time, .. } => write!(f, "{}; no trend yet", behind(time, None)),
             Self::WatchedShortly { watched } if watched < MOMENT => f.write_str("one sample; no trend yet"),

@@ -7,9 +7,7 @@ use super::{
     rebalancing, remarks, unread,
 };
 use crate::health::PartitionLag;
-
-/// How long a partition may go unread before that makes a group UNKNOWN. A broker that is slow once does not matter.
-const LONG_UNREAD: Duration = Duration::from_secs(30);
+use crate::health::tuning::LONG_UNREAD;
 
 /// What decides the verdict on a group besides its partitions.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
@@ -118,7 +116,7 @@ fn tell_rebalance_once(findings: &mut Vec<Finding>) {
 /// yet.
 fn keeps_open(finding: &Finding) -> bool {
     match finding.reason {
-        Reason::Distance(Distance::WatchedShortly { .. } | Distance::NoTrend { .. }) => true,
+        Reason::Distance(Distance::WatchedShortly { .. } | Distance::NoTrend { .. }) | Reason::Unresolved(_) => true,
         Reason::Unread(Unread::NotRead) => finding.partition.is_some(),
         Reason::Unread(Unread::Stale { since }) => since > LONG_UNREAD,
         _ => false,
@@ -130,15 +128,24 @@ fn decided(findings: &[Finding], signs: &GroupSigns) -> (Verdict, Severity) {
     let counts = |finding: &&Finding| match finding.verdict {
         Verdict::Unknown => finding.severity == Severity::Critical || keeps_open(finding),
         Verdict::Empty => false,
+        Verdict::Rebalancing => finding.severity <= Severity::Warn,
         _ => true,
     };
-    let gravest = findings.iter().filter(counts).min_by_key(|finding| (finding.severity, finding.verdict));
+    // A note on a partition that is OK does not outrank one that is unknown.
+    let rank = |finding: &&Finding| (finding.verdict == Verdict::Ok, finding.severity, finding.verdict);
+    let gravest = findings.iter().filter(counts).min_by_key(rank);
     let unknown = findings.iter().any(|finding| finding.verdict == Verdict::Unknown);
     let standalone = findings
         .iter()
         .any(|finding| matches!(finding.reason, Reason::Readers(Readers::Standalone | Readers::BetweenRuns { .. })));
     match gravest {
+        // A routine rebalance is the verdict only if there is no other.
+        Some(Finding { severity: Severity::Unknown, .. }) if signs.rebalancing.is_some() => {
+            (Verdict::Rebalancing, Severity::Unknown)
+        }
         Some(finding) if finding.verdict != Verdict::Ok => (finding.verdict, finding.severity),
+        None if signs.rebalancing.is_some() => (Verdict::Rebalancing, Severity::Note),
+        _ if signs.rebalancing.is_some() => (Verdict::Ok, Severity::Ok),
         None if unknown => (Verdict::Unknown, Severity::Unknown),
         // There is nothing to read, or there is no consumer and no lag.
         None if signs.described && signs.reads_partitions => (Verdict::Empty, Severity::Ok),

@@ -1,8 +1,7 @@
-//! Verdicts on partitions, members and groups, with their reasons and how complete the evidence is.
-//! docs/health-rules.md lists every rule with its numbers.
+//! Stage 2: the rules. They turn evidence into verdicts on partitions, members and groups, and remember nothing.
 //!
-//! `partition` and `group` apply the rules in order. Each of the other files has all rules for one kind of reason: when
-//! they apply, what they are called, and what they say. To add a rule of that kind, change only that file.
+//! `partition` and `group` apply the rules. Each of the other files has all about one family of rules: the check, the
+//! sentence, the figures and the documentation. The tables of docs/health-rules.md are generated from them.
 
 mod distance;
 mod group;
@@ -12,6 +11,7 @@ mod readers;
 mod reason;
 mod rebalancing;
 mod remarks;
+pub(crate) mod rules;
 mod signs;
 mod silence;
 #[cfg(test)]
@@ -19,10 +19,10 @@ mod tests;
 mod uncommitted;
 mod unread;
 mod unreadable;
+mod unresolved;
 mod unused;
 
 use std::fmt;
-use std::time::Duration;
 
 pub use distance::Distance;
 pub use group::{GroupSigns, Grouped, judge_group, judge_member};
@@ -30,23 +30,25 @@ pub use partition::judge;
 pub use position::Position;
 pub use readers::Readers;
 use reason::Explains;
+pub(crate) use reason::number;
 pub use reason::{Reason, Records};
 pub use rebalancing::Rebalancing;
 pub use remarks::Remark;
-#[allow(deprecated)]
-pub use signs::compare_held;
-pub use signs::{ARRIVES, CommitPast, CommitSigns, Held, Owner, PartitionSigns, is_quiet};
+pub use signs::{Owner, PartitionSigns, is_quiet};
 pub use silence::Silence;
 pub use uncommitted::Uncommitted;
 pub use unread::{Hidden, Unread};
 pub use unreadable::Unreadable;
+pub use unresolved::Unresolved;
 pub use unused::Unused;
 
-/// How long a partition must be watched before its evidence is complete.
-pub const COMPLETE: Duration = Duration::from_secs(60);
+#[allow(deprecated)]
+pub use super::compat::{CommitPast, Held, compare_held};
+pub use super::evidence::CommitSigns;
+pub use super::tuning::{ARRIVES, COMPLETE};
 
 /// The state of a partition, a member or a group. The worst comes first.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub enum Verdict {
     /// Its consumer is alive, but its commit does not move past the records that wait. Or the commit is past the end.
     Stalled,
@@ -91,7 +93,7 @@ impl fmt::Display for Verdict {
 }
 
 /// How much a finding matters. The most severe comes first.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub enum Severity {
     Critical,
     Warn,
@@ -139,7 +141,7 @@ pub struct Finding {
 }
 
 impl Finding {
-    pub(super) fn new(severity: Severity, verdict: Verdict, reason: impl Into<Reason>) -> Self {
+    pub(crate) fn new(severity: Severity, verdict: Verdict, reason: impl Into<Reason>) -> Self {
         Self { verdict, severity, reason: reason.into(), partition: None, count: 1 }
     }
 }

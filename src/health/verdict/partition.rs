@@ -18,38 +18,44 @@ fn findings(signs: &PartitionSigns) -> Vec<Finding> {
     if let Some(finding) = without_lag.iter().find_map(|find| find(signs)) {
         return vec![finding];
     }
-    let Some(lost) = position::lost(signs) else { return behind(signs) };
-    // A finding that is in order says nothing beside a loss.
-    let others = behind(signs).into_iter().filter(|other| other.severity < Severity::Unknown);
-    std::iter::once(lost).chain(others).collect()
-}
-
-/// The findings for a partition with a lag, or with a share group's backlog.
-fn behind(signs: &PartitionSigns) -> Vec<Finding> {
     // Nearly every partition has one finding, and keeps it until the next poll.
     let mut findings = Vec::with_capacity(1);
-    findings.extend(position::rewound(signs));
-    if signs.waiting().count == 0 {
-        findings.push(unreadable::open_transaction(signs).unwrap_or_else(distance::caught_up));
-        findings.extend(readers::nobody_later(signs));
+    let nothing_to_read = if signs.waiting().count == 0 {
+        Some(unreadable::open_transaction(signs).unwrap_or_else(distance::caught_up))
+    } else {
+        unreadable::find(signs)
+    };
+    if let Some(dormant) = readers::dormant(signs).filter(|_| nothing_to_read.is_none()) {
+        return vec![dormant];
+    }
+    findings.extend([position::lost, position::skipped, position::rewound].iter().filter_map(|find| find(signs)));
+    if let Some(finding) = nothing_to_read {
+        findings.push(finding);
+        findings.extend(readers::nobody_later(signs).filter(|_| signs.waiting().count == 0));
         // A standalone consumer that keeps up has no lag from time to time. Its group is not empty then.
         findings.extend(readers::standalone(signs).filter(|_| signs.commit.unheld));
-        return findings;
+    } else {
+        findings.extend(position::near_loss(signs));
+        add_symptom(signs, &mut findings);
     }
-    findings.extend(position::near_loss(signs));
-    if let Some(finding) = readers::between_runs(signs) {
-        findings.push(finding);
-        findings.push(unreadable::find(signs).unwrap_or_else(|| distance::find(signs)));
-        return findings;
+    if matches!(signs.lag, PartitionLag::Expired { .. }) {
+        // A finding that is in order says nothing beside a loss.
+        findings.retain(|finding| finding.severity < Severity::Unknown);
     }
-    let decisive = [unreadable::find, silence::last_record, silence::crash_loop, readers::nobody];
-    // How far behind it is says nothing if there is nothing to read, or no consumer.
-    if let Some(finding) = decisive.iter().find_map(|find| find(signs)) {
-        findings.push(finding);
-        return findings;
-    }
-    findings.extend(readers::standalone(signs));
-    findings.extend(rebalancing::find(signs).or_else(|| silence::find(signs)));
-    findings.push(distance::find(signs));
     findings
+}
+
+/// Adds how long readable records have waited, and what is known about the cause. A cause names the trouble. It takes
+/// the place of the symptom only if its severity follows from that, or is critical.
+fn add_symptom(signs: &PartitionSigns, findings: &mut Vec<Finding>) {
+    let symptom = distance::find(signs);
+    if let Some(finding) = readers::between_runs(signs) {
+        return findings.extend([finding, symptom]);
+    }
+    let cause = silence::last_record(signs).or_else(|| silence::crash_loop(signs));
+    if let Some(cause) = cause.or_else(|| readers::nobody(signs, signs.waiting(), &symptom)) {
+        return findings.push(cause);
+    }
+    findings.extend([readers::standalone, silence::find, rebalancing::find].iter().filter_map(|find| find(signs)));
+    findings.push(symptom);
 }

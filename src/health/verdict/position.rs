@@ -1,15 +1,34 @@
-//! A commit in a bad place: past the end, before the log start or close to it, or moved back.
+//! A commit in a bad place: past the end, before the log start or close to it, moved back, or leapt forward.
 
 use std::fmt;
 use std::time::Duration;
 
-use super::{Explains, Finding, PartitionSigns, Records, Severity, Verdict};
-use crate::health::{PartitionLag, Rewound};
+use serde_json::{Value, json};
+
+use super::rules::{self, Rule, declare};
+use super::{Explains, Finding, PartitionSigns, Records, Severity, Verdict, number};
+use crate::health::tuning::NEAR_LOSS;
+use crate::health::{PartitionLag, Rewound, Skip, SkipCause};
 use crate::model::figures::{count, duration};
 use crate::model::millis;
 
-/// How soon retention must reach the commit for a warning.
-pub(super) const NEAR_LOSS: Duration = Duration::from_secs(900);
+declare! {
+    PAST_END = "past_end", "STALLED, warn",
+        "the commit is past the end of the log in two polls in a row";
+    LOST = "lost", "LAGGING, critical",
+        "retention has deleted unread records";
+    MAYBE_LOST = "maybe_lost", "OK, note",
+        "exactly one offset expired: a transaction marker, a commit that is one too low, or one record";
+    NEAR_LOSS = "near_loss", "LAGGING, critical",
+        "retention will delete unread records within 15 min at the current pace, after two steps of the log start. \
+         Not for a purge that follows the commit, as in the repartition topics of Kafka Streams";
+    SKIPPED = "skipped", "LAGGING, warn; OK, note for one record",
+        "within the last 5 min, the commit leapt: off deleted records (`retention`), while the group had no members \
+         (`reset`), or over most of its backlog and 20 times faster than before (`leap`, which a sudden recovery \
+         looks like)";
+    REWOUND = "rewound", "REWOUND, warn",
+        "the commit moved back, and has not returned to where it was or to the end of the log";
+}
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Position {
@@ -23,6 +42,8 @@ pub enum Position {
     Rewound { from: i64, to: i64, ago: Duration },
     /// One offset expired. It may have been a transaction marker, or a record that was read and committed one too low.
     MaybeLost,
+    /// The commit leapt over records, this long ago.
+    Skipped { records: Records, cause: SkipCause, ago: Duration },
 }
 
 pub(super) fn past_end(signs: &PartitionSigns) -> Option<Finding> {
@@ -52,26 +73,51 @@ pub(super) fn rewound(signs: &PartitionSigns) -> Option<Finding> {
     Some(Finding::new(Severity::Warn, Verdict::Rewound, reason))
 }
 
+pub(super) fn skipped(signs: &PartitionSigns) -> Option<Finding> {
+    let Skip { records, cause, at } = signs.commit.skipped?;
+    let (severity, verdict) =
+        if records > 1 { (Severity::Warn, Verdict::Lagging) } else { (Severity::Note, Verdict::Ok) };
+    Some(Finding::new(
+        severity,
+        verdict,
+        Position::Skipped { records: records.into(), cause, ago: signs.now.since(at) },
+    ))
+}
+
 impl Explains for Position {
-    fn rule(&self) -> &'static str {
+    fn rule(&self) -> &'static Rule {
         match self {
-            Self::PastEnd { .. } => "past_end",
-            Self::Lost { .. } => "lost",
-            Self::MaybeLost => "maybe_lost",
-            Self::NearLoss { .. } => "near_loss",
-            Self::Rewound { .. } => "rewound",
+            Self::PastEnd { .. } => &rules::PAST_END,
+            Self::Lost { .. } => &rules::LOST,
+            Self::MaybeLost => &rules::MAYBE_LOST,
+            Self::NearLoss { .. } => &rules::NEAR_LOSS,
+            Self::Rewound { .. } => &rules::REWOUND,
+            Self::Skipped { .. } => &rules::SKIPPED,
+        }
+    }
+
+    fn figures(&self) -> Value {
+        match *self {
+            Self::PastEnd { by } => json!({ "by": number(by) }),
+            Self::Lost { records } => json!({ "records": number(records.count) }),
+            Self::MaybeLost => Value::Null,
+            Self::NearLoss { time } => json!({ "time_to_loss_ms": millis(time) }),
+            Self::Rewound { from, to, ago } => json!({ "from": from, "to": to, "ago_ms": millis(ago) }),
+            Self::Skipped { records, cause, ago } => {
+                json!({ "records": number(records.count), "cause": cause.name(), "ago_ms": millis(ago) })
+            }
         }
     }
 
     fn records(&mut self) -> Option<&mut Records> {
-        if let Self::Lost { records } = self { Some(records) } else { None }
+        if let Self::Lost { records } | Self::Skipped { records, .. } = self { Some(records) } else { None }
     }
 
     fn size(&self) -> u128 {
         match self {
             Self::PastEnd { by } => *by,
             Self::MaybeLost => 1,
-            Self::Lost { records } => records.count,
+            Self::Lost { records } | Self::Skipped { records, .. } => records.count,
             Self::NearLoss { time } => u128::from(u64::MAX - millis(*time)),
             Self::Rewound { from, to, .. } => from.abs_diff(*to).into(),
         }
@@ -83,6 +129,9 @@ impl fmt::Display for Position {
         match *self {
             Self::PastEnd { by } => write!(f, "committed offset is {} past the end of the log", count(by)),
             Self::Lost { records } => write!(f, "{records} records were deleted before they were read"),
+            Self::Skipped { records, cause, ago } => {
+                write!(f, "{}, {} ago", cause.describe(records.count), duration(ago))
+            }
             Self::MaybeLost => f.write_str("one offset expired: a transaction marker, or at most one unread record"),
             Self::NearLoss { time } => write!(f, "retention deletes unread records in about {}", duration(time)),
             Self::Rewound { from, to, ago } => {

@@ -3,10 +3,34 @@
 use std::fmt;
 use std::time::Duration;
 
-use super::distance::Distance;
-use super::{Explains, Finding, Owner, PartitionSigns, Records, Severity, Verdict};
-use crate::health::TimeLag;
+use serde_json::{Value, json};
+
+use super::distance::{self, Distance};
+use super::rules::{self, Rule, declare};
+use super::{Explains, Finding, Owner, PartitionSigns, Reason, Records, Severity, Verdict};
+use crate::health::{Dormancy, TimeLag};
 use crate::model::figures::duration;
+use crate::model::millis;
+
+declare! {
+    NO_MEMBERS = "no_members", "STOPPED; note while the records are young, then critical",
+        "records wait, and there are neither members nor commits. Only warn if their age is not known, if they are \
+         older than the history and no more arrive, or if the group was never seen with a consumer";
+    NO_OWNER = "no_owner", "the same; OK, note without lag",
+        "a member subscribes to the topic, but the partition has no owner although the group is Stable. Without a \
+         commit, its whole log waits";
+    NOT_SUBSCRIBED = "not_subscribed", "STOPPED; note, then warn",
+        "no member subscribes to the topic, but it is not abandoned yet";
+    STANDALONE = "standalone", "by the age",
+        "no members, but the commit advanced twice (once if the group never had members)";
+    BETWEEN_RUNS = "between_runs", "by the age, at least note",
+        "no members, but the group came back twice after similar absences of 30 s or more, and its next run is at \
+         most half a period late. `--time-lag` is longer by 1.5 periods";
+    DORMANT = "dormant", "STOPPED, note",
+        "no members or commits for 24 h; at once for generated ids (`console-consumer-`, `perf-consumer-`, \
+         `spark-kafka-source-`, `spark-kafka-relation-`, `anonymous.`, transient ksqlDB queries). Such groups are \
+         sorted last and counted apart";
+}
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Readers {
@@ -31,31 +55,42 @@ pub(super) fn between_runs(signs: &PartitionSigns) -> Option<Finding> {
     Some(Finding::new(Severity::Note, Verdict::Ok, Readers::BetweenRuns { period }))
 }
 
-/// The finding if records wait and there is no consumer.
-pub(super) fn nobody(signs: &PartitionSigns) -> Option<Finding> {
-    let (lag, commit) = (signs.waiting(), &signs.commit);
+/// The finding if records wait in a group that nobody uses any more.
+pub(super) fn dormant(signs: &PartitionSigns) -> Option<Finding> {
+    let unused_for = match signs.commit.dormancy? {
+        Dormancy::Unused(time) => Some(time),
+        Dormancy::Throwaway => None,
+    };
+    Some(Finding::new(Severity::Note, Verdict::Stopped, Readers::Dormant { lag: signs.waiting(), unused_for }))
+}
+
+/// The finding if `lag` waits and there is no consumer. Its severity follows the `symptom`.
+pub(super) fn nobody(signs: &PartitionSigns, lag: Records, symptom: &Finding) -> Option<Finding> {
+    let commit = &signs.commit;
     if commit.unheld {
         return None;
     }
-    // A service that restarts is away for a moment, so a short absence is only a warning.
-    let away = commit.away.map_or(Duration::ZERO, |away| away.time);
-    let seen = |time: Duration| time.saturating_sub(away);
-    let shortly = matches!(signs.time_lag, TimeLag::Known { time, .. } if seen(time) <= signs.thresholds.time_lag);
-    let left = if shortly { Severity::Warn } else { Severity::Critical };
-    let growing = commit.arrives;
+    // Without a record of its last use, a group that was given up long ago looks the same.
+    let is_recent = commit.arrives || matches!(signs.time_lag, TimeLag::Known { .. });
+    let has_read = signs.owner != (Owner::NoMembers { ever: false }) || commit.alone;
+    let severity = match symptom.reason {
+        Reason::Distance(Distance::Within { .. } | Distance::InFlight { .. }) => Severity::Note,
+        Reason::Distance(Distance::WatchedShortly { .. }) if !has_read => Severity::Note,
+        Reason::Distance(Distance::WatchedShortly { .. }) => Severity::Warn,
+        _ if is_recent => Severity::Critical,
+        _ => Severity::Warn,
+    };
+    let (growing, at_most_warn) = (commit.arrives, severity.max(Severity::Warn));
     let (severity, reason) = match signs.owner {
         // A consumer that assigns itself shows only by its commits, and those may be rare.
         Owner::NoMembers { ever: false } if growing && commit.watched <= commit.patience => {
-            let reason = Distance::WatchedShortly { watched: commit.watched };
-            return Some(Finding::new(Severity::Unknown, Verdict::Unknown, reason));
+            return Some(distance::watched_shortly(commit.watched));
         }
-        Owner::NoMembers { ever } => {
-            // If no commit was seen to move, it is not known whether the group ever had a consumer.
-            let severity = if growing && (ever || commit.alone) { left } else { Severity::Note };
-            (severity, Readers::NoMembers { lag, growing })
-        }
-        Owner::Nobody { subscribed: true } => (if growing { left } else { Severity::Note }, Readers::NoOwner { lag }),
-        Owner::Nobody { subscribed: false } => (Severity::Note, Readers::NotSubscribed { lag }),
+        Owner::NoMembers { .. } if has_read => (severity, Readers::NoMembers { lag, growing }),
+        Owner::NoMembers { .. } => (at_most_warn, Readers::NoMembers { lag, growing }),
+        Owner::Nobody { subscribed: true } => (severity, Readers::NoOwner { lag }),
+        // The subscription may have been changed on purpose.
+        Owner::Nobody { subscribed: false } => (at_most_warn, Readers::NotSubscribed { lag }),
         Owner::Member | Owner::Unsettled => return None,
     };
     Some(Finding::new(severity, Verdict::Stopped, reason))
@@ -74,14 +109,24 @@ pub(super) fn standalone(signs: &PartitionSigns) -> Option<Finding> {
 }
 
 impl Explains for Readers {
-    fn rule(&self) -> &'static str {
+    fn rule(&self) -> &'static Rule {
         match self {
-            Self::NoMembers { .. } => "no_members",
-            Self::NoOwner { .. } => "no_owner",
-            Self::NotSubscribed { .. } => "not_subscribed",
-            Self::Standalone => "standalone",
-            Self::BetweenRuns { .. } => "between_runs",
-            Self::Dormant { .. } => "dormant",
+            Self::NoMembers { .. } => &rules::NO_MEMBERS,
+            Self::NoOwner { .. } => &rules::NO_OWNER,
+            Self::NotSubscribed { .. } => &rules::NOT_SUBSCRIBED,
+            Self::Standalone => &rules::STANDALONE,
+            Self::BetweenRuns { .. } => &rules::BETWEEN_RUNS,
+            Self::Dormant { .. } => &rules::DORMANT,
+        }
+    }
+
+    fn figures(&self) -> Value {
+        match *self {
+            Self::NoMembers { lag, growing } => lag.figures(json!({ "growing": growing })),
+            Self::NoOwner { lag } | Self::NotSubscribed { lag } => lag.figures(json!({})),
+            Self::BetweenRuns { period } => json!({ "period_ms": millis(period) }),
+            Self::Dormant { lag, unused_for } => lag.figures(json!({ "unused_ms": unused_for.map(millis) })),
+            Self::Standalone => Value::Null,
         }
     }
 

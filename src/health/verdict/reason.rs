@@ -2,15 +2,19 @@
 
 use std::fmt;
 
+use serde_json::{Value, json};
+
 use super::distance::Distance;
 use super::position::Position;
 use super::readers::Readers;
 use super::rebalancing::Rebalancing;
 use super::remarks::Remark;
+use super::rules::Rule;
 use super::silence::Silence;
 use super::uncommitted::Uncommitted;
 use super::unread::Unread;
 use super::unreadable::Unreadable;
+use super::unresolved::Unresolved;
 use super::unused::Unused;
 use crate::health::lag::is_at_most;
 use crate::model::figures::count;
@@ -23,7 +27,18 @@ pub struct Records {
     pub doubtful: u128,
 }
 
+/// A sum as a JSON value. Sums above 64 bits are rounded, because a JSON value cannot hold them.
+pub(crate) fn number(sum: u128) -> Value {
+    u64::try_from(sum).map_or_else(|_| json!(sum as f64), Value::from)
+}
+
 impl Records {
+    /// The figures of a lag, and those of `more`.
+    pub(super) fn figures(self, mut more: Value) -> Value {
+        (more["lag"], more["at_most"]) = (number(self.count), self.at_most().into());
+        more
+    }
+
     /// Whether the count is only an upper bound, by the same rule as for a total lag.
     pub fn at_most(self) -> bool {
         is_at_most(self.doubtful, self.count)
@@ -52,8 +67,12 @@ impl fmt::Display for Records {
 
 /// The name, the text and the size of a reason.
 pub(super) trait Explains: fmt::Display {
-    /// The rule's name in JSON and in docs/health-rules.md.
-    fn rule(&self) -> &'static str;
+    fn rule(&self) -> &'static Rule;
+
+    /// The figures that decided, as a JSON object with units in its names.
+    fn figures(&self) -> Value {
+        Value::Null
+    }
 
     /// The records that it is about, if those of several partitions can be added up.
     fn records(&mut self) -> Option<&mut Records> {
@@ -103,12 +122,32 @@ macro_rules! reasons {
     };
 }
 
-reasons!(Unread, Unused, Uncommitted, Position, Readers, Unreadable, Rebalancing, Silence, Distance, Remark);
+reasons!(
+    Unread,
+    Unused,
+    Uncommitted,
+    Position,
+    Readers,
+    Unreadable,
+    Rebalancing,
+    Silence,
+    Distance,
+    Remark,
+    Unresolved
+);
 
 impl Reason {
     /// The rule's name in JSON and in docs/health-rules.md.
     pub fn rule(&self) -> &'static str {
+        self.kind().rule().name
+    }
+
+    pub(crate) fn declaration(&self) -> &'static Rule {
         self.kind().rule()
+    }
+
+    pub(crate) fn figures(&self) -> Value {
+        self.kind().figures()
     }
 
     /// The reason without what the verdict's word already says. It continues a sentence that begins with that word.

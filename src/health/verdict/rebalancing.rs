@@ -3,8 +3,22 @@
 use std::fmt;
 use std::time::Duration;
 
+use serde_json::{Value, json};
+
+use super::rules::{self, Rule, declare};
 use super::{Explains, Finding, GroupSigns, PartitionSigns, Severity, Verdict};
+use crate::health::tuning::LONG_REBALANCE;
 use crate::model::figures::duration;
+use crate::model::millis;
+
+declare! {
+    REBALANCING = "rebalancing", "REBALANCING; note, warn after 30 s, critical with lag after `--time-lag`",
+        "the group is rebalancing, or waits up to 10 s for the second round of a cooperative rebalance. In the first \
+         30 s, a group that is OK stays OK";
+    STORM = "storm", "REBALANCING, warn",
+        "as many rebalances as `--storm` allows, within its time. A deployment counts as one. Second rounds do not \
+         count, and neither do the runs of a job that leaves when it has read everything";
+}
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Rebalancing {
@@ -15,7 +29,7 @@ pub enum Rebalancing {
 }
 
 pub(super) fn find(signs: &PartitionSigns) -> Option<Finding> {
-    let (lasting, at_least) = signs.rebalancing?;
+    let (lasting, at_least) = signs.rebalancing.filter(|(lasting, _)| *lasting > LONG_REBALANCE)?;
     let severity = if lasting > signs.thresholds.time_lag { Severity::Critical } else { Severity::Warn };
     Some(Finding::new(severity, Verdict::Rebalancing, Rebalancing::Ongoing { lasting, at_least }))
 }
@@ -23,14 +37,24 @@ pub(super) fn find(signs: &PartitionSigns) -> Option<Finding> {
 pub(super) fn find_in_group(signs: &GroupSigns) -> impl Iterator<Item = Finding> + use<> {
     let ongoing = signs.rebalancing.map(|(lasting, at_least)| Rebalancing::Ongoing { lasting, at_least });
     let storm = signs.storm.map(|(count, window)| Rebalancing::Storm { count, window });
-    ongoing.into_iter().chain(storm).map(|reason| Finding::new(Severity::Warn, Verdict::Rebalancing, reason))
+    ongoing.into_iter().chain(storm).map(|reason| {
+        let is_routine = matches!(reason, Rebalancing::Ongoing { lasting, .. } if lasting <= LONG_REBALANCE);
+        Finding::new(if is_routine { Severity::Note } else { Severity::Warn }, Verdict::Rebalancing, reason)
+    })
 }
 
 impl Explains for Rebalancing {
-    fn rule(&self) -> &'static str {
+    fn rule(&self) -> &'static Rule {
         match self {
-            Self::Ongoing { .. } => "rebalancing",
-            Self::Storm { .. } => "storm",
+            Self::Ongoing { .. } => &rules::REBALANCING,
+            Self::Storm { .. } => &rules::STORM,
+        }
+    }
+
+    fn figures(&self) -> Value {
+        match *self {
+            Self::Ongoing { lasting, at_least } => json!({ "lasting_ms": millis(lasting), "at_least": at_least }),
+            Self::Storm { count, window } => json!({ "count": count, "window_ms": millis(window) }),
         }
     }
 

@@ -2,8 +2,24 @@
 
 use std::fmt;
 
+use serde_json::{Value, json};
+
+use super::rules::{self, Rule, declare};
 use super::{Explains, GroupSigns};
 use crate::model::figures::plural;
+
+declare! {
+    OWNERS_UNKNOWN = "owners_unknown", "note",
+        "the assignment of a member cannot be decoded";
+    IDLE = "idle", "note",
+        "members without partitions, once the assignment is complete";
+    NOTHING_ARRIVES = "nothing_arrives", "note",
+        "members that only own partitions without new records, while other partitions receive some";
+    UNEVEN = "uneven", "note",
+        "one member owns twice its fair share of the partitions, and at least two more than that share";
+    PROBLEMS = "problems", "note",
+        "some facts are unavailable";
+}
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Remark {
@@ -33,6 +49,16 @@ pub enum Remark {
     },
 }
 
+impl Remark {
+    /// The index of the member that it is about.
+    pub(crate) fn member(self) -> Option<usize> {
+        match self {
+            Self::NothingArrives { first: member, .. } | Self::Uneven { member, .. } => Some(member),
+            Self::OwnersUnknown { .. } | Self::Idle { .. } | Self::Problems { .. } => None,
+        }
+    }
+}
+
 pub(super) fn find(signs: &GroupSigns) -> impl Iterator<Item = Remark> + use<> {
     let GroupSigns { members, idle, nothing_arrives, most, largest, owned, problems, undecodable, .. } = *signs;
     // Twice a fair share, and more than one above it.
@@ -49,13 +75,24 @@ pub(super) fn find(signs: &GroupSigns) -> impl Iterator<Item = Remark> + use<> {
 }
 
 impl Explains for Remark {
-    fn rule(&self) -> &'static str {
+    fn rule(&self) -> &'static Rule {
         match self {
-            Self::OwnersUnknown { .. } => "owners_unknown",
-            Self::Idle { .. } => "idle",
-            Self::NothingArrives { .. } => "nothing_arrives",
-            Self::Uneven { .. } => "uneven",
-            Self::Problems { .. } => "problems",
+            Self::OwnersUnknown { .. } => &rules::OWNERS_UNKNOWN,
+            Self::Idle { .. } => &rules::IDLE,
+            Self::NothingArrives { .. } => &rules::NOTHING_ARRIVES,
+            Self::Uneven { .. } => &rules::UNEVEN,
+            Self::Problems { .. } => &rules::PROBLEMS,
+        }
+    }
+
+    fn figures(&self) -> Value {
+        match *self {
+            Self::OwnersUnknown { members } | Self::NothingArrives { members, .. } => json!({ "members": members }),
+            Self::Idle { members, of } => json!({ "members": members, "of": of }),
+            Self::Uneven { partitions, of, members, .. } => {
+                json!({ "owned": partitions, "of": of, "members": members })
+            }
+            Self::Problems { count } => json!({ "count": count }),
         }
     }
 }

@@ -3,9 +3,29 @@
 use std::fmt;
 use std::time::Duration;
 
+use serde_json::{Value, json};
+
+use super::rules::{self, Rule, declare};
 use super::{Explains, Finding, Owner, PartitionSigns, Severity, Verdict};
+use crate::health::tuning::COMMIT_GRACE;
 use crate::model::figures::duration;
 use crate::model::millis;
+
+declare! {
+    SILENT = "silent", "STOPPED, critical",
+        "the commit is overdue, and its owner shows no sign of life";
+    STUCK = "stuck", "STALLED, critical",
+        "the commit is overdue, and its owner has passed it over";
+    REPEATS = "repeats", "STALLED, critical",
+        "the commit is overdue, and the same offset is committed again and again (only `__consumer_offsets` shows \
+         this). The consumer may be paused, fail at a record, or be unable to fetch";
+    CRASH_LOOP = "crash_loop", "STALLED, critical",
+        "three owners in a row left or restarted at the same commit within 30 s or more, sooner than a slow poll \
+         would evict them";
+    LAST_RECORD = "last_record", "OK, note; STALLED, warn when overdue",
+        "the lag is 1, and lagtop read a real record there (needs READ on the topic): the consumer is stuck there, or \
+         commits one too low";
+}
 
 /// Why a commit counts as overdue. `silent` is how long it has been due, and `patience` is how long it may take.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -24,6 +44,14 @@ pub enum Silence {
     LastRecord { silent: Duration },
 }
 
+/// Whether records have waited for longer than the patience, and the commit has stood still for nearly all of that time.
+pub(super) fn is_overdue(signs: &PartitionSigns) -> bool {
+    let commit = &signs.commit;
+    let waited =
+        signs.time_lag.at_least().filter(|age| *age <= commit.silent + COMMIT_GRACE && signs.in_flight.is_none());
+    commit.silent.max(waited.filter(|_| commit.away.is_none()).unwrap_or_default()) > commit.patience && !commit.in_turn
+}
+
 pub(super) fn crash_loop(signs: &PartitionSigns) -> Option<Finding> {
     let reason = Silence::CrashLoop { silent: signs.commit.stalled_for, owners: signs.commit.crash_loop? };
     Some(Finding::new(Severity::Critical, Verdict::Stalled, reason))
@@ -32,15 +60,16 @@ pub(super) fn crash_loop(signs: &PartitionSigns) -> Option<Finding> {
 pub(super) fn last_record(signs: &PartitionSigns) -> Option<Finding> {
     let commit = &signs.commit;
     let unread = commit.record_found && signs.waiting().count == 1 && signs.in_flight.is_none();
-    let overdue = commit.silent > commit.patience && !commit.in_turn;
-    let (severity, verdict) = if overdue { (Severity::Warn, Verdict::Stalled) } else { (Severity::Note, Verdict::Ok) };
+    let (severity, verdict) =
+        if is_overdue(signs) { (Severity::Warn, Verdict::Stalled) } else { (Severity::Note, Verdict::Ok) };
     let reason = Silence::LastRecord { silent: commit.silent };
     (unread && signs.owner == Owner::Member).then(|| Finding::new(severity, verdict, reason))
 }
 
 pub(super) fn find(signs: &PartitionSigns) -> Option<Finding> {
     let (silent, patience) = (signs.commit.silent, signs.commit.patience);
-    if silent <= patience || signs.commit.in_turn {
+    // During a rebalance, only a commit that was passed over shows anything.
+    if !is_overdue(signs) || (signs.rebalancing.is_some() && !signs.commit.owner_moves) {
         return None;
     }
     let (verdict, reason) = if signs.commit.owner_moves {
@@ -54,13 +83,25 @@ pub(super) fn find(signs: &PartitionSigns) -> Option<Finding> {
 }
 
 impl Explains for Silence {
-    fn rule(&self) -> &'static str {
+    fn rule(&self) -> &'static Rule {
         match self {
-            Self::Silent { .. } => "silent",
-            Self::Stuck { .. } => "stuck",
-            Self::Repeats { .. } => "repeats",
-            Self::CrashLoop { .. } => "crash_loop",
-            Self::LastRecord { .. } => "last_record",
+            Self::Silent { .. } => &rules::SILENT,
+            Self::Stuck { .. } => &rules::STUCK,
+            Self::Repeats { .. } => &rules::REPEATS,
+            Self::CrashLoop { .. } => &rules::CRASH_LOOP,
+            Self::LastRecord { .. } => &rules::LAST_RECORD,
+        }
+    }
+
+    fn figures(&self) -> Value {
+        match *self {
+            Self::CrashLoop { silent, owners } => json!({ "silent_ms": millis(silent), "owners": owners }),
+            Self::LastRecord { silent } => json!({ "silent_ms": millis(silent) }),
+            Self::Silent { silent, patience }
+            | Self::Stuck { silent, patience }
+            | Self::Repeats { silent, patience } => {
+                json!({ "silent_ms": millis(silent), "patience_ms": millis(patience) })
+            }
         }
     }
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::*;
-use crate::health::verdict::position::NEAR_LOSS;
+use crate::health::tuning::NEAR_LOSS;
 use crate::health::{Direction, PartitionLag, Rate, Rewound, Thresholds, TimeLag};
 use crate::model::At;
 
@@ -146,29 +146,28 @@ fn nobody_reads() {
         let commit = CommitSigns { arrives, ..silent(0) };
         PartitionSigns { owner, time_lag: known(61), commit, ..signs() }
     };
-    assert_eq!(of(&nobody(Owner::NoMembers { ever: true }, false)), (Verdict::Stopped, Severity::Note, "no_members"));
-    assert_eq!(
-        of(&nobody(Owner::NoMembers { ever: true }, true)),
-        (Verdict::Stopped, Severity::Critical, "no_members")
-    );
+    for arrives in [false, true] {
+        let signs = nobody(Owner::NoMembers { ever: true }, arrives);
+        assert_eq!(of(&signs), (Verdict::Stopped, Severity::Critical, "no_members"));
+    }
     let restarts = PartitionSigns { time_lag: known(60), ..nobody(Owner::NoMembers { ever: true }, true) };
-    assert_eq!(of(&restarts), (Verdict::Stopped, Severity::Warn, "no_members"));
+    assert_eq!(of(&restarts), (Verdict::Stopped, Severity::Note, "no_members"));
     // No member has ever joined. A consumer that assigns itself may commit only every few minutes.
     let simple = |watched| {
         let commit = CommitSigns { watched: secs(watched), patience: secs(300), arrives: true, ..silent(0) };
         PartitionSigns { commit, ..nobody(Owner::NoMembers { ever: false }, true) }
     };
     assert_eq!(of(&simple(300)), (Verdict::Unknown, Severity::Unknown, "watched_shortly"));
-    assert_eq!(of(&simple(301)), (Verdict::Stopped, Severity::Note, "no_members"), "nobody was ever seen to read it");
+    assert_eq!(of(&simple(301)), (Verdict::Stopped, Severity::Warn, "no_members"), "nobody was ever seen to read it");
     let went = PartitionSigns { commit: CommitSigns { alone: true, ..simple(301).commit }, ..simple(301) };
     assert_eq!(of(&went), (Verdict::Stopped, Severity::Critical, "no_members"));
     let quiet = nobody(Owner::NoMembers { ever: false }, false);
-    assert_eq!(of(&quiet), (Verdict::Stopped, Severity::Note, "no_members"));
+    assert_eq!(of(&quiet), (Verdict::Stopped, Severity::Warn, "no_members"));
     let subscribed = Owner::Nobody { subscribed: true };
-    assert_eq!(of(&nobody(subscribed, false)), (Verdict::Stopped, Severity::Note, "no_owner"));
+    assert_eq!(of(&nobody(subscribed, false)), (Verdict::Stopped, Severity::Critical, "no_owner"));
     assert_eq!(of(&nobody(subscribed, true)), (Verdict::Stopped, Severity::Critical, "no_owner"));
     let left = Owner::Nobody { subscribed: false };
-    assert_eq!(of(&nobody(left, true)), (Verdict::Stopped, Severity::Note, "not_subscribed"));
+    assert_eq!(of(&nobody(left, true)), (Verdict::Stopped, Severity::Warn, "not_subscribed"));
     let none = PartitionSigns { lag: PartitionLag::Known(0), ..nobody(subscribed, true) };
     assert_eq!(of(&none), (Verdict::Ok, Severity::Note, "no_owner"));
     // A consumer that assigns itself is judged like any other.
@@ -214,15 +213,17 @@ fn every_state_has_its_verdict() {
 fn a_partition_that_was_never_consumed_is_the_odd_one() {
     let odd = PartitionSigns {
         lag: PartitionLag::NoCommit { held: Some(44) },
-        commit: CommitSigns { watched: secs(61), ..moving() },
+        commit: CommitSigns { watched: secs(61), patience: secs(60), ..silent(61) },
+        time_lag: known(61),
         ..signs()
     };
-    assert_eq!(of(&odd), (Verdict::Stalled, Severity::Warn, "never_consumed"));
+    assert_eq!(of(&odd), (Verdict::Stalled, Severity::Critical, "never_consumed"));
     let note = (Verdict::Unknown, Severity::Note, "no_commit");
-    assert_eq!(of(&PartitionSigns { commit: CommitSigns { watched: secs(60), ..moving() }, ..odd }), note);
-    let quiet = PartitionSigns { commit: CommitSigns { arrives: false, ..odd.commit }, ..odd };
+    assert_eq!(of(&PartitionSigns { time_lag: known(60), ..odd }), note);
+    let quiet = PartitionSigns { time_lag: TimeLag::Unknown, ..odd };
     assert_eq!(of(&quiet), note, "it may read from the end");
-    assert_eq!(of(&PartitionSigns { owner: Owner::Nobody { subscribed: true }, ..odd }), note);
+    let unowned = PartitionSigns { owner: Owner::Nobody { subscribed: true }, ..odd };
+    assert_eq!(of(&unowned), (Verdict::Stopped, Severity::Critical, "no_owner"));
     let nothing = PartitionSigns { group_commits: false, ..odd };
     assert_eq!(of(&nothing), (Verdict::Unknown, Severity::Unknown, "commits_nothing"));
 }
@@ -361,8 +362,10 @@ fn rebalances_and_storms_are_the_groups() {
     let caught_up = PartitionSigns { lag: PartitionLag::Known(0), ..signs() };
     assert_eq!(
         group(&moving, std::slice::from_ref(&caught_up)),
-        (Verdict::Rebalancing, Severity::Warn, vec!["rebalancing", "caught_up"])
+        (Verdict::Ok, Severity::Note, vec!["caught_up", "rebalancing"])
     );
+    let long = GroupSigns { rebalancing: Some((secs(31), false)), ..three() };
+    assert_eq!(group(&long, &[caught_up]), (Verdict::Rebalancing, Severity::Warn, vec!["rebalancing", "caught_up"]));
     // The partitions are behind for long. The rebalance is listed once, with the highest severity.
     let rebalancing = Some((secs(90), false));
     let behind = PartitionSigns { rebalancing, ..signs() };

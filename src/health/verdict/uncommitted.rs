@@ -2,8 +2,25 @@
 
 use std::fmt;
 
+use serde_json::{Value, json};
+
+use super::rules::{self, Rule, declare};
 use super::{Explains, Finding, Owner, PartitionSigns, Records, Severity, Verdict};
+use super::{distance, number, readers, silence};
 use crate::health::PartitionLag;
+use crate::health::tuning::COMPLETE;
+
+declare! {
+    NEVER_CONSUMED = "never_consumed", "STALLED, critical",
+        "the partition has an owner but no commit, although the group commits or did, and records that arrived since \
+         are overdue";
+    COMMITS_NOTHING = "commits_nothing", "UNKNOWN",
+        "the group was never seen with a commit";
+    NO_COMMIT = "no_commit", "UNKNOWN, note",
+        "no commit, and no record is known to have waited too long. It does not decide for the group";
+    NOT_INITIALISED = "not_initialised", "UNKNOWN, note",
+        "a share group has no start offset yet: no member has read the partition";
+}
 
 /// Why a partition has no commit. `held` is the number of records in the log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -29,33 +46,56 @@ pub(super) fn find(signs: &PartitionSigns) -> Option<Finding> {
             let reason = Uncommitted::NotInitialised { held: held.map(Into::into) };
             Finding::new(Severity::Note, Verdict::Unknown, reason)
         }
-        PartitionLag::NoCommit { .. } if !signs.group_commits => {
-            Finding::new(Severity::Unknown, Verdict::Unknown, Uncommitted::CommitsNothing)
-        }
-        PartitionLag::NoCommit { held: Some(held) } if is_never_consumed(signs) => {
-            Finding::new(Severity::Warn, Verdict::Stalled, Uncommitted::NeverConsumed { held: held.into() })
-        }
-        PartitionLag::NoCommit { held } => {
-            let reason = Uncommitted::NoCommit { held: held.map(Into::into) };
-            Finding::new(Severity::Note, Verdict::Unknown, reason)
-        }
+        PartitionLag::NoCommit { held } => without_commit(signs, held.map(Into::into)),
         _ => return None,
     })
 }
 
-/// Whether the partition has an owner and new records, was watched for long enough, and still has no commit.
-fn is_never_consumed(signs: &PartitionSigns) -> bool {
-    let commit = &signs.commit;
-    signs.owner == Owner::Member && commit.arrives && commit.watched > commit.patience && !commit.in_turn
+fn without_commit(signs: &PartitionSigns, held: Option<Records>) -> Finding {
+    let (commit, threshold) = (&signs.commit, signs.thresholds.time_lag);
+    if let (Owner::Nobody { subscribed: true }, Some(held)) = (signs.owner, held)
+        && let Some(finding) = readers::nobody(signs, held, &distance::find(signs))
+    {
+        return finding;
+    }
+    if !signs.group_commits {
+        return Finding::new(Severity::Unknown, Verdict::Unknown, Uncommitted::CommitsNothing);
+    }
+    let is_old = signs.time_lag.at_least().is_some_and(|time| time > threshold);
+    match (signs.owner, held) {
+        (Owner::Member, Some(held)) if is_old && silence::is_overdue(signs) => {
+            Finding::new(Severity::Critical, Verdict::Stalled, Uncommitted::NeverConsumed { held })
+        }
+        // The owner's other partitions show how a partition is doing that waits its turn.
+        (Owner::Member, _) if is_old && !commit.in_turn => distance::no_trend(signs),
+        (Owner::Member, _) if commit.arrives && commit.watched < COMPLETE && !commit.in_turn => {
+            distance::watched_shortly(commit.watched)
+        }
+        (Owner::NoMembers { .. }, Some(held)) if is_old && commit.dormancy.is_none() && commit.run_period.is_none() => {
+            let nobody = readers::nobody(signs, held, &distance::find(signs));
+            nobody.unwrap_or(Finding::new(Severity::Note, Verdict::Unknown, Uncommitted::NoCommit { held: Some(held) }))
+        }
+        _ => Finding::new(Severity::Note, Verdict::Unknown, Uncommitted::NoCommit { held }),
+    }
 }
 
 impl Explains for Uncommitted {
-    fn rule(&self) -> &'static str {
+    fn rule(&self) -> &'static Rule {
         match self {
-            Self::NoCommit { .. } => "no_commit",
-            Self::NotInitialised { .. } => "not_initialised",
-            Self::CommitsNothing => "commits_nothing",
-            Self::NeverConsumed { .. } => "never_consumed",
+            Self::NoCommit { .. } => &rules::NO_COMMIT,
+            Self::NotInitialised { .. } => &rules::NOT_INITIALISED,
+            Self::CommitsNothing => &rules::COMMITS_NOTHING,
+            Self::NeverConsumed { .. } => &rules::NEVER_CONSUMED,
+        }
+    }
+
+    fn figures(&self) -> Value {
+        match *self {
+            Self::NoCommit { held } | Self::NotInitialised { held } => {
+                json!({ "held": held.map(|held| number(held.count)) })
+            }
+            Self::NeverConsumed { held } => json!({ "held": number(held.count) }),
+            Self::CommitsNothing => Value::Null,
         }
     }
 
@@ -85,7 +125,7 @@ impl fmt::Display for Uncommitted {
             Self::NotInitialised { held: Some(held) } => write!(f, "not initialised; {held} records in the log"),
             Self::CommitsNothing => f.write_str("commits nothing"),
             Self::NeverConsumed { held } => {
-                write!(f, "assigned but never committed, unlike its group's other partitions; backlog {held}")
+                write!(f, "assigned, and records arrive, but it has no commit; backlog {held}")
             }
         }
     }

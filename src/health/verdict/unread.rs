@@ -3,10 +3,31 @@
 use std::fmt;
 use std::time::Duration;
 
+use serde_json::{Value, json};
+
+use super::rules::{self, Rule, declare};
 use super::{Explains, Finding, GroupSigns, PartitionSigns, Severity, Verdict};
 use crate::health::PartitionLag;
 use crate::model::figures::{duration, plural};
 use crate::model::millis;
+
+declare! {
+    NOT_READ = "not_read", "UNKNOWN",
+        "the end, the commit or the members were not read yet, or cannot be read";
+    STALE = "stale", "UNKNOWN",
+        "they were not read recently, or not so that they can be compared. It decides for a group after 30 s";
+    NO_LEADER = "no_leader", "UNKNOWN, critical",
+        "the partition has no leader";
+    NO_OFFSETS = "no_offsets", "UNKNOWN",
+        "another protocol type (Connect) with members";
+    NEEDS_LOG = "needs_log", "UNKNOWN",
+        "a share or streams group whose kind and progress only `__consumer_offsets` shows: with `--kafka-client \
+         librdkafka`, and without READ on that topic";
+    NOT_DECODABLE = "not_decodable", "UNKNOWN",
+        "the assignment of this member cannot be decoded";
+    HIDDEN = "hidden", "UNKNOWN instead of OK and EMPTY",
+        "missing ACLs may hide something";
+}
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Unread {
@@ -66,15 +87,23 @@ pub(super) fn find_in_group(signs: &GroupSigns) -> Option<Finding> {
 }
 
 impl Explains for Unread {
-    fn rule(&self) -> &'static str {
+    fn rule(&self) -> &'static Rule {
         match self {
-            Self::NotRead => "not_read",
-            Self::Stale { .. } => "stale",
-            Self::NoLeader => "no_leader",
-            Self::NoOffsets => "no_offsets",
-            Self::NeedsLog => "needs_log",
-            Self::NotDecodable { .. } => "not_decodable",
-            Self::Hidden(_) => "hidden",
+            Self::NotRead => &rules::NOT_READ,
+            Self::Stale { .. } => &rules::STALE,
+            Self::NoLeader => &rules::NO_LEADER,
+            Self::NoOffsets => &rules::NO_OFFSETS,
+            Self::NeedsLog => &rules::NEEDS_LOG,
+            Self::NotDecodable { .. } => &rules::NOT_DECODABLE,
+            Self::Hidden(_) => &rules::HIDDEN,
+        }
+    }
+
+    fn figures(&self) -> Value {
+        match *self {
+            Self::Stale { since } => json!({ "since_ms": millis(since) }),
+            Self::NotDecodable { bytes } => json!({ "bytes": bytes }),
+            Self::NotRead | Self::NoLeader | Self::NoOffsets | Self::NeedsLog | Self::Hidden(_) => Value::Null,
         }
     }
 

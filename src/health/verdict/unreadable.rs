@@ -2,9 +2,21 @@
 
 use std::fmt;
 
-use super::{Explains, Finding, PartitionSigns, Records, Severity, Verdict};
+use serde_json::{Value, json};
+
+use super::rules::{self, Rule, declare};
+use super::{Explains, Finding, PartitionSigns, Records, Severity, Verdict, number};
 use crate::health::TimeLag;
 use crate::model::figures::count;
+
+declare! {
+    CONTROL_RECORD = "control_record", "OK",
+        "the lag is one record and nothing was written for 10 s: it may be a transaction marker";
+    NO_RECORDS = "no_records", "OK",
+        "lagtop read at the commit and found no committed record up to the end, as after aborted transactions";
+    OPEN_TRANSACTION = "open_transaction", "OK; note after `--time-lag`",
+        "an open transaction holds back all of the lag. With `--isolation read_committed`: everything after the lag";
+}
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Unreadable {
@@ -41,11 +53,21 @@ pub(super) fn open_transaction(signs: &PartitionSigns) -> Option<Finding> {
 }
 
 impl Explains for Unreadable {
-    fn rule(&self) -> &'static str {
+    fn rule(&self) -> &'static Rule {
         match self {
-            Self::ControlRecord => "control_record",
-            Self::NoRecords { .. } => "no_records",
-            Self::OpenTransaction { .. } => "open_transaction",
+            Self::ControlRecord => &rules::CONTROL_RECORD,
+            Self::NoRecords { .. } => &rules::NO_RECORDS,
+            Self::OpenTransaction { .. } => &rules::OPEN_TRANSACTION,
+        }
+    }
+
+    fn figures(&self) -> Value {
+        match *self {
+            Self::OpenTransaction { to_end, open_for } => {
+                json!({ "to_end": number(to_end.count), "open_for": open_for.figures() })
+            }
+            Self::NoRecords { lag } => lag.figures(json!({})),
+            Self::ControlRecord => Value::Null,
         }
     }
 

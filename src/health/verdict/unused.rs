@@ -2,8 +2,21 @@
 
 use std::fmt;
 
+use super::rules::{self, Rule, declare};
 use super::{Explains, Finding, PartitionSigns, Severity, Verdict};
 use crate::health::PartitionLag;
+
+declare! {
+    NOTHING = "nothing", "EMPTY",
+        "no commit, and the log is empty";
+    TOPIC_GONE = "topic_gone", "EMPTY, note",
+        "there is a commit, but the topic no longer exists";
+    PARTITION_GONE = "partition_gone", "EMPTY, note",
+        "the same for the partition";
+    ABANDONED = "abandoned", "EMPTY, note",
+        "all subscriptions are known, none has the topic, and it has had neither an owner nor a commit for 10 min \
+         (`abandoned-after`)";
+}
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Unused {
@@ -28,12 +41,12 @@ pub(super) fn find(signs: &PartitionSigns) -> Option<Finding> {
 }
 
 impl Explains for Unused {
-    fn rule(&self) -> &'static str {
+    fn rule(&self) -> &'static Rule {
         match self {
-            Self::Nothing => "nothing",
-            Self::TopicGone => "topic_gone",
-            Self::PartitionGone => "partition_gone",
-            Self::Abandoned => "abandoned",
+            Self::Nothing => &rules::NOTHING,
+            Self::TopicGone => &rules::TOPIC_GONE,
+            Self::PartitionGone => &rules::PARTITION_GONE,
+            Self::Abandoned => &rules::ABANDONED,
         }
     }
 }

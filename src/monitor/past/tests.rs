@@ -288,6 +288,8 @@ proptest! {
         let watched = world.watched(-WATCHED);
         // What has just changed may be seen a little earlier or later.
         prop_assume!(watched.standing.since().unwrap().0 < At(-300_000));
+        // The history is too coarse to tell a leap of the commit from fast reading.
+        prop_assume!(watched.skipped == 0);
         let recalled = world.recalled();
         // lagtop does not ask for the past of a group without lag.
         prop_assume!(recalled.totals.lag > 0);

@@ -12,22 +12,28 @@ use crate::monitor::view::{GroupView, MemberView};
 const SLOW: f64 = 0.65;
 /// The same for peers that keep up. Their throughput is a lower bound, so the real difference is larger.
 const SLOW_BESIDE_BOUND: f64 = 0.8;
-/// With one more commit in its window, it must still be below this share of its peers' measured capacity.
-const SLOW_WITH_ERROR: f64 = 0.85;
+/// With the errors of both speeds against it, it must still be below this share.
+const SLOW_WITH_ERROR: f64 = 0.9;
 
-/// What one more commit in its window would add to a member's capacity, in records per second, by member id. Commits come
-/// in steps, so a few of them can make any member look slow.
+/// How far a member's speed may be off, in records per second, by member id. Commits come in steps, so a few of them can
+/// make any member look slow. The speed of a member that keeps up is its input, but it may not have read a burst yet.
 pub(crate) type CapacityErrors = BTreeMap<Name, f64>;
 
 impl GroupView {
     pub(crate) fn capacity_errors(&self) -> CapacityErrors {
-        let step_rate = |index: &usize| {
-            let rates = self.partitions.get(*index)?.rates;
-            Some(rates.two_steps? as f64 / 2.0 / rates.consumed?.window.as_secs_f64().max(1.0))
+        let error = |member: &MemberView, index: usize| {
+            let rates = self.partitions.get(index)?.rates;
+            let consumed = rates.consumed?;
+            match member.capacity {
+                Some(_) => Some(rates.two_steps? as f64 / 2.0 / consumed.window.as_secs_f64().max(1.0)),
+                None => Some(rates.written?.per_second - consumed.per_second),
+            }
         };
-        let error = |member: &MemberView| member.partitions.iter().flatten().filter_map(step_rate).reduce(|a, b| a + b);
-        let measured = self.members.iter().filter(|member| member.capacity.is_some());
-        measured.filter_map(|member| Some((member.id.clone(), rounded(error(member)?)))).collect()
+        let of_member = |member: &MemberView| {
+            let errors = member.partitions.iter().flatten().filter_map(|index| error(member, *index));
+            Some((member.id.clone(), rounded(errors.reduce(|a, b| a + b)?.max(0.0))))
+        };
+        self.members.iter().filter_map(of_member).collect()
     }
 }
 
@@ -35,6 +41,7 @@ impl GroupView {
 struct Speed {
     member: usize,
     rate: f64,
+    error: f64,
     /// Measured under a backlog. Otherwise the rate is the input that the member keeps up with.
     measured: bool,
     behind: bool,
@@ -47,19 +54,15 @@ impl Basis {
     pub(crate) fn slow_member(&self, errors: &CapacityErrors) -> Option<SlowMember> {
         let mut by_topics: BTreeMap<BTreeSet<u32>, Vec<Speed>> = BTreeMap::new();
         for (index, member) in self.input.members.iter().enumerate() {
-            if let Some((topics, speed)) = self.speed(index, member) {
+            if let Some((topics, speed)) = self.speed(index, member, errors) {
                 by_topics.entry(topics).or_default().push(speed);
             }
         }
-        let is_proven = |slow: &SlowMember| {
-            let error = errors.get(&self.input.members[slow.member].id).copied().unwrap_or(0.0);
-            !slow.peer_measured || slow.capacity + error < SLOW_WITH_ERROR * slow.peer_rate
-        };
-        by_topics.into_values().filter_map(slowest).filter(is_proven).min_by(|a, b| a.capacity.total_cmp(&b.capacity))
+        by_topics.into_values().filter_map(slowest).min_by(|a, b| a.capacity.total_cmp(&b.capacity))
     }
 
     /// The topics that keep a member busy, and its speed.
-    fn speed(&self, index: usize, member: &MemberInput) -> Option<(BTreeSet<u32>, Speed)> {
+    fn speed(&self, index: usize, member: &MemberInput, errors: &CapacityErrors) -> Option<(BTreeSet<u32>, Speed)> {
         let (mut topics, mut input, mut behind) = (BTreeSet::new(), 0.0, false);
         for tp in &member.owned {
             let (topic, partition) = (tp.topic as usize, tp.partition as usize);
@@ -77,7 +80,8 @@ impl Basis {
             topics.extend(member.owned.iter().map(|tp| tp.topic));
         }
         let rate = capacity.or((!behind).then_some(input)).filter(|rate| *rate > 0.0)?;
-        Some((topics, Speed { member: index, rate, measured: capacity.is_some(), behind, input }))
+        let error = errors.get(&member.id).copied().unwrap_or(0.0);
+        Some((topics, Speed { member: index, rate, error, measured: capacity.is_some(), behind, input }))
     }
 }
 
@@ -88,7 +92,8 @@ fn slowest(mut peers: Vec<Speed>) -> Option<SlowMember> {
     peers.retain(|peer| peer.measured || peer.rate > slow.rate);
     let median = peers.get(peers.len() / 2)?;
     let limit = median.rate * if median.measured { SLOW } else { SLOW_BESIDE_BOUND };
-    (slow.rate <= limit).then(|| SlowMember {
+    let is_proven = slow.rate + slow.error < SLOW_WITH_ERROR * (median.rate - median.error);
+    (slow.rate <= limit && is_proven).then(|| SlowMember {
         member: slow.member,
         capacity: slow.rate,
         peer_rate: median.rate,

@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+pub use crate::health::evidence::PartitionRates;
 use crate::health::member_name::{NameForm, NameParts};
-use crate::health::verdict::{CommitSigns, Remark};
+use crate::health::verdict::{CommitSigns, Remark, Unresolved};
 use crate::health::{Direction, IdleReason, Judgement, LagTotals, MemberForecast, PartitionLag, Rate, Reason, TimeLag};
 use crate::model::{At, MemberLog, Name, SharePartition, TopicSet, Unnamed};
 
@@ -137,6 +138,8 @@ pub struct PartitionView {
     pub signs: CommitSigns,
     #[serde(skip)]
     pub judgement: Judgement,
+    /// Earlier trouble that decides its verdict, because nothing shows a recovery.
+    pub unresolved: Option<Unresolved>,
     /// The progress of a share group.
     pub share: Option<SharePartition>,
     /// The member that owns it, as an index into [`GroupView::members`](super::GroupView::members).
@@ -155,19 +158,6 @@ pub struct PartitionView {
 pub struct Rates {
     pub written: Option<Rate>,
     pub consumed: Option<Rate>,
-}
-
-/// The rates of one partition.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
-pub struct PartitionRates {
-    pub written: Option<Rate>,
-    pub consumed: Option<Rate>,
-    /// The lag is in flight between two commits: there is no backlog.
-    pub in_flight: bool,
-    /// The records in two mean steps from commit to commit. `None` if no rhythm is known.
-    pub two_steps: Option<u64>,
-    /// The records of a backlog that the consumer has probably processed since its last commit.
-    pub uncommitted: u64,
 }
 
 impl PartitionView {

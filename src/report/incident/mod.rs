@@ -13,9 +13,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::health::Severity;
 use crate::health::lag_rise::LagRise;
 use crate::health::rebalances::Rebalance;
-use crate::health::{Judgement, Severity, Verdict};
 use crate::look::Look;
 use crate::model::{At, Name, Wall};
 use crate::monitor::Monitor;
@@ -24,9 +24,6 @@ use crate::playback::{Span, Timeline};
 use chart::Range;
 use curve::Curve;
 use trouble::Trouble;
-
-/// A shorter rebalance is routine, unless it is part of a storm.
-const LONG_REBALANCE: Duration = Duration::from_secs(30);
 
 /// While owners change, the view has no output rate. Then the chart shows how far commits moved within this time.
 const COMMIT_RATE_SPAN: Duration = Duration::from_secs(20);
@@ -61,8 +58,6 @@ struct Story {
     /// Records written and committed per second, times [`chart::RATE_SCALE`].
     input: Curve,
     output: Curve,
-    /// It was seen in a storm of rebalances, or in a long one.
-    rebalanced_badly: bool,
     trouble: Trouble,
     /// The end of the last [`COMMIT_RATE_SPAN`], and the commit rate within it.
     commit_rate: (Moment, Option<f64>),
@@ -70,9 +65,10 @@ struct Story {
     rise: Option<LagRise>,
     /// Its verdicts, oldest first.
     spans: Vec<Span>,
-    /// Since when its past is known from before the first view, and the verdict that has held since then.
+    /// Since when its past is known from before the first view.
     lived_since: Option<At>,
-    standing: Option<(At, Span)>,
+    /// When that became known, and the verdicts of its incidents until then.
+    past: Option<(At, Vec<Span>)>,
     first: Moment,
     /// When its verdict was worst and, among those times, its lag highest. In the end, [`Trouble::typical`].
     worst: Moment,
@@ -96,7 +92,8 @@ impl Moment {
             now.commit?.checked_sub(before.commit?).filter(|step| *step >= 0).map(|step| step as f64)
         });
         let records = steps.reduce(|sum, step| Some(sum? + step?))??;
-        Some(records / self.at.since(earlier.at).as_secs_f64())
+        let skipped = self.group.skipped.checked_sub(earlier.group.skipped)?;
+        Some((records - skipped as f64).max(0.0) / self.at.since(earlier.at).as_secs_f64())
     }
 
     /// How much it shows of what was wrong. During a rebalance, there is no assignment to show.
@@ -115,13 +112,12 @@ impl Story {
             lag,
             input: Curve::default(),
             output: Curve::default(),
-            rebalanced_badly: false,
             trouble: Trouble::default(),
             commit_rate: (first.clone(), None),
             rise: None,
             spans,
             lived_since: None,
-            standing: None,
+            past: None,
             first,
             worst,
             last,
@@ -140,8 +136,9 @@ impl Story {
             let flows = monitor.flows(&self.id);
             self.input.begin_with(flows.iter().map(|(at, flow)| (*at, scaled(flow.input))));
             self.output.begin_with(flows.iter().map(|(at, flow)| (*at, scaled(flow.output))));
-            let Judgement { verdict, severity, .. } = group.judgement;
-            self.standing = group.standing.since().map(|(since, _)| (at, Span { at: since, verdict, severity }));
+            let verdicts = group.incidents().iter().flat_map(|incident| &incident.verdicts);
+            let spans = verdicts.map(|it| Span { at: it.at, verdict: it.verdict, severity: it.severity });
+            self.past.get_or_insert_with(|| (at, spans.collect()));
         }
         let lag = group.totals.behind().map(|lag| u64::try_from(lag).unwrap_or(u64::MAX));
         self.lag.push(at, lag);
@@ -154,8 +151,6 @@ impl Story {
         }
         let output = group.rates.consumed.map(|rate| rate.per_second).or(self.commit_rate.1);
         self.output.push(at, output.map(|rate| scaled(rate).unsigned_abs()));
-        self.rebalanced_badly |= group.rebalances.frequency.storm.is_some()
-            || group.rebalances.ongoing.as_ref().is_some_and(|ongoing| ongoing.lasting >= LONG_REBALANCE);
         if let Some(rise) = &group.lag_rise
             && self
                 .rise
@@ -172,22 +167,16 @@ impl Story {
 
     /// Takes the verdicts that were seen. What the past has shown counts more than what was seen before it was known.
     fn judge(&mut self, seen: &[Span]) {
-        let known = self.standing.filter(|(_, standing)| seen.first().is_some_and(|first| standing.at < first.at));
-        let later = known.map_or(0, |(at, _)| seen.partition_point(|span| span.at <= at));
-        self.spans = known.into_iter().map(|(_, standing)| standing).chain(seen[later..].iter().copied()).collect();
-        let mut until = self.last.at;
-        for span in self.spans.iter_mut().rev() {
-            if span.verdict == Verdict::Rebalancing && !self.rebalanced_badly && until.since(span.at) < LONG_REBALANCE {
-                span.severity = span.severity.max(Severity::Note);
-            }
-            until = span.at;
-        }
+        let (known_at, past) = self.past.take().filter(|(_, past)| !past.is_empty()).unzip();
+        let later = seen.partition_point(|span| Some(span.at) <= known_at);
+        self.spans = past.into_iter().flatten().chain(seen[later..].iter().copied()).collect();
     }
 
     /// When the first thing is known that happened at `from` or later.
     fn begins(&self, from: At, started: Wall) -> Option<At> {
         let rebalances = self.last.group.rebalances.list.iter().map(|rebalance| started.when(rebalance.began));
-        let all = self.lag.points.iter().map(|(at, _)| *at).chain(rebalances);
+        let verdicts = self.spans.iter().map(|span| span.at.max(from));
+        let all = self.lag.points.iter().map(|(at, _)| *at).chain(rebalances).chain(verdicts);
         all.filter(|at| *at >= from).min()
     }
 }
@@ -295,28 +284,5 @@ impl Incident {
         let time = self.wall(self.from)..=self.wall(self.last.now);
         let list = story.last.group.rebalances.list.iter().rev();
         list.filter(|rebalance| time.contains(&rebalance.began)).map(|rebalance| &**rebalance).collect()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_a_long_rebalance_or_a_storm_is_trouble() {
-        let severity = |seconds: i64, storm| {
-            let mut group = GroupView::default();
-            group.rebalances.frequency.storm = storm;
-            let group = Arc::new(group);
-            let mut story = Story::new(At(0), &group);
-            story.look(&Monitor::default(), At(600_000), &group);
-            story.judge(&[
-                Span { at: At(0), verdict: Verdict::Rebalancing, severity: Severity::Warn },
-                Span { at: At(seconds * 1000), verdict: Verdict::Ok, severity: Severity::Ok },
-            ]);
-            story.spans[0].severity
-        };
-        assert_eq!(severity(1, None), Severity::Note);
-        assert_eq!([severity(90, None), severity(1, Some(6))], [Severity::Warn; 2]);
     }
 }

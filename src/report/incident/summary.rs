@@ -122,6 +122,12 @@ impl Incident {
             // Writing to a string cannot fail.
             let _ = write!(says, " Its lag peaked at {} at {}, and was {end} at the end.", count(most), self.time(at));
         }
+        for event in story.last.group.rebalances.side.iter().rev().filter(|event| event.wall >= self.wall(self.from)) {
+            if matches!(event.what, GroupEventKind::Skipped { .. }) {
+                let time = self.look.zone.time(event.wall, Some(self.wall(self.last.now)));
+                let _ = write!(says, " At {time}, {}.", event.what);
+            }
+        }
         match self.rebalances(story).as_slice() {
             [] => {}
             [only] => _ = write!(says, " One rebalance: {}.", group::causes(self, story, only)),
@@ -174,6 +180,7 @@ impl Incident {
         let row = |event: &&Arc<GroupEvent>| {
             let severity = match event.what {
                 GroupEventKind::Verdict { severity, .. } => severity,
+                GroupEventKind::Skipped { .. } => Severity::Warn,
                 _ => Severity::Note,
             };
             vec![

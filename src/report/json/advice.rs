@@ -38,7 +38,7 @@ struct SettingRow {
 pub(super) fn row(advice: &Advice) -> AdviceRow {
     let figure = |(name, figure): &(&'static str, Figure)| {
         let value = match figure {
-            Figure::Count(count) => super::reasons::number(*count),
+            Figure::Count(count) => crate::health::verdict::number(*count),
             Figure::Rate(rate) => json!(rounded(*rate)),
             Figure::Name(name) => json!(name),
         };

@@ -3,10 +3,9 @@
 use std::time::Duration;
 
 use serde::Serialize;
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
-use super::reasons::figures;
-use crate::health::{Direction, Finding, Judgement, Thresholds, TimeLag};
+use crate::health::{Direction, Finding, Incident, Judgement, Reason, Thresholds, TimeLag};
 use crate::model::{At, Name, NoPast, millis, rfc3339};
 use crate::monitor::view::{GroupView, PartitionView, View};
 
@@ -42,8 +41,36 @@ pub struct BasisRow {
     since: Option<String>,
     /// It already held when the history begins.
     since_or_earlier: bool,
+    /// Oldest first. Only the last one may be open.
+    incidents: Vec<IncidentRow>,
     history: HistoryRow,
     thresholds: ThresholdsRow,
+}
+
+#[derive(Debug, Serialize)]
+struct IncidentRow {
+    began: Option<String>,
+    began_or_earlier: bool,
+    ended: Option<String>,
+    severity: &'static str,
+    verdicts: Vec<Value>,
+    stuck: Vec<Value>,
+}
+
+fn incident(incident: &Incident, view: &View) -> IncidentRow {
+    let time = |at: At| rfc3339(view.wall(at)?);
+    let verdicts = incident.verdicts.iter();
+    let stuck = incident.stuck.iter();
+    IncidentRow {
+        began: time(incident.began),
+        began_or_earlier: incident.or_earlier,
+        ended: incident.ended.and_then(time),
+        severity: incident.severity.name(),
+        verdicts: verdicts
+            .map(|it| json!({ "at": time(it.at), "verdict": it.verdict.word(), "severity": it.severity.name() }))
+            .collect(),
+        stuck: stuck.map(|it| json!({ "topic": it.topic, "partition": it.partition, "offset": it.offset })).collect(),
+    }
 }
 
 /// What is known from before the start.
@@ -142,6 +169,7 @@ pub fn basis(group: &GroupView, view: &View) -> BasisRow {
     BasisRow {
         since: since.and_then(time),
         since_or_earlier: or_earlier.unwrap_or(false),
+        incidents: group.incidents().iter().map(|it| incident(it, view)).collect(),
         history: HistoryRow { since: group.lived_since.and_then(time), not_used },
         thresholds: thresholds(group),
     }
@@ -161,14 +189,20 @@ fn reason(finding: &Finding, group: &GroupView) -> ReasonRow {
     }
 }
 
+/// The figures that decided.
+fn figures(reason: &Reason, group: &GroupView) -> Map<String, Value> {
+    let Value::Object(mut figures) = reason.figures() else { return Map::new() };
+    if let Reason::Remark(remark) = reason
+        && let Some(index) = remark.member()
+    {
+        figures.insert("member".to_owned(), json!(group.members.get(index).map(|member| &member.id)));
+    }
+    figures
+}
+
 /// How long something is behind.
 pub fn time_lag(lag: TimeLag) -> TimeLagRow {
-    let (state, ms, error_ms) = match lag {
-        TimeLag::None => ("none", Some(0), None),
-        TimeLag::Known { time, error } => ("known", Some(millis(time)), Some(millis(error))),
-        TimeLag::MoreThan(time) => ("more_than", Some(millis(time)), None),
-        TimeLag::Unknown => ("unknown", None, None),
-    };
+    let (state, ms, error_ms) = lag.parts();
     TimeLagRow { state, ms, error_ms }
 }
 

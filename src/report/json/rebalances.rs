@@ -442,6 +442,13 @@ pub(super) fn figures(what: &GroupEventKind) -> Map<String, Value> {
             "partitions": partitions,
             "records": records,
         }),
+        GroupEventKind::Skipped { cause, partitions, records, topic, partition } => json!({
+            "cause": cause.name(),
+            "topic": topic,
+            "partition": partition,
+            "partitions": partitions,
+            "records": records,
+        }),
         GroupEventKind::Verdict { from, to, severity, reason, partition } => {
             let (topic, partition) = partition.as_ref().map(|(topic, partition)| (topic, *partition)).unzip();
             json!({

@@ -79,6 +79,7 @@ fn of_group(state: &State, group: &GroupView, look: &Look) -> Vec<Entry> {
     let summary = group_summary::summary(group, state.is_fresh_group(group), state.wall(), look);
     entries.extend(summary.fields().map(|(label, text)| Entry::new(label.to_lowercase(), text)));
     entries.extend(detail_verdict::of_judgement(group, &group.judgement, state.is_fresh_group(group), look));
+    entries.extend(detail_verdict::of_incidents(group, state.view.now));
     entries.extend(detail_verdict::of_history(group, state.view.now));
     entries.push(detail_verdict::of_thresholds(group));
     entries.push(detail_verdict::of_storm(group));

@@ -1,7 +1,7 @@
 //! Details of a verdict: every finding with its rule, how complete the evidence is, and the figures behind the verdict.
 
 use crate::health::verdict::{ARRIVES, COMPLETE, Finding};
-use crate::health::{Judgement, Rewound, TimeLag};
+use crate::health::{Incident, Judgement, Rewound, TimeLag};
 use crate::look::Look;
 use crate::model::{At, Name, NoPast};
 use crate::monitor::view::{GroupView, PartitionView};
@@ -53,8 +53,32 @@ pub(super) fn of_thresholds(group: &GroupView) -> Entry {
     let thresholds = group.thresholds;
     let mut words = vec![format!("behind for more than {}", duration(thresholds.time_lag))];
     words.extend(thresholds.lag.map(|lag| format!("or by more than {lag} records")));
-    words.push(format!("a topic is abandoned after {} without a commit", duration(thresholds.abandoned_after)));
+    words.push(format!(
+        "a topic is abandoned after {} without an owner or a commit",
+        duration(thresholds.abandoned_after)
+    ));
     Entry::new("thresholds", words.join("; "))
+}
+
+/// Its incidents, the newest first.
+pub(super) fn of_incidents(group: &GroupView, now: At) -> Vec<Entry> {
+    let entry = |incident: &Incident| {
+        let least = if incident.or_earlier { "at least " } else { "" };
+        let lasted = duration(incident.ended.unwrap_or(now).since(incident.began));
+        let state =
+            incident.ended.map_or_else(|| "open".to_owned(), |at| format!("ended {} ago", duration(now.since(at))));
+        let stuck = incident.stuck.first().map_or_else(String::new, |it| {
+            format!(
+                "; stuck at offset {} of {}-{}{}",
+                it.offset,
+                it.topic,
+                it.partition,
+                and_more(incident.stuck.len() - 1)
+            )
+        });
+        Entry::new("incident", format!("{} for {least}{lasted}, {state}{stuck}", incident.severity.name()))
+    };
+    group.incidents().iter().rev().map(entry).collect()
 }
 
 /// What is known about the time before lagtop started.

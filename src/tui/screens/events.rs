@@ -122,7 +122,9 @@ fn style(look: &Look, what: &GroupEventKind) -> Style {
         | GroupEventKind::Deleted
         | GroupEventKind::TypeChanged { .. }
         | GroupEventKind::StaticAway(_) => look.style(Role::Accent),
-        GroupEventKind::CommitsBack { .. } | GroupEventKind::TopicLeft { .. } => look.style(Role::Warn),
+        GroupEventKind::CommitsBack { .. } | GroupEventKind::Skipped { .. } | GroupEventKind::TopicLeft { .. } => {
+            look.style(Role::Warn)
+        }
         GroupEventKind::OtherCluster { .. } => look.style(Role::Critical),
     }
 }

@@ -66,7 +66,7 @@ fn lag_chart(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupVi
     let marks = rebalances.chain(metadata.map(|event| (place(event.wall), "M", Role::Accent)));
     let zone = &state.look.zone;
     let chart = Chart {
-        values: &group.trend,
+        values: &group.lag_curve().collect::<Vec<_>>(),
         marks: marks.filter(|(place, ..)| *place >= 0.0).collect(),
         times: (zone.minute(now.minus(group.trend_span), Some(now)), zone.minute(now, Some(now))),
     };

@@ -267,9 +267,10 @@ fn drains(look: &Look, group: &GroupView) -> Line<'static> {
 
 fn trend(look: &Look, group: &GroupView, room: usize) -> Line<'static> {
     let glyphs = look.glyphs();
+    let lags: Vec<_> = group.lag_curve().collect();
     if verdict::is_quiet(group) {
         let top = group.rates.written.map_or(0.0, |rate| rate.per_second * QUIET_SCALE_SECONDS);
-        let line = spark(&group.trend, top as u64, room.saturating_sub(1), glyphs);
+        let line = spark(&lags, top as u64, room.saturating_sub(1), glyphs);
         return cell(format!(" {line}"), look.style(Role::Muted));
     }
     let (arrow, role) = match group.direction {
@@ -277,7 +278,7 @@ fn trend(look: &Look, group: &GroupView, room: usize) -> Line<'static> {
         Direction::Falling => (glyphs.falling, Role::Ok),
         Direction::Flat | Direction::Unknown => (" ", Role::Muted),
     };
-    let line = spark(&group.trend, 0, room.saturating_sub(1), glyphs);
+    let line = spark(&lags, 0, room.saturating_sub(1), glyphs);
     Line::from(vec![Span::styled(arrow, look.style(role)), Span::styled(line, look.style(Role::Chart))])
 }
 

@@ -310,7 +310,7 @@ fn severity_is_colour_and_glyph_and_word() {
     for (group, glyph, word, role) in [
         ("clicks", "x", "LAGGING", Role::Critical),
         ("orders-enrich", "!", "REBALANCING", Role::Warn),
-        ("reports", "~", "STOPPED", Role::Accent),
+        ("reports", "!", "STOPPED", Role::Warn),
         ("audit", ".", "OK", Role::Ok),
         ("mirror", "?", "UNKNOWN", Role::Unknown),
     ] {

@@ -20,13 +20,17 @@ pub(crate) fn bar(value: u128, largest: u128, width: u16, glyphs: &Glyphs) -> St
 
 /// A sparkline of the values in at most `width` cells. It starts at 0, so that a change of a few percent does not look
 /// like a steep rise. The highest value leaves a gap to the line above. The scale reaches at least `least_top`.
-pub(crate) fn spark(values: &[u64], least_top: u64, width: usize, glyphs: &Glyphs) -> String {
-    let Some(most) = values.iter().max().map(|most| least_top.max(*most)) else { return String::new() };
+/// An unknown value is a blank.
+pub(crate) fn spark(values: &[Option<u64>], least_top: u64, width: usize, glyphs: &Glyphs) -> String {
+    let Some(most) = values.iter().flatten().max().map(|most| least_top.max(*most)) else { return String::new() };
     let width = width.min(values.len());
     let mut line = String::with_capacity(3 * width);
     for cell in 0..width {
         // The newest value of each slice, so that the right end is the current value.
-        let value = values[(cell + 1) * values.len() / width - 1];
+        let Some(value) = values[(cell + 1) * values.len() / width - 1] else {
+            line.push(' ');
+            continue;
+        };
         let level = if most == 0 { 0 } else { (value as f64 / most as f64 * 6.0).round() as usize };
         let _ = write!(line, "{}", glyphs.spark[level.min(7)]);
     }
@@ -82,11 +86,12 @@ mod tests {
     #[test]
     fn sparklines_show_the_shape() {
         let glyphs = glyphs(Charset::Unicode);
-        assert_eq!(spark(&[0, 1, 2, 3, 4, 5, 6, 7], 0, 8, glyphs), "▁▂▃▄▄▅▆▇");
-        assert_eq!(spark(&[1000, 1020, 1000, 500], 0, 8, glyphs), "▇▇▇▄");
-        assert_eq!(spark(&[0, 0, 0], 0, 2, glyphs), "▁▁");
-        assert_eq!(spark(&[3, 40, 9], 1000, 8, glyphs), "▁▁▁");
+        assert_eq!(spark(&[0, 1, 2, 3, 4, 5, 6, 7].map(Some), 0, 8, glyphs), "▁▂▃▄▄▅▆▇");
+        assert_eq!(spark(&[1000, 1020, 1000, 500].map(Some), 0, 8, glyphs), "▇▇▇▄");
+        assert_eq!(spark(&[0, 0, 0].map(Some), 0, 2, glyphs), "▁▁");
+        assert_eq!(spark(&[3, 40, 9].map(Some), 1000, 8, glyphs), "▁▁▁");
+        assert_eq!(spark(&[Some(7), None, Some(0)], 0, 8, glyphs), "▇ ▁");
         assert_eq!(spark(&[], 0, 8, glyphs), "");
-        assert_eq!(spark(&(0..120).collect::<Vec<_>>(), 0, 4, glyphs), "▂▄▅▇");
+        assert_eq!(spark(&(0..120).map(Some).collect::<Vec<_>>(), 0, 4, glyphs), "▂▄▅▇");
     }
 }

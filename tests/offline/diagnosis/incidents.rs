@@ -1,86 +1,12 @@
 //! Recordings of real clients on Kafka 4.4. The truth is how each workload was set up, or what happened next. The
 //! conditions are model-labelled. A recording whose name ends in `-off` has no `__consumer_offsets`.
 
-use std::collections::BTreeMap;
-use std::fs::File;
-use std::sync::{Arc, LazyLock};
-
-use lagtop::frame::Frame;
 use lagtop::health::{Direction, Drain, Severity, Verdict};
-use lagtop::monitor::Monitor;
 use lagtop::monitor::view::{GroupView, Tally, TallyPart};
-use lagtop::recording::Stream;
 
-use super::{assert_consistent, capacity, describe, drain, remedies, rule};
+use super::replay::{END, advises, at, frames, is, is_calm, moments, path, replay, throughout};
+use super::{capacity, describe, drain, remedies, rule};
 use crate::support::{lagtop as command, run};
-
-const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/incidents");
-const END: &str = "24:00:00";
-
-/// Every group after every poll, with the UTC time of day in milliseconds.
-type Moments = Vec<(i64, Arc<GroupView>)>;
-
-static RECORDINGS: LazyLock<BTreeMap<String, Moments>> = LazyLock::new(|| {
-    let paths = std::fs::read_dir(FOLDER).expect("the recordings").map(|entry| entry.expect("a file").path());
-    let replayed = paths.map(|path| {
-        let mut stream = Stream::open(File::open(&path).expect("a file")).expect("a recording");
-        let (mut monitor, mut moments) = (Monitor::default(), Moments::new());
-        // Some recorders were killed, so their last block has no end.
-        while let Ok(Some(frame)) = stream.next_frame() {
-            let is_poll = matches!(frame, Frame::Full(_) | Frame::Partial(_));
-            monitor.fold(frame);
-            let view = monitor.view();
-            let time = view.wall(view.now).expect("a clock").0 % 86_400_000;
-            moments.extend(view.groups.into_iter().filter(|_| is_poll).map(|group| (time, group)));
-        }
-        (path.file_stem().expect("a name").to_string_lossy().into_owned(), moments)
-    });
-    replayed.collect()
-});
-
-fn millis(time: &str) -> i64 {
-    1000 * time.split(':').fold(0, |sum, part| 60 * sum + part.parse::<i64>().expect("a time"))
-}
-
-/// The moments of `recording/group` between two times. The group has the recording's name unless it is given.
-fn moments(name: &str, from: &str, until: &str) -> Vec<(i64, &'static GroupView)> {
-    let (recording, id) = name.split_once('/').unwrap_or((name, name));
-    let times = millis(from)..=millis(until);
-    let all = RECORDINGS[recording].iter().filter(|(time, group)| group.id.raw() == id && times.contains(time));
-    let moments: Vec<_> = all.map(|(time, group)| (*time, &**group)).collect();
-    assert!(!moments.is_empty(), "{name} has nothing from {from} to {until}");
-    moments
-}
-
-#[track_caller]
-fn at(name: &str, time: &str, holds: impl Fn(&GroupView) -> bool) {
-    let (_, group) = moments(name, "0", time).pop().expect("a moment");
-    assert!(holds(group), "{name} at {time}: {} {:?}", describe(group), remedies(group));
-}
-
-#[track_caller]
-fn throughout(name: &str, from: &str, until: &str, holds: impl Fn(&GroupView) -> bool) {
-    for (time, group) in moments(name, from, until) {
-        assert!(holds(group), "{name} at minute {}:{:02}: {}", time / 60_000, time / 1000 % 60, describe(group));
-    }
-}
-
-fn is(group: &GroupView, verdict: Verdict) -> bool {
-    group.judgement.verdict == verdict
-}
-
-fn is_calm(group: &GroupView) -> bool {
-    matches!(group.judgement.severity, Severity::Ok | Severity::Note)
-}
-
-fn advises(group: &GroupView, remedy: &str) -> bool {
-    remedies(group).contains(&remedy)
-}
-
-#[test]
-fn verdict_trend_and_drain_time_always_agree() {
-    RECORDINGS.values().flatten().for_each(|(_, group)| assert_consistent(group));
-}
 
 /// Each of these members reads 20 records a second.
 #[test]
@@ -96,7 +22,10 @@ fn capacity_is_what_a_member_reads() {
 
 #[test]
 fn only_a_partition_that_is_stuck_is_stalled() {
-    for (name, moments) in RECORDINGS.iter().filter(|(name, _)| !name.starts_with("pill-")) {
+    let files = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/incidents")).expect("a folder");
+    let names = files.flatten().filter_map(|file| Some(file.path().file_stem()?.to_str()?.to_owned()));
+    for name in names.filter(|name| !name.starts_with("pill-")) {
+        let moments = replay(frames(&name, None));
         // `nightly` has a commit past the end of its log.
         let is_stuck = |id: &str| id.starts_with("poison-") || id == "nightly";
         for (time, group) in moments.iter().filter(|(_, group)| !is_stuck(group.id.raw())) {
@@ -216,7 +145,7 @@ fn a_backlog_that_new_members_take_over_is_not_in_flight() {
 #[test]
 fn no_plan_is_offered_for_a_member_that_hangs() {
     at("five-clients-off/poison-kp", "19:35:00", |group| is(group, Verdict::Stopped) && !group.would_gain());
-    let file = format!("{FOLDER}/five-clients-off.lagtop");
+    let file = path("five-clients-off");
     let screen = ["--format", "svg", "--screen", "group:poison-kp", "--at", "19:35 UTC"];
     let picture = run(command(&["snapshot", &file]).args(screen)).out;
     let words: Vec<&str> =
@@ -255,14 +184,15 @@ fn jobs_are_judged_from_checkpoint_to_checkpoint() {
 #[test]
 fn closed_console_consumers_are_dormant() {
     at("abandoned-groups/console-consumer-10007", END, |group| is_calm(group) && group.is_dormant());
-    let table = run(&mut command(&["snapshot", &format!("{FOLDER}/abandoned-groups.lagtop")])).out;
+    let table = run(&mut command(&["snapshot", &path("abandoned-groups")])).out;
     let dormant = table.matches("dormant: ").count();
     assert!(dormant > 30 && table.contains(&format!("  {dormant} dormant")), "{table}");
 }
 
 #[test]
 fn the_header_counts_a_topic_once() {
-    let newest = RECORDINGS["checkpoints"].iter().rev().take(5);
+    let moments = replay(frames("checkpoints", None));
+    let newest = moments.iter().rev().take(5);
     let parts: Vec<TallyPart> = newest.map(|(_, group)| TallyPart::of(group)).collect();
     let written = parts.iter().collect::<Tally>().rates.written.expect("a rate").per_second;
     assert!((9.0..11.0).contains(&written), "five groups read one topic of 10 records a second: {written}");

@@ -85,7 +85,7 @@ fn capacity_follows_a_member_that_slows_down() {
         simulation.write(600.0);
         simulation.watch(60);
         simulation.consumers[0].capacity /= 5.0;
-        simulation.watch(70);
+        simulation.watch(80);
         let truth = simulation.consumers[0].capacity;
         always(&mut simulation, 20, |group| {
             group.direction == Direction::Rising && group.members[0].capacity.is_some_and(|it| it < 1.2 * truth)

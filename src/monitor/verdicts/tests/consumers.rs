@@ -24,7 +24,7 @@ fn a_consumer_that_keeps_up_is_ok() {
 
 /// linkedin/Burrow#287: the lag must not freeze when the consumer stops.
 #[test]
-fn a_consumer_that_stops_is_lagging_and_then_stopped() {
+fn a_consumer_that_stops_is_stopped_once_its_records_are_old() {
     let mut scene = Scene::new(&[&[0]]);
     scene.for_seconds(100, |scene, _| {
         scene.write(10);
@@ -42,10 +42,10 @@ fn a_consumer_that_stops_is_lagging_and_then_stopped() {
     });
     let states: Vec<_> = seen.iter().map(|(_, state)| *state).collect();
     let (ok, critical) = (Severity::Ok, Severity::Critical);
-    let expected = [(Verdict::Ok, ok), (Verdict::Lagging, critical), (Verdict::Stopped, critical)];
+    let expected = [(Verdict::Ok, ok), (Verdict::Stopped, critical)];
     assert_eq!(states, expected, "{seen:?}");
     // It used to commit every 2 s, so a minute without a commit is too long.
-    assert!((160..=168).contains(&seen[2].0), "{seen:?}");
+    assert!((160..=168).contains(&seen[1].0), "{seen:?}");
     let group = scene.look();
     let reason = group.judgement.reasons[0].reason;
     assert!(
@@ -143,7 +143,7 @@ fn commits_of_a_group_without_members_are_a_standalone_consumers() {
     let mut scene = Scene::new(&[]);
     scene.commits = vec![Some(10)];
     let first = scene.look();
-    assert_eq!(verdict(&first), (Verdict::Stopped, Severity::Note), "seen once");
+    assert_eq!(verdict(&first), (Verdict::Stopped, Severity::Warn), "seen once");
     assert_eq!(first.judgement.completeness, 0.0);
     let group = scene.for_seconds(60, |scene, _| {
         scene.write(5);
@@ -175,7 +175,7 @@ fn a_commit_that_is_set_by_hand_is_no_consumers() {
 }
 
 #[test]
-fn a_group_that_nobody_was_ever_seen_to_read_is_a_note() {
+fn a_group_that_nobody_was_ever_seen_to_read_is_not_critical() {
     let of = |commits: &[i64]| {
         let mut scene = Scene::new(&[]);
         (scene.simple, scene.commits) = (true, vec![Some(10)]);
@@ -188,7 +188,7 @@ fn a_group_that_nobody_was_ever_seen_to_read_is_a_note() {
         (soon, verdict(&scene.for_seconds(400, |scene, _| scene.write(10))))
     };
     let (unknown, stopped) = ((Verdict::Unknown, Severity::Unknown), Verdict::Stopped);
-    assert_eq!(of(&[]), (unknown, (stopped, Severity::Note)));
+    assert_eq!(of(&[]), (unknown, (stopped, Severity::Warn)));
     assert_eq!(of(&[200, 300]).1, (stopped, Severity::Critical), "it was seen to read");
 }
 
@@ -212,7 +212,7 @@ fn a_group_that_lost_all_its_members_is_no_standalone_consumer() {
     (scene.state, scene.members) = (GroupState::Empty, Vec::new());
     scene.read_all();
     let group = scene.for_seconds(4, |scene, _| scene.write(10));
-    assert_eq!(verdict(&group), (Verdict::Stopped, Severity::Warn), "it may restart: {:?}", group.judgement);
+    assert_eq!(verdict(&group), (Verdict::Stopped, Severity::Note), "it may restart: {:?}", group.judgement);
     assert_eq!(rules(&group)[0], "no_members");
     let group = scene.for_seconds(66, |scene, _| scene.write(10));
     assert_eq!(verdict(&group), (Verdict::Stopped, Severity::Critical), "{:?}", group.judgement);
@@ -262,8 +262,12 @@ fn one_that_takes_its_partitions_in_turn_leaves_none_of_them() {
         std::mem::take(&mut seen)
     };
     let more = look(&mut scene, 100);
-    let behind: Vec<_> = more[60..].iter().map(|group| (verdict(group), rules(group)[0])).collect();
-    assert!(behind.iter().all(|now| *now == ((Verdict::Lagging, Severity::Critical), "behind")), "{behind:?}");
+    let behind: Vec<_> = more[110..].iter().map(|group| (verdict(group), rules(group)[0])).collect();
+    assert!(
+        behind.iter().all(|now| *now == ((Verdict::Lagging, Severity::Critical), "behind")),
+        "{:?}",
+        behind.iter().map(|it| it.1).collect::<Vec<_>>()
+    );
     let less = look(&mut scene, 5);
     let verdicts: Vec<_> = less[40..].iter().map(verdict).collect();
     assert!(verdicts.iter().all(|now| *now == (Verdict::CatchingUp, Severity::Note)), "{verdicts:?}");

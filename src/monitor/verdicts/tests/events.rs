@@ -28,7 +28,7 @@ fn another_verdict_is_told_once_it_holds() {
 fn what_a_rebalance_leaves_is_told_where_it_was_the_first_that_held() {
     let mut scene = Scene::new(&[&[0]]);
     scene.state = GroupState::PreparingRebalance;
-    scene.for_seconds(10, |scene, _| scene.write(10));
+    scene.for_seconds(40, |scene, _| scene.write(10));
     (scene.members, scene.state) = (Vec::new(), GroupState::Empty);
     scene.for_seconds(20, |scene, _| scene.write(10));
     let told = feed(&scene);

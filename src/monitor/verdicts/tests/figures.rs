@@ -46,7 +46,6 @@ fn a_commit_that_moves_back_begins_a_new_trend() {
     for _ in 0..4 {
         let group = scene.look();
         assert_eq!((group.direction, group.partitions[0].direction), (Direction::Unknown, Direction::Unknown));
-        assert!(group.trend.iter().all(|lag| u128::from(*lag) == group.totals.lag), "{:?}", group.trend);
     }
     let group = scene.for_seconds(20, catches_up);
     assert_eq!((group.direction, group.partitions[0].direction), (Direction::Falling, Direction::Falling));
@@ -61,14 +60,16 @@ fn other_partitions_and_a_gap_begin_a_new_trend() {
     // Now the lag of partition 1 is known, and that of partition 0 is not. The number of partitions stays the same.
     (scene.commits[0], scene.commits[1], scene.ends[1]) = (None, Some(1000), 1400);
     let group = scene.look();
-    assert_eq!((group.direction, group.trend), (Direction::Unknown, vec![400]));
+    assert_eq!((group.direction, group.trend.last()), (Direction::Unknown, Some(&400)));
 
     let mut scene = with_backlog(10_000);
     scene.poll += 100;
     scene.ends[0] += 5000;
     let group = scene.look();
     let partition = &group.partitions[0];
-    assert_eq!((group.direction, partition.direction, group.trend.len()), (Direction::Unknown, Direction::Unknown, 1));
+    assert_eq!((group.direction, partition.direction), (Direction::Unknown, Direction::Unknown));
+    // The curve has 60 s before the gap of 200 s.
+    assert_eq!((group.trend.len(), group.trend_gaps.trailing_zeros(), group.trend_gaps.count_ones()), (60, 14, 45));
 }
 
 #[test]

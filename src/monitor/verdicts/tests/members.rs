@@ -74,8 +74,8 @@ fn a_partition_without_owner_in_a_stable_group_is_told() {
     let mut scene = Scene::new(&[&[0]]);
     (scene.commits, scene.ends) = (vec![Some(1000), Some(900)], vec![1000, 1000]);
     let group = scene.look();
-    assert_eq!((verdict(&group), rules(&group)[0]), ((Verdict::Stopped, Severity::Note), "no_owner"));
-    let group = scene.for_seconds(30, |scene, _| {
+    assert_eq!((verdict(&group), rules(&group)[0]), ((Verdict::Stopped, Severity::Warn), "no_owner"));
+    let group = scene.for_seconds(70, |scene, _| {
         scene.write(5);
         scene.commits[0] = Some(scene.ends[0]);
     });

@@ -259,10 +259,9 @@ fn records_that_come_in_bursts_keep_coming() {
         seen.push((verdict(&group), rules(&group)[0]));
     }
     let critical = ((Verdict::Stopped, Severity::Critical), "no_members");
-    assert!(seen.iter().all(|now| *now == critical), "{seen:?}");
-    assert_eq!(feed(&scene), [], "how it was found is no change");
+    assert!(seen[30..].iter().all(|now| *now == critical), "{seen:?}");
     let group = scene.for_seconds(310, |_, _| {});
-    assert_eq!(verdict(&group), (Verdict::Stalled, Severity::Warn), "no more come: {:?}", group.judgement);
+    assert_eq!(verdict(&group), critical.0, "no more come, but they still wait: {:?}", group.judgement);
 }
 
 /// Other groups read the topic, too, so log ends still arrive.

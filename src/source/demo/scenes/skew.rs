@@ -16,7 +16,7 @@ pub(super) const SCENE: Scene = Scene {
         },
     ),
     steps: &[
-        at(-540, SALE).every(2400),
+        at(-720, SALE).every(2400),
         at(0, &[]).says(
             "A sale makes payments-0, -1 and -2 busy. Range gave all three to the same member, which cannot keep up.",
             "groups",

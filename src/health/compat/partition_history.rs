@@ -1,43 +1,17 @@
-//! The history of a group at one partition: when its commit moved, how long it pauses, and whether it moved back. Its
-//! size is bounded. Rates and trends belong to the partition's consumer: see `health::progress`.
+//! The history of a group at one partition: when its commit moved, how long it pauses, and whether it moved back.
 
 mod single;
 
 use std::time::Duration;
 
-use serde::{Deserialize, Serialize};
-
-use super::progress::Neglect;
-use super::purge::PurgeEvidence;
-use super::{Direction, TimeLag};
+use crate::health::TimeLag;
+pub use crate::health::evidence::{Away, Between, Committed, Rewound};
+use crate::health::tuning::LEAST_PATIENCE;
+pub use crate::health::tuning::PATIENCE;
 use crate::model::{At, Name, Wall};
 
-/// When a commit is overdue if the group's rhythm is not known. This is the default of `max.poll.interval.ms`.
-pub const PATIENCE: Duration = Duration::from_secs(300);
-/// The earliest time at which a commit is overdue, however often the group commits.
-const LEAST_PATIENCE: Duration = Duration::from_secs(60);
 /// A commit is overdue after this many times the longest pause that the group came back from.
 const PAUSES: u32 = 2;
-
-/// A commit as lagtop saw it.
-#[derive(Debug, Clone, Copy)]
-pub struct Committed {
-    pub offset: i64,
-    /// The time of its record, by the coordinator's clock; `None` if only polls saw the commit.
-    pub recorded: Option<Wall>,
-    /// When lagtop last saw that it was the newest one.
-    pub seen: At,
-    /// What happened since the last look, if that is known from the past. `None` means that lagtop watched.
-    pub since: Option<Between>,
-}
-
-/// The commits between two looks into the past.
-#[derive(Debug, Clone, Copy, Default)]
-pub struct Between {
-    pub count: u32,
-    /// The longest time that it took to move on.
-    pub pause: Duration,
-}
 
 /// A commit that is past the end of its log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -49,25 +23,9 @@ struct PastEnd {
     confirmed: bool,
 }
 
-/// A commit that moved back, so that the group reads the records in between again.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Rewound {
-    pub from: i64,
-    pub to: i64,
-    /// When lagtop saw it.
-    pub at: At,
-}
-
-/// An outage: a time in which lagtop could not read the group's commits. `since` is how long ago it ended.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Away {
-    pub time: Duration,
-    pub since: Duration,
-}
-
 /// What is kept of a [`Committed`].
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct LastCommit {
+struct LastCommit {
     pub offset: i64,
     recorded: Option<Wall>,
 }
@@ -81,9 +39,6 @@ struct Anomalies {
     away: Option<(At, Duration)>,
     /// Since when the partition is unassigned; `None` if it is assigned.
     unheld: Option<At>,
-    /// When the owner last worked on another backlog instead.
-    in_turn: Option<At>,
-    neglect: Neglect,
 }
 
 /// The history of one partition of one group.
@@ -107,16 +62,11 @@ pub struct PartitionHistory {
     lagging: Option<At>,
     /// The last member that had the partition, and since when it had it.
     owner: Option<Name>,
-    pub(crate) owned_since: Option<At>,
+    owned_since: Option<At>,
     /// The last two times at which the commit moved forward, newest first.
     moved_on: [Option<At>; 2],
     /// `None` while there are none, as in nearly every partition.
     anomalies: Option<Box<Anomalies>>,
-    pub(crate) purge: PurgeEvidence,
-    /// The last known trend of the owner's backlog.
-    pub(crate) owner_trend: Direction,
-    /// Whether retention had passed the commit in the last poll.
-    pub(crate) expired: bool,
     /// Only [`Self::commit`] and [`Self::lag`] fill this.
     single: Option<Box<single::SinglePartition>>,
 }
@@ -138,14 +88,6 @@ impl PartitionHistory {
             change(anomalies);
             **anomalies == Anomalies::default()
         });
-    }
-
-    pub(crate) fn neglect(&self) -> Neglect {
-        self.anomalies().neglect
-    }
-
-    pub(crate) fn neglect_mut(&mut self) -> &mut Neglect {
-        &mut self.anomalies_mut().neglect
     }
 
     /// Sets the log that the history is about. For another log, the history starts over.
@@ -187,7 +129,7 @@ impl PartitionHistory {
         let times = [&mut self.since, &mut self.moved, &mut self.lagging, &mut anomalies.unheld, &mut self.owned_since];
         times.into_iter().flatten().chain(self.moved_on.iter_mut().flatten()).for_each(shift);
         anomalies.away = Some((now, away));
-        (self.single, self.owner_trend) = (None, Direction::Unknown);
+        self.single = None;
     }
 
     /// The part of the last outage that is within the last `window`, and how long ago the outage ended.
@@ -199,7 +141,7 @@ impl PartitionHistory {
     }
 
     /// Adds the newest commit, and returns the one from the poll before.
-    pub(crate) fn record_commit(&mut self, commit: Committed) -> Option<LastCommit> {
+    fn record_commit(&mut self, commit: Committed) -> Option<LastCommit> {
         self.moves(commit, commit.since.map(|since| since.pause));
         let last = self.last.replace(LastCommit { offset: commit.offset, recorded: commit.recorded });
         if last.and_then(|last| last.recorded).zip(commit.recorded).is_some_and(|(last, new)| new > last) {
@@ -214,30 +156,22 @@ impl PartitionHistory {
         if self.anomalies().rewound.is_some_and(|rewound| step.offset >= rewound.from) {
             self.resolve(|it| it.rewound = None);
         }
-        let Some(last) = self.last else {
-            self.resolve(|it| it.neglect = Neglect::default());
-            return;
-        };
+        let Some(last) = self.last else { return };
         if step.offset == last.offset {
             return;
         }
         if step.offset < last.offset {
             let from = self.anomalies().rewound.map_or(last.offset, |before| before.from.max(last.offset));
             self.anomalies_mut().rewound = Some(Rewound { from, to: step.offset, at: step.seen });
-            // The old lag says nothing about the trend from here on.
-            self.owner_trend = Direction::Unknown;
         } else {
             self.moved_on = [Some(step.seen), self.moved_on[0]];
             let waited = self.waiting(step.seen).unwrap_or_default().min(pause.unwrap_or(Duration::MAX));
-            // Waiting for its turn is no pause of the consumer.
-            let waited = self.anomalies().in_turn.map_or(waited, |at| waited.min(step.seen.since(at)));
             // lagtop may have missed the beginning of the wait for the first step.
             if self.moved.is_some() && self.pause.is_none_or(|(_, longest)| waited >= longest) {
                 self.pause = Some((step.seen, waited));
             }
         }
         self.moved = Some(step.seen);
-        self.resolve(|it| it.neglect = Neglect::default());
     }
 
     /// Whether the commit is past the end of its log, and was also past an end that was read earlier. One read is not
@@ -271,7 +205,7 @@ impl PartitionHistory {
     }
 
     /// Adds the lag at a time, and forgets pauses and rewinds older than `keep`.
-    pub(crate) fn record_lag(&mut self, at: At, lag: u64, keep: Duration) {
+    fn record_lag(&mut self, at: At, lag: u64, keep: Duration) {
         self.lagging = if lag > 0 { self.lagging.or(Some(at)) } else { None };
         let old = |at: At, now: At| now.since(at) > keep;
         self.pause = self.pause.filter(|(ended, _)| !old(*ended, at));
@@ -290,22 +224,8 @@ impl PartitionHistory {
     }
 
     /// How long the commit has been the same, as far as lagtop has watched.
-    pub(crate) fn unmoved_for(&self, now: At) -> Duration {
+    fn unmoved_for(&self, now: At) -> Duration {
         self.moved.or(self.since).map_or(Duration::ZERO, |at| now.since(at))
-    }
-
-    /// How long the commit has been the same although records wait, under whatever owner.
-    pub(crate) fn stalled_for(&self, now: At) -> Duration {
-        self.lagging.map_or(Duration::ZERO, |at| now.since(at).min(self.unmoved_for(now)))
-    }
-
-    /// The part of [`Self::stalled_for`] since an owner last worked on another backlog.
-    pub(crate) fn stalled_out_of_turn(&self, now: At) -> Duration {
-        self.stalled_for(now).min(self.anomalies().in_turn.map_or(Duration::MAX, |at| now.since(at)))
-    }
-
-    pub(crate) fn waited_its_turn(&mut self, now: At) {
-        self.anomalies_mut().in_turn = Some(now);
     }
 
     /// How long lagtop has watched the partition.

@@ -1,0 +1,56 @@
+//! Scores the verdict of every poll on seeded workloads of an hour each: `cargo bench --bench simulation -- FIRST COUNT`.
+//! docs/accuracy.md has the method and the results.
+#![allow(clippy::print_stdout, clippy::expect_used, dead_code, unused_imports)]
+
+#[path = "../tests/offline/diagnosis"]
+mod diagnosis {
+    pub(crate) mod simulator;
+}
+
+use std::num::NonZero;
+
+use diagnosis::simulator::score::Score;
+
+/// The result for each seed, on all cores.
+fn for_seeds<T: Send>(first: u64, count: u64, run: fn(u64) -> T) -> Vec<T> {
+    let threads = std::thread::available_parallelism().map_or(1, NonZero::get);
+    std::thread::scope(|scope| {
+        let part = |thread| {
+            scope.spawn(move || (first..first + count).skip(thread).step_by(threads).map(run).collect::<Vec<T>>())
+        };
+        let parts: Vec<_> = (0..threads).map(part).collect();
+        parts.into_iter().flat_map(|part| part.join().expect("no panic")).collect()
+    })
+}
+
+fn row(check: &str, part: usize, whole: usize) {
+    println!("| {check} | {part} of {whole} | {:.3} % |", 100.0 * part as f64 / whole.max(1) as f64);
+}
+
+fn main() {
+    let numbers: Vec<u64> = std::env::args().filter_map(|argument| argument.parse().ok()).collect();
+    let (first, count) = if let [first, count] = numbers[..] { (first, count) } else { (0, 200) };
+    println!("Seeds {first} to {}\n\n| check | count | share |\n| --- | --- | --- |", first + count - 1);
+    let scores = for_seeds(first, count, |seed| Score::of(seed, |_, _, _| ()));
+    let sum = |among: fn(&Score) -> bool, of: fn(&Score) -> usize| scores.iter().filter(|it| among(it)).map(of).sum();
+    let kinds: [(&str, fn(&Score) -> bool); 2] = [("keep up", |it| it.keeps_up), ("have no fault", |it| it.is_healthy)];
+    for (kind, among) in kinds {
+        row(
+            &format!("groups that {kind}: critical for two minutes"),
+            sum(among, |it| it.paged.into()),
+            sum(among, |_| 1),
+        );
+        row(&format!("groups that {kind}: critical polls"), sum(among, |it| it.critical), sum(among, |it| it.polls));
+    }
+    row("polls with trouble that look fine", sum(|_| true, |it| it.false_ok), sum(|_| true, |it| it.trouble));
+    row("groups with such a poll", sum(|it| it.false_ok > 0, |_| 1), sum(|it| it.trouble > 0, |_| 1));
+    let kinds: [(&str, fn(&Score) -> bool); 3] =
+        [("all groups", |_| true), ("no fault", |it| it.is_healthy), ("faults", |it| !it.is_healthy)];
+    for (kind, among) in kinds {
+        row(
+            &format!("at most 6 changes of the verdict: {kind}"),
+            sum(among, |it| (it.changes <= 6).into()),
+            sum(among, |_| 1),
+        );
+    }
+}

@@ -1,0 +1,343 @@
+//! A partition beside its owner. Clients work through one partition's fetch before the next, so a partition may stand
+//! still for minutes and share the trend of its owner. This file decides when it may, and concludes the evidence.
+
+use std::time::Duration;
+
+use super::ages::{Age, Ages};
+use super::consumer::{ConsumerState, Frontier, Reader};
+use super::track::Reading;
+use super::{AgeTrend, CommitSigns, Context, PartitionEvidence};
+use crate::health::membership::{self, StalledPartition};
+use crate::health::tuning::{
+    AGE_MARGIN, ARRIVES, COMMIT_GRACE, CRASH_LOOP_OWNERS, CRASH_LOOP_TIME, DRAINS_FOR, GROWS_FOR, INPUT_FELL,
+    LEAST_PATIENCE, LONG_CYCLE, LONGEST_CYCLE, OVERTAKEN_BY, PATIENCE, PAUSE_SPREAD, PEAK_SPREAD, RHYTHM_MARGIN,
+    SHORTEST, USUAL_PEAK,
+};
+use crate::health::{Direction, Rate, TimeLag};
+use crate::model::At;
+
+/// What a partition remembers of its backlog. All of it outlasts a change of the owner.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(super) struct Backlog {
+    turn: Turn,
+    /// When an owner last worked on older records instead.
+    in_turn_at: Option<At>,
+    /// The last trend that an owner's commits showed, since when they show it, and when they last showed a fall.
+    trend: (Direction, At),
+    fell_at: Option<At>,
+    /// The longest time between two commits of an owner since the backlog began.
+    longest_batch: Duration,
+    /// Set while its age is growing: the owner's input at that time, and its own lag after its last commit.
+    growing: Option<(f64, u64)>,
+}
+
+/// What the owner's commits since the partition stopped say about it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Turn {
+    /// They fit a consumer that will come to it.
+    Waits,
+    /// The owner reads much newer records, but the partition may have moved just before lagtop began to watch.
+    Doubtful,
+    /// By this time, the owner had read records that arrived after the partition stopped. It may still come later in the
+    /// same fetch.
+    Passed(At),
+    /// The owner has read records that arrived after that, so they are from a later fetch. If that rests on an assumed
+    /// frontier, a known one can take it back.
+    Overtaken { is_proven: bool },
+    /// That has gone on beyond the patience. It holds until the commit moves.
+    Stuck,
+}
+
+impl Backlog {
+    pub(super) const NONE: Self = Self {
+        turn: Turn::Waits,
+        in_turn_at: None,
+        trend: (Direction::Unknown, At(0)),
+        fell_at: None,
+        longest_batch: Duration::ZERO,
+        growing: None,
+    };
+
+    pub(super) fn is_overtaken(&self) -> bool {
+        matches!(self.turn, Turn::Overtaken { .. } | Turn::Stuck)
+    }
+
+    /// Whether the owner has read nothing that arrived after the partition stopped.
+    pub(super) fn is_first_in_line(&self) -> bool {
+        matches!(self.turn, Turn::Waits | Turn::Doubtful)
+    }
+
+    /// Forgets what an outage makes doubtful: that it drains and, if the brokers were away, that it was passed over.
+    pub(super) fn after_outage(&mut self, brokers_were_away: bool) {
+        if self.fell_at.take().is_some() {
+            self.trend = Self::NONE.trend;
+        }
+        if brokers_were_away {
+            self.turn = Turn::Waits;
+        }
+    }
+
+    pub(super) fn has_trend(&self) -> bool {
+        self.trend.0 != Direction::Unknown
+    }
+
+    /// Adds a commit of the owner that left this partition out. Its oldest record is `age` old.
+    fn passed_over(&mut self, frontier: Frontier, stalled_for: Duration, age: Duration, has_moved: bool, now: At) {
+        let is_after = |time: At| matches!(frontier, Frontier::Known(at) | Frontier::Assumed(at) if at > time);
+        let is_newer = is_after(now.minus(stalled_for).plus(OVERTAKEN_BY));
+        let is_proven = matches!(frontier, Frontier::Known(_));
+        self.turn = match self.turn {
+            Turn::Overtaken { is_proven: was } if was || is_newer => Turn::Overtaken { is_proven: was || is_proven },
+            Turn::Passed(at) if is_after(at) => Turn::Overtaken { is_proven },
+            Turn::Passed(_) | Turn::Stuck => self.turn,
+            _ if is_newer => Turn::Passed(now),
+            _ if !has_moved && is_after(now.minus(age).plus(OVERTAKEN_BY.max(age / 2))) => Turn::Doubtful,
+            _ => Turn::Waits,
+        };
+        if self.turn == Turn::Waits && !is_after(now.minus(OVERTAKEN_BY)) {
+            self.in_turn_at = Some(now);
+        }
+    }
+
+    /// Adds the trend of the owner's lag, and returns the one that holds for this partition. A new owner needs some
+    /// commits for a trend of its own. Until then the last one holds.
+    fn follow(&mut self, owner: &ConsumerState<'_>, now: At) -> Direction {
+        if owner.frontier.is_some() && self.has_trend() {
+            self.longest_batch = self.longest_batch.max(owner.last_pause);
+        }
+        let trend = if owner.stands_still { Direction::Unknown } else { owner.trend.unwrap_or(self.trend.0) };
+        if trend != self.trend.0 {
+            self.trend = (trend, now);
+        }
+        self.fell_at = match trend {
+            Direction::Falling => Some(now),
+            Direction::Unknown => None,
+            _ => self.fell_at.filter(|at| now.since(*at) <= DRAINS_FOR),
+        };
+        if self.fell_at.is_some() { Direction::Falling } else { trend }
+    }
+}
+
+/// How long a commit may take before it is overdue.
+fn patience(reading: &Reading<'_>, owner: &ConsumerState<'_>, rhythm: Duration, now: At) -> Duration {
+    let usual = match (reading.track.rhythm(), owner.reader) {
+        (Some(_), _) => (rhythm * PAUSE_SPREAD).clamp(LEAST_PATIENCE, PATIENCE).max(2 * rhythm),
+        (None, Reader::Group) if owner.moved_alone_ago.is_some() && owner.late_after.is_none() => LONGEST_CYCLE,
+        (None, _) if owner.late_after.is_some() && reading.outlasts_any_cycle(now) => LEAST_PATIENCE.max(2 * rhythm),
+        (None, _) => PATIENCE.max(2 * rhythm),
+    };
+    let batch = (2 * reading.track.trouble().backlog.longest_batch).min(PATIENCE);
+    usual.max(batch).max(owner.late_after.unwrap_or_default())
+}
+
+/// The evidence about the owner's partition with this index.
+pub(super) fn conclude(
+    reading: &mut Reading<'_>,
+    index: usize,
+    owner: &ConsumerState<'_>,
+    context: &Context<'_>,
+) -> PartitionEvidence {
+    let (group, now) = (context.poll, context.poll.now);
+    let (mut rates, own_direction) = owner.rates(reading, index, context);
+    let age = reading.age.map_or(Duration::ZERO, |age| age.time);
+    let is_exact = matches!(reading.time_lag, TimeLag::Known { .. });
+    let stalled_for = reading.track.stalled_for(now).min(if is_exact { age } else { Duration::MAX });
+    let rhythm = reading.track.rhythm().unwrap_or_default().max(context.rhythm);
+    let patience = patience(reading, owner, rhythm, now);
+
+    // Records are in flight while they are young, or while they wait for a commit that catches up as it usually does.
+    let time_lag = group.thresholds.time_lag;
+    let in_rhythm = rhythm >= LONG_CYCLE
+        && reading.offset.is_some()
+        && reading.track.had_caught_up(rhythm, time_lag)
+        && stalled_for <= rhythm.mul_f64(RHYTHM_MARGIN) + AGE_MARGIN;
+    rates.in_flight = in_rhythm || (rates.in_flight && age <= time_lag);
+    let has_backlog = reading.records() > 0 && !rates.in_flight;
+
+    let has_moved = reading.track.moved.is_some();
+    match (owner.frontier, reading.advance) {
+        (Some(frontier), None)
+            if !stalled_for.is_zero() && (reading.poll.owner.is_some() || owner.moved_alone_ago.is_some()) =>
+        {
+            let backlog = &mut reading.track.trouble_mut().backlog;
+            backlog.passed_over(frontier, stalled_for, age, has_moved, now);
+            if backlog.turn == (Turn::Overtaken { is_proven: true }) && stalled_for > patience {
+                backlog.turn = Turn::Stuck;
+            }
+        }
+        _ if reading.track.moved == Some(context.seen) || reading.time_lag == TimeLag::None => {
+            reading.track.resolve(|it| (it.backlog.turn, it.backlog.in_turn_at) = (Turn::Waits, None));
+        }
+        _ => {}
+    }
+    let backlog @ Backlog { turn, in_turn_at, .. } = reading.track.trouble().backlog;
+    let is_overtaken = backlog.is_overtaken();
+
+    // The first new owner gets time for a commit of its own. So does one whose last commits may have been in the
+    // partitions that it gave up. Neither takes back a proof.
+    let within = |ago: Option<Duration>| ago.is_some_and(|ago| ago <= patience);
+    let handover = reading.track.handover.map(|handover| handover.first);
+    let excused = handover.max(owner.shrunk_at.filter(|_| !within(owner.moved_ago))).filter(|_| turn != Turn::Stuck);
+    let silent = excused.map_or(stalled_for, |since| stalled_for.min(now.since(since)));
+    let is_stuck = is_overtaken && silent > patience;
+    let lately = |ago: Option<Duration>| within(ago.map(|ago| ago + COMMIT_GRACE));
+    let is_handed_over =
+        reading.poll.owner.is_none() || handover.is_some() || within(owner.shrunk_at.map(|at| now.since(at)));
+    let owner_moves = lately(owner.moved_ago) || (turn == Turn::Stuck && is_handed_over);
+    let in_turn = within(owner.moved_ago)
+        && !is_overtaken
+        && !stalled_for.is_zero()
+        && reading.track.unmoved_for(now) > owner.standstill;
+
+    let arrives = rates.written.is_some_and(|rate| rate.per_second > 0.0);
+    let unread = if arrives { Direction::Rising } else { Direction::Flat };
+    let watched = reading.track.since.map_or(Duration::ZERO, |since| now.since(since));
+    let (direction, trends) = if has_backlog {
+        let (trend, age_trend) = trends(reading, owner, (stalled_for, rates.written), context);
+        match (turn, trend) {
+            _ if is_stuck || owner.stands_still => (unread, Some((unread, age_trend))),
+            (Turn::Passed(_), Direction::Falling) if !has_moved && age > 2 * stalled_for => {
+                (own_direction, Some((Direction::Unknown, age_trend)))
+            }
+            (Turn::Overtaken { .. } | Turn::Stuck, _) | (Turn::Doubtful, Direction::Falling)
+                if age_trend != AgeTrend::Growing =>
+            {
+                (own_direction, Some((Direction::Unknown, age_trend)))
+            }
+            _ => (own_direction, Some((trend, age_trend))),
+        }
+    } else {
+        if reading.offset.is_some() {
+            reading.track.resolve(|it| {
+                it.backlog = Backlog { turn, in_turn_at, ..Backlog::NONE };
+                let peak = it.ages.as_mut().map(|ages| ages.caught_up(time_lag.mul_f64(USUAL_PEAK), now));
+                reading.drained_from =
+                    peak.filter(|_| backlog.has_trend() && owner.trend != Some(Direction::Rising)).unwrap_or_default();
+                it.ages = it.ages.filter(|ages| !ages.is_forgettable());
+            });
+        }
+        (if watched >= SHORTEST && reading.offset.is_some() { Direction::Flat } else { Direction::Unknown }, None)
+    };
+
+    let pace = rates.consumed.map_or(0.0, |rate| rate.per_second);
+    reading.track.purge.observe(reading.poll.facts.start, reading.offset, pace);
+    let is_safe = rates.in_flight || reading.track.purge.follows_commit() || group.is_past;
+    let moves = within(reading.track.moved.map(|at| now.since(at)));
+    let alone = reading.is_read_alone(context);
+    let out_of_turn = stalled_for.min(in_turn_at.filter(|_| !is_overtaken).map_or(Duration::MAX, |at| now.since(at)));
+    let (track, log) = (&*reading.track, reading.log);
+    let signs = CommitSigns {
+        watched,
+        silent,
+        patience,
+        moves,
+        // A new owner commits the offset at which it starts.
+        repeats: lately(track.recommitted.map(|at| now.since(at)))
+            && track.handover.is_none_or(|handover| now.since(handover.last) + COMMIT_GRACE >= LEAST_PATIENCE),
+        owner_moves,
+        unheld: (alone && moves) || (within(owner.moved_alone_ago) && (in_turn || is_overtaken)),
+        alone,
+        in_turn,
+        owner_trend: trends.map(|(trend, _)| trend),
+        age_trend: trends.map(|(_, age)| age),
+        stalled_for: out_of_turn,
+        crash_loop: (!rates.in_flight).then(|| crash_loop(reading, owner, out_of_turn, context)).flatten(),
+        // Runs that commit nothing are failed starts.
+        run_period: context.run_period.filter(|period| out_of_turn <= *period + *period / 2),
+        dormancy: None,
+        group_committed: context.has_committed,
+        record_found: reading.poll.without_records == Some(0),
+        away: reading.time_lag.at_least().and_then(|time| track.away_within(time, now)),
+        arrives: log.grew_before(ARRIVES, now),
+        rewound: reading.rewound,
+        skipped: track.trouble().skip,
+        time_to_loss: reading.offset.filter(|_| !is_safe).and_then(|offset| log.time_to_loss(offset, pace)),
+    };
+    let open_transaction = if group.is_past { 0 } else { log.open_transaction(group.fresh) };
+    PartitionEvidence {
+        lag: reading.lag,
+        measured: reading.measured,
+        doubtful: match (reading.lag.records(), reading.poll.without_records) {
+            (Some(lag), _) if reading.poll.is_compacted => lag,
+            (Some(lag), Some(offsets @ 1..)) => offsets.min(lag),
+            (lag, _) => u64::from(lag.is_some() && reading.control_record),
+        },
+        control_record: reading.control_record,
+        time_lag: reading.time_lag,
+        open_transaction,
+        open_for: if open_transaction > 0 { log.open_for(now, group.fresh) } else { TimeLag::None },
+        direction,
+        rates,
+        signs,
+    }
+}
+
+/// The trends of a backlog and of its age.
+fn trends(
+    reading: &mut Reading<'_>,
+    owner: &ConsumerState<'_>,
+    (stalled_for, written): (Duration, Option<Rate>),
+    context: &Context<'_>,
+) -> (Direction, AgeTrend) {
+    let (group, now) = (context.poll, context.poll.now);
+    let (age, lag, time_lag) = (reading.age.unwrap_or_default(), reading.records(), group.thresholds.time_lag);
+    let first_age = if reading.track.moved.is_some() { Age::default() } else { age };
+    let (pause, time) = (owner.late_after.unwrap_or_default() / 2, reading.time_lag);
+    let trouble = reading.track.trouble_mut();
+    let (ages, backlog) = (trouble.ages.get_or_insert(Ages::starting_at(first_age, now)), &mut trouble.backlog);
+    let trend = backlog.follow(owner, now);
+    if let Some(level) = ages.steady(age, pause, time_lag) {
+        backlog.growing = None;
+        return (Direction::Flat, AgeTrend::Steady(level));
+    }
+    // The owner's total also falls while it reads cheap records of another partition. So unless its input has fallen,
+    // this partition must gain, too.
+    if let Some((input, lag_before)) = backlog.growing {
+        let gains = reading.advance.is_some() && lag < lag_before;
+        let drains = trend == Direction::Falling && (gains || owner.input < INPUT_FELL * input);
+        let lag = if reading.advance.is_some() { lag } else { lag_before };
+        backlog.growing = (!drains && age.time > time_lag / 2).then_some((input, lag));
+    }
+    let rises = trend == Direction::Rising && now.since(backlog.trend.1) >= GROWS_FOR && backlog.is_first_in_line();
+    // Nothing but a fault explains a consumer that stands still behind records this old.
+    let hangs = owner.stands_still && age.time > LONGEST_CYCLE && stalled_for >= 2 * SHORTEST;
+    let is_bound = !matches!(time, TimeLag::Known { .. });
+    let is_old = age.time > time_lag
+        || (is_bound && written.is_some_and(|it| lag as f64 > it.per_second * time_lag.as_secs_f64()));
+    // An age from before the history has no known peaks.
+    let is_before_history =
+        reading.offset.and_then(|it| reading.log.written(it)).is_some_and(|it| it.earliest.is_none());
+    if hangs || (rises && is_old && (is_before_history || ages.passes_peaks(age, backlog.trend.1, now))) {
+        backlog.growing = Some((owner.input, backlog.growing.map_or(lag, |(_, lag)| lag)));
+    }
+    if backlog.growing.is_some() {
+        return (Direction::Rising, AgeTrend::Growing);
+    }
+    if trend == Direction::Falling {
+        ages.drains(age.time, time_lag.mul_f64(USUAL_PEAK));
+    }
+    let limit = |peak: &Duration| peak.mul_f64(PEAK_SPREAD).min(time_lag.mul_f64(USUAL_PEAK));
+    let usual = context.usual_peak.filter(|peak| age.time <= limit(peak) && !owner.stands_still);
+    (trend, usual.filter(|_| !backlog.is_overtaken()).map_or(AgeTrend::Unsettled, AgeTrend::Usual))
+}
+
+/// How many owners in a row stopped at the commit, if that is a crash loop.
+fn crash_loop(
+    reading: &Reading<'_>,
+    owner: &ConsumerState<'_>,
+    stalled_for: Duration,
+    context: &Context<'_>,
+) -> Option<usize> {
+    let group = context.poll;
+    if stalled_for < CRASH_LOOP_TIME || group.is_deploying {
+        return None;
+    }
+    // The restarts of a static member cause no rebalance.
+    let is_static = owner.reader == Reader::StaticMember && reading.track.trouble().backlog.is_overtaken();
+    let restarts = reading.track.handover.map(|handover| usize::from(handover.owners));
+    let stalled = StalledPartition { topic: reading.poll.topic, partition: reading.poll.partition, stalled_for };
+    let assignor = group.description.assignor.as_ref();
+    let departures =
+        group.rebalances_now.and_then(|now| membership::crash_loop(&stalled, group.rebalances, assignor, now));
+    departures.max(restarts.filter(|restarts| is_static && *restarts >= CRASH_LOOP_OWNERS))
+}

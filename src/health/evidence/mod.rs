@@ -1,0 +1,340 @@
+//! Stage 1: evidence. One [`Tracker`] for each group takes in polls, and returns what they show. It alone remembers
+//! anything about offsets. The rules in `verdict` only read its values.
+//!
+//! | file | subject |
+//! | --- | --- |
+//! | `track` | one partition: its lag, its commits, their rhythm, skipped records |
+//! | `ages` | how long its records wait: peaks, and a steady level |
+//! | `consumer` | one member's rates and trend, by the model in `progress` |
+//! | `backlog` | a partition beside its owner: in turn or passed over, growing or draining |
+//! | `signs` | the values that the rules read |
+
+mod ages;
+mod backlog;
+mod consumer;
+mod signs;
+mod track;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+pub use signs::{AgeTrend, Away, Between, CommitSigns, Committed, Dormancy, PartitionRates, Rewound, Skip, SkipCause};
+
+use super::freshness::Looks;
+use super::rebalances::Rebalance;
+use super::tuning::{DORMANT_AFTER, RECONNECT, RHYTHM_MEMORY, USUAL_PEAK};
+use super::{Direction, LogHistory, PartitionFacts, PartitionLag, Thresholds, TimeLag, membership};
+use crate::model::{At, Description, Group, GroupKind, GroupState, Member, Name, Wall};
+use consumer::Consumer;
+use track::{Reading, Track};
+
+/// A poll of a group.
+pub(crate) struct GroupPoll<'a> {
+    pub id: &'a Name,
+    pub group: &'a Group,
+    pub description: &'a Description,
+    pub now: At,
+    /// When the commits were last known to be current.
+    pub seen: Option<At>,
+    /// How long a fact stays fresh if every poll reads it.
+    pub fresh: Duration,
+    /// Our wall clock at the stream's time 0.
+    pub started: Option<Wall>,
+    /// The rebalances so far, newest first, and the time by their clock.
+    pub rebalances: &'a [Arc<Rebalance>],
+    pub rebalances_now: Option<Wall>,
+    /// Its members are being replaced one after the other.
+    pub is_deploying: bool,
+    /// This is a moment before lagtop watched. Logs are known beyond it.
+    pub is_past: bool,
+    pub thresholds: Thresholds,
+    pub keep: Duration,
+}
+
+/// A partition in that poll. Partitions are sorted by topic and number.
+pub(crate) struct PartitionPoll<'a> {
+    pub topic: &'a Name,
+    pub partition: i32,
+    pub facts: PartitionFacts,
+    /// `None` if the partition is not known to exist.
+    pub log: Option<&'a LogHistory>,
+    pub commit: Option<Committed>,
+    /// The index of the member that has it.
+    pub owner: Option<usize>,
+    /// How many offsets after the commit have no committed record; `None` if lagtop has not read there.
+    pub without_records: Option<u64>,
+    pub is_compacted: bool,
+}
+
+/// What the polls so far show about a partition. The fields are those of the monitor's `PartitionView`.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct PartitionEvidence {
+    pub lag: PartitionLag,
+    /// If a call was slow: as of when the lag holds, and whether it counts from an older commit than the newest.
+    pub measured: Option<(At, bool)>,
+    pub doubtful: u64,
+    pub control_record: bool,
+    pub time_lag: TimeLag,
+    pub open_transaction: u64,
+    pub open_for: TimeLag,
+    pub direction: Direction,
+    pub rates: PartitionRates,
+    pub signs: CommitSigns,
+}
+
+/// How fast a consumer is, in records per second.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Speed {
+    pub capacity: Option<f64>,
+    pub throughput: Option<f64>,
+    /// The relative error of the rate at which it gains on its backlog, if it works on one now.
+    pub drain_error: Option<f64>,
+}
+
+/// What the polls so far show about a group.
+#[derive(Debug, Default)]
+pub(crate) struct GroupEvidence {
+    /// In the order of the poll.
+    pub partitions: Vec<PartitionEvidence>,
+    pub members: Vec<Speed>,
+    /// Of consumers that are no members.
+    pub standalone: Speed,
+    /// How long ago the group last committed, at least.
+    pub last_commit_age: Duration,
+}
+
+/// What is remembered about the offsets of a group.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Tracker {
+    /// By topic; index = partition number.
+    topics: BTreeMap<Name, Vec<Track>>,
+    /// By member id, and for the partitions without an owner.
+    members: BTreeMap<Name, Box<Consumer>>,
+    unassigned: Option<Box<Consumer>>,
+    /// The commit cycle that was last measured for any member.
+    cycle: Option<Duration>,
+    /// The longest pause after which commits catch up again and again.
+    rhythm: Duration,
+    /// The highest age beyond `--time-lag` that a backlog has drained from without an incident, and when.
+    usual_peak: Option<(Duration, At)>,
+    has_committed: bool,
+    looks: Looks,
+    /// When the commits were current in the poll before.
+    seen: Option<At>,
+    /// The first and the last moment of the latest time in which lagtop polled, but the brokers did not answer.
+    broker_outage: Option<(At, At)>,
+    /// The first poll, and the start of the last outage.
+    first_seen: Option<At>,
+    missed: Option<At>,
+    /// A commit is past the end of its log. Only another poll shows if that lasts.
+    pub has_unconfirmed: bool,
+    /// All records that were skipped since the first poll.
+    pub skipped: u64,
+}
+
+/// What all partitions have in common in one poll.
+struct Context<'a> {
+    poll: &'a GroupPoll<'a>,
+    /// When the commits were last known to be current, in this poll and in the one before.
+    seen: At,
+    seen_before: Option<At>,
+    /// How long lagtop could not read them before this poll.
+    away: Option<Duration>,
+    stale_since: Option<At>,
+    /// The newest timestamp of a commit, by the coordinator's clock. It is only compared with other such timestamps.
+    newest_commit: Option<Wall>,
+    rhythm: Duration,
+    usual_peak: Option<Duration>,
+    has_committed: bool,
+    run_period: Option<Duration>,
+}
+
+impl Tracker {
+    pub(crate) fn observe(&mut self, poll: &GroupPoll<'_>, partitions: &[PartitionPoll<'_>]) -> GroupEvidence {
+        let context = self.begin(poll, partitions);
+        let mut topics = std::mem::take(&mut self.topics);
+        let mut evidence = vec![PartitionEvidence::default(); partitions.len()];
+        let mut readings = read(&mut topics, partitions, &mut evidence, &context);
+        let shared = poll.group.kind == GroupKind::Share;
+        let owner = |reading: &Reading<'_>| reading.poll.owner.filter(|_| !shared);
+        readings.sort_by_key(|reading| (owner(reading), reading.offset.is_none()));
+        if readings.first().is_none_or(|reading| owner(reading).is_some()) {
+            self.unassigned = None;
+        }
+        let mut confirmed_pause = None;
+        for owned in readings.chunk_by_mut(|a, b| owner(a) == owner(b)) {
+            let member = owner(&owned[0]).and_then(|index| poll.description.members.get(index));
+            let new = || Box::new(Consumer::with_cycle(self.cycle));
+            let consumer = match member {
+                Some(member) => self.members.entry(member.id.clone()).or_insert_with(new),
+                None => self.unassigned.get_or_insert_with(new),
+            };
+            let state = consumer.observe(owned, member, &context);
+            for (index, reading) in owned.iter_mut().enumerate() {
+                confirmed_pause = confirmed_pause.max(reading.learn_pause(&state, &context));
+                evidence[reading.index] = backlog::conclude(reading, index, &state, &context);
+            }
+            self.cycle = member.and(consumer.progress.cycle()).or(self.cycle);
+        }
+        if let Some(pause) = confirmed_pause {
+            let elapsed = context.seen.since(context.seen_before.unwrap_or(context.seen));
+            self.rhythm = pause.max(self.rhythm.saturating_sub(elapsed.max(pause) / RHYTHM_MEMORY));
+        }
+        let (time_lag, earlier) =
+            (poll.thresholds.time_lag, self.usual_peak.filter(|(_, at)| poll.now.since(*at) <= poll.keep));
+        let drained = readings.iter().map(|reading| reading.drained_from).max();
+        self.usual_peak = match drained.filter(|peak| (time_lag..=time_lag.mul_f64(USUAL_PEAK)).contains(peak)) {
+            Some(peak) => Some((earlier.map_or(peak, |(earlier, _)| earlier.max(peak)), poll.now)),
+            None => earlier,
+        };
+        self.has_unconfirmed = readings.iter().any(|reading| reading.track.may_be_past_end());
+        self.skipped = readings.iter().fold(self.skipped, |sum, reading| sum.saturating_add(reading.skipped));
+        let unmoved = readings.iter().map(|reading| reading.track.unmoved_for(poll.now)).min();
+        let recorded = poll.started.zip(context.newest_commit).map(|(zero, newest)| zero.at(poll.now).since(newest));
+        let last_commit_age = unmoved.max(recorded).unwrap_or_default();
+        self.topics = topics;
+        compare_partitions(&mut evidence, poll, last_commit_age);
+        GroupEvidence {
+            partitions: evidence,
+            members: self.speeds(&poll.description.members, poll),
+            standalone: self.unassigned.as_ref().map(|consumer| consumer.speed(poll.now)).unwrap_or_default(),
+            last_commit_age,
+        }
+    }
+
+    fn begin<'a>(&mut self, poll: &'a GroupPoll<'a>, partitions: &[PartitionPoll<'_>]) -> Context<'a> {
+        // Between two moments of the past, nothing was missed.
+        let away = self.looks.look(poll.seen, if poll.is_past { Duration::MAX } else { poll.fresh });
+        self.missed = poll.seen.zip(away).map(|(seen, away)| seen.minus(away)).or(self.missed);
+        self.first_seen = self.first_seen.or(poll.seen);
+        let stale_since = self.looks.stale_since(poll.now, poll.fresh);
+        self.broker_outage = stale_since.map(|since| (since, poll.now)).or(self.broker_outage);
+        self.has_committed |= partitions.iter().any(|partition| partition.commit.is_some());
+        let seen_before = self.seen;
+        self.seen = poll.seen.or(self.seen);
+        Context {
+            poll,
+            seen: self.seen.unwrap_or(poll.now),
+            seen_before,
+            away,
+            stale_since,
+            newest_commit: partitions.iter().filter_map(|partition| partition.commit?.recorded).max(),
+            rhythm: self.rhythm,
+            usual_peak: self.usual_peak.map(|(peak, _)| peak),
+            has_committed: self.has_committed,
+            run_period: poll.rebalances_now.and_then(|now| membership::run_period(poll.rebalances, now)),
+        }
+    }
+
+    /// The speed of each member. Forgets members that have left.
+    fn speeds(&mut self, members: &[Member], poll: &GroupPoll<'_>) -> Vec<Speed> {
+        let speeds: Vec<_> = members.iter().map(|it| Some(self.members.get(&it.id)?.speed(poll.now))).collect();
+        if speeds.iter().flatten().count() < self.members.len() && poll.group.description.is_some() {
+            let present: BTreeSet<&Name> = members.iter().map(|member| &member.id).collect();
+            self.members.retain(|id, _| present.contains(id));
+        }
+        speeds.into_iter().map(Option::unwrap_or_default).collect()
+    }
+
+    /// Keeps what a replay of the past cannot know from the tracker that it replaces: capacities, leaps, and
+    /// that the brokers were away just now, so that nobody could commit.
+    pub(crate) fn inherit(&mut self, earlier: &Self, now: At) {
+        self.has_committed |= earlier.has_committed;
+        self.broker_outage = earlier.broker_outage.filter(|_| earlier.brokers_were_away(now));
+        for (topic, tracks) in &mut self.topics {
+            for (index, track) in tracks.iter_mut().enumerate() {
+                if let Some((since, until)) = self.broker_outage {
+                    track.discount_outage(until.since(since), now);
+                    track.trouble_mut().backlog.after_outage(true);
+                }
+                track.inherit(earlier.topics.get(topic).and_then(|tracks| tracks.get(index)));
+            }
+        }
+        for (id, consumer) in &earlier.members {
+            self.members.entry(id.clone()).or_default().progress.inherit_capacity(&consumer.progress);
+        }
+    }
+
+    /// Whether the brokers did not answer until a moment ago.
+    pub(crate) fn brokers_were_away(&self, now: At) -> bool {
+        self.broker_outage.is_some_and(|(_, until)| now.since(until) <= RECONNECT)
+    }
+
+    /// Whether the commits were read too long ago, even for a group that is read in turn.
+    pub(crate) fn is_stale(&self, now: At, fresh: Duration) -> bool {
+        self.looks.stale_since(now, fresh).is_some()
+    }
+
+    /// The longest time between two polls of this group that is no outage.
+    pub(crate) fn longest_gap(&self, fresh: Duration) -> Duration {
+        self.looks.longest(fresh)
+    }
+
+    /// Since when polls are missing, as of `now`. `None` before the first.
+    pub(crate) fn missed(&self, now: At, fresh: Duration) -> Option<At> {
+        self.looks.stale_since(now, fresh).or(self.missed).or(self.first_seen)
+    }
+
+    /// Whether what is missing is an outage, and not the time before the first poll.
+    pub(crate) fn has_had_outage(&self, now: At, fresh: Duration) -> bool {
+        self.missed.is_some() || self.is_stale(now, fresh)
+    }
+}
+
+/// Adds the poll to the track of each partition that exists. The others get their state at once.
+fn read<'a>(
+    topics: &'a mut BTreeMap<Name, Vec<Track>>,
+    partitions: &'a [PartitionPoll<'a>],
+    evidence: &mut [PartitionEvidence],
+    context: &Context<'_>,
+) -> Vec<Reading<'a>> {
+    let by_topic = || partitions.chunk_by(|a, b| a.topic == b.topic);
+    for same in by_topic() {
+        // A new collector may not know the partitions of a topic yet.
+        let count = same.iter().filter(|partition| partition.log.is_some()).count();
+        match topics.get_mut(same[0].topic) {
+            Some(tracks) if tracks.len() < count => tracks.resize_with(count, Track::default),
+            Some(_) => {}
+            None => _ = topics.insert(same[0].topic.clone(), vec![Track::default(); count]),
+        }
+    }
+    if context.poll.group.commits.is_some() && topics.len() > by_topic().count() {
+        topics.retain(|topic, _| partitions.binary_search_by(|partition| partition.topic.cmp(topic)).is_ok());
+    }
+    let (mut readings, mut all_tracks) = (Vec::with_capacity(partitions.len()), topics.iter_mut());
+    let mut index = 0;
+    for same in by_topic() {
+        let Some((_, tracks)) = all_tracks.find(|(topic, _)| *topic == same[0].topic) else { break };
+        let mut tracks = tracks.iter_mut();
+        for partition in same {
+            match partition.log.and_then(|log| Some((log, tracks.next()?))) {
+                Some((log, track)) => readings.push(track.observe(index, partition, log, context)),
+                None => evidence[index].lag = PartitionLag::of(&partition.facts, context.poll.now, context.poll.fresh),
+            }
+            index += 1;
+        }
+    }
+    readings
+}
+
+/// Concludes what only all partitions together show.
+fn compare_partitions(evidence: &mut [PartitionEvidence], poll: &GroupPoll<'_>, last_commit_age: Duration) {
+    // An owner that dies at one record also stops its other partitions, but those get other owners, too.
+    let most_owners = evidence.iter().filter_map(|partition| partition.signs.crash_loop).max();
+    let in_use = evidence.iter().any(|partition| partition.signs.unheld || partition.signs.run_period.is_some());
+    let is_empty = poll.description.state == GroupState::Empty && poll.description.members.is_empty();
+    let emptied = poll.rebalances_now.zip(poll.rebalances.first()).map(|(now, newest)| now.since(newest.ended));
+    let unused_for = last_commit_age.min(emptied.unwrap_or(Duration::MAX));
+    let dormancy = match () {
+        () if in_use || !is_empty => None,
+        () if unused_for >= DORMANT_AFTER => Some(Dormancy::Unused(unused_for)),
+        () => membership::is_throwaway(poll.id).then_some(Dormancy::Throwaway),
+    };
+    if most_owners.is_some() || dormancy.is_some() {
+        for PartitionEvidence { signs, .. } in evidence {
+            signs.crash_loop = signs.crash_loop.filter(|owners| Some(*owners) == most_owners);
+            signs.dormancy = dormancy;
+        }
+    }
+}

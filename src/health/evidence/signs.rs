@@ -1,0 +1,178 @@
+//! The values that the tracker returns for a partition.
+
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+use crate::health::{Direction, Rate};
+use crate::model::figures::count;
+use crate::model::{At, Wall};
+
+/// What the commit of a partition shows about its consumer.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(clippy::struct_excessive_bools)] // each is a fact of its own
+pub struct CommitSigns {
+    /// How long lagtop has watched both the commit and the log end offset.
+    pub watched: Duration,
+    /// How long the next commit has been due, at most.
+    pub silent: Duration,
+    /// How long a commit may take before it is overdue.
+    pub patience: Duration,
+    /// Whether the commit moved within `patience`.
+    pub moves: bool,
+    /// Whether the same offset was committed again within `patience`. Only `__consumer_offsets` shows this.
+    pub repeats: bool,
+    /// Whether the owner moved the commit of any of its partitions within `patience`.
+    pub owner_moves: bool,
+    /// Whether the commit moved within `patience` while the partition was unassigned. That is a consumer that assigns
+    /// itself.
+    pub unheld: bool,
+    /// The same, at any time since the partition is unassigned.
+    pub alone: bool,
+    /// Whether this partition waits its turn: its owner advances others, and has not passed it over.
+    pub in_turn: bool,
+    /// The trend of its backlog, which is mostly that of its owner's total; `None` if it has no backlog.
+    pub owner_trend: Option<Direction>,
+    /// How the age of its oldest record develops; `None` if it has no backlog.
+    pub age_trend: Option<AgeTrend>,
+    /// How long the commit has stood still although records wait, under whatever owner. Waiting in turn does not count.
+    pub stalled_for: Duration,
+    /// How many owners in a row left the group at this commit, if they are in a crash loop.
+    pub crash_loop: Option<usize>,
+    /// The time from run to run, if the group is a job that comes and goes.
+    pub run_period: Option<Duration>,
+    /// Set if nobody uses the group any more.
+    pub dormancy: Option<Dormancy>,
+    /// Whether the group was ever seen with a commit, in any partition.
+    pub group_committed: bool,
+    /// Whether lagtop read at the commit and found a record.
+    pub record_found: bool,
+    /// The outage within the time lag, if there was one.
+    pub away: Option<Away>,
+    /// Whether records arrived in the log within [`ARRIVES`](crate::health::verdict::ARRIVES).
+    pub arrives: bool,
+    pub rewound: Option<Rewound>,
+    /// The last leap of the commit, if it is recent.
+    pub skipped: Option<Skip>,
+    /// How long until retention reaches the commit.
+    pub time_to_loss: Option<Duration>,
+}
+
+impl CommitSigns {
+    /// Whether the partition has an owner that still commits.
+    pub fn is_alive(&self) -> bool {
+        self.repeats || self.owner_moves
+    }
+}
+
+/// How the age of a partition's oldest record develops.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum AgeTrend {
+    /// It passed its earlier peaks while the backlog grew, and has neither drained nor settled since.
+    Growing,
+    /// Commits have come this long after their records for a while.
+    Steady(Duration),
+    /// It is not far beyond this peak, which the group has drained from before.
+    Usual(Duration),
+    Unsettled,
+}
+
+/// Why a group counts as given up.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Dormancy {
+    /// It has had no members or commits for this long.
+    Unused(Duration),
+    /// Its id shows that a tool made it for one run.
+    Throwaway,
+}
+
+/// A commit that leapt over records that no consumer read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Skip {
+    pub records: u64,
+    pub cause: SkipCause,
+    /// When lagtop saw it.
+    pub at: At,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum SkipCause {
+    /// The consumer had fallen off the start of the log.
+    Retention,
+    /// The commit moved while the group had no members.
+    Reset,
+    /// It moved far faster than its consumer was seen to read. A sudden recovery looks the same.
+    Leap,
+}
+
+impl SkipCause {
+    pub(crate) const ALL: [Self; 3] = [Self::Retention, Self::Reset, Self::Leap];
+
+    /// What happened to this many records.
+    pub(crate) fn describe(self, records: u128) -> String {
+        let records = if records == 1 { "1 record".to_owned() } else { format!("{} records", count(records)) };
+        match self {
+            Self::Retention => format!("fell off the log and lost {records}"),
+            Self::Reset => format!("an offset reset skipped {records}"),
+            Self::Leap => format!("a commit leapt over {records}: skipped, or a sudden recovery"),
+        }
+    }
+
+    /// The name in JSON and in metrics.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Retention => "retention",
+            Self::Reset => "reset",
+            Self::Leap => "leap",
+        }
+    }
+}
+
+/// The rates of one partition.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
+pub struct PartitionRates {
+    pub written: Option<Rate>,
+    pub consumed: Option<Rate>,
+    /// The lag is in flight between two commits: there is no backlog.
+    pub in_flight: bool,
+    /// The records in two mean steps from commit to commit. `None` if no rhythm is known.
+    pub two_steps: Option<u64>,
+    /// The records of a backlog that the consumer has probably processed since its last commit.
+    pub uncommitted: u64,
+}
+
+/// A commit as lagtop saw it.
+#[derive(Debug, Clone, Copy)]
+pub struct Committed {
+    pub offset: i64,
+    /// The time of its record, by the coordinator's clock; `None` if only polls saw the commit.
+    pub recorded: Option<Wall>,
+    /// When lagtop last saw that it was the newest one.
+    pub seen: At,
+    /// What happened since the last look, if that is known from the past. `None` means that lagtop watched.
+    pub since: Option<Between>,
+}
+
+/// The commits between two looks into the past.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Between {
+    pub count: u32,
+    /// The longest time that it took to move on.
+    pub pause: Duration,
+}
+
+/// A commit that moved back, so that the group reads the records in between again.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Rewound {
+    pub from: i64,
+    pub to: i64,
+    /// When lagtop saw it.
+    pub at: At,
+}
+
+/// An outage: a time in which lagtop could not read the group's commits. `since` is how long ago it ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Away {
+    pub time: Duration,
+    pub since: Duration,
+}

@@ -1,0 +1,432 @@
+//! One partition of one group over time: its state, when its commit moved and how far, and who had it. A partition
+//! that keeps up has a few plain fields. What only trouble needs is in a box.
+
+mod pauses;
+mod skips;
+
+use std::time::Duration;
+
+use super::ages::{Age, Ages};
+use super::backlog::Backlog;
+use super::{Away, Committed, Context, PartitionPoll, Rewound, Skip};
+use crate::health::progress::CommitTime;
+use crate::health::purge::{PurgeEvidence, is_repartition_topic};
+use crate::health::tuning::{CHECKPOINT_SHARE, MAX_CLOCK_LEAD, MAX_COMMIT_DELAY, SHORTEST, SKIP_SHOWN};
+use crate::health::{LogHistory, PartitionFacts, PartitionLag, TimeLag, membership};
+use crate::model::{At, GroupKind, Name, Wall};
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct Track {
+    /// The log that this is about. See [`LogHistory::life`].
+    life: u32,
+    /// When lagtop began to watch it.
+    pub since: Option<At>,
+    /// The newest commit, and the time of its record.
+    commit: Option<(i64, Option<Wall>)>,
+    /// When lagtop last saw a new commit record, with whatever offset.
+    pub recommitted: Option<At>,
+    /// When lagtop last saw the offset change.
+    pub moved: Option<At>,
+    /// Since when there is something to read.
+    lagging: Option<At>,
+    /// The last known lag, and when the log end offset was read for it.
+    last_lag: Option<(u64, At)>,
+    /// The last member that had it.
+    owner: Option<Name>,
+    pub handover: Option<Handover>,
+    /// The last two pauses after which a commit caught up, in seconds, the newest first.
+    pauses: Option<[f32; 2]>,
+    /// The same, as far as they count as its rhythm.
+    counted: [f32; 2],
+    /// The age of the oldest record that the last commit left, in seconds.
+    left: Option<f32>,
+    pub purge: PurgeEvidence,
+    trouble: Option<Box<Trouble>>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(super) struct Trouble {
+    past_end: Option<PastEnd>,
+    rewound: Option<Rewound>,
+    pub skip: Option<Skip>,
+    /// Retention had passed the commit in the last poll.
+    expired: bool,
+    /// The records per second of the last commit, if it left a backlog.
+    pace: Option<f64>,
+    /// When the last outage ended, and how long it was.
+    away: Option<(At, Duration)>,
+    /// Since when it is unassigned, and how often the commit has advanced since.
+    unassigned: Option<(At, u8)>,
+    /// Without a commit: the first offset that was written while a consumer should have read it.
+    uncommitted_from: Option<i64>,
+    pub ages: Option<Ages>,
+    pub backlog: Backlog,
+}
+
+impl Trouble {
+    const NONE: Self = Self {
+        past_end: None,
+        rewound: None,
+        skip: None,
+        expired: false,
+        pace: None,
+        away: None,
+        unassigned: None,
+        uncommitted_from: None,
+        ages: None,
+        backlog: Backlog::NONE,
+    };
+}
+
+/// The new owners of a partition since its commit last moved.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Handover {
+    pub first: At,
+    pub last: At,
+    pub owners: u8,
+}
+
+/// A commit that is past the end of its log.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct PastEnd {
+    commit: i64,
+    /// When lagtop first read an end that the commit is past.
+    end_read: At,
+    /// Whether the commit was also past an end that was read later. That rules out a race between the two reads.
+    confirmed: bool,
+}
+
+/// A partition in one poll.
+pub(super) struct Reading<'a> {
+    /// Its place in the poll.
+    pub index: usize,
+    pub poll: &'a PartitionPoll<'a>,
+    pub log: &'a LogHistory,
+    pub track: &'a mut Track,
+    pub lag: PartitionLag,
+    pub measured: Option<(At, bool)>,
+    /// The lag is one record, which may be a transaction marker.
+    pub control_record: bool,
+    /// The group's position, if its lag is known.
+    pub offset: Option<i64>,
+    pub time_lag: TimeLag,
+    /// The best estimate of the time lag; `None` if nothing is known to wait.
+    pub age: Option<Age>,
+    /// Set if the position advanced since the last poll.
+    pub advance: Option<Advance>,
+    /// The position cannot be compared with the last one: after a rewind, an outage or a leap.
+    pub discontinuous: bool,
+    /// How long the commit had stood still before this poll changed anything.
+    pub unmoved_before: Duration,
+    pub rewound: Option<Rewound>,
+    /// The records that the commit leapt over in this poll.
+    pub skipped: u64,
+    /// The highest wait of a backlog that is gone since this poll.
+    pub drained_from: Duration,
+}
+
+/// A commit that moved forward.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Advance {
+    pub time: CommitTime,
+    from: i64,
+    /// How long records had waited for it, and whether lagtop saw all of that time.
+    pause: Duration,
+    is_whole_pause: bool,
+    /// Whether lagtop had seen the commit move before.
+    is_repeated: bool,
+    is_new_owner: bool,
+}
+
+impl Track {
+    pub(super) fn trouble(&self) -> &Trouble {
+        self.trouble.as_deref().unwrap_or(&Trouble::NONE)
+    }
+
+    pub(super) fn trouble_mut(&mut self) -> &mut Trouble {
+        self.trouble.get_or_insert_with(|| Box::new(Trouble::NONE))
+    }
+
+    /// Changes the trouble if there is any, and frees it if none is left.
+    pub(super) fn resolve(&mut self, change: impl FnOnce(&mut Trouble)) {
+        self.trouble.take_if(|trouble| {
+            change(trouble);
+            **trouble == Trouble::NONE
+        });
+    }
+
+    /// Takes in a poll.
+    pub(super) fn observe<'a>(
+        &'a mut self,
+        index: usize,
+        poll: &'a PartitionPoll<'a>,
+        log: &'a LogHistory,
+        context: &Context<'_>,
+    ) -> Reading<'a> {
+        let (group, now) = (context.poll, context.poll.now);
+        if self.life != log.life() {
+            let trouble = Some(Box::new(Trouble { past_end: self.trouble().past_end, ..Trouble::NONE }));
+            *self = Self { life: log.life(), owner: self.owner.take(), trouble, ..Self::default() };
+        }
+        if let Some(away) = context.away {
+            self.discount_outage(away, now);
+        }
+        if group.group.description.is_some() {
+            self.assign(poll.owner.and_then(|index| group.description.members.get(index)).map(|it| &it.id), now);
+        }
+        let (before, unmoved_before) = (self.commit.map(|(offset, _)| offset), self.unmoved_for(now));
+        let advance = if poll.facts.unread { None } else { self.commit(poll, log, context) };
+        // Read this before the lag clears it, so that a commit that moved back to the log end is reported once, too.
+        let rewound = self.trouble().rewound;
+        let facts = self.facts(poll, context);
+        let lag = PartitionLag::of(&facts, now, group.fresh);
+        let measured = facts.confirmed.and(lag.behind()).and_then(|_| facts.measure(now, group.fresh));
+        let control_record = lag.behind() == Some(1)
+            && poll.without_records != Some(0)
+            && group.group.kind != GroupKind::Share
+            && !log.grew_before(SHORTEST, now);
+        let offset = poll.commit.map(|commit| commit.offset);
+        // The time lag counts from the first record that the group can read.
+        let oldest = match lag {
+            PartitionLag::NoCommit { .. } => self.uncommitted_from(poll, context),
+            _ => offset
+                .filter(|_| lag.behind().is_some())
+                .map(|it| it.saturating_add_unsigned(poll.without_records.unwrap_or(0))),
+        };
+        let waits =
+            oldest.zip(poll.facts.end).is_some_and(|(oldest, (end, _))| oldest < end) && lag.behind() != Some(0);
+        let written = oldest.filter(|_| waits).and_then(|oldest| log.written(oldest));
+        let time_lag = match (lag.behind(), written) {
+            (Some(_), _) if !waits => TimeLag::None,
+            (_, None) => TimeLag::Unknown,
+            (Some(_), Some(written)) => written.time_lag(now, if group.is_past { Duration::MAX } else { group.fresh }),
+            (None, Some(written)) => written.at_least(now),
+        };
+        if lag.behind().is_some() || matches!(lag, PartitionLag::NoCommit { .. }) {
+            self.lagging = (waits && !control_record).then(|| self.lagging.unwrap_or(now));
+        }
+        // A lag of the past is an estimate, and must never be shown as the last known one.
+        if let Some(lag) = lag.behind().filter(|_| !group.is_past) {
+            self.last_lag = Some((lag, measured.map(|it| it.at).or(facts.end.map(|(_, at)| at)).unwrap_or(now)));
+        }
+        let is_recent = |at: At, time: Duration| now.since(at) <= time;
+        self.resolve(|it| {
+            // At the end of the log there is nothing to read again. A reset of a commit past the end leads there.
+            it.rewound = it.rewound.filter(|rewound| lag.behind() != Some(0) && is_recent(rewound.at, group.keep));
+            it.skip = it.skip.filter(|skip| is_recent(skip.at, SKIP_SHOWN));
+            it.away = it.away.filter(|(ended, _)| is_recent(*ended, group.keep));
+        });
+        Reading {
+            index,
+            poll,
+            log,
+            lag,
+            measured: measured.map(|it| (it.at, it.position != facts.position())),
+            control_record,
+            offset: offset.filter(|_| lag.records().is_some()),
+            time_lag,
+            age: written.filter(|_| !control_record).map(|it| Age::new(now.since(it.estimate), it.gap())),
+            advance,
+            discontinuous: context.away.is_some() || before.is_none() || offset < before,
+            unmoved_before,
+            rewound,
+            skipped: 0,
+            drained_from: Duration::ZERO,
+            track: self,
+        }
+    }
+
+    fn assign(&mut self, owner: Option<&Name>, now: At) {
+        let Some(owner) = owner else {
+            self.trouble_mut().unassigned.get_or_insert((now, 0));
+            return;
+        };
+        self.resolve(|it| it.unassigned = None);
+        if self.owner.as_ref() != Some(owner) {
+            // The first owner that lagtop sees may have had it for long.
+            if self.since.is_some() {
+                let handover = self.handover.get_or_insert(Handover { first: now, last: now, owners: 0 });
+                (handover.last, handover.owners) = (now, handover.owners.saturating_add(1));
+            }
+            self.owner = Some(owner.clone());
+        }
+    }
+
+    /// Takes in the newest commit.
+    fn commit(&mut self, poll: &PartitionPoll<'_>, log: &LogHistory, context: &Context<'_>) -> Option<Advance> {
+        self.since.get_or_insert(context.seen);
+        let Some(commit) = poll.commit else {
+            (self.commit, self.recommitted) = (None, None);
+            self.resolve(|it| it.rewound = None);
+            return None;
+        };
+        let stalled_for = self.stalled_for(context.poll.now);
+        let last = self.commit.replace((commit.offset, commit.recorded));
+        if last.and_then(|(_, recorded)| recorded).zip(commit.recorded).is_some_and(|(last, new)| new > last) {
+            self.recommitted = Some(commit.seen);
+        }
+        let first = self.trouble().uncommitted_from.filter(|from| *from < commit.offset);
+        self.resolve(|it| {
+            it.rewound = it.rewound.filter(|rewound| commit.offset < rewound.from);
+            it.uncommitted_from = None;
+        });
+        let from = last.map(|(offset, _)| offset).or(first).filter(|from| *from != commit.offset)?;
+        let is_repeated = self.moved.replace(commit.seen).is_some();
+        let is_new_owner = self.handover.take().is_some();
+        if commit.offset < from {
+            let from = self.trouble().rewound.map_or(from, |before| before.from.max(from));
+            let trouble = self.trouble_mut();
+            trouble.rewound = Some(Rewound { from, to: commit.offset, at: commit.seen });
+            // The old lag says nothing about the trend from here on.
+            (trouble.backlog, trouble.ages, trouble.pace) = (Backlog::NONE, None, None);
+            self.left = None;
+            return None;
+        }
+        // The last commit of a member may be seen after it has left.
+        self.resolve(|it| {
+            let alone = it.unassigned.as_mut().filter(|(since, _)| Some(*since) < context.seen_before);
+            alone.into_iter().for_each(|(_, advances)| *advances = advances.saturating_add(1));
+        });
+        let time = commit_time(commit, stalled_for, context)?;
+        let waited =
+            log.written(from).filter(|written| written.earliest.is_some()).map(|it| time.at.since(it.estimate));
+        let pause = if is_repeated { stalled_for } else { waited.unwrap_or(stalled_for) };
+        let pause = commit.since.map_or(pause, |since| pause.min(since.pause));
+        Some(Advance { time, from, pause, is_whole_pause: is_repeated || waited.is_some(), is_repeated, is_new_owner })
+    }
+
+    /// The facts that decide the state of the partition, with those that only its history shows.
+    fn facts(&mut self, poll: &PartitionPoll<'_>, context: &Context<'_>) -> PartitionFacts {
+        let (group, facts) = (context.poll, poll.facts);
+        self.purge.by_name = is_repartition_topic(poll.topic, group.id);
+        // A purge can pass a commit that lagtop read a moment earlier.
+        let purged = facts.commit.filter(|_| self.purge.by_name && poll.owner.is_some());
+        PartitionFacts {
+            start: facts.start.map(|start| purged.map_or(start, |commit| commit.min(start))),
+            before: self.last_lag,
+            past_end_before: self.is_past_end(facts.commit_at_end(), facts.end),
+            stale_since: context.stale_since,
+            owned: poll.owner.is_some(),
+            at_rest: facts.subscribed == Some(false) && self.is_given_up(poll, context),
+            ..facts
+        }
+    }
+
+    /// Whether the partition has had neither a commit nor an owner for `abandoned_after`.
+    fn is_given_up(&self, poll: &PartitionPoll<'_>, context: &Context<'_>) -> bool {
+        let (group, long) = (context.poll, context.poll.thresholds.abandoned_after);
+        let recorded = context.newest_commit.zip(poll.commit.and_then(|commit| commit.recorded));
+        let at_rest =
+            recorded.is_some_and(|(newest, it)| newest.since(it) >= long) || self.unmoved_for(group.now) >= long;
+        let unassigned = self.trouble().unassigned.filter(|_| self.owner.is_some());
+        let moved_lately = |now| membership::moved_within(poll.topic, poll.partition, group.rebalances, long, now);
+        at_rest
+            && unassigned.is_none_or(|(since, _)| group.now.since(since) >= long)
+            && !group.rebalances_now.is_some_and(moved_lately)
+    }
+
+    /// Whether the commit is past the end of its log, and was also past an end that was read earlier. One read is not
+    /// enough: a commit often passes an end that was read a moment before it.
+    fn is_past_end(&mut self, commit: Option<i64>, end: Option<(i64, At)>) -> bool {
+        let Some((commit, (_, end_read))) = commit.zip(end).filter(|(commit, (end, _))| commit > end) else {
+            self.resolve(|it| it.past_end = None);
+            return false;
+        };
+        let past = match self.trouble().past_end {
+            Some(before) if commit <= before.commit => {
+                PastEnd { commit, confirmed: before.confirmed || end_read > before.end_read, ..before }
+            }
+            _ => PastEnd { commit, end_read, confirmed: false },
+        };
+        self.trouble_mut().past_end = Some(past);
+        past.confirmed
+    }
+
+    pub(super) fn may_be_past_end(&self) -> bool {
+        self.trouble().past_end.is_some_and(|past| !past.confirmed)
+    }
+
+    /// The oldest offset that is known to wait in a partition without a commit. Its owner may have begun at the end of
+    /// the log, so only later records count. Without an owner, nobody has read any.
+    fn uncommitted_from(&mut self, poll: &PartitionPoll<'_>, context: &Context<'_>) -> Option<i64> {
+        let (end, _) = poll.facts.end?;
+        let from = *self.trouble_mut().uncommitted_from.get_or_insert(end);
+        if self.owner.is_none() && poll.facts.subscribed == Some(true) {
+            return poll.facts.start;
+        }
+        context.has_committed.then_some(from)
+    }
+
+    /// Adds an outage of length `away` that ended at `now`. That time counts neither as silence nor as time with lag or
+    /// without an owner.
+    pub(super) fn discount_outage(&mut self, away: Duration, now: At) {
+        let trouble = self.trouble.get_or_insert_with(|| Box::new(Trouble::NONE));
+        let counted = [self.handover.as_mut().map(|it| &mut it.first), trouble.unassigned.as_mut().map(|(at, _)| at)];
+        for at in [self.since.as_mut(), self.moved.as_mut(), self.lagging.as_mut()].into_iter().chain(counted).flatten()
+        {
+            *at = at.plus(away).min(now);
+        }
+        (trouble.away, trouble.pace) = (Some((now, away)), None);
+        trouble.backlog.after_outage(false);
+    }
+
+    /// Keeps the leap that an earlier track of the same partition saw.
+    pub(super) fn inherit(&mut self, earlier: Option<&Self>) {
+        if let Some(skip) = earlier.and_then(|earlier| earlier.trouble().skip) {
+            self.trouble_mut().skip = Some(skip);
+        }
+    }
+
+    /// The part of the last outage that is within the last `window`, and how long ago the outage ended.
+    pub(super) fn away_within(&self, window: Duration, now: At) -> Option<Away> {
+        let (ended, away) = self.trouble().away?;
+        let since = now.since(ended);
+        let within = window.checked_sub(since).filter(|rest| !rest.is_zero())?;
+        Some(Away { time: away.min(within), since })
+    }
+
+    /// How long the commit has been the same, as far as lagtop has watched.
+    pub(super) fn unmoved_for(&self, now: At) -> Duration {
+        self.moved.or(self.since).map_or(Duration::ZERO, |at| now.since(at))
+    }
+
+    /// How long the commit has been the same although records wait, under whatever owner.
+    pub(super) fn stalled_for(&self, now: At) -> Duration {
+        self.lagging.map_or(Duration::ZERO, |at| now.since(at).min(self.unmoved_for(now)))
+    }
+
+    /// How often the commit has advanced since the partition is unassigned.
+    pub(super) fn advances_alone(&self) -> u8 {
+        self.trouble().unassigned.map_or(0, |(_, advances)| advances)
+    }
+
+    /// The pause after which its own commits catch up.
+    pub(super) fn rhythm(&self) -> Option<Duration> {
+        self.pauses.map(|_| Duration::from_secs_f32(self.counted[0].max(self.counted[1])))
+    }
+
+    /// Whether the last commit left only records that a consumer with this pause would: young ones.
+    pub(super) fn had_caught_up(&self, pause: Duration, time_lag: Duration) -> bool {
+        self.left.is_some_and(|left| left <= (time_lag / 2).max(pause / CHECKPOINT_SHARE).as_secs_f32())
+    }
+}
+
+/// When a commit was made that this poll is the first to see; `None` if it may be of any age.
+fn commit_time(commit: Committed, stalled_for: Duration, context: &Context<'_>) -> Option<CommitTime> {
+    let commits = commit.since.map_or(1, |since| since.count);
+    let before = context.seen_before.filter(|_| context.away.is_none());
+    // The poll that saw the last commit may have seen no lag.
+    let waited = stalled_for + commit.seen.since(before.unwrap_or(commit.seen));
+    let plausible = before.unwrap_or(commit.seen).minus(MAX_COMMIT_DELAY)..=commit.seen.plus(MAX_CLOCK_LEAD);
+    let recorded = commit.recorded.zip(context.poll.started).map(|(wall, zero)| At(wall.0.saturating_sub(zero.0)));
+    match recorded.filter(|at| plausible.contains(at)) {
+        Some(at) => Some(CommitTime { at, error: Duration::ZERO, commits, waited }),
+        None => Some(CommitTime { at: commit.seen, error: commit.seen.since(before?), commits, waited }),
+    }
+}
+
+impl Reading<'_> {
+    pub(super) fn records(&self) -> u64 {
+        self.lag.records().unwrap_or(0)
+    }
+}

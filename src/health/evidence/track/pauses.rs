@@ -1,0 +1,70 @@
+//! What a commit shows about the rhythm of its consumer, and about how long records wait.
+
+use std::time::Duration;
+
+use super::Reading;
+use crate::health::evidence::Context;
+use crate::health::evidence::ages::{Age, Ages};
+use crate::health::evidence::consumer::ConsumerState;
+use crate::health::tuning::{AGE_MARGIN, FIRST_PAUSE, LONG_CYCLE, OVERTAKEN_BY};
+use crate::health::{Direction, TimeLag};
+
+impl Reading<'_> {
+    /// Learns from a commit how long records wait and how long the consumer pauses. If the commit caught up, returns how
+    /// much of its pause counts for the whole group.
+    pub(in super::super) fn learn_pause(
+        &mut self,
+        owner: &ConsumerState<'_>,
+        context: &Context<'_>,
+    ) -> Option<Duration> {
+        let (group, track) = (context.poll, &mut *self.track);
+        let advance = self.advance?;
+        let since_commit = group.now.since(advance.time.at);
+        track.left = match (self.time_lag, self.age) {
+            (TimeLag::None, _) => Some(0.0),
+            (_, Some(age)) if self.log.written(self.offset?)?.earliest.is_some() => {
+                Some(age.time.saturating_sub(since_commit).as_secs_f32())
+            }
+            _ => self.control_record.then_some(0.0),
+        };
+        if let Some(written) = self.log.written(advance.from) {
+            // A moment of the past has many commits. The last of them shows the wait.
+            let wait = match self.age.filter(|_| advance.time.commits > 1) {
+                Some(age) => Age { time: age.time.saturating_sub(since_commit) + advance.pause, ..age },
+                None if advance.time.commits > 1 => Age::new(advance.pause, Duration::ZERO),
+                None => Age::new(advance.time.at.since(written.estimate), written.gap()),
+            };
+            if track.trouble().ages.is_some() || wait.time > 2 * AGE_MARGIN {
+                let ages = &mut track.trouble_mut().ages;
+                if !advance.is_repeated {
+                    *ages = Some(Ages::starting_at(wait, group.now));
+                }
+                let ages = ages.get_or_insert(Ages::starting_at(Age::default(), group.now));
+                ages.record(wait, advance.pause, group.now, group.keep);
+            }
+        }
+        // Waiting for its turn is no pause of the consumer.
+        let in_turn = track.trouble().backlog.is_first_in_line();
+        let pause = if in_turn { advance.pause.min(owner.last_pause + OVERTAKEN_BY) } else { advance.pause };
+        // A part of a pause shows no more than that pauses can be long.
+        if !advance.is_whole_pause && pause < LONG_CYCLE {
+            return None;
+        }
+        // While an owner begins to fall behind, each partition still catches up in its turn.
+        let is_turn = advance.pause > 2 * owner.last_pause && advance.pause <= group.thresholds.time_lag;
+        if is_turn && owner.trend == Some(Direction::Rising) {
+            track.left = None;
+        }
+        if !track.had_caught_up(pause, group.thresholds.time_lag) {
+            // One commit does not show a rhythm.
+            track.pauses = track.pauses.or(advance.is_repeated.then_some([0.0; 2]));
+            return None;
+        }
+        // One long pause among short ones was a fault.
+        let before = track.pauses.map(|[last, before]| last.max(before));
+        let counted = before.map_or(pause, |before| pause.min(Duration::from_secs_f32(2.0 * before)));
+        track.pauses = Some([pause.as_secs_f32(), track.pauses.unwrap_or_default()[0]]);
+        track.counted = [counted.as_secs_f32(), track.counted[0]];
+        Some(if before.is_some() { counted } else { counted.min(FIRST_PAUSE * group.thresholds.time_lag) })
+    }
+}

@@ -1,0 +1,67 @@
+//! Commits that leap over records: after retention, by a reset, or by a seek.
+
+use super::{Advance, Reading};
+use crate::health::PartitionLag;
+use crate::health::evidence::{Context, Skip, SkipCause};
+use crate::health::tuning::{EXPIRED_LEAP, LEAP, LONGEST_CYCLE, SHORTEST_RUN};
+use crate::model::Evidence;
+
+impl Reading<'_> {
+    /// Tells a leap of the commit from reading. Its consumer reads `throughput` records per second now,
+    /// and has read at most `fastest`.
+    pub(in super::super) fn find_skip(&mut self, throughput: Option<f64>, fastest: f64, context: &Context<'_>) {
+        let was_expired = self.track.trouble().expired;
+        let is_expired = matches!(self.lag, PartitionLag::Expired { lost: 2.., .. });
+        if is_expired != was_expired && self.lag.records().is_some() {
+            self.track.trouble_mut().expired = is_expired;
+        }
+        let Some((advance, offset)) = self.advance.zip(self.offset) else { return };
+        let (step, lag) = (offset.abs_diff(advance.from), self.records());
+        let elapsed = advance.time.waited.as_secs_f64().max(1.0);
+        let read = throughput.unwrap_or(0.0) * elapsed;
+        let pace = self.track.trouble().pace.map(|pace| pace.max(fastest));
+        let cause = if was_expired && step as f64 > EXPIRED_LEAP * read {
+            Some(SkipCause::Retention)
+        } else if self.is_reset(advance, context) {
+            Some(SkipCause::Reset)
+        } else {
+            let leapt = pace.is_some_and(|pace| step as f64 > LEAP.0 * pace * elapsed) && step >= LEAP.1 && step > lag;
+            // The offsets of a compacted log have holes.
+            let was_old = self
+                .log
+                .written(advance.from)
+                .is_some_and(|it| context.seen.since(it.latest) > context.poll.thresholds.time_lag);
+            (leapt && was_old && !self.poll.is_compacted).then_some(SkipCause::Leap)
+        };
+        // Nobody knows when a new owner began to read.
+        let pace = (lag > step && cause.is_none() && !advance.is_new_owner).then_some(step as f64 / elapsed);
+        if pace.is_some() || self.track.trouble().pace.is_some() {
+            self.track.trouble_mut().pace = pace;
+        }
+        if let Some(cause) = cause {
+            self.skipped = if cause == SkipCause::Reset { step } else { step.saturating_sub(read as u64) };
+            let trouble = self.track.trouble_mut();
+            let records = self.skipped.saturating_add(trouble.skip.map_or(0, |earlier| earlier.records));
+            trouble.skip = Some(Skip { records, cause, at: context.seen });
+            (self.advance, self.discontinuous) = (None, true);
+        }
+    }
+
+    /// Whether a tool moved the commit: the group's members have left, and none was back in between.
+    fn is_reset(&self, advance: Advance, context: &Context<'_>) -> bool {
+        let (group, track) = (context.poll, &self.track);
+        let unseen = context.seen.since(context.seen_before.unwrap_or(context.seen));
+        let sees_every_run = group.description.evidence == Evidence::Log || unseen <= SHORTEST_RUN;
+        let rebalanced =
+            group.rebalances_now.zip(group.rebalances.first()).map(|(now, newest)| now.since(newest.ended));
+        // Otherwise this may be the first commit that lagtop sees of a consumer that assigns itself.
+        let had_stopped = track.owner.is_some() || advance.pause > LONGEST_CYCLE;
+        track.advances_alone() == 1
+            && group.group.kind.is_consumer()
+            && group.description.members.is_empty()
+            && !group.description.simple
+            && had_stopped
+            && sees_every_run
+            && rebalanced.is_none_or(|ago| ago > unseen)
+    }
+}

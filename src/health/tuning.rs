@@ -1,0 +1,174 @@
+//! Every number that verdicts, rates and drain times are tuned by, with its reason. Facts about Kafka and its clients
+//! come first. The seeded workloads of docs/accuracy.md show what a change does.
+
+use std::time::Duration;
+
+const fn seconds(seconds: u64) -> Duration {
+    Duration::from_secs(seconds)
+}
+
+// Kafka and its clients
+
+/// When a commit is overdue if the group's rhythm is not known. This is the default of `max.poll.interval.ms`.
+pub const PATIENCE: Duration = seconds(300);
+/// The longest commit cycle that lagtop allows for before it has seen one: checkpoints every 10 minutes, and a margin.
+pub(crate) const LONGEST_CYCLE: Duration = seconds(660);
+/// Three default commit intervals. A commit may be this much later than usual.
+pub(crate) const COMMIT_GRACE: Duration = seconds(15);
+/// Java's default `max.poll.records`.
+pub(crate) const POLL_BATCH: f64 = 500.0;
+/// A cycle this far above the default commit interval shows that batches delay the commits.
+pub(crate) const BATCHED_CYCLE: Duration = seconds(7);
+/// No sensible `max.poll.interval.ms` is shorter.
+pub(crate) const MIN_POLL_INTERVAL: Duration = seconds(5);
+/// How soon the members of a cooperative group rejoin after they have revoked partitions: three heartbeats.
+pub(crate) const SECOND_ROUND_WITHIN: Duration = seconds(10);
+/// A new group waits 3 s for its members, so polls that are at most this far apart see every run of a job.
+pub(crate) const SHORTEST_RUN: Duration = seconds(5);
+/// How long after an outage consumers may still be reconnecting.
+pub(crate) const RECONNECT: Duration = seconds(60);
+/// How many seconds of consumption a purge may trail the commit: Streams purges, and lagtop reads the start, every 30 s.
+pub(crate) const PURGE_DELAY_SECONDS: f64 = 75.0;
+/// A lag this small may be transaction markers, or a commit that is one too low.
+pub(crate) const NEGLIGIBLE_LAG: i64 = 2;
+
+// Watching
+
+/// The shortest window that a rate is measured over: two default commit intervals.
+pub const SHORTEST: Duration = seconds(10);
+/// How long a partition must be watched before its evidence is complete.
+pub const COMPLETE: Duration = seconds(60);
+/// How recent the last record must be for records to count as arriving. Some producers write only every few minutes.
+pub const ARRIVES: Duration = PATIENCE;
+/// The window of the write rate where there are no commits to measure between.
+pub(crate) const INPUT_WINDOW: Duration = seconds(30);
+/// How far a commit's timestamp may lie before the poll that did not see it yet, or after the one that did. Otherwise
+/// the coordinator's clock differs from ours, and the time of the poll counts.
+pub(crate) const MAX_COMMIT_DELAY: Duration = seconds(3);
+pub(crate) const MAX_CLOCK_LEAD: Duration = Duration::from_millis(250);
+/// How long a partition may go unread before that makes a group UNKNOWN. A broker that is slow once does not matter.
+pub(crate) const LONG_UNREAD: Duration = seconds(30);
+
+// Rhythm
+
+/// The earliest time at which a commit is overdue: a session timeout and a rebalance fit into it.
+pub(crate) const LEAST_PATIENCE: Duration = seconds(60);
+/// A consumer that commits by size pauses this many times longer when its traffic is low.
+pub(crate) const PAUSE_SPREAD: u32 = 6;
+/// A commit is on time up to this multiple of the usual pause.
+pub(crate) const RHYTHM_MARGIN: f64 = 1.25;
+/// A group forgets a long pause in this many times its length, which outlasts a peak of traffic.
+pub(crate) const RHYTHM_MEMORY: u32 = 20;
+/// A commit has caught up if the oldest record that it leaves is within this part of the pause before it: the time
+/// that a checkpoint takes.
+pub(crate) const CHECKPOINT_SHARE: u32 = 8;
+/// A consumer that commits this rarely is judged at its commits only.
+pub(crate) const LONG_CYCLE: Duration = seconds(25);
+/// A first pause may have been a fault. It counts for the whole group up to this many times `--time-lag`.
+pub(crate) const FIRST_PAUSE: u32 = 2;
+/// An owner passes a partition over only with records that arrived this much after it stopped. Brokers answer at
+/// different speeds.
+pub(crate) const OVERTAKEN_BY: Duration = seconds(30);
+
+// Ages and trends
+
+/// Ages that differ by less are the same: two default commit intervals.
+pub(crate) const AGE_MARGIN: Duration = seconds(10);
+/// How long a new peak of the age counts as recent, and how long a level may go unconfirmed.
+pub(crate) const AGE_WINDOW: Duration = seconds(60);
+/// An age is steady if it stays the same for as long as it took to get there, within these limits.
+pub(crate) const STEADY_AFTER: (Duration, Duration) = (seconds(120), seconds(900));
+/// After a recovery, a peak of the age counts as usual up to this many times `--time-lag`. A higher one was an incident.
+pub(crate) const USUAL_PEAK: f64 = 2.5;
+/// The next burst may be this many times as high as the last one.
+pub(crate) const PEAK_SPREAD: f64 = 1.5;
+/// A backlog must grow for this long to be critical. That outlasts the trace of one burst in the window of the rates.
+pub(crate) const GROWS_FOR: Duration = seconds(45);
+/// A backlog that has drained counts as draining for this much longer: one window of the rates.
+pub(crate) const DRAINS_FOR: Duration = seconds(30);
+/// An owner's input has changed if it is below this share of what it was. Less is within the noise of a short window.
+pub(crate) const INPUT_FELL: f64 = 0.75;
+/// How soon retention must reach the commit for a warning: the time to react to a page.
+pub(crate) const NEAR_LOSS: Duration = seconds(900);
+
+// Skipped records
+
+/// A commit that leaves deleted records behind has leapt if its step is this many times the usual one.
+pub(crate) const EXPIRED_LEAP: f64 = 3.0;
+/// Any other commit has leapt if it is this many times faster than before, and passes at least so many records.
+pub(crate) const LEAP: (f64, u64) = (20.0, 1000);
+/// How long skipped records are a warning: long enough for an alert to fire.
+pub(crate) const SKIP_SHOWN: Duration = seconds(300);
+
+// Members
+
+/// A group without members or commits for this long is dormant. A service that died last night is not.
+pub(crate) const DORMANT_AFTER: Duration = seconds(24 * 3600);
+/// A shorter absence is a restart, not the time between two runs.
+pub(crate) const MIN_ABSENCE: Duration = seconds(30);
+/// How many owners must stop at one offset, and for how long, to make a crash loop. Two may be a deployment.
+pub(crate) const CRASH_LOOP_OWNERS: usize = 3;
+pub(crate) const CRASH_LOOP_TIME: Duration = seconds(30);
+/// A shorter rebalance is routine.
+pub(crate) const LONG_REBALANCE: Duration = seconds(30);
+/// How often members may be replaced within the window of a storm: a deployment, and its rollback.
+pub(crate) const MAX_DEPLOYMENTS: usize = 2;
+
+// Incidents
+
+/// An age that is back under `--time-lag`, but above half of it, must stay there for this long.
+pub(crate) const CALM_FOR: Duration = seconds(300);
+/// A milder verdict of the same severity must hold for this long. That outlasts one run of a crashing member.
+pub(crate) const MILDER_AFTER: Duration = seconds(45);
+/// A backlog that has stopped draining before must drain for this long, times the square of its relapses, up to a
+/// limit.
+pub(crate) const AFTER_RELAPSE: (Duration, Duration) = (seconds(120), seconds(900));
+/// How long a new verdict must hold before it is an event.
+pub(crate) const EVENT_AFTER: Duration = seconds(5);
+
+// The model of progress
+
+/// The least time between two samples, except for the newest. It is just under two default commit intervals.
+pub(crate) const SAMPLE_SPACING: Duration = Duration::from_millis(9500);
+/// The most samples of a consumer with a backlog (ten minutes), and of one without (one window and a spare).
+pub(crate) const MAX_SAMPLES: usize = 64;
+pub(crate) const MAX_SAMPLES_CAUGHT_UP: usize = 6;
+/// The number of samples whose median gives the commit cycle, so that two odd ones do not count.
+pub(crate) const CYCLE_SAMPLES: usize = 5;
+/// A consumer that keeps up may be this many seconds behind the log end when it commits.
+pub(crate) const LATENCY_SECONDS: f64 = 2.0;
+/// A batch may be this many times as large, or take as many times as long, as the ones before.
+pub(crate) const BATCH_MARGIN: f64 = 1.25;
+/// A consumer that commits rarely is behind once it reads less than this share of its input.
+pub(crate) const FALLS_BEHIND: f64 = 0.7;
+/// A late commit follows no pause if it has this share of the pace before it: its batch was larger.
+pub(crate) const KEPT_PACE: f64 = 0.6;
+/// A consumer was busy if this share of what it read had been waiting.
+pub(crate) const BUSY_SHARE: f64 = 0.9;
+/// Two rates that differ by less than this share are the same to a short window.
+pub(crate) const RATE_NOISE: f64 = 0.1;
+/// The largest share of a lag that counts as processed but not committed, so that some backlog always remains.
+pub(crate) const MAX_UNCOMMITTED: f64 = 0.9;
+/// The length of a window after a change (six default commits), and the length at which it stops growing.
+pub(crate) const RECENT_WINDOW: Duration = seconds(28);
+pub(crate) const LONGEST_WINDOW: Duration = seconds(180);
+/// The fewest commits in a window that is shorter than [`RECENT_WINDOW`].
+pub(crate) const MIN_COMMITS: u32 = 3;
+/// A window stops at a step whose rate differs by the first share, or where its whole differs from its recent part by
+/// the second.
+pub(crate) const CHANGE_OF_PACE: (f64, f64) = (0.15, 0.03);
+/// Random arrivals stay within this many standard deviations.
+pub(crate) const CHANCE: f64 = 3.0;
+/// A step with this many times the input of the window after it is a burst.
+pub(crate) const BURST: f64 = 3.0;
+/// A burst begins where the input goes from below the first share of its mean to above the second.
+pub(crate) const BURST_EDGE: (f64, f64) = (0.7, 1.4);
+/// How many bursts of input, or pauses of the consumer, make a pattern.
+pub(crate) const MIN_BURSTS: usize = 2;
+pub(crate) const MIN_PAUSES: usize = 3;
+/// How many samples back a swing of the commits counts, and the margin on it.
+pub(crate) const JITTER: (usize, f64) = (16, 1.5);
+/// No throughput is known more exactly than this share.
+pub(crate) const MIN_RATE_ERROR: f64 = 0.01;
+/// How long a capacity counts after the backlog that showed it.
+pub(crate) const CAPACITY_LIFETIME: Duration = seconds(1800);

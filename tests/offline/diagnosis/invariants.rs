@@ -1,0 +1,145 @@
+//! What holds for any workload, however lagtop happens to watch it.
+
+use fastrand::Rng;
+use lagtop::frame::{Frame, Stamped};
+use lagtop::health::{Severity, Verdict};
+use lagtop::monitor::Monitor;
+
+use super::describe;
+use super::replay::frames;
+use super::simulator::Observer;
+use super::simulator::score::{Score, Truth, assert_consistent, looks_fine};
+use super::simulator::workload::{Episode, Fault, Workload};
+
+/// Seeds for each test. `LAGTOP_TEST_SEEDS` asks for more.
+fn seeds(usual: u64) -> std::ops::Range<u64> {
+    0..std::env::var("LAGTOP_TEST_SEEDS").map_or(usual, |seeds| seeds.parse().expect("a number"))
+}
+
+/// A workload whose fault begins after five minutes and stays. The seeds take the faults in turn.
+fn faulty(seed: u64) -> Workload {
+    let mut workload = Workload::healthy(seed);
+    let fault = Fault::ALL[seed as usize % Fault::ALL.len()];
+    workload.faults.push(Episode { fault, from: 300, until: i64::MAX, partition: 0, overload: 2.0, member: 0 });
+    workload.simulation.poll_seconds = 5;
+    workload
+}
+
+#[test]
+fn whole_workloads_get_no_false_page_and_no_false_ok() {
+    let scores: Vec<Score> = seeds(6).map(|seed| Score::of(seed, |_, group, _| assert_consistent(group))).collect();
+    assert!(scores.iter().any(|score| score.keeps_up) && scores.iter().any(|score| score.trouble > 0), "{scores:?}");
+    for score in scores {
+        let is_right = !(score.is_healthy && score.keeps_up && score.paged) && score.false_ok == 0;
+        assert!(is_right, "{}: {score:?}", Workload::new(score.seed).describe());
+    }
+}
+
+#[test]
+fn no_disturbance_makes_trouble_look_fine() {
+    let mut checked = 0;
+    for seed in seeds(11) {
+        let (mut workload, mut truth, mut rng) = (faulty(seed), Truth::default(), Rng::with_seed(seed));
+        let (mut observer, mut away_until) = (Observer::default(), 0);
+        for _ in 0..240 {
+            workload.run(5);
+            truth.record(&workload);
+            let (is_trouble, simulation) = (truth.is_trouble(&workload), &mut workload.simulation);
+            match rng.usize(..40) {
+                _ if !is_trouble => {}
+                0 => away_until = simulation.seconds() + rng.i64(10..120),
+                1 => observer.restart_collector(simulation),
+                2 => simulation.rebalance(),
+                // A member gets nothing if the others have one partition each.
+                3 if simulation.consumers.len() >= simulation.logs.len() => simulation.join(1.0),
+                4..10 => continue,
+                _ => {}
+            }
+            if simulation.seconds() >= away_until {
+                let group = observer.poll(simulation, simulation.reads_log);
+                assert!(
+                    !is_trouble || !looks_fine(&group),
+                    "seed {seed}, {}: {}",
+                    simulation.setup(),
+                    describe(&group)
+                );
+                checked += usize::from(is_trouble);
+            }
+        }
+    }
+    assert!(checked > 400, "{checked} polls with trouble");
+}
+
+/// It may say that it cannot tell yet.
+#[test]
+fn a_first_look_agrees_with_or_without_the_log() {
+    let mut checked = 0;
+    for seed in seeds(11) {
+        let (mut workload, mut truth) = (faulty(seed), Truth::default());
+        let mut looks: Vec<(i64, bool, Observer)> = Vec::new();
+        for poll in 0..220 {
+            workload.run(5);
+            truth.record(&workload);
+            let (is_trouble, simulation) = (truth.is_trouble(&workload), &workload.simulation);
+            if poll % 50 == 30 + seed % 20 {
+                looks.extend([true, false].map(|reads_log| (simulation.seconds(), reads_log, Observer::default())));
+            }
+            looks.retain(|(since, ..)| simulation.seconds() < since + 60);
+            for (_, reads_log, observer) in &mut looks {
+                let group = observer.poll(simulation, *reads_log);
+                let is_false_page = simulation.seconds() < 300 && group.judgement.severity == Severity::Critical;
+                let is_wrong = is_false_page || (is_trouble && looks_fine(&group));
+                assert!(
+                    !is_wrong,
+                    "seed {seed}, {}, look with log {reads_log}: {}",
+                    simulation.setup(),
+                    describe(&group)
+                );
+                checked += usize::from(is_trouble);
+            }
+        }
+    }
+    assert!(checked > 200, "{checked} polls with trouble");
+}
+
+#[test]
+fn five_hundred_more_groups_change_no_verdict() {
+    let mut workload = faulty(0);
+    workload.run(900);
+    let (mut alone, mut crowded) = (Observer::default(), Observer::default());
+    crowded.copies = 500;
+    let [alone, crowded] = [&mut alone, &mut crowded].map(|observer| observer.poll(&workload.simulation, true));
+    assert!(alone.judgement == crowded.judgement && !looks_fine(&alone), "{}", describe(&crowded));
+}
+
+/// A second monitor starts in mid-incident, gets only some polls, and has neither a history nor the log.
+#[test]
+fn a_worse_view_of_a_recording_never_makes_trouble_look_fine() {
+    let cases =
+        [("crash-abandoned", "backend"), ("hole", "hole"), ("outage", "outage"), ("hot", "hot"), ("night", "zcrash")];
+    for (seed, (recording, id)) in (0..).zip(cases) {
+        let (mut whole, mut worse, mut rng) = (Monitor::default(), Monitor::default(), Rng::with_seed(seed));
+        let (mut critical_polls, mut checked) = (0, 0);
+        for frame in frames(&format!("production/{recording}"), Some(id)) {
+            let is_poll = matches!(frame, Frame::Full(_) | Frame::Partial(_));
+            whole.fold(frame);
+            let rank = whole.view().groups.first().map(|group| group.judgement.rank());
+            let is_critical =
+                rank.is_some_and(|(severity, verdict)| severity == Severity::Critical && verdict != Verdict::Unknown);
+            critical_polls = if is_critical { critical_polls + usize::from(is_poll) } else { 0 };
+            let Frame::Full(Stamped { at, mut body }) = whole.facts() else { unreachable!() };
+            if !is_poll || (checked == 0 && critical_polls < 60) || rng.usize(..3) == 0 {
+                continue;
+            }
+            let commits =
+                body.groups.values_mut().flat_map(|group| &mut group.commits).flat_map(|it| it.topics.values_mut());
+            commits.flat_map(|commits| commits.values_mut()).for_each(|commit| commit.committed_at = None);
+            worse.fold(Frame::Full(Stamped { at, body }));
+            if let Some(group) = worse.view().groups.first().filter(|_| critical_polls >= 60) {
+                assert!(!looks_fine(group), "{recording} at {at:?}: {}", describe(group));
+                checked += 1;
+            }
+        }
+        assert!(checked > 10, "{recording}: {checked}");
+    }
+}

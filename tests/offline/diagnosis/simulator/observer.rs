@@ -1,0 +1,153 @@
+//! The frames that a collector would send about a simulation, and the monitor that folds them.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use lagtop::frame::{Frame, Hello, Stamped};
+use lagtop::model::{
+    At, Column, Commit, Commits, Description, Group, GroupKind, GroupPast, GroupState, Listing, Member, Name,
+    Partition, Past, PastCommit, Presence, Progress, Snapshot, Topic, TopicOffsets, Wall,
+};
+use lagtop::monitor::Monitor;
+use lagtop::monitor::view::GroupView;
+
+use super::{Log, Simulation, TICK_MS};
+
+const EPOCH: Wall = Wall(1_800_000_000_000);
+
+/// One run of lagtop.
+#[derive(Clone, Default)]
+pub(crate) struct Observer {
+    monitor: Monitor,
+    /// The polls of its collector.
+    polls: u64,
+    /// How many copies of the group it watches beside it.
+    pub copies: usize,
+}
+
+impl Observer {
+    /// Polls once, and returns the group.
+    pub(crate) fn poll(&mut self, simulation: &Simulation, reads_log: bool) -> Arc<GroupView> {
+        let at = At(simulation.now_ms);
+        if self.polls == 0 {
+            self.monitor.fold(Frame::Hello(Hello { started: EPOCH, ..Hello::default() }));
+            if simulation.now_ms > 120_000 {
+                self.monitor.fold(Frame::Past(Stamped { at, body: simulation.past(reads_log) }));
+            }
+        }
+        self.polls += 1;
+        let mut body = simulation.snapshot(reads_log, self.polls);
+        let group = body.groups[&Name::new("g")].clone();
+        body.groups.extend((0..self.copies).map(|copy| (Name::new(format!("g{copy}")), group.clone())));
+        self.monitor.fold(Frame::Full(Stamped { at, body }));
+        self.monitor.view().groups.remove(0)
+    }
+
+    /// Replaces the collector. The new one knows no groups at first.
+    pub(crate) fn restart_collector(&mut self, simulation: &Simulation) {
+        let body = Snapshot { progress: Some(Progress::default()), ..Snapshot::default() };
+        self.monitor.fold(Frame::Full(Stamped { at: At(simulation.now_ms), body }));
+        self.polls = 0;
+    }
+}
+
+impl Simulation {
+    /// Polls for this many seconds, and returns the group after each poll.
+    pub(crate) fn watch(&mut self, seconds: i64) -> Vec<Arc<GroupView>> {
+        let mut observer = std::mem::take(&mut self.observer);
+        let polls = (0..(seconds / self.poll_seconds).max(1)).map(|_| {
+            self.run(self.poll_seconds);
+            let group = observer.poll(self, self.reads_log);
+            super::score::assert_consistent(&group);
+            let age = group.time_lag.at_least().unwrap_or_default().as_millis() as i64;
+            assert!(self.event_time || age <= self.now_ms, "no record is older than its topic");
+            group
+        });
+        let polls = polls.collect();
+        self.observer = observer;
+        polls
+    }
+
+    /// What the collector finds out about the time before its first poll.
+    fn past(&self, reads_log: bool) -> Past {
+        let ends = |log: &Log| {
+            let mut times = [3600, 900, 300, 120, 60].map(|age| self.now_ms - 1000 * age).to_vec();
+            // The collector narrows down when the record at the commit was written.
+            let written = log.ends.partition_point(|end| *end <= log.commit().1) as i64 * TICK_MS;
+            let error = ((self.now_ms - written) / 40).max(1000);
+            times.extend(
+                [written - error, written + error].into_iter().filter(|at| *at < self.now_ms && !self.event_time),
+            );
+            times.sort_unstable();
+            let end = |at: i64| if self.event_time { log.end } else { log.ends[(at / TICK_MS) as usize] };
+            times.into_iter().filter(|at| *at >= 0).map(|at| (At(at), end(at))).collect()
+        };
+        let commits = |log: &Log| {
+            let (mut trail, mut moved) = (Vec::new(), (At(0), 0));
+            for &(at, offset) in &log.commits {
+                let since = if offset == moved.1 { at } else { std::mem::replace(&mut moved, (at, offset)).0 };
+                let commit = PastCommit { at, offset, count: 1, pause_ms: (at.0 - since.0) as u32 };
+                commit.add_to(&mut trail, At(self.now_ms), 1);
+            }
+            trail
+        };
+        let group = GroupPast { commits: self.by_partition(commits), ..GroupPast::default() };
+        let groups = reads_log.then(|| ("g".into(), group)).into_iter().collect();
+        Past { ends: self.by_partition(ends), groups, coordinators: EPOCH, ..Past::default() }
+    }
+
+    fn by_partition<T>(&self, of: impl Fn(&Log) -> T) -> BTreeMap<Name, BTreeMap<i32, T>> {
+        [("t".into(), (0..).zip(self.logs.iter().map(of)).collect())].into()
+    }
+
+    fn snapshot(&self, reads_log: bool, polls: u64) -> Snapshot {
+        let at = At(self.now_ms);
+        let column = |of: fn(&Log) -> i64| {
+            Some(Column { at, values: self.logs.iter().map(|log| Some(of(log))).collect(), ..Column::default() })
+        };
+        let joined = self.running && !self.standalone && !self.consumers.is_empty();
+        let is_rebalancing = self.now_ms < self.rebalancing_until_ms;
+        let members = self.consumers.iter().filter(|_| joined).map(|consumer| Member {
+            id: Name::new(format!("c{:03}-{}", consumer.id, self.restarts)),
+            subscription: Some([Name::new("t")].into_iter().collect()),
+            assignment: (!is_rebalancing)
+                .then(|| [("t".into(), consumer.partitions.iter().map(|it| *it as i32).collect())].into()),
+            ..Member::default()
+        });
+        let commits = self.by_partition(|log| {
+            let (at, offset) = log.commit();
+            Commit { offset, committed_at: reads_log.then(|| EPOCH.at(at)), ..Commit::default() }
+        });
+        let description = Description {
+            state: match (joined, is_rebalancing) {
+                (false, _) => GroupState::Empty,
+                (true, true) => GroupState::PreparingRebalance,
+                (true, false) => GroupState::Stable,
+            },
+            assignor: Some("range".into()),
+            simple: self.standalone,
+            members: members.collect(),
+            ..Description::default()
+        };
+        let group = Group {
+            kind: GroupKind::Classic,
+            description: Some(description),
+            described_at: Some(at),
+            commits: Some(Commits { topics: commits }),
+            commits_at: Some(at),
+            ..Group::default()
+        };
+        let partitions = vec![Partition { leader: Some(1), ..Partition::default() }; self.logs.len()];
+        let offsets =
+            TopicOffsets { start: column(|log| log.start), end: column(|log| log.end), ..TopicOffsets::default() };
+        let interval_ms = self.poll_seconds as u64 * 1000;
+        Snapshot {
+            listing: Some(Listing { complete: true, ..Listing::default() }),
+            progress: Some(Progress { polls, all_seen: true, interval_ms, ..Progress::default() }),
+            topics: [("t".into(), Topic { presence: Presence::Present, partitions, ..Topic::default() })].into(),
+            offsets: [("t".into(), offsets)].into(),
+            groups: [("g".into(), group)].into(),
+            ..Snapshot::default()
+        }
+    }
+}
