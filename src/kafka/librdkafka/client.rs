@@ -111,6 +111,13 @@ fn configure(properties: &BTreeMap<String, String>, fixed: &[(&str, &str)]) -> R
         }
         config.remove("request.timeout.ms").set("socket.timeout.ms", millis(timeout.min(MAX_SOCKET_TIMEOUT)));
     }
+    // librdkafka looks for the broker's certificate only if the handshake had to wait: `rd_kafka_transport_ssl_connect`
+    // skips that check for a peer that answers at once. So no suite without a certificate is offered.
+    if let Some(suites) = settings.get("ssl.cipher.suites")
+        && settings.flag("enable.ssl.certificate.verification") != Some(false)
+    {
+        config.set("ssl.cipher.suites", format!("{suites}:!aNULL"));
+    }
     // librdkafka reads the extensions only for OIDC. Otherwise they come with each token.
     if !settings.is("sasl.oauthbearer.method", "oidc") {
         config.remove("sasl.oauthbearer.extensions");

@@ -19,7 +19,8 @@ use broker::{AUTHENTICATE, Broker, METADATA};
 use certificates::{Authority, Validity};
 
 const DEADLINE: Duration = Duration::from_secs(60);
-const LOGIN: &str = "sasl.mechanism=PLAIN;sasl.username=u;sasl.password=p";
+/// With timeouts that a loaded machine does not reach.
+const LOGIN: &str = "sasl.mechanism=PLAIN;sasl.username=u;sasl.password=p;socket.connection.setup.timeout.ms=60000;request.timeout.ms=60000";
 
 /// A broker with the certificate and the key in this text.
 fn with_certificate(pem: &str) -> Broker {
@@ -29,19 +30,20 @@ fn with_certificate(pem: &str) -> Broker {
     Broker::start(Some(tls.build()))
 }
 
-fn librdkafka_accepts(broker: &Broker, properties: &BTreeMap<String, String>) -> bool {
+/// The TLS error of librdkafka, or `None` if it sends a request.
+fn librdkafka_refusal(broker: &Broker, properties: &BTreeMap<String, String>) -> Option<String> {
     let (before, started) = (broker.requests().len(), Instant::now());
     let client = Client::connect_without_group(properties).unwrap();
     // Its thread delivers the client's errors.
     let _admin = Admin::new(&client, DEADLINE).unwrap();
     while broker.requests().len() == before {
         client.cluster_id(Duration::from_millis(10));
-        if client.errors().newest(DEADLINE).is_some_and(|error| error.kind == ErrorKind::Tls) {
-            return false;
+        if let Some(error) = client.errors().newest(DEADLINE).filter(|error| error.kind == ErrorKind::Tls) {
+            return Some(error.text.to_string());
         }
         assert!(started.elapsed() < DEADLINE);
     }
-    true
+    None
 }
 
 /// Java's `HostnameChecker` gives the same answers.
@@ -66,7 +68,7 @@ fn the_common_name_counts_only_without_a_dns_name() {
         let cause = reach(&format!("{host}:1"), &properties, DEADLINE).obstacle().map(|found| found.cause.clone());
         let is_expected = |refusal| cause.as_ref().is_some_and(|cause| cause.contains(refusal));
         assert!(refusal.map_or(cause.is_none(), is_expected), "{common_name} {names:?}: {cause:?}");
-        assert_eq!(librdkafka_accepts(&broker, &properties), refusal.is_none(), "{common_name} {names:?}");
+        assert_eq!(librdkafka_refusal(&broker, &properties).is_none(), refusal.is_none(), "{common_name} {names:?}");
     }
 }
 
@@ -82,10 +84,13 @@ async fn a_peer_without_a_certificate_gets_no_password() {
     );
     let error = crate::kafka::connect(&parse(&text)).unwrap().metadata(None).await.unwrap_err();
     assert!(error.to_string().contains("certificate is missing"), "{error}");
-    assert!(!librdkafka_accepts(&broker, &parse(&text)));
+    // The handshake itself must fail, since librdkafka's check after it does not always run.
+    let refusal = librdkafka_refusal(&broker, &parse(&text)).unwrap();
+    assert!(refusal.contains("handshake failed"), "{refusal}");
     assert_eq!(broker.requests(), []);
     let unverified = parse(&format!("{text};enable.ssl.certificate.verification=false"));
     crate::kafka::connect(&unverified).unwrap().metadata(None).await.unwrap();
+    assert_eq!(librdkafka_refusal(&broker, &unverified), None);
 }
 
 #[tokio::test]
