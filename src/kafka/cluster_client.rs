@@ -6,12 +6,12 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 
-use super::client_errors::ClientErrors;
-use super::configs::{Resource, ResourceConfigs};
+use super::connecting::client_errors::ClientErrors;
 use super::error::CallError;
-use super::groups::GroupList;
-use super::log_offsets::{OffsetSpec, Timed, TimedRecord};
-use super::topics::TopicAnswer;
+use super::librdkafka::configs::{Resource, ResourceConfigs};
+use super::librdkafka::groups::GroupList;
+use super::librdkafka::log_offsets::{OffsetSpec, Timed, TimedRecord};
+use super::librdkafka::topics::TopicAnswer;
 use crate::model::{Broker, FlatGroup, GroupKind, Name};
 
 /// A call with one result.

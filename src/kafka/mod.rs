@@ -43,9 +43,6 @@ pub(crate) use librdkafka::property_names::is_known_property;
 pub use librdkafka::topics::{Metadata, TopicAnswer};
 pub use wire::Versions;
 
-use connecting::{address, client_errors, connect_error, dial, obstacle, properties};
-use librdkafka::{configs, groups, log_offsets, topics};
-
 /// Creates the native client if it honours all these properties, and librdkafka's otherwise. Does not wait for a broker.
 pub(crate) fn connect(properties: &BTreeMap<String, String>) -> Result<Arc<dyn ClusterClient>, ConnectError> {
     librdkafka::client::validate(properties)?;

@@ -5,8 +5,8 @@ use kafka_protocol::messages::DescribeConfigsResponse;
 use super::batch::{Results, align, in_chunks};
 use super::pipeline::Connection;
 use super::pool::{Lane, Pool};
-use crate::kafka::configs::{Resource, ResourceConfigs};
 use crate::kafka::error::CallError;
+use crate::kafka::librdkafka::configs::{Resource, ResourceConfigs};
 use crate::kafka::wire::{Request, resource_key};
 use crate::model::Name;
 

@@ -6,7 +6,7 @@ use kafka_protocol::messages::{
 };
 
 use crate::kafka::classic_member::{add_subscription, classic_kind};
-use crate::kafka::groups::DescribedGroup;
+use crate::kafka::librdkafka::groups::DescribedGroup;
 use crate::kafka::records::consumer_protocol::Assignment;
 use crate::kafka::wire::messages::streams_group;
 use crate::kafka::wire::{GroupApi, Response, WireError};

@@ -6,7 +6,7 @@ use super::batch::{Results, align, fail_all, in_chunks};
 use super::pool::{Lane, Pool};
 use crate::kafka::Log;
 use crate::kafka::error::CallError;
-use crate::kafka::log_offsets::{OffsetSpec, Timed, TimedRecord};
+use crate::kafka::librdkafka::log_offsets::{OffsetSpec, Timed, TimedRecord};
 use crate::kafka::wire::{Api, Request};
 use crate::model::{Name, Wall};
 

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use kafka_protocol::messages::metadata_response::MetadataResponseTopic;
 use kafka_protocol::messages::{BrokerId, MetadataResponse};
 
-use crate::kafka::address::Address;
 use crate::kafka::cluster_client::ClusterMetadata;
+use crate::kafka::connecting::address::Address;
 use crate::kafka::error::{CallError, code};
-use crate::kafka::topics::TopicAnswer;
+use crate::kafka::librdkafka::topics::TopicAnswer;
 use crate::kafka::wire::{Response, WireError};
 use crate::model::{Broker, Name, Partition, Presence, Topic};
 

@@ -13,7 +13,7 @@ use kafka_protocol::messages::{
 };
 use kafka_protocol::protocol::{Encodable, StrBytes};
 
-use crate::kafka::configs::Resource;
+use crate::kafka::librdkafka::configs::Resource;
 use crate::model::Name;
 
 /// An API and the versions of it that lagtop speaks.
