@@ -1,6 +1,7 @@
 //! A running workload, and an operator who does what the first piece of advice says. The operator does not know the truth.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 use std::sync::Mutex;
 
 use lagtop::assign::Assignor;
@@ -11,7 +12,8 @@ use lagtop::monitor::{Question, what_if};
 use serde::{Deserialize, Serialize};
 
 use crate::now_ms;
-use crate::support::Cluster;
+use crate::planned::Printed;
+use crate::support::{Cluster, DEADLINE, wait_until};
 use crate::worker::{Worker, WorkerSpec};
 use crate::workloads::{Truth, Workload};
 
@@ -22,11 +24,16 @@ pub(crate) struct Treatment {
     pub action: String,
     /// The what-if that describes it: an assignor, and how many more members.
     pub what_if: Option<(String, i32)>,
+    /// The plan that was applied, and how long the rolling restart before `at_ms` took.
+    pub plan: Option<(Printed, i64)>,
 }
 
 impl Treatment {
     /// The drain time in seconds that lagtop predicts for it.
     pub(crate) fn prediction(&self, group: &GroupView) -> Option<f64> {
+        if let Some((printed, _)) = &self.plan {
+            return printed.forecast_s;
+        }
         let (assignor, members) = self.what_if.as_ref()?;
         let question = Question { members: *members, ..Question::of(assignor.parse().ok()?) };
         let Drain::In(time) = what_if(group, &question).ok()?.plan()?.drains.group.drain else { return None };
@@ -40,6 +47,9 @@ pub(crate) struct Outcome {
     pub treatment: Option<Treatment>,
     /// The Unix seconds in which a member processed a late record.
     pub late_seconds: BTreeSet<i64>,
+    /// The same for each member that ran at the end.
+    #[serde(default)]
+    pub late_by_member: Vec<BTreeSet<i64>>,
 }
 
 pub(crate) struct Deployment<'a> {
@@ -69,6 +79,7 @@ impl<'a> Deployment<'a> {
     }
 
     pub(crate) fn finish(mut self) -> Outcome {
+        self.outcome.late_by_member = self.workers.iter().map(|worker| worker.state().late_seconds).collect();
         self.scale_to(0);
         self.outcome
     }
@@ -81,20 +92,51 @@ impl<'a> Deployment<'a> {
             }
         });
         for number in self.workers.len()..members {
-            let mut spec = self.spec.clone();
-            spec.config.entry("group.instance.id".to_owned()).and_modify(|id| *id = format!("instance-{number}"));
-            self.workers.push(Worker::start(self.kafka, spec));
+            self.workers.push(Worker::start(self.kafka, self.spec_of(number)));
         }
     }
 
+    fn spec_of(&self, number: usize) -> WorkerSpec {
+        let mut spec = self.spec.clone();
+        spec.config.entry("group.instance.id".to_owned()).and_modify(|id| *id = format!("instance-{number}"));
+        if let Some(cost) = self.workload.member_costs_ms.get(number) {
+            (spec.cost_ms, spec.later_cost_ms) = (*cost, *cost);
+            spec.config.insert("client.id".to_owned(), format!("consumer-{}-{number}", self.workload.name));
+        }
+        spec
+    }
+
+    /// Gives the members the printed settings. Each one restarts when the one before it has partitions again.
+    fn apply_plan(&mut self, recording: &Path) -> Treatment {
+        // One at a time, so that each plan is fresh when its restart begins.
+        static PLANNING: Mutex<()> = Mutex::new(());
+        let printed = PLANNING.lock().map(|_turn| Printed::of(recording, self.workload.name)).unwrap();
+        let began_ms = now_ms();
+        self.spec.config.extend(printed.settings.clone());
+        for number in 0..self.workers.len() {
+            let old = self.workers.remove(number);
+            self.outcome.late_seconds.extend(old.state().late_seconds);
+            old.stop();
+            let new = Worker::start(self.kafka, self.spec_of(number));
+            wait_until("a restarted member to read", DEADLINE, || {
+                Some(()).filter(|()| new.state().last_partition >= 0).ok_or("no record yet".to_owned())
+            });
+            self.workers.insert(number, new);
+        }
+        let (at_ms, action) = (now_ms(), format!("the printed plan, {} moves", printed.moves));
+        Treatment { at_ms, action, what_if: None, plan: Some((printed, at_ms - began_ms)) }
+    }
+
     /// Follows the first piece of advice, if there is one that can be followed.
-    pub(crate) fn treat(&mut self, group: &GroupView) {
-        let at_ms = now_ms();
-        let Some((action, question)) = group.advice().first().and_then(|advice| self.follow(advice, group)) else {
+    pub(crate) fn treat(&mut self, group: &GroupView, recording: &Path) {
+        let (at_ms, advice) = (now_ms(), group.advice().first());
+        if self.workload.follows_plan() || advice.is_some_and(|advice| advice.text().contains("--format properties")) {
+            self.outcome.treatment = Some(self.apply_plan(recording));
             return;
-        };
+        }
+        let Some((action, question)) = advice.and_then(|advice| self.follow(advice, group)) else { return };
         let what_if = question.map(|question| (question.assignor.to_string(), question.members));
-        self.outcome.treatment = Some(Treatment { at_ms, action, what_if });
+        self.outcome.treatment = Some(Treatment { at_ms, action, what_if, plan: None });
     }
 
     /// Returns what was done, and the what-if question that describes it.

@@ -4,6 +4,7 @@
 #![allow(clippy::print_stdout, clippy::print_stderr, clippy::unwrap_used, clippy::expect_used, clippy::panic)]
 
 mod deployment;
+mod planned;
 mod producer;
 mod replay;
 mod score;
@@ -44,6 +45,9 @@ struct Arguments {
     /// Only the workloads whose name contains this.
     #[arg(long, default_value = "")]
     only: String,
+    /// The seed of the Zipf groups.
+    #[arg(long, default_value_t = 1)]
+    seed: u64,
     /// `cargo bench` passes this option.
     #[arg(long, hide = true)]
     bench: bool,
@@ -57,8 +61,9 @@ struct Run {
 }
 
 fn main() {
-    let Arguments { folder, replay, only, .. } = Arguments::parse();
+    let Arguments { folder, replay, only, seed, .. } = Arguments::parse();
     let mut workloads = workloads::all();
+    workloads.extend(planned::workloads(seed));
     workloads.retain(|workload| workload.name.contains(&only));
     assert!(!workloads.is_empty(), "no workload has {only:?} in its name");
     let file = folder.join("run.json");
@@ -82,7 +87,7 @@ fn run(folder: &Path, workloads: &[Workload]) -> Run {
     let kafka = &Cluster::start(&spec);
     for workload in workloads {
         for topic in &workload.worker.topics {
-            kafka.create_topic(topic, workload.input.len());
+            kafka.create_topic(topic, workload.partitions());
         }
     }
     let _recorders = MODES.map(|(mode, log)| {
@@ -107,7 +112,8 @@ fn run(folder: &Path, workloads: &[Workload]) -> Run {
                 sleep_until(at(ONSET_S));
                 deployment.onset();
                 sleep_until(at(DIAGNOSIS_S + 1));
-                deployment.treat(diagnosis.group(&workload.name.into()).expect("the group in the recording"));
+                let group = diagnosis.group(&workload.name.into()).expect("the group in the recording");
+                deployment.treat(group, &recording(folder, MODES[0].0));
                 sleep_until(at(END_S));
                 (workload.name.to_owned(), deployment.finish())
             })

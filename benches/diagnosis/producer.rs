@@ -24,8 +24,10 @@ pub(crate) fn run(bootstrap: &str, workloads: &[Workload], later_inputs: &[Mutex
         for ((workload, later), owed) in workloads.iter().zip(later_inputs).zip(&mut owed) {
             let rates = if second < ONSET_S { workload.input.clone() } else { later.lock().unwrap().clone() };
             let payload = vec![b'x'; workload.record_bytes];
-            let send = |partition: usize, key: Option<&'static str>| {
-                for topic in &workload.worker.topics {
+            let send = |index: usize, key: Option<&'static str>| {
+                let (own, partition) = (index / workload.partitions(), index % workload.partitions());
+                let topics = &workload.worker.topics;
+                for topic in if workload.follows_plan() { &topics[own..=own] } else { topics } {
                     let record = BaseRecord::to(topic).partition(partition as i32).payload(&payload);
                     let record = BaseRecord { key, ..record.timestamp(now_ms() - workload.event_age_ms) };
                     producer.send(record).map_err(|(error, _)| error).expect("room in the producer's queue");

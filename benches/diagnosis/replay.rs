@@ -9,6 +9,8 @@ use lagtop::monitor::view::View;
 use lagtop::monitor::{Monitor, Preferences};
 use lagtop::recording::Stream;
 
+use crate::planned;
+
 /// What lagtop said about a group in one view.
 #[derive(Debug, Clone)]
 pub(crate) struct Sample {
@@ -24,6 +26,8 @@ pub(crate) struct Sample {
     pub lag: Option<u128>,
     pub idle: usize,
     pub rebalances: usize,
+    /// Whether the members own the sets of a plan that was applied.
+    pub has_planned_sets: bool,
 }
 
 /// Calls `on_view` with each view, also between polls. The recorder may still be writing, so the file may end anywhere.
@@ -47,6 +51,7 @@ pub(crate) fn samples(recording: &Path, run: &crate::Run) -> BTreeMap<String, Ve
         let second = (now_ms - run.started_ms) / 1000;
         for group in view.groups.iter().filter(|_| second < crate::END_S) {
             let treatment = run.outcomes.get(group.id.raw()).and_then(|outcome| outcome.treatment.as_ref());
+            let plan = treatment.and_then(|treatment| treatment.plan.as_ref());
             let imminent = treatment.filter(|treatment| (0..10_000).contains(&(treatment.at_ms - now_ms)));
             samples.entry(group.id.to_string()).or_default().push(Sample {
                 second,
@@ -58,6 +63,7 @@ pub(crate) fn samples(recording: &Path, run: &crate::Run) -> BTreeMap<String, Ve
                 rise: group.lag_rise.as_ref().map(lagtop::health::lag_rise::LagRise::cause),
                 lag: group.totals.behind(),
                 idle: group.idle,
+                has_planned_sets: plan.is_some_and(|(printed, _)| planned::are_owned(&printed.sets(), group)),
                 rebalances: group.rebalances.total,
             });
         }

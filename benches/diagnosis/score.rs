@@ -1,6 +1,6 @@
 //! Holds what lagtop said against the truth, and prints the tables of docs/accuracy.md.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use lagtop::health::{Drain, Severity, Verdict};
@@ -80,11 +80,17 @@ impl Trial<'_> {
 
     /// When the applications had worked off the backlog that they had at `from`.
     fn drained_s(&self, from: i64) -> Option<i64> {
-        let late = &self.outcome.late_seconds;
-        let is_last = |second: &&i64| late.range(**second + 1..=**second + CALM_S).next().is_none();
         let settled = self.started_s + from + SETTLE_S;
-        late.range(settled..=settled + CALM_S).next()?;
-        let last = late.range(settled..).find(is_last)? - self.started_s;
+        let end = |late: &BTreeSet<i64>| {
+            let is_last = |second: &i64| late.range(second + 1..=second + CALM_S).next().is_none();
+            late.range(settled..=settled + CALM_S).next()?;
+            late.range(settled..).copied().find(is_last)
+        };
+        // A plan leaves some members little to spare. One that has caught up may be late again after any hiccup.
+        let Outcome { late_seconds, late_by_member, .. } = self.outcome;
+        let last =
+            if self.workload.follows_plan() { late_by_member.iter().filter_map(end).max() } else { end(late_seconds) };
+        let last = last? - self.started_s;
         (last + CALM_S < END_S).then_some(last)
     }
 
@@ -183,6 +189,10 @@ impl Trial<'_> {
             self,
             (!cured).then(|| format!("not cured by {}", treatment.action)),
         );
+        if treatment.plan.is_some() {
+            let has_sets = self.at(at + SETTLE_S).has_planned_sets && self.at(END_S).has_planned_sets;
+            scores.add("groups that got the planned sets", self, (!has_sets).then(|| "other sets".to_owned()));
+        }
         let left = self.at(END_S).remedies.first();
         scores.add("no advice left at the end", self, left.map(|remedy| format!("`{remedy}` at the end")));
         let times = self.samples.iter().rev().find_map(|sample| sample.predicted_s).map(|predicted| {
@@ -193,11 +203,18 @@ impl Trial<'_> {
             if real.is_some() || predicted * (1.0 + TOLERANCE) < (END_S - at) as f64 {
                 let miss =
                     (!real.is_some_and(|real| is_close(predicted, real))).then(|| format!("what-if, real: {times}"));
-                scores.add("what-if drain time within 15 %", self, miss);
+                let check = if treatment.plan.is_some() {
+                    "printed drain time within 15 %"
+                } else {
+                    "what-if drain time within 15 %"
+                };
+                scores.add(check, self, miss);
             }
             times
         });
-        format!("{} | {} | {}", treatment.action, if cured { "yes" } else { "no" }, times.unwrap_or_default())
+        let restart =
+            treatment.plan.as_ref().map(|(_, ms)| format!(", restart of {} s", ms / 1000)).unwrap_or_default();
+        format!("{}{restart} | {} | {}", treatment.action, if cured { "yes" } else { "no" }, times.unwrap_or_default())
     }
 }
 

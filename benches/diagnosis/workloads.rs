@@ -37,9 +37,12 @@ pub(crate) struct Workload {
     pub slow_member_ms: Option<i64>,
     /// Members that join at the onset.
     pub joining: usize,
+    /// Each member's time for a record, in a group that follows the printed plan whatever the advice. The rates of such a
+    /// group are those of its first topic, followed by those of its second.
+    pub member_costs_ms: Vec<i64>,
 }
 
-fn group(name: &'static str, library: Library, members: usize, input: &[f64]) -> Workload {
+pub(crate) fn group(name: &'static str, library: Library, members: usize, input: &[f64]) -> Workload {
     let topics = vec![name.to_owned()];
     let worker = WorkerSpec { library, topics, cost_ms: 20, later_cost_ms: 20, late_ms: 3000, ..WorkerSpec::default() };
     let (input, later_input) = (input.to_vec(), input.to_vec());
@@ -54,7 +57,7 @@ impl Workload {
         self
     }
 
-    fn set(self, key: &str, value: &str) -> Self {
+    pub(crate) fn set(self, key: &str, value: &str) -> Self {
         self.with(|w| drop(w.worker.config.insert(key.to_owned(), value.to_owned())))
     }
 
@@ -100,6 +103,15 @@ impl Workload {
 
     fn two_topics(self) -> Self {
         self.with(|w| w.worker.topics.push(format!("{}.b", w.name))).needs("small_topics")
+    }
+
+    pub(crate) fn follows_plan(&self) -> bool {
+        !self.member_costs_ms.is_empty()
+    }
+
+    /// The partitions of each topic.
+    pub(crate) fn partitions(&self) -> usize {
+        self.input.len() / if self.follows_plan() { self.worker.topics.len() } else { 1 }
     }
 
     pub(crate) fn has_poison(&self) -> bool {
@@ -149,7 +161,7 @@ pub(crate) fn all() -> Vec<Workload> {
         group("skew-java", Java, 3, &[1.0; 9]).input_rises(&skewed, "skewed_lag"),
         group("skew-rd", Librdkafka, 3, &[1.0; 9]).input_rises(&skewed, "skewed_lag"),
         // Range and roundrobin both give partitions 0 and 2 to the same member.
-        group("skew-java-lag-based", Java, 2, &[1.0; 6])
+        group("skew-java-planned", Java, 2, &[1.0; 6])
             .input_rises(&[30.0, 1.0, 30.0, 1.0, 1.0, 1.0], "skewed_lag")
             .with(|w| (w.burst, w.rise) = (vec![2000, 0, 2000], Some("burst"))),
         group("poison-retry-java", Java, 2, &[5.0; 4]).poison(false),

@@ -78,7 +78,7 @@ final class Worker extends Thread {
     /** Runs one consumer until it is stopped, exits at the poison record, or has reached its lifetime. */
     private void consume() {
         // The default client id of the first consumer in a process. Here all of them share a JVM.
-        config.put("client.id", "consumer-" + config.get("group.id") + "-1");
+        config.putIfAbsent("client.id", "consumer-" + config.get("group.id") + "-1");
         long lifetime = spec.get("lifetime_ms").asLong();
         long ends = lifetime > 0 ? System.currentTimeMillis() + lifetime : Long.MAX_VALUE;
         try (var consumer = new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
