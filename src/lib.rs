@@ -59,8 +59,9 @@
 // | `monitor` | folds frames into a view (pure) | assign, frame, health, metadata, model |
 // | `look` | themes, characters, text that fits | model, text_file |
 // | `wording` | the sentences of screens and reports (pure) | assign, health, look, model, monitor |
-// | `tui` | screens | assign, clock, frame, health, journal, look, model, monitor, playback, recording, source, wording |
-// | `report` | table, JSON, reviews | assign, frame, health, look, metadata, model, monitor, playback, source, wording |
+// | `table` | the columns of screens and reports (pure) | health, look, model, monitor, wording |
+// | `tui` | screens | assign, clock, frame, health, journal, look, model, monitor, playback, recording, source, table, wording |
+// | `report` | table, JSON, reviews | assign, frame, health, look, metadata, model, monitor, playback, source, table, wording |
 // | `alerting` | check, metrics, exporter, event stream | clock, frame, health, metadata, model, monitor, source |
 // | `cli` | the command line and the configuration file | all |
 //
@@ -97,6 +98,7 @@ pub mod recording;
 pub mod report;
 #[doc(hidden)]
 pub mod source;
+mod table;
 mod text_file;
 #[doc(hidden)]
 pub mod tui;

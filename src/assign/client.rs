@@ -81,6 +81,12 @@ impl Client {
         clients.reduce(|a, b| if a == b { a } else { Self::Unknown }).unwrap_or_default()
     }
 
+    /// Whether a client made up this id, so that it says nothing but the group's name. Those of Kafka Connect and Kafka
+    /// Streams name a task or a thread.
+    pub(crate) fn is_default_id(id: &str) -> bool {
+        Self::of_client_id(id) != Self::Unknown && !id.starts_with("connector-") && !id.contains("-StreamThread-")
+    }
+
     fn of_client_id(id: &str) -> Self {
         let major = |prefix: &str| id.strip_prefix(prefix)?.split_once('.')?.0.parse::<u32>().ok();
         // consumer-GROUP-N, and connector-consumer-NAME-TASK in Kafka Connect.

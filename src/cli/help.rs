@@ -33,7 +33,7 @@ const MAIN_FLAGS: [(&str, &str); 8] = [
 const EXAMPLES: &str = "Examples:
   lagtop -b broker:9092
   lagtop -c client.properties -g 'billing*'
-  lagtop snapshot -b broker:9092 --format json";
+  lagtop snapshot -b broker:9092 -g billing --partitions";
 
 /// The command line as `-h` shows it: the main commands and flags. It parses as before.
 pub(super) fn brief(root: Command) -> Command {

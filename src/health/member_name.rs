@@ -1,7 +1,8 @@
 //! The shortest name that is unique in a group: the instance id or client id, then with the host, and only then with
-//! the end of the member id.
+//! the end of the member id. The host replaces a default client id.
 
 use super::rebalances::MemberIdentity;
+use crate::assign::client::Client;
 use crate::model::Name;
 
 /// The fewest characters of a member id in a name.
@@ -13,9 +14,9 @@ pub enum NameForm {
     /// `fraud-3`
     #[default]
     Plain,
-    /// `rdkafka@10.0.2.17`
+    /// `fraud@10.0.2.17`
     WithHost,
-    /// `rdkafka#e451`, with this many characters of the member id.
+    /// `10.0.2.17#e451`, with this many characters of the member id.
     WithSuffix(usize),
 }
 
@@ -33,7 +34,8 @@ impl<'a> NameParts<'a> {
         // Kafka Streams puts a UUID before the name of the thread, which no column has room for.
         let thread = base.rfind("-StreamThread-").and_then(|start| base[start + 1..].strip_suffix("-consumer"));
         let base = thread.unwrap_or(base);
-        Self { base, host: host.raw().trim_start_matches('/'), id: id.raw() }
+        let host = host.raw().trim_start_matches('/');
+        Self { base: if Client::is_default_id(base) && !host.is_empty() { host } else { base }, host, id: id.raw() }
     }
 
     pub(crate) fn of(who: &'a MemberIdentity) -> Self {
@@ -103,14 +105,18 @@ mod tests {
         let cases = [
             (member("fraud-3-9be451", "fraud-3", "/h1"), "fraud-3"),
             (MemberIdentity { instance_id: Some("pod-0".into()), ..member("x", "fraud-3", "/h1") }, "pod-0"),
-            (member("sarama-1", "sarama", "/h1"), "sarama@h1"),
-            (member("sarama-2", "sarama", "/h2"), "sarama@h2"),
-            (member("rdkafka-9be451", "rdkafka", "/h1"), "rdkafka#e451"),
-            (member("rdkafka-77a0组2", "rdkafka", "/h1"), "rdkafka#a0组2"),
+            (member("pay-1", "pay", "/h1"), "pay@h1"),
+            (member("pay-2", "pay", "/h2"), "pay@h2"),
+            (member("cart-9be451", "cart", "/h1"), "cart#e451"),
+            (member("cart-77a0组2", "cart", "/h1"), "cart#a0组2"),
             (member("go-a0000", "go", "/h1"), "go#a0000"),
             (member("go-b0000", "go", "/h1"), "go#b0000"),
             (member("a", "app-2bc463c1-StreamThread-1-consumer", "/h1"), "StreamThread-1@h1"),
             (member("b", "app-90ff17aa-StreamThread-1-consumer", "/h2"), "StreamThread-1@h2"),
+            (member("c-1", "consumer-prod.ledger.v2-1", "/h4"), "h4"),
+            (member("c-7846", "consumer-prod.ledger.v2-1", "/h5"), "h5#7846"),
+            (member("r-90ab", "rdkafka", "/h5"), "h5#90ab"),
+            (member("t", "connector-consumer-sink-3", "/h5"), "connector-consumer-sink-3"),
             (member("Zk9", "", ""), "Zk9"),
         ];
         let all: Vec<NameParts<'_>> = cases.iter().map(|(who, _)| NameParts::of(who)).collect();
@@ -119,7 +125,7 @@ mod tests {
             assert_eq!((NameParts::of(who).name(form).raw(), among(who).raw()), (*expected, *expected));
         }
         assert_eq!(among(&member("fraud-3-former", "fraud-3", "/h1")).raw(), "fraud-3");
-        assert_eq!(among(&member("sarama-0", "sarama", "/h3")).raw(), "sarama@h3");
-        assert_eq!(among(&member("rdkafka-00ffee", "rdkafka", "/h1")).raw(), "rdkafka#ffee");
+        assert_eq!(among(&member("pay-0", "pay", "/h3")).raw(), "pay@h3");
+        assert_eq!(among(&member("cart-00ffee", "cart", "/h1")).raw(), "cart#ffee");
     }
 }

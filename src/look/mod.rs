@@ -1,6 +1,8 @@
 //! The look of screens and reports: theme, characters, time zone, and text that fits.
 
+pub(crate) mod bar;
 pub(crate) mod colour;
+pub(crate) mod names;
 pub(crate) mod text;
 pub(crate) mod theme;
 
@@ -106,6 +108,12 @@ impl Look {
     pub fn name(&self, name: &Name, max: usize) -> String {
         let shown = self.full(name);
         text::shorten(&shown, max, self.glyphs().ellipsis).into_owned()
+    }
+
+    /// Names that are shown together, each in at most `max` cells. No two look alike.
+    pub(crate) fn names<'a>(&self, all: impl IntoIterator<Item = &'a Name>, max: usize) -> Vec<String> {
+        let full: Vec<_> = all.into_iter().map(|name| self.full(name)).collect();
+        names::abbreviate(&full.iter().map(AsRef::as_ref).collect::<Vec<_>>(), max, self.glyphs().ellipsis)
     }
 
     /// An untrusted name in full, escaped.

@@ -27,6 +27,8 @@ pub struct Slice {
     pub groups: Vec<usize>,
     /// How many of them need someone to act.
     pub in_trouble: usize,
+    /// How many partitions there, or members on a host, need someone to act. A partition counts for each group.
+    pub troubled: usize,
     pub members: usize,
     /// Members without partitions.
     pub idle: usize,
@@ -70,6 +72,7 @@ impl Draft {
 
     fn judged(&mut self, judgement: &Judgement) {
         self.slice.worst = self.slice.worst.min(judgement.rank());
+        self.slice.troubled += usize::from(judgement.severity <= Severity::Warn);
     }
 
     fn finish(self, name: Name) -> Slice {

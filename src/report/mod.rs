@@ -28,6 +28,7 @@ use crate::monitor::Monitor;
 use crate::monitor::view::{Feed, GroupView, PartitionView, View};
 use crate::source::{Input, Source};
 use crate::wording::selection::suggestion;
+use table::Contents;
 
 /// What a report has seen of a source.
 #[derive(Debug)]
@@ -303,6 +304,11 @@ fn connection(view: &View) -> Option<&Problem> {
 /// Prints a report to stdout and the reason for a failure to stderr. Returns the exit code: 0 on success, 1 if no group
 /// could be read, 2 if the configuration is at fault.
 pub fn print(outcome: &Outcome, shape: Shape) -> anyhow::Result<ExitCode> {
+    print_with(outcome, shape, Contents::default())
+}
+
+/// The same, with other contents of the table.
+pub(crate) fn print_with(outcome: &Outcome, shape: Shape, contents: Contents) -> anyhow::Result<ExitCode> {
     let (code, message) = verdict(outcome);
     match shape {
         // There is nothing to report. For people the message says it all, but a program still gets what is known,
@@ -313,8 +319,8 @@ pub fn print(outcome: &Outcome, shape: Shape) -> anyhow::Result<ExitCode> {
             progress::finish();
             ignore_closed_pipe(json::write(&mut std::io::stdout().lock(), outcome, full))?;
         }
-        Shape::Table => print_text(table::within(outcome, terminal_width()))?,
-        Shape::Markdown => print_text(table::document(outcome).markdown())?,
+        Shape::Table => print_text(table::Snapshot::new(outcome, contents).text(terminal_size()))?,
+        Shape::Markdown => print_text(table::Snapshot::new(outcome, contents).document().markdown())?,
     }
     progress::finish();
     if let Some(message) = message {
@@ -323,10 +329,10 @@ pub fn print(outcome: &Outcome, shape: Shape) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::from(code))
 }
 
-/// The width of stdout, if it is a terminal that knows its size.
-fn terminal_width() -> Option<usize> {
+/// The columns and rows of stdout, if it is a terminal that knows its size.
+fn terminal_size() -> Option<(usize, usize)> {
     let size = rustix::termios::tcgetwinsize(std::io::stdout()).ok()?;
-    Some(usize::from(size.ws_col)).filter(|width| *width > 0)
+    (size.ws_col > 0).then_some((size.ws_col.into(), size.ws_row.into()))
 }
 
 /// Prints a text to stdout.

@@ -110,12 +110,15 @@ impl<'a> Canvas<'a> {
         let rows = usize::from(area.height);
         for (row, line) in lines.iter().take(rows).enumerate() {
             let y = area.y + row as u16;
-            self.put(area.x, y, area.width, line, style);
-            if row + 1 == rows && lines.len() > rows {
-                let ellipsis = self.look.glyphs().ellipsis;
-                let x = area.x + (text::width(line) as u16).min(area.width.saturating_sub(1));
-                self.put(x, y, area.right().saturating_sub(x), ellipsis, style);
-            }
+            // The last line is filled, or a long word would leave only `Set…` of a sentence.
+            let line = if row + 1 == rows { &lines[row..].join(" ") } else { line };
+            self.put(
+                area.x,
+                y,
+                area.width,
+                &text::head(line, usize::from(area.width), self.look.glyphs().ellipsis),
+                style,
+            );
         }
     }
 }

@@ -5,7 +5,7 @@
 use ratatui::layout::Rect;
 
 use crate::look::text;
-use crate::monitor::view::GroupView;
+use crate::monitor::view::{Breakdown, GroupView};
 use crate::tui::pages;
 use crate::tui::state::{Pane, Screen, State};
 use crate::wording::plan_effect::folded;
@@ -84,7 +84,10 @@ pub(super) struct GroupPlaces {
     pub members: Rect,
     /// The metrics of both assignments, and what the plan assumes.
     pub metrics: Rect,
+    /// The line above the topics and partitions. It names the topics that have no row.
     pub rule: Rect,
+    /// The topics with their column titles. Empty if the group has only one, or if there is no room.
+    pub topics: Rect,
     /// The partitions with their column titles. Empty if only members fit.
     pub partitions: Rect,
 }
@@ -145,11 +148,26 @@ pub(super) fn groups(state: &State, body: Rect) -> GroupsPlaces {
 
 /// The areas of a screen with all topics, hosts or brokers.
 pub(super) fn slices(state: &State, body: Rect) -> TablePlaces {
-    above(body, u16::from(body.height >= 8), state.slices.1.len())
+    // Hosts and brokers have a sentence below the totals.
+    let has_sentence = *state.screen() != Screen::By(Breakdown::Topics) && body.height >= 12;
+    let sentence = u16::from(has_sentence) * if body.width < WITH_CHART { 2 } else { 1 };
+    above(body, u16::from(body.height >= 8) + sentence, state.slices.1.len())
 }
 
 /// The areas of one group within `area`.
 pub(super) fn group(state: &State, shown: Option<&GroupView>, area: Rect) -> GroupPlaces {
+    let mut places = panes(state, shown, area);
+    if !state.topics.is_empty() && places.partitions.height > FEWEST_PARTITION_ROWS && places.rule.height == 0 {
+        places.rule = cut(&mut places.partitions, 1);
+    }
+    // The topics take up to half of the partitions' rows.
+    let rows = (state.topics.len() + 1).min(usize::from(places.partitions.height / 2)) as u16;
+    places.topics = cut(&mut places.partitions, if rows > 2 { rows } else { 0 });
+    places
+}
+
+/// The same without the topics.
+fn panes(state: &State, shown: Option<&GroupView>, area: Rect) -> GroupPlaces {
     let mut rest = area;
     let title = cut(&mut rest, 1);
     let nothing = Rect { height: 0, ..title };
@@ -180,7 +198,7 @@ pub(super) fn group(state: &State, shown: Option<&GroupView>, area: Rect) -> Gro
         chart = Rect { x: area.right() - width, width, height: rest.height.min(CHART), ..rest };
         rest.width -= width + 3;
         let why = cut(&mut rest, text);
-        return GroupPlaces { title, why, chart, partitions: rest, members: nothing, metrics: nothing, rule: nothing };
+        return GroupPlaces { title, why, chart, partitions: rest, ..GroupPlaces::default() };
     }
     // The chart also gets the rows that the lists do not need.
     let lists = wants_members
@@ -196,20 +214,15 @@ pub(super) fn group(state: &State, shown: Option<&GroupView>, area: Rect) -> Gro
     }
     let has_partition_focus = *state.screen() != Screen::Groups && state.pane == Pane::Partitions;
     let both = wants_members > 0 && wants_partitions > 0;
-    if !both || rest.height < BOTH_PANES {
+    // The last rows of partitions give way if all members fit then.
+    let for_members = rest.height.saturating_sub(wants_metrics);
+    let just_fit = (for_members.saturating_sub(FEWEST_PARTITION_ROWS)..=for_members).contains(&wants_members);
+    if !both || rest.height < BOTH_PANES || (just_fit && !has_partition_focus && state.topics.is_empty()) {
         if wants_members == 0 || has_partition_focus {
-            return GroupPlaces {
-                title,
-                why,
-                chart,
-                partitions: rest,
-                members: nothing,
-                metrics: nothing,
-                rule: nothing,
-            };
+            return GroupPlaces { title, why, chart, partitions: rest, ..GroupPlaces::default() };
         }
         let members = cut(&mut rest, wants_members);
-        return GroupPlaces { title, why, chart, members, metrics: rest, rule: nothing, partitions: nothing };
+        return GroupPlaces { title, why, chart, members, metrics: rest, ..GroupPlaces::default() };
     }
     // Members and partitions share the rest. Each gets the rows that the other does not need.
     let rows = rest.height - wants_metrics - 1;
@@ -219,7 +232,7 @@ pub(super) fn group(state: &State, shown: Option<&GroupView>, area: Rect) -> Gro
     let members = cut(&mut rest, wants_members.min(share));
     let metrics = cut(&mut rest, wants_metrics);
     let rule = cut(&mut rest, 1);
-    GroupPlaces { title, why, chart, members, metrics, rule, partitions: rest }
+    GroupPlaces { title, why, chart, members, metrics, rule, topics: nothing, partitions: rest }
 }
 
 /// The areas of the rebalances screen. The lines above the list have the group and how often it rebalances.
@@ -317,8 +330,8 @@ mod tests {
                         assert!([tally, table, below].iter().all(|place| place.bottom() <= frame.body.bottom()));
                     }
                     let inside = |places: GroupPlaces| {
-                        let GroupPlaces { title, why, chart, members, metrics, rule, partitions } = places;
-                        let all = [title, why, chart, members, metrics, rule, partitions];
+                        let GroupPlaces { title, why, chart, members, metrics, rule, topics, partitions } = places;
+                        let all = [title, why, chart, members, metrics, rule, topics, partitions];
                         assert!(all.iter().all(|place| place.bottom() <= frame.body.bottom()), "{places:?}");
                         assert!(all.iter().all(|place| place.right() <= width), "{places:?}");
                     };

@@ -21,6 +21,8 @@ use crate::tui::state::State;
 use crate::tui::state::narration::Narration;
 use crate::tui::state::travel::Travel;
 use crate::tui::update::{Action, update};
+use crate::wording::group_summary::summary;
+use crate::wording::verdict;
 
 /// A screen to draw, and how to draw it.
 #[derive(Debug, Clone)]
@@ -183,7 +185,29 @@ pub fn plain(buffer: &Buffer) -> String {
 
 /// The screen in `buffer` as Markdown: a block in which the columns stay aligned.
 pub fn markdown(buffer: &Buffer) -> String {
-    let text = plain(buffer);
+    fenced(&plain(buffer))
+}
+
+/// The same for an incident channel. It begins with the time, the cluster, and the summary of the group on screen.
+pub(super) fn for_channel(state: &State, buffer: &Buffer) -> String {
+    let (look, mut head) = (&state.look, String::new());
+    let time = state.wall().map(|wall| look.zone.moment(wall));
+    let profile = state.profile.as_ref().map(|(name, _)| name.to_string());
+    let place =
+        [time, profile, Some(state.cluster().to_string()), state.view.cluster.simulated.then(|| "SIMULATED".into())];
+    let _ = writeln!(head, "{}", place.into_iter().flatten().collect::<Vec<_>>().join("  "));
+    if let Some(group) = state.shown_group() {
+        let is_fresh = state.is_fresh_group(group);
+        let _ = writeln!(head, "{}  {}", group.id, verdict::shown(&group.judgement, is_fresh).verdict);
+        for (label, text) in summary(group, is_fresh, state.wall(), look).fields().filter(|(label, _)| *label != "Also")
+        {
+            let _ = writeln!(head, "{label:<5} {}", look.text(text));
+        }
+    }
+    fenced(&format!("{head}\n{}", plain(buffer)))
+}
+
+fn fenced(text: &str) -> String {
     // A name with backticks must not end the block.
     let longest = text.split(|c| c != '`').map(str::len).max().unwrap_or(0);
     let fence = "`".repeat(longest.max(2) + 1);

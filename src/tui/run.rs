@@ -367,8 +367,8 @@ impl Dashboard {
             SavedAs::Text => ("txt", picture::plain(&buffer)),
             SavedAs::Picture => ("svg", picture::svg(&[buffer], &self.state.look.theme, "lagtop")),
             SavedAs::Clipboard => {
-                self.output.send(&clipboard(&picture::markdown(&buffer)))?;
-                return Ok("copied the screen as Markdown".to_owned());
+                self.output.send(&clipboard(&picture::for_channel(&self.state, &buffer)))?;
+                return Ok("copied the summary and the screen".to_owned());
             }
         };
         let name = format!("lagtop-{}.{kind}", self.state.look.zone.file_name(Wall::from(SystemTime::now())));

@@ -25,6 +25,15 @@ pub(crate) fn drain(forecast: MemberForecast) -> String {
     }
 }
 
+/// A time that may be off by `error`: `about 12m`, `3.0s to 7.0s`, or `at most 3.4s`.
+pub(crate) fn approximate(time: Duration, error: Duration) -> String {
+    match time.saturating_sub(error) {
+        _ if error <= time / 10 => format!("about {}", duration(time)),
+        least if least < Duration::from_millis(100) => format!("at most {}", duration(time.saturating_add(error))),
+        least => format!("{} to {}", duration(least), duration(time.saturating_add(error))),
+    }
+}
+
 /// The range of a drain time, such as `2m10s to 2m40s`.
 pub(crate) fn drain_range((low, high): (Duration, Duration)) -> String {
     format!("{} to {}", Drain::In(low), Drain::In(high))
@@ -76,6 +85,15 @@ mod tests {
         assert_eq!(rate(None), "-");
         assert_eq!(drain(MemberForecast::default()), "?");
         assert_eq!(drain(MemberForecast { drain: Drain::Never, assumed: true }), "~never");
+    }
+
+    #[test]
+    fn an_uncertain_time_is_a_range() {
+        let words = |(time, error)| approximate(Duration::from_millis(time), Duration::from_millis(error));
+        assert_eq!(
+            [(1700, 1700), (5000, 2000), (720_000, 2000)].map(words),
+            ["at most 3.4s", "3.0s to 7.0s", "about 12m"]
+        );
     }
 
     #[test]

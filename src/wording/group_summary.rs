@@ -16,7 +16,7 @@ use crate::wording::rebalance;
 use crate::wording::verdict::{self, needs};
 
 /// The greatest width of a member's name, and of a partition's topic.
-const PART: usize = 32;
+const PART: usize = 60;
 /// The most reasons for idle members.
 const OTHERS: usize = 2;
 
@@ -118,11 +118,9 @@ fn first_aid(group: &GroupView, look: &Look) -> Option<String> {
         verdict @ (Verdict::Stopped | Verdict::Stalled) => {
             let blocked: Vec<_> = group.members.iter().filter(|member| member.judgement.verdict == verdict).collect();
             let [only] = blocked[..] else { return Some("Check the consumers' logs".to_owned()) };
-            Some(format!(
-                "Check the log of {} on {}",
-                look.name(&only.name(), PART),
-                look.name(&member::host(only), PART)
-            ))
+            let host = format!(" on {}", look.name(&member::host(only), PART));
+            let host = if member::is_named_by_host(only) { "" } else { &host };
+            Some(format!("Check the log of {}{host}", look.name(&only.name(), PART)))
         }
         _ => None,
     }
@@ -177,12 +175,10 @@ fn idle(group: &GroupView) -> Option<String> {
 
 /// The main thing about a group. The verdict itself is already in the title above.
 fn what(group: &GroupView, fresh: bool, look: &Look) -> String {
-    let (verdict, lead) = (group.judgement.verdict, group.judgement.lead());
+    let verdict = group.judgement.verdict;
     let storm = group.rebalances.frequency.storm;
     let storm = storm.map(|count| format!("{} in {}", plural(count, "rebalance"), duration(group.storm.window)));
-    let reason = needs(&group.kind).map(str::to_owned);
-    let reason = reason.or_else(|| overall_lag(group, verdict::bound(&group.totals, look)));
-    let reason = reason.or_else(|| lead.map(|lead| main_reason(group, lead, look)));
+    let reason = reason(group, look);
     let reason = match (storm, reason) {
         (Some(storm), Some(reason)) if verdict != Verdict::Rebalancing => Some(format!("{reason}. {storm}")),
         (None, None) if verdict == Verdict::Empty => Some("no members and nothing to read".to_owned()),
@@ -204,9 +200,16 @@ fn what(group: &GroupView, fresh: bool, look: &Look) -> String {
     what
 }
 
+/// The reason for a group's verdict.
+pub(crate) fn reason(group: &GroupView, look: &Look) -> Option<String> {
+    let reason = needs(&group.kind).map(str::to_owned);
+    let reason = reason.or_else(|| overall_lag(group, verdict::bound(&group.totals, look)));
+    reason.or_else(|| group.judgement.lead().map(|lead| main_reason(group, lead, look)))
+}
+
 /// The lag of a whole group that is OK. Its first finding is about one partition, which may hold little of that lag.
 /// `bound` is the sign before the figure.
-pub(crate) fn overall_lag(group: &GroupView, bound: &str) -> Option<String> {
+fn overall_lag(group: &GroupView, bound: &str) -> Option<String> {
     let lag = format!("{bound}{}", count(group.totals.behind().filter(|lag| *lag > 0)?));
     if group.is_falling_behind() {
         return Some(format!("falling behind: lag {lag} and growing"));

@@ -18,6 +18,11 @@ pub(crate) fn host(member: &MemberView) -> Name {
     member.host.raw().strip_prefix('/').map_or_else(|| member.host.clone(), Name::new)
 }
 
+/// Whether the member's name already says where it runs.
+pub(crate) fn is_named_by_host(member: &MemberView) -> bool {
+    member.name().raw().split(['@', '#']).any(|part| part == host(member).raw())
+}
+
 /// The name of the member with this index.
 pub(crate) fn label_at(group: &GroupView, place: Option<usize>) -> Option<Name> {
     place.and_then(|place| group.members.get(place)).map(MemberView::name)

@@ -1,6 +1,7 @@
 //! The wording of verdicts, events, rebalances, plans, members and figures. Nothing is computed here.
 
 pub(crate) mod advice;
+pub(crate) mod breakdown;
 pub(crate) mod cause;
 pub(crate) mod cost;
 pub(crate) mod event;

@@ -1,6 +1,6 @@
 //! The effect of a plan, short enough for a table.
 
-use crate::health::{Drain, MemberForecast};
+use crate::health::{Drain, MemberForecast, Verdict};
 use crate::look::Look;
 use crate::look::text;
 use crate::monitor::view::{GroupView, PlanView};
@@ -61,9 +61,14 @@ pub(crate) fn folded(group: &GroupView) -> usize {
     shown_plan(group).map_or(0, |plan| plan.folded(bystanders(group)))
 }
 
+/// Whether a consumer is stuck or has stopped. No rate that is still to be measured would change that.
+pub(crate) fn is_blocked(group: &GroupView) -> bool {
+    matches!(group.judgement.verdict, Verdict::Stalled | Verdict::Stopped)
+}
+
 /// Why no plan is shown, the longest wording first.
 pub(crate) fn no_gain(group: &GroupView) -> [&'static str; 2] {
-    if group.drain_at_present_rates() == Drain::Unknown {
+    if group.drain_at_present_rates() == Drain::Unknown && !is_blocked(group) {
         ["No plan until the rates are known", "No rates yet"]
     } else {
         ["Balancing by lag would not help", "By lag: no gain"]
@@ -77,5 +82,18 @@ impl PlanEffect {
         let (moves, to) = (plural(*moves, "move"), look.glyphs().to);
         let forms = [format!("{now} {to} {then}, {moves}"), format!("{now} {to} {then}"), format!("{to} {then}")];
         forms.into_iter().find(|form| text::width(form) <= width).unwrap_or(moves)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_stalled_group_does_not_wait_for_rates() {
+        let mut group = GroupView::default();
+        assert_eq!(no_gain(&group)[1], "No rates yet");
+        group.judgement.verdict = Verdict::Stalled;
+        assert_eq!(no_gain(&group)[1], "By lag: no gain");
     }
 }

@@ -30,7 +30,7 @@ pub(crate) fn took(took: Took, look: &Look) -> String {
 pub(crate) fn took_in_words(took: Took) -> String {
     match took {
         Took::Exact(exact) => format!("{}, between two records", duration(exact)),
-        Took::About { took, error } => format!("about {}, give or take {}", duration(took), duration(error)),
+        Took::About { took, error } => super::figures::approximate(took, error),
         Took::AtLeast(least) if least < SHORTEST => "unknown: its start is not recorded".to_owned(),
         Took::AtLeast(least) => format!("at least {}: its start is not recorded", duration(least)),
     }
@@ -72,7 +72,7 @@ fn storm_word(storm: bool) -> &'static str {
     if storm { " STORM" } else { "" }
 }
 
-/// The number of rebalances in the last hour, such as `14 STORM`, `≥3`, `?` or `-`.
+/// The number of rebalances in the last hour, such as `14`, `≥3`, `?` or `-`.
 pub(crate) fn per_hour(group: &GroupView, look: &Look) -> String {
     let known = &group.rebalances;
     if matches!(group.kind, GroupKind::Unknown) {
@@ -81,8 +81,7 @@ pub(crate) fn per_hour(group: &GroupView, look: &Look) -> String {
     if known.since.is_none() {
         return "?".to_owned();
     }
-    let storm = storm_word(known.frequency.storm.is_some());
-    format!("{}{}{storm}", at_least(known.lower_bound, look), known.frequency.per_hour)
+    format!("{}{}", at_least(known.lower_bound, look), known.frequency.per_hour)
 }
 
 /// How far back the group's history goes, and where it comes from.

@@ -109,11 +109,6 @@ pub(crate) fn behind(time: TimeLag, lag_known: bool, look: &Look) -> String {
     }
 }
 
-/// How far behind a group is in time.
-pub(crate) fn group_behind(group: &GroupView, look: &Look) -> String {
-    behind(group.time_lag, group.totals.behind().is_some(), look)
-}
-
 /// The state of a partition and the figure that goes with it.
 pub(crate) fn lag_words(partition: &PartitionView, now: At) -> String {
     match &partition.lag {

@@ -92,7 +92,7 @@ fn the_exact_time_lag() {
     let told = snapshot(&kafka.bootstrap(), &["-g", "f.probe.a"]);
     assert_eq!(probe(group(&told, "f.probe.a"), topic, 0), Value::Null, "nobody asked");
     let table = |group| run(&mut lagtop(&["snapshot", "-b", &kafka.bootstrap(), "-g", group, "--probe-time"])).out;
-    assert!(table("f.probe.a").contains("> 10m"), "a record was deleted before it was read: {}", table("f.probe.a"));
+    assert!(table("f.probe.a").contains(">=10m"), "a record was deleted before it was read: {}", table("f.probe.a"));
     assert!(table("f.probe.b").contains(" exactly"), "{}", table("f.probe.b"));
 }
 

@@ -202,21 +202,26 @@ const HIGHLIGHTS: [(&str, &str); 11] = [
     ("That was the tour", "VERDICT"),
 ];
 
+/// The same at 80x24.
+const SMALL_HIGHLIGHTS: [(&str, &str); 3] =
+    [("billing is worst", "lag-balanced"), ("checkout was scaled", "IDLE"), ("fraud-check rebalances", "STORM")];
+
 #[test]
 fn the_tour_shows_every_highlight_within_two_minutes() {
-    const SIZE: (u16, u16) = (120, 40);
     let mut watched = Watched::new(Options { captions: true, ..Options::default() });
-    let mut state = State::new(look(), Name::new("demo"), 2000, SIZE);
-    let mut missing = HIGHLIGHTS.to_vec();
+    let mut states = [(120, 40), (80, 24)].map(|size| State::new(look(), Name::new("demo"), 2000, size));
+    let mut missing = [HIGHLIGHTS.to_vec(), SMALL_HIGHLIGHTS.to_vec()];
     for second in (0..=120).step_by(2) {
         let view = watched.look(second);
-        update(&mut state, Action::View(Box::new(view)), Duration::from_secs(second));
-        let mut buffer = Buffer::empty(Rect { x: 0, y: 0, width: SIZE.0, height: SIZE.1 });
-        draw(&state, &mut buffer);
-        let screen = picture::plain(&buffer);
-        missing.retain(|(says, shows)| !(screen.contains(says) && screen.contains(shows)));
+        for (state, missing) in states.iter_mut().zip(&mut missing) {
+            update(state, Action::View(Box::new(view.clone())), Duration::from_secs(second));
+            let mut buffer = Buffer::empty(Rect { x: 0, y: 0, width: state.size.0, height: state.size.1 });
+            draw(state, &mut buffer);
+            let screen = picture::plain(&buffer);
+            missing.retain(|(says, shows)| !(screen.contains(says) && screen.contains(shows)));
+        }
     }
-    assert!(missing.is_empty(), "{missing:?}");
+    assert!(missing.iter().all(Vec::is_empty), "{missing:?}");
     assert_eq!(HIGHLIGHTS.len(), Scenario::all().count(), "each scene, and the end");
 }
 

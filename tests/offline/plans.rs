@@ -128,7 +128,7 @@ fn the_right_half_shows_what_is_recommended_and_who_receives_the_backlog() {
     let text = texts.flat_map(|(_, text)| text.split_whitespace()).collect::<Vec<_>>().join(" ");
     for words in [
         "Switch to the roundrobin assignor",
-        "roundrobin PART",
+        "roundrobin LAG",
         " more, no backlog",
         "#b5f5",
         "#dd6d",

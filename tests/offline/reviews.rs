@@ -34,7 +34,7 @@ fn an_incident_is_one_page() {
     let piped = run(command(&["report", "-", "--utc"]).stdin(File::open(&path).expect("a recording")));
     assert!(piped.out == page, "{piped:?}");
     for (args, code, named) in [
-        (&["--group", "nobody"][..], 1, "none of the 13 groups in the recording matches"),
+        (&["--group", "nobody"][..], 1, "none of the 16 groups in the recording matches"),
         (&["--from", "2100-01-02T00:00", "--to", "2100-01-01T00:00"], 2, "--from is later than --to"),
         (&["--from", "2100-01-01T00:00"], 1, "nothing was recorded"),
         (&["--to", "2000-01-01T00:00"], 1, "nothing was recorded"),

@@ -25,7 +25,7 @@ const TASKS: [Task; 29] = [
     task("since when", &[], &["SINCE"]),
     task("when will the lag be gone", &[], &["DRAINS"]),
     task("what would balancing by lag change", &[], &["BY LAG"]),
-    task("who owns a partition", &["Enter", "Tab"], &["PARTITION", "NOW", "payments-0"]),
+    task("who owns a partition", &["Enter", "Tab"], &["PARTITION", "OWNER", "payments-0"]),
     task("which offsets does it have", &["Enter", "Tab"], &["COMMIT", "END"]),
     task("who is idle", &[], &["1 idle"]),
     task("members now and then", &["Enter"], &["NOW range", "lag-balanced"]),
@@ -54,7 +54,7 @@ const TASKS: [Task; 29] = [
 
 #[test]
 fn every_question_has_a_short_answer() {
-    let mut terminal = Terminal::start(&["demo"], (120, 40), &[("TZ", "UTC")]);
+    let mut terminal = Terminal::start(&["demo"], (140, 40), &[("TZ", "UTC")]);
     terminal.shows("billing");
     // Select the group that the questions are about.
     terminal.press("/billing\r");
@@ -97,7 +97,7 @@ fn every_question_has_a_short_answer() {
         // Esc and a bracket in a row would be the beginning of another key.
         terminal.press("1");
         terminal.wait("the first screen", |text| {
-            text.contains("── billing ──") && text.contains("REBAL/h") && !text.contains("filter:")
+            text.contains("── billing ──") && text.contains("TREND") && !text.contains("filter:")
         });
     }
     terminal.press("q");

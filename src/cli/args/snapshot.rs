@@ -15,7 +15,7 @@ use crate::tui::picture::ShotScreen;
 
 #[derive(Debug, ClapArgs)]
 #[command(
-    after_help = "Examples:\n  lagtop snapshot -b broker:9092 --format json\n  lagtop snapshot night.lagtop --at 03:12 --format svg --screen group:billing > billing.svg"
+    after_help = "Examples:\n  lagtop snapshot -b broker:9092 --format json\n  lagtop snapshot -b broker:9092 -g billing --partitions\n  lagtop snapshot night.lagtop --at 03:12 --format svg --screen group:billing > billing.svg"
 )]
 #[allow(clippy::struct_excessive_bools)] // each is a flag of its own
 pub struct Snapshot {
@@ -34,6 +34,9 @@ pub struct Snapshot {
     pub judging: Judging,
     #[arg(long, value_enum, default_value_t)]
     pub format: SnapshotFormat,
+    /// In the table and in Markdown, list the members, topics and partitions of each group, too. JSON always has them.
+    #[arg(long)]
+    pub partitions: bool,
     /// With --format json: every field. This is the default.
     #[arg(long)]
     pub full: bool,

@@ -14,8 +14,10 @@ use crate::cli::sources::{self, Polling};
 use crate::monitor::Monitor;
 use crate::monitor::view::View;
 use crate::playback::Timeline;
+use crate::report::table::Contents;
 use crate::report::{self, Outcome, Shape, Stay};
 use crate::tui::{self, picture};
+use crate::wording::selection::may_read_selected_topics;
 
 pub(in crate::cli) fn run(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode> {
     if settings.files.is_empty() { of_cluster(args, settings) } else { of_recording(args, settings) }
@@ -43,7 +45,7 @@ fn of_cluster(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode> 
         report::observe_within(source, monitor, settings.timeout(args.timeout), stay, |_| false, sources::interrupted())
             .await
     })?;
-    print(&outcome, args, || draw(vec![outcome.view.clone()], screen, None, args, settings))
+    print(&outcome, args, settings, || draw(vec![outcome.view.clone()], screen, None, args, settings))
 }
 
 fn of_recording(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode> {
@@ -54,7 +56,7 @@ fn of_recording(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode
     let (views, mut player) = views_at(settings, &args.at, pseudonyms.as_mut())?;
     let outcome = Outcome::of_past(views.last().cloned().unwrap_or_default());
     let screen = args.shown(pseudonyms.as_ref());
-    print(&outcome, args, || {
+    print(&outcome, args, settings, || {
         while player.improve().is_some() {}
         draw(views, screen, Some(Arc::new(player.timeline().clone())), args, settings)
     })
@@ -64,11 +66,13 @@ fn of_recording(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode
 fn print(
     outcome: &Outcome,
     args: &Snapshot,
+    settings: &Settings,
     draw: impl FnOnce() -> Result<String, UsageError>,
 ) -> anyhow::Result<ExitCode> {
+    let contents = Contents { partitions: args.partitions, selects_topics: settings.selects_topics() };
     match args.format {
-        SnapshotFormat::Table => report::print(outcome, Shape::Table),
-        SnapshotFormat::Markdown => report::print(outcome, Shape::Markdown),
+        SnapshotFormat::Table => report::print_with(outcome, Shape::Table, contents),
+        SnapshotFormat::Markdown => report::print_with(outcome, Shape::Markdown, contents),
         SnapshotFormat::Json => report::print(outcome, Shape::Json { full: !args.brief }),
         SnapshotFormat::Svg | SnapshotFormat::Prometheus => {
             let (code, cause) = report::verdict(outcome);
@@ -93,12 +97,15 @@ fn print(
 
 /// A screen of the dashboard as a picture. `timeline` is that of a recording.
 fn draw(
-    views: Vec<View>,
+    mut views: Vec<View>,
     screen: Option<picture::ShotScreen>,
     timeline: Option<Arc<Timeline>>,
     args: &Snapshot,
     settings: &Settings,
 ) -> Result<String, UsageError> {
+    for view in views.iter_mut().filter(|_| settings.selects_topics()) {
+        view.groups.retain(|group| may_read_selected_topics(group));
+    }
     let theme =
         tui::Theme::load(&args.theme, tui::Depth::True).map_err(|error| UsageError::Other(error.to_string()))?;
     let look = tui::Look { theme, charset: tui::Charset::Unicode, zone: settings.zone.clone() };

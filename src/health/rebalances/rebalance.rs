@@ -7,6 +7,8 @@ use std::time::Duration;
 
 use super::cause::{Cause, DepartureEvidence};
 use super::cost::Cost;
+use crate::assign::client::Client;
+use crate::health::member_name::{NameForm, NameParts, SHORTEST_SUFFIX};
 use crate::health::{Reason, Severity, SkipCause, Verdict};
 use crate::model::figures::{and_more, plural};
 use crate::model::{EventMember, Evidence, GroupKind, Member, MemberEpoch, Name, Wall};
@@ -159,6 +161,9 @@ impl fmt::Display for MemberIdentity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.client_id.is_empty() && self.host.is_empty() {
             return write!(f, "{}", self.id);
+        }
+        if Client::is_default_id(self.client_id.raw()) && self.instance_id.is_none() {
+            return write!(f, "{}", NameParts::of(self).name(NameForm::WithSuffix(SHORTEST_SUFFIX)));
         }
         write!(f, "{}", self.client_id)?;
         if let Some(instance) = &self.instance_id {

@@ -147,7 +147,7 @@ impl DrainView {
                 Some(format!("{member} receives more than similar members can consume"))
             }
             (Drain::Never, Some(member)) => Some(format!("{member} receives more than its capacity")),
-            (Drain::Unknown, _) if self.measured == 0 => Some("no member had a backlog for long enough".into()),
+            (Drain::Unknown, _) if self.measured == 0 => Some("the members' capacity is not measured yet".into()),
             (Drain::Unknown, Some(member)) => Some(format!("how much {member} receives is unknown")),
             (Drain::Unknown, None) => Some("a partition with lag is unassigned".into()),
             (Drain::None(why), _) => Some(why.to_string()),

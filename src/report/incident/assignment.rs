@@ -18,8 +18,6 @@ use crate::wording::plan_effect::shown_plan;
 const LISTED: usize = 12;
 /// An assignment that stays the same for less than this is listed once.
 const LATER: Duration = Duration::from_secs(60);
-/// The greatest width of a member's name.
-const WIDTH: usize = 40;
 
 /// The assignments side by side; `None` if the group had no members.
 pub(super) fn table(incident: &Incident, story: &Story) -> Option<Table> {
@@ -52,7 +50,7 @@ pub(super) fn table(incident: &Incident, story: &Story) -> Option<Table> {
         }
     }
     let row = |label: &Name| {
-        let mut cells: Vec<Cell> = vec![incident.look.name(label, WIDTH).into()];
+        let mut cells: Vec<Cell> = vec![label.to_string().into()];
         for (moment, places) in moments.iter().copied().zip(&places) {
             let place = places.get(label).copied();
             let nothing = || "-".to_owned();

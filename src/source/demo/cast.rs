@@ -96,6 +96,9 @@ pub(super) const TOPICS: &[TopicRole] = &[
     topic("sensors", 4, (120, 120), 2_000_000),
     topic("clicks", 6, (150, 450), 2_000_000),
     topic(HIDDEN, 2, (1, 1), 50_000),
+    topic("prod.payments.transactions.v1", 20, (40, 40), 500_000),
+    topic("prod.payments.refunds.v1", 2, (5, 5), 100_000),
+    topic("prod.notifications.outbox.v1", 1, (8, 8), 100_000),
 ];
 
 pub(super) const GROUPS: &[GroupRole] = &[
@@ -184,6 +187,26 @@ pub(super) const GROUPS: &[GroupRole] = &[
         members: 2,
         client: "trends",
         speed: 1200,
+        ..GROUP
+    },
+    // Names as companies have them, with Java's default client ids.
+    GroupRole {
+        name: "prod.payments.ledger-writer.v2",
+        topics: &["prod.payments.refunds.v1", "prod.payments.transactions.v1"],
+        members: 20,
+        client: "consumer-prod.payments.ledger-writer.v2",
+        ..GROUP
+    },
+    GroupRole {
+        name: "prod.notifications.email-sender.v1",
+        topics: &["prod.notifications.outbox.v1"],
+        client: "consumer-prod.notifications.email-sender.v1",
+        ..GROUP
+    },
+    GroupRole {
+        name: "prod.notifications.sms-sender.v1",
+        topics: &["prod.notifications.outbox.v1"],
+        client: "consumer-prod.notifications.sms-sender.v1",
         ..GROUP
     },
 ];

@@ -126,7 +126,7 @@ fn the_books_are_right() {
 
 #[test]
 fn only_what_is_selected_is_told() {
-    let groups: Selected = Arc::new(|name| name.raw().starts_with(['p', 'b']));
+    let groups: Selected = Arc::new(|name| ["billing", "payroll"].contains(&name.raw()));
     let mut some = frames("tour", Options { groups: Some(groups), ..Options::default() });
     let frame = some.poll(seconds(20));
     let told = facts(&frame);

@@ -221,7 +221,7 @@ pub(super) static BINDINGS: &[Binding] = &[
     bind(Command::Copy, "copy", &[Char('y')], "copy the selected name, or all marked names (OSC 52)")
         .only(LISTS)
         .hint("copy", &[Groups]),
-    bind(Command::Save(SavedAs::Clipboard), "copy-screen", &[Char('Y')], "copy the screen as Markdown, for a ticket"),
+    bind(Command::Save(SavedAs::Clipboard), "copy-screen", &[Char('Y')], "copy the summary and the screen, for a chat"),
     bind(Command::Save(SavedAs::Text), "save", &[Char('w')], "save the screen as a text file, for a ticket"),
     bind(Command::Save(SavedAs::Picture), "save-picture", &[], "save the screen as an SVG file"),
     bind(Command::Sort, "sort", &[Char('s')], "sort: then press the letter that is marked in a column's title")

@@ -1,15 +1,14 @@
 //! Detail pages of events, with full names.
 
-use std::sync::Arc;
-
 use crate::health::rebalances::{Cause, MemberIdentity, Rebalance};
 use crate::look::Look;
 use crate::model::{Evidence, Zone};
+use crate::monitor::view::GroupView;
 use crate::tui::pages::Entry;
 use crate::tui::state::State;
 use crate::wording::event::{self, Event, EventLine};
 use crate::wording::figures::duration;
-use crate::wording::rebalance;
+use crate::wording::{member, rebalance};
 
 /// The entries of an event's page.
 pub(super) fn entries(state: &State, event: &Event<'_>) -> Vec<Entry> {
@@ -45,12 +44,12 @@ pub(super) fn entries(state: &State, event: &Event<'_>) -> Vec<Entry> {
             Entry::new("known from", known_from(happening.log)),
         ],
     };
-    let details = event.details();
+    let (details, group) = (event.details(), state.view.group(event.group()).cloned().unwrap_or_default());
     if !details.is_empty() {
         entries.push(Entry::title("What changed"));
-        entries.extend(details.iter().filter_map(entry));
+        entries.extend(details.iter().filter_map(|detail| entry(&group, detail)));
     }
-    if let Some(ahead) = state.view.group(event.group()).and_then(|group| group.rebalances.clock_ahead) {
+    if let Some(ahead) = group.rebalances.clock_ahead {
         entries.push(Entry::new("clock", format!("its coordinator's clock is {} ahead of ours", duration(ahead))));
     }
     entries
@@ -90,7 +89,7 @@ fn known_from(log: Option<(i32, i64)>) -> String {
     }
 }
 
-fn entry(detail: &EventLine<'_>) -> Option<Entry> {
+fn entry(group: &GroupView, detail: &EventLine<'_>) -> Option<Entry> {
     let entry = match detail {
         // Already on the page, with their times.
         EventLine::Cause(_) | EventLine::Beside(_) => return None,
@@ -108,11 +107,8 @@ fn entry(detail: &EventLine<'_>) -> Option<Entry> {
             Entry::new("left", text)
         }
         EventLine::Moved(moved) => {
-            let who = |who: &Option<Arc<MemberIdentity>>| {
-                who.as_ref().map_or_else(|| "unassigned".to_owned(), ToString::to_string)
-            };
-            let key = format!("{}-{}", moved.topic, moved.partition);
-            Entry::new(key, format!("{} -> {}", who(&moved.from), who(&moved.to)))
+            let [from, to] = member::owners(group, moved).map(|name| name.unwrap_or_else(|| "unassigned".into()));
+            Entry::new(format!("{}-{}", moved.topic, moved.partition), format!("{from} -> {to}"))
         }
         EventLine::Note(note) => Entry::new("", note.clone()),
     };

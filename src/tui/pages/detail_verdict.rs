@@ -1,23 +1,20 @@
 //! Details of a verdict: every finding with its rule, how complete the evidence is, and the figures behind the verdict.
 
 use crate::health::verdict::{ARRIVES, COMPLETE, Finding};
-use crate::health::{Incident, Judgement, Rewound, TimeLag};
+use crate::health::{Incident, Judgement, Rewound, Severity, TimeLag, Verdict};
 use crate::look::Look;
 use crate::model::{At, Name, NoPast};
 use crate::monitor::view::{GroupView, PartitionView};
 use crate::tui::pages::Entry;
-use crate::wording::figures::{and_more, duration, plural};
+use crate::wording::figures::{and_more, approximate, duration, plural};
 use crate::wording::group_summary;
-use crate::wording::verdict;
 
 /// The verdict, its findings, and how complete the evidence is.
 pub(super) fn of_judgement(group: &GroupView, judgement: &Judgement, fresh: bool, look: &Look) -> Vec<Entry> {
-    let shown = verdict::shown(judgement, fresh);
-    let words = shown.words(u16::MAX);
     let verdict = if fresh {
-        format!("{words}, {}", shown.severity.name())
+        rated(judgement.verdict, judgement.severity)
     } else {
-        format!("{words}: old data; was {}", judgement.verdict)
+        format!("{}: old data; was {}", Verdict::Unknown, judgement.verdict)
     };
     let mut entries = vec![Entry::title("Verdict"), Entry::new("verdict", verdict)];
     let found = |finding: &Finding| Entry::new(format!("  {}", finding.reason.rule()), found(group, finding, look));
@@ -32,14 +29,22 @@ pub(super) fn of_judgement(group: &GroupView, judgement: &Judgement, fresh: bool
     entries
 }
 
-/// A finding in words: `critical, STALLED, payments-3 and 4 more: no commit for 6m although there is a backlog`.
+/// A finding in words: `STALLED (critical), payments-3 and 4 more: no commit for 6m although there is a backlog`.
 fn found(group: &GroupView, finding: &Finding, look: &Look) -> String {
     let more = and_more(finding.count.saturating_sub(1));
     let place =
         group_summary::partition(group, finding, look).map_or_else(String::new, |place| format!(", {place}{more}"));
     let reason =
         group_summary::reason_with_member(group, &finding.reason, look).unwrap_or_else(|| finding.reason.to_string());
-    format!("{}, {}{place}: {reason}", finding.severity.name(), finding.verdict)
+    format!("{}{place}: {reason}", rated(finding.verdict, finding.severity))
+}
+
+/// A verdict, with its severity unless that says the same.
+fn rated(verdict: Verdict, severity: Severity) -> String {
+    match severity {
+        Severity::Ok | Severity::Unknown => verdict.to_string(),
+        _ => format!("{verdict} ({})", severity.name()),
+    }
 }
 
 /// The number of rebalances that count as a storm.
@@ -95,7 +100,7 @@ pub(super) fn of_history(group: &GroupView, now: At) -> Vec<Entry> {
 pub(super) fn of_time_lag(time: TimeLag) -> Entry {
     let words = match time {
         TimeLag::None => "0s: no lag".to_owned(),
-        TimeLag::Known { time, error } => format!("{}, give or take {}", duration(time), duration(error)),
+        TimeLag::Known { time, error } => approximate(time, error),
         TimeLag::MoreThan(time) => {
             format!("more than {}: written before lagtop watched, or during a gap", duration(time))
         }

@@ -139,7 +139,7 @@ impl Lines<'_> {
         let look = &self.state.look;
         let wide = self.width >= WIDE;
         let longest = metadata.topics.iter().map(|topic| text::width(&topic.name.safe())).max().unwrap_or(0);
-        let name = longest.clamp(5, if wide { 40 } else { 22 });
+        let name = longest.clamp(5, (self.width * 2 / 5).max(22));
         // The racks get what the other columns leave.
         let fixed = name + 1 + 5 + 1 + if wide { 23 + 17 } else { 11 + 10 } + 8;
         let racks = self.width.saturating_sub(fixed + 2).max(8);
@@ -151,7 +151,8 @@ impl Lines<'_> {
         let muted = self.style(Role::Muted);
         let ellipsis = look.glyphs().ellipsis;
         let mut rows = vec![Line::styled(head, muted)];
-        for topic in &metadata.topics {
+        let names = look.names(metadata.topics.iter().map(|topic| &topic.name), name);
+        for (topic, shown_name) in metadata.topics.iter().zip(names) {
             let changed = topic.changed.as_ref().map(|change| duration(self.state.since(change.at)));
             let (shown_id, shown_hash) = (
                 topic.id.map_or_else(|| "-".to_owned(), print_id),
@@ -159,7 +160,7 @@ impl Lines<'_> {
             );
             let row = format!(
                 " {} {:>5} {} {} {shown_hash:hash$} {:>7}",
-                padded(&look.name(&topic.name, name), name),
+                padded(&shown_name, name),
                 topic.partitions,
                 padded(&text::head(&where_it_is(self.state, topic), racks, ellipsis), racks),
                 padded(&text::head(&shown_id, id, ellipsis), id),
@@ -173,7 +174,7 @@ impl Lines<'_> {
 
     /// Warnings about a topic's racks: replicas that share one rack, and brokers whose rack is uncertain.
     fn racks(&mut self, topic: &TopicMetadata) {
-        let name = self.state.look.name(&topic.name, 30);
+        let name = self.state.look.full(&topic.name);
         let list = |numbers: &mut dyn Iterator<Item = i32>| {
             let mut named: Vec<String> = numbers.take(9).map(|number| number.to_string()).collect();
             if named.len() == 9 {
@@ -209,7 +210,7 @@ impl Lines<'_> {
         for line in feed.iter() {
             let mut parts: Vec<String> = Vec::new();
             for (group, _, consequence) in line.groups.iter().take(6) {
-                let name = self.state.look.name(group, 30);
+                let name = self.state.look.full(group).into_owned();
                 match consequence {
                     Consequence::None => parts.push(name),
                     // The subject is already the group.

@@ -10,9 +10,11 @@ mod what_if;
 
 use crate::journal::Logged;
 use crate::look::Look;
+use crate::look::names::abbreviate;
 use crate::look::text;
+use crate::monitor::view::Breakdown;
 use crate::tui::keymap::key::Key;
-use crate::tui::keymap::{Binding, Place};
+use crate::tui::keymap::{Binding, Command, Place, SavedAs};
 use crate::tui::state::{Page, State};
 
 /// A title, a sentence, or a key with its value.
@@ -50,28 +52,47 @@ pub(super) enum Line {
     },
 }
 
-/// The signs and words of the tables.
-const LEGEND: &[(&str, &str)] = &[
-    ("x ! ~ . ?", "in trouble, to be watched, worth knowing, fine, unknown"),
+/// The commands that the help begins with.
+const MAIN_KEYS: [(Command, &str); 10] = [
+    (Command::Open, "open the selected row"),
+    (Command::Back, "go back"),
+    (Command::Filter, "filter as you type"),
+    (Command::OnlyTrouble, "show only what is in trouble"),
+    (Command::Detail, "details: full names, figures, all advice"),
+    (Command::Rebalances, "the group's rebalances"),
+    (Command::By(Breakdown::Hosts), "is it one host?"),
+    (Command::By(Breakdown::Brokers), "is it one broker?"),
+    (Command::Save(SavedAs::Clipboard), "copy a summary for the incident channel"),
+    (Command::Palette, "find any command by its name"),
+];
+
+const VERDICTS: &[(&str, &str)] = &[
     ("OK", "it keeps up"),
     ("CATCHING UP", "behind, and the lag shrinks"),
     ("LAGGING", "behind, and the lag does not shrink"),
-    ("STALLED", "a live consumer owns it, but its commit is stuck behind the backlog"),
-    ("STOPPED", "no commits despite a backlog"),
-    ("REWOUND", "the committed offset moved back, so records are read again"),
+    ("STALLED", "a live consumer is stuck at one offset"),
+    ("STOPPED", "a backlog, and no consumer or one that hangs"),
+    ("REWOUND", "the committed offset moved back"),
     ("REBALANCING", "partitions are changing owners"),
     ("EMPTY", "no members and nothing to read"),
-    ("UNKNOWN", "not read yet, not readable, too little data, or too old; d says which"),
+    ("UNKNOWN", "unread, unreadable or too old; d says which"),
+];
+
+/// The signs and words of the tables.
+const LEGEND: &[(&str, &str)] = &[
+    ("x ! ~ . ?", "in trouble, to be watched, worth knowing, fine, unknown"),
     ("LAG", "records between commit and log end; + if some partitions are not counted"),
     ("≤12k  ≥12k", "at most: some records may not exist; at least: some partitions are unknown"),
+    ("12k?", "the last known lag; the current one is unknown"),
     ("12k*", "backlog of a share group: records not acknowledged yet; not part of any sum"),
     ("BEHIND", "age of the oldest unread record"),
     ("IN/s OUT/s", "records written, and committed by the group, per second; - until 10 s and 3 commits are known"),
     ("DRAINS", "time until the lag is gone; ~ assumes a capacity; never: more arrives than it can consume"),
-    ("REBAL/h", "rebalances in the last hour; STORM: too many in a short time (--storm)"),
+    ("REBAL/h", "rebalances in the last hour"),
     ("SKEW", "largest member lag divided by the mean; 1.0 is even"),
     ("BY LAG", "what balancing by lag would do to the drain time, or else to the largest member's lag"),
     ("idle", "members without partitions"),
+    ("STORM", "too many rebalances in a short time (--storm)"),
     ("HASH META M", "a metadata change made the group rebalance, or will; m shows it"),
 ];
 
@@ -122,7 +143,7 @@ fn log(state: &State) -> Vec<Entry> {
     entries
 }
 
-/// The help: the keys of the current screen first, then those of every screen, then the others.
+/// The help: the main keys and the verdicts, then all keys, beginning with those of the current screen.
 fn help(state: &State) -> Vec<Entry> {
     let here = state.place_below();
     let everywhere = |binding: &Binding| binding.places.len() == Place::ALL.len();
@@ -134,7 +155,11 @@ fn help(state: &State) -> Vec<Entry> {
         let lines: Vec<Entry> = shown.map(line).collect();
         if lines.is_empty() { lines } else { [vec![Entry::title(title)], lines].concat() }
     };
-    let mut entries = keys(here.name(), &|binding| !everywhere(binding) && binding.places.contains(&here));
+    let mut entries = vec![Entry::title("Main keys")];
+    entries.extend(MAIN_KEYS.map(|(command, help)| Entry::new(state.keymap.key(command), help)));
+    entries.push(Entry::title("Verdicts"));
+    entries.extend(VERDICTS.iter().map(|(verdict, meaning)| Entry::new(*verdict, *meaning)));
+    entries.extend(keys(here.name(), &|binding| !everywhere(binding) && binding.places.contains(&here)));
     entries.extend(keys("Everywhere", &everywhere));
     entries.extend(keys("On other screens", &|binding| !binding.places.contains(&here)));
     entries.push(Entry::title("Filter"));
@@ -149,16 +174,19 @@ fn help(state: &State) -> Vec<Entry> {
 fn laid_out(entries: &[Entry], width: usize, look: &Look) -> Vec<Line> {
     let keys = entries.iter().filter_map(|entry| match entry {
         Entry::Title(_) | Entry::Text(_) => None,
-        Entry::Pair(key, _) => Some(text::width(key)),
+        Entry::Pair(key, _) => Some(look.text(key)),
     });
-    let indent = keys.max().unwrap_or(0).min(width / 3).min(40) + 2;
+    let keys: Vec<_> = keys.collect();
+    let indent = keys.iter().map(|key| text::width(key)).max().unwrap_or(0).min(width / 3).min(60) + 2;
+    let keys: Vec<&str> = keys.iter().map(AsRef::as_ref).collect();
+    let mut keys = abbreviate(&keys, indent - 2, look.glyphs().ellipsis).into_iter();
     let mut lines = Vec::new();
     for entry in entries {
         match entry {
             Entry::Title(title) => lines.push(Line::Title(title.clone())),
             Entry::Text(text) => lines.extend(text::wrap(&look.text(text), width).into_iter().map(Line::Text)),
-            Entry::Pair(key, value) => {
-                let key = text::shorten(&look.text(key), indent - 2, look.glyphs().ellipsis).into_owned();
+            Entry::Pair(_, value) => {
+                let key = keys.next().unwrap_or_default();
                 let mut values = text::wrap(&look.text(value), width.saturating_sub(indent)).into_iter();
                 lines.push(Line::Pair { key, value: values.next().unwrap_or_default(), indent });
                 lines.extend(values.map(|value| Line::Pair { key: String::new(), value, indent }));

@@ -10,7 +10,7 @@ pub(super) fn entries(state: &State) -> Vec<Entry> {
     let edits: Vec<String> = foreseen.edits.iter().map(ToString::to_string).collect();
     let mut entries = vec![Entry::title(format!("What if {}", edits.join(" ")))];
     match &foreseen.answer {
-        Ok(foresight) => entries.extend(answer(state, foresight)),
+        Ok(foresight) => entries.extend(answer(foresight)),
         Err(error) => entries.push(Entry::text(format!("No answer: {error}."))),
     }
     entries.push(Entry::title("Other questions"));
@@ -26,13 +26,13 @@ fn heading(impact: &Impact) -> &'static str {
     }
 }
 
-fn answer(state: &State, foresight: &Foresight) -> Vec<Entry> {
+fn answer(foresight: &Foresight) -> Vec<Entry> {
     let mut entries = vec![Entry::text(foresight.summary())];
     let group = |one: &Foreseen| {
         let mut words = vec![one.reader.kind.to_string()];
         words.extend(one.reader.members.map(|members| plural(members, "member")));
         words.extend(one.reader.lag.map(|lag| format!("lag {}", count(lag))));
-        Entry::new(state.look.name(&one.reader.group, 40), format!("{}; {}", words.join(", "), one.impact.why()))
+        Entry::new(one.reader.group.to_string(), format!("{}; {}", words.join(", "), one.impact.why()))
     };
     // They are sorted by what happens to them.
     for groups in foresight.groups.chunk_by(|a, b| heading(&a.impact) == heading(&b.impact)) {
@@ -45,7 +45,7 @@ fn answer(state: &State, foresight: &Foresight) -> Vec<Entry> {
     }
     entries.push(Entry::title("Topics"));
     for change in &foresight.changes {
-        entries.push(Entry::new(state.look.name(&change.subject(), 40), change.to_string()));
+        entries.push(Entry::new(change.subject().to_string(), change.to_string()));
     }
     if foresight.changes.is_empty() {
         entries.push(Entry::text("No topic would change."));

@@ -6,8 +6,8 @@ use ratatui::style::{Modifier, Style};
 
 use super::partitions;
 use crate::health::rebalances::GroupEventKind;
-use crate::look::text;
 use crate::look::theme::Role;
+use crate::look::{Look, text};
 use crate::model::{GroupKind, Name, Wall};
 use crate::monitor::view::GroupView;
 use crate::tui::canvas::Canvas;
@@ -41,16 +41,19 @@ pub(super) fn draw_in(canvas: &mut Canvas<'_>, places: &GroupPlaces, state: &Sta
     title(canvas, places, state, group);
     group_summary::draw(canvas, places.why, state, group);
     lag_chart(canvas, places.chart, state, group);
-    if !group.kind.reads_partitions() && !group.members.is_empty() {
-        group_members::draw_without_partitions(canvas, places.members, state, group);
-    } else if places.members.height > 0 {
-        let middle = group_members::draw(canvas, places.members, state, group);
-        group_metrics::draw(canvas, places.metrics, group, middle);
+    if places.members.height > 0 {
+        let area = places.members;
+        // Without partitions, the rest of the area says why there are none.
+        let area = if group.kind.reads_partitions() { area } else { area.union(places.metrics) };
+        let line = group_members::draw(canvas, area, state, group);
+        group_metrics::draw(canvas, places.metrics, group, line);
     }
-    canvas.rule(places.rule);
-    if !group.partitions.is_empty() {
-        partitions::draw(canvas, places.partitions, state, group);
-    }
+    partitions::draw(canvas, places, state, group);
+}
+
+/// A group's name in a title of this width. It leaves room for the verdict.
+pub(super) fn title_name(look: &Look, group: &GroupView, width: u16) -> String {
+    look.names([&group.id], usize::from(width.saturating_sub(24)).max(16)).concat()
 }
 
 /// Draws the lag of the last minutes, with marks for rebalances and metadata changes.
@@ -82,16 +85,16 @@ fn title(canvas: &mut Canvas<'_>, places: &GroupPlaces, state: &State, group: &G
     let (look, area) = (canvas.look, places.title);
     let shown = verdict::shown(&group.judgement, state.is_fresh_group(group));
     let bold = Style::new().add_modifier(Modifier::BOLD);
+    let with_chart = places.chart.height > 0 && group.trend_span.as_secs() > 0;
+    let right = if with_chart { places.chart.x } else { area.right() };
     let mut parts = vec![
-        (look.name(&group.id, usize::from(area.width / 3).max(16)), bold),
+        (title_name(look, group, right - area.x), bold),
         (format!("{} {}", shown.glyph(), shown.verdict), look.style(shown.role())),
     ];
     if let Some(question) = state.question().filter(|_| *state.screen() != Screen::Groups) {
         parts.push((format!("What if: {}", plan::question(question)), look.style(Role::Accent)));
     }
     parts.push((self::parts(state, group).join(", "), look.style(Role::Muted)));
-    let with_chart = places.chart.height > 0 && group.trend_span.as_secs() > 0;
-    let right = if with_chart { places.chart.x } else { area.right() };
     headings(canvas, Rect { width: right - area.x, ..area }, parts);
     if with_chart {
         let words = format!(" lag, last {} ", duration(group.trend_span));

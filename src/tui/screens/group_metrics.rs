@@ -11,11 +11,11 @@ use crate::look::theme::Role;
 use crate::monitor::view::{DrainView, GroupView};
 use crate::tui::canvas::Canvas;
 use crate::wording::figures::{count, drain_range, plural};
-use crate::wording::plan_effect::shown_plan;
+use crate::wording::plan_effect::{is_blocked, no_gain, shown_plan};
 use crate::wording::{member, plan, verdict};
 
-/// Draws the lines that fit. `middle` is the column of the line between the two assignments.
-pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, group: &GroupView, middle: u16) {
+/// Draws the lines that fit. `line` is the position of the line between the two assignments.
+pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, group: &GroupView, line: Option<u16>) {
     let Some(current) = group.metrics.as_ref().filter(|_| area.height > 0) else { return };
     let look = canvas.look;
     let (bold, muted) = (Style::new().add_modifier(Modifier::BOLD), look.style(Role::Muted));
@@ -23,30 +23,33 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, group: &GroupView, middl
     let largest = |metrics: &Metrics| format!("largest lag {bound}{}", count(metrics.largest_lag));
     let drains = group.drains.unwrap_or_default();
     let now = group.drain_range.map_or_else(|| outcome(&drains), |range| format!("drains in {}", drain_range(range)));
-    let room = if group.plan().is_some() { middle.saturating_sub(area.x) } else { area.width };
+    let room = line.map_or(area.width, |line| line.saturating_sub(area.x + 1));
     let style = if verdict::is_quiet(group) { muted } else { bold };
-    canvas.put(area.x, area.y, room, &fitting(&[now, largest(current)], room), style);
-    if group.plan().is_some() {
-        canvas.put(middle + 1, area.y, 1, look.glyphs().vertical, look.style(Role::Border));
-    }
+    let end = canvas.put(area.x, area.y, room, &fitting(&[now, largest(current)], room), style);
     let shown = shown_plan(group);
-    if let Some(plan) = shown {
+    if let Some((plan, line)) = shown.zip(line) {
+        canvas.put(line, area.y, 1, look.glyphs().vertical, look.style(Role::Border));
         let moves = if plan.moves == 0 { "no moves needed".to_owned() } else { plural(plan.moves, "move") };
-        let room = area.right().saturating_sub(middle + 3);
+        let room = area.right().saturating_sub(line + 2);
         canvas.put(
-            middle + 3,
+            line + 2,
             area.y,
             room,
             &fitting(&[moves, outcome(&plan.drains), largest(&plan.metrics)], room),
             bold,
         );
+    } else if shown.is_none() && group.plan().is_some() {
+        let room = area.right().saturating_sub(end);
+        let words = text::first_fitting(no_gain(group).map(|words| format!(". {words}.")), usize::from(room));
+        canvas.put(end, area.y, room, &words, muted);
     }
     let width = usize::from(area.width);
     let name = |index| member::label_at(group, Some(index)).map_or_else(String::new, |name| look.name(&name, 40));
     let lead = if drains.group.drain == Drain::Never { "Never drains" } else { "No drain time" };
+    let is_moot = drains.group.drain == Drain::Unknown && is_blocked(group);
     let lines = [
         (group.plan().map(|plan| plan::way(group, plan, width)), Style::new()),
-        (drains.why(name).map(|why| format!("{lead}: {why}.")), muted),
+        (drains.why(name).filter(|_| !is_moot).map(|why| format!("{lead}: {why}.")), muted),
         (
             shown
                 .and_then(|plan| plan.drains.why(name).filter(|why| Some(why) != drains.why(name).as_ref()))

@@ -4,11 +4,15 @@
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 
-use crate::monitor::view::NO_GROUPS;
+use crate::monitor::view::{GroupView, NO_GROUPS};
+use crate::table::groups::{GroupRow, Groups};
 use crate::tui::canvas::Canvas;
 use crate::tui::layout;
-use crate::tui::screens::{group, group_cells, start, tally};
-use crate::tui::state::{Freshness, State};
+use crate::tui::screens::{group, start, tally};
+use crate::tui::state::columns::Table;
+use crate::tui::state::filter::Field;
+use crate::tui::state::{Focus, Freshness, State};
+use crate::tui::widgets::table::Listed;
 use crate::wording::selection::{NO_READERS, suggestion};
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
@@ -22,12 +26,32 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
         canvas.paragraph(below, &nothing(state), Style::new());
         return;
     }
-    let rows = state.groups.visible();
-    let rows = rows.filter_map(|(_, place, selected)| Some((&**state.view.groups.get(place)?.unpacked(), selected)));
-    group_cells::draw(canvas, places.table, state, rows);
+    table(state).draw(canvas, places.table);
     if let Some(group) = state.selected_group() {
         group::draw_in(canvas, &places.group, state, group);
     }
+}
+
+pub(super) fn table(state: &State) -> Listed<'_, Groups> {
+    let rows = state.groups.visible();
+    table_of(
+        state,
+        rows.filter_map(|(_, index, selected)| Some((&**state.view.groups.get(index)?.unpacked(), selected))),
+    )
+}
+
+/// A table of these groups, each with whether it is selected.
+pub(super) fn table_of<'a>(
+    state: &'a State,
+    groups: impl Iterator<Item = (&'a GroupView, bool)>,
+) -> Listed<'a, Groups> {
+    let row = |(group, is_selected): (&'a GroupView, bool)| {
+        let (is_marked, has_metadata_news) = (state.marked.contains(&group.id), state.has_metadata_news(group));
+        (GroupRow { is_marked, has_metadata_news, ..GroupRow::of(group) }, state.is_fresh_group(group), is_selected)
+    };
+    let mut table = Listed::new(state, groups.map(row)).of_list(Focus::Groups, state.group_sort, Some(Table::Groups));
+    table.field = Some(Field::Group);
+    table
 }
 
 /// Why the table is empty.

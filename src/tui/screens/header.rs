@@ -6,10 +6,9 @@ use ratatui::style::{Modifier, Style};
 use crate::look::text;
 use crate::look::theme::Role;
 use crate::recording::Status;
+use crate::table::sorting::Sort;
 use crate::tui::canvas::Canvas;
 use crate::tui::screens::timeline;
-use crate::tui::state::columns::TableColumn;
-use crate::tui::state::sorting::Sort;
 use crate::tui::state::{Freshness, Screen, State};
 use crate::wording::figures::{byte_size, duration, interval, plural};
 
@@ -104,7 +103,7 @@ fn parts(canvas: &Canvas<'_>, state: &State) -> Vec<Part> {
         let sort = state.group_sort;
         let glyphs = look.glyphs();
         let mark = if sort.descending() { glyphs.descending } else { glyphs.ascending };
-        part(4, format!("by {} {mark}", sort.by.spec().name), plain);
+        part(4, format!("by {} {mark}", sort.column().name), plain);
     }
     let mut part = |rank, text: String, style| parts.push(Part { rank, text, style, right: true });
     if is_live {

@@ -3,19 +3,16 @@
 
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
-use ratatui::text::Line;
 
-use crate::look::text;
 use crate::look::theme::Role;
-use crate::model::Problem;
+use crate::table::problems::Problems;
 use crate::tui::canvas::Canvas;
 use crate::tui::layout;
 use crate::tui::screens::page;
-use crate::tui::state::columns::{Table, TableColumn};
-use crate::tui::state::rows::problems::ProblemColumn;
-use crate::tui::state::{Freshness, State};
-use crate::tui::widgets::table::{self, Column, Fit, cell};
-use crate::wording::figures::{duration, plural};
+use crate::tui::state::columns::Table;
+use crate::tui::state::{Focus, Freshness, State};
+use crate::tui::widgets::table::Listed;
+use crate::wording::figures::plural;
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     let places = layout::problems(state, area);
@@ -24,12 +21,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
         return;
     }
     head(canvas, places.tally, state);
-    let columns = columns(state, places.table.width).columns;
-    table::head(canvas, places.table, &columns, state.columns.choosing);
-    for ((problem, selected), y) in visible(state).zip(places.table.y + 1..places.table.bottom()) {
-        table::row(canvas, (area.x, y), &columns, |id, width| content(state, problem, id, usize::from(width)));
-        table::mark(canvas, Rect { y, height: 1, ..area }, &columns, &ProblemColumn::Scope, (selected, true));
-    }
+    table(state).draw(canvas, places.table);
     page::selected(canvas, places.below, state);
 }
 
@@ -48,53 +40,10 @@ fn head(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     }
 }
 
-/// The problems on screen, and whether each is selected.
-fn visible(state: &State) -> impl Iterator<Item = (&Problem, bool)> {
-    let visible = state.problems.visible();
-    visible.filter_map(|(_, place, selected)| Some((state.view.problems.get(place)?, selected)))
-}
-
-/// The widths that the rows on screen need, by the names of columns.
-pub(super) fn needed(state: &State) -> Vec<(&'static str, u16)> {
-    let longest = |of: &dyn Fn(&Problem) -> usize| visible(state).map(|(problem, _)| of(problem)).max().unwrap_or(0);
-    let scope = longest(&|problem| text::width(&problem.scope.to_string()));
-    let cause = longest(&|problem| text::width(&problem.cause.safe()));
-    vec![
-        (ProblemColumn::Scope.spec().name, scope.min(40) as u16),
-        (ProblemColumn::Cause.spec().name, cause.min(200) as u16),
-    ]
-}
-
-pub(super) fn columns(state: &State, width: u16) -> Fit<ProblemColumn> {
-    let needs = |column: ProblemColumn| state.widths.of(Table::Problems, column.spec().name);
-    let column = |id, width| Column::new(id, state.problem_sort, width);
-    let ranked = vec![
-        column(ProblemColumn::Kind, 7),
-        column(ProblemColumn::Scope, needs(ProblemColumn::Scope).max(6)).or(16).stays(),
-        column(ProblemColumn::Cause, needs(ProblemColumn::Cause).max(16)).or(16),
-        column(ProblemColumn::Remedy, 200).or(16),
-        column(ProblemColumn::Missing, 14).or(12),
-        column(ProblemColumn::Since, 6),
-    ];
-    table::fit(ranked, Table::Problems, &state.columns, width)
-}
-
-fn content(state: &State, problem: &Problem, id: ProblemColumn, width: usize) -> Line<'static> {
-    let look = &state.look;
-    let ellipsis = look.glyphs().ellipsis;
-    let cut = |text: &str| text::head(&look.text(text), width, ellipsis).into_owned();
-    let plain = Style::new();
-    match id {
-        ProblemColumn::Kind if problem.is_access_gap() => cell("access", look.style(Role::Accent)),
-        ProblemColumn::Kind => cell("failure", look.style(Role::Warn)),
-        ProblemColumn::Since => cell(duration(state.since(problem.since)), look.style(Role::Muted)),
-        ProblemColumn::Scope => {
-            cell(text::shorten(&look.text(&problem.scope.to_string()), width, ellipsis).into_owned(), plain)
-        }
-        ProblemColumn::Missing => cell(cut(&problem.missing()), plain),
-        ProblemColumn::Cause => cell(cut(problem.cause.safe().as_ref()), plain),
-        ProblemColumn::Remedy => cell(cut(problem.remedy().as_deref().unwrap_or("-")), plain),
-    }
+pub(super) fn table(state: &State) -> Listed<'_, Problems> {
+    let rows = state.problems.visible();
+    let rows = rows.filter_map(|(_, index, selected)| Some((state.view.problems.get(index)?, true, selected)));
+    Listed::new(state, rows).of_list(Focus::Problems, state.problem_sort, Some(Table::Problems))
 }
 
 /// Why the table is empty. While data is missing or old, there may be problems that are not known yet.

@@ -5,28 +5,23 @@ use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 use ratatui::text::{Line, Span};
 
-use crate::health::rebalances::{CauseKind, Rebalance};
-use crate::look::Look;
+use crate::look::bar::strip;
+use crate::look::names::abbreviate;
 use crate::look::text;
 use crate::look::theme::Role;
 use crate::model::{GroupKind, Name};
 use crate::monitor::view::GroupView;
+use crate::table::events::{EventRow, Rebalances};
 use crate::tui::canvas::Canvas;
 use crate::tui::layout;
-use crate::tui::screens::group::headings;
+use crate::tui::screens::group::{headings, title_name};
 use crate::tui::screens::page;
-use crate::tui::state::State;
-use crate::tui::state::columns::{Table, TableColumn};
-use crate::tui::state::event_rows::{self, RebalanceColumn};
-use crate::tui::widgets::bar::strip;
-use crate::tui::widgets::table::{self, Column, Fit, cell};
-use crate::wording::event::{self, Event, EventLine};
+use crate::tui::state::columns::Table;
+use crate::tui::state::{Focus, State, event_rows};
+use crate::tui::widgets::table::Listed;
+use crate::wording::event::{self, EventLine};
 use crate::wording::figures::duration;
-use crate::wording::member;
-use crate::wording::rebalance;
-use crate::wording::time;
-use crate::wording::verdict;
-use crate::wording::{cause, cost};
+use crate::wording::{cause, cost, member, rebalance, verdict};
 
 /// The indentation of unfolded lines.
 const INDENT: u16 = 2;
@@ -42,68 +37,41 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, id: &Name
         canvas.paragraph(places.table, &nothing(state, group), canvas.look.style(Role::Muted));
         return;
     }
-    let happened = event_rows::events_of_group(group);
-    let visible = visible(state, &happened);
-    let columns = columns(state, group, places.table.width).columns;
-    table::head(canvas, places.table, &columns, state.columns.choosing);
-    let names = visible.iter().map(|row| match &row.detail {
-        Some(EventLine::Moved(moved)) => text::width(&moved.topic.safe()) + 1 + moved.partition.to_string().len(),
-        _ => 0,
-    });
-    let names = names.max().unwrap_or(0).min(usize::from(area.width / 2)) as u16;
-    for (Row { event, detail, selected }, y) in visible.iter().zip(places.table.y + 1..places.table.bottom()) {
-        let row = Rect { y, height: 1, ..area };
-        match detail {
-            None => {
-                let look = canvas.look;
-                table::row(canvas, (area.x, y), &columns, |id, width| content(look, event, id, width, state));
-            }
-            Some(detail) => unfolded(canvas, row, group, detail, names),
-        }
-        table::mark(canvas, row, &columns, &RebalanceColumn::Time, (*selected, state.is_fresh()));
+    let table = table(state);
+    // The lines of an event follow each other, so its details are built only once.
+    let lines: Vec<_> =
+        state.rebalances.visible().zip(&table.rows).map(|(((_, line), ..), it)| (*line, it.row)).collect();
+    let mut details = Vec::new();
+    for lines in lines.chunk_by(|(_, a), (_, b)| a.index == b.index) {
+        let all = if lines.iter().any(|(line, _)| *line > 0) { lines[0].1.event.details() } else { Vec::new() };
+        details.extend(lines.iter().map(|(line, _)| all.get(line.checked_sub(1)?).cloned()));
     }
+    let partition = |detail: &Option<EventLine<'_>>| match detail {
+        Some(EventLine::Moved(moved)) => format!("{}-{}", state.look.full(&moved.topic), moved.partition),
+        _ => String::new(),
+    };
+    let partitions: Vec<String> = details.iter().map(partition).collect();
+    let partitions: Vec<&str> = partitions.iter().map(String::as_str).collect();
+    let partitions = abbreviate(&partitions, usize::from(area.width / 2), state.look.glyphs().ellipsis);
+    let width = partitions.iter().map(|name| text::width(name)).max().unwrap_or(0);
+    table.draw_with(canvas, places.table, |canvas, row, index, _| {
+        if let Some(detail) = &details[index] {
+            canvas.clear(row);
+            unfolded(canvas, row, group, detail, (&partitions[index], width));
+        }
+    });
     page::selected(canvas, places.below, state);
 }
 
-/// The widths that the rows on screen need, by the names of columns.
-pub(super) fn needed(state: &State) -> Vec<(&'static str, u16)> {
-    let Some(group) = state.open_group() else { return Vec::new() };
-    let happened = event_rows::events_of_group(group);
-    let visible = visible(state, &happened);
-    let measured = [RebalanceColumn::Time, RebalanceColumn::Epochs, RebalanceColumn::Took, RebalanceColumn::Moved];
-    let longest = |column: RebalanceColumn| {
-        let widths = visible.iter().map(|row| content(&state.look, &row.event, column, u16::MAX, state).width());
-        (column.spec().name, widths.max().unwrap_or(0).min(24) as u16)
-    };
-    measured.into_iter().map(longest).collect()
-}
-
-/// A row on screen: an event, or a line of its details.
-struct Row<'a> {
-    event: Event<'a>,
-    detail: Option<EventLine<'a>>,
-    selected: bool,
-}
-
-fn visible<'a>(state: &State, happened: &[Event<'a>]) -> Vec<Row<'a>> {
-    let mut rows = Vec::new();
-    // The lines of an event follow each other, so its details are built only once.
-    let mut known: Option<(usize, Vec<EventLine<'a>>)> = None;
-    for ((_, line), place, selected) in state.rebalances.visible() {
-        let Some(event) = happened.get(place) else { continue };
-        let mut detail = None;
-        if let Some(line) = line.checked_sub(1) {
-            if known.as_ref().is_none_or(|(of, _)| *of != place) {
-                known = Some((place, event.details()));
-            }
-            detail = known.as_ref().and_then(|(_, details)| details.get(line).cloned());
-            if detail.is_none() {
-                continue;
-            }
-        }
-        rows.push(Row { event: *event, detail, selected });
-    }
-    rows
+/// The table has a row for each line of an unfolded event, too.
+pub(super) fn table(state: &State) -> Listed<'_, Rebalances> {
+    let events = state.open_group().map(event_rows::events_of_group).unwrap_or_default();
+    let row = |index: usize| Some(EventRow { event: *events.get(index)?, index });
+    let rows =
+        state.rebalances.visible().filter_map(|(_, index, selected)| Some((row(index)?, state.is_fresh(), selected)));
+    let mut table = Listed::new(state, rows).of_list(Focus::Rebalances, state.rebalance_sort, Some(Table::Rebalances));
+    table.subject = state.open_group_id().map(ToString::to_string).unwrap_or_default();
+    table
 }
 
 /// Why the list is empty.
@@ -144,7 +112,7 @@ fn title(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView) 
     let cost = cost::per_hour(group, look).map(|words| (words, bold));
     let counts = counts.into_iter().map(|count| (count.words, if count.storm { storm } else { bold }));
     let counts: Vec<(String, Style)> = counts.chain(cost).collect();
-    let name = look.name(&group.id, usize::from(area.width / 3).max(16));
+    let name = title_name(look, group, area.width);
     let mut parts = vec![(name, bold), (format!("{} {}", shown.glyph(), shown.verdict), look.style(shown.role()))];
     if area.height <= 1 {
         parts.extend(counts);
@@ -170,87 +138,14 @@ fn title(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView) 
     }
 }
 
-/// The least width of the causes in a table of this width. Other columns give way to them.
-pub(super) fn cause_width(table: u16) -> u16 {
-    table.saturating_sub(31).clamp(14, 48)
-}
-
-/// What happened to a group, in at most `width` cells.
-pub(super) fn what(state: &State, event: &Event<'_>, width: usize) -> String {
-    let look = &state.look;
-    let what = match (event, state.view.group(event.group())) {
-        (Event::Rebalance(_, rebalance), Some(group)) => {
-            cause::fitted(group, &rebalance.causes, &rebalance.beside, width, look)
-        }
-        (Event::Ongoing(_, ongoing), Some(group)) => {
-            let prefix = "rebalancing; ";
-            match cause::of_ongoing(group, ongoing, width.saturating_sub(prefix.len()), look) {
-                why if why.is_empty() => event::what(event),
-                why => format!("{prefix}{why}"),
-            }
-        }
-        _ => event::what(event),
-    };
-    text::head(&look.text(&what), width, look.glyphs().ellipsis).into_owned()
-}
-
-pub(super) fn columns(state: &State, group: &GroupView, width: u16) -> Fit<RebalanceColumn> {
-    let needs = |column: RebalanceColumn| state.widths.of(Table::Rebalances, column.spec().name);
-    let column = |id, width| Column::new(id, state.rebalance_sort, width);
-    let epochs = rebalance::epochs_title(&group.kind);
-    let epochs = if width < 100 && epochs == "GENERATION" { "GENER." } else { epochs };
-    let title = time::title(&state.look, state.wall());
-    let ranked = vec![
-        column(RebalanceColumn::Time, needs(RebalanceColumn::Time).max(title.len() as u16 + 1)).titled(title).stays(),
-        column(RebalanceColumn::Why, width).or(cause_width(width)),
-        column(RebalanceColumn::Took, needs(RebalanceColumn::Took).max(5)).right(),
-        column(RebalanceColumn::Moved, needs(RebalanceColumn::Moved).max(6)),
-        column(RebalanceColumn::Epochs, needs(RebalanceColumn::Epochs).max(epochs.len() as u16 + 1)).titled(epochs),
-    ];
-    table::fit(ranked, Table::Rebalances, &state.columns, width)
-}
-
-fn content(look: &Look, event: &Event<'_>, id: RebalanceColumn, width: u16, state: &State) -> Line<'static> {
-    let plain = Style::new();
-    let muted = look.style(Role::Muted);
-    match (id, event) {
-        (RebalanceColumn::Time, _) => match event.wall() {
-            Some(wall) => cell(look.zone.time(wall, state.wall()), plain),
-            None => cell("now", look.style(Role::Warn)),
-        },
-        (RebalanceColumn::Epochs, Event::Rebalance(_, rebalance)) => {
-            cell(rebalance::epochs(rebalance.from, rebalance.to, look), muted)
-        }
-        (RebalanceColumn::Epochs, Event::Ongoing(_, ongoing)) => {
-            cell(rebalance::epochs(ongoing.from, ongoing.to, look), muted)
-        }
-        (RebalanceColumn::Took, Event::Rebalance(_, rebalance)) => cell(rebalance::took(rebalance.took, look), plain),
-        (RebalanceColumn::Took, Event::Ongoing(_, ongoing)) => {
-            let least = if ongoing.at_least { look.glyphs().at_least } else { "" };
-            cell(format!("{least}{}", duration(ongoing.lasting)), look.style(Role::Warn))
-        }
-        (RebalanceColumn::Moved, Event::Rebalance(_, rebalance)) => cell(rebalance::moved(rebalance), plain),
-        (RebalanceColumn::Epochs | RebalanceColumn::Took, Event::Other(_)) | (RebalanceColumn::Moved, _) => {
-            cell("", plain)
-        }
-        (RebalanceColumn::Why, _) => cell(what(state, event, usize::from(width)), style(look, event)),
-    }
-}
-
-/// Ongoing rebalances, and those that lost a member, stand out. Events that are not rebalances have another colour.
-fn style(look: &Look, event: &Event<'_>) -> Style {
-    let went = |rebalance: &Rebalance| {
-        rebalance.causes.iter().any(|cause| matches!(cause.kind, CauseKind::Left { .. } | CauseKind::StaticExpired(_)))
-    };
-    match event {
-        Event::Ongoing(..) => look.style(Role::Warn),
-        Event::Rebalance(_, rebalance) if went(rebalance) => look.style(Role::Warn),
-        Event::Rebalance(..) => Style::new(),
-        Event::Other(_) => look.style(Role::Accent),
-    }
-}
-
-fn unfolded(canvas: &mut Canvas<'_>, area: Rect, group: &GroupView, detail: &EventLine<'_>, names: u16) {
+/// `partition` is the name of a partition that moved, and the width of all such names.
+fn unfolded(
+    canvas: &mut Canvas<'_>,
+    area: Rect,
+    group: &GroupView,
+    detail: &EventLine<'_>,
+    (partition, names): (&str, usize),
+) {
     let look = canvas.look;
     let ellipsis = look.glyphs().ellipsis;
     let (x, room) = (area.x + INDENT, area.width.saturating_sub(INDENT));
@@ -269,13 +164,10 @@ fn unfolded(canvas: &mut Canvas<'_>, area: Rect, group: &GroupView, detail: &Eve
         EventLine::Beside(cause) => labelled("also", Role::Muted, &fitted(*cause)),
         EventLine::Joined(who) => labelled("joined", Role::Ok, &group.name_of(who).safe()),
         EventLine::Left(gone) => labelled("left", Role::Warn, &format!("{} ({})", group.name_of(&gone.who), gone.why)),
-        EventLine::Note(note) => cell(head(note, usize::from(room)), look.style(Role::Muted)),
+        EventLine::Note(note) => Line::styled(head(note, usize::from(room)), look.style(Role::Muted)),
         EventLine::Moved(moved) => {
-            let number = format!("-{}", moved.partition);
-            let topic = look.name(&moved.topic, usize::from(names).saturating_sub(number.len()));
-            let partition = format!("{topic}{number}");
-            let gap = usize::from(names).saturating_sub(text::width(&partition)) + 2;
-            let each = usize::from(room).saturating_sub(usize::from(names) + 5) / 2;
+            let gap = names.saturating_sub(text::width(partition)) + 2;
+            let each = usize::from(room).saturating_sub(names + 5) / 2;
             let [from, to] = member::owners(group, moved)
                 .map(|name| name.map_or_else(|| "unassigned".to_owned(), |name| look.name(&name, each)));
             Line::from(vec![

@@ -1,24 +1,20 @@
 //! All topics, hosts or brokers, and below them the groups of the selected one.
 
 use ratatui::layout::Rect;
-use ratatui::style::Style;
-use ratatui::text::Line;
+use ratatui::style::{Modifier, Style};
 
-use crate::look::text;
 use crate::look::theme::Role;
 use crate::monitor::view::{Breakdown, Slice};
+use crate::table::groups::Groups;
+use crate::table::slices::{SliceRow, Slices};
 use crate::tui::canvas::Canvas;
 use crate::tui::layout;
-use crate::tui::screens::{found, group_cells, tally};
-use crate::tui::state::State;
-use crate::tui::state::columns::{Table, TableColumn};
-use crate::tui::state::rows::slices::{SliceColumn, kind};
-use crate::tui::widgets::table::{self, Column, Fit, cell};
-use crate::wording::figures::{plural, rate};
-use crate::wording::verdict::{self, ShownVerdict, WORD};
-
-/// The least width with room for the verdict's word.
-const WITH_WORD: u16 = 59;
+use crate::tui::screens::{groups, tally};
+use crate::tui::state::searched::field_of;
+use crate::tui::state::{Focus, State};
+use crate::tui::widgets::table::Listed;
+use crate::wording::breakdown::{concentration, noun};
+use crate::wording::figures::plural;
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, breakdown: Breakdown) {
     let places = layout::slices(state, area);
@@ -28,24 +24,37 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, breakdown
     }
     let (slices, list) = &state.slices;
     if list.is_empty() {
-        let what = kind(breakdown).word;
+        let what = noun(breakdown);
         let nothing = if list.filter.is_empty() { format!("No {what}s yet.") } else { list.filter.nothing(what) };
         return canvas.paragraph(places.table, &nothing, Style::new());
     }
-    let columns = columns(state, breakdown, places.table.width).columns;
-    table::head(canvas, places.table, &columns, state.columns.choosing);
-    for ((_, place, selected), y) in list.visible().zip(places.table.y + 1..places.table.bottom()) {
-        let Some(slice) = slices.get(place) else { continue };
-        table::row(canvas, (area.x, y), &columns, |id, width| content(state, breakdown, slice, id, width));
-        let row = Rect { y, height: 1, ..area };
-        table::mark(canvas, row, &columns, &SliceColumn::Name, (selected, state.is_fresh()));
+    if let Some((sentence, is_concentrated)) = concentration(breakdown, slices).filter(|_| state.is_fresh()) {
+        let style = if is_concentrated { state.look.style(Role::Warn) } else { Style::new() };
+        let place = Rect { y: places.tally.y + 1, height: places.tally.height.saturating_sub(1), ..places.tally };
+        canvas.paragraph(place, &sentence, style.add_modifier(Modifier::BOLD));
     }
+    table(state, breakdown).draw(canvas, places.table);
     let Some(slice) = state.selected_slice().filter(|_| places.below.height > 2) else { return };
     let title = Rect { height: 1, ..places.below };
     canvas.heading(title, &heading(state, breakdown, slice));
-    let groups = Rect { y: title.y + 1, height: places.below.height - 1, ..places.below };
-    let rows = state.slice_groups().map(|group| (group, false));
-    group_cells::draw(canvas, groups, state, rows);
+    groups(state).draw(canvas, Rect { y: title.y + 1, height: places.below.height - 1, ..places.below });
+}
+
+pub(super) fn table(state: &State, breakdown: Breakdown) -> Listed<'_, Slices> {
+    let (slices, list) = &state.slices;
+    let row = |index: usize| Some(SliceRow { slice: slices.get(index)?, breakdown: Some(breakdown) });
+    let rows = list.visible().filter_map(|(_, index, selected)| Some((row(index)?, state.is_fresh(), selected)));
+    let mut table = Listed::new(state, rows).of_list(Focus::Slices, state.slice_sort, state.table());
+    table.field = Some(field_of(breakdown));
+    table
+}
+
+/// The groups of the selected row.
+pub(super) fn groups(state: &State) -> Listed<'_, Groups> {
+    let rows = usize::from(layout::slices(state, layout::frame(state).body).below.height.saturating_sub(2));
+    let mut table = groups::table_of(state, state.slice_groups().take(rows).map(|group| (group, false)));
+    table.subject = format!("{:?}", state.table());
+    table
 }
 
 /// The title above the groups of a slice: `orders: 3 groups`, `broker 2, kafka-2:9092, rack b: 12 groups`.
@@ -60,76 +69,4 @@ fn heading(state: &State, breakdown: Breakdown, slice: &Slice) -> String {
         }
     }
     format!("{words}: {}", plural(slice.groups.len(), "group"))
-}
-
-/// The widths that the rows on screen need, by the names of columns.
-pub(super) fn needed(state: &State) -> Vec<(&'static str, u16)> {
-    let (slices, list) = &state.slices;
-    let slices = || list.visible().filter_map(|(_, place, _)| slices.get(place));
-    let name = slices().map(|slice| text::width(&slice.name.safe())).max().unwrap_or(0);
-    let lag = slices().map(|slice| text::width(&verdict::total(&slice.totals, &state.look))).max().unwrap_or(0);
-    vec![(SliceColumn::Name.spec().name, name.min(60) as u16), (SliceColumn::Lag.spec().name, lag as u16)]
-}
-
-pub(super) fn columns(state: &State, breakdown: Breakdown, width: u16) -> Fit<SliceColumn> {
-    let table = state.table().unwrap_or(Table::Topics);
-    let needs = |column: SliceColumn| state.widths.of(table, column.spec().name);
-    let column = |id, width| Column::new(id, state.slice_sort, width);
-    let verdict = column(SliceColumn::Verdict, if width < WITH_WORD { 1 } else { 2 + WORD }).stays();
-    let verdict = if width < WITH_WORD { verdict.titled("") } else { verdict };
-    let name = needs(SliceColumn::Name).max(8);
-    let brokers = breakdown == Breakdown::Brokers;
-    let members = !brokers;
-    let ranked = [
-        Some(verdict),
-        Some(column(SliceColumn::Name, name).or(18).stays().titled(kind(breakdown).title)),
-        Some(column(SliceColumn::Lag, needs(SliceColumn::Lag).clamp(6, 8)).right()),
-        Some(column(SliceColumn::Behind, 8).right()),
-        Some(column(SliceColumn::Groups, 20).or(8)),
-        members.then(|| column(SliceColumn::Members, 14).or(8)),
-        brokers.then(|| column(SliceColumn::Coordinates, 12).right()),
-        Some(column(SliceColumn::Partitions, 11).right()),
-        Some(column(SliceColumn::In, 6).right()),
-        Some(column(SliceColumn::Out, 6).right()),
-    ];
-    table::fit(ranked.into_iter().flatten().collect(), table, &state.columns, width)
-}
-
-fn content(state: &State, breakdown: Breakdown, slice: &Slice, id: SliceColumn, width: u16) -> Line<'static> {
-    let look = &state.look;
-    let plain = Style::new();
-    match id {
-        SliceColumn::Verdict => {
-            let (severity, verdict) = slice.worst;
-            let shown = ShownVerdict { severity, verdict };
-            let shown = if state.is_fresh() { shown } else { ShownVerdict::UNKNOWN };
-            cell(shown.words(width), look.style(shown.role()))
-        }
-        SliceColumn::Name => {
-            let field = kind(breakdown).field;
-            let name = look.name(&slice.name, usize::from(width));
-            found(look, &state.slices.1.filter, field, name, plain)
-        }
-        SliceColumn::Groups => {
-            let all = slice.groups.len();
-            match slice.in_trouble {
-                0 => cell(all.to_string(), plain),
-                trouble => {
-                    let words = format!("{all} ({trouble} in trouble)");
-                    let words = if words.len() > usize::from(width) { format!("{all} ({trouble})") } else { words };
-                    cell(words, look.style(Role::Warn))
-                }
-            }
-        }
-        SliceColumn::Coordinates => cell(slice.coordinates.to_string(), plain),
-        SliceColumn::Partitions => cell(slice.partitions.to_string(), plain),
-        SliceColumn::Lag => cell(verdict::total(&slice.totals, look), plain),
-        SliceColumn::Behind => cell(verdict::behind(slice.time_lag, slice.totals.behind().is_some(), look), plain),
-        SliceColumn::In => cell(rate(slice.rates.written), plain),
-        SliceColumn::Out => cell(rate(slice.rates.consumed), plain),
-        SliceColumn::Members if slice.idle > 0 => {
-            cell(format!("{:>3} ({} idle)", slice.members, slice.idle), look.style(Role::Accent))
-        }
-        SliceColumn::Members => cell(format!("{:>3}", slice.members), plain),
-    }
 }

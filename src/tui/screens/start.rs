@@ -3,10 +3,10 @@
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 
+use crate::look::bar::bar;
 use crate::look::theme::Role;
 use crate::tui::canvas::Canvas;
 use crate::tui::state::State;
-use crate::tui::widgets::bar::bar;
 use crate::wording::figures::plural;
 
 /// The width of the progress bar.

@@ -3,8 +3,10 @@
 use std::sync::Arc;
 
 use crate::monitor::view::{GroupView, View};
+use crate::table::members::MemberRow;
+use crate::table::partitions::PartitionRow;
+use crate::table::slices::{SliceRow, topics_of};
 use crate::tui::state::list::List;
-use crate::tui::state::rows::{members, partitions, problems, slices};
 use crate::tui::state::{Screen, State, event_rows};
 use crate::wording::selection::may_read_selected_topics;
 
@@ -58,7 +60,10 @@ impl State {
             Some(Screen::By(breakdown)) if !self.awaits_slices() => {
                 let (all, list) = &mut self.slices;
                 hold_slices = holds(list.holds(now));
-                list.replace(slices::rows(*breakdown, all, self.slice_sort, &list.filter), hold_slices);
+                let rows = all.iter().enumerate().filter(|(_, slice)| list.filter.accepts(&(*breakdown, *slice)));
+                let breakdown = Some(*breakdown);
+                let rows = rows.map(|(index, slice)| ((slice.name.clone(), index), SliceRow { slice, breakdown }));
+                list.replace(self.slice_sort.sorted(rows), hold_slices);
             }
             Some(Screen::Rebalances(_)) => {
                 let (sort, filter) = (self.rebalance_sort, &self.rebalances.filter);
@@ -66,8 +71,11 @@ impl State {
                 self.rebalances.replace(lines.unwrap_or_default(), false);
             }
             Some(Screen::Problems) => {
-                let rows = problems::rows(&self.view, self.problem_sort, &self.problems.filter);
-                self.problems.replace(rows, false);
+                let rows = self.view.problems.iter().enumerate().filter(|(_, it)| self.problems.filter.accepts(*it));
+                let mut rows: Vec<_> =
+                    rows.map(|(index, it)| (((it.scope.clone(), it.missing.clone()), index), it)).collect();
+                rows.sort_by(|(a, _), (b, _)| a.cmp(b));
+                self.problems.replace(self.problem_sort.sorted(rows.into_iter()), false);
             }
             Some(Screen::Events) => {
                 let rows = event_rows::feed(&self.view, self.event_sort, &self.events.filter);
@@ -80,13 +88,15 @@ impl State {
 
     /// Rebuilds the members and partitions of the group on screen.
     fn arrange_shown(&mut self, hold_members: bool, hold_partitions: bool) {
-        let (members, partitions) = match self.shown_group() {
-            Some(group) => (
-                members::rows(group, self.member_sort, &self.members.filter),
-                partitions::rows(group, self.partition_sort, &self.partitions.filter),
-            ),
-            None => (Vec::new(), Vec::new()),
-        };
+        let group = self.shown_group();
+        let members = group.into_iter().flat_map(MemberRow::all).filter(|row| self.members.filter.accepts(row));
+        let members = self.member_sort.sorted(members.map(|row| ((row.member.id.clone(), row.index), row)));
+        let partitions =
+            group.into_iter().flat_map(PartitionRow::all).filter(|row| self.partitions.filter.accepts(row));
+        let partitions =
+            partitions.map(|row| (((row.partition.topic.clone(), row.partition.partition), row.index), row));
+        let partitions = self.partition_sort.sorted(partitions);
+        self.topics = group.and_then(|group| self.view.group(&group.id)).map(topics_of).unwrap_or_default();
         self.members.replace(members, hold_members);
         self.partitions.replace(partitions, hold_partitions);
     }

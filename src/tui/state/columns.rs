@@ -1,15 +1,10 @@
-//! The columns of the tables: their names, titles and letters, and which of them the user has chosen.
+//! The columns that the user has chosen.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::Debug;
 
 use crate::model::name::safe;
 use crate::model::nearest::did_you_mean;
-use crate::tui::state::event_rows::{EventColumn, RebalanceColumn};
-use crate::tui::state::rows::groups::GroupColumn;
-use crate::tui::state::rows::partitions::PartitionColumn;
-use crate::tui::state::rows::problems::ProblemColumn;
-use crate::tui::state::rows::slices::SliceColumn;
+use crate::table::{events, groups, names, partitions, problems, slices};
 
 /// A table whose columns the user can choose. The table of members has fixed columns, because its two halves mirror
 /// each other.
@@ -36,35 +31,6 @@ const TABLES: [(&str, Table); 8] = [
     ("events", Table::Events),
     ("problems", Table::Problems),
 ];
-
-/// What a column is called, and how rows are sorted by it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Spec {
-    /// The name in `[columns]` and in the palette.
-    pub name: &'static str,
-    pub title: &'static str,
-    /// The letter of the title that sorts by this column. A space if it has none.
-    pub letter: char,
-    /// Whether the largest comes first.
-    pub descends: bool,
-}
-
-impl Spec {
-    pub(super) const fn up(name: &'static str, title: &'static str, letter: char) -> Self {
-        Self { name, title, letter, descends: false }
-    }
-
-    pub(super) const fn down(name: &'static str, title: &'static str, letter: char) -> Self {
-        Self { name, title, letter, descends: true }
-    }
-}
-
-/// The columns of a table.
-pub trait TableColumn: Copy + Default + Ord + Debug + 'static {
-    /// All columns, in screen order.
-    const ALL: &'static [Self];
-    fn spec(self) -> Spec;
-}
 
 /// The columns that the user has chosen for some of the tables, and which of them are on screen.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -107,6 +73,11 @@ impl Columns {
                 chosen.push(found);
             }
         }
+        // Lists from before there was a column for notes expect them in these two columns.
+        let had_notes = table == Table::Groups && (chosen.contains(&"members") || chosen.contains(&"rebalances"));
+        if had_notes && !chosen.contains(&"notes") {
+            chosen.push("notes");
+        }
         self.hidden.retain(|(of, _)| *of != table);
         if chosen.is_empty() {
             self.chosen.remove(&table);
@@ -137,48 +108,19 @@ impl Columns {
 
 /// The names of all columns of a table, in screen order.
 pub(crate) fn names_of(table: Table) -> Vec<&'static str> {
-    fn names<C: TableColumn>() -> Vec<&'static str> {
-        C::ALL.iter().map(|column| column.spec().name).collect()
-    }
     match table {
-        Table::Groups => names::<GroupColumn>(),
-        Table::Partitions => names::<PartitionColumn>(),
-        Table::Topics | Table::Hosts | Table::Brokers => names::<SliceColumn>(),
-        Table::Rebalances => names::<RebalanceColumn>(),
-        Table::Events => names::<EventColumn>(),
-        Table::Problems => names::<ProblemColumn>(),
+        Table::Groups => names::<groups::Groups>(),
+        Table::Partitions => names::<partitions::Partitions>(),
+        Table::Topics | Table::Hosts | Table::Brokers => names::<slices::Slices>(),
+        Table::Rebalances => names::<events::Rebalances>(),
+        Table::Events => names::<events::Events>(),
+        Table::Problems => names::<problems::Problems>(),
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tui::state::rows::members::MemberColumn;
-
-    fn sound<C: TableColumn>() {
-        for (place, column) in C::ALL.iter().enumerate() {
-            let Spec { name, title, letter, .. } = column.spec();
-            let others = || C::ALL[..place].iter().map(|other| other.spec());
-            assert!(name.chars().all(|c| c.is_ascii_lowercase() || c == '-'), "{name}");
-            assert!(others().all(|other| other.name != name), "{name} twice");
-            if letter != ' ' {
-                // `s` goes on to the next column.
-                assert!(letter != 's' && title.to_lowercase().contains(letter), "{name}: {letter} is not in {title}");
-                assert!(others().all(|other| other.letter != letter), "{name}: {letter} twice");
-            }
-        }
-    }
-
-    #[test]
-    fn each_column_has_a_name_and_a_letter_of_its_own() {
-        sound::<GroupColumn>();
-        sound::<MemberColumn>();
-        sound::<PartitionColumn>();
-        sound::<SliceColumn>();
-        sound::<RebalanceColumn>();
-        sound::<EventColumn>();
-        sound::<ProblemColumn>();
-    }
 
     #[test]
     fn columns_are_chosen_by_name() {
@@ -188,6 +130,7 @@ mod tests {
         };
         let columns = own("groups", &["group", "lag", "verdict", "lag"]).unwrap();
         assert_eq!(columns.of(Table::Groups), Some(["group", "lag", "verdict"].as_slice()));
+        assert_eq!(own("groups", &["members"]).unwrap().of(Table::Groups), Some(["members", "notes"].as_slice()));
         assert_eq!(columns.of(Table::Events), None);
         assert!(own("group", &["lag"]).unwrap_err().contains("did you mean groups?"));
         let error = own("groups", &["lags"]).unwrap_err();

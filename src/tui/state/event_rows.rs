@@ -6,88 +6,10 @@ use std::collections::BTreeSet;
 use crate::health::rebalances::{GroupEvent, GroupEventKind};
 use crate::model::{Name, Wall};
 use crate::monitor::view::{GroupView, View};
-use crate::tui::state::columns::{Spec, TableColumn};
+use crate::table::events::{EventRow, Events, Rebalances};
+use crate::table::sorting::Sort;
 use crate::tui::state::filter::Filter;
-use crate::tui::state::sorting::{Sort, SortKey, sorted};
-use crate::wording::event::{self, Event};
-
-/// The columns of the events screen, in screen order.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub enum EventColumn {
-    #[default]
-    Time,
-    Group,
-    Event,
-    What,
-}
-
-impl TableColumn for EventColumn {
-    const ALL: &'static [Self] = &[Self::Time, Self::Group, Self::Event, Self::What];
-
-    fn spec(self) -> Spec {
-        match self {
-            Self::Time => Spec::down("time", "TIME", 't'),
-            Self::Group => Spec::up("group", "GROUP", 'g'),
-            Self::Event => Spec::up("event", "EVENT", 'e'),
-            Self::What => Spec::up("what", "WHAT", 'w'),
-        }
-    }
-}
-
-/// The columns of the rebalances screen, in screen order.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub enum RebalanceColumn {
-    #[default]
-    Time,
-    /// Generations or epochs.
-    Epochs,
-    Took,
-    Why,
-    Moved,
-}
-
-impl TableColumn for RebalanceColumn {
-    const ALL: &'static [Self] = &[Self::Time, Self::Epochs, Self::Took, Self::Why, Self::Moved];
-
-    fn spec(self) -> Spec {
-        match self {
-            Self::Time => Spec::down("time", "TIME", 't'),
-            // The title is GENERATION for classic groups.
-            Self::Epochs => Spec::down("epoch", "EPOCH", 'e'),
-            Self::Took => Spec::down("took", "TOOK", 'k'),
-            Self::Why => Spec::up("why", "WHY", 'w'),
-            Self::Moved => Spec::down("moved", "MOVED", 'm'),
-        }
-    }
-}
-
-fn rebalance_key(event: &Event<'_>, place: usize, column: RebalanceColumn) -> SortKey {
-    let (took, moved, to) = match event {
-        Event::Rebalance(_, rebalance) => {
-            let moved = rebalance.moves.as_ref().map(|moves| moves.moved + moves.taken + moves.dropped);
-            (Some(rebalance.took.known()), moved, rebalance.to)
-        }
-        Event::Ongoing(_, ongoing) => (Some(ongoing.lasting), None, ongoing.to),
-        Event::Other(_) => (None, None, None),
-    };
-    match column {
-        // The newest is at place 0.
-        RebalanceColumn::Time => SortKey::number(Some(-(place as i128))),
-        RebalanceColumn::Epochs => SortKey::number(to),
-        RebalanceColumn::Took => SortKey::number(took.map(|took| took.as_millis())),
-        RebalanceColumn::Why => SortKey::text(&Name::new(event::what(event))),
-        RebalanceColumn::Moved => SortKey::number(moved),
-    }
-}
-
-fn event_key(event: &Event<'_>, place: usize, column: EventColumn) -> SortKey {
-    match column {
-        EventColumn::Time => SortKey::number(Some(-(place as i128))),
-        EventColumn::Group => SortKey::text(event.group()),
-        EventColumn::Event => SortKey::text(&Name::new(event::kind_of(event))),
-        EventColumn::What => SortKey::text(&Name::new(event::what(event))),
-    }
-}
+use crate::wording::event::Event;
 
 /// The identity of an event.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -151,14 +73,14 @@ pub(crate) fn events_of_group(group: &GroupView) -> Vec<Event<'_>> {
 pub(crate) fn lines(
     group: &GroupView,
     expanded: &BTreeSet<EventKey>,
-    sort: Sort<RebalanceColumn>,
+    sort: Sort<Rebalances>,
     filter: &Filter,
 ) -> Vec<(EventLineKey, usize)> {
     let events = events_of_group(group);
     let shown = events.iter().enumerate().filter(|(_, event)| filter.is_empty() || filter.accepts(*event));
-    let rows = shown.map(|(place, event)| (event, place, rebalance_key(event, place, sort.by)));
+    let rows = shown.map(|(index, event)| ((event, index), EventRow { event: *event, index }));
     let mut lines = Vec::new();
-    for (event, place) in sorted(rows.collect(), sort.descending()) {
+    for (event, place) in sort.sorted(rows) {
         let key = EventKey::of(event);
         let details = if expanded.contains(&key) { event.details().len() } else { 0 };
         lines.extend((0..=details).map(|line| ((key.clone(), line), place)));
@@ -167,11 +89,10 @@ pub(crate) fn lines(
 }
 
 /// The rows of the events screen, each with its index in the view.
-pub(crate) fn feed(view: &View, sort: Sort<EventColumn>, filter: &Filter) -> Vec<(EventKey, usize)> {
+pub(crate) fn feed(view: &View, sort: Sort<Events>, filter: &Filter) -> Vec<(EventKey, usize)> {
     let events = view.events.iter().enumerate().map(|(place, happening)| (Event::of(happening), place));
     let shown = events.filter(|(event, _)| filter.is_empty() || filter.accepts(event));
-    let rows = shown.map(|(event, place)| (EventKey::of(&event), place, event_key(&event, place, sort.by)));
-    sorted(rows.collect(), sort.descending())
+    sort.sorted(shown.map(|(event, index)| ((EventKey::of(&event), index), EventRow { event, index })))
 }
 
 /// The event with this identity.

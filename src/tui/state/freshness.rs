@@ -47,7 +47,11 @@ impl State {
 
     /// The current wall clock time of the process that wrote the stream.
     pub fn wall(&self) -> Option<Wall> {
-        self.view.wall(self.view.now.plus(self.passed()))
+        self.view.wall(self.stream_now())
+    }
+
+    pub(in crate::tui) fn stream_now(&self) -> At {
+        self.view.now.plus(self.passed())
     }
 
     /// How far the stream's clock has moved on since the view arrived.

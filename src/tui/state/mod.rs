@@ -11,13 +11,12 @@ pub(super) mod event_rows;
 pub(super) mod filter;
 pub(super) mod foresight;
 pub(super) mod freshness;
+pub(super) mod group_index;
 pub(super) mod list;
 pub(super) mod narration;
 pub(super) mod palette;
-pub(super) mod rows;
 pub(super) mod searched;
 pub(super) mod selected;
-pub(super) mod sorting;
 pub(super) mod travel;
 pub(super) mod what_if;
 pub(super) mod widths;
@@ -29,25 +28,27 @@ use ratatui::style::Color;
 
 use crate::journal::Logged;
 use crate::look::Look;
-use crate::model::{At, Name};
+use crate::model::{At, Missing, Name, Scope};
 use crate::monitor::view::{Breakdown, GroupView, Slice, Tally, View};
 use crate::recording::Status;
+use crate::table::events::{Events, Rebalances};
+use crate::table::groups::Groups;
+use crate::table::members::Members;
+use crate::table::partitions::Partitions;
+use crate::table::problems::Problems;
+use crate::table::slices::Slices;
+use crate::table::sorting::{Sort, SortChange};
 use crate::tui::Profile;
 use crate::tui::keymap::Place;
 use crate::tui::keymap::map::Keymap;
 use crate::tui::state::columns::{Columns, Table};
-use crate::tui::state::event_rows::{EventColumn, EventKey, EventLineKey, RebalanceColumn};
+use crate::tui::state::event_rows::{EventKey, EventLineKey};
 use crate::tui::state::filter::Filter;
 use crate::tui::state::foresight::Foreseen;
+use crate::tui::state::group_index::GroupIndex;
 use crate::tui::state::list::{AnyList, List};
 use crate::tui::state::narration::Narration;
 use crate::tui::state::palette::Palette;
-use crate::tui::state::rows::groups::{GroupColumn, GroupIndex};
-use crate::tui::state::rows::members::MemberColumn;
-use crate::tui::state::rows::partitions::PartitionColumn;
-use crate::tui::state::rows::problems::{ProblemColumn, ProblemKey};
-use crate::tui::state::rows::slices::SliceColumn;
-use crate::tui::state::sorting::{Sort, SortChange};
 use crate::tui::state::travel::Travel;
 use crate::tui::state::what_if::Asked;
 use crate::tui::state::widths::Widths;
@@ -67,6 +68,9 @@ pub enum Screen {
     /// The events of all groups.
     Events,
 }
+
+/// The identity of a problem.
+pub(crate) type ProblemKey = (Scope, Missing);
 
 /// A page over a screen.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -154,6 +158,8 @@ pub struct State {
     pub(in crate::tui) slices: (Vec<Slice>, List<Name>),
     pub(in crate::tui) summing: breakdown::Summing,
     pub members: List<Name>,
+    /// The topics of the group on screen, if it has several.
+    pub(in crate::tui) topics: Vec<Slice>,
     pub partitions: List<(Name, i32)>,
     pub problems: List<ProblemKey>,
     pub rebalances: List<EventLineKey>,
@@ -162,13 +168,13 @@ pub struct State {
     pub expanded: BTreeSet<EventKey>,
     /// What is known of each group until it changes.
     pub(in crate::tui) index: GroupIndex,
-    pub group_sort: Sort<GroupColumn>,
-    pub slice_sort: Sort<SliceColumn>,
-    pub member_sort: Sort<MemberColumn>,
-    pub partition_sort: Sort<PartitionColumn>,
-    pub problem_sort: Sort<ProblemColumn>,
-    pub rebalance_sort: Sort<RebalanceColumn>,
-    pub event_sort: Sort<EventColumn>,
+    pub group_sort: Sort<Groups>,
+    pub slice_sort: Sort<Slices>,
+    pub member_sort: Sort<Members>,
+    pub partition_sort: Sort<Partitions>,
+    pub problem_sort: Sort<Problems>,
+    pub rebalance_sort: Sort<Rebalances>,
+    pub event_sort: Sort<Events>,
     /// The columns that the user has chosen, and which of them are on screen.
     pub columns: Columns,
     pub(in crate::tui) widths: Widths,
@@ -233,6 +239,7 @@ impl State {
             slices: (Vec::new(), List::default()),
             summing: breakdown::Summing::Inline,
             members: List::default(),
+            topics: Vec::new(),
             partitions: List::default(),
             problems: List::default(),
             rebalances: List::default(),
@@ -340,7 +347,11 @@ impl State {
     pub fn table(&self) -> Option<Table> {
         match (self.focused(), self.screen()) {
             (Focus::Groups, _) => Some(Table::Groups),
-            (Focus::Slices, Screen::By(breakdown)) => Some(rows::slices::kind(*breakdown).table),
+            (Focus::Slices, Screen::By(breakdown)) => Some(match breakdown {
+                Breakdown::Topics => Table::Topics,
+                Breakdown::Hosts => Table::Hosts,
+                Breakdown::Brokers => Table::Brokers,
+            }),
             (Focus::Slices | Focus::Members, _) => None,
             (Focus::Partitions, _) => Some(Table::Partitions),
             (Focus::Problems, _) => Some(Table::Problems),

@@ -5,9 +5,10 @@ use std::borrow::Cow;
 use crate::health::Severity;
 use crate::health::rebalances::{DepartedMember, MemberIdentity};
 use crate::model::{GroupKind, Name, Problem, Scope};
-use crate::monitor::view::{Breakdown, GroupView, MemberView, PartitionView, Slice};
+use crate::monitor::view::{Breakdown, GroupView, Slice};
+use crate::table::members::MemberRow;
+use crate::table::partitions::PartitionRow;
 use crate::tui::state::filter::{Field, Searched};
-use crate::tui::state::rows::slices;
 use crate::wording::event::{self, Event};
 use crate::wording::member;
 
@@ -15,11 +16,14 @@ use crate::wording::member;
 const IDLE: &str = "idle";
 const STORM: &str = "storm";
 
-/// A member of a group.
-pub(crate) struct MemberRow<'a>(pub &'a GroupView, pub &'a MemberView);
-
-/// A partition of a group.
-pub(crate) struct PartitionRow<'a>(pub &'a GroupView, pub &'a PartitionView);
+/// The field that has the names of a breakdown's rows.
+pub(crate) fn field_of(breakdown: Breakdown) -> Field {
+    match breakdown {
+        Breakdown::Topics => Field::Topic,
+        Breakdown::Hosts => Field::Host,
+        Breakdown::Brokers => Field::Broker,
+    }
+}
 
 impl Searched for GroupView {
     fn has(&self, field: Field, is: &dyn Fn(&str) -> bool) -> bool {
@@ -49,7 +53,7 @@ impl Searched for GroupView {
 
 impl Searched for MemberRow<'_> {
     fn has(&self, field: Field, is: &dyn Fn(&str) -> bool) -> bool {
-        let Self(group, member) = self;
+        let Self { group, member, .. } = self;
         match field {
             Field::Member => is(&member.name().safe()) || is_name(&member.id, is),
             Field::Host => is_host(&member.host, is),
@@ -65,26 +69,26 @@ impl Searched for MemberRow<'_> {
     }
 
     fn is_in_trouble(&self) -> bool {
-        self.1.judgement.severity <= Severity::Warn
+        self.member.judgement.severity <= Severity::Warn
     }
 }
 
 impl Searched for PartitionRow<'_> {
     fn has(&self, field: Field, is: &dyn Fn(&str) -> bool) -> bool {
-        let Self(group, partition) = self;
-        let owner = partition.owner.and_then(|owner| group.members.get(owner));
+        let Self { group, partition, .. } = self;
+        let owner = partition.owner.and_then(|owner| MemberRow::at(group, owner));
         match field {
             Field::Topic => is(&partition.topic.safe()),
             Field::Words => is(&format!("{}-{}", partition.topic, partition.partition)),
             Field::Verdict => is(partition.judgement.verdict.word()),
             Field::State => is(partition.lag.name()),
             Field::Broker => partition.leader.is_some_and(|id| is(&id.to_string())),
-            _ => owner.is_some_and(|owner| MemberRow(group, owner).has(field, is)),
+            _ => owner.is_some_and(|owner| owner.has(field, is)),
         }
     }
 
     fn is_in_trouble(&self) -> bool {
-        self.1.judgement.severity <= Severity::Warn
+        self.partition.judgement.severity <= Severity::Warn
     }
 }
 
@@ -95,7 +99,7 @@ impl Searched for (Breakdown, &Slice) {
             Field::Verdict => is(slice.worst.1.word()),
             // A word looks for the number of a broker, too.
             Field::Words => *breakdown == Breakdown::Brokers && is(&slice.name.safe()),
-            field => field == slices::kind(*breakdown).field && is(&slice.name.safe()),
+            field => field == field_of(*breakdown) && is(&slice.name.safe()),
         }
     }
 

@@ -2,60 +2,31 @@
 //! shrinks only when the screen has another size or the table other rows.
 
 use std::collections::BTreeMap;
-use std::hash::{DefaultHasher, Hash, Hasher};
 
 use crate::tui::state::columns::Table;
 
 /// The widths that the rows of each table have needed so far.
 #[derive(Debug, Default)]
-pub(crate) struct Widths(BTreeMap<Table, Kept>);
+pub(crate) struct Widths(BTreeMap<&'static str, Measured>);
 
-#[derive(Debug, Default)]
-struct Kept {
-    /// A hash of what decides which rows the table has.
-    rows: u64,
-    of: BTreeMap<&'static str, u16>,
+/// The widths that the rows on screen need, in the order of the table's columns.
+#[derive(Debug)]
+pub(crate) struct Measured {
+    pub table: &'static str,
+    /// What decides which rows these are, and the size of the screen.
+    pub rows: ((u16, u16), Option<Table>, String),
+    pub widths: Vec<usize>,
 }
 
 impl Widths {
-    /// Takes in the widths that the rows on screen need, by the names of columns. `rows` says which rows these are.
-    pub(crate) fn take(
-        &mut self,
-        table: Table,
-        rows: impl Hash,
-        needed: impl IntoIterator<Item = (&'static str, u16)>,
-    ) {
-        let mut hasher = DefaultHasher::new();
-        rows.hash(&mut hasher);
-        let rows = hasher.finish();
-        let kept = self.0.entry(table).or_default();
-        if kept.rows != rows {
-            *kept = Kept { rows, ..Kept::default() };
+    pub(crate) fn take(&mut self, mut measured: Measured) {
+        if let Some(kept) = self.0.get(measured.table).filter(|kept| kept.rows == measured.rows) {
+            measured.widths.iter_mut().zip(&kept.widths).for_each(|(width, kept)| *width = *kept.max(width));
         }
-        for (name, width) in needed {
-            let kept = kept.of.entry(name).or_default();
-            *kept = width.max(*kept);
-        }
+        self.0.insert(measured.table, measured);
     }
 
-    /// The width of a column, or 0 if its rows need none.
-    pub(crate) fn of(&self, table: Table, name: &str) -> u16 {
-        self.0.get(&table).and_then(|kept| kept.of.get(name)).copied().unwrap_or(0)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn columns_grow_at_once_and_shrink_with_other_rows() {
-        let mut widths = Widths::default();
-        let mut take = |rows: &str, width| {
-            widths.take(Table::Groups, rows, [("lag", width)]);
-            widths.of(Table::Groups, "lag")
-        };
-        assert_eq!([take("all", 5), take("all", 8), take("all", 3), take("billing", 3)], [5, 8, 8, 3]);
-        assert_eq!(widths.of(Table::Events, "lag"), 0);
+    pub(crate) fn of(&self, table: &str) -> &[usize] {
+        self.0.get(table).map_or(&[], |kept| &kept.widths)
     }
 }

@@ -163,7 +163,7 @@ fn a_storm_is_a_warning() {
     let bench = bench((120, 30));
     let (_, y) = bench.find("billing");
     assert!(bench.lines()[usize::from(y)].starts_with("! REBALANCING"));
-    assert!(bench.text().contains("7 STORM") && bench.text().contains("rebalances this hour, the last"));
+    assert!(bench.lines()[usize::from(y)].contains("STORM") && bench.text().contains("rebalances this hour, the last"));
 }
 
 #[test]

@@ -28,7 +28,7 @@ fn the_summary_has_its_shape_at_every_usual_size() {
 fn a_healthy_group_has_no_arrow_and_a_dim_sparkline() {
     let view = changed("audit", |group| (group.direction, group.trend) = (Direction::Rising, vec![1, 9, 30]));
     let bench = Bench::with(view, (120, 40));
-    let (buffer, (x, _)) = (bench.buffer(), bench.find("10 MIN"));
+    let (buffer, (x, _)) = (bench.buffer(), bench.find("TREND 10m"));
     let (healthy, lagging) = (bench.find("audit").1, bench.find("billing").1);
     assert_eq!((buffer[(x, healthy)].symbol(), buffer[(x, lagging)].symbol()), (" ", "▲"));
     assert_eq!([healthy, lagging].map(|y| buffer[(x + 1, y)].modifier.contains(Modifier::DIM)), [true, false]);
@@ -39,8 +39,9 @@ fn moves_that_would_not_help_are_shown_only_on_request() {
     let mut bench = Bench::new((120, 40));
     let text = bench.open("audit").text();
     assert!(text.contains("would not help") && !text.contains("MOVES") && !text.contains("THEN"), "{text}");
+    assert!(!bench.lines().iter().any(|line| line.contains("MEMBER") && line.contains('│')), "{text}");
     bench.press("+");
-    assert!(bench.text().contains("MOVES"), "{}", bench.text());
+    assert!(bench.text().contains("THEN lag-balanced +1"), "{}", bench.text());
 }
 
 #[test]

@@ -356,16 +356,16 @@ fn the_mouse_selects_and_opens() {
 }
 
 #[test]
-fn help_begins_with_the_keys_of_the_screen() {
+fn help_lists_the_keys_of_the_screen_after_the_main_ones() {
     let mut bench = Bench::new((80, 24));
     bench.press("?");
-    assert!(bench.lines()[1].contains("All groups") && bench.lines()[23].contains("more below"), "{}", bench.text());
+    assert!(bench.lines()[22].contains("All groups") && bench.lines()[23].contains("more below"), "{}", bench.text());
     bench.press("G");
     assert!(!bench.text().contains("more below"));
     bench.key(Key::Esc);
     bench.open("billing");
     bench.press("?");
-    assert!(bench.lines()[1].contains("One group"), "{}", bench.text());
+    assert!(bench.lines()[22].contains("One group"), "{}", bench.text());
 }
 
 #[test]

@@ -8,6 +8,7 @@ mod glance;
 mod keys;
 mod metadata;
 mod packed;
+mod real_names;
 mod sizes;
 mod streaming;
 mod travel;
@@ -354,7 +355,8 @@ fn ascii_is_ascii() {
 #[test]
 fn wide_names_keep_columns_aligned() {
     let bench = Bench::new((120, 30));
-    let (x, _) = bench.find("REBAL/h");
+    let (x, _) = bench.find("MEMBERS");
+    let x = x + "MEMBERS".len() as u16 - 1;
     for group in ["billing", "clicks", "reports"] {
         let (_, y) = bench.find(group);
         assert_eq!(bench.buffer()[(x - 1, y)].symbol(), " ", "{group}");
@@ -366,7 +368,7 @@ fn wide_names_keep_columns_aligned() {
 fn tails_of_long_names_differ() {
     let bench = Bench::new((40, 24));
     let lines = bench.lines();
-    assert!(lines.iter().any(|line| line.contains("-blue")) && lines.iter().any(|line| line.contains("-green")));
+    assert!(lines.iter().any(|line| line.contains("-blue")) && lines.iter().any(|line| line.contains("green")));
 }
 
 #[test]

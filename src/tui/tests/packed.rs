@@ -6,8 +6,7 @@ use super::*;
 use crate::monitor::Monitor;
 use crate::monitor::metadata::readers;
 use crate::source::demo::{Frames, Options, Scenario};
-use crate::tui::state::columns::TableColumn;
-use crate::tui::state::rows::groups::GroupColumn;
+use crate::table::groups::Groups;
 
 /// The views of a scene from a plain and from a packing monitor.
 fn views(scene: &str, lasts: Duration) -> impl Iterator<Item = [View; 2]> {
@@ -46,7 +45,7 @@ fn unpacking_gives_the_same_groups_plans_and_advice() {
 fn no_screen_differs() {
     let both = views("storm", Duration::from_secs(120)).last().unwrap();
     let filters = ["/topic:orders\n", "/broker:2\n", "/client:fraud\n", "/member:3\n", "/host:10\n"];
-    let sorts: Vec<_> = GroupColumn::ALL.iter().map(|column| format!(":sort {}\n", column.spec().name)).collect();
+    let sorts: Vec<_> = crate::table::names::<Groups>().iter().map(|name| format!(":sort {name}\n")).collect();
     for keys in sizes::WAYS.into_iter().chain(filters).chain(sorts.iter().map(String::as_str)) {
         let [plain, packed] = both.clone().map(|view| {
             let mut bench = Bench::with(view, (200, 50));

@@ -51,7 +51,8 @@ fn a_verdict_is_one_of_nine_words() {
                     let tables = lines.iter().enumerate().filter(|(_, line)| line.starts_with("VERDICT "));
                     for (head, _) in tables {
                         let rows = lines[head + 1..].iter().take_while(|line| {
-                            !line.is_empty() && !line.contains("largest lag") && !line.starts_with(['─', 'A'])
+                            let is_other = line.contains("largest lag") || line.contains("PARTITION ");
+                            !line.is_empty() && !is_other && !line.starts_with(['─', 'A', ' '])
                         });
                         for line in rows {
                             assert!(is_verdict(&start(line)), "{width}: {line}");

@@ -5,11 +5,11 @@ use crate::look::theme::Theme;
 use crate::model::Name;
 use crate::monitor::metadata::FORMS;
 use crate::playback::{Control, Place};
+use crate::table::sorting::SortChange;
 use crate::tui::keymap::{Change, Command};
 use crate::tui::state::cursor::{end, page, step};
 use crate::tui::state::narration::Narration;
 use crate::tui::state::palette::{INTERVALS, Palette, Run};
-use crate::tui::state::sorting::SortChange;
 use crate::tui::state::{Focus, Page, Pane, Screen, State};
 use crate::tui::update::go::{
     back, follow_caption, leave_to_groups, open, open_group, open_rebalances, open_screen, open_selected, show,

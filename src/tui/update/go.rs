@@ -6,10 +6,10 @@ use crate::tui::state::filter::Filter;
 use crate::tui::state::list::AnyList;
 use crate::tui::state::list::List;
 use crate::tui::state::palette::{Palette, term};
-use crate::tui::state::rows::slices::kind;
 use crate::tui::state::{Focus, Page, Pane, Screen, State};
 use crate::tui::update::arrange;
 use crate::tui::update::command::run;
+use crate::wording::breakdown::noun;
 
 pub(super) fn show(state: &mut State, page: Option<Page>) {
     state.groups.keep();
@@ -133,7 +133,7 @@ fn open_slice(state: &mut State) {
     else {
         return;
     };
-    state.groups.filter = Filter::new(format!("{}={}", kind(*breakdown).word, term(name)));
+    state.groups.filter = Filter::new(format!("{}={}", noun(*breakdown), term(name)));
     state.screens.push(Screen::Groups);
     arrange(state, false);
 }

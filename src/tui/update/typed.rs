@@ -4,12 +4,12 @@ use std::time::Duration;
 
 use ratatui::layout::{Position, Rect};
 
+use crate::table::sorting::SortChange;
 use crate::tui::keymap::Command;
 use crate::tui::keymap::key::{Key, Mouse};
 use crate::tui::layout;
 use crate::tui::screens;
 use crate::tui::state::palette::Palette;
-use crate::tui::state::sorting::SortChange;
 use crate::tui::state::{Pane, Screen, State};
 use crate::tui::update::command::{obey, run, sort};
 use crate::tui::update::{Effect, arrange, travel};

@@ -1,7 +1,6 @@
 //! An area chart of a value over time, with a scale on the left, and events and times below.
 
 use ratatui::layout::Rect;
-use ratatui::style::Modifier;
 
 use crate::look::text;
 use crate::look::theme::Role;
@@ -41,9 +40,7 @@ impl Chart<'_> {
             for (x, eighths) in (plot.x..).zip(&columns) {
                 let filled = eighths.saturating_sub(below);
                 if filled > 0 {
-                    // Only the top of the area stands out. The cells below it are dimmed.
                     let style = look.style(Role::Chart);
-                    let style = if filled > 8 { style.add_modifier(Modifier::DIM) } else { style };
                     canvas.put(x, plot.y + row, 1, look.glyphs().spark[filled.min(8) as usize - 1], style);
                 }
             }

@@ -1,5 +1,4 @@
-//! Widgets that several screens use: tables, bars, sparklines and charts.
+//! Widgets that several screens use: tables and charts.
 
-pub(super) mod bar;
 pub(super) mod chart;
 pub(super) mod table;

@@ -1,297 +1,183 @@
-//! Tables: choosing the columns that fit, and drawing their cells.
-
-use std::borrow::Cow;
+//! Draws a table: the columns that the user has chosen and that fit, their titles, and the rows on screen.
 
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
-use ratatui::text::Line;
+use ratatui::text::{Line, Span};
 
 use crate::look::text;
 use crate::look::theme::Role;
+use crate::table::fit::{Offer, Placed, fit};
+use crate::table::sorting::Sort;
+use crate::table::{Cell, Context, Medium, Priority, Shown, Table, title_width};
 use crate::tui::canvas::Canvas;
-use crate::tui::state::columns::{Columns, Table, TableColumn};
-use crate::tui::state::sorting::Sort;
+use crate::tui::state::filter::Field;
+use crate::tui::state::widths::Measured;
+use crate::tui::state::{Focus, State, columns};
 
-/// A column that a table offers, and how much room it takes.
-#[derive(Debug, Clone)]
-pub(crate) struct Column<C> {
-    pub id: C,
-    pub title: Cow<'static, str>,
-    /// The least width.
-    pub min: u16,
-    /// The width that fits all of its cells.
-    pub want: u16,
-    pub right: bool,
-    /// `Some(descending)` if the table is sorted by this column.
-    pub sorted: Option<bool>,
-    /// It stays on screen while the user looks at columns that do not fit.
-    pub stays: bool,
+/// The rows of a table that are on screen.
+pub(crate) struct Listed<'a, T: Table> {
+    state: &'a State,
+    /// The list whose keys work on this table, if there is one.
+    list: Option<Focus>,
+    /// The name under which the user chooses its columns.
+    choice: Option<columns::Table>,
+    sort: Option<Sort<T>>,
+    pub rows: Vec<Shown<'a, T>>,
+    selected: Option<usize>,
+    /// What the rows belong to. With another subject, the columns get new widths.
+    pub subject: String,
+    /// The filter's field for the names of the rows.
+    pub field: Option<Field>,
 }
 
-impl<C: TableColumn> Column<C> {
-    /// A column of this width, with its usual title.
-    pub(crate) fn new(id: C, sort: Sort<C>, width: u16) -> Self {
-        let title = id.spec().title.into();
-        Self { id, title, min: width, want: width, right: false, sorted: sort.mark(id), stays: false }
-    }
-
-    /// It may be as narrow as `min` if there is no room.
-    pub(crate) fn or(self, min: u16) -> Self {
-        Self { min: min.min(self.want), ..self }
-    }
-
-    pub(crate) fn right(self) -> Self {
-        Self { right: true, ..self }
-    }
-
-    pub(crate) fn stays(self) -> Self {
-        Self { stays: true, ..self }
-    }
-
-    pub(crate) fn titled(self, title: impl Into<Cow<'static, str>>) -> Self {
-        Self { title: title.into(), ..self }
-    }
+/// What is done in the same way to every table.
+pub(crate) trait AnyTable {
+    /// The widths that the rows need.
+    fn measure(&self) -> Measured;
+    /// The name of the column at `x`, and how many columns do not fit into `width`.
+    fn locate(&self, width: u16, x: u16) -> (Option<&'static str>, usize);
 }
 
-/// A column that is shown, and its width.
-#[derive(Debug, Clone)]
-pub(crate) struct Fitted<C> {
-    pub column: Column<C>,
-    pub width: u16,
-}
-
-impl<C> Fitted<C> {
-    /// A column with a fixed width, whose title is drawn apart.
-    pub(crate) fn fixed(id: C, width: u16, right: bool) -> Self {
-        let column = Column { id, title: "".into(), min: width, want: width, right, sorted: None, stays: false };
-        Self { column, width }
+impl<'a, T: Table> Listed<'a, T> {
+    /// Each row comes with whether it is current, and whether it is selected.
+    pub(crate) fn new(state: &'a State, rows: impl Iterator<Item = (T::Row<'a>, bool, bool)>) -> Self {
+        let mut selected = None;
+        let shown = |(index, (row, is_fresh, is_selected)): (usize, (T::Row<'a>, bool, bool))| {
+            selected = selected.or(is_selected.then_some(index));
+            Shown { row, is_fresh }
+        };
+        let rows = rows.enumerate().map(shown).collect();
+        Self { state, list: None, choice: None, sort: None, rows, selected, subject: String::new(), field: None }
     }
-}
 
-/// The columns on screen, in screen order.
-#[derive(Debug, Clone)]
-pub(crate) struct Fit<C> {
-    pub columns: Vec<Fitted<C>>,
-    /// The number of columns that do not fit.
-    pub hidden: usize,
-}
-
-/// The columns that fit into `width`, with one cell between them. `ranked` has the most important columns first. All
-/// columns share the remaining width, up to what each wants.
-pub(crate) fn fit<C: TableColumn>(ranked: Vec<Column<C>>, table: Table, own: &Columns, width: u16) -> Fit<C> {
-    let chosen = own.of(table);
-    let ranked: Vec<Column<C>> = if let Some(names) = chosen {
-        let find = |name: &&'static str| ranked.iter().find(|column| column.id.spec().name == *name).cloned();
-        names.iter().filter_map(find).collect()
-    } else {
-        ranked.into_iter().filter(|column| !own.hides(table, column.id.spec().name)).collect()
-    };
-    let all = ranked.len();
-    let (fixed, mut rest): (Vec<_>, Vec<_>) = ranked.into_iter().partition(|column| column.stays);
-    let fixed = take(&fixed, width, 0);
-    let used = fixed.iter().map(|fitted| fitted.width + 1).sum::<u16>().saturating_sub(1);
-    let mut more = take(&rest, width, used);
-    // After the last columns come the first again.
-    let pages = own.page % pages(&rest, width, used);
-    for _ in 0..pages {
-        rest.drain(..more.len());
-        more = take(&rest, width, used);
+    pub(crate) fn of_list(self, list: Focus, sort: Sort<T>, choice: Option<columns::Table>) -> Self {
+        Self { list: Some(list), sort: Some(sort), choice, ..self }
     }
-    let mut columns = [fixed, more].concat();
-    grow(&mut columns, width);
-    let hidden = all - columns.len();
-    match chosen {
-        None => columns.sort_by_key(|fitted| fitted.column.id),
-        Some(names) => {
-            columns.sort_by_key(|fitted| names.iter().position(|name| *name == fitted.column.id.spec().name));
+
+    fn context(&self) -> Context<'a> {
+        Context::new(&self.state.look, &self.state.view, self.state.stream_now(), usize::from(self.state.size.0))
+    }
+
+    fn offers(&self) -> Vec<Offer> {
+        let (own, context, kept) = (&self.state.columns, self.context(), self.state.widths.of(T::NAME));
+        let chosen = self.choice.and_then(|table| own.of(table));
+        let offer = |index: usize| {
+            let (column, needed) = (&T::COLUMNS[index], kept.get(index).copied().unwrap_or(0));
+            let offer = column.offer(index, needed.max(title_width(&column.title(&self.rows, &context))), &context);
+            let Some(chosen) = chosen else {
+                let is_hidden = self.choice.is_some_and(|table| own.hides(table, column.name));
+                return (needed > 0 && column.medium != Medium::OnRequest && !is_hidden).then_some(offer);
+            };
+            let position = chosen.iter().position(|name| *name == column.name)?;
+            let priority =
+                if offer.priority > Priority::Name { Priority::Essential(position as u8) } else { offer.priority };
+            Some(Offer { position, priority, ..offer })
+        };
+        (0..T::COLUMNS.len()).filter_map(offer).collect()
+    }
+
+    fn fit(&self, width: u16) -> Vec<Placed> {
+        fit(self.offers(), usize::from(width), 1, self.choice.map_or(0, |_| self.state.columns.page))
+    }
+
+    pub(crate) fn draw(&self, canvas: &mut Canvas<'_>, area: Rect) {
+        self.draw_with(canvas, area, |_, _, _, _| {});
+    }
+
+    /// Draws the titles and the rows, and returns the columns. `over` may draw over the row with an index.
+    pub(crate) fn draw_with(
+        &self,
+        canvas: &mut Canvas<'_>,
+        area: Rect,
+        mut over: impl FnMut(&mut Canvas<'_>, Rect, usize, &[Placed]),
+    ) -> Vec<Placed> {
+        if area.height == 0 {
+            return Vec::new();
         }
-    }
-    Fit { columns, hidden }
-}
-
-/// How many times the columns fill the width.
-fn pages<C: Clone>(columns: &[Column<C>], width: u16, used: u16) -> usize {
-    let (mut pages, mut rest) = (1, columns);
-    loop {
-        let shown = take(rest, width, used).len();
-        if shown == 0 || shown >= rest.len() {
-            return pages;
-        }
-        (pages, rest) = (pages + 1, &rest[shown..]);
-    }
-}
-
-/// The first columns that fit beside `used` cells, each as narrow as it may be. The first one that does not fit ends the
-/// table.
-fn take<C: Clone>(columns: &[Column<C>], width: u16, mut used: u16) -> Vec<Fitted<C>> {
-    let mut fitted = Vec::with_capacity(columns.len());
-    for column in columns {
-        let gap = u16::from(used > 0);
-        let Some(left) = width.checked_sub(used.saturating_add(gap)) else { break };
-        // The first column always stays, even if it is cut off.
-        if column.min > left && used > 0 {
-            break;
-        }
-        let width = column.min.min(left);
-        used += gap + width;
-        fitted.push(Fitted { column: column.clone(), width });
-    }
-    fitted
-}
-
-/// Shares the remaining width among the columns that want more.
-fn grow<C>(columns: &mut [Fitted<C>], width: u16) {
-    let mut used = columns.iter().map(|fitted| fitted.width + 1).sum::<u16>().saturating_sub(1);
-    let mut grown = true;
-    while used < width && grown {
-        grown = false;
-        for fitted in columns.iter_mut().filter(|fitted| fitted.width < fitted.column.want) {
-            if used < width {
-                fitted.width += 1;
-                used += 1;
-                grown = true;
+        let (columns, context) = (self.fit(area.width), self.context());
+        let rows = &self.rows[..self.rows.len().min(usize::from(area.height) - 1)];
+        let is_focused = self.list == Some(self.state.focused());
+        let mut name = Rect::default();
+        for Placed { index, x, width } in &columns {
+            let column = &T::COLUMNS[*index];
+            let place = Rect { x: area.x + *x as u16, width: *width as u16, height: 1, ..area };
+            let descends = self.sort.and_then(|sort| sort.mark(*index));
+            let letter = Some(column.letter).filter(|it| *it != ' ' && is_focused && self.state.columns.choosing);
+            title(canvas, place, &column.title(rows, &context.with_room(*width)), column.is_right, descends, letter);
+            let is_name = column.priority == Priority::Name;
+            name = if is_name || name.width <= 1 { place } else { name };
+            for (cell, y) in column.cells(rows, &context, *width).into_iter().zip(area.y + 1..) {
+                let indent = if column.is_right { width.saturating_sub(cell.width()) as u16 } else { 0 };
+                let line = self.line(cell, self.field.filter(|_| is_name && is_focused));
+                canvas.line(place.x + indent, y, place.width - indent, &line);
             }
         }
-    }
-}
-
-/// The column at `x`, counted from the left edge of the table.
-pub(crate) fn at<C: TableColumn>(columns: &[Fitted<C>], x: u16) -> Option<C> {
-    let mut start = 0;
-    for fitted in columns {
-        start += fitted.width + 1;
-        if x < start {
-            return Some(fitted.column.id);
+        for (index, (shown, y)) in rows.iter().zip(area.y + 1..).enumerate() {
+            let row = Rect { y, height: 1, ..area };
+            over(canvas, row, index, &columns);
+            if !shown.is_fresh {
+                canvas.style(row, canvas.look.style(Role::Muted));
+            }
+            if is_focused && self.selected == Some(index) {
+                canvas.select(row, Rect { y, ..name });
+            }
         }
+        columns
     }
-    None
-}
 
-/// Draws the column titles. While the user chooses a column to sort by, each shows its letter.
-pub(crate) fn head<C: TableColumn>(canvas: &mut Canvas<'_>, area: Rect, columns: &[Fitted<C>], choosing: bool) {
-    if area.height == 0 {
-        return;
-    }
-    let mut x = area.x;
-    for fitted in columns {
-        let Column { id, title, right, sorted, .. } = &fitted.column;
-        title_at(canvas, (x, area.y, fitted.width), title, (*sorted, *right), choosing.then(|| id.spec().letter));
-        x += fitted.width + 1;
-    }
-}
-
-/// Draws a column title with the direction that the table is sorted in, and marks its letter.
-pub(crate) fn title_at(
-    canvas: &mut Canvas<'_>,
-    (x, y, width): (u16, u16, u16),
-    title: &str,
-    (sorted, right): (Option<bool>, bool),
-    letter: Option<char>,
-) {
-    let look = canvas.look;
-    let glyphs = look.glyphs();
-    let mark = match sorted {
-        Some(true) => glyphs.descending,
-        Some(false) => glyphs.ascending,
-        None => "",
-    };
-    let room = usize::from(width).saturating_sub(text::width(mark));
-    let title = text::head(title, room, "").into_owned();
-    let style = look.style(Role::Muted);
-    let style = if sorted.is_some() { style.add_modifier(Modifier::BOLD) } else { style };
-    let used = (text::width(&title) + text::width(mark)) as u16;
-    let start = if right { x + width - used.min(width) } else { x };
-    let end = canvas.put(start, y, width, &title, style);
-    canvas.put(end, y, (x + width).saturating_sub(end), mark, style);
-    let place = letter.and_then(|letter| Some((letter, title.to_lowercase().find(letter)?)));
-    if let Some((letter, place)) = place.filter(|(letter, _)| *letter != ' ') {
-        let marked = look.style(Role::Accent).add_modifier(Modifier::BOLD | Modifier::UNDERLINED);
-        canvas.put(start + place as u16, y, 1, letter.encode_utf8(&mut [0; 4]), marked);
+    /// A cell in which the matches of the filter for `field` are marked.
+    fn line(&self, Cell { mut spans, name }: Cell, field: Option<Field>) -> Line<'static> {
+        if let Some((index, field)) = name.zip(field) {
+            let Span { content, style } = spans[index].clone();
+            let found = style.patch(self.state.look.style(Role::Found));
+            let (mut parts, mut from) = (Vec::new(), 0);
+            for mark in self.state.filter().marks(field, &content) {
+                parts.push(Span::styled(content[from..mark.start].to_owned(), style));
+                from = mark.end;
+                parts.push(Span::styled(content[mark].to_owned(), found));
+            }
+            parts.push(Span::styled(content[from..].to_owned(), style));
+            spans.splice(index..=index, parts);
+        }
+        Line::from(spans)
     }
 }
 
-/// Draws a row of cells.
-pub(crate) fn row<'c, C: Copy>(
-    canvas: &mut Canvas<'_>,
-    (x, y): (u16, u16),
-    columns: &[Fitted<C>],
-    mut cell: impl FnMut(C, u16) -> Line<'c>,
-) {
-    let mut x = x;
-    for fitted in columns {
-        let line = cell(fitted.column.id, fitted.width);
-        let used = u16::try_from(line.width()).unwrap_or(u16::MAX).min(fitted.width);
-        let start = if fitted.column.right { x + fitted.width - used } else { x };
-        canvas.line(start, y, fitted.width, &line);
-        x += fitted.width + 1;
+impl<T: Table> AnyTable for Listed<'_, T> {
+    fn measure(&self) -> Measured {
+        let context = self.context();
+        let needed =
+            T::COLUMNS.iter().map(|it| if it.medium == Medium::Print { 0 } else { it.needed(&self.rows, &context) });
+        let filter = if self.list == Some(self.state.focused()) { self.state.filter().text() } else { "" };
+        let rows = (self.state.size, self.choice, format!("{}\n{filter}", self.subject));
+        Measured { table: T::NAME, rows, widths: needed.collect() }
+    }
+
+    fn locate(&self, width: u16, x: u16) -> (Option<&'static str>, usize) {
+        let columns = self.fit(width);
+        let at = columns.iter().find(|placed| usize::from(x) <= placed.x + placed.width);
+        (at.map(|placed| T::COLUMNS[placed.index].name), self.offers().len() - columns.len())
     }
 }
 
-/// Marks a row as selected or as outdated. `name` is the column with the row's name.
-pub(crate) fn mark<C: PartialEq>(
+/// Draws a column's title, with the direction if the table is sorted by it, and marks its letter.
+fn title(
     canvas: &mut Canvas<'_>,
     area: Rect,
-    columns: &[Fitted<C>],
-    name: &C,
-    (selected, fresh): (bool, bool),
+    title: &str,
+    is_right: bool,
+    descends: Option<bool>,
+    letter: Option<char>,
 ) {
-    if !fresh {
-        canvas.style(area, canvas.look.style(Role::Muted));
-    }
-    if selected {
-        let before = columns.iter().take_while(|fitted| fitted.column.id != *name);
-        let x = area.x + before.map(|fitted| fitted.width + 1).sum::<u16>();
-        let width = columns.iter().find(|fitted| fitted.column.id == *name).map_or(0, |fitted| fitted.width);
-        canvas.select(area, Rect { x, width, ..area });
-    }
-}
-
-/// A cell with a single style.
-pub(crate) fn cell<'c>(text: impl Into<Cow<'c, str>>, style: Style) -> Line<'c> {
-    Line::styled(text, style)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::tui::state::event_rows::EventColumn::{self, Event, Group, Time, What};
-
-    fn shown(width: u16, chosen: &[&str], page: usize) -> (Vec<(EventColumn, u16)>, usize) {
-        let mut columns = Columns::default();
-        columns.choose(Table::Events, chosen).unwrap();
-        columns.page = page;
-        let column = |id, width| Column::new(id, Sort::default(), width);
-        let ranked = vec![column(Time, 8).stays(), column(What, 30).or(10), column(Group, 10), column(Event, 9)];
-        let fit = fit(ranked, Table::Events, &columns, width);
-        (fit.columns.iter().map(|fitted| (fitted.column.id, fitted.width)).collect(), fit.hidden)
-    }
-
-    #[test]
-    fn the_most_important_columns_stay_and_share_the_width() {
-        assert_eq!(shown(60, &[], 0), (vec![(Time, 8), (Group, 10), (Event, 9), (What, 30)], 0));
-        assert_eq!(shown(30, &[], 0), (vec![(Time, 8), (Group, 10), (What, 10)], 1));
-        assert_eq!(shown(5, &[], 0), (vec![(Time, 5)], 3));
-    }
-
-    #[test]
-    fn the_next_page_has_the_columns_that_do_not_fit() {
-        let page = |page| shown(30, &[], page);
-        assert_eq!(page(1), (vec![(Time, 8), (Event, 9)], 2));
-        assert_eq!(page(2), page(0), "and then the first again");
-    }
-
-    #[test]
-    fn chosen_columns_have_the_order_of_the_user() {
-        assert_eq!(shown(60, &["what", "time"], 0), (vec![(What, 30), (Time, 8)], 0));
-    }
-
-    #[test]
-    fn a_click_finds_its_column() {
-        let column = |id, width| Fitted { column: Column::new(id, Sort::default(), width), width };
-        let columns = [column(Time, 8), column(Group, 10)];
-        assert_eq!(
-            [0, 8, 9, 19, 20].map(|x| at(&columns, x)),
-            [Some(Time), Some(Time), Some(Group), Some(Group), None]
-        );
+    let (look, glyphs) = (canvas.look, canvas.look.glyphs());
+    let mark =
+        descends.filter(|_| !title.is_empty()).map_or("", |it| if it { glyphs.descending } else { glyphs.ascending });
+    let title = format!("{}{mark}", text::head(title, usize::from(area.width).saturating_sub(text::width(mark)), ""));
+    let x = if is_right { area.right().saturating_sub(text::width(&title) as u16).max(area.x) } else { area.x };
+    let bold = if descends.is_some() { Style::new().add_modifier(Modifier::BOLD) } else { Style::new() };
+    canvas.put(x, area.y, area.width, &title, look.style(Role::Muted).patch(bold));
+    if let Some((letter, place)) = letter.and_then(|letter| Some((letter, title.to_lowercase().find(letter)?))) {
+        let marked = look.style(Role::Accent).add_modifier(Modifier::BOLD | Modifier::UNDERLINED);
+        canvas.put(x + place as u16, area.y, 1, letter.encode_utf8(&mut [0; 4]), marked);
     }
 }

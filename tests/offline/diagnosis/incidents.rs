@@ -151,7 +151,7 @@ fn no_plan_is_offered_for_a_member_that_hangs() {
     let words: Vec<&str> =
         picture.lines().filter_map(|line| line.strip_suffix("</text>")?.rsplit('>').next()).collect();
     let text = words.join(" ");
-    assert!(text.contains("Check the log of kafka-python-3.0.13#039d on 127.0.0.1"), "{text}");
+    assert!(text.contains("Check the log of 127.0.0.1#039d") && !text.contains(" on 127."), "{text}");
 }
 
 /// kafkajs retries for ten seconds before it leaves.

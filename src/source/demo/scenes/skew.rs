@@ -11,7 +11,7 @@ pub(super) const SCENE: Scene = Scene {
     moment: (
         0,
         Caption {
-            says: "billing is worst: one member has three busy partitions. BY LAG shows what another assignment would do.",
+            says: "billing is worst: one member has three busy partitions. Below it: what another assignment would do.",
             shows: "groups",
         },
     ),

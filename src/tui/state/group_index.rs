@@ -6,123 +6,11 @@ use std::cmp::Ordering;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use super::{by_drain, by_judgement};
 use crate::model::{At, Name};
 use crate::monitor::view::{GroupView, Tally, TallyPart};
-use crate::tui::state::columns::{Spec, TableColumn};
+use crate::table::groups::{GroupRow, Groups};
+use crate::table::sorting::{Sort, SortKey};
 use crate::tui::state::filter::{self, Filter};
-use crate::tui::state::sorting::{Sort, SortKey};
-use crate::wording::verdict::is_quiet;
-
-/// The columns, in screen order.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub enum GroupColumn {
-    /// The worst severity, then the verdict, then the lag.
-    #[default]
-    Verdict,
-    Since,
-    Group,
-    Type,
-    State,
-    Lag,
-    Trend,
-    Behind,
-    /// The partitions that the lag leaves out.
-    NotInLag,
-    Drains,
-    In,
-    Out,
-    Members,
-    Idle,
-    Rebalances,
-    Skew,
-    Assignor,
-    /// What the plan would change.
-    Plan,
-}
-
-impl TableColumn for GroupColumn {
-    const ALL: &'static [Self] = &[
-        Self::Verdict,
-        Self::Since,
-        Self::Group,
-        Self::Type,
-        Self::State,
-        Self::Lag,
-        Self::Trend,
-        Self::Behind,
-        Self::NotInLag,
-        Self::Drains,
-        Self::In,
-        Self::Out,
-        Self::Members,
-        Self::Idle,
-        Self::Rebalances,
-        Self::Skew,
-        Self::Assignor,
-        Self::Plan,
-    ];
-
-    fn spec(self) -> Spec {
-        match self {
-            Self::Verdict => Spec::down("verdict", "VERDICT", 'v'),
-            Self::Since => Spec::down("since", "SINCE", 'c'),
-            Self::Group => Spec::up("group", "GROUP", 'g'),
-            Self::Type => Spec::up("type", "TYPE", 'p'),
-            Self::State => Spec::up("state", "STATE", 't'),
-            Self::Lag => Spec::down("lag", "LAG", 'l'),
-            Self::Trend => Spec::down("trend", "10 MIN", 'm'),
-            Self::Behind => Spec::down("behind", "BEHIND", 'b'),
-            Self::NotInLag => Spec::down("not-in-lag", "NOT IN LAG", 'n'),
-            Self::Drains => Spec::down("drains", "DRAINS", 'd'),
-            Self::In => Spec::down("in", "IN/s", 'i'),
-            Self::Out => Spec::down("out", "OUT/s", 'o'),
-            Self::Members => Spec::down("members", "MEMBERS", 'e'),
-            Self::Idle => Spec::down("idle", "IDLE", ' '),
-            Self::Rebalances => Spec::down("rebalances", "REBAL/h", 'r'),
-            Self::Skew => Spec::down("skew", "SKEW", 'k'),
-            Self::Assignor => Spec::up("assignor", "ASSIGNOR", 'a'),
-            Self::Plan => Spec::down("by-lag", "BY LAG", 'y'),
-        }
-    }
-}
-
-fn key(group: &GroupView, column: GroupColumn) -> SortKey {
-    let lag = group.shown_lag();
-    match column {
-        GroupColumn::Verdict if group.is_dormant() => SortKey::number(Some(i32::MIN)).then(lag),
-        // Healthy groups keep the order of their names, whatever is in flight.
-        GroupColumn::Verdict if is_quiet(group) => by_judgement(&group.judgement).then(Some(0)),
-        GroupColumn::Verdict => by_judgement(&group.judgement).then(lag),
-        // The oldest has held the longest.
-        GroupColumn::Since => SortKey::number(group.standing.since().map(|(at, _)| -i128::from(at.0))),
-        // Groups are sorted by name before they are sorted by anything else.
-        GroupColumn::Group => SortKey::default(),
-        GroupColumn::Type => SortKey::text(&Name::new(group.kind.to_string())),
-        GroupColumn::State => SortKey::text(&Name::new(group.state.name())),
-        GroupColumn::Lag => SortKey::number(lag),
-        GroupColumn::Trend => {
-            let ends = group.trend.first().zip(group.trend.last());
-            SortKey::number(ends.map(|(first, last)| i128::from(*last) - i128::from(*first)))
-        }
-        GroupColumn::Behind => SortKey::number(group.time_lag.at_least().map(|time| time.as_millis())),
-        GroupColumn::NotInLag => {
-            SortKey::number(Some(group.totals.exceptions().iter().map(|(_, count)| *count).sum::<usize>()))
-        }
-        GroupColumn::Drains => group.drains.map_or_else(SortKey::default, |drains| by_drain(drains.group)),
-        GroupColumn::In => SortKey::figure(group.rates.written.map(|rate| rate.per_second)),
-        GroupColumn::Out => SortKey::figure(group.rates.consumed.map(|rate| rate.per_second)),
-        GroupColumn::Members => SortKey::number(Some(group.member_summaries().count())),
-        GroupColumn::Idle => SortKey::number(Some(group.idle)),
-        GroupColumn::Rebalances => {
-            let known = &group.rebalances;
-            SortKey::number(known.since.map(|_| known.frequency.per_hour))
-        }
-        GroupColumn::Skew => SortKey::figure(group.skew()),
-        GroupColumn::Assignor => group.assignor.as_ref().map_or_else(SortKey::default, SortKey::text),
-        GroupColumn::Plan => SortKey::number(group.gain()),
-    }
-}
 
 /// What is known of a group until it changes.
 #[derive(Debug, Clone, Default)]
@@ -137,9 +25,9 @@ struct Known {
 }
 
 impl Known {
-    fn new(group: &GroupView, sorted_by: GroupColumn, filter: &Filter) -> Self {
+    fn new(group: &GroupView, sort: Sort<Groups>, filter: &Filter) -> Self {
         Self {
-            key: key(group, sorted_by),
+            key: sort.key(GroupRow::of(group)),
             found: filter.finds(group),
             texts: OnceCell::new(),
             tally: TallyPart::of(group),
@@ -160,7 +48,7 @@ pub(crate) struct GroupIndex {
     known: Vec<Known>,
     /// The indexes of all groups, sorted.
     order: Vec<usize>,
-    sort: Sort<GroupColumn>,
+    sort: Sort<Groups>,
     /// The text of the filter that `found` is about.
     filter: String,
     /// The rows on screen are not those of this index.
@@ -192,7 +80,7 @@ impl GroupIndex {
             while old.next_if(|(before, _)| !Arc::ptr_eq(before, group) && before.id < group.id).is_some() {}
             let unchanged = old.next_if(|(before, _)| Arc::ptr_eq(before, group));
             let known = unchanged.map(|(_, known)| known);
-            self.known.push(known.unwrap_or_else(|| Known::new(group, self.sort.by, filter)));
+            self.known.push(known.unwrap_or_else(|| Known::new(group, self.sort, filter)));
         }
         if self.order.len() != groups.len() {
             self.order = (0..groups.len()).collect();
@@ -203,15 +91,15 @@ impl GroupIndex {
     /// Takes in one group ahead of its view.
     pub(crate) fn replace(&mut self, index: usize, group: &GroupView, filter: &Filter) {
         if let Some(known) = self.known.get_mut(index) {
-            (*known, self.unsorted) = (Known::new(group, self.sort.by, filter), true);
+            (*known, self.unsorted) = (Known::new(group, self.sort, filter), true);
         }
     }
 
     /// Sorts by another column, or in another direction.
-    pub(crate) fn sort(&mut self, groups: &[Arc<GroupView>], sort: Sort<GroupColumn>) {
+    pub(crate) fn sort(&mut self, groups: &[Arc<GroupView>], sort: Sort<Groups>) {
         if sort.by != self.sort.by {
             for (known, group) in self.known.iter_mut().zip(groups) {
-                known.key = key(group, sort.by);
+                known.key = sort.key(GroupRow::of(group));
             }
         }
         if sort != self.sort {
@@ -243,18 +131,13 @@ impl GroupIndex {
 
     fn arrange(&mut self) {
         let (known, descending) = (&self.known, self.sort.descending());
-        // Sorting by name has no keys: the groups are in that order already.
-        let by_name = |a: &usize, b: &usize| match self.sort.by {
-            GroupColumn::Group if descending => b.cmp(a),
-            _ => a.cmp(b),
-        };
         // The order from before is nearly right, which makes sorting cheap.
         self.order.sort_by(|a, b| {
             let by_key = match (known.get(*a), known.get(*b)) {
                 (Some(a), Some(b)) => a.key.compare(&b.key, descending),
                 _ => Ordering::Equal,
             };
-            by_key.then_with(|| by_name(a, b))
+            by_key.then(a.cmp(b))
         });
         self.stale = true;
     }

@@ -1,0 +1,267 @@
+//! The table of groups. On screen, its cells and sort keys need nothing of a group's members and partitions.
+
+use std::time::Duration;
+
+use ratatui::style::{Modifier, Style};
+
+use super::Priority::{Essential, Fixed, Name as RowName, Optional};
+use super::cell::{or_dash, when};
+use super::sorting::SortKey;
+use super::{Cell, Column, Context, Medium, Table};
+use crate::health::{Direction, Drain, Severity, Verdict};
+use crate::look::bar::spark;
+use crate::look::theme::Role;
+use crate::model::{GroupState, Name, Probe};
+use crate::monitor::view::GroupView;
+use crate::wording::figures::{drain, duration, rate, ratio};
+use crate::wording::plan_effect::{self, PlanEffect};
+use crate::wording::verdict::{self, is_quiet};
+use crate::wording::{group_summary, rebalance};
+
+/// The least width with room for the verdict's word.
+pub(super) const WITH_WORD: usize = 60;
+/// The sparkline of a healthy group is full at this many seconds of input, so that records in flight look flat.
+const QUIET_SCALE_SECONDS: f64 = 60.0;
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Groups;
+
+#[derive(Clone, Copy)]
+pub struct GroupRow<'a> {
+    pub(crate) group: &'a GroupView,
+    pub(crate) is_marked: bool,
+    /// Its metadata changed, and the user has not looked at the change.
+    pub(crate) has_metadata_news: bool,
+    /// It disappeared at most this long ago.
+    pub(crate) gone_for: Option<Duration>,
+}
+
+impl<'a> GroupRow<'a> {
+    pub(crate) fn of(group: &'a GroupView) -> Self {
+        Self { group, is_marked: false, has_metadata_news: group.metadata.newest().is_some(), gone_for: None }
+    }
+}
+
+type C = Column<Groups>;
+
+impl Table for Groups {
+    type Row<'a> = GroupRow<'a>;
+    const NAME: &'static str = "groups";
+    const ORDER: &'static str = "verdict";
+    const COLUMNS: &'static [C] = &[
+        C::new("verdict", "VERDICT", Fixed, |it, cx| cx.verdict(verdict::shown(&it.group.judgement, true), WITH_WORD))
+            .titled(|_, cx| cx.verdict_title(WITH_WORD))
+            .down('v', |it| by_verdict(it.group)),
+        C::new("since", "SINCE", Optional(4), since)
+            .down('c', |it| SortKey::number(it.group.standing.since().map(|(at, _)| -i128::from(at.0))))
+            .width(6)
+            .only(Medium::Screen),
+        C::new("group", "GROUP", RowName, name).up('g', |it| SortKey::text(&it.group.id)),
+        C::new("type", "TYPE", Optional(10), |it, cx| cx.text(&it.group.kind.to_string()))
+            .up('p', |it| SortKey::text(&Name::new(it.group.kind.to_string())))
+            .shrinks_to(9),
+        C::new("state", "STATE", Optional(9), state).up('t', |it| SortKey::text(&Name::new(it.group.state.name()))),
+        C::new("lag", "LAG", Essential(0), lag).down('l', |it| SortKey::number(it.group.shown_lag())).figures(6),
+        C::new("trend", "TREND 10m", Optional(0), trend)
+            .down('m', |it| {
+                let ends = it.group.trend.first().zip(it.group.trend.last());
+                SortKey::number(ends.map(|(first, last)| i128::from(*last) - i128::from(*first)))
+            })
+            .width(13)
+            .shrinks_to(9)
+            .only(Medium::Screen),
+        C::new("behind", "BEHIND", Essential(1), behind).down('b', |it| SortKey::time(it.group.time_lag)).figures(7),
+        C::new("not-in-lag", "NOT IN LAG", Optional(8), not_in_lag)
+            .down('n', |it| SortKey::count(it.group.totals.exceptions().iter().map(|(_, count)| *count).sum()))
+            .shrinks_to(12),
+        C::new("drains", "DRAINS", Optional(2), drains)
+            .down('d', |it| it.group.drains.map_or_else(SortKey::default, |drains| SortKey::drain(drains.group)))
+            .figures(7)
+            .only(Medium::Screen),
+        C::new("in", "IN/s", Optional(6), |it, _| rate(it.group.rates.written).into())
+            .down('i', |it| SortKey::rate(it.group.rates.written))
+            .figures(5)
+            .only(Medium::Screen),
+        C::new("out", "OUT/s", Optional(7), |it, _| rate(it.group.rates.consumed).into())
+            .down('o', |it| SortKey::rate(it.group.rates.consumed))
+            .figures(5)
+            .only(Medium::Screen),
+        C::new("members", "MEMBERS", Optional(1), members)
+            .down('e', |it| SortKey::count(it.group.member_summaries().count()))
+            .figures(3),
+        C::new("idle", "IDLE", Optional(14), |it, _| it.group.idle.to_string().into())
+            .down(' ', |it| SortKey::count(it.group.idle))
+            .figures(3)
+            .only(Medium::OnRequest),
+        C::new("rebalances", "REBAL/h", Optional(5), rebalances)
+            .down('r', |it| SortKey::number(it.group.rebalances.since.map(|_| it.group.rebalances.frequency.per_hour)))
+            .figures(3)
+            .only(Medium::Screen),
+        C::new("notes", "NOTES", Essential(2), notes).down(' ', |it| {
+            SortKey::count(usize::from(it.group.rebalances.frequency.storm.is_some())).then(Some(it.group.idle))
+        }),
+        C::new("largest", "LARGEST", Optional(13), largest).figures(0).only(Medium::Print),
+        C::new("skew", "SKEW", Optional(11), |it, _| ratio(it.group.skew()).into())
+            .down('k', |it| SortKey::figure(it.group.skew()))
+            .figures(4),
+        C::new("assignor", "ASSIGNOR", Optional(12), |it, cx| {
+            it.group.assignor.as_ref().map_or_else(|| cx.muted("-"), |assignor| cx.name(assignor))
+        })
+        .up('a', |it| it.group.assignor.as_ref().map_or_else(SortKey::default, SortKey::text))
+        .shrinks_to(10),
+        C::new("by-lag", "BY LAG", Optional(3), plan)
+            .titled(|_, cx| cx.view.assignor.column().into())
+            .down('y', |it| SortKey::number(it.group.gain()))
+            .shrinks_to(10),
+        C::new("why", "WHY", Essential(3), why).sentences(0).only(Medium::Print),
+    ];
+}
+
+/// The worst severity, then the verdict, then the lag.
+fn by_verdict(group: &GroupView) -> SortKey {
+    if group.is_dormant() {
+        return SortKey::number(Some(i32::MIN)).then(group.shown_lag());
+    }
+    // Healthy groups keep the order of their names, whatever is in flight.
+    SortKey::verdict(group.judgement.rank()).then(if is_quiet(group) { Some(0) } else { group.shown_lag() })
+}
+
+fn name(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+    let name = cx.name(&row.group.id);
+    if row.is_marked { cx.paint(Role::Accent, Cell::from("+").then(name)) } else { name }
+}
+
+/// The time since which the verdict holds, such as `03:04`, with `≤` if it may have held for longer.
+fn since(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+    let since = row.group.standing.since().and_then(|(at, or_earlier)| Some((cx.view.wall(at)?, or_earlier)));
+    since.map_or_else(Cell::default, |(wall, or_earlier)| {
+        let bound = if or_earlier { cx.look.glyphs().at_most } else { "" };
+        cx.muted(format!("{bound}{}", cx.look.zone.minute(wall, cx.view.wall(cx.now))))
+    })
+}
+
+/// Kafka's name of the state. The two long ones lose their `Rebalance`.
+fn state(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+    match row.group.state {
+        _ if row.gone_for.is_some() => "gone".into(),
+        GroupState::Stable => "Stable".into(),
+        GroupState::Unknown => cx.muted("?"),
+        state @ (GroupState::Empty | GroupState::Dead) => cx.muted(state.name()),
+        state => cx.paint(Role::Warn, state.name().trim_end_matches("Rebalance")),
+    }
+}
+
+fn lag(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+    let is_unread = group.shown_lag().is_none() && !group.progress_read && group.commits_at.is_none();
+    if is_unread && group.kind.reads_partitions() {
+        return cx.muted(if cx.is_print { "?" } else { "? " });
+    }
+    cx.lag(&group.totals, group.totals.behind())
+}
+
+fn trend(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+    let (glyphs, lags) = (cx.look.glyphs(), group.lag_curve().collect::<Vec<_>>());
+    let line = |top| spark(&lags, top, cx.room.saturating_sub(1), glyphs);
+    if is_quiet(group) {
+        let top = group.rates.written.map_or(0.0, |rate| rate.per_second * QUIET_SCALE_SECONDS);
+        return cx.muted(format!(" {}", line(top as u64)));
+    }
+    let arrow = match group.direction {
+        Direction::Rising => cx.paint(Role::Warn, glyphs.rising),
+        Direction::Falling => cx.paint(Role::Ok, glyphs.falling),
+        Direction::Flat | Direction::Unknown => " ".into(),
+    };
+    arrow.then(cx.paint(Role::Chart, line(0)))
+}
+
+/// How long the group is behind. This is exact if lagtop read the records at the commits.
+fn behind(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+    let Some(probes) = group.probes.as_ref().filter(|_| cx.is_print) else {
+        return cx.behind(group.time_lag, group.totals.behind().is_some());
+    };
+    let mut all = probes.topics.values().flat_map(|topic| topic.values());
+    or_dash(probes.oldest().map(|oldest| match duration(oldest.age) {
+        _ if all.all(|probe| *probe == Probe::NothingToRead) => "nothing to read".to_owned(),
+        _ if oldest.clock_skew => "0s, clock skew".to_owned(),
+        // Retention deleted the oldest records that the group had not read, so it is behind by more than this.
+        age if group.totals.expired > 0 => format!("{}{age}", cx.look.glyphs().at_least),
+        age => format!("{age} exactly"),
+    }))
+}
+
+fn not_in_lag(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+    let lost = (group.totals.lost > 0).then(|| format!("{} records lost", cx.count(group.totals.lost)));
+    let parts = group.totals.exceptions().into_iter().map(|(state, count)| format!("{count} {state}"));
+    cx.paint(Role::Accent, parts.chain(lost).collect::<Vec<_>>().join(", "))
+}
+
+/// The time until the lag is gone at the current rates.
+fn drains(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+    let Some(drains) = group.drains else {
+        return if group.judgement.verdict == Verdict::Stopped {
+            cx.paint(Role::Warn, "stopped")
+        } else {
+            cx.muted("-")
+        };
+    };
+    let role = match drains.group.drain {
+        Drain::Done => return cx.muted("-"),
+        Drain::Unknown | Drain::None(_) if is_quiet(group) => return cx.muted("?"),
+        Drain::In(_) => return drain(drains.group).into(),
+        Drain::Unknown | Drain::None(_) => Role::Unknown,
+        // Red is only for groups that need someone to act.
+        Drain::Never if group.judgement.severity <= Severity::Warn => Role::Critical,
+        Drain::Never => Role::Accent,
+    };
+    cx.paint(role, drain(drains.group))
+}
+
+fn members(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+    let is_known = group.described_at.is_some() && verdict::needs(&group.kind).is_none();
+    if is_known { group.member_summaries().count().to_string().into() } else { cx.muted("?") }
+}
+
+fn rebalances(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+    let count = rebalance::per_hour(group, cx.look);
+    if group.rebalances.frequency.per_hour == 0 { cx.muted(count) } else { count.into() }
+}
+
+/// The highlights: idle members, too many rebalances, and a metadata change (`META` without a group hash).
+fn notes(GroupRow { group, has_metadata_news, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+    let loud = |role, word| cx.paint(role, word).styled(Style::new().add_modifier(Modifier::BOLD));
+    // Idle members are a warning while partitions wait elsewhere.
+    let idle = if group.judgement.severity <= Severity::Warn { Role::Warn } else { Role::Accent };
+    Cell::words([
+        (group.idle > 0).then(|| cx.paint(idle, format!("{} idle", group.idle))),
+        group.rebalances.frequency.storm.map(|_| loud(Role::Warn, "STORM")),
+        has_metadata_news.then(|| loud(Role::Accent, if group.stored_hash.is_some() { "HASH" } else { "META" })),
+    ])
+}
+
+fn largest(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+    let bound = verdict::bound(&group.totals, cx.look);
+    or_dash(group.metrics.as_ref().map(|metrics| format!("{bound}{}", cx.count(metrics.largest_lag))))
+}
+
+/// The effect of the group's plan.
+fn plan(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+    let has_backlog = group.drains.is_some_and(|drains| matches!(drains.group.drain, Drain::In(_) | Drain::Never));
+    if is_quiet(group) && !has_backlog {
+        return cx.muted("-");
+    }
+    let Some(effect) = plan_effect::plan_effect(group, cx.look) else {
+        let why = verdict::needs(&group.kind).or_else(|| group.no_plan());
+        return cx.muted(why.filter(|_| cx.is_print).unwrap_or("-"));
+    };
+    // Moving partitions of a healthy group helps nobody.
+    let helps = matches!(effect, PlanEffect::Gain { .. }) && group.judgement.severity < Severity::Ok;
+    let if_used = group.plan().filter(|plan| plan.if_used && cx.is_print && group.would_gain());
+    let condition = if_used.map(|plan| format!("if it used {}: ", plan.assignor)).unwrap_or_default();
+    cx.paint(if helps { Role::Accent } else { Role::Muted }, condition + &effect.words(cx.room, cx.look))
+}
+
+fn why(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {
+    let gone = row.gone_for.map(|time| format!("gone for up to {}; before that: ", duration(time)));
+    let reason = group_summary::reason(row.group, cx.look);
+    when(gone.is_some() || reason.is_some(), || cx.text(&(gone.unwrap_or_default() + reason.as_deref().unwrap_or("-"))))
+}

@@ -1,0 +1,216 @@
+//! The tables. Each column is declared once, and the screen, text and Markdown all use that declaration. To add a column,
+//! add an entry to the `COLUMNS` of its table.
+
+mod cell;
+pub(crate) mod events;
+pub(crate) mod fit;
+pub(crate) mod groups;
+pub(crate) mod members;
+pub(crate) mod partitions;
+pub(crate) mod printed;
+pub(crate) mod problems;
+pub(crate) mod slices;
+pub(crate) mod sorting;
+
+use std::borrow::Cow;
+use std::fmt::Debug;
+
+use crate::look::text;
+pub(crate) use cell::{Cell, Context};
+use fit::Offer;
+use sorting::SortKey;
+
+/// A kind of table.
+pub trait Table: Copy + Debug + Default + Eq + 'static {
+    type Row<'a>: Copy;
+    const NAME: &'static str;
+    /// From left to right.
+    const COLUMNS: &'static [Column<Self>];
+    /// The name of the column that rows are sorted by at first.
+    const ORDER: &'static str;
+}
+
+/// Where a column appears.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Medium {
+    Both,
+    Screen,
+    Print,
+    /// On screen, if the user names it.
+    OnRequest,
+}
+
+/// What happens to a column when there is too little room. The most important comes first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Priority {
+    /// It stays, even while the user pages through the columns that do not fit.
+    Fixed,
+    /// The same for the name of the row. It is shortened for essential columns only.
+    Name,
+    Essential(u8),
+    Optional(u8),
+}
+
+type CellOf<T> = for<'a> fn(<T as Table>::Row<'a>, &Context<'_>) -> Cell;
+type KeyOf<T> = for<'a> fn(<T as Table>::Row<'a>) -> SortKey;
+type TitleOf<T> = for<'a> fn(<T as Table>::Row<'a>, &Context<'_>) -> Cow<'static, str>;
+
+/// A column. It is left out while all of its cells are empty.
+pub struct Column<T: Table> {
+    /// The name in `[columns]` and in the palette.
+    pub(crate) name: &'static str,
+    title: &'static str,
+    title_of: Option<TitleOf<T>>,
+    pub(crate) priority: Priority,
+    cell: CellOf<T>,
+    /// The letter of the title that sorts by this column. A space if it has none.
+    pub(crate) letter: char,
+    descends: bool,
+    key: Option<KeyOf<T>>,
+    pub(crate) is_right: bool,
+    /// The least and the greatest width on screen. The least keeps columns from jumping while figures change.
+    widths: (usize, usize),
+    shrinks_to: Option<usize>,
+    pub(crate) medium: Medium,
+}
+
+/// The greatest width of a name on screen, and the width down to which essential columns may shorten it.
+const NAME_WIDTHS: (usize, usize) = (60, 24);
+/// The greatest width of a sentence on screen.
+const SENTENCE_WIDTH: usize = 500;
+
+impl<T: Table> Column<T> {
+    const fn new(name: &'static str, title: &'static str, priority: Priority, cell: CellOf<T>) -> Self {
+        Self {
+            name,
+            title,
+            title_of: None,
+            priority,
+            cell,
+            letter: ' ',
+            descends: false,
+            key: None,
+            is_right: false,
+            widths: (0, NAME_WIDTHS.0),
+            shrinks_to: if matches!(priority, Priority::Name) { Some(NAME_WIDTHS.1) } else { None },
+            medium: Medium::Both,
+        }
+    }
+
+    /// Sorts with the smallest first.
+    const fn up(self, letter: char, key: KeyOf<T>) -> Self {
+        Self { letter, key: Some(key), ..self }
+    }
+
+    /// Sorts with the largest first.
+    const fn down(self, letter: char, key: KeyOf<T>) -> Self {
+        Self { descends: true, ..self.up(letter, key) }
+    }
+
+    /// Figures of about this width, aligned to the right.
+    const fn figures(self, width: usize) -> Self {
+        Self { is_right: true, widths: (width, self.widths.1), ..self }
+    }
+
+    const fn width(self, width: usize) -> Self {
+        Self { widths: (width, width), ..self }
+    }
+
+    const fn shrinks_to(self, width: usize) -> Self {
+        Self { shrinks_to: Some(width), ..self }
+    }
+
+    /// Sentences, which take the room that is left, but at least this width.
+    const fn sentences(self, width: usize) -> Self {
+        Self { widths: (0, SENTENCE_WIDTH), ..self.shrinks_to(width) }
+    }
+
+    const fn only(self, medium: Medium) -> Self {
+        Self { medium, ..self }
+    }
+
+    /// A title that depends on the table's first row or on its context.
+    const fn titled(self, title: TitleOf<T>) -> Self {
+        Self { title_of: Some(title), ..self }
+    }
+
+    pub(crate) fn is_sortable(&self) -> bool {
+        self.key.is_some()
+    }
+
+    pub(crate) fn title(&self, rows: &[Shown<'_, T>], context: &Context<'_>) -> Cow<'static, str> {
+        self.title_of.zip(rows.first()).map_or(self.title.into(), |(title, first)| title(first.row, context))
+    }
+
+    /// The width that the cells of these rows need on screen, or 0 if all are empty.
+    pub(crate) fn needed(&self, rows: &[Shown<'_, T>], context: &Context<'_>) -> usize {
+        let (least, most) = self.widths;
+        let mut widths = rows.iter().map(|shown| self.cell_of(shown, context, most).width()).filter(|width| *width > 0);
+        let widest = if least == most { widths.next() } else { widths.max() };
+        widest.map_or(0, |widest| widest.clamp(least, most))
+    }
+
+    /// What the column at `index` asks for, if its cells and its title need `width`.
+    pub(crate) fn offer(&self, index: usize, width: usize, context: &Context<'_>) -> Offer {
+        let share = context.width / if self.priority == Priority::Name { 3 } else { 2 };
+        let least = self.shrinks_to.map_or(width, |least| least.min(share).min(width));
+        Offer { index, position: index, priority: self.priority, least, wanted: width, is_right: self.is_right }
+    }
+
+    /// The cells of these rows, each in at most `room` terminal cells.
+    pub(crate) fn cells(&self, rows: &[Shown<'_, T>], context: &Context<'_>, room: usize) -> Vec<Cell> {
+        let mut cells: Vec<Cell> = rows.iter().map(|shown| self.cell_of(shown, context, room)).collect();
+        cell::shorten(&mut cells, room, context.look.glyphs().ellipsis);
+        cells
+    }
+
+    fn cell_of(&self, shown: &Shown<'_, T>, context: &Context<'_>, room: usize) -> Cell {
+        (self.cell)(shown.row, &Context { is_fresh: shown.is_fresh, room, ..*context })
+    }
+}
+
+/// A row, and whether its figures are current.
+pub(crate) struct Shown<'a, T: Table> {
+    pub row: T::Row<'a>,
+    pub is_fresh: bool,
+}
+
+/// The names of the columns that the user can choose and sort by.
+pub(crate) fn names<T: Table>() -> Vec<&'static str> {
+    T::COLUMNS.iter().filter(|column| column.is_sortable()).map(|column| column.name).collect()
+}
+
+/// The width of a title with the mark of the sorted column. Without a title, there is no mark.
+pub(crate) fn title_width(title: &str) -> usize {
+    if title.is_empty() { 0 } else { text::width(title) + 1 }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn check<T: Table>() {
+        assert!(names::<T>().contains(&T::ORDER));
+        for (index, Column { name, title, letter, .. }) in T::COLUMNS.iter().enumerate() {
+            let others = || T::COLUMNS[..index].iter();
+            assert!(name.chars().all(|c| c.is_ascii_lowercase() || c == '-'), "{name}");
+            assert!(others().all(|other| other.name != *name), "{name} twice");
+            if *letter != ' ' {
+                // `s` goes on to the next column.
+                assert!(*letter != 's' && title.to_lowercase().contains(*letter), "{name}: {letter} is not in {title}");
+                assert!(others().all(|other| other.letter != *letter), "{name}: {letter} twice");
+            }
+        }
+    }
+
+    #[test]
+    fn each_column_has_a_name_and_a_letter_of_its_own() {
+        check::<groups::Groups>();
+        check::<members::Members>();
+        check::<partitions::Partitions>();
+        check::<slices::Slices>();
+        check::<events::Rebalances>();
+        check::<events::Events>();
+        check::<problems::Problems>();
+    }
+}

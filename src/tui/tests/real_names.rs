@@ -1,0 +1,93 @@
+//! Screens with long names that differ little, default client ids, and a large group.
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, LazyLock};
+
+use super::*;
+
+const LARGE: &str = "prod.payments.ledger-writer.v2";
+
+/// One group has a storm and a new hash.
+static VIEW: LazyLock<View> = LazyLock::new(|| {
+    let mut view = incident::real_names();
+    let changed = incident::metadata_view().group(&Name::new("orders-enrich")).cloned().unwrap();
+    let group = Arc::make_mut(view.groups.iter_mut().find(|group| group.id.raw().contains("fraud")).unwrap());
+    (group.metadata, group.stored_hash) = (Arc::clone(&changed.metadata), changed.stored_hash);
+    group.rebalances.frequency.storm = Some(6);
+    view
+});
+
+fn bench(size: (u16, u16)) -> Bench {
+    Bench::with(VIEW.clone(), size)
+}
+
+#[test]
+fn screens() {
+    for (width, height) in [(80, 24), (120, 40), (160, 50)] {
+        let mut bench = bench((width, height));
+        insta::assert_snapshot!(format!("groups_{width}x{height}"), bench.text());
+        insta::assert_snapshot!(format!("group_{width}x{height}"), bench.open(LARGE).text());
+    }
+}
+
+#[test]
+fn names_come_before_optional_columns_and_never_look_alike() {
+    for width in (30..=160).step_by(5) {
+        let bench = bench((width, 24));
+        let (lines, (x, _)) = (bench.screen(), bench.find("GROUP"));
+        let name = |line: &String| line.chars().skip(x.into()).take_while(|c| *c != ' ').collect::<String>();
+        let names: BTreeSet<String> = lines[3..9].iter().map(name).collect();
+        assert_eq!(names.len(), 6, "{}", bench.text());
+        let is_whole = VIEW.groups.iter().all(|group| names.contains(group.id.raw()));
+        assert!(is_whole || (width < 90 && !lines[2].contains("TREND")), "{}", bench.text());
+    }
+}
+
+#[test]
+fn the_three_highlights_show_at_80_columns() {
+    let table = bench((80, 24)).lines()[3..9].join("\n");
+    assert!(table.contains("3 idle") && table.contains("STORM HASH"), "{table}");
+}
+
+#[test]
+fn members_are_called_by_their_hosts_and_topics_come_before_partitions() {
+    for size in [(80, 24), (160, 50)] {
+        let mut bench = bench(size);
+        bench.open(LARGE);
+        assert!(bench.text().contains("10.42.1.100#78a7") && !bench.text().contains("consumer-"), "{}", bench.text());
+        assert!(bench.find("refunds.v1 ").1 < bench.find("PARTITION ").1.max(bench.find("transactions.v1-1").1));
+    }
+}
+
+#[test]
+fn hosts_say_whether_the_trouble_is_on_one() {
+    let mut bench = bench((120, 40));
+    bench.press("H");
+    assert!(
+        bench.lines()[2].contains("10.42.1.100") && bench.lines()[2].contains("2 of 2 members"),
+        "{}",
+        bench.text()
+    );
+    bench.later(60_000);
+    assert!(!bench.text().contains("members in trouble"), "not on old data: {}", bench.text());
+}
+
+#[test]
+fn the_copy_for_a_channel_begins_with_time_cluster_group_and_summary() {
+    let mut bench = bench((40, 10));
+    bench.state.profile = Some((Name::new("live-eu"), None));
+    bench.open(LARGE);
+    let text = picture::for_channel(&bench.state, &bench.buffer());
+    let lines: Vec<&str> = text.lines().collect();
+    assert!(lines[1].starts_with("2023-11-14") && lines[1].ends_with("live-eu  kafka-1.prod:9092"), "{text}");
+    assert_eq!(lines[2], "prod.payments.ledger-writer.v2  LAGGING");
+    assert!(lines[3].starts_with("What  "), "{text}");
+    assert!(lines[4].starts_with("Why ") && lines[5].starts_with("Do ") && text.contains("MEMBER"), "{text}");
+}
+
+#[test]
+fn the_help_begins_with_the_main_keys_and_all_verdicts() {
+    let mut bench = bench((80, 24));
+    bench.press("?");
+    assert!(bench.lines()[1].contains("Main keys") && bench.lines()[21].starts_with("UNKNOWN"), "{}", bench.text());
+}
