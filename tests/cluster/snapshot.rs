@@ -10,8 +10,8 @@ use lagtop::assign::{Assignor, GroupInput, MemberInput, TopicInput, TopicPartiti
 use serde_json::{Value, json};
 
 use crate::support::{
-    DEADLINE, GroupSpec, Member, assert_documented, group, lagtop as command, member, partition, run, shared, snapshot,
-    wait_until,
+    DEADLINE, GroupSpec, Member, assert_matches_schema, group, lagtop as command, member, partition, run, shared,
+    snapshot, wait_until,
 };
 
 /// Creates six partitions with 10, 20, … records. Returns the offsets 1, 2, … to commit, so that the lags are 9, 18, …,
@@ -249,7 +249,7 @@ fn share_streams_and_connect_groups_beside_others() {
     assert_eq!((&told["log"]["whole"], &told["log"]["skipped"]), (&json!(true), &json!(0)), "{:#}", told["log"]);
     assert!(told["log"]["held"].is_array() && told["log"]["damaged"] == 0, "{:#}", told["log"]);
     assert!(told["log"]["read"].as_u64() > told["log"]["dropped"].as_u64(), "{:#}", told["log"]);
-    assert_documented(&told);
+    assert_matches_schema("snapshot", std::slice::from_ref(&told));
     for (id, kind) in [("s.k-share", "share"), ("s.k-streams", "streams"), ("s.k-connect", "connect")] {
         let truth = kafka.describe(id);
         let row = group(&told, id);

@@ -1,11 +1,77 @@
-//! Checks what `lagtop snapshot --format json` prints against its documentation.
+//! Checks the JSON and the metrics against their documentation.
+#![allow(clippy::unwrap_used)]
 
-use crate::support::{assert_documented, lagtop as command, run};
+use std::collections::BTreeMap;
+use std::fmt::Write;
+
+use serde_json::{Value, json};
+
+use crate::support::{assert_matches_schema, lagtop as command, run, schema_error};
+
+/// The output of a command line, whose paths are relative to the repository.
+fn output(line: &str) -> String {
+    run(command(&[]).args(line.split(' ')).current_dir(env!("CARGO_MANIFEST_DIR"))).out
+}
+
+fn documents(line: &str) -> Vec<Value> {
+    let text = output(&format!("{line} --format json"));
+    serde_json::Deserializer::from_str(&text).into_iter().map(Result::unwrap).collect()
+}
+
+fn example(page: &str) -> Value {
+    serde_json::from_str(page.split("```json").nth(1).unwrap().split("```").next().unwrap()).unwrap()
+}
 
 #[test]
-fn every_field_is_documented() {
-    let args = ["snapshot", "--demo", "--observe", "12s", "--format", "json", "--full"];
-    assert_documented(&run(&mut command(&args)).json());
+fn every_output_matches_the_schema() {
+    for (definition, line) in [
+        ("snapshot", "snapshot --demo"),
+        ("snapshot", "snapshot tests/data/released/a8913ff.lagtop"),
+        ("snapshot", "snapshot tests/data/released/266deeb.lagtop --brief"),
+        ("plan_output", "plan --demo --scenario skew@end -g billing --partitions payments=14"),
+        ("plan_output", "plan --input tests/data/plans/never-drains.json"),
+        ("hash_output", "hash --demo --what-if partitions:orders=+2 --cost"),
+        ("events_line", "events assets/incident.lagtop"),
+    ] {
+        assert_matches_schema(definition, &documents(line));
+    }
+}
+
+#[test]
+fn the_examples_match_the_schema_until_they_are_spoiled() {
+    assert_matches_schema("hash_input", &[example(include_str!("../../docs/metadata-hash.md"))]);
+    let snapshot = example(include_str!("../../docs/snapshot-json.md"));
+    assert_matches_schema("snapshot", std::slice::from_ref(&snapshot));
+    for (field, value) in [("undocumented", json!(1)), ("lag", json!("7")), ("verdict", json!("FINE"))] {
+        let mut spoiled = snapshot.clone();
+        spoiled["groups"][0]["members"][0][field] = value;
+        assert!(schema_error("snapshot", &[spoiled]).is_some_and(|error| error.contains(field)), "{field}");
+    }
+}
+
+#[test]
+fn the_page_of_the_metrics_is_up_to_date() {
+    const UPDATE: &str = "UPDATE_DOCS=1 cargo test --test offline the_page_of_the_metrics";
+    let text = output(
+        "snapshot tests/data/released/266deeb.lagtop --format prometheus --per-partition --compat kafka-exporter",
+    );
+    let mut labels: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for (name, rest) in text.lines().filter(|line| !line.starts_with('#')).filter_map(|line| line.split_once('{')) {
+        labels.insert(name, rest.split("\",").filter_map(|pair| Some(pair.split_once("=\"")?.0)).collect());
+    }
+    let mut page = format!(
+        "# Metrics\n\n<!-- generated: {UPDATE} -->\n[monitoring.md](monitoring.md#exporter) says when a series exists.\n\n"
+    );
+    page += "| metric | labels | meaning |\n| --- | --- | --- |\n";
+    for (name, help) in text.lines().filter_map(|line| line.strip_prefix("# HELP ")?.split_once(' ')) {
+        writeln!(page, "| `{name}` | {} | {help} |", labels.get(name).map(|it| it.join(", ")).unwrap_or_default())
+            .unwrap();
+    }
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/metrics.md");
+    if std::env::var_os("UPDATE_DOCS").is_some() {
+        std::fs::write(path, &page).unwrap();
+    }
+    assert_eq!(std::fs::read_to_string(path).unwrap(), page, "run {UPDATE}");
 }
 
 #[test]

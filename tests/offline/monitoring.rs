@@ -1,7 +1,6 @@
 //! `check`, `exporter` and `events` on the demo and on recordings.
 #![allow(clippy::unwrap_used)]
 
-use std::collections::BTreeSet;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
 use std::process::Stdio;
@@ -45,7 +44,7 @@ fn check_follows_the_plugin_convention() {
 }
 
 #[test]
-fn metrics_agree_with_the_json_and_are_documented() {
+fn metrics_agree_with_the_json() {
     let text = run_line("snapshot FILE --format prometheus --per-partition --compat kafka-exporter").out;
     let samples = samples(&text);
     for group in run_line("snapshot FILE --format json").json()["groups"].as_array().unwrap() {
@@ -61,10 +60,6 @@ fn metrics_agree_with_the_json_and_are_documented() {
             assert_eq!(Some(series.map(|(_, value)| value).sum::<f64>()), lag, "{family} {id}");
         }
     }
-    let written: BTreeSet<&str> =
-        text.lines().filter_map(|line| line.strip_prefix("# TYPE ")?.split(' ').next()).collect();
-    let is_metric = |code: &&str| code.starts_with("lagtop_") || code.starts_with("kafka_");
-    assert_eq!(written, include_str!("../../docs/monitoring.md").split('`').filter(is_metric).collect());
 }
 
 #[test]

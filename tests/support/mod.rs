@@ -57,7 +57,6 @@ mod cluster;
 mod collect;
 mod coordinator;
 mod describe;
-mod documented;
 pub(crate) mod exporter;
 pub(crate) mod fake_members;
 mod frames;
@@ -71,6 +70,7 @@ mod permits;
 mod ports;
 mod proxy;
 pub(crate) mod refused;
+mod schema;
 mod security;
 pub(crate) mod spare;
 pub(crate) mod terminal;
@@ -88,12 +88,12 @@ pub(crate) use self::{
     collect::*,
     coordinator::*,
     describe::*,
-    documented::*,
     frames::*,
     happened::*,
     lagtop::*,
     members::*,
     proxy::*,
+    schema::*,
     security::*,
     tool::Tool,
     truth::*,
