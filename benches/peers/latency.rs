@@ -71,6 +71,10 @@ struct ReportedGroup {
 
 /// Prints how soon a dashboard answers keys.
 pub(crate) fn keys(terminal: &mut Terminal) {
+    if !terminal.text().contains("-0001") && terminal.text().contains("group-0000") {
+        // In a list of one group, the keys would change nothing.
+        terminal.press("\r");
+    }
     let mut times: Vec<f64> = (0..KEYS).map(|number| answered(terminal, ["j", "k"][number % 2])).collect();
     times.sort_by(f64::total_cmp);
     let [median, most, all] = [KEYS / 2, KEYS * 99 / 100, KEYS - 1].map(|index| times[index]);

@@ -39,8 +39,17 @@ pub(crate) fn cpu_ms(pid: u32) -> f64 {
 
 /// The peak resident memory of a process in KB, or 0 once it has ended.
 pub(crate) fn peak_kb(pid: u32) -> u64 {
-    let text = fs::read_to_string(format!("/proc/{pid}/status")).unwrap_or_default();
-    let line = text.lines().find_map(|line| line.strip_prefix("VmHWM:"));
+    kilobytes(&format!("/proc/{pid}/status"), "VmHWM:")
+}
+
+/// The resident memory of a process in MB, with its share of the pages that others have, too.
+pub(crate) fn pss_mb(pid: u32) -> f64 {
+    kilobytes(&format!("/proc/{pid}/smaps_rollup"), "Pss:") as f64 / 1024.0
+}
+
+fn kilobytes(file: &str, label: &str) -> u64 {
+    let text = fs::read_to_string(file).unwrap_or_default();
+    let line = text.lines().find_map(|line| line.strip_prefix(label));
     line.and_then(|line| line.trim().trim_end_matches(" kB").trim().parse().ok()).unwrap_or(0)
 }
 

@@ -3,8 +3,8 @@
 use std::thread;
 use std::time::Duration;
 
-use super::process;
 use super::support::Cluster;
+use super::{process, watcher};
 
 const GROUPS: usize = 20;
 const PARTITIONS: i32 = 12;
@@ -20,7 +20,7 @@ pub(crate) fn measure(kafka: &Cluster, window: Duration) {
         let commits = (0..PARTITIONS).map(|partition| (topic.as_str(), partition, end(partition)));
         kafka.commit_standalone(&format!("resting-{number:02}"), &commits.collect::<Vec<_>>());
     }
-    let mut terminal = super::watcher::lagtop_in_terminal(&["-b", &kafka.bootstrap()], (80, 24));
+    let mut terminal = watcher::in_terminal(watcher::binary(), &["-b", &kafka.bootstrap()], (80, 24));
     terminal.shows("resting-00");
     thread::sleep(SETTLES);
     let pids: Vec<u32> = process::children(terminal.pid()).into_iter().chain([terminal.pid()]).collect();

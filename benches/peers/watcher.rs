@@ -15,18 +15,22 @@ use super::support::{self, DEADLINE, LAGTOP, Running, wait_until};
 /// The binary to measure, if it is not the one that Cargo built.
 pub(crate) static BINARY: OnceLock<PathBuf> = OnceLock::new();
 
-fn binary() -> &'static Path {
+pub(crate) fn binary() -> &'static Path {
     BINARY.get().map_or(Path::new(LAGTOP), PathBuf::as_path)
 }
 
 pub(crate) fn lagtop(args: &[&str]) -> Command {
-    let mut command = Command::new(binary());
+    command(binary(), args)
+}
+
+pub(crate) fn command(binary: &Path, args: &[&str]) -> Command {
+    let mut command = Command::new(binary);
     command.env_clear().env("HOME", "/nowhere").stdin(Stdio::null()).args(args);
     command
 }
 
-pub(crate) fn lagtop_in_terminal(args: &[&str], size: (u16, u16)) -> Terminal {
-    let mut command = portable_pty::CommandBuilder::new(binary());
+pub(crate) fn in_terminal(binary: &Path, args: &[&str], size: (u16, u16)) -> Terminal {
+    let mut command = portable_pty::CommandBuilder::new(binary);
     command.args(args);
     Terminal::run(command, size, &[])
 }
@@ -44,22 +48,22 @@ pub(crate) enum Watcher {
 }
 
 impl Watcher {
-    pub(crate) fn dashboard(bootstrap: &str, interval: &str, log: &str) -> Self {
-        let terminal = lagtop_in_terminal(&["-b", bootstrap, "-i", interval, "--coordinator-log", log], (120, 40));
+    pub(crate) fn dashboard(binary: &Path, bootstrap: &str, flags: &[&str]) -> Self {
+        let terminal = in_terminal(binary, &[&["-b", bootstrap], flags].concat(), (120, 40));
         terminal.wait("groups on the screen", |text| text.contains("group-"));
         Self::Dashboard(terminal)
     }
 
-    pub(crate) fn collector(bootstrap: &str, interval: &str, more: &[&str]) -> Self {
-        let mut command = lagtop(&["collect", "-b", bootstrap, "-i", interval]);
-        command.args(more).stdout(Stdio::null()).stderr(Stdio::null());
+    pub(crate) fn collector(binary: &Path, bootstrap: &str, flags: &[&str]) -> Self {
+        let mut command = command(binary, &["collect", "-b", bootstrap]);
+        command.args(flags).stdout(Stdio::null()).stderr(Stdio::null());
         Self::Collector(Running::start(&mut command))
     }
 
-    pub(crate) fn exporter(bootstrap: &str, interval: &str) -> Self {
+    pub(crate) fn exporter(binary: &Path, bootstrap: &str, flags: &[&str]) -> Self {
         let port = free_port();
-        let mut command = lagtop(&["exporter", "-b", bootstrap, "-i", interval, "--coordinator-log", "off"]);
-        let process = Running::start(command.args(["--listen", &format!("127.0.0.1:{port}")]).stderr(Stdio::null()));
+        let mut command = command(binary, &["exporter", "-b", bootstrap, "--listen", &format!("127.0.0.1:{port}")]);
+        let process = Running::start(command.args(flags).stderr(Stdio::null()));
         wait_until("the exporter's figures", DEADLINE, || scrape(port));
         Self::Exporter { process, port }
     }

@@ -1,18 +1,20 @@
-//! Classic groups without consumers. Their members join by raw requests, with timeouts so long that they need no
+//! Groups without consumers. Their members join by raw requests, with timeouts so long that they need no
 //! heartbeats. Thousands of groups fit on a small machine. The cluster must have one broker.
 
 use std::io::{Read, Write};
 use std::net::TcpStream;
 
 use bytes::{BufMut, Bytes, BytesMut};
+use kafka_protocol::messages::consumer_group_heartbeat_request::TopicPartitions;
 use kafka_protocol::messages::consumer_protocol_assignment::TopicPartition;
 use kafka_protocol::messages::join_group_request::JoinGroupRequestProtocol;
 use kafka_protocol::messages::offset_commit_request::{OffsetCommitRequestPartition, OffsetCommitRequestTopic};
 use kafka_protocol::messages::sync_group_request::SyncGroupRequestAssignment;
 use kafka_protocol::messages::{
-    ApiKey, ConsumerProtocolAssignment, ConsumerProtocolSubscription, GroupId, JoinGroupRequest, JoinGroupResponse,
-    OffsetCommitRequest, OffsetCommitResponse, RequestHeader, ResponseHeader, SyncGroupRequest, SyncGroupResponse,
-    TopicName,
+    ApiKey, ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse, ConsumerProtocolAssignment,
+    ConsumerProtocolSubscription, GroupId, JoinGroupRequest, JoinGroupResponse, OffsetCommitRequest,
+    OffsetCommitResponse, RequestHeader, ResponseHeader, SyncGroupRequest, SyncGroupResponse, TopicName,
+    consumer_group_heartbeat_response,
 };
 use kafka_protocol::protocol::{Decodable, Encodable, HeaderVersion, StrBytes};
 
@@ -20,12 +22,12 @@ use super::wait::{DEADLINE, wait_until};
 
 /// The brokers' default for `group.max.session.timeout.ms`.
 const TIMEOUT_MS: i32 = 1_800_000;
-/// A version that all three requests have. With it, JoinGroup first hands out a member id.
-const VERSION: i16 = 4;
 
 /// `kafka-protocol` has such a trait only with its broker side, which lagtop does not compile.
 trait Request: Encodable + HeaderVersion {
     const KEY: ApiKey;
+    /// With version 4, JoinGroup first hands out a member id.
+    const VERSION: i16 = 4;
     type Response: Decodable + HeaderVersion;
 }
 
@@ -41,17 +43,25 @@ impl Request for SyncGroupRequest {
 
 impl Request for OffsetCommitRequest {
     const KEY: ApiKey = ApiKey::OffsetCommit;
+    /// The first version for KIP-848 groups.
+    const VERSION: i16 = 9;
     type Response = OffsetCommitResponse;
+}
+
+impl Request for ConsumerGroupHeartbeatRequest {
+    const KEY: ApiKey = ApiKey::ConsumerGroupHeartbeat;
+    const VERSION: i16 = 1;
+    type Response = ConsumerGroupHeartbeatResponse;
 }
 
 struct Connection(TcpStream);
 
 impl Connection {
     fn send<R: Request>(&mut self, request: &R) {
-        let header = RequestHeader::default().with_request_api_key(R::KEY as i16).with_request_api_version(VERSION);
+        let header = RequestHeader::default().with_request_api_key(R::KEY as i16).with_request_api_version(R::VERSION);
         let mut bytes = BytesMut::zeroed(4);
-        header.with_client_id(Some("fake".into())).encode(&mut bytes, R::header_version(VERSION)).unwrap();
-        request.encode(&mut bytes, VERSION).unwrap();
+        header.with_client_id(Some("fake".into())).encode(&mut bytes, R::header_version(R::VERSION)).unwrap();
+        request.encode(&mut bytes, R::VERSION).unwrap();
         let length = bytes.len() as u32 - 4;
         bytes[..4].copy_from_slice(&length.to_be_bytes());
         self.0.write_all(&bytes).expect("a broker that reads");
@@ -62,8 +72,8 @@ impl Connection {
         self.0.read_exact(&mut length).expect("a response");
         let mut bytes = BytesMut::zeroed(u32::from_be_bytes(length) as usize);
         self.0.read_exact(&mut bytes).expect("a whole response");
-        ResponseHeader::decode(&mut bytes, R::Response::header_version(VERSION)).unwrap();
-        R::Response::decode(&mut bytes, VERSION).unwrap()
+        ResponseHeader::decode(&mut bytes, R::Response::header_version(R::VERSION)).unwrap();
+        R::Response::decode(&mut bytes, R::VERSION).unwrap()
     }
 
     fn call<R: Request>(&mut self, request: &R) -> R::Response {
@@ -72,8 +82,12 @@ impl Connection {
     }
 }
 
-/// A stable group that reads one topic.
-pub(crate) struct FakeGroup(OffsetCommitRequest);
+/// A stable group.
+pub(crate) struct FakeGroup {
+    /// The request of each member, the leader's first.
+    joins: Vec<JoinGroupRequest>,
+    commit: OffsetCommitRequest,
+}
 
 /// One connection for each member of a group, since a broker holds JoinGroup until all have joined.
 pub(crate) struct FakeMembers(Vec<Connection>);
@@ -105,43 +119,107 @@ impl FakeMembers {
                 response => Ok(join.clone().with_member_id(response.member_id)),
             })
         };
-        let count = self.0.len();
         let (leader, followers) = self.0.split_first_mut().expect("a member");
         let leader_join = with_id(leader);
-        let mut joined = leader.call(&leader_join);
+        leader.call(&leader_join);
         // The coordinator waits for every member that it has given an id.
-        let joins: Vec<_> = followers.iter_mut().map(with_id).collect();
-        followers.iter_mut().zip(&joins).for_each(|(follower, join)| follower.send(join));
-        while joined.members.len() < count {
-            assert_eq!(joined.error_code, 0, "JoinGroup of {group:?}");
-            joined = leader.call(&leader_join);
+        let joins = [leader_join].into_iter().chain(followers.iter_mut().map(with_id)).collect();
+        let commit = OffsetCommitRequest::default().with_group_id(group).with_topics(vec![rows(topic, partitions)]);
+        let mut group = FakeGroup { joins, commit };
+        self.complete_rebalance(&mut group);
+        group
+    }
+
+    /// Lets all members join again. Each gets the partitions that it had.
+    pub(crate) fn rebalance(&mut self, group: &mut FakeGroup) {
+        // Only the leader can begin a rebalance. The others get the old generation until the coordinator has its request.
+        self.0[0].send(&group.joins[0]);
+        let (old, last) = (group.commit.generation_id_or_member_epoch, self.0.len() - 1);
+        let (waiting, probe) = self.0.split_at_mut(last);
+        let sync = SyncGroupRequest::default().with_group_id(group.commit.group_id.clone()).with_generation_id(old);
+        let sync = sync.with_member_id(group.joins[last].member_id.clone());
+        while probe[0].call(&sync).error_code == 0 {}
+        waiting.iter_mut().chain(probe).zip(&group.joins).skip(1).for_each(|(member, join)| member.send(join));
+        let joined = self.0[0].receive::<JoinGroupRequest>();
+        self.sync(group, joined);
+    }
+
+    fn complete_rebalance(&mut self, group: &mut FakeGroup) {
+        self.0.iter_mut().zip(&group.joins).skip(1).for_each(|(follower, join)| follower.send(join));
+        let mut joined = self.0[0].call(&group.joins[0]);
+        while joined.members.len() < self.0.len() {
+            assert_eq!(joined.error_code, 0, "JoinGroup of {:?}", group.commit.group_id);
+            joined = self.0[0].call(&group.joins[0]);
         }
-        for follower in followers {
+        self.sync(group, joined);
+    }
+
+    fn sync(&mut self, FakeGroup { commit, .. }: &mut FakeGroup, joined: JoinGroupResponse) {
+        for follower in &mut self.0[1..] {
             assert_eq!(follower.receive::<JoinGroupRequest>().generation_id, joined.generation_id);
         }
+        let (topic, count) = (&commit.topics[0], self.0.len());
         let assignments = (0..).zip(joined.members).map(|(first, member)| {
-            let assigned = TopicPartition::default().with_topic(TopicName(topic.clone()));
-            let assigned = assigned.with_partitions((first..partitions).step_by(count).collect());
+            let assigned = TopicPartition::default().with_topic(topic.name.clone());
+            let assigned = assigned.with_partitions((first..topic.partitions.len() as i32).step_by(count).collect());
             let assignment = versioned(&ConsumerProtocolAssignment::default().with_assigned_partitions(vec![assigned]));
             SyncGroupRequestAssignment::default().with_member_id(member.member_id).with_assignment(assignment)
         });
         let sync = SyncGroupRequest::default()
-            .with_group_id(group.clone())
+            .with_group_id(commit.group_id.clone())
             .with_generation_id(joined.generation_id)
             .with_member_id(joined.member_id.clone())
             .with_assignments(assignments.collect());
-        assert_eq!(leader.call(&sync).error_code, 0, "SyncGroup of {group:?}");
-        let rows = (0..partitions).map(|index| OffsetCommitRequestPartition::default().with_partition_index(index));
-        let topic = OffsetCommitRequestTopic::default().with_name(TopicName(topic)).with_partitions(rows.collect());
-        let commit = OffsetCommitRequest::default().with_group_id(group).with_member_id(joined.member_id);
-        FakeGroup(commit.with_generation_id_or_member_epoch(joined.generation_id).with_topics(vec![topic]))
+        assert_eq!(self.0[0].call(&sync).error_code, 0, "SyncGroup of {:?}", commit.group_id);
+        (commit.member_id, commit.generation_id_or_member_epoch) = (joined.member_id, joined.generation_id);
+    }
+
+    /// Forms a KIP-848 group whose members all subscribe to these topics. Their sessions must outlast its use.
+    pub(crate) fn form_kip848(&mut self, group: &str, members: usize, topics: &[String], partitions: i32) -> FakeGroup {
+        let group = GroupId(group.to_owned().into());
+        let join = ConsumerGroupHeartbeatRequest::default()
+            .with_group_id(group.clone())
+            .with_rebalance_timeout_ms(TIMEOUT_MS)
+            .with_subscribed_topic_names(Some(topics.iter().map(|topic| TopicName(topic.clone().into())).collect()))
+            .with_topic_partitions(Some(Vec::new()));
+        let mut members: Vec<_> =
+            (0..members).map(|it| join.clone().with_member_id(format!("m-{it}").into())).collect();
+        let mut has_changed = true;
+        while std::mem::take(&mut has_changed) {
+            for member in &mut members {
+                let response = self.0[0].call(member);
+                assert_eq!(response.error_code, 0, "ConsumerGroupHeartbeat of {group:?}");
+                let owned = |assigned: Vec<_>| {
+                    let owned = assigned.into_iter().map(|it: consumer_group_heartbeat_response::TopicPartitions| {
+                        TopicPartitions::default().with_topic_id(it.topic_id).with_partitions(it.partitions)
+                    });
+                    Some(owned.collect())
+                };
+                let before = (member.member_epoch, member.topic_partitions.clone());
+                member.member_epoch = response.member_epoch;
+                member.topic_partitions = response.assignment.map_or(before.1.clone(), |it| owned(it.topic_partitions));
+                has_changed |= before != (member.member_epoch, member.topic_partitions.clone());
+            }
+        }
+        let commit = OffsetCommitRequest::default()
+            .with_group_id(group)
+            .with_member_id(members[0].member_id.clone())
+            .with_generation_id_or_member_epoch(members[0].member_epoch)
+            .with_topics(topics.iter().map(|topic| rows(topic.clone().into(), partitions)).collect());
+        FakeGroup { joins: Vec::new(), commit }
     }
 
     /// Commits the same offset in every partition. Returns whether the coordinator accepted it.
-    pub(crate) fn commit(&mut self, FakeGroup(request): &mut FakeGroup, offset: i64) -> bool {
-        request.topics[0].partitions.iter_mut().for_each(|partition| partition.committed_offset = offset);
-        self.0[0].call(request).topics[0].partitions.iter().all(|partition| partition.error_code == 0)
+    pub(crate) fn commit(&mut self, FakeGroup { commit, .. }: &mut FakeGroup, offset: i64) -> bool {
+        let rows = commit.topics.iter_mut().flat_map(|topic| &mut topic.partitions);
+        rows.for_each(|partition| partition.committed_offset = offset);
+        self.0[0].call(commit).topics.iter().flat_map(|topic| &topic.partitions).all(|row| row.error_code == 0)
     }
+}
+
+fn rows(topic: StrBytes, partitions: i32) -> OffsetCommitRequestTopic {
+    let rows = (0..partitions).map(|index| OffsetCommitRequestPartition::default().with_partition_index(index));
+    OffsetCommitRequestTopic::default().with_name(TopicName(topic)).with_partitions(rows.collect())
 }
 
 /// A message of the consumer protocol in version 0.
