@@ -55,7 +55,7 @@ pub struct LogProgress {
     pub whole: bool,
     /// How many offsets are older than the part that is read. There may be fewer records.
     pub skipped: u64,
-    /// How much history is read, in milliseconds. `None` for all, or if a limit on offsets decides instead.
+    /// How much history is read, in milliseconds. `None` for all, or while the budget decides and it is not known yet.
     pub history_ms: Option<u64>,
     /// How many offsets were to be read when reading began, and how many of them are left.
     pub to_read: u64,

@@ -115,7 +115,7 @@ pub struct Watch {
     /// start, causes of rebalances, epochs, and share and streams groups.
     #[arg(long, value_enum, default_value_t)]
     pub coordinator_log: LogMode,
-    /// How far back to read the coordinator log: a time such as 6h, or `all`. A short log is always read whole.
+    /// How far back to read the coordinator log: a time such as 1h, or `all`. The default stops at about 20 MB.
     #[arg(long, value_name = "TIME|all", default_value = "6h", value_parser = history)]
     pub log_history: Option<History>,
     /// Whether to judge groups on what was before the start. Without it, a group that is behind has no trend at first.

@@ -51,7 +51,7 @@ pub struct Hash {
     /// Whether to read the coordinator log, __consumer_offsets (needs READ on it).
     #[arg(long, value_enum, default_value_t)]
     pub coordinator_log: LogMode,
-    /// How far back to read the coordinator log: a time such as 6h, or `all`. A short log is always read whole.
+    /// How far back to read the coordinator log: a time such as 1h, or `all`. The default stops at about 20 MB.
     #[arg(long, value_name = "TIME|all", default_value = "6h", value_parser = history)]
     pub log_history: Option<History>,
     #[command(flatten)]

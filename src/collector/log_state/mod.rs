@@ -21,10 +21,11 @@ mod verify;
 use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
 use std::time::{Duration, Instant};
 
+use crate::collector::commit_table::CommitTable;
 use crate::collector::wall_now;
 use crate::kafka::records::{Key, Value, partition_of};
 use crate::kafka::{Log, Message, Position, Record};
-use crate::model::{At, Commits, Description, Event, GroupKind, GroupState, LogGap, Name, ShareOffsets};
+use crate::model::{At, Commits, Description, Event, GroupKind, GroupState, LogGap, Name, ShareOffsets, Wall};
 
 pub(super) use group::Sequence;
 use group::{LogGroup, Surroundings};
@@ -56,6 +57,8 @@ pub(crate) struct LogState {
     past: PastCommits,
     /// Partitions that were read from their first record.
     complete: BTreeSet<i32>,
+    /// Since when all records of the other partitions were read. `None` until the first record shows it.
+    begins: BTreeMap<i32, Option<Wall>>,
     /// The number of partitions of `__consumer_offsets`, or 0 before the first reader.
     partition_count: i32,
     pub partitioner: Partitioner,
@@ -106,6 +109,9 @@ impl LogState {
     /// Starts to read more partitions.
     pub(super) fn add(&mut self, log: Log, plan: &start::Plan) {
         self.trust_mut(log).add(plan);
+        if log == Log::Groups {
+            self.begins.extend(plan.begins());
+        }
         match log {
             Log::Groups if plan.whole => self.complete.extend(plan.from.keys()),
             Log::Groups => self.complete.extend(&plan.complete),
@@ -164,6 +170,9 @@ impl LogState {
             let Some(live) = self.trust_mut(log).on_record(at.partition, at.offset) else { continue };
             match record {
                 Record::Group { at, key, value } => {
+                    if let Some(begin @ None) = self.begins.get_mut(&at.partition) {
+                        *begin = Some(at.wall);
+                    }
                     if !live {
                         self.past.read(&key, value.as_ref(), at.wall, now);
                     }
@@ -340,6 +349,23 @@ impl LogState {
     /// See [`Trust::progress`].
     pub(crate) fn progress(&self) -> (usize, usize, Vec<i32>) {
         self.trust.progress()
+    }
+
+    /// Since when the records of every partition were read. `None` if that is not known yet, or if none was left out.
+    pub(super) fn reaches_back_to(&self) -> Option<Wall> {
+        self.begins.values().try_fold(None, |latest, begin| Some(latest.max(Some((*begin)?))))?
+    }
+
+    /// Takes the commits of a group whose history is read. If no record had any, they are older than that history.
+    pub(super) fn recall_unchanged(&mut self, group: &Name, commits: &CommitTable) {
+        if let Some(begin) = self.partition(group).and_then(|partition| *self.begins.get(&partition)?) {
+            self.past.had(group, commits, begin);
+        }
+    }
+
+    /// See [`PastCommits::has_paused`].
+    pub(super) fn has_paused(&self, group: &Name, limit: Duration) -> bool {
+        self.past.has_paused(group, limit)
     }
 
     /// Groups with commits from before the log was read to its end. They were not taken yet.

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use crate::collector::commit_table::CommitTable;
 use crate::kafka::records::{Key, Value};
 use crate::model::{At, Name, PastCommit, Wall, millis};
 
@@ -64,6 +65,22 @@ impl PastCommits {
         self.partitions += usize::from(!partitions.contains_key(&partition));
         let spacing = 2 * self.partitions.div_ceil(MOST_IN_FULL) - 1;
         partitions.entry(partition).or_default().push(offset, wall, now, spacing as u32);
+    }
+
+    /// Notes that a group had these commits at `wall`, unless the log has shown any of its commits.
+    pub(super) fn had(&mut self, group: &Name, commits: &CommitTable, wall: Wall) {
+        if !self.groups.contains_key(group) && commits.iter().all(|(.., commit)| commit.committed_at.is_none()) {
+            for (topic, partition, commit) in commits.iter() {
+                self.take(group, (topic, partition), Some(commit.offset), wall, wall);
+            }
+        }
+    }
+
+    /// Whether each partition of a group that moved at all once took longer than `limit` for that.
+    pub(super) fn has_paused(&self, group: &Name, limit: Duration) -> bool {
+        let partitions = self.groups.get(group).into_iter().flat_map(BTreeMap::values).flat_map(BTreeMap::values);
+        let longest = partitions.filter_map(|commits| commits.kept.iter().map(|commit| commit.pause_ms).max());
+        longest.filter(|pause| *pause > 0).min().is_some_and(|pause| u64::from(pause) > millis(limit))
     }
 
     pub(super) fn groups(&self) -> impl Iterator<Item = &Name> {
@@ -163,6 +180,18 @@ mod tests {
         let commits = commits([(50, 7), (40, 7), (30, 7), (20, 9)]);
         let told: Vec<_> = commits.iter().map(|trace| (trace.offset, trace.pause_ms)).collect();
         assert_eq!(told, [(7, 0), (7, 0), (7, 0), (9, 30_000)]);
+    }
+
+    #[test]
+    fn a_group_has_paused_only_if_all_its_moving_partitions_have() {
+        let (mut past, group, topic) = (PastCommits::default(), Name::new("g"), Name::new("t"));
+        let mut commit = |partition: i32, ages: &[u64]| {
+            for (offset, age) in (0..).zip(ages) {
+                past.take(&group, (&topic, partition), Some(offset), NOW.minus(Duration::from_secs(*age)), NOW);
+            }
+            past.has_paused(&group, Duration::from_secs(15))
+        };
+        assert_eq!([commit(0, &[500]), commit(1, &[65, 5, 0]), commit(2, &[10, 5, 0])], [false, true, false]);
     }
 
     #[test]

@@ -81,6 +81,8 @@ pub(super) struct GroupEntry {
     pub log_confirmed_at: Option<At>,
     /// Whether lagtop has looked for its past since it began to read another topic.
     pub is_past_queued: bool,
+    /// Whether lagtop has checked that the history of the log has its commits.
+    pub is_history_checked: bool,
     /// Share offsets from a response. They wait for this poll's log end offsets.
     pub share_lags: Option<(At, Offsets<ShareOffset>)>,
     description: Option<Arc<FlatGroup>>,

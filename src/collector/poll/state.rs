@@ -76,6 +76,8 @@ pub(super) struct Lagging {
     pub place: Place,
     /// The newest last stable offset, or the log end offset if that is lower.
     pub readable: i64,
+    /// From the place to the log end offset.
+    pub records: i64,
 }
 
 impl ClusterState {
@@ -223,6 +225,7 @@ impl ClusterState {
                         group: group.clone(),
                         place: (topic.clone(), *partition, next),
                         readable: offset(stables).map_or(next, |stable| stable.min(end)),
+                        records: end - next,
                     })
                 })
             })

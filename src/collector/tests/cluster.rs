@@ -57,6 +57,8 @@ pub(super) enum Pace {
     Behind(i64),
     /// What was written this many seconds before the collector started.
     Stopped(i64),
+    /// The same, by a consumer that was never a member, and whose commits are older than the log's history.
+    Forgotten(i64),
     /// Its member subscribes to the topic, and never commits.
     Never,
 }
@@ -68,17 +70,19 @@ pub(super) struct Reader {
     pub topic: Name,
     pub pace: Pace,
     pub kind: GroupKind,
+    /// Whether a member has all partitions.
+    pub has_member: bool,
 }
 
 impl Reader {
     pub(super) fn new(id: &str, coordinator: i32, topic: &str, pace: Pace) -> Self {
-        Self { id: id.into(), coordinator, topic: topic.into(), pace, kind: GroupKind::Classic }
+        Self { id: id.into(), coordinator, topic: topic.into(), pace, kind: GroupKind::Classic, has_member: false }
     }
 
     pub(super) fn commit(&self, at: At) -> Option<i64> {
         match self.pace {
             Pace::Behind(seconds) => Some(end(At((at.0 / 1000 - seconds) * 1000))),
-            Pace::Stopped(seconds) => Some(end(At(-seconds * 1000))),
+            Pace::Stopped(seconds) | Pace::Forgotten(seconds) => Some(end(At(-seconds * 1000))),
             Pace::Never => None,
         }
     }
@@ -164,7 +168,10 @@ impl Scripted {
 
     /// Share groups commit nothing.
     fn committers(&self) -> Vec<&Reader> {
-        self.readers.iter().filter(|reader| reader.kind == GroupKind::Classic).collect()
+        self.readers
+            .iter()
+            .filter(|it| it.kind == GroupKind::Classic && !matches!(it.pace, Pace::Forgotten(_)))
+            .collect()
     }
 
     /// Each second, the log gets a record for each partition of each group.
@@ -267,14 +274,17 @@ impl ClusterClient for Scripted {
 
     fn describe_groups<'a>(&'a self, groups: &'a [(Name, GroupKind)]) -> Batch<'a, Arc<FlatGroup>> {
         self.batch(Api::DescribeGroups, self.reader(&groups[0].0).coordinator, groups, |(id, _), _| {
-            let Reader { coordinator, topic, pace, kind, .. } = self.reader(id);
+            let Reader { coordinator, topic, pace, kind, has_member, .. } = self.reader(id);
             let mut description = Description { coordinator: Some(*coordinator), ..Description::default() };
-            if *pace == Pace::Never {
+            if *pace == Pace::Never || *has_member {
                 let subscription = Some([topic.clone()].into_iter().collect());
-                description.members = vec![Member { subscription, assignment: Some([].into()), ..Member::default() }];
+                let assigned = has_member.then(|| (topic.clone(), (0..self.partitions).collect()));
+                let assignment = Some(assigned.into_iter().collect());
+                description.members = vec![Member { subscription, assignment, ..Member::default() }];
                 description.state = GroupState::Stable;
             } else {
-                (description.state, description.simple) = (GroupState::Empty, matches!(pace, Pace::Behind(_)));
+                (description.state, description.simple) =
+                    (GroupState::Empty, matches!(pace, Pace::Behind(_) | Pace::Forgotten(_)));
             }
             Arc::new(FlatGroup::new(kind.clone(), description))
         })

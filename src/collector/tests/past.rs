@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::cluster::BEFORE;
 use super::*;
-use crate::health::TimeLag;
+use crate::health::{TimeLag, Verdict};
 use crate::model::Past;
 
 fn pasts(seen: &Seen) -> impl Iterator<Item = &Past> {
@@ -40,4 +40,36 @@ async fn a_subscription_without_a_commit_gets_the_age_of_its_oldest_record() {
     let ends: Vec<_> = pasts(&seen).flat_map(|past| past.ends["t"].values()).collect();
     let first_written = ends.iter().map(|ends| ends.iter().find(|(_, end)| *end > 0).unwrap().0.0.abs() + 500);
     assert_eq!((ends.len(), first_written.map(|millis| millis / 1000).collect()), (3, BTreeSet::from([BEFORE])));
+}
+
+#[tokio::test(start_paused = true)]
+async fn groups_that_keep_up_are_ok_after_one_round_of_searches_and_only_the_others_get_their_past() {
+    let readers = [("well", Pace::Behind(3)), ("late", Pace::Behind(20)), ("hung", Pace::Stopped(900))];
+    let readers = readers.map(|(id, pace)| Reader { has_member: true, ..Reader::new(id, 1, id, pace) });
+    let mut cluster = Scripted::new(readers.into(), |_, _, _| Fate::default());
+    (cluster.partitions, cluster.log_base) = (100, Some(10_000_000));
+    let cluster = Arc::new(cluster);
+    let seen = watch(&cluster, 2, tokio::time::sleep(seconds(5))).await;
+
+    let first = seen.at(1);
+    assert_eq!(first.group(&"well".into()).unwrap().judgement.verdict, Verdict::Ok);
+    assert!(first.group(&"hung".into()).unwrap().time_lag.at_least() > Some(seconds(800)));
+    let searches = cluster.searches.lock().unwrap();
+    let asked = |topic: &str| searches.iter().flatten().filter(|log| **log == (topic.into(), 0)).count();
+    assert!(asked("well") == 4 && asked("late") >= 10, "{}, {}", asked("well"), asked("late"));
+    let replayed: BTreeSet<&str> = pasts(&seen).flat_map(|past| past.groups.keys()).map(Name::raw).collect();
+    assert_eq!(replayed, ["hung", "late"].into());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_group_without_a_commit_in_the_whole_history_is_stopped_at_once() {
+    let verdict = async |log_base| {
+        let readers =
+            vec![Reader::new("old", 1, "t", Pace::Forgotten(1500)), Reader::new("g", 1, "u", Pace::Behind(0))];
+        let mut cluster = Scripted::new(readers, |_, _, _| Fate::default());
+        cluster.log_base = log_base;
+        watch_for(cluster, 5).await.at(5).group(&"old".into()).unwrap().judgement.verdict
+    };
+    assert_eq!(verdict(Some(10_000_000)).await, Verdict::Stopped);
+    assert_eq!(verdict(None).await, Verdict::Unknown, "without the log, it may only commit rarely");
 }

@@ -13,7 +13,7 @@ use super::feed::{Feed, OpenLog};
 use super::start::{Search, find_start};
 use super::wanted;
 use crate::collector::causes::{self, Cause};
-use crate::collector::log_state::start::{self, Plan};
+use crate::collector::log_state::start::Plan;
 use crate::collector::poll::calls::{Answer, Call, Calls, LogStart};
 use crate::collector::poll::schedule;
 use crate::collector::poll::state::ClusterState;
@@ -21,7 +21,7 @@ use crate::collector::wall_now;
 use crate::frame::order::{History, LogMode, PastMode, Settings};
 use crate::frame::{Gap, Level, Note};
 use crate::kafka::{CallError, ConnectError, Log, Message};
-use crate::model::{At, LogProgress, Missing, Name, Presence, Scope};
+use crate::model::{At, LogProgress, Missing, Name, Presence, Scope, millis};
 
 /// How long a report waits for the history with `--coordinator-log auto`. Its figures do not depend on it.
 const HISTORY_TIMEOUT: Duration = Duration::from_secs(5);
@@ -161,7 +161,7 @@ impl Readers {
         };
         let search = Search {
             log,
-            history,
+            limits: wanted::limits(history, state),
             leaders: state
                 .partitions
                 .get(log.topic())
@@ -174,7 +174,6 @@ impl Readers {
             needs_topic_ids: running.is_none() && !is_lasting,
             selected,
             complete: wanted::whole_partitions(state),
-            max_offsets: start::most(state.settings.interval_ms > 0),
         };
         calls.ask(
             Call::LogStart(log),
@@ -417,7 +416,8 @@ impl Readers {
             skipped: u64::try_from(plan.skipped).unwrap_or(0),
             history_ms: match state.settings.history {
                 History::All => None,
-                History::Last(millis) => Some(millis).filter(|_| !plan.is_limited),
+                History::Last(millis) if plan.limited.is_empty() => Some(millis),
+                History::Last(_) => state.log.reaches_back_to().map(|begin| millis(state.clock.wall().since(begin))),
             },
             to_read,
             left,

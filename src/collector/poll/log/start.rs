@@ -7,14 +7,13 @@ use futures::future::join_all;
 use crate::collector::log_state::start;
 use crate::collector::poll::calls::LogStart;
 use crate::collector::wall_now;
-use crate::frame::order::History;
 use crate::kafka::{CallError, ClusterClient, Log, OffsetSpec, Timed};
 use crate::model::{Name, Wall};
 
 /// What to search for.
 pub(super) struct Search {
     pub log: Log,
-    pub history: History,
+    pub limits: start::Limits,
     /// The leader of each partition of the log.
     pub leaders: Vec<Option<i32>>,
     /// How far each partition was read before. Reading starts there at the latest.
@@ -25,8 +24,6 @@ pub(super) struct Search {
     pub selected: BTreeSet<i32>,
     /// Partitions to read from their first record.
     pub complete: BTreeSet<i32>,
-    /// The most offsets to read if all partitions are selected.
-    pub max_offsets: i64,
 }
 
 /// Where to start. A partition that cannot be read now does not stop the others; see [`start::Plan::absent`].
@@ -58,17 +55,17 @@ async fn plan(client: &dyn ClusterClient, search: &Search) -> Result<start::Plan
         return Err(failure);
     }
     let mut since = BTreeMap::new();
-    if let Some(back) = start::needs_times(&known, search.history) {
+    let time = search.limits.needs_times(&known).map(|back| wall_now().minus(back));
+    if let Some(time) = time {
         for partitions in by_leader.values_mut() {
             partitions.retain(|(_, number)| known.contains_key(number));
         }
-        let time = wall_now().minus(back);
         let searches = by_leader.iter().map(|(leader, partitions)| offsets_since(client, *leader, partitions, time));
         for offsets in join_all(searches).await {
             since.extend(offsets?);
         }
     }
-    let mut plan = start::plan(&known, search.history, &since, &search.resume, search.max_offsets);
+    let mut plan = start::Plan { since: time, ..start::plan(&known, &search.limits, &since, &search.resume) };
     plan.absent = (0..search.leaders.len() as i32).filter(|partition| !known.contains_key(partition)).collect();
     plan.complete(&search.complete, &known);
     plan.select(&search.selected, &known);

@@ -22,6 +22,11 @@ pub(super) fn is_known(group: &GroupEntry, state: &ClusterState) -> bool {
     (group.commits().is_some() || group.share_offsets().is_some()) && group.topics().iter().all(is_read)
 }
 
+/// The records in all these backlogs.
+pub(super) fn total(backlogs: &[Backlog]) -> i64 {
+    backlogs.iter().map(|backlog| backlog.records).fold(0, i64::saturating_add)
+}
+
 /// A group's backlogs. Where it subscribes or is assigned but has never committed, the whole log may be waiting.
 pub(super) fn of(group: &GroupEntry, state: &ClusterState) -> Vec<Backlog> {
     let subscribed: BTreeSet<&Name> = group.description().into_iter().flat_map(FlatGroup::topics).collect();

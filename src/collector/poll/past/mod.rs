@@ -5,13 +5,14 @@
 //! All such logs are queued, those of the group with the largest backlog first. Each leader searches one batch at a time,
 //! and a group's results are reported together.
 //!
-//! `backlog` finds the logs, `search` decides which times to ask for, `rounds` asks, and `commits` decides how many commits
-//! are reported.
+//! `backlog` finds the logs, `triage` leaves out groups that keep up, `search` decides which times to ask for, `rounds`
+//! asks, and `commits` decides how many commits are reported.
 
 mod backlog;
 mod commits;
 mod rounds;
 mod search;
+mod triage;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -25,9 +26,10 @@ use super::schedule;
 use super::state::{ClusterState, TopicConfigs};
 use crate::frame::order::PastMode;
 use crate::kafka::{CallError, OffsetSpec};
-use crate::model::{At, Name, NoPast, Past};
+use crate::model::{At, Name, NoPast, Past, Wall};
 use backlog::Backlog;
 use search::Search;
+use triage::{Outcome, Triage};
 
 /// The most partitions that one leader searches at a time. A search occupies one of its threads.
 const BATCH: usize = 250;
@@ -40,11 +42,14 @@ const ATTEMPTS: u8 = 3;
 /// lagtop asks again if no broker answered for this long, and for this many polls.
 const SILENT: Duration = Duration::from_secs(5);
 const SILENT_POLLS: u32 = 3;
+/// A group whose commits were ever further apart than this has a rhythm or an incident that only its past shows.
+const LONGEST_PAUSE: Duration = Duration::from_secs(15);
 /// How long a poll waits for the past. The facts about now are complete by then.
 pub(super) const PATIENCE: Duration = Duration::from_millis(500);
 
 /// A partition of a topic.
 type Log = (Name, i32);
+type Configs = BTreeMap<Name, TopicConfigs>;
 /// The logs of one leader.
 type Searches = BTreeMap<Log, Search>;
 
@@ -81,77 +86,128 @@ pub(super) struct PastFacts {
     found: Past,
     /// The partitions whose commits were reported since the queue began.
     reported: usize,
+    triage: Triage,
+    /// Groups that lagtop could not watch for a while. They get their past however well they do now.
+    missed: BTreeSet<Name>,
 }
 
 impl PastFacts {
     /// Queues the logs of groups that are behind and were not looked at yet, and asks for the first ones.
-    pub(super) fn ask(
-        &mut self,
-        interval: Duration,
-        configs: &BTreeMap<Name, TopicConfigs>,
-        calls: &mut Calls,
-        state: &mut ClusterState,
-    ) {
+    pub(super) fn ask(&mut self, interval: Duration, configs: &Configs, calls: &mut Calls, state: &mut ClusterState) {
         if state.settings.past == PastMode::Off {
             return;
         }
         let back = self.take_back(interval, state);
+        recall_unchanged_commits(state);
         let (with_commits, mut new): (BTreeSet<&Name>, _) = (state.log.with_past().collect(), Vec::new());
         for (name, group) in state.groups.iter() {
-            let is_new = !group.is_past_queued && backlog::is_known(group, state);
             let has_commits = with_commits.contains(name) && is_history_read(name, state);
+            let is_new = !group.is_past_queued && backlog::is_known(group, state);
             if !is_new && !has_commits && back.is_empty() {
                 continue;
             }
-            new.extend(is_new.then(|| name.clone()));
             let backlogs = backlog::of(group, state);
-            let rank = (Reverse(backlogs.iter().map(|it| it.records).fold(0, i64::saturating_add)), name.clone());
-            let is_behind = !backlogs.is_empty();
-            for Backlog { log, from, .. } in backlogs.into_iter().filter(|it| is_new || back.contains(&it.log)) {
-                self.want(log, &rank, Some(from), configs);
+            let rank = (Reverse(backlog::total(&backlogs)), name.clone());
+            let mut is_suspect = has_commits && state.log.has_paused(name, LONGEST_PAUSE);
+            for Backlog { log, from, .. } in backlogs.iter().filter(|it| back.contains(&it.log)) {
+                self.want(log.clone(), &rank, Some(*from), configs);
+                is_suspect = true;
             }
-            // Where such a group has read everything, its lag may have been larger, too.
-            for log in (has_commits && is_behind).then(|| state.log.moved_lately(name)).into_iter().flatten() {
-                if !self.asked.contains(&log) {
-                    self.want(log, &rank, None, configs);
-                }
+            let was_in_triage = (is_new || is_suspect) && self.triage.remove(name);
+            if is_new || was_in_triage {
+                is_suspect |= self.missed.remove(name) || !may_keep_up(group, &backlogs, configs);
+                new.push((rank, backlogs, is_suspect));
+            } else if !backlogs.is_empty() && !self.triage.keeps_up(name) && !self.triage.is_waiting(name) {
+                self.want_moved(&rank, configs, state);
             }
         }
         if !new.is_empty() {
             self.asked.retain(|(topic, _)| state.partitions.contains_key(topic));
+            self.triage.retain(|name| state.groups.contains(name));
         }
-        for name in new {
-            state.groups.entry(&name).is_past_queued = true;
+        // A few groups get their past in any case: it shows an incident that has just ended.
+        let are_few = new.iter().map(|(_, backlogs, _)| backlogs.len()).sum::<usize>() <= BATCH;
+        new.sort_unstable_by(|a, b| a.0.cmp(&b.0));
+        for (rank, backlogs, is_suspect) in new {
+            state.groups.entry(&rank.1).is_past_queued = true;
+            if are_few || is_suspect {
+                self.want_group(&rank, backlogs, configs, state);
+            } else {
+                self.begin_queue();
+                self.triage.add(rank, backlogs, state.clock.wall(), |log| state.leader(&log.0, log.1));
+            }
         }
         self.ask_next(configs, calls, state);
     }
 
-    /// Gives each leader that is free its next batch.
-    pub(super) fn ask_next(&mut self, configs: &BTreeMap<Name, TopicConfigs>, calls: &mut Calls, state: &ClusterState) {
-        let now = state.clock.wall();
-        for (leader, logs) in self.queues(state) {
+    fn want_group(&mut self, rank: &Rank, backlogs: Vec<Backlog>, configs: &Configs, state: &ClusterState) {
+        if !backlogs.is_empty() {
+            for Backlog { log, from, .. } in backlogs {
+                self.want(log, rank, Some(from), configs);
+            }
+            self.want_moved(rank, configs, state);
+        }
+    }
+
+    /// Where a group that is behind has read everything, its lag may have been larger, too.
+    fn want_moved(&mut self, rank: &Rank, configs: &Configs, state: &ClusterState) {
+        for log in state.log.moved_lately(&rank.1).filter(|_| is_history_read(&rank.1, state)) {
+            if !self.asked.contains(&log) {
+                self.want(log, rank, None, configs);
+            }
+        }
+    }
+
+    /// Reports the evidence for groups that keep up, and queues the others.
+    fn take_triage(&mut self, configs: &Configs, state: &ClusterState) {
+        for outcome in self.triage.take_outcomes() {
+            match outcome {
+                Outcome::NeedsPast(rank, backlogs) => self.want_group(&rank, backlogs, configs, state),
+                Outcome::KeepsUp(logs) => {
+                    for ((topic, partition), ends) in logs {
+                        // The whole past of the log may be there already, for another group.
+                        self.found.ends.entry(topic).or_default().entry(partition).or_insert(ends);
+                    }
+                }
+            }
+        }
+    }
+
+    /// Gives each leader that is free its next batch. Groups that are known to be behind come first.
+    pub(super) fn ask_next(&mut self, configs: &Configs, calls: &mut Calls, state: &ClusterState) {
+        self.take_triage(configs, state);
+        let search = |log: &Log, commits| {
+            let offset = |spec| Some(state.offsets(&log.0, spec)?.get(log.1)?.0);
+            let bounds = (offset(OffsetSpec::Earliest).unwrap_or(i64::MAX), offset(OffsetSpec::Latest)?);
+            let whole = configs.get(&log.0).is_some_and(|configs| configs.compacted == Some(false));
+            Some(Search::new(state.clock.wall(), bounds, commits, whole))
+        };
+        let mut queues = self.queues(state);
+        for leader in self.triage.leaders() {
+            queues.entry(leader).or_default();
+        }
+        for (leader, logs) in queues {
             let rests = self.failed.get(&leader).is_some_and(|at| at.elapsed() < schedule::PAST_FAILED);
             let call = Call::Past(leader);
             if rests || calls.is_in_flight(&call) {
                 continue;
             }
-            let mut logs: Vec<_> = logs.into_iter().map(|log| (&self.wanted[&log].rank, log)).collect();
-            logs.sort_unstable();
-            let search_in = |(_, log): (_, Log)| {
-                let offset = |spec| Some(state.offsets(&log.0, spec)?.get(log.1)?.0);
-                let bounds = (offset(OffsetSpec::Earliest).unwrap_or(i64::MAX), offset(OffsetSpec::Latest)?);
-                let whole = configs.get(&log.0).is_some_and(|configs| configs.compacted == Some(false));
-                let search = Search::new(now, bounds, some_of(self.wanted[&log].commits.clone()), whole);
-                Some((log, search))
+            let searches: Searches = if logs.is_empty() {
+                self.triage.next_batch(leader, search)
+            } else {
+                let mut logs: Vec<_> = logs.iter().map(|log| (&self.wanted[log].rank, log)).collect();
+                logs.sort_unstable();
+                let with_search =
+                    |(_, log): (_, &Log)| Some((log.clone(), search(log, some_of(self.wanted[log].commits.clone()))?));
+                logs.into_iter().take(BATCH).filter_map(with_search).collect()
             };
-            let searches: Searches = logs.into_iter().take(BATCH).filter_map(search_in).collect();
             calls.ask(
                 call,
                 |client| async move { Answer::Past(leader, rounds::search(&*client, leader, searches).await) },
             );
         }
         let untried: BTreeSet<&Rank> = self.wanted.values().filter(|it| it.attempts == 0).map(|it| &it.rank).collect();
-        self.queued_at = self.queued_at.filter(|_| !untried.is_empty());
+        self.queued_at = self.queued_at.filter(|_| !untried.is_empty() || !self.triage.is_idle());
         self.partial.retain(|rank, past| {
             let is_whole = !untried.contains(rank);
             if is_whole {
@@ -167,6 +223,7 @@ impl PastFacts {
         let silence = state.last_response_at.since(std::mem::replace(&mut self.heard, state.last_response_at));
         let silent = !interval.is_zero() && silence > SILENT + SILENT_POLLS * (interval + delay);
         if silent {
+            self.missed = state.groups.iter().filter(|(_, it)| it.is_past_queued).map(|it| it.0.clone()).collect();
             state.groups.entries_mut().for_each(|(_, group)| group.is_past_queued = false);
             self.asked.clear();
         }
@@ -191,19 +248,23 @@ impl PastFacts {
         back
     }
 
-    fn want(&mut self, log: Log, rank: &Rank, commit: Option<i64>, configs: &BTreeMap<Name, TopicConfigs>) {
+    fn want(&mut self, log: Log, rank: &Rank, commit: Option<i64>, configs: &Configs) {
         if configs.get(&log.0).is_some_and(|configs| configs.remote) {
             self.found.unknown.insert(log.0, NoPast::Remote);
             return;
         }
-        if self.queued_at.is_none() {
-            (self.queued_at, self.reported) = (Some(Instant::now()), 0);
-        }
+        self.begin_queue();
         self.asked.insert(log.clone());
         let wanted =
             self.wanted.entry(log).or_insert_with(|| Wanted { rank: rank.clone(), commits: Vec::new(), attempts: 0 });
         wanted.rank = rank.min(&wanted.rank).clone();
         wanted.commits.extend(commit);
+    }
+
+    fn begin_queue(&mut self) {
+        if self.queued_at.is_none() {
+            (self.queued_at, self.reported) = (Some(Instant::now()), 0);
+        }
     }
 
     /// The wanted logs that can be searched now, by leader.
@@ -224,20 +285,23 @@ impl PastFacts {
 
     /// Takes what a leader answered about its logs. [`Self::ask_next`] reports it.
     pub(super) fn take(&mut self, leader: i32, answer: Result<PastEnds, CallError>, state: &ClusterState) {
+        let (now, wall) = (state.clock.now(), state.clock.wall());
+        let on_our_clock =
+            |ends: Vec<(Wall, i64)>| ends.into_iter().map(|(at, end)| (now.minus(wall.since(at)), end)).collect();
+        if self.triage.awaits(leader) {
+            let ends = answer.into_iter().flatten().map(|(log, ends)| (log, on_our_clock(ends.unwrap_or_default())));
+            return self.triage.take(leader, ends.collect());
+        }
         let answer = match answer {
             Ok(answer) => answer,
             Err(error) => return self.leader_failed(leader, &error, state),
         };
         self.failed.remove(&leader);
-        let (now, wall) = (state.clock.now(), state.clock.wall());
         for (log, ends) in answer {
             let Some(Wanted { rank, .. }) = self.wanted.remove(&log) else { continue };
             let ((topic, partition), found) = (log, self.partial.entry(rank).or_default());
             match ends {
-                Ok(ends) => {
-                    let ends = ends.into_iter().map(|(at, end)| (now.minus(wall.since(at)), end));
-                    found.ends.entry(topic).or_default().insert(partition, ends.collect());
-                }
+                Ok(ends) => _ = found.ends.entry(topic).or_default().insert(partition, on_our_clock(ends)),
                 Err(why) => _ = found.unknown.insert(topic, why),
             }
         }
@@ -259,11 +323,13 @@ impl PastFacts {
         let held: BTreeSet<Log> = self.partial.values().flat_map(logs_of).collect();
         let is_awaited = |log: &Log| self.wanted.contains_key(log) || held.contains(log);
         let due = state.log.with_past().filter(|name| is_history_read(name, state)).filter_map(|name| {
-            let group = state.groups.get(name).filter(|group| backlog::is_known(group, state))?;
-            let backlogs = if is_off { Vec::new() } else { backlog::of(group, state) };
+            let group =
+                state.groups.get(name).filter(|it| backlog::is_known(it, state) && !self.triage.is_waiting(name))?;
+            let is_unwanted = is_off || self.triage.keeps_up(name);
+            let backlogs = if is_unwanted { Vec::new() } else { backlog::of(group, state) };
             let is_due = match backlogs[..] {
                 // While brokers start, a group may only seem to have no lag.
-                [] => is_off || has_read_all(name, state),
+                [] => is_unwanted || has_read_all(name, state),
                 _ => {
                     !backlogs.iter().any(|it| is_awaited(&it.log))
                         && !state.log.moved_lately(name).any(|log| is_awaited(&log))
@@ -301,6 +367,28 @@ impl PastFacts {
     }
 }
 
+/// Whether young records would be enough to show that a group keeps up. Without members or commits they are not.
+fn may_keep_up(group: &GroupEntry, backlogs: &[Backlog], configs: &Configs) -> bool {
+    let is_plain = |Backlog { log: (topic, partition), .. }: &Backlog| {
+        group.commits().is_some_and(|commits| commits.get(topic, *partition).is_some())
+            && !configs.get(topic).is_some_and(|configs| configs.remote)
+    };
+    group.has_members() && backlogs.iter().all(is_plain)
+}
+
+/// A group without any commit in the history that was read has had its commits for all that time. That is its past.
+fn recall_unchanged_commits(state: &mut ClusterState) {
+    let ClusterState { groups, log, .. } = state;
+    for (name, group) in groups.entries_mut() {
+        if !group.is_history_checked && group.follows_log() && log.gap(name).is_none() {
+            group.is_history_checked = true;
+            if let Some(commits) = group.commits() {
+                log.recall_unchanged(name, commits);
+            }
+        }
+    }
+}
+
 fn logs_of(past: &Past) -> impl Iterator<Item = Log> {
     past.ends.iter().flat_map(|(topic, partitions)| partitions.keys().map(|partition| (topic.clone(), *partition)))
 }
@@ -331,103 +419,4 @@ fn some_of(mut offsets: Vec<i64>) -> Vec<i64> {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::collector::commit_table::CommitTable;
-    use crate::model::{Column, Commit, Partition, Presence, TopicOffsets};
-
-    /// Facts with topic `t`, whose only partition has this leader.
-    fn state(leader: Option<i32>) -> ClusterState {
-        let mut state = ClusterState::none();
-        state.partitions.insert("t".into(), vec![Partition { leader, ..Partition::default() }]);
-        state
-    }
-
-    fn wanted() -> PastFacts {
-        let mut past = PastFacts::default();
-        past.want(("t".into(), 0), &(Reverse(1), "g".into()), Some(0), &BTreeMap::new());
-        past
-    }
-
-    fn attempts(past: &PastFacts) -> Option<u8> {
-        past.wanted.values().next().map(|wanted| wanted.attempts)
-    }
-
-    #[test]
-    fn nobody_waits_for_a_log_without_a_leader_and_it_is_asked_for_later() {
-        let (mut past, mut state) = (wanted(), state(None));
-        assert!(past.queues(&state).is_empty() && attempts(&past) == Some(1));
-        state.partitions.clear();
-        past.queues(&state);
-        assert!(past.wanted.is_empty(), "the topic was deleted");
-    }
-
-    #[test]
-    fn a_topic_that_may_not_be_described_hides_only_itself() {
-        let mut state = state(Some(1));
-        state.missing_topics.insert("denied".into(), Presence::Denied);
-        let mut commits = CommitTable::default();
-        for topic in ["denied", "t"] {
-            commits.insert(&topic.into(), 0, Commit { offset: 5, ..Commit::default() });
-        }
-        let name = Name::new("g");
-        state.groups.entry(&name).set_commits(commits);
-        state.groups.index_topics(|_| true);
-        let known = |state: &ClusterState| {
-            [backlog::is_known(state.groups.get(&name).unwrap(), state), has_read_all(&name, state)]
-        };
-        assert_eq!(known(&state), [false; 2], "no end is known yet");
-        let end = Some(Column { values: vec![Some(9)], ..Column::default() });
-        state.published.offsets.insert("t".into(), TopicOffsets { end, ..TopicOffsets::default() });
-        assert_eq!(known(&state), [true; 2]);
-        let backlogs = backlog::of(state.groups.get(&name).unwrap(), &state);
-        assert_eq!(backlogs.iter().map(|it| (it.log.0.raw(), it.records)).collect::<Vec<_>>(), [("t", 4)]);
-    }
-
-    #[test]
-    fn a_leader_that_does_not_answer_is_asked_three_times() {
-        let (mut past, state) = (wanted(), state(Some(1)));
-        let mut left = |leader| {
-            past.take(leader, Err(CallError::Timeout), &state);
-            attempts(&past)
-        };
-        assert_eq!([left(2), left(1), left(1), left(1)], [Some(0), Some(1), Some(2), None]);
-    }
-
-    #[test]
-    fn a_log_that_can_be_read_again_has_a_past_to_ask_for() {
-        let (mut past, mut state) = (PastFacts::default(), state(Some(1)));
-        let mut back = |values: [Option<i64>; 2], older: Option<(i32, At)>| {
-            let older = older.into_iter().collect();
-            let end = Some(Column { at: At(60_000), values: values.to_vec(), older, ..Column::default() });
-            state.published.offsets.insert("t".into(), TopicOffsets { end, ..TopicOffsets::default() });
-            let back = past.take_back(Duration::from_secs(2), &state);
-            back.iter().map(|(_, partition)| partition.to_string()).collect::<String>()
-        };
-        assert_eq!(back([Some(5), None], None), "");
-        assert_eq!(back([Some(5), Some(5)], Some((0, At(-60_000)))), "1");
-        assert_eq!(back([Some(5), Some(5)], None), "0");
-        assert_eq!(back([Some(5), Some(5)], None), "");
-    }
-
-    #[test]
-    fn after_a_silence_the_past_is_asked_for_again() {
-        let (mut past, mut state) = (PastFacts::default(), state(None));
-        state.groups.entry(&"g".into()).is_past_queued = true;
-        let mut knows = |second: i64, interval: u64| {
-            state.last_response_at = At(second * 1000);
-            let silent = past.follows_silence(Duration::from_secs(interval), Duration::ZERO, &mut state);
-            assert_ne!(silent, state.groups.entry(&"g".into()).is_past_queued);
-            !silent
-        };
-        assert!(knows(2, 2) && knows(13, 2) && knows(300, 0) && knows(400, 60));
-        assert!(!knows(412, 2));
-    }
-
-    #[test]
-    fn of_many_commits_some_are_searched_for() {
-        assert_eq!(some_of(vec![5, 1, 5]), [1, 5]);
-        let some = some_of((0..100).rev().collect());
-        assert_eq!((some.len(), some[0], some[COMMITS - 1]), (COMMITS, 0, 99));
-    }
-}
+mod tests;

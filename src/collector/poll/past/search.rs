@@ -15,6 +15,8 @@ const fn minutes(count: u64) -> Duration {
 pub(super) const ROUNDS: usize = 6;
 /// How long ago each log's end is asked for.
 const AGES: [Duration; 5] = [minutes(1), minutes(2), minutes(5), minutes(15), minutes(60)];
+/// The same for a log whose readers may keep up. Their records wait for one or two default commit intervals.
+const RECENT_AGES: [Duration; 3] = [Duration::from_secs(4), Duration::from_secs(8), Duration::from_secs(12)];
 /// The age of a record is known well enough if the error is no longer than this, or than [`SHARE`] of the age.
 const CLOSE: Duration = Duration::from_secs(2);
 const SHARE: u32 = 20;
@@ -46,19 +48,36 @@ pub(super) struct Search {
     /// The record with the newest timestamp, and whether the broker answered which one that is.
     newest: Option<TimedRecord>,
     knows_newest: bool,
+    /// Set if only the seconds before this time are searched.
+    just_before: Option<Wall>,
 }
 
 impl Search {
     /// `bounds` are the log start and end offsets. `whole` is true if the log is not compacted.
     pub(super) fn new(now: Wall, bounds: (i64, i64), commits: Vec<i64>, whole: bool) -> Self {
         let (start, end) = bounds;
-        Self { now, start, end, commits, whole, found: BTreeMap::new(), newest: None, knows_newest: false }
+        Self {
+            now,
+            start,
+            end,
+            commits,
+            whole,
+            found: BTreeMap::new(),
+            newest: None,
+            knows_newest: false,
+            just_before: None,
+        }
+    }
+
+    /// Limits the search to one round, about the seconds before `time`.
+    pub(super) fn only_just_before(self, time: Wall) -> Self {
+        Self { just_before: Some(time), ..self }
     }
 
     /// What to ask for first. The answers need not be known to ask for the next ones.
     pub(super) fn first(&self) -> Vec<Timed> {
-        let ages = AGES.iter().map(|age| Timed::Since(self.now.minus(*age)));
-        ages.chain([Timed::Newest]).collect()
+        let (ages, time) = self.just_before.map_or((&AGES[..], self.now), |time| (&RECENT_AGES[..], time));
+        ages.iter().map(|age| Timed::Since(time.minus(*age))).chain([Timed::Newest]).collect()
     }
 
     pub(super) fn take(&mut self, asked: Timed, record: Option<TimedRecord>) {
@@ -86,7 +105,7 @@ impl Search {
         if let Some(newest) = self.last_in_order().filter(|newest| !self.found.contains_key(&after(*newest))) {
             return vec![Timed::Since(after(newest))];
         }
-        if self.flaw().is_some() {
+        if self.flaw().is_some() || self.just_before.is_some() {
             return Vec::new();
         }
         let mut times: Vec<Wall> = self.commits.iter().filter_map(|commit| self.halve(*commit)).collect();
