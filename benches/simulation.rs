@@ -1,4 +1,4 @@
-//! Scores the verdict of every poll on seeded workloads of an hour each: `cargo bench --bench simulation -- FIRST COUNT`.
+//! Scores verdicts and advice on seeded workloads of an hour each: `cargo bench --bench simulation -- FIRST COUNT`.
 //! docs/accuracy.md has the method and the results.
 #![allow(clippy::print_stdout, clippy::expect_used, dead_code, unused_imports)]
 
@@ -9,6 +9,7 @@ mod diagnosis {
 
 use std::num::NonZero;
 
+use diagnosis::simulator::follow::Followed;
 use diagnosis::simulator::score::Score;
 
 /// The result for each seed, on all cores.
@@ -52,5 +53,16 @@ fn main() {
             sum(among, |it| (it.changes <= 6).into()),
             sum(among, |_| 1),
         );
+    }
+    let followed: Vec<Followed> =
+        for_seeds(first, count, |seed| Followed::of(seed, |_, _| ())).into_iter().flatten().collect();
+    let checks: [(&str, fn(&Followed) -> bool); 4] = [
+        ("the first advice names the cause", |it| it.named_by == Some(1)),
+        ("the first or the second does", |it| it.named_by.is_some()),
+        ("advice is harmful", |it| it.is_harmful),
+        ("advice that failed is repeated", |it| it.is_repeated),
+    ];
+    for (check, holds) in checks {
+        row(check, followed.iter().filter(|it| holds(it)).count(), followed.len());
     }
 }

@@ -76,6 +76,16 @@ impl<'a> Deployment<'a> {
     pub(crate) fn onset(&mut self) {
         let Workload { truth, members, joining, .. } = self.workload;
         self.scale_to(if *truth == Truth::Stopped { 0 } else { members + joining });
+        if let Some(quota) = self.workload.fetch_quota {
+            self.kafka
+                .call("fetch_quota", serde_json::json!({ "client_id": self.workload.name, "bytes_per_second": quota }));
+        }
+        if let Some(cost) = self.workload.deployed_cost_ms {
+            crate::sleep_until(now_ms() + 70_000);
+            self.scale_to(0);
+            self.spec.later_cost_ms = cost;
+            self.scale_to(*members);
+        }
     }
 
     pub(crate) fn finish(mut self) -> Outcome {

@@ -99,7 +99,13 @@ impl Trial<'_> {
         let expected = match truth {
             Truth::Healthy => None,
             Truth::Needs(remedy) => Some(remedy),
-            Truth::Stopped => Some(Verdict::Stopped.word()),
+            Truth::Stopped => Some("no_consumers"),
+            Truth::Reveals(remedies) => {
+                let said = [diagnosed, self.at(END_S)].map(Self::diagnosis);
+                let miss =
+                    said.iter().all(|it| !remedies.contains(it)).then(|| format!("`{}`, then `{}`", said[0], said[1]));
+                return scores.add("right first or second remedy for a hidden limit", self, miss);
+            }
         };
         match expected {
             None => {
@@ -124,8 +130,10 @@ impl Trial<'_> {
                     (said != expected).then(|| format!("`{said}`, not `{expected}`")),
                 );
                 let other = |sample: &Sample| {
-                    let first =
-                        sample.remedies.first().filter(|first| **first != expected && sample.second <= DIAGNOSIS_S);
+                    let first = sample
+                        .remedies
+                        .first()
+                        .filter(|first| ![expected, "where_to_look"].contains(first) && sample.second <= DIAGNOSIS_S);
                     first.map(|remedy| format!("`{remedy}` first"))
                 };
                 scores.add("no other first remedy before that", self, self.ever(other));
@@ -183,6 +191,9 @@ impl Trial<'_> {
         let Some((treatment, at)) = self.outcome.treatment.as_ref().zip(self.treated_s()) else {
             return "| |".to_owned();
         };
+        if matches!(self.workload.truth, Truth::Reveals(_)) {
+            return format!("{} | then `{}` |", treatment.action, Self::diagnosis(self.at(END_S)));
+        }
         let cured = self.is_cured();
         scores.add(
             "advice that worked when followed",

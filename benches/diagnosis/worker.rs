@@ -49,6 +49,11 @@ pub(crate) struct WorkerSpec {
     pub lifetime_ms: i64,
     /// librdkafka: one record takes this long, every so many milliseconds.
     pub stall_ms: Option<(i64, i64)>,
+    /// librdkafka: after the onset, only this partition's records have the later cost.
+    pub costly_partition: Option<i32>,
+    /// librdkafka: after the onset, members work one at a time. This is until when one of them does.
+    #[serde(skip)]
+    pub shared_until_ms: Option<Arc<Mutex<i64>>>,
 }
 
 /// What an application knows about itself.
@@ -139,11 +144,19 @@ fn consume(spec: &WorkerSpec, shared: &Shared) -> Exit {
                 next_stall = now + every;
                 stall
             }
-            _ if now < spec.onset_ms => spec.cost_ms,
+            _ if now < spec.onset_ms || spec.costly_partition.is_some_and(|it| it != record.partition()) => {
+                spec.cost_ms
+            }
             _ => spec.later_cost_ms,
         };
         // Makes up for late wake-ups, so the capacity also holds on a busy machine.
         busy_until = busy_until.max(now - 2 * SLEEP_MS) + cost;
+        if let Some(mut shared) =
+            spec.shared_until_ms.as_ref().filter(|_| now >= spec.onset_ms).map(|it| it.lock().unwrap())
+        {
+            *shared = (*shared).max(now - 2 * SLEEP_MS) + cost;
+            busy_until = *shared;
+        }
         if busy_until - now >= SLEEP_MS {
             sleep_until(busy_until);
         }

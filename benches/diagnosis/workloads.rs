@@ -11,7 +11,9 @@ pub(crate) enum Truth {
     Healthy,
     /// A fault with this first remedy.
     Needs(&'static str),
-    /// All members stop at the onset. The verdict says all there is to say.
+    /// A fault that may only show once the first remedy was tried. One of these remedies names it.
+    Reveals(&'static [&'static str]),
+    /// All members stop at the onset.
     Stopped,
 }
 
@@ -35,6 +37,10 @@ pub(crate) struct Workload {
     pub event_age_ms: i64,
     /// The first member's time for a record after the onset.
     pub slow_member_ms: Option<i64>,
+    /// The fetch quota of its client id from the onset on, in bytes per second.
+    pub fetch_quota: Option<u64>,
+    /// 70 s after the onset, all members are replaced by ones with this time for a record.
+    pub deployed_cost_ms: Option<i64>,
     /// Members that join at the onset.
     pub joining: usize,
     /// Each member's time for a record, in a group that follows the printed plan whatever the advice. The rates of such a
@@ -75,6 +81,10 @@ impl Workload {
 
     fn needs(self, remedy: &'static str) -> Self {
         Self { truth: Truth::Needs(remedy), ..self }
+    }
+
+    fn reveals(self, remedies: &'static [&'static str]) -> Self {
+        Self { truth: Truth::Reveals(remedies), ..self }
     }
 
     fn input_rises(self, to: &[f64], remedy: &'static str) -> Self {
@@ -156,6 +166,19 @@ pub(crate) fn all() -> Vec<Workload> {
         group("slow-member-java", Java, 3, &[12.0; 6]).slow_member(100),
         group("slow-member-rd", Librdkafka, 3, &[12.0; 6]).slow_member(100),
         group("slow-member-rd-848", Librdkafka, 2, &[15.0; 4]).kip848().slow_member(60),
+        group("limit-shared", Librdkafka, 2, &[5.0; 8])
+            .reveals(&["shared_limit"])
+            .with(|w| (w.worker.later_cost_ms, w.worker.shared_until_ms) = (50, Some(std::sync::Arc::default()))),
+        group("limit-quota", Librdkafka, 2, &[5.0; 8])
+            .set("client.id", "limit-quota")
+            .reveals(&["fetch_quota", "shared_limit"])
+            .with(|w| w.fetch_quota = Some(3000)),
+        group("limit-costly", Librdkafka, 3, &[12.0; 3])
+            .reveals(&["costly_records"])
+            .with(|w| (w.worker.later_cost_ms, w.worker.costly_partition) = (250, Some(0))),
+        group("limit-deployment", Librdkafka, 2, &[10.0; 4])
+            .reveals(&["slow_deployment"])
+            .with(|w| w.deployed_cost_ms = Some(200)),
         group("hot-java", Java, 3, &[2.0; 3]).input_rises(&[90.0, 2.0, 2.0], "hot_partition"),
         group("hot-rd", Librdkafka, 3, &[2.0; 3]).input_rises(&[90.0, 2.0, 2.0], "hot_partition"),
         group("skew-java", Java, 3, &[1.0; 9]).input_rises(&skewed, "skewed_lag"),

@@ -33,7 +33,7 @@ impl Counters {
                 GroupEventKind::Rebalance(rebalance) => *counts.rebalances.entry(cause(&rebalance)).or_default() += 1,
                 GroupEventKind::Metadata { .. } => counts.metadata_changes += 1,
                 GroupEventKind::Skipped { cause, records, .. } => {
-                    *counts.skipped_records.entry(cause).or_default() += records
+                    *counts.skipped_records.entry(cause).or_default() += records;
                 }
                 _ => {}
             }

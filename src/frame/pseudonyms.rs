@@ -14,8 +14,9 @@ use uuid::Uuid;
 
 use super::{Frame, Gap, Hello, Note};
 use crate::model::{
-    Broker, Cluster, Departure, Description, Event, EventMember, Generation, Group, GroupKind, GroupPast, Member,
-    MemberLog, Missing, Name, PartitionsById, Past, Problem, Scope, Snapshot, Tasks, Topic, TopicSet, Unnamed, What,
+    Broker, Cluster, Departure, Description, Event, EventMember, FetchQuota, Generation, Group, GroupKind, GroupPast,
+    Member, MemberLog, Missing, Name, PartitionsById, Past, Problem, Scope, Snapshot, Tasks, Topic, TopicSet, Unnamed,
+    What,
 };
 
 /// The letters of a code, without those that look alike.
@@ -197,10 +198,20 @@ impl Pseudonyms {
     fn snapshot(&mut self, snapshot: &mut Snapshot) {
         let Snapshot { cluster, listing: _, progress: _, log: _, topics, offsets, groups, gone_groups, problems } =
             snapshot;
-        if let Some(Cluster { observed_at: _, id, controller: _, brokers, group_defaults: _, hides_topics: _ }) =
-            cluster
+        if let Some(Cluster {
+            observed_at: _,
+            id,
+            controller: _,
+            brokers,
+            group_defaults: _,
+            hides_topics: _,
+            fetch_quotas,
+        }) = cluster
         {
             self.names("cluster", id);
+            for FetchQuota { client_id, bytes_per_second: _ } in fetch_quotas {
+                self.names("client", client_id);
+            }
             for Broker { host, port: _, rack, rack_pending: _ } in brokers.values_mut() {
                 self.name("host", host);
                 self.names("rack", rack);

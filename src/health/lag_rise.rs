@@ -136,6 +136,19 @@ impl FlowHistory {
         ends.windows(2).flat_map(|span| [span[0].at, span[1].at].map(|at| (at, span[0].flow_to(span[1])))).collect()
     }
 
+    /// The records per second that were read in a span, or in the part of it that is known if that is long enough.
+    pub(crate) fn output(&self, from: At, until: At) -> Option<f64> {
+        let read = |at: At| {
+            let later = self.samples.partition_point(|sample| sample.at <= at);
+            let sample = *self.samples.get(later.checked_sub(1)?)?;
+            let since = self.samples.get(later).map_or(0.0, |next| sample.flow_to(*next).output);
+            Some(sample.written - sample.lag - sample.skipped + since * at.since(sample.at).as_secs_f64())
+        };
+        let (from, until) = (from.max(self.samples.first()?.at), until.min(self.samples.last()?.at));
+        let span = Some(until.since(from)).filter(|span| *span >= super::tuning::COMPLETE)?;
+        Some((read(until)? - read(from)?) / span.as_secs_f64()).filter(|rate| *rate >= 0.0)
+    }
+
     /// Drops the sample that its neighbours predict best (Visvalingam's algorithm).
     fn thin(&mut self) {
         let area = |three: &[Sample]| {

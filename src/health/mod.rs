@@ -2,6 +2,7 @@
 //! the values of the one before: [`evidence`], the rules in [`verdict`], and [`incident`]. [`tuning`] has their numbers.
 
 pub mod advice;
+pub(crate) mod changes;
 mod compat;
 pub(crate) mod evidence;
 pub mod forecast;
@@ -28,6 +29,7 @@ pub mod trend;
 pub(crate) mod tuning;
 pub mod verdict;
 
+pub use changes::Change;
 pub use compat::partition_history::{self, PartitionHistory};
 pub use evidence::{AgeTrend, Away, Between, Committed, Dormancy, Rewound, Skip, SkipCause};
 pub use forecast::{Drain, Forecast, MemberForecast, NoDrain, Pace};

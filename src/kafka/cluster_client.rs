@@ -62,6 +62,11 @@ pub(crate) trait ClusterClient: Send + Sync {
     /// The named configuration values of each resource. The request goes to the one broker among the resources.
     fn describe_configs<'a>(&'a self, wanted: &'a [(Resource, &'a [&'a str])]) -> Single<'a, ResourceConfigs>;
 
+    /// The fetch quotas of client ids, and the defaults. librdkafka cannot ask for them.
+    fn fetch_quotas(&self) -> Single<'_, Vec<crate::model::FetchQuota>> {
+        Box::pin(async { Ok(Vec::new()) })
+    }
+
     /// `cluster.id` as the newest connection or Metadata response reported it. Does not wait.
     fn cluster_id(&self) -> Option<Name>;
 

@@ -21,6 +21,18 @@ pub struct Cluster {
     /// visible, although every cluster with groups has it. Answers leave such topics out.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub hides_topics: bool,
+    /// The quotas that may apply to any user; empty if there are none, or if lagtop may not read them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub fetch_quotas: Vec<FetchQuota>,
+}
+
+/// A `consumer_byte_rate`, which holds for each broker.
+#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(default)]
+pub struct FetchQuota {
+    /// `None` for a default.
+    pub client_id: Option<Name>,
+    pub bytes_per_second: u64,
 }
 
 /// A broker's default timeouts for groups without their own configuration, in milliseconds. `None` means unknown,

@@ -20,7 +20,7 @@ pub mod topic;
 pub mod topic_set;
 
 pub use calendar::{Zone, rfc3339};
-pub use cluster::{Broker, Cluster, GroupDefaults};
+pub use cluster::{Broker, Cluster, FetchQuota, GroupDefaults};
 pub use event::{Departure, Event, EventMember, Generation, What};
 pub(crate) use flat::{FlatGroup, PartitionTable};
 pub use group::{

@@ -11,11 +11,12 @@ use super::view::{GroupView, PartitionView, View};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::health::advice::{
-    Advice, Context, Figure, Limit, Member, Needed, Partition, Plan, Planner, Retention, Situation, advise_in,
+    Advice, Backlog, Context, Figure, Limit, Member, Needed, Partition, Plan, Planner, Retention, SKEWED_LAG,
+    SMALL_TOPICS, Situation, advise_in,
 };
 use crate::health::rebalances::MemberIdentity;
 use crate::health::{Direction, Drain, NoDrain, Severity, Verdict};
-use crate::model::{MemberLog, Name, Topic, Wall};
+use crate::model::{FetchQuota, MemberLog, Name, Topic, Wall};
 
 /// How long after a switch to another cluster no advice is given. Offsets that came from the old cluster, and consumers
 /// that have not followed yet, look like faults.
@@ -43,6 +44,7 @@ struct AdviceBasis {
     now: Wall,
     drain_within: Duration,
     bootstrap: Option<Name>,
+    fetch_quotas: Arc<[FetchQuota]>,
     /// What the group's topics keep, sorted by name.
     retention: Box<[(Name, Retention)]>,
 }
@@ -72,6 +74,7 @@ impl LazyAdvice {
         let basis = AdviceBasis {
             now: view.wall(view.now).unwrap_or_default(),
             bootstrap: bootstrap(view),
+            fetch_quotas: Arc::clone(&view.cluster.fetch_quotas),
             drain_within: preferences.drain_within,
             retention: retention.collect(),
         };
@@ -125,9 +128,9 @@ impl GroupView {
             let best = self.options().first().filter(|_| self.judgement.verdict == Verdict::CatchingUp)?;
             return best.change.reassignment();
         };
-        match (first.remedy, first.found.figures.iter().find(|(name, _)| *name == "assignor")) {
-            ("skewed_lag", _) => self.scaling_options().next()?.change.reassignment(),
-            ("small_topics", Some((_, Figure::Name(name)))) if !self.would_gain() => {
+        match first.found.figures.iter().find(|(name, _)| *name == "assignor") {
+            _ if first.is(&SKEWED_LAG) => self.scaling_options().next()?.change.reassignment(),
+            Some((_, Figure::Name(name))) if first.is(&SMALL_TOPICS) && !self.would_gain() => {
                 Assignor::of_group(self.basis.as_ref()?.protocol?, name.raw()).map(Question::of)
             }
             _ => None,
@@ -229,7 +232,30 @@ fn context(group: &GroupView, basis: &AdviceBasis) -> Context {
         session_timeout: session.map(Duration::from_millis),
         slow_member: group.basis.as_ref().and_then(|basis| basis.slow_member(&group.capacity_errors())),
         drain_without_slow: without.map_or(Drain::Unknown, |option| option.drain.drain),
+        subscriptions: group.members.iter().map(|member| member.subscription.clone()).collect(),
+        backlogs: group.partitions.iter().map(backlog).collect(),
+        time_lag: group.thresholds.time_lag,
+        stuck: group.incident().into_iter().flat_map(|incident| &incident.stuck).find_map(|stuck| {
+            let is_it = |it: &PartitionView| {
+                (&it.topic, it.partition, it.commit) == (&stuck.topic, stuck.partition, Some(stuck.offset))
+            };
+            group.partitions.iter().position(is_it)
+        }),
+        changes: group.changes.clone(),
+        lag_rise: group.lag_rise.clone(),
+        fetch_quotas: Arc::clone(&basis.fetch_quotas),
         ..Context::default()
+    }
+}
+
+fn backlog(partition: &PartitionView) -> Backlog {
+    Backlog {
+        exists: partition.signs.owner_trend.is_some(),
+        age: partition.time_lag.at_least().unwrap_or_default(),
+        stalled_for: partition.signs.stalled_for,
+        new_owners: partition.signs.new_owners,
+        slowest: partition.rates.slowest,
+        slowest_before: partition.rates.slowest_before,
     }
 }
 

@@ -1,11 +1,12 @@
-//! Feeds a group's [`FlowHistory`], and asks it why the lag rose.
+//! Feeds a group's [`FlowHistory`], and asks it why the lag rose and what changes did.
 
 use std::time::Duration;
 
-use super::view::{GroupView, PartitionView};
+use super::view::{GroupView, MemberView, PartitionView};
+use crate::health::changes::{Change, History};
 use crate::health::lag_rise::{FlowHistory, LagRise};
 use crate::health::{Drain, PartitionLag, Severity, Verdict};
-use crate::model::Wall;
+use crate::model::{At, Wall};
 
 /// Adds the offsets of a poll.
 pub(super) fn record(history: &mut FlowHistory, partitions: &[PartitionView], skipped: u64, keep: Duration) {
@@ -18,6 +19,27 @@ pub(super) fn record(history: &mut FlowHistory, partitions: &[PartitionView], sk
         let known = partitions.iter().filter_map(|partition| partition.end.zip(unread(partition)));
         history.record(at, known, skipped, keep);
     }
+}
+
+/// What was changed around the incidents of a judged group.
+pub(super) fn changes(flow: &FlowHistory, group: &GroupView, started: Wall, now: At) -> Vec<Change> {
+    // A member with a backlog that has not committed yet would count as 0.
+    let is_measured = |member: &MemberView| {
+        let mut partitions = member.partitions.iter().flatten().filter_map(|index| group.partitions.get(*index));
+        partitions.all(|it| it.signs.owner_trend.is_none())
+            || member.rates.consumed.is_some_and(|it| it.per_second > 0.0)
+    };
+    let history = History {
+        incidents: group.incidents(),
+        rebalances: &group.rebalances,
+        flow,
+        members: group.members.len(),
+        throughput: group.rates.consumed.filter(|_| group.members.iter().all(is_measured)).map(|rate| rate.per_second),
+        time_lag: group.thresholds.time_lag,
+        started,
+        now,
+    };
+    history.changes()
 }
 
 /// Why the lag of a judged group rose. Records in flight between two commits need no explanation.

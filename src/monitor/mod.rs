@@ -330,6 +330,9 @@ impl Monitor {
             if *view.cluster.nodes != cluster.brokers {
                 view.cluster.nodes = Arc::new(cluster.brokers.clone());
             }
+            if *view.cluster.fetch_quotas != *cluster.fetch_quotas {
+                view.cluster.fetch_quotas = cluster.fetch_quotas.as_slice().into();
+            }
             self.history.set_defaults(cluster.group_defaults);
         }
         view.listing = facts.listing;

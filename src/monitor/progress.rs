@@ -133,7 +133,8 @@ pub(super) fn time_lag<'a>(partitions: impl Iterator<Item = &'a PartitionView>) 
 }
 
 /// The sum of the rates of these partitions. A sum over only some of those with records is no rate.
-pub(super) fn rates<'a>(partitions: impl Iterator<Item = &'a PartitionView> + Clone) -> Rates {
+pub(super) fn rates<'a>(partitions: impl IntoIterator<Item = &'a PartitionView, IntoIter: Clone>) -> Rates {
+    let partitions = partitions.into_iter();
     let is_unread = |it: &PartitionView| matches!(it.lag, PartitionLag::Unknown | PartitionLag::Stale { .. });
     let is_quiet =
         |it: &PartitionView| it.time_lag == TimeLag::None && it.rates.written.is_none_or(|it| it.per_second <= 0.0);

@@ -119,6 +119,7 @@ impl Refresh<'_> {
         }
         if let Some(started) = started {
             view.lag_rise = lag_rise::explain(&memory.flow, &view, started);
+            view.changes = lag_rise::changes(&memory.flow, &view, started, now);
             self.events.extend(memory.events.look(&view, group.description.as_ref(), now, started));
         }
         if self.is_packing {

@@ -94,6 +94,7 @@ pub struct ClusterView {
     /// The brokers that are up, by id.
     pub nodes: Arc<BTreeMap<i32, Broker>>,
     pub simulated: bool,
+    pub fetch_quotas: Arc<[crate::model::FetchQuota]>,
 }
 
 impl ClusterView {
@@ -204,6 +205,8 @@ pub struct GroupView {
     pub standing: VerdictSince,
     /// See [`Self::incidents`].
     pub incident_list: Option<Arc<Vec<Incident>>>,
+    /// What was changed around them, oldest first.
+    pub changes: Vec<crate::health::Change>,
     /// All records that its commits have leapt over since its history begins.
     pub skipped: u64,
     /// Since when the group's past is known from the timestamps of records and commits. `None` if lagtop only knows what

@@ -124,6 +124,7 @@ struct Group {
     /// What would help, the most urgent first.
     advice: Vec<advice::AdviceRow>,
     lag_rise: Option<advice::LagRiseRow>,
+    changes: Vec<advice::ChangeRow>,
     #[serde(flatten)]
     basis: health::BasisRow,
     /// The longest time lag of its partitions.
@@ -335,6 +336,7 @@ fn group_row(group: &GroupView, view: &View) -> Group {
         idle_members: group.idle,
         health: health::verdict(&group.judgement, group),
         advice: group.advice().iter().map(advice::row).collect(),
+        changes: group.changes.iter().map(advice::change).collect(),
         lag_rise: group.lag_rise.as_ref().map(advice::lag_rise),
         basis: health::basis(group, view),
         time_lag: health::time_lag(group.time_lag),

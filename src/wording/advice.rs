@@ -1,9 +1,10 @@
 //! What would help a group, in sentences.
 
 use crate::assign::Assignor;
-use crate::health::Drain;
 use crate::health::advice::Advice;
+use crate::health::{Change, Drain};
 use crate::look::Look;
+use crate::model::Wall;
 use crate::monitor::view::{GroupView, PlanView};
 use crate::wording::figures::{capital, count, plural};
 use crate::wording::plan_effect::drain_times;
@@ -21,17 +22,39 @@ pub(crate) struct NextStep {
     pub more: usize,
 }
 
+/// The advice that answers the verdict, and the housekeeping. A group without trouble has only the first kind.
+pub(crate) fn split(group: &GroupView) -> (&[Advice], &[Advice]) {
+    let all = group.advice();
+    all.split_at(if verdict::is_quiet(group) { all.len() } else { all.partition_point(|it| !it.is_secondary()) })
+}
+
+/// A change and what came of it: `14:02:10 (4 → 6 members): 60/s → 90/s`.
+pub(crate) fn change(change: &Change, now: Option<Wall>, look: &Look) -> String {
+    let to = look.glyphs().to;
+    let effect = change.effect(to).unwrap_or_else(|| "effect not measured".to_owned());
+    format!("{} ({}): {effect}", look.zone.time(change.began, now), change.describe(to))
+}
+
+/// What the last change has done for the open incident.
+pub(crate) fn last_change(group: &GroupView, now: Option<Wall>, look: &Look) -> Option<String> {
+    let last = group.changes.last().filter(|it| it.is_in_open_incident && it.before.and(it.after).is_some())?;
+    let drains = match group.drains.unwrap_or_default().group.drain {
+        drain @ Drain::In(_) => format!("; drains in {drain}"),
+        _ => String::new(),
+    };
+    Some(format!("Since {}{drains}", change(last, now, look)))
+}
+
 /// The answer to a what-if question, or else the most urgent advice.
 pub(crate) fn next_step(group: &GroupView, look: &Look) -> Option<NextStep> {
-    let all = group.advice();
-    // Secondary advice does not explain why a group is in trouble.
-    let diagnosis = all.first().filter(|advice| !advice.is_secondary() || verdict::is_quiet(group));
+    let (all, more) = (split(group).0, group.advice().len());
+    let diagnosis = all.first();
     let (cause, action) = diagnosis.and_then(|advice| advice.brief(|name| look.name(name, PART))).unzip();
     if let Some(plan) = group.plan().filter(|_| group.is_plan_requested()) {
-        return Some(NextStep { cause, action: of_plan(group, plan, look), more: all.len() });
+        return Some(NextStep { cause, action: of_plan(group, plan, look), more });
     }
     let first = all.first()?;
-    Some(NextStep { cause, action: action.unwrap_or_else(|| sentence(first, look)), more: all.len() - 1 })
+    Some(NextStep { cause, action: action.unwrap_or_else(|| sentence(first, look)), more: more - 1 })
 }
 
 /// One piece of advice.

@@ -3,8 +3,9 @@
 
 use std::fmt::Write as _;
 
+use crate::health::advice::{MORE_MEMBERS, place_to_look};
 use crate::health::verdict::COMPLETE;
-use crate::health::verdict::{Distance, Remark, Unused};
+use crate::health::verdict::{Distance, Remark, Silence, Unused};
 use crate::health::{Drain, Finding, Reason, Severity, Verdict};
 use crate::look::Look;
 use crate::model::{Problem, Wall};
@@ -61,9 +62,10 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
 
     // Possible causes, the most telling first.
     let mut facts: Vec<String> = diagnosis.into_iter().collect();
+    facts.extend(advice::last_change(group, now, look).filter(|_| fresh));
     facts.extend(problem.take_if(|_| verdict == Verdict::Unknown));
     facts.extend(rebalances.take_if(|_| is_rebalancing || (verdict == Verdict::Stopped && group.members.is_empty())));
-    let lacks_capacity = || group.advice().first().is_some_and(|advice| advice.remedy == "more_members");
+    let lacks_capacity = || group.advice().first().is_some_and(|advice| advice.is(&MORE_MEMBERS));
     facts.extend(largest.take_if(|_| group.would_gain() && !lacks_capacity()));
     facts.extend(group.lag_rise.as_ref().map(|rise| rise.describe(&look.zone, now)));
     if facts.is_empty() && !is_quiet {
@@ -76,14 +78,14 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
     facts.extend(idle(group).into_iter().chain(others).chain(rebalances).chain(problem));
     facts.extend(group.no_plan().filter(|_| !is_quiet).map(capital));
 
+    facts.extend(advice::split(group).1.iter().filter(|_| fresh).map(|it| advice::sentence(it, look)));
     let mut facts = facts.iter().map(|fact| without_stop(fact));
     let why = match (fresh, explains) {
         (true, true) => facts.next(),
         (true, false) if !is_quiet && group.judgement.severity <= Severity::Warn => Some("No cause found".to_owned()),
         _ => None,
     };
-    let action =
-        step.as_ref().map(|step| without_stop(&step.action)).or_else(|| first_aid(group, look)).filter(|_| fresh);
+    let action = step.as_ref().map(|step| without_stop(&step.action)).or_else(|| first_aid(group)).filter(|_| fresh);
     let no_advice = match verdict {
         _ if is_quiet => "Nothing",
         Verdict::CatchingUp => "Wait: it is catching up",
@@ -105,24 +107,16 @@ fn without_stop(sentence: &str) -> String {
 }
 
 /// What to do where no advice applies.
-fn first_aid(group: &GroupView, look: &Look) -> Option<String> {
+fn first_aid(group: &GroupView) -> Option<String> {
     match group.judgement.verdict {
-        Verdict::Unknown => group.problems.iter().find_map(Problem::remedy).map(|remedy| capital(&remedy)),
         Verdict::CatchingUp => {
             group.options().first().map(|best| format!("Wait, or speed it up: {}", super::plan::option(best)))
         }
-        Verdict::Stopped if group.is_dormant() => None,
-        Verdict::Stopped if group.members.is_empty() => {
-            Some("Check whether its consumers should be running".to_owned())
+        verdict => {
+            let remedy = group.problems.iter().find_map(Problem::remedy).filter(|_| verdict == Verdict::Unknown);
+            let place = place_to_look(verdict).filter(|_| group.judgement.severity <= Severity::Warn);
+            remedy.map(|remedy| capital(&remedy)).or(place.map(str::to_owned))
         }
-        verdict @ (Verdict::Stopped | Verdict::Stalled) => {
-            let blocked: Vec<_> = group.members.iter().filter(|member| member.judgement.verdict == verdict).collect();
-            let [only] = blocked[..] else { return Some("Check the consumers' logs".to_owned()) };
-            let host = format!(" on {}", look.name(&member::host(only), PART));
-            let host = if member::is_named_by_host(only) { "" } else { &host };
-            Some(format!("Check the log of {}{host}", look.name(&only.name(), PART)))
-        }
-        _ => None,
     }
 }
 
@@ -234,7 +228,16 @@ fn overall_lag(group: &GroupView, bound: &str) -> Option<String> {
 /// The reason for the verdict, and where it is worst.
 fn main_reason(group: &GroupView, lead: &Finding, look: &Look) -> String {
     let reason = reason_with_member(group, &lead.reason, look).unwrap_or_else(|| lead.reason.to_string());
+    let hanging = group.members.iter().filter(|member| member.judgement.verdict == Verdict::Stopped).count();
     match lead.reason {
+        Reason::Silence(Silence::Silent { .. }) if hanging > 0 => {
+            let hang = if hanging == 1 { "hangs" } else { "hang" };
+            format!(
+                "{hanging} of {} {hang}: {}",
+                plural(group.members_now(), "member"),
+                placed(group, lead, &reason, look)
+            )
+        }
         Reason::Rebalancing(_) | Reason::Distance(Distance::CaughtUp) | Reason::Unused(Unused::Nothing) => reason,
         _ => placed(group, lead, &reason, look),
     }

@@ -131,6 +131,7 @@ fn requests_of_a_poll(proxy: &Proxy, glob: &str, count: usize, log: LogMode) -> 
 fn the_requests_of_a_poll() {
     let (proxy, kafka) = Proxy::before(ClusterSpec::one());
     kafka.create_topic("t", 6);
+    kafka.call("fetch_quota", serde_json::json!({"client_id": "throttled", "bytes_per_second": 2048}));
     let mut members = FakeMembers::connect(&kafka.bootstrap(), 1);
     for number in 0..250 {
         let mut group = members.form(&format!("group-{number:03}"), "t", 6);
@@ -148,6 +149,10 @@ fn the_requests_of_a_poll() {
     let frames = Frames::collect(&proxy.address(), &["-g", "unlisted", LOG_OFF[0], LOG_OFF[1]]);
     frames.until("the list", |told| told.facts.listing.ok_or_else(String::new));
     assert!(frames.told().facts.groups.is_empty());
+    let quota = lagtop::model::FetchQuota { client_id: Some("throttled".into()), bytes_per_second: 2048 };
+    frames.until("the quota", |told| {
+        equal(&told.facts.cluster.as_ref().and_then(|it| it.fetch_quotas.first()), &Some(&quota))
+    });
     proxy.swallow(16);
     kafka.commit_standalone("unlisted", &[("t", 0, 0)]);
     frames.until("the group that no list has", |told| equal(&told.commit("unlisted", "t", 0), &Some(0)));

@@ -345,7 +345,7 @@ fn a_member_that_closes_left() {
         assert!(
             last["causes"][0]["text"]
                 .as_str()
-                .is_some_and(|text| text.contains("probably a clean shutdown; last commit")),
+                .is_some_and(|text| text.contains("probably closed by its application; last commit")),
             "{last:#}"
         );
     }

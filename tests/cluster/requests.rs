@@ -26,6 +26,7 @@ const ALLOWED: [(i16, &str); 18] = [
     (23, "OffsetForLeaderEpoch"),
     (32, "DescribeConfigs"),
     (36, "SaslAuthenticate"),
+    (48, "DescribeClientQuotas"),
     (60, "DescribeCluster"),
     (69, "ConsumerGroupDescribe"),
     (75, "DescribeTopicPartitions"),

@@ -39,6 +39,7 @@ pub(super) enum Call {
     /// Metadata of all topics, for the names of topic ids in the log.
     TopicNames,
     Configs,
+    Quotas,
     /// The coordinators of groups that are new or have failed.
     Coordinators,
     /// Descriptions and offsets of one coordinator's groups.
@@ -64,6 +65,8 @@ pub(super) enum Answer {
     TopicNames(Result<ClusterMetadata, CallError>),
     /// The answers of one broker, one per chunk.
     Configs(Vec<Result<ResourceConfigs, CallError>>),
+    /// `None` if they could not be read.
+    Quotas(Option<Vec<crate::model::FetchQuota>>),
     Coordinators(Vec<(Name, Result<Option<i32>, CallError>)>),
     Groups(Vec<(Name, GroupResponse)>),
     Offsets(LeaderOffsets),
@@ -84,6 +87,7 @@ impl Answer {
         match self {
             Self::Listing(list) => list.as_ref().map_or(true, |list| !list.errors.is_empty()),
             Self::Metadata(metadata) | Self::TopicNames(metadata) => lost(metadata),
+            Self::Quotas(_) => false,
             Self::Configs(chunks) => chunks.iter().any(lost),
             Self::Coordinators(found) => found.iter().any(|(_, coordinator)| lost(coordinator)),
             Self::Groups(responses) => responses.first().is_some_and(|(_, response)| {

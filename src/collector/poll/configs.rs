@@ -14,7 +14,7 @@ use super::state::{ClusterState, TopicConfigs};
 use crate::collector::causes::Cause;
 use crate::kafka::{CallError, Resource, ResourceConfigs};
 use crate::model::figures::and_more;
-use crate::model::{GroupDefaults, GroupKind, Missing, Name, Scope};
+use crate::model::{FetchQuota, GroupDefaults, GroupKind, Missing, Name, Scope};
 
 /// Resources per call. librdkafka's DescribeConfigs takes quadratic time.
 const CHUNK: usize = 250;
@@ -39,6 +39,10 @@ const OF_BROKER: &[&str] = &[CONSUMER_SESSION, SHARE_SESSION, STREAMS_SESSION, C
 pub(super) struct Configs {
     pub topics: BTreeMap<Name, TopicConfigs>,
     pub defaults: GroupDefaults,
+    pub fetch_quotas: Vec<FetchQuota>,
+    quotas_asked: Option<Instant>,
+    /// The cluster's configuration may be read. Quotas need the same permission.
+    is_allowed: bool,
     /// When lagtop last asked for each topic and group.
     asked: BTreeMap<Resource, Instant>,
     broker_asked: Option<Instant>,
@@ -50,9 +54,19 @@ pub(super) struct Configs {
 }
 
 impl Configs {
+    /// Asks for the fetch quotas, if they are due.
+    pub(super) fn ask_quotas(&mut self, calls: &mut Calls) {
+        let is_due = self.quotas_asked.is_none_or(|at| at.elapsed() >= schedule::QUOTAS);
+        if self.is_allowed && is_due && !calls.is_in_flight(&Call::Quotas) {
+            self.quotas_asked = Some(Instant::now());
+            calls.ask(Call::Quotas, |client| async move { Answer::Quotas(client.fetch_quotas().await.ok()) });
+        }
+    }
+
     /// Asks for the configurations that were never read or are due again.
     pub(super) fn ask(&mut self, calls: &mut Calls, state: &ClusterState) {
         let is_due = |asked: Option<&Instant>, every: Duration| asked.is_none_or(|at| at.elapsed() >= every);
+        self.ask_quotas(calls);
         let brokers = &state.brokers;
         let rests = !is_due(self.failed.as_ref(), schedule::CONFIGS_FAILED);
         if rests || calls.is_in_flight(&Call::Configs) || brokers.is_empty() {
@@ -109,6 +123,7 @@ impl Configs {
                 Err(error) => self.chunk_failed(&error),
             }
         }
+        self.is_allowed = broker_denied.map_or(self.is_allowed, |denied| !denied);
         self.tell_denied(state);
         tell_denied_broker(broker_denied, state);
     }

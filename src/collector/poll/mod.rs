@@ -200,8 +200,8 @@ impl Poller {
         self.wait(|call| matches!(call, Call::Offsets(_, OffsetSpec::Stable))).await;
         self.offsets.ask(occasion, &mut self.calls, &mut self.state);
         self.configs.ask(&mut self.calls, &self.state);
-        self.wait(|call| matches!(call, Call::Offsets(..) | Call::Configs | Call::TopicNames)).await;
-        self.metadata.publish(&self.configs.topics, self.configs.defaults, &mut self.state);
+        self.wait(|call| matches!(call, Call::Offsets(..) | Call::Configs | Call::Quotas | Call::TopicNames)).await;
+        self.metadata.publish(&self.configs, &mut self.state);
         self.offsets.publish(&mut self.state);
         merge::publish_share_lags(&mut self.state);
     }
@@ -272,7 +272,11 @@ impl Poller {
                 self.configs.forget(&recreated);
             }
             Answer::TopicNames(answer) => topic_names::take(answer, state),
-            Answer::Configs(answer) => self.configs.take(answer, state),
+            Answer::Quotas(quotas) => self.configs.fetch_quotas = quotas.unwrap_or_default(),
+            Answer::Configs(answer) => {
+                self.configs.take(answer, state);
+                self.configs.ask_quotas(calls);
+            }
             Answer::Coordinators(answer) => groups::take_coordinators(answer, state),
             Answer::Groups(answer)
                 if answer.first().is_some_and(|(_, it)| was_paused(it.requested_at, reply.took, state)) => {}

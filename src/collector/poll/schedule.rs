@@ -18,6 +18,8 @@ pub(super) const METADATA: Duration = seconds(5);
 pub(super) const TOPIC_NAMES: Duration = seconds(5);
 /// DescribeConfigs.
 pub(super) const CONFIGS: Duration = seconds(600);
+/// DescribeClientQuotas.
+pub(super) const QUOTAS: Duration = seconds(120);
 /// DescribeConfigs after it failed.
 pub(super) const CONFIGS_FAILED: Duration = seconds(60);
 /// With librdkafka: a group that the log covers, to check the log.
@@ -46,11 +48,12 @@ mod tests {
     #[test]
     fn the_architecture_says_the_same() {
         let docs = include_str!("../../../docs/ARCHITECTURE.md");
-        let table: [(&str, &[Duration]); 11] = [
+        let table: [(&str, &[Duration]); 12] = [
             ("ListGroups", &[LISTING, LISTING_SMALL, LISTING_NAMED]),
             ("Metadata of the brokers and the groups' topics", &[METADATA]),
             ("Metadata of all topics", &[TOPIC_NAMES]),
             ("DescribeConfigs of one broker, of topics and of groups", &[CONFIGS, CONFIGS_FAILED]),
+            ("DescribeClientQuotas", &[QUOTAS]),
             ("the same with librdkafka", &[COVERED_GROUP]),
             ("ListOffsets earliest", &[LOG_STARTS]),
             ("ListOffsets latest, read_committed (before the ends)", &[STABLE_OFFSETS]),

@@ -1,9 +1,11 @@
 //! Other assignors: for skewed lag, for frequent rebalances, and for several small topics.
 
 use super::absences::HOUR;
-use super::{Case, Found, Setting};
+use super::capacity::unless_slowed;
+use super::{Case, Evidence, Found, Remedy, Setting, TOO_SLOW};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
+use crate::health::verdict::rules;
 use crate::health::{Drain, IdleReason, Severity};
 use crate::model::figures::{count, plural};
 use crate::model::{GroupKind, Name};
@@ -37,8 +39,20 @@ fn switching(case: &Case<'_>, found: Found, to: Assignor) -> Found {
     }
 }
 
-/// A group in trouble whose lag another assignment would drain, perhaps with a few more members.
-pub(super) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
+pub(crate) const SKEWED_LAG: Remedy = Remedy {
+    name: "skewed_lag",
+    source: "KAFKA-5337",
+    evidence: Evidence::Rates,
+    answers: TOO_SLOW,
+    find: skewed_lag,
+    #[cfg(test)]
+    docs: "The group is in trouble, and the recommended [option](#options) is another assignor or a plan, perhaps \
+           with more members. Figures: `assignor`, `moves`, `more_members`, `largest_lag`, `planned_largest_lag`, \
+           `nearest_largest_lag` (under the best built-in assignor). Settings: `partition.assignment.strategy`, \
+           `group.remote.assignor`.",
+};
+
+fn skewed_lag(case: &Case<'_>) -> Option<Found> {
     let plan = case.plan.as_ref().filter(|plan| plan.gains && case.judgement.severity <= Severity::Warn)?;
     // An assignment that is being handed over only looks skewed.
     if case.rebalances.ongoing.is_some() {
@@ -65,14 +79,28 @@ pub(super) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
         found = found.adding("This is approximate: the client assigns differently than Java.");
     }
     let found = switching(case, found.figure("largest_lag", now).figure("planned_largest_lag", then), plan.assignor);
+    let found = unless_slowed(case, found);
     Some(match case.planner.nearest() {
         Some((.., lag)) => found.figure("nearest_largest_lag", lag),
         None => found,
     })
 }
 
-/// A group that rebalances often, and stops all its members each time.
-pub(super) fn eager_protocol(case: &Case<'_>) -> Option<Found> {
+pub(crate) const EAGER_PROTOCOL: Remedy = Remedy {
+    name: "eager_protocol",
+    source: "KIP-429",
+    evidence: Evidence::Facts,
+    answers: &[&rules::REBALANCING],
+    find: eager_protocol,
+    #[cfg(test)]
+    docs: "There were at least 5 rebalances in the last hour, under range, roundrobin or sticky. One rolling \
+           restart adds the cooperative assignor to the list, and a second removes the old one. Java clients since \
+           3.0 list both by default and need only the second. librdkafka cannot list both, so all its members must \
+           stop first. Figures: `assignor`, `rebalances`, `members`, `paused`, `cooperative_paused`. Settings: \
+           `partition.assignment.strategy`.",
+};
+
+fn eager_protocol(case: &Case<'_>) -> Option<Found> {
     let eager = [Assignor::Range, Assignor::RoundRobin, Assignor::Sticky];
     case.assignor().filter(|own| *case.kind == GroupKind::Classic && eager.contains(own))?;
     case.context.client.setting(Assignor::CooperativeSticky)?;
@@ -105,8 +133,19 @@ pub(super) fn eager_protocol(case: &Case<'_>) -> Option<Found> {
     Some(switching(case, found, Assignor::CooperativeSticky))
 }
 
-/// Members without partitions, because the assignor deals each topic by itself.
-pub(super) fn small_topics(case: &Case<'_>) -> Option<Found> {
+pub(crate) const SMALL_TOPICS: Remedy = Remedy {
+    name: "small_topics",
+    source: "Kafka documentation, RangeAssignor",
+    evidence: Evidence::Facts,
+    answers: &[&rules::IDLE, &rules::BEHIND, &rules::BEHIND_BY, &rules::NO_TREND, &rules::CATCHING_UP],
+    find: small_topics,
+    #[cfg(test)]
+    docs: "Range leaves members idle that another assignor would use. Do not follow this if the application joins \
+           topics by partition number, which needs range. Figures: `assignor`, `idle`, `members`, `partitions`. \
+           Settings: `partition.assignment.strategy`, `group.remote.assignor`.",
+};
+
+fn small_topics(case: &Case<'_>) -> Option<Found> {
     let (own, client) = (case.assignor()?, case.context.client);
     let left_out = |member: &&super::Member| member.idle == Some(IdleReason::LeftOut) && !member.idle_assumed;
     let idle = Some(case.members.iter().filter(left_out).count()).filter(|idle| *idle > 0)?;

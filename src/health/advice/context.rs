@@ -1,15 +1,21 @@
 //! What remedies know besides the [`Situation`]: the client, the members' current settings, and the names that a
 //! command needs.
 
+use std::collections::BTreeSet;
 use std::ops::Deref;
+use std::sync::Arc;
 use std::time::Duration;
 
 use super::Situation;
 use super::absences::Absence;
+use super::frameworks::Framework;
 use crate::assign::client::Client;
-use crate::health::Drain;
+use crate::health::changes::Change;
+use crate::health::lag_rise::LagRise;
 use crate::health::rebalances::MemberIdentity;
-use crate::model::Name;
+use crate::health::{Drain, Verdict};
+use crate::model::figures::count;
+use crate::model::{FetchQuota, Name, TopicSet};
 
 /// Without a context, advice has neutral words and no commands.
 #[derive(Debug, Clone, Default)]
@@ -32,6 +38,34 @@ pub(crate) struct Context {
     pub slow_member: Option<SlowMember>,
     /// The drain time if the slow member stopped.
     pub drain_without_slow: Drain,
+    /// In the order of [`Situation::members`].
+    pub subscriptions: Vec<Option<TopicSet>>,
+    /// In the order of [`Situation::partitions`].
+    pub backlogs: Vec<Backlog>,
+    /// The value of `--time-lag`.
+    pub time_lag: Duration,
+    /// The index of a partition whose commit is still the one that the incident proved to be stuck.
+    pub stuck: Option<usize>,
+    /// Oldest first.
+    pub changes: Vec<Change>,
+    pub lag_rise: Option<LagRise>,
+    pub fetch_quotas: Arc<[FetchQuota]>,
+}
+
+/// The unread records of a partition.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Backlog {
+    /// More waits than is in flight between two commits.
+    pub exists: bool,
+    /// The age of the oldest, at least.
+    pub age: Duration,
+    /// How long its commit has stood still, unless it waits for its turn.
+    pub stalled_for: Duration,
+    /// How many new owners it has had since its commit last moved.
+    pub new_owners: u8,
+    /// The lowest throughput of its owner during this backlog, and of the owner before, in records per second.
+    pub slowest: Option<f32>,
+    pub slowest_before: Option<f32>,
 }
 
 /// A member that is much slower than those that read the same topics. Rates are records per second.
@@ -53,6 +87,7 @@ pub(crate) struct SlowMember {
 pub(super) struct Case<'a> {
     pub situation: &'a Situation<'a>,
     pub context: &'a Context,
+    pub framework: &'static Framework,
     /// Oldest first.
     pub absences: Vec<Absence<'a>>,
 }
@@ -66,6 +101,59 @@ impl<'a> Deref for Case<'a> {
 }
 
 impl Case<'_> {
+    /// The partitions with their backlogs.
+    pub(super) fn backlogs(&self) -> impl Iterator<Item = (&super::Partition<'_>, &Backlog)> + Clone {
+        self.partitions.iter().zip(&self.context.backlogs)
+    }
+
+    /// The indexes of the members that own a partition of which this holds.
+    pub(super) fn owners(&self, holds: impl Fn(&super::Partition<'_>, &Backlog) -> bool) -> BTreeSet<usize> {
+        self.backlogs()
+            .filter(|(partition, backlog)| holds(partition, backlog))
+            .filter_map(|(it, _)| it.owner)
+            .collect()
+    }
+
+    pub(super) fn is_behind(&self) -> bool {
+        matches!(self.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp)
+    }
+
+    /// The changes during the open incident, the newest first.
+    pub(super) fn tried(&self) -> impl Iterator<Item = &Change> {
+        self.context.changes.iter().rev().take_while(|change| change.is_in_open_incident)
+    }
+
+    /// A member by its name, with its host unless the name says it.
+    pub(super) fn located(&self, member: usize) -> String {
+        let label = self.label(Some(member));
+        match self.host(member).filter(|host| !label.raw().contains(host.raw())) {
+            Some(host) => format!("{label} on {host}"),
+            None => label.to_string(),
+        }
+    }
+
+    pub(super) fn host(&self, member: usize) -> Option<Name> {
+        Some(Name::new(self.context.identities.get(member)?.host.raw().trim_start_matches('/')))
+    }
+
+    /// The fetch quota that its members have, if one is known, and the command that lists all quotas.
+    pub(super) fn quota(&self) -> (String, Option<String>) {
+        let Context { fetch_quotas, identities, .. } = self.context;
+        let own =
+            fetch_quotas.iter().find(|it| identities.iter().any(|who| it.client_id.as_ref() == Some(&who.client_id)));
+        let words = own.or_else(|| fetch_quotas.iter().find(|it| it.client_id.is_none())).map(|quota| {
+            let whose = quota.client_id.as_ref().map_or_else(|| "the default".to_owned(), |id| format!("{id}'s"));
+            format!("{whose} fetch quota of {}B/s", count(quota.bytes_per_second))
+        });
+        let command = self.command("kafka-configs.sh", &["--describe", "--entity-type", "clients"]);
+        (words.unwrap_or_else(|| "a fetch quota".to_owned()), command)
+    }
+
+    /// Where to find out what its consumers do.
+    pub(super) fn log(&self, usual: &str) -> String {
+        self.framework.status(&self.context.group).unwrap_or_else(|| usual.to_owned())
+    }
+
     /// A command line for one of Apache's tools, quoted for a POSIX shell. `None` without a broker's address, and if a
     /// name has characters that cannot be printed as they are.
     pub(super) fn command(&self, tool: &str, arguments: &[&str]) -> Option<String> {

@@ -3,10 +3,14 @@
 use std::time::Duration;
 
 use super::absences::{Absence, RETURN_WINDOW};
-use super::{CAPACITY, CHURN, Case, Found, Setting, longer_than};
+use super::{
+    CAPACITY, CHURN, COMMITS_NOTHING, Case, Evidence, FETCH_QUOTA, FIRST_COMMIT, Found, NO_CONSUMERS, Remedy,
+    SILENT_MEMBERS, STUCK_RECORD, Setting, longer_than,
+};
 use crate::assign::client::Client;
 use crate::health::member_name::NameParts;
 use crate::health::rebalances::{DepartedMember, DepartureCause};
+use crate::health::verdict::rules;
 use crate::model::figures::{and_more, duration};
 use crate::model::{GroupKind, Name, millis};
 
@@ -31,8 +35,37 @@ fn was_raised(then: Option<Duration>, now: Option<Duration>) -> bool {
     then.zip(now).is_some_and(|(then, now)| now > then)
 }
 
-/// Members that did not poll within `max.poll.interval.ms`.
-pub(super) fn slow_poll(case: &Case<'_>) -> Option<Found> {
+pub(crate) const SLOW_POLL: Remedy = Remedy {
+    name: "slow_poll",
+    source: "KIP-62",
+    evidence: Evidence::Facts,
+    answers: &[
+        &rules::STORM,
+        &rules::REBALANCING,
+        &rules::SILENT,
+        &rules::STUCK,
+        &rules::REPEATS,
+        &rules::CRASH_LOOP,
+        &rules::NO_MEMBERS,
+        &rules::NO_OWNER,
+        &rules::NEVER_CONSUMED,
+        &rules::COMMITS_NOTHING,
+        &rules::BEHIND,
+        &rules::BEHIND_BY,
+        &rules::STEADILY_BEHIND,
+        &rules::NO_TREND,
+        &rules::CATCHING_UP,
+        &rules::UNRESOLVED,
+    ],
+    find: slow_poll,
+    #[cfg(test)]
+    docs: "Members exceeded their poll interval in the last hour. While that goes on, it silences advice on \
+           records, commits and capacity. It is not given for one departure that also fits a crash, or after a \
+           series has paused for three times its longest gap. A KIP-848 group gets time for two batches. Figures: \
+           `removed`, `longest_ms`, `limit_ms`. Settings: `max.poll.interval.ms`, `max.poll.records`.",
+};
+
+fn slow_poll(case: &Case<'_>) -> Option<Found> {
     let client = case.context.client;
     // aiokafka's rebalance timeout is not its poll interval.
     let limit_of = |absence: &Absence<'_>| absence.gone.why.rebalance_timeout.filter(|_| client != Client::Aiokafka);
@@ -81,7 +114,14 @@ pub(super) fn slow_poll(case: &Case<'_>) -> Option<Found> {
     found.settings.extend(dialect.poll_records.map(Setting::named));
     Some(if removed.len() > 1 && calm <= SHORTEST_CALM.max(3 * busy) {
         // An evicted member cannot commit, so its partitions look stuck and its rates mean nothing.
-        found.silencing(CAPACITY).silencing(&["stuck_record", "commits_nothing", "first_commit"])
+        found.silencing(CAPACITY).silencing(&[
+            FETCH_QUOTA,
+            STUCK_RECORD,
+            SILENT_MEMBERS,
+            NO_CONSUMERS,
+            COMMITS_NOTHING,
+            FIRST_COMMIT,
+        ])
     } else {
         Found { secondary: true, ..found }
     })
@@ -104,8 +144,22 @@ fn bridgeable<'a>(case: &Case<'a>, reason: DepartureCause) -> Vec<(&'a DepartedM
     silent.filter(|(_, silent)| *silent <= BRIDGED).collect()
 }
 
-/// Members that lost their session and were back soon.
-pub(super) fn session_timeout(case: &Case<'_>) -> Option<Found> {
+pub(crate) const SESSION_TIMEOUT: Remedy = Remedy {
+    name: "session_timeout",
+    source: "KIP-345",
+    evidence: Evidence::Facts,
+    answers: &[&rules::STORM, &rules::REBALANCING],
+    find: session_timeout,
+    #[cfg(test)]
+    docs: "Members lost their session in the last hour, and were back within 5 min. Until a session ends, its \
+           partitions are not read. Figures: `expired`, `longest_ms`, `session_ms`. Settings: `session.timeout.ms` \
+           and `group.instance.id`, and for librdkafka `max.poll.interval.ms`. Other protocols have \
+           `consumer.session.timeout.ms`, `share.session.timeout.ms` or `streams.session.timeout.ms`, which need \
+           more than 1 min in `group.consumer.max.session.timeout.ms`, `group.share.max.session.timeout.ms` or \
+           `group.streams.max.session.timeout.ms`.",
+};
+
+fn session_timeout(case: &Case<'_>) -> Option<Found> {
     let mut expired = bridgeable(case, DepartureCause::Crashed);
     expired.retain(|(gone, _)| !was_raised(gone.why.session_timeout, case.context.session_timeout));
     let (gone, absence) = expired.iter().copied().max_by_key(|(_, absence)| *absence)?;
@@ -167,15 +221,27 @@ fn longer_session(case: &Case<'_>, found: Found, gone: &DepartedMember, value: D
     })
 }
 
-/// Members that were shut down cleanly and came back. Static members do that without a rebalance.
-pub(super) fn restarts(case: &Case<'_>) -> Option<Found> {
+pub(crate) const RESTARTS: Remedy = Remedy {
+    name: "restarts",
+    source: "KIP-345",
+    evidence: Evidence::Facts,
+    answers: &[&rules::STORM, &rules::REBALANCING],
+    find: restarts,
+    #[cfg(test)]
+    docs: "At least two members shut down in the last hour, and were back within 5 min. A static member would keep \
+           its partitions until its session ends. Not for one stop of the whole group, a crash loop, or Kafka \
+           Connect. Figures: `restarts`, `longest_ms`. Settings: `group.instance.id`, `session.timeout.ms`, \
+           `consumer.session.timeout.ms`.",
+};
+
+fn restarts(case: &Case<'_>) -> Option<Found> {
     let instance_id = case.context.client.dialect().instance_id.filter(|_| case.kind.is_consumer())?;
     let is_static = case.context.identities.iter().any(|member| member.instance_id.is_some());
     // One stop of the whole group is no habit, and an instance id would only hide a crash loop.
     let (first, last) = case.absences.first().zip(case.absences.last())?;
     let emptied = case.rebalances.list.iter().any(|rebalance| rebalance.emptied && rebalance.ended >= first.left);
     let stopped_once = emptied && last.left <= first.left.plus(first.back_after);
-    if is_static || stopped_once || case.absences.iter().any(Absence::is_crash_loop) {
+    if is_static || case.framework.hides_failures || stopped_once || case.absences.iter().any(Absence::is_crash_loop) {
         return None;
     }
     let mut restarted = bridgeable(case, DepartureCause::Left);

@@ -1,16 +1,35 @@
-//! Too many members, too few, or a slow one.
+//! Members that should not be in the group: too many, or those of another application.
 
-use super::{CAPACITY, Case, Found, Needed, Setting, rate};
+use std::time::Duration;
+
+use super::{CONSUMER_GROUPS, Case, Evidence, Found, Remedy, Setting};
+use crate::health::IdleReason;
+use crate::health::rebalances::GroupEventKind;
+use crate::health::tuning::LEAST_PATIENCE;
 use crate::health::verdict::rules;
-use crate::health::{Drain, IdleReason, Verdict};
-use crate::model::Name;
-use crate::model::figures::{and_more, duration, plural};
+use crate::model::GroupKind;
+use crate::model::figures::{duration, plural};
 
-/// A lag of fewer records says too little about capacity.
-const SMALLEST_BACKLOG: u128 = 50;
+/// Commits that move back this often within this time have two writers.
+const TWO_WRITERS: (usize, Duration) = (3, Duration::from_secs(600));
 
-/// Members that can never get a partition.
-pub(super) fn surplus_members(case: &Case<'_>) -> Option<Found> {
+pub(crate) const SURPLUS_MEMBERS: Remedy = Remedy {
+    name: "surplus_members",
+    source: CONSUMER_GROUPS,
+    evidence: Evidence::Facts,
+    answers: &[&rules::IDLE],
+    find: surplus_members,
+    #[cfg(test)]
+    docs: "There are more members than partitions or tasks, and the subscriptions are known. Not for Kafka Streams \
+           on the classic protocol, where an idle member may hold a standby. Spare members take over at once when \
+           another one fails. Kafka cannot remove partitions, and adding some moves keys. Figures: `surplus`, \
+           `members`, `most`. Settings: `partitions`.",
+};
+
+fn surplus_members(case: &Case<'_>) -> Option<Found> {
+    if case.framework.has_standbys && *case.kind != GroupKind::Streams {
+        return None;
+    }
     let idle = case.members.iter().filter(|member| !member.idle_assumed).filter_map(|member| member.idle);
     let (members, most, thing) = idle.into_iter().find_map(|idle| match idle {
         IdleReason::MoreMembersThanPartitions { members, partitions } => Some((members, partitions, "partition")),
@@ -19,85 +38,46 @@ pub(super) fn surplus_members(case: &Case<'_>) -> Option<Found> {
     })?;
     let surplus = members.checked_sub(most).filter(|surplus| *surplus > 0)?;
     let (are, them) = if surplus == 1 { ("is", "it") } else { ("are", "them") };
-    let text = format!("{surplus} of {members} members {are} surplus: stop {them}, or add {}.", plural(surplus, thing));
+    let fewer =
+        case.framework.member_count.map_or_else(|| format!("stop {them}"), |setting| format!("lower {setting}"));
+    let text = format!("{surplus} of {members} members {are} surplus: {fewer}, or add {}.", plural(surplus, thing));
     let found = Found::new(text).figure("surplus", surplus).figure("members", members).figure("most", most);
     Some(found.setting(Setting::at_least("partitions", &members).now(Some(most))))
 }
 
-/// A member with a backlog that is much slower than its peers.
-pub(super) fn slow_member(case: &Case<'_>) -> Option<Found> {
-    // A slow member commits seldom, so the trend of its backlog may be unknown.
-    let slow = case.context.slow_member.filter(|_| is_behind(case) || case.finding(&rules::NO_TREND).is_some())?;
-    let (who, label) = (case.context.identities.get(slow.member)?, case.label(Some(slow.member)));
-    let host = Name::new(who.host.raw().trim_start_matches('/'));
-    let least = if slow.peer_measured { "" } else { "at least " };
-    let reads = format!("reads {}, the others {least}{}", rate(slow.capacity), rate(slow.peer_rate));
-    let action = format!("Check or replace {label} on {host}{}", and_more(slow.also_slow));
-    let (text, why) = (format!("{action}: it {reads}."), format!("{label} {reads}"));
-    let found = Found::new(text)
-        .brief(why, action)
-        .naming([&label])
-        .figure("member", &who.id)
-        .figure("client_id", &who.client_id);
-    let mut found = found.figure("host", &host).figure("capacity", slow.capacity).figure("peer_rate", slow.peer_rate);
-    if let drain @ Drain::In(time) = case.context.drain_without_slow
-        && !matches!(case.drain, Drain::In(now) if now <= time)
-    {
-        found = found.adding(&format!("Without it, the lag drains in {drain}.")).figure("drain_without_ms", time);
-    }
-    Some(found.silencing(if slow.peers_keep_up { CAPACITY } else { &["skewed_lag"] }))
-}
+pub(crate) const SHARED_GROUP_ID: Remedy = Remedy {
+    name: "shared_group_id",
+    source: CONSUMER_GROUPS,
+    evidence: Evidence::Facts,
+    answers: &[&rules::NO_OWNER, &rules::NOT_SUBSCRIBED, &rules::REWOUND, &rules::STORM],
+    find: shared_group_id,
+    #[cfg(test)]
+    docs: "Two members subscribe to no common topic, or commits moved back three times in 10 min, away from any \
+           rebalance. Figures: `topic`, `other_topic`, `rewinds`.",
+};
 
-fn is_behind(case: &Case<'_>) -> bool {
-    matches!(case.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp)
-}
-
-/// A group that needs more members to get rid of its lag, or to do it in time.
-pub(super) fn more_members(case: &Case<'_>) -> Option<Found> {
-    let late = |drain: Drain| match drain {
-        Drain::Never => true,
-        Drain::In(time) => time > case.drain_within,
-        _ => false,
-    };
-    // A consumer that delays its records on purpose looks as if it had no capacity to spare.
-    let trickles = case.totals.lag < SMALLEST_BACKLOG;
-    let better = case.plan.as_ref().filter(|plan| plan.gains).map(|plan| plan.drain);
-    if trickles
-        || !is_behind(case)
-        || !late(case.drain)
-        || better.is_some_and(|drain| matches!(drain, Drain::In(_)) && !late(drain))
-    {
-        return None;
+fn shared_group_id(case: &Case<'_>) -> Option<Found> {
+    let action = "Give each application its own group id".to_owned();
+    let mut subscriptions = case.context.subscriptions.iter().flatten().filter(|_| case.kind.is_consumer());
+    let first = subscriptions.find(|topics| !topics.is_empty());
+    let other =
+        first.and_then(|first| subscriptions.find(|it| !it.is_empty() && !it.iter().any(|it| first.contains(it))));
+    if let Some((first, other)) = first.zip(other) {
+        let (topic, other) = (&first[0], &other[0]);
+        let cause = format!("Some members subscribe to {topic}, others to {other}: probably two applications");
+        return Some(
+            Found::because(cause, action).naming([topic, other]).figure("topic", topic).figure("other_topic", other),
+        );
     }
-    let Needed { to_fall, in_time, most } = case.planner.needed(case.drain_within)?;
-    let now = case.members.len();
-    let within = duration(case.drain_within);
-    let text = match (to_fall.filter(|_| case.drain == Drain::Never), in_time) {
-        (Some(fall), Some(done)) if fall < done => {
-            format!("{fall} members would shrink the lag, {done} would clear it within {within} (now {now}).")
-        }
-        (_, Some(done)) => format!("{done} members would clear the lag within {within} (now {now})."),
-        (Some(fall), None) => {
-            format!(
-                "{fall} members would shrink the lag (now {now}). With only {most} partitions, no number of members \
-                     clears it within {within}."
-            )
-        }
-        (None, None) if case.drain == Drain::Never => {
-            format!(
-                "Add partitions and members, or speed up the consumers: with {}, no number of members keeps up.",
-                plural(most, "partition")
-            )
-        }
-        (None, None) => {
-            format!(
-                "Speed up the consumers: even one for each of the {most} partitions would not clear the lag within \
-                     {within}."
-            )
-        }
+    // A member that loses a partition may commit it late.
+    let is_calm = |at| {
+        let mut rebalances = case.rebalances.list.iter();
+        !rebalances.any(|it| (it.began.minus(LEAST_PATIENCE)..=it.ended.plus(LEAST_PATIENCE)).contains(&at))
     };
-    let found = Found::new(text).figure("members", now).figure("most", most);
-    let found = found.figure("drain_within_ms", case.drain_within);
-    let found = to_fall.into_iter().fold(found, |found, fall| found.figure("to_fall", fall));
-    Some(in_time.into_iter().fold(found, |found, done| found.figure("in_time", done)))
+    let events = case.rebalances.side.iter().filter(|it| case.now.since(it.wall) <= TWO_WRITERS.1);
+    let rewinds = events.filter(|it| matches!(it.what, GroupEventKind::CommitsBack { .. }) && is_calm(it.wall)).count();
+    let cause = format!("Commits moved back {rewinds} times in {}: probably two writers", duration(TWO_WRITERS.1));
+    let action = format!("{action}. If there is only one, it commits out of order");
+    let is_trouble = case.finding(&rules::REWOUND).is_some();
+    (rewinds >= TWO_WRITERS.0 && is_trouble).then(|| Found::because(cause, action).figure("rewinds", rewinds))
 }

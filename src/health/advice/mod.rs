@@ -1,27 +1,46 @@
 //! What would help a group, with the figures that this follows from. docs/advice.md lists every remedy.
 //!
-//! [`REMEDIES`] is the table. Each of the other files has one family of remedies: when they are given, and what they
-//! say. To add a remedy, write its function in the file of its family, a row in the table, and a row in docs/advice.md.
+//! [`REMEDIES`] is the table. The other files have one family of remedies each: the rules that a remedy answers, when it
+//! is given, what it says, and its section of the manual. To add one, declare it there and name it in the table.
 
 mod absences;
 mod assignment;
+mod capacity;
 mod context;
 mod departures;
+mod frameworks;
 mod members;
 mod offsets;
 mod partitions;
 mod situation;
+mod slowness;
+mod stopped;
 #[cfg(test)]
 mod tests;
+mod unexplained;
 
 use std::time::Duration;
 
 use crate::assign::client::Client;
+use crate::health::verdict::rules::{self, Rule};
+use crate::health::{Severity, Verdict};
 use crate::model::{Name, millis};
 
+use assignment::EAGER_PROTOCOL;
+pub(crate) use assignment::{SKEWED_LAG, SMALL_TOPICS};
+pub(crate) use capacity::MORE_MEMBERS;
+use capacity::{AWAIT_EFFECT, SHARED_LIMIT, SLOW_DEPLOYMENT, WAITS_ON_PURPOSE};
 use context::Case;
-pub(crate) use context::{Context, SlowMember};
+pub(crate) use context::{Backlog, Context, SlowMember};
+use departures::{RESTARTS, SESSION_TIMEOUT, SLOW_POLL};
+use members::{SHARED_GROUP_ID, SURPLUS_MEMBERS};
+use offsets::{COMMITS_NOTHING, FIRST_COMMIT, NOT_SUBSCRIBED, PAST_END, SKIPPED_RECORDS, STUCK_RECORD};
+use partitions::{HOT_PARTITION, NO_LEADER, OPEN_TRANSACTION, RETENTION};
 pub use situation::{Limit, Member, Needed, Partition, Plan, Planner, Retention, Situation};
+use slowness::{COSTLY_RECORDS, SLOW_MEMBER};
+use stopped::{FETCH_QUOTA, NO_CONSUMERS, SILENT_MEMBERS};
+use unexplained::WHERE_TO_LOOK;
+pub(crate) use unexplained::place_to_look;
 
 /// A kind of advice.
 #[derive(Debug)]
@@ -31,7 +50,12 @@ pub struct Remedy {
     /// The KIP or the page of Kafka's documentation that says so.
     pub source: &'static str,
     evidence: Evidence,
+    /// The reasons for a verdict that it addresses. Under any other, it is secondary.
+    answers: &'static [&'static Rule],
     find: fn(&Case<'_>) -> Option<Found>,
+    /// When it is given, how to follow it, and its figures and settings, in Markdown.
+    #[cfg(test)]
+    docs: &'static str,
 }
 
 /// What a remedy follows from, which decides how long the group must have been watched.
@@ -43,45 +67,68 @@ enum Evidence {
     Rates,
 }
 
-const fn remedy(
-    name: &'static str,
-    evidence: Evidence,
-    source: &'static str,
-    find: fn(&Case<'_>) -> Option<Found>,
-) -> Remedy {
-    Remedy { name, source, evidence, find }
-}
-
 const CONSUMER_CONFIGS: &str = "Kafka documentation, Consumer Configs";
-
+const CONSUMER_GROUPS: &str = "Kafka documentation, Consumer Groups";
+const MANAGING_GROUPS: &str = "Kafka documentation, Managing Consumer Groups";
 /// The share of a member's capacity that advice plans with. The rest is headroom for error and for more input.
 pub(crate) const USABLE_CAPACITY: f64 = 0.85;
 
+/// The rules that say that consumers are too slow.
+const TOO_SLOW: &[&Rule] = &[
+    &rules::BEHIND,
+    &rules::BEHIND_BY,
+    &rules::STEADILY_BEHIND,
+    &rules::NO_TREND,
+    &rules::CATCHING_UP,
+    &rules::NEAR_LOSS,
+    &rules::LOST,
+];
 /// Remedies that assume that members work at full speed.
-const CAPACITY: &[&str] = &["slow_member", "hot_partition", "skewed_lag", "more_members"];
+const CAPACITY: &[Remedy] = &[
+    WAITS_ON_PURPOSE,
+    AWAIT_EFFECT,
+    SLOW_DEPLOYMENT,
+    SHARED_LIMIT,
+    COSTLY_RECORDS,
+    SLOW_MEMBER,
+    HOT_PARTITION,
+    SKEWED_LAG,
+    MORE_MEMBERS,
+];
 /// Remedies that make departures cheaper, and do not end them.
-const CHURN: &[&str] = &["session_timeout", "restarts", "eager_protocol"];
+const CHURN: &[Remedy] = &[SESSION_TIMEOUT, RESTARTS, EAGER_PROTOCOL];
 
 /// Every remedy: first what loses records, then causes before their symptoms. A remedy can silence later ones.
 pub const REMEDIES: &[Remedy] = &[
-    remedy("no_leader", Evidence::Facts, "Kafka documentation, Unclean leader election", partitions::no_leader),
-    remedy("retention", Evidence::Rates, "Kafka documentation, Topic Configs", partitions::retention),
-    remedy("slow_poll", Evidence::Facts, "KIP-62", departures::slow_poll),
-    remedy("stuck_record", Evidence::Facts, "Kafka documentation, Managing Consumer Groups", offsets::stuck_record),
-    remedy("past_end", Evidence::Facts, CONSUMER_CONFIGS, offsets::past_end),
-    remedy("open_transaction", Evidence::Facts, "KIP-664", partitions::open_transaction),
-    remedy("slow_member", Evidence::Rates, "Kafka documentation, Consumer Groups", members::slow_member),
-    remedy("hot_partition", Evidence::Rates, "Kafka documentation, Consumer Groups", partitions::hot_partition),
-    remedy("skewed_lag", Evidence::Rates, "KAFKA-5337", assignment::skewed_lag),
-    remedy("more_members", Evidence::Rates, "Kafka documentation, Consumer Groups", members::more_members),
-    remedy("session_timeout", Evidence::Facts, "KIP-345", departures::session_timeout),
-    remedy("restarts", Evidence::Facts, "KIP-345", departures::restarts),
-    remedy("eager_protocol", Evidence::Facts, "KIP-429", assignment::eager_protocol),
-    remedy("small_topics", Evidence::Facts, "Kafka documentation, RangeAssignor", assignment::small_topics),
-    remedy("surplus_members", Evidence::Facts, "Kafka documentation, Consumer Groups", members::surplus_members),
-    remedy("commits_nothing", Evidence::Rates, CONSUMER_CONFIGS, offsets::commits_nothing),
-    remedy("first_commit", Evidence::Rates, CONSUMER_CONFIGS, offsets::first_commit),
-    remedy("not_subscribed", Evidence::Rates, "KIP-496", offsets::not_subscribed),
+    NO_LEADER,
+    RETENTION,
+    SKIPPED_RECORDS,
+    SLOW_POLL,
+    FETCH_QUOTA,
+    STUCK_RECORD,
+    PAST_END,
+    OPEN_TRANSACTION,
+    SILENT_MEMBERS,
+    SHARED_GROUP_ID,
+    NO_CONSUMERS,
+    WAITS_ON_PURPOSE,
+    AWAIT_EFFECT,
+    SLOW_DEPLOYMENT,
+    SHARED_LIMIT,
+    COSTLY_RECORDS,
+    SLOW_MEMBER,
+    HOT_PARTITION,
+    SKEWED_LAG,
+    MORE_MEMBERS,
+    SESSION_TIMEOUT,
+    RESTARTS,
+    EAGER_PROTOCOL,
+    SMALL_TOPICS,
+    SURPLUS_MEMBERS,
+    COMMITS_NOTHING,
+    FIRST_COMMIT,
+    NOT_SUBSCRIBED,
+    WHERE_TO_LOOK,
 ];
 
 /// Settings that no API and no record shows. Advice names them, and never claims to know their value.
@@ -108,6 +155,7 @@ pub struct Found {
     pub figures: Vec<(&'static str, Figure)>,
     pub settings: Vec<Setting>,
     command: Option<String>,
+    check_command: Option<String>,
     /// The later remedies that this one makes pointless.
     silences: Vec<&'static str>,
     /// It does not explain what is wrong now, so it comes last.
@@ -141,21 +189,30 @@ pub fn advise(situation: &Situation<'_>) -> Vec<Advice> {
     advise_in(situation, &Context::default())
 }
 
-/// The advice for a group, the root cause first.
+/// The advice for a group, the root cause first. If it is behind or in trouble, only advice that answers the reason for
+/// its verdict is primary.
 pub(crate) fn advise_in(situation: &Situation<'_>, context: &Context) -> Vec<Advice> {
-    let case = Case { situation, context, absences: absences::of(situation, context.client) };
-    let watched = situation.is_watched();
-    let mut given: Vec<Advice> = Vec::new();
-    for remedy in REMEDIES.iter().filter(|remedy| watched || remedy.evidence == Evidence::Facts) {
-        if !given.iter().any(|advice| advice.found.silences.contains(&remedy.name)) {
-            given.extend((remedy.find)(&case).map(|found| Advice {
-                remedy: remedy.name,
-                source: remedy.source,
-                found,
-            }));
+    let framework = frameworks::of(situation, context);
+    let case = Case { situation, context, framework, absences: absences::of(situation, context.client) };
+    let (watched, judgement) = (situation.is_watched(), situation.judgement);
+    let needs_answer = judgement.severity <= Severity::Warn || judgement.verdict == Verdict::CatchingUp;
+    let (reason, mut given) = (situation.reason().filter(|_| needs_answer), Vec::<Advice>::new());
+    let explaining = REMEDIES.iter().filter(|remedy| remedy.name != WHERE_TO_LOOK.name);
+    for remedy in explaining.filter(|remedy| watched || remedy.evidence == Evidence::Facts) {
+        if given.iter().any(|advice| advice.found.silences.contains(&remedy.name)) {
+            continue;
         }
+        let Some(mut found) = (remedy.find)(&case) else { continue };
+        found.secondary |= reason.is_some_and(|reason| !remedy.answers.contains(&reason));
+        given.push(Advice { remedy: remedy.name, source: remedy.source, found: framework.renaming(found) });
     }
-    given.sort_by_key(|advice| advice.found.secondary);
+    // While a cause may still show, only housekeeping needs something to come before it.
+    let is_settled = watched && judgement.verdict != Verdict::Unknown;
+    if given.iter().all(Advice::is_secondary) && (is_settled || !given.is_empty()) {
+        let Remedy { name, source, find, .. } = WHERE_TO_LOOK;
+        given.extend(find(&case).map(|found| Advice { remedy: name, source, found }));
+    }
+    given.sort_by_key(Advice::is_secondary);
     given
 }
 
@@ -165,9 +222,18 @@ impl Advice {
         self.found.command.as_deref()
     }
 
+    /// A command that only reads, and shows whether the advice is right. It comes before [`Self::command`].
+    pub fn check_command(&self) -> Option<&str> {
+        self.found.check_command.as_deref()
+    }
+
+    pub(crate) fn is(&self, remedy: &Remedy) -> bool {
+        self.remedy == remedy.name
+    }
+
     /// Whether it names a cause that no change of members or assignor cures.
     pub(crate) fn rules_out_scaling(&self) -> bool {
-        self.remedy != "slow_member" && self.found.silences.contains(&"more_members")
+        !self.is(&SLOW_MEMBER) && self.found.silences.contains(&MORE_MEMBERS.name)
     }
 
     /// The advice in a sentence or two.
@@ -210,8 +276,28 @@ impl Found {
         Self { text: format!("{} {sentence}", self.text), ..self }
     }
 
-    fn silencing(mut self, remedies: &[&'static str]) -> Self {
-        self.silences.extend(remedies);
+    /// A finding that is told as its cause and its action.
+    fn because(cause: String, action: String) -> Self {
+        Self::new(format!("{cause}. {action}.")).brief(cause, action)
+    }
+
+    /// Names the other cause that fits the offsets. The text says how to tell them apart.
+    fn or_else(self, other: &Remedy) -> Self {
+        let has_one = self.figures.iter().any(|(name, _)| *name == "alternative");
+        if has_one { self } else { self.figure("alternative", &Name::new(other.name)) }
+    }
+
+    /// Adds the figures that are known.
+    fn figures<T: Into<Figure>>(self, figures: impl IntoIterator<Item = (&'static str, Option<T>)>) -> Self {
+        figures.into_iter().fold(self, |found, (name, value)| value.into_iter().fold(found, |it, v| it.figure(name, v)))
+    }
+
+    fn checked_by(self, check_command: Option<String>) -> Self {
+        Self { check_command, ..self }
+    }
+
+    fn silencing(mut self, remedies: &[Remedy]) -> Self {
+        self.silences.extend(remedies.iter().map(|remedy| remedy.name));
         self
     }
 
@@ -261,9 +347,9 @@ impl Setting {
 
     /// Whether its current value can be seen from outside.
     pub fn is_seen(&self) -> bool {
+        let name = self.name.trim_start_matches("consumer.override.");
         let mut dialects = Client::DIALECTS.into_iter().map(Client::dialect);
-        !dialects
-            .any(|names| [names.poll_records, names.auto_commit, Some(names.offset_reset)].contains(&Some(self.name)))
+        !dialects.any(|names| [names.poll_records, names.auto_commit, Some(names.offset_reset)].contains(&Some(name)))
     }
 }
 
@@ -323,7 +409,7 @@ fn longer_than(observed: Duration) -> Duration {
 }
 
 /// Records per second, such as `5.9k/s`.
-pub(super) fn rate(per_second: f64) -> String {
+pub(crate) fn rate(per_second: f64) -> String {
     if (0.05..2.95).contains(&per_second) {
         return format!("{per_second:.1}/s");
     }

@@ -1,48 +1,76 @@
-//! Committed offsets: none, one that does not move, one past the end, and one that nobody needs.
+//! Committed offsets: none, one that does not move or leaps, one past the end, and one that nobody needs.
 //!
 //! Advice that moves an offset says what is read again or never read.
 
 use std::time::Duration;
 
-use super::{CAPACITY, CHURN, Case, Found, Partition, Setting};
-use crate::health::PartitionLag;
-use crate::health::verdict::rules;
+use super::{
+    CAPACITY, CHURN, CONSUMER_CONFIGS, Case, Evidence, Found, MANAGING_GROUPS, Partition, Remedy, SILENT_MEMBERS,
+    Setting,
+};
+use crate::health::verdict::{Position, rules};
+use crate::health::{PartitionLag, Reason, Severity, SkipCause, Verdict};
 use crate::model::figures::{and_more, capital, count};
 
 /// How long a new group may take for its first commit.
-const FIRST_COMMIT: Duration = Duration::from_secs(180);
+const FIRST_COMMIT_WITHIN: Duration = Duration::from_secs(180);
 
-/// A consumer that is alive and does not get past an offset, or successive owners that stop there.
-pub(super) fn stuck_record(case: &Case<'_>) -> Option<Found> {
+pub(crate) const STUCK_RECORD: Remedy = Remedy {
+    name: "stuck_record",
+    source: MANAGING_GROUPS,
+    evidence: Evidence::Facts,
+    answers: &[&rules::CRASH_LOOP, &rules::REPEATS, &rules::STUCK, &rules::SILENT],
+    find: stuck_record,
+    #[cfg(test)]
+    docs: "A running consumer does not get past an offset, or successive owners stop there. The commit is where the \
+           failing batch begins, so the bad record may be a later one: take its offset from the consumer's log. If \
+           several partitions stand still, up to three are named, and no reset. Silences advice on capacity and \
+           restarts. Figures: `topic`, `partition`, `offset`, `partitions`.",
+};
+
+fn stuck_record(case: &Case<'_>) -> Option<Found> {
     let crashes = case.finding(&rules::CRASH_LOOP);
-    let (finding, partition) =
-        crashes.or_else(|| case.finding(&rules::REPEATS)).or_else(|| case.finding(&rules::STUCK))?;
+    // The next owner of a silent member's partitions has stopped there too, while other members go on.
+    let stopped_again = case.finding(&rules::SILENT).filter(|(_, worst)| {
+        let again = case.owners(|it, backlog| it.has(&rules::SILENT) && backlog.new_owners > 0);
+        again.len() == 1
+            && again.first().copied() == worst.owner
+            && case.owners(|it, _| it.has(&rules::SILENT)) == again
+            && case.owners(|_, _| true).len() > 1
+    });
+    let found =
+        crashes.or_else(|| case.finding(&rules::REPEATS)).or_else(|| case.finding(&rules::STUCK)).or(stopped_again);
+    let proven = case.context.stuck.filter(|_| case.judgement.verdict == Verdict::Stalled);
+    let (rule, count, partition) = found
+        .map(|(finding, partition)| (finding.reason.declaration(), finding.count, partition))
+        .or_else(|| Some((&rules::STUCK, 1, case.partitions.get(proven?)?)))?;
     let (name, offset, label) = (partition.name(), partition.commit?, case.label(partition.owner));
+    let log = case.log("the consumer's log");
     let who = if crashes.is_some() { "every owner stops at".to_owned() } else { format!("{label} does not get past") };
-    let found = Found::new(format!("Check the consumer's log: {who} offset {offset} of {name}."));
+    let found = Found::new(format!("Check {log}: {who} offset {offset} of {name}.")).silencing(&[SILENT_MEMBERS]);
     let found = found.naming([&partition.topic, &label]).figure("topic", &partition.topic);
     let found =
         found.figure("partition", partition.number).figure("offset", offset).silencing(CAPACITY).silencing(CHURN);
-    let found = found.figure("partitions", finding.count);
-    if finding.count > 1 {
+    let found = found.figure("partitions", count);
+    let (number, at) = (partition.number.to_string(), offset.to_string());
+    let place = ["--topic", partition.topic.raw(), "--partition", &number, "--offset", &at];
+    let found =
+        found.checked_by(case.command("kafka-console-consumer.sh", &[&place[..], &["--max-messages", "1"]].concat()));
+    if count > 1 {
         // A consumer that dies at one record also stops its other partitions, so each of them may have that record.
-        let others = case.partitions.iter().filter(|other| {
-            let mut reasons = other.judgement.iter().flat_map(|judgement| &judgement.reasons);
-            reasons.any(|it| it.reason.rule() == finding.reason.rule()) && other.name() != name
-        });
+        let others = case.partitions.iter().filter(|other| other.has(rule) && other.name() != name);
         let others = others.filter_map(|other| Some(format!("offset {} of {}", other.commit?, other.name())));
         let others: Vec<String> = others.take(2).collect();
-        let found =
-            found.adding(&format!("{} partitions stand still, so the cause may not be a record.", finding.count));
-        let also =
-            format!("Also look at {}{}.", others.join(", "), and_more(finding.count.saturating_sub(1 + others.len())));
+        let found = found.adding(&format!("{count} partitions stand still, so the cause may not be a record."));
+        let also = format!("Also look at {}{}.", others.join(", "), and_more(count.saturating_sub(1 + others.len())));
         return Some(if others.is_empty() { found } else { found.adding(&also) });
     }
     // A consumer commits whole batches, so the record that fails may be a later one.
     let next = offset.saturating_add(1).to_string();
-    let found = found.adding(&format!("Only if the log blames that record, a reset to {next} would skip it."));
+    let found = found
+        .adding(&format!("Only if the log blames that record, stop the group and skip it with a reset to {next}."));
     let who = if crashes.is_some() { capital(&who) } else { who };
-    let action = format!("Check the consumer's log. Only if it blames that record, skip it with a reset to {next}");
+    let action = format!("Check {log}. Only if it blames that record, stop the group and reset to {next}");
     let found = found.brief(format!("{who} offset {offset} of {name}"), action);
     Some(found.command(reset_command(case, partition, &["--to-offset", &next])))
 }
@@ -52,8 +80,18 @@ fn reset_command(case: &Case<'_>, partition: &Partition<'_>, target: &[&str]) ->
     case.group_command(&[&["--reset-offsets", "--topic", &topic], target, &["--execute"]].concat())
 }
 
-/// A commit past the end of the log.
-pub(super) fn past_end(case: &Case<'_>) -> Option<Found> {
+pub(crate) const PAST_END: Remedy = Remedy {
+    name: "past_end",
+    source: CONSUMER_CONFIGS,
+    evidence: Evidence::Facts,
+    answers: &[&rules::PAST_END],
+    find: past_end,
+    #[cfg(test)]
+    docs: "A commit is past the end of its log. A reset needs a stopped group. Figures: `partitions`, `held` (the \
+           records in the log). Settings: `auto.offset.reset`.",
+};
+
+fn past_end(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) = case.finding(&rules::PAST_END)?;
     let held = held(partition)?;
     let name = partition.name();
@@ -76,11 +114,21 @@ fn held(partition: &Partition<'_>) -> Option<u128> {
 
 /// Whether the group is known for so short a time that its first commit may still come.
 fn is_new(case: &Case<'_>) -> bool {
-    case.rebalances.since.is_some_and(|since| case.now.since(since) < FIRST_COMMIT)
+    case.rebalances.since.is_some_and(|since| case.now.since(since) < FIRST_COMMIT_WITHIN)
 }
 
-/// Members that read, as it seems, and commit nothing.
-pub(super) fn commits_nothing(case: &Case<'_>) -> Option<Found> {
+pub(crate) const COMMITS_NOTHING: Remedy = Remedy {
+    name: "commits_nothing",
+    source: CONSUMER_CONFIGS,
+    evidence: Evidence::Rates,
+    answers: &[&rules::COMMITS_NOTHING],
+    find: commits_nothing,
+    #[cfg(test)]
+    docs: "Records arrive, and a group that is known for 3 min has members but no commit. Figures: `partitions`. \
+           Settings: `enable.auto.commit`.",
+};
+
+fn commits_nothing(case: &Case<'_>) -> Option<Found> {
     let (finding, _) = case.finding(&rules::COMMITS_NOTHING)?;
     let written: f64 = case.partitions.iter().filter_map(|partition| partition.written).sum();
     if case.members.is_empty() || is_new(case) || written <= 0.0 {
@@ -93,8 +141,18 @@ pub(super) fn commits_nothing(case: &Case<'_>) -> Option<Found> {
     Some(found.figure("partitions", finding.count))
 }
 
-/// Partitions with records and an owner, but without a commit.
-pub(super) fn first_commit(case: &Case<'_>) -> Option<Found> {
+pub(crate) const FIRST_COMMIT: Remedy = Remedy {
+    name: "first_commit",
+    source: CONSUMER_CONFIGS,
+    evidence: Evidence::Rates,
+    answers: &[&rules::NO_COMMIT],
+    find: first_commit,
+    #[cfg(test)]
+    docs: "Some partitions with records and an owner have no commit, in a group that is known for 3 min. Figures: \
+           `partitions`, `held`. Settings: `auto.offset.reset`.",
+};
+
+fn first_commit(case: &Case<'_>) -> Option<Found> {
     let waits = |partition: &&Partition<'_>| {
         let held = matches!(partition.lag, PartitionLag::NoCommit { held: Some(held) } if held > 0);
         held && partition.owner.is_some()
@@ -113,13 +171,50 @@ pub(super) fn first_commit(case: &Case<'_>) -> Option<Found> {
     Some(found.setting(Setting::named(reset)))
 }
 
-/// Commits of a topic that no member subscribes to.
-pub(super) fn not_subscribed(case: &Case<'_>) -> Option<Found> {
-    let (finding, partition) = case.finding(&rules::NOT_SUBSCRIBED)?;
+pub(crate) const NOT_SUBSCRIBED: Remedy = Remedy {
+    name: "not_subscribed",
+    source: "KIP-496",
+    evidence: Evidence::Rates,
+    answers: &[&rules::ABANDONED],
+    find: not_subscribed,
+    #[cfg(test)]
+    docs: "A topic is `abandoned`: it has had no subscriber and no commit for `abandoned-after`. Figures: \
+           `partitions`.",
+};
+
+fn not_subscribed(case: &Case<'_>) -> Option<Found> {
+    let (finding, partition) = case.finding(&rules::ABANDONED)?;
     let text = format!(
         "If the group no longer needs {}, delete its offsets there. The group then forgets its progress.",
         partition.topic
     );
     let command = case.group_command(&["--delete-offsets", "--topic", partition.topic.raw()]);
     Some(Found::new(text).naming([&partition.topic]).figure("partitions", finding.count).command(command))
+}
+
+pub(crate) const SKIPPED_RECORDS: Remedy = Remedy {
+    name: "skipped_records",
+    source: MANAGING_GROUPS,
+    evidence: Evidence::Facts,
+    answers: &[&rules::SKIPPED],
+    find: skipped_records,
+    #[cfg(test)]
+    docs: "A commit leapt over records in the last 5 min. Figures: `topic`, `partition`, `records`. Settings: \
+           `retention.ms`, `auto.offset.reset`.",
+};
+
+fn skipped_records(case: &Case<'_>) -> Option<Found> {
+    let (finding, partition) = case.finding(&rules::SKIPPED).filter(|(it, _)| it.severity <= Severity::Warn)?;
+    let Reason::Position(Position::Skipped { records, cause, .. }) = finding.reason else { return None };
+    let again = "If they matter, stop the group and reset its offsets to before them.";
+    let found = match cause {
+        SkipCause::Retention => Found::new(
+            "Tell the owners of the data: only its producers can send it again. Raise retention.ms.".to_owned(),
+        )
+        .setting(Setting::named("retention.ms"))
+        .setting(Setting::named(case.context.client.dialect().offset_reset)),
+        SkipCause::Reset => Found::new(format!("Find out who skipped these records. {again}")),
+        SkipCause::Leap => Found::new(format!("Check {} for a seek or dropped records. {again}", case.log("its log"))),
+    };
+    Some(found.figure("topic", &partition.topic).figure("partition", partition.number).figure("records", records.count))
 }

@@ -3,7 +3,11 @@
 
 use std::time::Duration;
 
-use super::{CAPACITY, Case, Found, Limit, Partition, Retention, Setting, longer_than, rate};
+use super::capacity::unless_slowed;
+use super::{
+    CAPACITY, CONSUMER_GROUPS, Case, Evidence, Found, Limit, Partition, Remedy, Retention, SILENT_MEMBERS, Setting,
+    TOO_SLOW, longer_than, rate,
+};
 use crate::health::verdict::rules;
 use crate::health::{Drain, Severity};
 use crate::model::figures::{count, duration};
@@ -15,8 +19,17 @@ const HOT_LAG_SHARE: f64 = 0.2;
 /// The default of the broker's `transaction.max.timeout.ms`. A transaction that is open for longer hangs.
 const LONGEST_TRANSACTION: Duration = Duration::from_secs(900);
 
-/// Nobody can read a partition without a leader.
-pub(super) fn no_leader(case: &Case<'_>) -> Option<Found> {
+pub(crate) const NO_LEADER: Remedy = Remedy {
+    name: "no_leader",
+    source: "Kafka documentation, Unclean leader election",
+    evidence: Evidence::Facts,
+    answers: &[&rules::NO_LEADER],
+    find: no_leader,
+    #[cfg(test)]
+    docs: "A partition has no leader. Figures: `partitions`. Settings: `unclean.leader.election.enable`.",
+};
+
+fn no_leader(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) = case.finding(&rules::NO_LEADER)?;
     let name = partition.name();
     let text = format!(
@@ -26,8 +39,19 @@ pub(super) fn no_leader(case: &Case<'_>) -> Option<Found> {
     Some(found.setting(Setting::is("unclean.leader.election.enable", &true)))
 }
 
-/// A partition that receives much more than the others, and more than its consumer can read.
-pub(super) fn hot_partition(case: &Case<'_>) -> Option<Found> {
+pub(crate) const HOT_PARTITION: Remedy = Remedy {
+    name: "hot_partition",
+    source: CONSUMER_GROUPS,
+    evidence: Evidence::Rates,
+    answers: TOO_SLOW,
+    find: hot_partition,
+    #[cfg(test)]
+    docs: "One partition has at least a fifth of the lag, and receives more than its consumer's capacity and 1.5 \
+           times the mean of the others. No assignment and no number of members helps. Figures: `topic`, \
+           `partition`, `share_of_lag`, `written`, `capacity`, `spread_over` (the partitions that its keys need).",
+};
+
+fn hot_partition(case: &Case<'_>) -> Option<Found> {
     let totals = case.totals;
     if case.judgement.severity > Severity::Warn || totals.lag == 0 || totals.at_least() || totals.at_most() {
         return None;
@@ -54,13 +78,26 @@ pub(super) fn hot_partition(case: &Case<'_>) -> Option<Found> {
     );
     let why = format!("Hot partition: {name} receives {}; its consumer reads {}", rate(written), rate(capacity));
     let action = format!("Spread its keys over {spread} partitions. No assignment helps");
-    let found = Found::new(text).brief(why, action).naming([&hot.topic]).figure("topic", &hot.topic);
+    let found =
+        unless_slowed(case, Found::new(text).brief(why, action)).naming([&hot.topic]).figure("topic", &hot.topic);
     let found = found.figure("partition", hot.number).figure("share_of_lag", share).silencing(CAPACITY);
     Some(found.figure("written", written).figure("capacity", capacity).figure("spread_over", spread))
 }
 
-/// A partition whose unread records retention deletes, or will soon.
-pub(super) fn retention(case: &Case<'_>) -> Option<Found> {
+pub(crate) const RETENTION: Remedy = Remedy {
+    name: "retention",
+    source: "Kafka documentation, Topic Configs",
+    evidence: Evidence::Rates,
+    answers: &[&rules::NEAR_LOSS, &rules::LOST],
+    find: retention,
+    #[cfg(test)]
+    docs: "Retention reaches unread records within 15 min, or has deleted some. Figures: `topic`, `partition`, \
+           `consumed`, `needed` (the records per second that would save them), `time_to_loss_ms`. Settings: \
+           `retention.ms` and `retention.bytes`, if they have a limit, with values that keep everything until the \
+           lag is gone.",
+};
+
+fn retention(case: &Case<'_>) -> Option<Found> {
     let near = case.finding(&rules::NEAR_LOSS);
     let (_, partition) = near.or_else(|| case.finding(&rules::LOST))?;
     let name = partition.name();
@@ -135,8 +172,27 @@ fn round(value: f64) -> u64 {
     ((value / step).ceil() * step) as u64
 }
 
-/// A transaction that has been open for long. Consumers that read committed records cannot go past it.
-pub(super) fn open_transaction(case: &Case<'_>) -> Option<Found> {
+pub(crate) const OPEN_TRANSACTION: Remedy = Remedy {
+    name: "open_transaction",
+    source: "KIP-664",
+    evidence: Evidence::Facts,
+    answers: &[
+        &rules::OPEN_TRANSACTION,
+        &rules::BEHIND,
+        &rules::BEHIND_BY,
+        &rules::NO_TREND,
+        &rules::SILENT,
+        &rules::STUCK,
+        &rules::REPEATS,
+    ],
+    find: open_transaction,
+    #[cfg(test)]
+    docs: "A transaction has been open for longer than `--time-lag`. The coordinator ends it after the producer's \
+           timeout, 15 min at most. Until then the command shows the producer, and later it aborts the transaction. \
+           Figures: `topic`, `partition`, `open_ms`, `start_offset`. Settings: `transaction.timeout.ms`.",
+};
+
+fn open_transaction(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) = case.finding(&rules::OPEN_TRANSACTION)?;
     let (open_for, offset) = (partition.open_for.at_least()?, partition.stable?);
     if finding.severity == Severity::Ok {
@@ -158,7 +214,8 @@ pub(super) fn open_transaction(case: &Case<'_>) -> Option<Found> {
     // No name is shortened and no full stop follows, so that the command can be copied.
     let text = command.as_ref().map_or_else(|| format!("{text}."), |command| format!("{text}: {command}"));
     let blocks = partition.commit.is_none_or(|commit| commit <= offset) && finding.severity <= Severity::Warn;
-    let found = Found { secondary: !blocks, ..Found::new(text) }.silencing(if blocks { CAPACITY } else { &[] });
+    let found = Found { secondary: !blocks, ..Found::new(text) };
+    let found = if blocks { found.silencing(CAPACITY).silencing(&[SILENT_MEMBERS]) } else { found };
     let found = found.command(command).figure("topic", &partition.topic);
     let found = found.figure("partition", partition.number).figure("open_ms", open_for);
     let found = found.figure("start_offset", offset);

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use crate::assign::{Assignor, Protocol};
 use crate::health::rebalances::Summary;
-use crate::health::verdict::rules::Rule;
-use crate::health::{Drain, Finding, IdleReason, Judgement, LagTotals, PartitionLag, TimeLag};
+use crate::health::verdict::rules::{self, Rule};
+use crate::health::{Drain, Finding, IdleReason, Judgement, LagTotals, PartitionLag, TimeLag, Verdict};
 use crate::model::{GroupKind, Name, Wall};
 
 pub struct Situation<'a> {
@@ -134,6 +134,19 @@ impl<'a> Situation<'a> {
         known.filter_map(|partition| partition.judgement).all(|judgement| judgement.completeness >= 1.0)
     }
 
+    /// The rule behind the verdict. Trouble that only stays because it is unresolved has the rule that its verdict is about.
+    pub(super) fn reason(&self) -> Option<&'static Rule> {
+        let Judgement { verdict, reasons, .. } = self.judgement;
+        let same = reasons.iter().filter(|finding| finding.verdict == *verdict).map(|it| it.reason.declaration());
+        let usual = match verdict {
+            Verdict::Lagging => Some(&rules::BEHIND),
+            Verdict::Stalled => Some(&rules::STUCK),
+            _ => None,
+        };
+        let lead = self.judgement.lead().map(|lead| lead.reason.declaration());
+        lead.into_iter().chain(same).chain(usual).find(|rule| **rule != rules::UNRESOLVED).or(lead)
+    }
+
     /// The finding with this rule, and the partition that shows it most.
     pub(super) fn finding(&self, rule: &Rule) -> Option<(&'a Finding, &Partition<'a>)> {
         let finding = self.judgement.reasons.iter().find(|finding| finding.reason.declaration() == rule)?;
@@ -158,6 +171,11 @@ impl<'a> Situation<'a> {
 }
 
 impl Partition<'_> {
+    /// Whether this rule applies to it.
+    pub(super) fn has(&self, rule: &Rule) -> bool {
+        self.judgement.iter().flat_map(|judgement| &judgement.reasons).any(|it| it.reason.declaration() == rule)
+    }
+
     /// The partition as people write it, such as `payments-3`.
     pub(super) fn name(&self) -> String {
         format!("{}-{}", self.topic, self.number)

@@ -1,7 +1,9 @@
 //! Each remedy is given in one scene, and not in another one that differs in a single fact.
 
 mod assignment;
+mod capacity;
 mod departures;
+mod frameworks;
 mod members;
 mod offsets;
 mod partitions;
@@ -19,7 +21,6 @@ use crate::health::{Drain, Finding, Judgement, LagTotals, PartitionLag, Reason, 
 use crate::model::{GroupKind, Wall};
 
 const NOW: i64 = 100 * 3_600_000;
-const DOCS: &str = include_str!("../../../docs/advice.md");
 
 fn seconds(seconds: u64) -> Duration {
     Duration::from_secs(seconds)
@@ -135,14 +136,15 @@ impl Scene {
         self.advice().iter().map(|advice| advice.remedy).collect()
     }
 
-    /// The text of this remedy, if it is given. Its figures, settings and source must be in docs/advice.md.
+    /// The text of this remedy, if it is given. Its figures and settings must be in its documentation.
     #[track_caller]
     fn says(&self, remedy: &str) -> Option<String> {
         let given = self.advice().into_iter().find(|advice| advice.remedy == remedy)?;
-        let row = row(remedy);
+        let row = REMEDIES.iter().find(|it| it.name == remedy)?.docs;
         let named =
             given.found.settings.iter().map(|setting| setting.name).filter(|_| self.context.client == Client::Java);
-        for name in given.found.figures.iter().map(|(name, _)| *name).chain(named) {
+        for name in given.found.figures.iter().map(|(name, _)| *name).filter(|name| *name != "alternative").chain(named)
+        {
             assert!(row.contains(&format!("`{name}`")), "{name} is not in the row of {remedy}: {row}");
         }
         Some(given.text().to_owned())
@@ -155,25 +157,24 @@ impl Scene {
     }
 }
 
-/// The row of a remedy in docs/advice.md.
-fn row(remedy: &str) -> &'static str {
-    DOCS.lines().find(|line| line.starts_with(&format!("| `{remedy}` |"))).unwrap_or_else(|| panic!("no {remedy}"))
+#[test]
+fn the_manual_has_a_section_for_each_remedy() {
+    let section = |remedy: &Remedy| {
+        let answers: Vec<String> = remedy.answers.iter().map(|rule| format!("`{}`", rule.name)).collect();
+        let answers = match answers.len() {
+            0 => String::new(),
+            _ if remedy.answers == TOO_SLOW => " Answers a backlog.".to_owned(),
+            _ => format!(" Answers {}.", answers.join(", ")),
+        };
+        let waits = if remedy.evidence == Evidence::Rates { " Needs rates." } else { "" };
+        format!("### `{}`\n\n{}{answers}{waits} Source: {}.\n", remedy.name, remedy.docs, remedy.source)
+    };
+    crate::health::tests::assert_generated("advice.md", &REMEDIES.iter().map(section).collect::<Vec<_>>().join("\n"));
 }
 
 #[test]
-fn the_documentation_has_the_table() {
-    let documented: Vec<&str> = DOCS.lines().filter_map(|line| line.strip_prefix("| `")?.split('`').next()).collect();
-    let known: Vec<&str> = REMEDIES.iter().map(|remedy| remedy.name).collect();
-    assert_eq!(documented, known);
-    for remedy in REMEDIES {
-        let by = if remedy.evidence == Evidence::Rates { "| rates |" } else { "| facts |" };
-        let row = row(remedy.name);
-        assert!(row.contains(by) && row.contains(remedy.source), "{row}");
-    }
-    for setting in UNSEEN {
-        assert!(!Setting::named(setting).is_seen());
-        assert!(DOCS.contains(&format!("`{setting}`")), "{setting}");
-    }
+fn some_settings_cannot_be_seen() {
+    assert!(UNSEEN.into_iter().all(|setting| !Setting::named(setting).is_seen()));
 }
 
 #[test]

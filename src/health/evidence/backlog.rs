@@ -3,6 +3,8 @@
 
 use std::time::Duration;
 
+use xxhash_rust::xxh3::xxh3_64;
+
 use super::ages::{Age, Ages};
 use super::consumer::{ConsumerState, Frontier, Reader};
 use super::track::Reading;
@@ -14,7 +16,7 @@ use crate::health::tuning::{
     SHORTEST, USUAL_PEAK,
 };
 use crate::health::{Direction, Rate, TimeLag};
-use crate::model::At;
+use crate::model::{At, Name};
 
 /// What a partition remembers of its backlog. All of it outlasts a change of the owner.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -29,6 +31,8 @@ pub(super) struct Backlog {
     longest_batch: Duration,
     /// Set while its age is growing: the owner's input at that time, and its own lag after its last commit.
     growing: Option<(f64, u64)>,
+    /// The last two owners that worked on it, the newest first: a hash of the id, and the lowest throughput.
+    owners: [Option<(u64, f32)>; 2],
 }
 
 /// What the owner's commits since the partition stopped say about it.
@@ -56,6 +60,7 @@ impl Backlog {
         fell_at: None,
         longest_batch: Duration::ZERO,
         growing: None,
+        owners: [None; 2],
     };
 
     pub(super) fn is_overtaken(&self) -> bool {
@@ -75,6 +80,18 @@ impl Backlog {
         if brokers_were_away {
             self.turn = Turn::Waits;
         }
+    }
+
+    /// Adds the throughput of its owner. Returns the lowest one of that owner, and of the last other one.
+    fn compare_owners(&mut self, id: &Name, throughput: Option<f64>) -> (Option<f32>, Option<f32>) {
+        let id = xxh3_64(id.raw().as_bytes());
+        match (throughput.map(|it| it as f32), &mut self.owners) {
+            (Some(rate), [Some((last, lowest)), _]) if *last == id => *lowest = lowest.min(rate),
+            (Some(rate), owners) => *owners = [Some((id, rate)), owners[0]],
+            (None, _) => {}
+        }
+        let of = |is_own| self.owners.iter().flatten().find(|(it, _)| (*it == id) == is_own).map(|(_, rate)| *rate);
+        (of(true), of(false))
     }
 
     pub(super) fn has_trend(&self) -> bool {
@@ -219,6 +236,10 @@ pub(super) fn conclude(
         (if watched >= SHORTEST && reading.offset.is_some() { Direction::Flat } else { Direction::Unknown }, None)
     };
 
+    if let Some(member) = reading.poll.owner.and_then(|it| group.description.members.get(it)).filter(|_| has_backlog) {
+        let backlog = &mut reading.track.trouble_mut().backlog;
+        (rates.slowest, rates.slowest_before) = backlog.compare_owners(&member.id, owner.busy_rate());
+    }
     let pace = rates.consumed.map_or(0.0, |rate| rate.per_second);
     reading.track.purge.observe(reading.poll.facts.start, reading.offset, pace);
     let is_safe = rates.in_flight || reading.track.purge.follows_commit() || group.is_past;
@@ -241,6 +262,7 @@ pub(super) fn conclude(
         owner_trend: trends.map(|(trend, _)| trend),
         age_trend: trends.map(|(_, age)| age),
         stalled_for: out_of_turn,
+        new_owners: track.handover.map_or(0, |handover| handover.owners),
         crash_loop: (!rates.in_flight).then(|| crash_loop(reading, owner, out_of_turn, context)).flatten(),
         // Runs that commit nothing are failed starts.
         run_period: context.run_period.filter(|period| out_of_turn <= *period + *period / 2),

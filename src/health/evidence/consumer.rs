@@ -103,7 +103,9 @@ impl Consumer {
         let (group, seen) = (context.poll, context.seen);
         let throughput = self.progress.throughput().filter(|_| member.is_some());
         self.fastest = self.fastest.max(throughput.unwrap_or(0.0));
-        readings.iter_mut().for_each(|reading| reading.find_skip(throughput, self.fastest, context));
+        for reading in readings.iter_mut() {
+            reading.find_skip(throughput, self.fastest, context);
+        }
         let alone = |reading: &Reading<'_>| reading.is_read_alone(context);
         let reader = match member {
             Some(Member { instance_id: Some(_), .. }) => Reader::StaticMember,
@@ -280,6 +282,11 @@ impl Reading<'_> {
 }
 
 impl ConsumerState<'_> {
+    /// Its throughput, if it works at its limit.
+    pub(super) fn busy_rate(&self) -> Option<f64> {
+        self.progress.throughput().filter(|_| self.progress.is_saturated())
+    }
+
     /// The rates of its partition with this index, and the trend of that partition's own lag. `in_flight` says what the
     /// sizes of its commits suggest.
     pub(super) fn rates(
@@ -305,6 +312,7 @@ impl ConsumerState<'_> {
             in_flight: on_time && (self.keeps_up || small),
             two_steps: estimate.map(|estimate| estimate.two_steps),
             uncommitted: (lag as f64 * self.processed) as u64,
+            ..PartitionRates::default()
         };
         (rates, current.map_or(Direction::Unknown, |estimate| estimate.direction))
     }

@@ -37,6 +37,8 @@ pub struct CommitSigns {
     pub age_trend: Option<AgeTrend>,
     /// How long the commit has stood still although records wait, under whatever owner. Waiting in turn does not count.
     pub stalled_for: Duration,
+    /// How many new owners it has had since its commit last moved.
+    pub new_owners: u8,
     /// How many owners in a row left the group at this commit, if they are in a crash loop.
     pub crash_loop: Option<usize>,
     /// The time from run to run, if the group is a job that comes and goes.
@@ -139,6 +141,9 @@ pub struct PartitionRates {
     pub two_steps: Option<u64>,
     /// The records of a backlog that the consumer has probably processed since its last commit.
     pub uncommitted: u64,
+    /// The lowest throughput of its owner during this backlog, and of the owner before, in records per second.
+    pub slowest: Option<f32>,
+    pub slowest_before: Option<f32>,
 }
 
 /// A commit as lagtop saw it.

@@ -365,7 +365,7 @@ impl fmt::Display for DepartureEvidence {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.verdict {
             DepartureCause::Left if self.was_away => return f.write_str("did not come back in time"),
-            DepartureCause::Left => f.write_str("probably a clean shutdown")?,
+            DepartureCause::Left => f.write_str("probably closed by its application")?,
             DepartureCause::Crashed => f.write_str("probably crashed or lost its connection")?,
             DepartureCause::SlowPoll => f.write_str("probably exceeded max.poll.interval.ms")?,
             DepartureCause::CrashedOrSlowPoll => f.write_str("probably crashed or exceeded max.poll.interval.ms")?,

@@ -233,7 +233,7 @@ impl Explains for Distance {
     }
 }
 
-/// `behind for 12m`, `behind for more than 4.0s`, or `backlog equals 9m of input` if that says more.
+/// `behind for 12m`, `behind for more than 4.0s`, or `behind by about 9m` (lag ÷ input) if that says more.
 pub(super) fn behind(time: TimeLag, estimate: Option<Duration>) -> String {
     // Use the estimate if the time is not known, or if the estimate is longer than its lower bound.
     let tells_more = |estimate: &Duration| match time {
@@ -242,7 +242,7 @@ pub(super) fn behind(time: TimeLag, estimate: Option<Duration>) -> String {
         TimeLag::None | TimeLag::Unknown => true,
     };
     match (estimate.filter(tells_more), time.lasting()) {
-        (Some(estimate), _) => format!("backlog equals {} of input", duration(estimate)),
+        (Some(estimate), _) => format!("behind by about {}", duration(estimate)),
         (None, Some(lasting)) => format!("behind {lasting}"),
         (None, None) => "behind".to_owned(),
     }

@@ -14,6 +14,7 @@ mod log_offsets;
 mod metadata;
 mod pipeline;
 mod pool;
+mod quotas;
 mod timing;
 mod twins;
 
@@ -104,6 +105,10 @@ impl ClusterClient for NativeClient {
 
     fn describe_configs<'a>(&'a self, wanted: &'a [(Resource, &'a [&'a str])]) -> Single<'a, ResourceConfigs> {
         Box::pin(configs::describe(&self.pool, wanted))
+    }
+
+    fn fetch_quotas(&self) -> Single<'_, Vec<crate::model::FetchQuota>> {
+        Box::pin(quotas::describe(&self.pool))
     }
 
     fn cluster_id(&self) -> Option<Name> {

@@ -7,9 +7,10 @@ use kafka_protocol::messages::list_offsets_request::{ListOffsetsPartition, ListO
 use kafka_protocol::messages::metadata_request::MetadataRequestTopic;
 use kafka_protocol::messages::offset_fetch_request::OffsetFetchRequestGroup;
 use kafka_protocol::messages::{
-    ApiVersionsRequest, ConsumerGroupDescribeRequest, DescribeConfigsRequest, DescribeGroupsRequest,
-    DescribeShareGroupOffsetsRequest, FindCoordinatorRequest, ListGroupsRequest, ListOffsetsRequest, MetadataRequest,
-    OffsetFetchRequest, SaslAuthenticateRequest, SaslHandshakeRequest, ShareGroupDescribeRequest,
+    ApiVersionsRequest, ConsumerGroupDescribeRequest, DescribeClientQuotasRequest, DescribeConfigsRequest,
+    DescribeGroupsRequest, DescribeShareGroupOffsetsRequest, FindCoordinatorRequest, ListGroupsRequest,
+    ListOffsetsRequest, MetadataRequest, OffsetFetchRequest, SaslAuthenticateRequest, SaslHandshakeRequest,
+    ShareGroupDescribeRequest,
 };
 use kafka_protocol::protocol::{Encodable, StrBytes};
 
@@ -40,6 +41,7 @@ impl Api {
     pub(super) const API_VERSIONS: Self = Self::new(18, "ApiVersions", 0, 3, 3);
     const DESCRIBE_CONFIGS: Self = Self::new(32, "DescribeConfigs", 1, 4, 4);
     const SASL_AUTHENTICATE: Self = Self::new(36, "SaslAuthenticate", 0, 2, 2);
+    const DESCRIBE_CLIENT_QUOTAS: Self = Self::new(48, "DescribeClientQuotas", 0, 1, 1);
     const CONSUMER_GROUP_DESCRIBE: Self = Self::new(69, "ConsumerGroupDescribe", 0, 1, 0);
     const SHARE_GROUP_DESCRIBE: Self = Self::new(77, "ShareGroupDescribe", 1, 1, 0);
     const STREAMS_GROUP_DESCRIBE: Self = Self::new(89, "StreamsGroupDescribe", 0, 1, 0);
@@ -86,6 +88,7 @@ pub(in crate::kafka) enum Request<'a> {
         read_committed: bool,
     },
     DescribeConfigs(&'a [(Resource, &'a [&'a str])]),
+    DescribeClientQuotas,
 }
 
 /// The body of a [`Request`]. It is all that a transport can send.
@@ -112,6 +115,7 @@ impl Request<'_> {
             Self::DescribeShareGroupOffsets(_) => Api::DESCRIBE_SHARE_GROUP_OFFSETS,
             Self::ListOffsets { .. } => Api::LIST_OFFSETS,
             Self::DescribeConfigs(_) => Api::DESCRIBE_CONFIGS,
+            Self::DescribeClientQuotas => Api::DESCRIBE_CLIENT_QUOTAS,
         }
     }
 
@@ -183,6 +187,7 @@ impl Request<'_> {
                 .with_isolation_level(i8::from(read_committed))
                 .with_topics(partitions.chunk_by(|a, b| a.0 == b.0).map(list_offsets_topic).collect())
                 .encode(out, version),
+            Self::DescribeClientQuotas => DescribeClientQuotasRequest::default().encode(out, version),
             Self::DescribeConfigs(wanted) => {
                 let resources = wanted.iter().map(|(resource, keys)| config_resource(resource, keys));
                 DescribeConfigsRequest::default().with_resources(resources.collect()).encode(out, version)
@@ -247,6 +252,7 @@ mod tests {
             Request::DescribeShareGroupOffsets(&names),
             Request::ListOffsets { partitions: &partitions, read_committed: true },
             Request::DescribeConfigs(&resources),
+            Request::DescribeClientQuotas,
         ];
         for request in others.into_iter().chain(describes.map(|api| Request::DescribeGroups(api, &names))) {
             let api = request.api();

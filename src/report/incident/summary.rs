@@ -13,8 +13,8 @@ use crate::health::{Severity, Verdict};
 use crate::model::At;
 use crate::model::figures::{and_more, count, duration, plural};
 use crate::report::document::{Cell, Document, Figure, Item, Part, Table, Title};
-use crate::wording::event;
 use crate::wording::group_summary::{self, Summary};
+use crate::wording::{advice, event};
 
 /// A longer table is folded.
 const OPEN: usize = 12;
@@ -103,7 +103,11 @@ impl Incident {
         let is_explained = moment.group.judgement.verdict == Verdict::Lagging && (why.is_some() || rise.is_some());
         let cause: Vec<String> = (!is_explained).then_some(what).into_iter().chain(why).chain(rise).collect();
         let remedy = action.unwrap_or_else(|| "No advice".to_owned());
-        Part::List(vec![labelled("Cause", &cause.join(". ")), impact, labelled("Remedy", &remedy)])
+        let changes = story.last.group.changes.iter().filter(|change| change.ended >= self.wall(self.from));
+        let tried =
+            changes.map(|it| labelled("Changed", &advice::change(it, Some(self.wall(self.last.now)), &self.look)));
+        let opening = [labelled("Cause", &cause.join(". ")), impact, labelled("Remedy", &remedy)];
+        Part::List(opening.into_iter().chain(tried).collect())
     }
 
     /// What happened to a group, in a few sentences.

@@ -1,12 +1,13 @@
-//! Advice, and why the lag rose, as JSON. docs/advice.md lists the remedies with their figures.
+//! Advice, what was changed, and why the lag rose, as JSON. docs/advice.md lists the remedies with their figures.
 
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
+use crate::health::Change;
 use crate::health::advice::{Advice, Figure, Setting};
 use crate::health::lag_rise::LagRise;
 use crate::model::calendar::rfc3339;
-use crate::model::millis;
+use crate::model::{Name, millis};
 use crate::monitor::plan::rounded;
 
 #[derive(Debug, Serialize)]
@@ -15,6 +16,7 @@ pub(super) struct AdviceRow {
     /// In words.
     text: String,
     settings: Vec<SettingRow>,
+    check_command: Option<String>,
     command: Option<String>,
     source: &'static str,
     /// The figures that it follows from, by name.
@@ -48,6 +50,7 @@ pub(super) fn row(advice: &Advice) -> AdviceRow {
         remedy: advice.remedy,
         text: advice.text().to_owned(),
         settings: advice.found.settings.iter().map(setting).collect(),
+        check_command: advice.check_command().map(str::to_owned),
         command: advice.command().map(str::to_owned),
         source: advice.source,
         figures: advice.found.figures.iter().map(figure).collect(),
@@ -89,5 +92,31 @@ pub(super) fn lag_rise(rise: &LagRise) -> LagRiseRow {
         output: rounded(rise.during.output),
         event,
         event_at: event_at.and_then(rfc3339),
+    }
+}
+
+/// Rates are records per second.
+#[derive(Debug, Serialize)]
+pub(super) struct ChangeRow {
+    began: Option<String>,
+    ended: Option<String>,
+    members_before: usize,
+    members: usize,
+    replaced: usize,
+    assignor: Option<Name>,
+    output_before: Option<f64>,
+    output: Option<f64>,
+}
+
+pub(super) fn change(change: &Change) -> ChangeRow {
+    ChangeRow {
+        began: rfc3339(change.began),
+        ended: rfc3339(change.ended),
+        members_before: change.members.0,
+        members: change.members.1,
+        replaced: change.replaced,
+        assignor: change.assignor.clone(),
+        output_before: change.before.map(rounded),
+        output: change.after.map(rounded),
     }
 }

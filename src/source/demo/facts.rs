@@ -32,6 +32,7 @@ pub(super) fn cluster(cluster: &Cluster, at: At) -> model::Cluster {
             classic_least_session_timeout_ms: Some(6000),
         },
         hides_topics: true,
+        fetch_quotas: Vec::new(),
     }
 }
 

@@ -17,6 +17,7 @@ pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
         entries.extend(
             advice.found.settings.iter().map(|setting| Entry::new(format!("  {}", setting.name), value(setting))),
         );
+        entries.extend(advice.check_command().map(|command| Entry::new("  check first", command)));
         entries.extend(advice.command().map(|command| Entry::new("  command", command)));
         entries.push(Entry::new("  source", advice.source));
     }

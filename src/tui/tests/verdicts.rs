@@ -198,7 +198,7 @@ fn ok_and_never_drained_is_said_in_one_sentence() {
     group.direction = Direction::Rising;
     assert!(say(&group).starts_with("Falling behind: lag 1.99M and growing"), "{}", say(&group));
     group.direction = Direction::Flat;
-    assert!(say(&group).starts_with("Lag 1.99M, backlog equals 30s of input"), "{}", say(&group));
+    assert!(say(&group).starts_with("Lag 1.99M, behind by about 30s"), "{}", say(&group));
 }
 
 #[test]

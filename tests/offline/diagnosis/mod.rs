@@ -5,6 +5,7 @@
 mod incidents;
 mod invariants;
 mod production;
+mod remedies;
 mod replay;
 mod simulator;
 mod workloads;

@@ -6,8 +6,10 @@
 //! | `observer` | the frames that a collector would send, and the monitor that folds them |
 //! | `workload` | whole workloads from a seed: traffic, deployments, faults |
 //! | `score` | verdicts held against the truth |
+//! | `follow` | advice held against the truth, by following it |
 
 mod consumer;
+pub(crate) mod follow;
 mod observer;
 pub(crate) mod score;
 pub(crate) mod workload;

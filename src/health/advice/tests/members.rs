@@ -22,7 +22,10 @@ fn a_lag_that_grows_needs_more_members() {
     scene.drain = Drain::Never;
     scene.needed = Some(Needed { to_fall: Some(3), in_time: Some(5), most: 6 });
     let said = scene.says("more_members").unwrap();
-    assert_eq!(said, "3 members would shrink the lag, 5 would clear it within 30m (now 2).");
+    assert!(
+        said.starts_with("3 members would shrink the lag, 5 would clear it within 30m (now 2). Try 4 first"),
+        "{said}"
+    );
     scene.needed = Some(Needed { to_fall: Some(6), in_time: None, most: 6 });
     assert!(scene.says("more_members").unwrap().contains("With only 6 partitions, no number of members clears it"));
     scene.needed = Some(Needed { to_fall: None, in_time: None, most: 6 });
@@ -51,7 +54,7 @@ fn a_slow_member_is_named_instead_of_asking_for_more() {
     scene.context.slow_member = Some(slow);
     assert_eq!(
         scene.says("slow_member").unwrap(),
-        "Check or replace a on 10.0.0.7: it reads 4/s, the others at least 8/s."
+        "Check or replace a on 10.0.0.7: it reads 4/s, the others at least 8/s. If the next owner is as slow, the records cost more."
     );
     assert_eq!(scene.remedies(), ["slow_member"]);
     scene.context.slow_member = Some(SlowMember { peers_keep_up: false, ..slow });

@@ -1,5 +1,5 @@
 use super::*;
-use crate::health::verdict::{Position, Readers, Silence, Uncommitted};
+use crate::health::verdict::{Position, Readers, Silence, Uncommitted, Unused};
 
 #[test]
 fn a_record_that_nobody_gets_past_is_named() {
@@ -8,7 +8,10 @@ fn a_record_that_nobody_gets_past_is_named() {
     scene.finds(Verdict::Stalled, Severity::Critical, Silence::Repeats { silent, patience }, 1);
     let said = scene.says("stuck_record").unwrap();
     assert!(said.starts_with("Check the consumer's log: b does not get past offset 1000 of t-1."), "{said}");
-    assert!(said.ends_with("a reset to 1001 would skip it."), "{said}");
+    assert!(said.ends_with("stop the group and skip it with a reset to 1001."), "{said}");
+    let read =
+        "kafka-console-consumer.sh --bootstrap-server b:9092 --topic t --partition 1 --offset 1000 --max-messages 1";
+    assert_eq!(scene.advice()[0].check_command(), Some(read));
     let command = "kafka-consumer-groups.sh --bootstrap-server b:9092 --group 'my group' --reset-offsets --topic t:1 \
                    --to-offset 1001 --execute";
     assert_eq!(scene.advice()[0].command(), Some(command));
@@ -61,6 +64,8 @@ fn where_a_consumer_begins_is_said_before_it_does() {
 fn offsets_that_nobody_needs_can_be_deleted() {
     let mut scene = Scene::new();
     scene.finds(Verdict::Stopped, Severity::Note, Readers::NotSubscribed { lag: 5.into() }, 0);
+    assert_eq!(scene.says("not_subscribed"), None, "its subscriber may have crashed just now");
+    scene.finds(Verdict::Empty, Severity::Note, Unused::Abandoned, 0);
     assert!(scene.says("not_subscribed").unwrap().contains("forgets its progress"));
     assert_eq!(Scene::new().says("not_subscribed"), None);
 }

@@ -284,8 +284,10 @@ impl Track {
         }
         // The last commit of a member may be seen after it has left.
         self.resolve(|it| {
-            let alone = it.unassigned.as_mut().filter(|(since, _)| Some(*since) < context.seen_before);
-            alone.into_iter().for_each(|(_, advances)| *advances = advances.saturating_add(1));
+            if let Some((_, advances)) = it.unassigned.as_mut().filter(|(since, _)| Some(*since) < context.seen_before)
+            {
+                *advances = advances.saturating_add(1);
+            }
         });
         let time = commit_time(commit, stalled_for, context)?;
         let waited =

@@ -51,8 +51,8 @@ impl Reading<'_> {
             return None;
         }
         // While an owner begins to fall behind, each partition still catches up in its turn.
-        let is_turn = advance.pause > 2 * owner.last_pause && advance.pause <= group.thresholds.time_lag;
-        if is_turn && owner.trend == Some(Direction::Rising) {
+        let waited_shortly = advance.pause > 2 * owner.last_pause && advance.pause <= group.thresholds.time_lag;
+        if waited_shortly && owner.trend == Some(Direction::Rising) {
             track.left = None;
         }
         if !track.had_caught_up(pause, group.thresholds.time_lag) {

@@ -59,7 +59,10 @@ fn a_member_that_goes_leaves_its_partitions_to_others() {
     assert_eq!((second.began, second.ended), (Wall(9_800), Wall(10_000)));
     assert_eq!(moves(&second), ["t-0 a>b", "t-1 a>b"]);
     assert_eq!(moved(&second), (2, 0, 0, 4));
-    assert_eq!(causes(&second), ["client-a @10.0.0.1 left (probably a clean shutdown; last commit 0.8s before)"]);
+    assert_eq!(
+        causes(&second),
+        ["client-a @10.0.0.1 left (probably closed by its application; last commit 0.8s before)"]
+    );
     log.at(20_000, [generation(3, vec![], &["b"])]);
     assert!(log.last().emptied);
     assert_eq!(moved(&log.last()), (0, 0, 4, 4));

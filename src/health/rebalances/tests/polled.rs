@@ -245,7 +245,7 @@ fn who_committed_too_late_for_a_session_to_end_left() {
         polls.history.set_defaults(defaults);
         polls.list()[0].gone.list[0].why.to_string()
     };
-    assert_eq!(gone(Some(6000)), "probably a clean shutdown; last commit at most 2.0s before");
+    assert_eq!(gone(Some(6000)), "probably closed by its application; last commit at most 2.0s before");
     assert_eq!(gone(Some(3000)), "cause unknown; last commit at most 2.0s before");
     assert_eq!(gone(None), "cause unknown; last commit at most 2.0s before");
 }
@@ -279,7 +279,7 @@ fn gone_within(
 fn why_a_member_went_follows_from_what_polls_saw() {
     // Its commit moved shortly before it left.
     let why = gone_after(GroupKind::Consumer, &[(0, 10), (2000, 20), (4000, 20)], true, 6000);
-    assert_eq!(why.to_string(), "probably a clean shutdown; last commit at most 6.0s before");
+    assert_eq!(why.to_string(), "probably closed by its application; last commit at most 6.0s before");
     assert_eq!((why.lag_waiting, why.certainty()), (Some(true), Certainty::Likely));
     // Its last commit was a session timeout ago, and records were waiting. The brokers' configuration has a session
     // timeout only for KIP-848 groups.

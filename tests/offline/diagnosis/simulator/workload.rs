@@ -115,6 +115,16 @@ impl Workload {
         workload
     }
 
+    /// One fault that begins in the first half of the hour, and stays.
+    pub(crate) fn with_one_fault(seed: u64) -> Self {
+        let mut workload = Self::healthy(seed);
+        let (rng, partitions) = (&mut workload.simulation.rng, workload.simulation.logs.len());
+        let (fault, from) = (Fault::ALL[rng.usize(..Fault::ALL.len())], rng.i64(300..LENGTH / 2));
+        let (partition, overload) = (rng.usize(..partitions), between(rng, 1.1, 2.5));
+        workload.faults.push(Episode { fault, from, until: LENGTH + 1, partition, overload, member: 0 });
+        workload
+    }
+
     /// A group that keeps up. Its busiest member is 30 to 75 % busy on average. A wave takes it up to 115 %, and a burst
     /// takes it up to 150 s.
     pub(crate) fn healthy(seed: u64) -> Self {

@@ -1,0 +1,112 @@
+//! The frameworks that run consumers, as data: the ids that reveal each, and how its advice differs.
+
+use std::sync::LazyLock;
+
+use regex::RegexSet;
+
+use super::{Context, Found, Situation};
+use crate::health::verdict::rules;
+use crate::model::Name;
+
+#[derive(Debug)]
+pub(super) struct Framework {
+    /// A regular expression for any of `group ID`, `client ID`, `assignor NAME`, `topic NAME` (the one that decides the
+    /// verdict), and `standalone` (commits without members).
+    pattern: &'static str,
+    /// The setting for the number of members.
+    pub member_count: Option<&'static str>,
+    /// Consumer settings with their names in this framework.
+    settings: &'static [(&'static str, &'static str)],
+    /// The prefix of its group ids, and where its state shows. `NAME` is the rest of the id.
+    status: Option<(&'static str, &'static str)>,
+    /// Why it is behind on purpose.
+    pub waits: Option<&'static str>,
+    /// A member that fails leaves the group as if it were shut down.
+    pub hides_failures: bool,
+    /// A member without partitions may keep a standby of another's state. Only the streams protocol shows that.
+    pub has_standbys: bool,
+}
+
+macro_rules! prefixed {
+    ($prefix:literal: $($name:literal),*) => { &[$(($name, concat!($prefix, $name))),*] };
+}
+
+const PLAIN: Framework = Framework {
+    pattern: "",
+    member_count: None,
+    settings: &[],
+    status: None,
+    waits: None,
+    hides_failures: false,
+    has_standbys: false,
+};
+
+/// The first one that matches counts.
+static FRAMEWORKS: &[Framework] = &[
+    // A sink of Kafka Connect
+    Framework {
+        pattern: "^client connector-consumer-|^group connect-",
+        member_count: Some("tasks.max"),
+        settings: prefixed!("consumer.override.": "max.poll.interval.ms", "max.poll.records", "session.timeout.ms",
+            "partition.assignment.strategy", "auto.offset.reset", "group.instance.id"),
+        status: Some(("connect-", "the connector's status (GET /connectors/NAME/status)")),
+        hides_failures: true,
+        ..PLAIN
+    },
+    // Kafka Streams
+    Framework {
+        pattern: "^assignor stream$|^client .*-StreamThread-",
+        member_count: Some("num.stream.threads"),
+        has_standbys: true,
+        ..PLAIN
+    },
+    // Spring for Apache Kafka
+    Framework {
+        pattern: r"^topic .*(-retry(-[0-9]+)?|-dlt|\.DLT)$",
+        waits: Some("A retry or dead-letter topic waits on purpose"),
+        ..PLAIN
+    },
+    // A target group of MirrorMaker 2
+    Framework {
+        pattern: "^standalone$",
+        waits: Some(
+            "If MirrorMaker syncs its offsets, they trail by its sync interval and offset.lag.max, and only the source \
+             cluster shows the real lag",
+        ),
+        ..PLAIN
+    },
+];
+
+/// The framework that runs a group.
+pub(super) fn of(situation: &Situation<'_>, context: &Context) -> &'static Framework {
+    static PATTERNS: LazyLock<RegexSet> =
+        LazyLock::new(|| RegexSet::new(FRAMEWORKS.iter().map(|it| it.pattern)).unwrap_or_default());
+    let reasons = &situation.judgement.reasons;
+    let worst = reasons.iter().find_map(|finding| situation.partitions.get(finding.partition?));
+    // The client ids of members say more than a name that anybody may choose.
+    let id = context.identities.first().map_or(("group", &context.group), |member| ("client", &member.client_id));
+    let names = [Some(id), situation.assignor.map(|it| ("assignor", it)), worst.map(|it| ("topic", &it.topic))];
+    let signs = names.into_iter().flatten().map(|(kind, name)| format!("{kind} {}", name.raw()));
+    let signs = signs.chain(situation.finding(&rules::STANDALONE).map(|_| "standalone".to_owned()));
+    signs.filter_map(|sign| PATTERNS.matches(&sign).iter().next()).min().map_or(&PLAIN, |index| &FRAMEWORKS[index])
+}
+
+impl Framework {
+    /// Where the state of a group's consumers shows, if not in their logs.
+    pub(super) fn status(&self, group: &Name) -> Option<String> {
+        let ((prefix, place), group) = (self.status?, group.safe());
+        Some(place.replace("NAME", group.strip_prefix(prefix).unwrap_or("NAME")))
+    }
+
+    /// The advice with this framework's names for settings.
+    pub(super) fn renaming(&self, mut found: Found) -> Found {
+        for setting in &mut found.settings {
+            let Some((usual, own)) = self.settings.iter().find(|(usual, _)| *usual == setting.name) else { continue };
+            setting.name = own;
+            for text in found.brief.iter_mut().map(|(_, action)| action).chain([&mut found.text]) {
+                *text = text.replace(usual, own);
+            }
+        }
+        found
+    }
+}

@@ -1,0 +1,152 @@
+//! Some members are much slower than the others: because of their hosts, or because of the records that they get.
+
+use std::collections::BTreeSet;
+
+use super::capacity::{OUTPUT_FELL, fall_of_output, has_slowed, lacks_capacity};
+use super::{CAPACITY, CONSUMER_GROUPS, Case, Evidence, Found, Remedy, SHARED_LIMIT, SKEWED_LAG, TOO_SLOW, rate};
+use crate::health::Drain;
+use crate::health::verdict::rules;
+use crate::model::Name;
+use crate::model::figures::and_more;
+
+/// A former owner was as slow if it read at most this many times as much.
+const AS_SLOW: f64 = 1.5;
+/// The owners of a topic are slow below this share of what another member keeps up with.
+const SLOW_OWNER: f64 = 0.5;
+
+/// A member that is slow for some reason.
+struct Suspect {
+    member: usize,
+    capacity: f64,
+    /// What shows that it is slow.
+    reads: String,
+}
+
+/// The member that is slower than its peers or, where they do not show their speed, the only one behind since the output
+/// fell.
+fn suspect(case: &Case<'_>) -> Option<Suspect> {
+    // A slow member commits seldom, so the trend of its backlog may be unknown.
+    if let Some(slow) =
+        case.context.slow_member.filter(|_| case.is_behind() || case.finding(&rules::NO_TREND).is_some())
+    {
+        // One member does not explain why the others have slowed down.
+        if !slow.peers_keep_up && has_slowed(case) {
+            return None;
+        }
+        let least = if slow.peer_measured { "" } else { "at least " };
+        let reads = format!("reads {}, the others {least}{}", rate(slow.capacity), rate(slow.peer_rate));
+        return Some(Suspect { member: slow.member, capacity: slow.capacity, reads });
+    }
+    let (before, during, change) = fall_of_output(case).filter(|_| lacks_capacity(case))?;
+    let mut busy = case.owners(|_, backlog| backlog.exists && backlog.age > case.context.time_lag / 2).into_iter();
+    let member = busy.next().filter(|_| busy.next().is_none() && change.is_none())?;
+    let (capacity, fall) = (case.members.get(member)?.capacity?, before.output - during.output);
+    // More input would explain it as well.
+    let is_slower = capacity < OUTPUT_FELL * (capacity + fall) && during.input - before.input < fall / 2.0;
+    let reads = format!("reads {}, and the group's output fell by {}", rate(capacity), rate(fall));
+    is_slower.then_some(Suspect { member, capacity, reads })
+}
+
+/// A topic whose several owners are all behind, while the other members keep up. Returns it with those owners.
+fn topic_behind<'a>(case: &'a Case<'_>) -> Option<(&'a Name, BTreeSet<usize>)> {
+    let behind = case.owners(|_, backlog| backlog.exists && backlog.age > case.context.time_lag);
+    if behind.len() < 2 || behind.len() == case.owners(|_, _| true).len() {
+        return None;
+    }
+    let mut topics = case.partitions.chunk_by(|a, b| a.topic == b.topic);
+    let topic = topics.find(|same| same.iter().filter_map(|it| it.owner).collect::<BTreeSet<_>>() == behind)?;
+    Some((&topic[0].topic, behind))
+}
+
+pub(crate) const COSTLY_RECORDS: Remedy = Remedy {
+    name: "costly_records",
+    source: CONSUMER_GROUPS,
+    evidence: Evidence::Rates,
+    answers: TOO_SLOW,
+    find: costly_records,
+    #[cfg(test)]
+    docs: "A member is slow, and the former owner of its oldest backlog was as slow. Or the owners of one topic are \
+           all behind, and have read less than half of what another member keeps up with. Silences other advice on \
+           capacity. Figures: `topic`, `partition`, `capacity`.",
+};
+
+fn costly_records(case: &Case<'_>) -> Option<Found> {
+    let of_partition = || {
+        let Suspect { member, capacity, .. } = suspect(case)?;
+        let moved = case.backlogs().filter(|(partition, backlog)| {
+            partition.owner == Some(member)
+                && backlog.slowest_before.is_some_and(|it| f64::from(it) <= AS_SLOW * capacity)
+        });
+        let (partition, _) = moved.max_by_key(|(_, backlog)| backlog.age)?;
+        let cause = format!("The slowness moved with {}: its records cost more ({})", partition.name(), rate(capacity));
+        let action = "Find what makes them slow, or spread their keys";
+        // Only a faster member shows that it is not slow for all.
+        let found = match case.context.slow_member {
+            Some(_) => Found::because(cause, action.to_owned()),
+            None => Found::because(cause, format!("{action}. Or a database or API has become slow for all records"))
+                .or_else(&SHARED_LIMIT),
+        };
+        Some((found.figure("partition", partition.number).silencing(CAPACITY), &partition.topic, capacity))
+    };
+    let of_topic = || {
+        let (topic, owners) = topic_behind(case).filter(|_| case.is_behind())?;
+        let slowest = case.backlogs().filter(|(it, _)| it.topic == *topic).filter_map(|(_, backlog)| backlog.slowest);
+        let capacity = f64::from(slowest.reduce(f32::max)?);
+        let mut read = vec![0.0; case.members.len()];
+        for partition in &case.partitions {
+            if let Some(sum) =
+                partition.owner.filter(|owner| !owners.contains(owner)).and_then(|owner| read.get_mut(owner))
+            {
+                *sum += partition.consumed.unwrap_or(0.0);
+            }
+        }
+        let others = read.into_iter().reduce(f64::max).filter(|others| capacity < SLOW_OWNER * others)?;
+        let cause = format!(
+            "Records of {topic} cost more: its owners slow to {}, others read {}",
+            rate(capacity),
+            rate(others)
+        );
+        let action = "Give that topic consumers of its own, or find what makes its records slow".to_owned();
+        Some((Found::because(cause, action).silencing(CAPACITY), topic, capacity))
+    };
+    let (found, topic, capacity) = of_topic().or_else(of_partition)?;
+    Some(found.naming([topic]).figure("topic", topic).figure("capacity", capacity))
+}
+
+pub(crate) const SLOW_MEMBER: Remedy = Remedy {
+    name: "slow_member",
+    source: CONSUMER_GROUPS,
+    evidence: Evidence::Rates,
+    answers: TOO_SLOW,
+    find: slow_member,
+    #[cfg(test)]
+    docs: "A member with a backlog has at most 65 % of the median capacity of those that read the same topics, or \
+           80 % of what they keep up with, beyond the errors of both figures. Or it alone is behind since the \
+           output fell. Look at its host first. Stop it without a replacement only if the others have capacity to \
+           spare. Figures: `member`, `client_id`, `host`, `capacity`, `peer_rate`, `drain_without_ms`.",
+};
+
+fn slow_member(case: &Case<'_>) -> Option<Found> {
+    let Suspect { member, capacity, reads } = suspect(case).filter(|_| topic_behind(case).is_none())?;
+    let (who, label, slow) = (case.context.identities.get(member)?, case.label(Some(member)), case.context.slow_member);
+    let action = format!("Check or replace {}{}", case.located(member), and_more(slow.map_or(0, |it| it.also_slow)));
+    let test = "If the next owner is as slow, the records cost more";
+    let mut found = Found::new(format!("{action}: it {reads}. {test}."))
+        .brief(format!("{label} {reads}"), format!("{action}. {test}"))
+        .naming([&label])
+        .or_else(&COSTLY_RECORDS)
+        .figure("member", &who.id)
+        .figure("client_id", &who.client_id)
+        .figure("host", &case.host(member)?)
+        .figures([("capacity", Some(capacity)), ("peer_rate", slow.map(|it| it.peer_rate))]);
+    if let drain @ Drain::In(time) = case.context.drain_without_slow
+        && !matches!(case.drain, Drain::In(now) if now <= time)
+    {
+        found = found.adding(&format!("Without it, the lag drains in {drain}.")).figure("drain_without_ms", time);
+    }
+    Some(match slow {
+        Some(slow) if slow.peers_keep_up => found.silencing(CAPACITY),
+        Some(_) => found.silencing(&[SKEWED_LAG]),
+        None => found,
+    })
+}

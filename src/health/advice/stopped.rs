@@ -1,0 +1,112 @@
+//! Consumption that has stopped in more than one partition: members that hang, are held back, or are gone.
+
+use super::{
+    Backlog, CAPACITY, CHURN, CONSUMER_GROUPS, Case, Evidence, Found, Partition, Remedy, SHARED_LIMIT, STUCK_RECORD,
+};
+use crate::health::Severity;
+use crate::health::tuning::OVERTAKEN_BY;
+use crate::health::verdict::rules;
+use crate::model::figures::and_more;
+
+/// Single records do not stop at least this many partitions, and one in so many, at once.
+const MANY: usize = 3;
+
+pub(crate) const FETCH_QUOTA: Remedy = Remedy {
+    name: "fetch_quota",
+    source: "Kafka documentation, Quotas",
+    evidence: Evidence::Facts,
+    answers: &[&rules::STUCK, &rules::REPEATS],
+    find: fetch_quota,
+    #[cfg(test)]
+    docs: "At least three partitions, and a third of all, stand still under live owners while others go on, and no single \
+           member explains it. A broker that throttles a client serves only some fetches. The client's metric \
+           `fetch-throttle-time-max` tells this from stuck records. No reset is offered. Figures: `partitions`, `topic`, \
+           `partition`, `offset`.",
+};
+
+fn fetch_quota(case: &Case<'_>) -> Option<Found> {
+    let (_, first) = case.finding(&rules::STUCK).or_else(|| case.finding(&rules::REPEATS))?;
+    let stands_still = |partition: &Partition<'_>, backlog: &Backlog| {
+        backlog.stalled_for >= OVERTAKEN_BY && partition.owner.is_some() && !partition.has(&rules::SILENT)
+    };
+    let going_on = case.owners(|it, backlog| !stands_still(it, backlog) && it.consumed.is_some_and(|rate| rate > 0.0));
+    // One record can stop a whole member, but not several.
+    let held_back = case.owners(stands_still);
+    let is_one_member = held_back.len() < 2 && held_back.is_disjoint(&going_on);
+    let waiting = case.backlogs().filter(|(partition, backlog)| stands_still(partition, backlog)).count();
+    let (all, offset) = (case.partitions.len(), first.commit?);
+    let is_many = waiting >= MANY && MANY * waiting >= all;
+    if !is_many || going_on.is_empty() || is_one_member || case.finding(&rules::CRASH_LOOP).is_some() {
+        return None;
+    }
+    let cause = format!("{waiting} of {all} partitions wait while the others go on");
+    let (quota, quotas) = case.quota();
+    let action = format!(
+        "Suspect {quota}. If the consumers are not throttled, look in their logs for offset {offset} of {}",
+        first.name()
+    );
+    let found =
+        Found::because(cause, action).or_else(&STUCK_RECORD).naming([&first.topic]).figure("partitions", waiting);
+    let found = found.figure("topic", &first.topic).figure("partition", first.number).figure("offset", offset);
+    Some(found.checked_by(quotas).silencing(&[STUCK_RECORD]).silencing(CAPACITY).silencing(CHURN))
+}
+
+pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
+    name: "silent_members",
+    source: CONSUMER_GROUPS,
+    evidence: Evidence::Facts,
+    answers: &[&rules::SILENT],
+    find: silent_members,
+    #[cfg(test)]
+    docs: "Members are in the group, and commit nothing although records wait. One member hangs, or waits at a \
+           record. If all do, they probably wait for the same thing. Figures: `members`, `member`, `host`.",
+};
+
+fn silent_members(case: &Case<'_>) -> Option<Found> {
+    let (_, worst) = case.finding(&rules::SILENT)?;
+    let (member, silent) = (worst.owner?, case.owners(|partition, _| partition.has(&rules::SILENT)).len().max(1));
+    let (label, who) = (case.label(Some(member)), format!("{}{}", case.located(member), and_more(silent - 1)));
+    let found = if silent > 1 && silent == case.owners(|_, backlog| backlog.exists).len() {
+        let text = format!("Check what all {silent} members wait for: a database, an API, or the brokers.");
+        Found::new(text).adding(&format!("Look at {}.", case.log("their logs"))).or_else(&SHARED_LIMIT)
+    } else {
+        let place = case.log(&format!("the log or a thread dump of {who}"));
+        let text = format!("Check {place}, then restart it. If the next owner stops there too, a record is stuck.");
+        Found::new(text).naming([&label]).or_else(&STUCK_RECORD)
+    };
+    let id = case.context.identities.get(member).map(|who| &who.id);
+    let found = found.figure("members", silent).figures([("member", id), ("host", case.host(member).as_ref())]);
+    Some(found.silencing(CAPACITY))
+}
+
+pub(crate) const NO_CONSUMERS: Remedy = Remedy {
+    name: "no_consumers",
+    source: CONSUMER_GROUPS,
+    evidence: Evidence::Facts,
+    answers: &[&rules::NO_MEMBERS, &rules::NO_OWNER, &rules::NOT_SUBSCRIBED],
+    find: no_consumers,
+    #[cfg(test)]
+    docs: "Records have waited too long in partitions without an owner: the group has no members, no member \
+           subscribes to their topic any more, or the assignor left them out. Figures: `partitions`, `topic`.",
+};
+
+fn no_consumers(case: &Case<'_>) -> Option<Found> {
+    let (finding, partition) = NO_CONSUMERS
+        .answers
+        .iter()
+        .find_map(|rule| case.finding(rule).filter(|(finding, _)| finding.severity <= Severity::Warn))?;
+    let (rule, topic) = (finding.reason.declaration(), &partition.topic);
+    let text = if *rule == rules::NO_OWNER {
+        let name = format!("{}{}", partition.name(), and_more(finding.count - 1));
+        format!(
+            "Restart a member, so that {name} is assigned. If it is not, check the assignor and who may read {topic}."
+        )
+    } else if *rule == rules::NOT_SUBSCRIBED {
+        format!("Find the application that read {topic}, and check whether it should be running.")
+    } else if case.framework.hides_failures {
+        format!("Check {}: a failed task leaves the group like a stopped one.", case.log("its log"))
+    } else {
+        "Check whether its consumers should be running.".to_owned()
+    };
+    Some(Found::new(text).naming([topic]).figure("partitions", finding.count).figure("topic", topic))
+}

@@ -1,0 +1,139 @@
+//! What was changed in a group around its incidents, and how its throughput differed before and after.
+
+use std::time::Duration;
+
+use super::Incident;
+use super::advice::rate;
+use super::lag_rise::FlowHistory;
+use super::rebalances::{CauseKind, Summary};
+use super::tuning::{COMPLETE, RATE_NOISE};
+use crate::model::figures::plural;
+use crate::model::{At, Name, Wall};
+
+/// Rebalances that follow each other this closely are one change. A rollout waits for each pod to be ready.
+const ONE_CHANGE: Duration = Duration::from_secs(90);
+/// How long before an incident a change may have caused it.
+const LEAD: Duration = Duration::from_secs(900);
+/// The longest time over which the throughput before a change is measured.
+const WINDOW: Duration = Duration::from_secs(600);
+const MAX_CHANGES: usize = 16;
+
+/// Members were added, removed or replaced, or the assignor changed.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Change {
+    pub began: Wall,
+    pub ended: Wall,
+    /// The number of members before and after.
+    pub members: (usize, usize),
+    pub replaced: usize,
+    /// The new assignor.
+    pub assignor: Option<Name>,
+    /// The records per second that the group read; `None` if that is not known.
+    pub before: Option<f64>,
+    pub after: Option<f64>,
+    /// It was made during the incident that is still open.
+    pub(crate) is_in_open_incident: bool,
+    /// It was made shortly before that.
+    pub(crate) precedes_open_incident: bool,
+}
+
+impl Change {
+    /// Whether all members were replaced.
+    pub fn is_deployment(&self) -> bool {
+        self.replaced > 0 && self.replaced >= self.members.0.min(self.members.1)
+    }
+
+    pub(crate) fn has_helped(&self) -> bool {
+        self.before.zip(self.after).is_some_and(|(before, after)| after > before * (1.0 + 2.0 * RATE_NOISE))
+    }
+
+    /// Such as `4 to 6 members`, where `to` is a word or an arrow.
+    pub(crate) fn describe(&self, to: &str) -> String {
+        let (before, after) = self.members;
+        let replaced = match self.replaced {
+            0 => None,
+            _ if self.is_deployment() => Some("deployment".to_owned()),
+            members => Some(format!("{} replaced", plural(members, "member"))),
+        };
+        let count = (before != after).then(|| format!("{before} {to} {}", plural(after, "member")));
+        let assignor = self.assignor.as_ref().map(|name| format!("assignor {name}"));
+        [replaced, count, assignor].into_iter().flatten().collect::<Vec<_>>().join(", ")
+    }
+
+    /// Such as `60/s to 90/s`.
+    pub(crate) fn effect(&self, to: &str) -> Option<String> {
+        Some(format!("{} {to} {}", rate(self.before?), rate(self.after?)))
+    }
+}
+
+/// A group at one moment.
+pub(crate) struct History<'a> {
+    pub incidents: &'a [Incident],
+    pub rebalances: &'a Summary,
+    pub flow: &'a FlowHistory,
+    pub members: usize,
+    /// The records per second that its present members read.
+    pub throughput: Option<f64>,
+    pub time_lag: Duration,
+    /// The wall clock at the stream's time 0.
+    pub started: Wall,
+    pub now: At,
+}
+
+impl History<'_> {
+    /// The changes since shortly before its first incident, oldest first.
+    pub(crate) fn changes(&self) -> Vec<Change> {
+        let Some(first) = self.incidents.first() else { return Vec::new() };
+        let mut changes = self.unmeasured(self.started.at(first.began).minus(LEAD));
+        let spans: Vec<(At, At)> =
+            changes.iter().map(|change| (self.started.when(change.began), self.started.when(change.ended))).collect();
+        for (index, (change, (began, ended))) in changes.iter_mut().zip(&spans).enumerate() {
+            let incident = self.incidents.iter().find(|it| it.ended.is_none_or(|it| it > *began));
+            // Only with a backlog is the throughput a limit. It had one before the incident opened.
+            let busy_since = incident.filter(|it| it.began <= *began).map(|it| it.began.minus(self.time_lag));
+            let opened = self.incidents.last().filter(|it| it.ended.is_none()).map(|it| it.began);
+            change.is_in_open_incident = opened.is_some_and(|at| at <= *began);
+            change.precedes_open_incident = opened.is_some_and(|at| at > *began && at.since(*ended) <= LEAD);
+            let earlier = index.checked_sub(1).map(|earlier| spans[earlier].1);
+            let from = busy_since.max(earlier).map_or(began.minus(WINDOW), |from| from.max(began.minus(WINDOW)));
+            change.before = self.flow.output(from, *began);
+            let until = [spans.get(index + 1).map(|next| next.0), incident.and_then(|it| it.ended)];
+            change.after = match until.into_iter().flatten().min() {
+                Some(until) => self.flow.output(*ended, until),
+                None => self.throughput.filter(|_| self.now.since(*ended) >= COMPLETE),
+            };
+        }
+        changes
+    }
+
+    fn unmeasured(&self, since: Wall) -> Vec<Change> {
+        let ongoing = self.rebalances.ongoing.as_ref().map(|it| (it.joined.count, it.gone.count)).unwrap_or_default();
+        let mut members = (self.members + ongoing.1).saturating_sub(ongoing.0);
+        let mut changes = Vec::new();
+        for chain in self.rebalances.list.chunk_by(|newer, older| newer.began.since(older.ended) <= ONE_CHANGE) {
+            let (began, ended) = (chain[chain.len() - 1].began, chain[0].ended);
+            if ended < since || changes.len() == MAX_CHANGES {
+                break;
+            }
+            let (joined, gone) = chain.iter().fold((0, 0), |sum, it| (sum.0 + it.joined.count, sum.1 + it.gone.count));
+            let counts = ((members + gone).saturating_sub(joined), members);
+            members = counts.0;
+            let assignor = chain.iter().flat_map(|it| &it.causes).find_map(|cause| match &cause.kind {
+                CauseKind::Assignor { from: Some(_), to } => to.clone(),
+                _ => None,
+            });
+            let replaced = joined.min(gone);
+            // Members that come and go again and again were not changed by anybody, and neither was a new group.
+            let is_churn = replaced > 2 * counts.0.max(counts.1);
+            let is_birth = counts.0 == 0 && self.rebalances.since.is_some_and(|it| began.since(it) <= ONE_CHANGE);
+            if (joined + gone > 0 || assignor.is_some()) && !is_churn && !is_birth {
+                let replaced = replaced.min(counts.0);
+                changes.push(Change { began, ended, members: counts, replaced, assignor, ..Change::default() });
+            }
+        }
+        changes
+            .retain(|change| change.members.0 != change.members.1 || change.replaced > 0 || change.assignor.is_some());
+        changes.reverse();
+        changes
+    }
+}

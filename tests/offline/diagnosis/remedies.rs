@@ -1,0 +1,75 @@
+//! Advice on recordings whose truth is known, and on simulated groups that follow it. The conditions are model-labelled.
+
+use lagtop::monitor::view::GroupView;
+
+use super::production::{at, output, throughout};
+use super::replay::{END, advises};
+use super::simulator::follow::Followed;
+use super::simulator::workload::Fault;
+
+fn begins_with(group: &GroupView, remedy: &str, words: &str) -> bool {
+    group.advice().first().is_some_and(|advice| advice.remedy == remedy && advice.text().contains(words))
+}
+
+#[test]
+fn advice_that_failed_is_not_given_again() {
+    // All members together are capped at 15 records a second. There were 3, and are 12 since 05:33.
+    throughout("cap", "05:33:10", "05:35:30", |group| begins_with(group, "await_effect", "3 to 12 members"));
+    throughout("cap", "05:36:00", END, |it| {
+        begins_with(it, "shared_limit", "12 members read no more than 3 did (15/s)")
+    });
+    let report = output("report", "cap", &["--format", "markdown"]);
+    assert!(report.contains("(3 → 12 members): 15/s → 15/s"), "{report}");
+    // The owner of an expensive partition was replaced.
+    at("costly", "05:36:20", |group| begins_with(group, "costly_records", "moved with costly-2"));
+    // It delays its records by 120 s, with 2 members and with 4.
+    throughout("delay", "05:18:00", END, |group| begins_with(group, "waits_on_purpose", r#"time-lag = "3m""#));
+    at("delay", "05:35:50", |group| begins_with(group, "waits_on_purpose", "the same with 4 members as with 2"));
+}
+
+#[test]
+fn advice_that_deletes_skips_or_stops_needs_evidence() {
+    throughout("crash-abandoned/backend", "0", END, |group| !advises(group, "not_subscribed"));
+    // The idle member holds the only standby of a task.
+    throughout("streams-standby/visit-stats", "0", END, |group| !advises(group, "surplus_members"));
+    throughout("quota", "05:19:00", "05:23:20", |it| {
+        begins_with(it, "fetch_quota", "quota") && it.advice()[0].command().is_none()
+    });
+}
+
+#[test]
+fn the_first_advice_answers_the_verdict() {
+    // One member hangs, and three others are idle.
+    at("real-names/prod.notifications.email-sender.v1", "05:05:30", |it| {
+        begins_with(it, "silent_members", "thread dump")
+    });
+    at("never-assigned/checkout", "05:16:00", |group| begins_with(group, "shared_group_id", "two applications"));
+    at("two-b", "05:31:50", |group| begins_with(group, "stuck_record", "two-b-6"));
+    throughout("retry-topic/mailer-retry-160000", "05:02:00", END, |it| begins_with(it, "waits_on_purpose", "retry"));
+    throughout("mirror-target/shipping", "05:08:00", "05:42:00", |it| {
+        it.advice().iter().all(|it| it.text().contains("MirrorMaker"))
+    });
+    for (group, remedy) in
+        [("hot", "hot_partition"), ("slow", "slow_member"), ("leak", "more_members"), ("skew", "skewed_lag")]
+    {
+        at(group, "05:23:20", |group| begins_with(group, remedy, ""));
+    }
+}
+
+#[test]
+fn members_of_equal_speed_are_not_slow() {
+    throughout("ramp", "05:22:00", "05:29:20", |group| !advises(group, "slow_member"));
+    // The two owners of an expensive topic are behind.
+    throughout("mixed", "05:21:00", "05:27:20", |group| begins_with(group, "costly_records", "mixed.video"));
+}
+
+#[test]
+fn following_the_advice_finds_the_cause() {
+    let all: Vec<Followed> = (0..8).filter_map(|seed| Followed::of(seed, |_, _| ())).collect();
+    for Followed { seed, fault, steps, named_by, is_harmful, is_repeated } in &all {
+        // Causes that only rates show are scored by `cargo bench --bench simulation`.
+        let has_stopped = *fault < Fault::Overload;
+        assert!(!is_harmful && !is_repeated && (named_by.is_some() || !has_stopped), "{seed}: {fault:?} {steps:?}");
+    }
+    assert!(all.iter().filter(|it| it.named_by == Some(1)).count() >= 4, "{all:?}");
+}

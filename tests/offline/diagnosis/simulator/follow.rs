@@ -1,0 +1,113 @@
+//! An engineer who is paged, follows the advice, waits, and follows the next.
+
+use lagtop::health::Severity;
+use lagtop::health::advice::{Advice, Figure};
+use lagtop::monitor::view::GroupView;
+
+use super::Observer;
+use super::workload::{Fault, LENGTH, Workload};
+
+/// How long trouble lasts before the engineer looks, and how long they wait for the effect of a step, in seconds.
+const PAGED_AFTER: i64 = 120;
+const WAIT: i64 = 300;
+
+/// How one fault went.
+#[derive(Debug, Clone)]
+pub(crate) struct Followed {
+    pub seed: u64,
+    pub fault: Fault,
+    /// The remedies that were followed, up to the first that was right.
+    pub steps: Vec<&'static str>,
+    /// The number of steps until one named the true cause, alone or as one of two.
+    pub named_by: Option<usize>,
+    /// It offered to skip or delete although nothing was stuck, or to stop members that were needed.
+    pub is_harmful: bool,
+    /// A step that had failed was advised again.
+    pub is_repeated: bool,
+}
+
+fn figure<'a>(advice: &'a Advice, name: &str) -> Option<&'a Figure> {
+    advice.found.figures.iter().find(|(it, _)| *it == name).map(|(_, figure)| figure)
+}
+
+fn count(advice: &Advice, name: &str) -> Option<usize> {
+    if let Figure::Count(count) = figure(advice, name)? { usize::try_from(*count).ok() } else { None }
+}
+
+fn name<'a>(advice: &'a Advice, name: &str) -> Option<&'a str> {
+    if let Figure::Name(name) = figure(advice, name)? { Some(name.raw()) } else { None }
+}
+
+/// The remedies that name the cause of a fault.
+fn true_causes(workload: &Workload, fault: Fault) -> &'static [&'static str] {
+    let slowest = workload.simulation.consumers.iter().map(|it| it.capacity).fold(f64::MAX, f64::min);
+    let is_hot = (0..workload.simulation.logs.len()).any(|partition| workload.load(partition) > slowest);
+    match fault {
+        Fault::StuckRecord | Fault::CrashLoop => &["stuck_record"],
+        Fault::HangingMember => &["silent_members"],
+        Fault::AllMembersDie | Fault::Unassigned => &["no_consumers"],
+        Fault::Overload if is_hot => &["more_members", "skewed_lag", "hot_partition"],
+        Fault::Overload => &["more_members", "skewed_lag"],
+        Fault::SlowMember => &["slow_member"],
+        Fault::HotPartition => &["hot_partition"],
+        Fault::ExpensivePartition => &["costly_records"],
+        Fault::SharedLimit => &["shared_limit"],
+        Fault::SlowDeployment => &["slow_deployment"],
+    }
+}
+
+/// Does what wrong advice says, as far as that changes anything. Returns whether it did.
+fn act(workload: &mut Workload, advice: &Advice, group: &GroupView) -> bool {
+    let members = workload.simulation.consumers.len();
+    let goal = match advice.remedy {
+        "more_members" => ["first_step", "in_time", "to_fall"].into_iter().find_map(|it| count(advice, it)),
+        "waits_on_purpose" => Some(members + 1),
+        "skewed_lag" => count(advice, "more_members").map(|more| members + more),
+        _ => None,
+    };
+    (members..goal.unwrap_or(0)).for_each(|_| workload.add_member());
+    let replaced = group.members.iter().position(|member| Some(member.id.raw()) == name(advice, "member"));
+    if let Some(member) = replaced.filter(|member| *member < members) {
+        workload.simulation.leave(member);
+        workload.add_member();
+    }
+    goal.is_some_and(|goal| goal > members) || replaced.is_some()
+}
+
+impl Followed {
+    /// Follows up to two pieces of advice on a workload with one lasting fault. `None` if that never pages anybody.
+    pub(crate) fn of(seed: u64, mut each: impl FnMut(&Workload, &GroupView)) -> Option<Self> {
+        let (mut workload, mut observer) = (Workload::with_one_fault(seed), Observer::default());
+        let (fault, from) = (workload.faults[0].fault, workload.faults[0].from);
+        let mut followed =
+            Self { seed, fault, steps: Vec::new(), named_by: None, is_harmful: false, is_repeated: false };
+        let (mut next_look, mut failed) = (0, None);
+        while workload.simulation.seconds() < LENGTH && followed.steps.len() < 2 && followed.named_by.is_none() {
+            workload.run(workload.simulation.poll_seconds);
+            let (group, now) =
+                (observer.poll(&workload.simulation, workload.simulation.reads_log), workload.simulation.seconds());
+            each(&workload, &group);
+            // A consumer that waits on purpose is a warning before its fault, too.
+            let paging = if workload.simulation.delay_seconds > 0 { Severity::Critical } else { Severity::Warn };
+            if now < from || group.judgement.severity > paging {
+                next_look = next_look.max(now + PAGED_AFTER);
+            }
+            let advice = (now >= next_look).then(|| group.advice().first()).flatten();
+            let Some(advice) = advice.filter(|advice| advice.remedy != "await_effect") else { continue };
+            followed.steps.push(advice.remedy);
+            let causes = true_causes(&workload, fault);
+            if causes.contains(&advice.remedy) || name(advice, "alternative").is_some_and(|it| causes.contains(&it)) {
+                followed.named_by = Some(followed.steps.len());
+            }
+            followed.is_harmful |=
+                (advice.command().is_some() && !causes.contains(&advice.remedy)) || advice.remedy == "surplus_members";
+            followed.is_repeated |= failed == Some(advice.remedy);
+            if followed.named_by.is_none() {
+                failed = act(&mut workload, advice, &group).then_some(advice.remedy);
+            }
+            next_look = now + WAIT;
+        }
+        // A first step may cure the trouble without naming its cause.
+        (!followed.steps.is_empty()).then_some(followed)
+    }
+}
