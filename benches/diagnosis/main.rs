@@ -42,7 +42,7 @@ struct Arguments {
     /// Score the run in the folder again with this build, without a broker.
     #[arg(long)]
     replay: bool,
-    /// Only the workloads whose name contains this.
+    /// Only the workloads whose name contains this. The Zipf groups run only if it begins with `zipf`.
     #[arg(long, default_value = "")]
     only: String,
     /// The seed of the Zipf groups.
@@ -62,8 +62,8 @@ struct Run {
 
 fn main() {
     let Arguments { folder, replay, only, seed, .. } = Arguments::parse();
-    let mut workloads = workloads::all();
-    workloads.extend(planned::workloads(seed));
+    // Each of their plans replays the whole recording, which would take too long beside the other workloads.
+    let mut workloads = if only.starts_with("zipf") { planned::workloads(seed) } else { workloads::all() };
     workloads.retain(|workload| workload.name.contains(&only));
     assert!(!workloads.is_empty(), "no workload has {only:?} in its name");
     let file = folder.join("run.json");

@@ -33,12 +33,13 @@ pub(crate) struct Printed {
 impl Printed {
     /// The plan at the end of a recording.
     pub(crate) fn of(recording: &Path, group: &str) -> Self {
-        let saved = run(lagtop(&["plan", "-g", group, "--format", "json"]).arg(recording));
+        // Without a deadline: a debug build on a busy machine takes minutes to replay the recording.
+        let saved = lagtop(&["plan", "-g", group, "--format", "json"]).arg(recording).output().expect("lagtop").stdout;
         let file = recording.with_file_name(format!("{group}.json"));
-        std::fs::write(&file, &saved.out).expect("a file for the plan");
+        std::fs::write(&file, &saved).expect("a file for the plan");
         let printed = run(lagtop(&["plan", "--format", "properties", "--input"]).arg(file)).out;
         let settings = printed.lines().filter(|line| !line.starts_with('#')).filter_map(|line| line.split_once('='));
-        let plan: &Value = &saved.json()["plan"];
+        let plan = &serde_json::from_slice::<Value>(&saved).expect("a plan")["plan"];
         Self {
             settings: settings.map(|(key, value)| (key.to_owned(), value.to_owned())).collect(),
             forecast_s: plan["drains"]["ms"].as_f64().map(|ms| ms / 1000.0),
