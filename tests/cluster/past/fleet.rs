@@ -131,7 +131,7 @@ fn is_same(ours: &Verdicts, theirs: &Verdicts) -> Result<(), String> {
 fn as_planned(view: &View) -> Result<(), String> {
     let told = verdicts(view)?;
     let other = FLEET.iter().find(|reader| told[reader.id].0 != reader.verdict);
-    other.map_or(Ok(()), |reader| Err(format!("{}: {:?}", reader.id, told[reader.id])))
+    other.and_then(|reader| view.group(&Name::new(reader.id))).map_or(Ok(()), |group| Err(format!("{group:?}")))
 }
 
 #[test]

@@ -202,7 +202,8 @@ impl Track {
             (Some(_), Some(written)) => written.time_lag(now, if group.is_past { Duration::MAX } else { group.fresh }),
             (None, Some(written)) => written.at_least(now),
         };
-        if lag.behind().is_some() || matches!(lag, PartitionLag::NoCommit { .. }) {
+        // A commit that goes missing does not show that the records behind it were read.
+        if lag.behind().is_some() || (matches!(lag, PartitionLag::NoCommit { .. }) && (waits || self.moved.is_none())) {
             self.lagging = (waits && !control_record).then(|| self.lagging.unwrap_or(now));
         }
         // A lag of the past is an estimate, and must never be shown as the last known one.
