@@ -12,6 +12,9 @@ use std::num::NonZero;
 use diagnosis::simulator::follow::Followed;
 use diagnosis::simulator::score::Score;
 
+/// A condition with its name.
+type Named<T> = (&'static str, fn(&T) -> bool);
+
 /// The result for each seed, on all cores.
 fn for_seeds<T: Send>(first: u64, count: u64, run: fn(u64) -> T) -> Vec<T> {
     let threads = std::thread::available_parallelism().map_or(1, NonZero::get);
@@ -34,7 +37,7 @@ fn main() {
     println!("Seeds {first} to {}\n\n| check | count | share |\n| --- | --- | --- |", first + count - 1);
     let scores = for_seeds(first, count, |seed| Score::of(seed, |_, _, _| ()));
     let sum = |among: fn(&Score) -> bool, of: fn(&Score) -> usize| scores.iter().filter(|it| among(it)).map(of).sum();
-    let kinds: [(&str, fn(&Score) -> bool); 2] = [("keep up", |it| it.keeps_up), ("have no fault", |it| it.is_healthy)];
+    let kinds: [Named<Score>; 2] = [("keep up", |it| it.keeps_up), ("have no fault", |it| it.is_healthy)];
     for (kind, among) in kinds {
         row(
             &format!("groups that {kind}: critical for two minutes"),
@@ -45,7 +48,7 @@ fn main() {
     }
     row("polls with trouble that look fine", sum(|_| true, |it| it.false_ok), sum(|_| true, |it| it.trouble));
     row("groups with such a poll", sum(|it| it.false_ok > 0, |_| 1), sum(|it| it.trouble > 0, |_| 1));
-    let kinds: [(&str, fn(&Score) -> bool); 3] =
+    let kinds: [Named<Score>; 3] =
         [("all groups", |_| true), ("no fault", |it| it.is_healthy), ("faults", |it| !it.is_healthy)];
     for (kind, among) in kinds {
         row(
@@ -56,7 +59,7 @@ fn main() {
     }
     let followed: Vec<Followed> =
         for_seeds(first, count, |seed| Followed::of(seed, |_, _| ())).into_iter().flatten().collect();
-    let checks: [(&str, fn(&Followed) -> bool); 4] = [
+    let checks: [Named<Followed>; 4] = [
         ("the first advice names the cause", |it| it.named_by == Some(1)),
         ("the first or the second does", |it| it.named_by.is_some()),
         ("advice is harmful", |it| it.is_harmful),

@@ -35,9 +35,7 @@ pub(crate) fn concentration(breakdown: Breakdown, slices: &[Slice]) -> Option<(S
         _ if slices.len() == 1 => format!("There is only one {place}, so there is nothing to compare."),
         _ if is_concentrated => format!("The trouble is on {place} {name}: it has {there} of {troubled} in trouble."),
         _ if is_most => {
-            format!(
-                "Too little to blame one {place}: {name} has {there} of {troubled} in trouble, which may be chance."
-            )
+            format!("It may be chance that {place} {name} has {there} of {troubled} in trouble.")
         }
         _ => {
             format!("It is not one {place}: {troubled} in trouble are on {places} of {}.", plural(slices.len(), place))
@@ -55,8 +53,8 @@ mod tests {
         for (brokers, begins) in [
             (&[(30, 0), (30, 9), (30, 1)][..], "The trouble is on broker 1: it has 9 of 10 partitions in trouble."),
             (&[(30, 4), (30, 5), (30, 0)], "It is not one broker: 9 partitions in trouble are on 2 of 3 brokers."),
-            (&[(30, 0), (30, 2), (30, 0)], "Too little to blame one broker: 1 has 2 of 2"),
-            (&[(95, 9), (5, 0)], "Too little"),
+            (&[(30, 0), (30, 2), (30, 0)], "It may be chance that broker 1 has 2 of 2"),
+            (&[(95, 9), (5, 0)], "It may be chance"),
             (&[(30, 0), (30, 0)], "No partition"),
             (&[(30, 9)], "There is only one broker"),
         ] {

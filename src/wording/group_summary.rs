@@ -77,8 +77,11 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
     let explains = if is_quiet { step.is_some() } else { !facts.is_empty() };
     facts.extend(idle(group).into_iter().chain(others).chain(rebalances).chain(problem));
     facts.extend(group.no_plan().filter(|_| !is_quiet).map(capital));
+    // Housekeeping comes last, unless there is nothing else to do.
+    let housekeeping = advice::split(group).1.iter().filter(|_| fresh).map(|it| advice::sentence(it, look));
+    let place = if step.is_some() { facts.len() } else { usize::from(explains) };
+    facts.splice(place..place, housekeeping);
 
-    facts.extend(advice::split(group).1.iter().filter(|_| fresh).map(|it| advice::sentence(it, look)));
     let mut facts = facts.iter().map(|fact| without_stop(fact));
     let why = match (fresh, explains) {
         (true, true) => facts.next(),

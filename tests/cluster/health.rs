@@ -350,8 +350,8 @@ fn a_share_group_is_judged_by_its_backlog() {
     assert_eq!(judged(&group), (Verdict::Ok, Severity::Ok, "caught_up"), "{:?}", group.judgement);
     drop(members);
     let write = || _ = kafka.produce(id, 0, 5);
-    // The oldest unread record is only seconds old, so this is still a warning.
-    let stopped = |group: &GroupView| judged(group) == (Verdict::Stopped, Severity::Warn, "no_members");
+    // The oldest unread record is only seconds old, so this is still a note.
+    let stopped = |group: &GroupView| judged(group) == (Verdict::Stopped, Severity::Note, "no_members");
     let group = until(&mut collector, id, "nobody to read what comes", write, stopped);
     let row = row(&collector, id);
     assert_eq!(

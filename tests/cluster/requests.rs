@@ -13,7 +13,7 @@ use crate::support::{
 };
 
 /// The only requests that `lagtop` may send. None of them joins a group, commits, produces or changes anything.
-const ALLOWED: [(i16, &str); 18] = [
+const ALLOWED: [(i16, &str); 19] = [
     (1, "Fetch"),
     (2, "ListOffsets"),
     (3, "Metadata"),

@@ -87,7 +87,6 @@ impl Answer {
         match self {
             Self::Listing(list) => list.as_ref().map_or(true, |list| !list.errors.is_empty()),
             Self::Metadata(metadata) | Self::TopicNames(metadata) => lost(metadata),
-            Self::Quotas(_) => false,
             Self::Configs(chunks) => chunks.iter().any(lost),
             Self::Coordinators(found) => found.iter().any(|(_, coordinator)| lost(coordinator)),
             Self::Groups(responses) => responses.first().is_some_and(|(_, response)| {
@@ -98,7 +97,7 @@ impl Answer {
             Self::Past(_, ends) => lost(ends),
             Self::LogStart(_, start) => lost(start),
             Self::LogOffsets(.., offsets) => offsets.is_empty(),
-            Self::Probe(_) | Self::Standstill(_) => false,
+            Self::Quotas(_) | Self::Probe(_) | Self::Standstill(_) => false,
         }
     }
 }

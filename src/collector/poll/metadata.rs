@@ -7,11 +7,10 @@ use std::time::Duration;
 use uuid::Uuid;
 
 use super::calls::{Answer, Call, Calls};
-use super::configs::Configs;
 use super::schedule;
 use super::state::{ClusterState, TopicConfigs};
 use crate::kafka::{CallError, ClusterMetadata, Log, TopicAnswer};
-use crate::model::{At, Cluster, Missing, Name, Presence, Scope, Topic};
+use crate::model::{At, Cluster, FetchQuota, GroupDefaults, Missing, Name, Presence, Scope, Topic};
 
 /// How long the reported controller stays. KRaft brokers name a random broker in each response.
 const CONTROLLER_MAX_AGE: Duration = Duration::from_secs(30);
@@ -122,7 +121,12 @@ impl Metadata {
     }
 
     /// Publishes the brokers and topics that have changed.
-    pub(super) fn publish(&mut self, configs: &Configs, state: &mut ClusterState) {
+    pub(super) fn publish(
+        &mut self,
+        configs: &BTreeMap<Name, TopicConfigs>,
+        (group_defaults, fetch_quotas): (GroupDefaults, Vec<FetchQuota>),
+        state: &mut ClusterState,
+    ) {
         self.forget_unwanted(state);
         let Some(cluster) = self.cluster.clone() else { return };
         let (now, published) = (state.clock.now(), state.published.cluster.as_ref());
@@ -131,7 +135,6 @@ impl Metadata {
             .iter()
             .any(|(topic, presence)| *presence == Presence::Denied && topic.raw() != Log::Shares.topic());
         let observed_at = published.map_or(now, |published| published.observed_at);
-        let (group_defaults, fetch_quotas) = (configs.defaults, configs.fetch_quotas.clone());
         let cluster = Cluster { observed_at, group_defaults, hides_topics, fetch_quotas, ..cluster };
         if published != Some(&cluster) {
             state.delta.cluster = Some(Cluster { observed_at: now, ..cluster });
@@ -140,7 +143,7 @@ impl Metadata {
             let presence = Some(state.presence(name.raw())).filter(|presence| *presence != Presence::Unknown)?;
             let partitions = state.partitions.get(name).map_or(&[][..], Vec::as_slice);
             let TopicConfigs { compacted, retention_ms, retention_bytes, segment_bytes, .. } =
-                configs.topics.get(name).copied().unwrap_or_default();
+                configs.get(name).copied().unwrap_or_default();
             let id = self.topics.get(name)?.1;
             let is_same = |old: &Topic| {
                 (old.presence, old.id, old.compacted, &old.partitions[..]) == (presence, id, compacted, partitions)

@@ -201,7 +201,8 @@ impl Poller {
         self.offsets.ask(occasion, &mut self.calls, &mut self.state);
         self.configs.ask(&mut self.calls, &self.state);
         self.wait(|call| matches!(call, Call::Offsets(..) | Call::Configs | Call::Quotas | Call::TopicNames)).await;
-        self.metadata.publish(&self.configs, &mut self.state);
+        let Configs { topics, defaults, fetch_quotas, .. } = &self.configs;
+        self.metadata.publish(topics, (*defaults, fetch_quotas.clone()), &mut self.state);
         self.offsets.publish(&mut self.state);
         merge::publish_share_lags(&mut self.state);
     }

@@ -67,7 +67,7 @@ fn waits_on_purpose(case: &Case<'_>) -> Option<Found> {
     let is_growing = case.judgement.severity == Severity::Critical;
     let level = level.filter(|_| !is_growing);
     let scaled = case.tried().find(|change| change.members.1 > change.members.0 && change.after.is_some());
-    let (cause, is_proven) = match (case.framework.waits, scaled.map(|change| change.members)) {
+    let (why, is_proven) = match (case.framework.waits, scaled.map(|change| change.members)) {
         _ if !TOO_SLOW.contains(&case.reason()?) => return None,
         (Some(why), _) if !(is_growing && case.members.is_empty()) => (why.to_owned(), true),
         _ if level.is_none() => return None,
@@ -85,7 +85,7 @@ fn waits_on_purpose(case: &Case<'_>) -> Option<Found> {
         None if is_growing => "Check the consumer's log: the age grows beyond any fixed delay".to_owned(),
         None => "Nothing, while the age stays near its delay".to_owned(),
     };
-    let mut found = Found::because(cause, action).figures([("level_ms", level)]).silencing(CAPACITY);
+    let mut found = Found::because(why, action).figures([("level_ms", level)]).silencing(CAPACITY);
     found.settings.extend(accepted.map(|age| Setting::at_least("time-lag", &age)));
     Some(if is_proven { found } else { found.or_else(&MORE_MEMBERS) })
 }
@@ -129,9 +129,8 @@ fn slow_deployment(case: &Case<'_>) -> Option<Found> {
     let below_before = last.before.zip(last.after).filter(|(before, after)| *after < share * before);
     let (before, after) = at_rise.or(below_before.filter(|_| is_limit || last.is_in_open_incident))?;
     let ago = case.now.since(last.ended);
-    let cause =
-        format!("Output fell from {} to {} with the deployment {} ago", rate(before), rate(after), duration(ago));
-    let found = Found::because(cause, "Roll it back, or find what made it slower".to_owned()).figure("ago_ms", ago);
+    let why = format!("Output fell from {} to {} with the deployment {} ago", rate(before), rate(after), duration(ago));
+    let found = Found::because(why, "Roll it back, or find what made it slower".to_owned()).figure("ago_ms", ago);
     Some(found.figure("output_before", before).figure("output", after).silencing(CAPACITY))
 }
 
@@ -160,8 +159,8 @@ fn shared_limit(case: &Case<'_>) -> Option<Found> {
         return None;
     }
     let (more, (quota, quotas)) = (if OUTPUT_FELL * after > before { "little more" } else { "no more" }, case.quota());
-    let cause = format!("{to} members read {more} than {from} did ({})", rate(after));
-    let found = Found::because(cause, format!("Check the database or API behind them, or {quota}"));
+    let why = format!("{to} members read {more} than {from} did ({})", rate(after));
+    let found = Found::because(why, format!("Check the database or API behind them, or {quota}"));
     let found = found.figure("members_before", from).figure("members", to).figure("output_before", before);
     Some(found.figure("output", after).checked_by(quotas).silencing(CAPACITY))
 }

@@ -64,9 +64,9 @@ fn shared_group_id(case: &Case<'_>) -> Option<Found> {
         first.and_then(|first| subscriptions.find(|it| !it.is_empty() && !it.iter().any(|it| first.contains(it))));
     if let Some((first, other)) = first.zip(other) {
         let (topic, other) = (&first[0], &other[0]);
-        let cause = format!("Some members subscribe to {topic}, others to {other}: probably two applications");
+        let why = format!("Some members subscribe to {topic}, others to {other}: probably two applications");
         return Some(
-            Found::because(cause, action).naming([topic, other]).figure("topic", topic).figure("other_topic", other),
+            Found::because(why, action).naming([topic, other]).figure("topic", topic).figure("other_topic", other),
         );
     }
     // A member that loses a partition may commit it late.
@@ -76,8 +76,8 @@ fn shared_group_id(case: &Case<'_>) -> Option<Found> {
     };
     let events = case.rebalances.side.iter().filter(|it| case.now.since(it.wall) <= TWO_WRITERS.1);
     let rewinds = events.filter(|it| matches!(it.what, GroupEventKind::CommitsBack { .. }) && is_calm(it.wall)).count();
-    let cause = format!("Commits moved back {rewinds} times in {}: probably two writers", duration(TWO_WRITERS.1));
+    let why = format!("Commits moved back {rewinds} times in {}: probably two writers", duration(TWO_WRITERS.1));
     let action = format!("{action}. If there is only one, it commits out of order");
     let is_trouble = case.finding(&rules::REWOUND).is_some();
-    (rewinds >= TWO_WRITERS.0 && is_trouble).then(|| Found::because(cause, action).figure("rewinds", rewinds))
+    (rewinds >= TWO_WRITERS.0 && is_trouble).then(|| Found::because(why, action).figure("rewinds", rewinds))
 }

@@ -78,12 +78,12 @@ fn costly_records(case: &Case<'_>) -> Option<Found> {
                 && backlog.slowest_before.is_some_and(|it| f64::from(it) <= AS_SLOW * capacity)
         });
         let (partition, _) = moved.max_by_key(|(_, backlog)| backlog.age)?;
-        let cause = format!("The slowness moved with {}: its records cost more ({})", partition.name(), rate(capacity));
+        let why = format!("The slowness moved with {}: its records cost more ({})", partition.name(), rate(capacity));
         let action = "Find what makes them slow, or spread their keys";
         // Only a faster member shows that it is not slow for all.
         let found = match case.context.slow_member {
-            Some(_) => Found::because(cause, action.to_owned()),
-            None => Found::because(cause, format!("{action}. Or a database or API has become slow for all records"))
+            Some(_) => Found::because(why, action.to_owned()),
+            None => Found::because(why, format!("{action}. Or a database or API has become slow for all records"))
                 .or_else(&SHARED_LIMIT),
         };
         Some((found.figure("partition", partition.number).silencing(CAPACITY), &partition.topic, capacity))
@@ -101,13 +101,13 @@ fn costly_records(case: &Case<'_>) -> Option<Found> {
             }
         }
         let others = read.into_iter().reduce(f64::max).filter(|others| capacity < SLOW_OWNER * others)?;
-        let cause = format!(
+        let why = format!(
             "Records of {topic} cost more: its owners slow to {}, others read {}",
             rate(capacity),
             rate(others)
         );
         let action = "Give that topic consumers of its own, or find what makes its records slow".to_owned();
-        Some((Found::because(cause, action).silencing(CAPACITY), topic, capacity))
+        Some((Found::because(why, action).silencing(CAPACITY), topic, capacity))
     };
     let (found, topic, capacity) = of_topic().or_else(of_partition)?;
     Some(found.naming([topic]).figure("topic", topic).figure("capacity", capacity))

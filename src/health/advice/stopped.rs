@@ -39,14 +39,13 @@ fn fetch_quota(case: &Case<'_>) -> Option<Found> {
     if !is_many || going_on.is_empty() || is_one_member || case.finding(&rules::CRASH_LOOP).is_some() {
         return None;
     }
-    let cause = format!("{waiting} of {all} partitions wait while the others go on");
+    let why = format!("{waiting} of {all} partitions wait while the others go on");
     let (quota, quotas) = case.quota();
     let action = format!(
         "Suspect {quota}. If the consumers are not throttled, look in their logs for offset {offset} of {}",
         first.name()
     );
-    let found =
-        Found::because(cause, action).or_else(&STUCK_RECORD).naming([&first.topic]).figure("partitions", waiting);
+    let found = Found::because(why, action).or_else(&STUCK_RECORD).naming([&first.topic]).figure("partitions", waiting);
     let found = found.figure("topic", &first.topic).figure("partition", first.number).figure("offset", offset);
     Some(found.checked_by(quotas).silencing(&[STUCK_RECORD]).silencing(CAPACITY).silencing(CHURN))
 }

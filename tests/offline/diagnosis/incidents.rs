@@ -151,7 +151,12 @@ fn no_plan_is_offered_for_a_member_that_hangs() {
     let words: Vec<&str> =
         picture.lines().filter_map(|line| line.strip_suffix("</text>")?.rsplit('>').next()).collect();
     let text = words.join(" ");
-    assert!(text.contains("Check the log of 127.0.0.1#039d") && !text.contains(" on 127."), "{text}");
+    assert!(
+        text.contains("1 of 2 members hangs")
+            && text.contains("thread dump of 127.0.0.1#039d")
+            && !text.contains(" on 127."),
+        "{text}"
+    );
 }
 
 /// kafkajs retries for ten seconds before it leaves.

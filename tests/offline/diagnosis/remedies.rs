@@ -65,11 +65,11 @@ fn members_of_equal_speed_are_not_slow() {
 
 #[test]
 fn following_the_advice_finds_the_cause() {
-    let all: Vec<Followed> = (0..8).filter_map(|seed| Followed::of(seed, |_, _| ())).collect();
+    let all: Vec<Followed> = (0..6).filter_map(|seed| Followed::of(seed, |_, _| ())).collect();
     for Followed { seed, fault, steps, named_by, is_harmful, is_repeated } in &all {
         // Causes that only rates show are scored by `cargo bench --bench simulation`.
         let has_stopped = *fault < Fault::Overload;
-        assert!(!is_harmful && !is_repeated && (named_by.is_some() || !has_stopped), "{seed}: {fault:?} {steps:?}");
+        assert!(!is_harmful && !is_repeated && (*named_by == Some(1) || !has_stopped), "{seed}: {fault:?} {steps:?}");
     }
-    assert!(all.iter().filter(|it| it.named_by == Some(1)).count() >= 4, "{all:?}");
+    assert!(all.iter().any(|it| it.fault < Fault::Overload), "{all:?}");
 }

@@ -46,7 +46,9 @@ pub(super) fn replay(frames: impl Iterator<Item = Frame>) -> Moments {
         let time = view.wall(view.now).expect("a clock").0 % 86_400_000;
         moments.extend(view.groups.into_iter().filter(|_| is_poll).map(|group| (time, group)));
     }
-    moments.iter().for_each(|(_, group)| assert_consistent(group));
+    for (_, group) in &moments {
+        assert_consistent(group);
+    }
     moments
 }
 

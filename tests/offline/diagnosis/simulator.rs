@@ -117,7 +117,9 @@ impl Simulation {
             observer: Observer::default(),
             rng,
         };
-        capacities.into_iter().for_each(|capacity| simulation.join(capacity));
+        for capacity in capacities {
+            simulation.join(capacity);
+        }
         simulation.rebalancing_until_ms = 0;
         simulation
     }

@@ -219,7 +219,7 @@ impl Workload {
             self.simulation.input = self.input;
             match self.traffic {
                 Traffic::Waves { height, period } => {
-                    self.simulation.input *= 1.0 + height * (TAU * now as f64 / period as f64).sin()
+                    self.simulation.input *= 1.0 + height * (TAU * now as f64 / period as f64).sin();
                 }
                 Traffic::Bursts { seconds, every } if now >= self.next_burst => {
                     self.simulation.write(seconds);
