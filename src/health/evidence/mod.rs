@@ -23,7 +23,7 @@ pub use signs::{AgeTrend, Away, Between, CommitSigns, Committed, Dormancy, Parti
 
 use super::freshness::Looks;
 use super::rebalances::Rebalance;
-use super::tuning::{DORMANT_AFTER, RECONNECT, RHYTHM_MEMORY, USUAL_PEAK};
+use super::tuning::{DORMANT_AFTER, RECONNECT, RHYTHM_MEMORY, SHORTEST, USUAL_PEAK};
 use super::{Direction, LogHistory, PartitionFacts, PartitionLag, Thresholds, TimeLag, membership};
 use crate::model::{At, Description, Group, GroupKind, GroupState, Member, Name, Wall};
 use consumer::Consumer;
@@ -119,6 +119,8 @@ pub(crate) struct Tracker {
     /// The highest age beyond `--time-lag` that a backlog has drained from without an incident, and when.
     usual_peak: Option<(Duration, At)>,
     has_committed: bool,
+    /// Since when polls lack a topic that it has tracks of.
+    lacks_topic: Option<At>,
     looks: Looks,
     /// When the commits were current in the poll before.
     seen: Option<At>,
@@ -153,6 +155,7 @@ struct Context<'a> {
 impl Tracker {
     pub(crate) fn observe(&mut self, poll: &GroupPoll<'_>, partitions: &[PartitionPoll<'_>]) -> GroupEvidence {
         let context = self.begin(poll, partitions);
+        self.forget_topics(poll, partitions);
         let mut topics = std::mem::take(&mut self.topics);
         let mut evidence = vec![PartitionEvidence::default(); partitions.len()];
         let mut readings = read(&mut topics, partitions, &mut evidence, &context);
@@ -227,6 +230,16 @@ impl Tracker {
         }
     }
 
+    /// Forgets the topics that polls have lacked for a while. Commits may go missing for a moment.
+    fn forget_topics(&mut self, poll: &GroupPoll<'_>, partitions: &[PartitionPoll<'_>]) {
+        let is_polled = |topic: &Name| partitions.binary_search_by(|partition| partition.topic.cmp(topic)).is_ok();
+        let lacks = poll.group.commits.is_some() && !self.topics.keys().all(is_polled);
+        self.lacks_topic = lacks.then(|| self.lacks_topic.unwrap_or(poll.now));
+        if self.lacks_topic.is_some_and(|since| poll.now.since(since) >= SHORTEST) {
+            self.topics.retain(|topic, _| is_polled(topic));
+        }
+    }
+
     /// The speed of each member. Forgets members that have left.
     fn speeds(&mut self, members: &[Member], poll: &GroupPoll<'_>) -> Vec<Speed> {
         let speeds: Vec<_> = members.iter().map(|it| Some(self.members.get(&it.id)?.speed(poll.now))).collect();
@@ -298,9 +311,6 @@ fn read<'a>(
             Some(_) => {}
             None => _ = topics.insert(same[0].topic.clone(), vec![Track::default(); count]),
         }
-    }
-    if context.poll.group.commits.is_some() && topics.len() > by_topic().count() {
-        topics.retain(|topic, _| partitions.binary_search_by(|partition| partition.topic.cmp(topic)).is_ok());
     }
     let (mut readings, mut all_tracks) = (Vec::with_capacity(partitions.len()), topics.iter_mut());
     let mut index = 0;
