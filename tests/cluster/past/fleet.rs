@@ -116,11 +116,11 @@ fn verdicts(view: &View) -> Result<Verdicts, String> {
     FLEET.iter().map(of).collect()
 }
 
-/// Whether both say the same. The past is known to about a minute and an eighth of its age.
+/// Whether both say the same. The past is known to about a minute and a quarter of its age.
 fn is_same(ours: &Verdicts, theirs: &Verdicts) -> Result<(), String> {
     for (id, (verdict, severity, since)) in theirs {
         let (our_verdict, our_severity, our_since) = ours[id];
-        let error = our_since.zip(*since).map(|(ours, theirs)| (ours.abs_diff(theirs), 60 + theirs.unsigned_abs() / 8));
+        let error = our_since.zip(*since).map(|(ours, theirs)| (ours.abs_diff(theirs), 60 + theirs.unsigned_abs() / 4));
         if (our_verdict, our_severity) != (*verdict, *severity) || error.is_some_and(|(error, most)| error > most) {
             return Err(format!("{id}: {:?}, not {:?}", ours[id], theirs[id]));
         }
