@@ -253,16 +253,16 @@ impl Group<'_> {
                 let times = before.entry(name.clone()).or_default();
                 let truth = of_it.iter().filter_map(|step| step.went.get(&name)).nth(*times);
                 *times += 1;
-                // A member that closed while its round waited for another session to expire was silent for just as
-                // long.
-                let as_long = gone.why.held_up && gone.why.quiet >= Some(SESSION) && truth == Some(&Parting::Closed);
+                // Nobody commits while a classic group rebalances, and its record comes last. After long rounds, a member
+                // that closed has been as silent as one that crashed.
+                let as_long = truth == Some(&Parting::Closed) && of_it.iter().any(|step| step.unsettled >= SESSION / 3);
                 truth.is_none_or(|truth| is_wrong(gone.why.verdict, *truth)) && !as_long
             });
             let caused = Self::is_caused(rebalance, &of_it);
             if !(follows && counted && missed == rebalance.missed && came == joined && went == gone && !wrong && caused)
             {
                 let why = format!("follows {follows}, counted {counted}, wrong {wrong}, caused {caused}");
-                return Err(format!("{}: {why}\n{rebalance:#?}\nbut the coordinator says {of_it:#?}", self.id));
+                return Err(format!("{}: {why}\n{rebalance:?}\nbut the coordinator says {of_it:?}", self.id));
             }
             until = to;
         }

@@ -2,6 +2,9 @@
 //! with it.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use jiff::civil::Time;
 
 use super::cluster::Cluster;
 
@@ -136,12 +139,13 @@ fn said(line: &str, group: &str) -> Vec<Said> {
 }
 
 impl Cluster {
-    /// Everything that the coordinator of a one-broker cluster has logged about a group so far.
-    pub(crate) fn said(&self, group: &str) -> Vec<Said> {
+    /// Everything that the coordinator of a one-broker cluster has logged about a group so far, with the time of day.
+    pub(crate) fn said(&self, group: &str) -> Vec<(Time, Said)> {
         let log = std::fs::read_to_string(self.dir().join("broker-1.slf4j.log")).expect("the broker's log");
         // The last line may be incomplete.
         let whole = log.rfind('\n').map_or("", |end| &log[..end]);
-        whole.lines().flat_map(|line| said(line, group)).collect()
+        let time = |line: &str| line.split(' ').next().and_then(|time| time.parse().ok()).expect("a time of day");
+        whole.lines().flat_map(|line| said(line, group).into_iter().map(move |said| (time(line), said))).collect()
     }
 }
 
@@ -158,16 +162,32 @@ pub(crate) struct Step {
     pub went: BTreeMap<String, Parting>,
     /// Static members that left and came back in the meantime.
     pub returned: BTreeSet<String>,
+    /// Classic: for how long the group had been rebalancing, without a pause in which its members could commit.
+    pub unsettled: Duration,
+}
+
+/// Members that commit every second have done so after this time.
+const SETTLED_AFTER: Duration = Duration::from_secs(2);
+
+/// The time from one line to a later one, also across midnight.
+fn between(earlier: Time, later: Time) -> Duration {
+    Duration::from_millis(later.duration_since(earlier).as_millis().rem_euclid(24 * 3_600_000) as u64)
 }
 
 /// The steps behind these lines, in order. `who` turns a member id into a name. A static member of a classic group has
 /// several ids, but must have one name.
-pub(crate) fn steps(said: &[Said], who: impl Fn(&str) -> String) -> Vec<Step> {
+pub(crate) fn steps(said: &[(Time, Said)], who: impl Fn(&str) -> String) -> Vec<Step> {
     let (mut steps, mut next) = (Vec::new(), Step::default());
     let (mut last, mut away) = (0, BTreeSet::new());
-    for said in said {
+    let (mut written, mut unsettled_since) = (None, None);
+    for (time, said) in said {
         match said {
-            Said::Preparing(reason) => _ = next.reason.get_or_insert_with(|| reason.clone()),
+            Said::Preparing(reason) => {
+                if next.reason.is_none() && written.is_none_or(|written| between(written, *time) >= SETTLED_AFTER) {
+                    unsettled_since = Some(*time);
+                }
+                next.reason.get_or_insert_with(|| reason.clone());
+            }
             Said::Joined(_) => {}
             Said::Away(member) => _ = away.insert(who(member)),
             Said::Back(member) => _ = away.remove(&who(member)),
@@ -191,6 +211,8 @@ pub(crate) fn steps(said: &[Said], who: impl Fn(&str) -> String) -> Vec<Step> {
                 next.number = *number;
                 if matches!(said, Said::Written(_)) {
                     next.missed = u32::try_from(number - last - 1).unwrap_or(0);
+                    next.unsettled = unsettled_since.map_or(Duration::ZERO, |since| between(since, *time));
+                    written = Some(*time);
                 }
                 last = *number;
                 steps.push(std::mem::take(&mut next));
