@@ -26,6 +26,8 @@ use crate::model::{
 const LEAST: Duration = Duration::from_secs(30);
 /// A group that commits less often than this gets a moment for each commit.
 const STEADY: Duration = Duration::from_secs(60);
+/// With more groups than this, the time in which one has done nothing is replayed in a few long steps.
+const MANY_GROUPS: usize = 200;
 
 /// The topics of these partitions whose past is not known, and why.
 pub(super) fn unknown(all: &BTreeMap<Name, NoPast>, partitions: &[PartitionView]) -> Vec<(Name, NoPast)> {
@@ -141,6 +143,10 @@ impl Backfill<'_> {
         times.retain(|at| *at > begin);
         times.push(begin);
         times.reverse();
+        if self.context.facts.groups.len() > MANY_GROUPS {
+            let commits = self.trails().filter_map(|(.., trail)| Some(trail.last()?.at));
+            thin_standstill(&mut times, commits.chain(happened).fold(begin, At::max), self.context.now);
+        }
         times
     }
 
@@ -217,6 +223,17 @@ impl Backfill<'_> {
         description.state = if description.members.is_empty() { GroupState::Empty } else { GroupState::Stable };
         description
     }
+}
+
+/// Keeps few of the moments after `stopped`. They are closest after the stop, where the verdict changes, and near `now`.
+fn thin_standstill(times: &mut Vec<At>, stopped: At, now: At) {
+    let (newest, mut kept) = (times.last().copied(), stopped);
+    times.retain(|at| {
+        let step = (2 * kept.since(stopped)).max(STEADY).min(now.since(kept) * 3 / 4);
+        let is_kept = *at <= stopped || at.since(kept) >= step || Some(*at) == newest;
+        kept = if is_kept { kept.max(*at) } else { kept };
+        is_kept
+    });
 }
 
 /// Whether the group went on from one commit to the next: there are others in between, or the next one came as soon as

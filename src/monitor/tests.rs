@@ -430,3 +430,21 @@ fn a_group_that_is_gone_leaves_nothing_behind() {
     }
     assert_eq!(monitor.facts, Snapshot::default());
 }
+
+#[test]
+fn a_push_from_the_log_rebuilds_only_the_groups_that_it_names() {
+    let mut monitor = Monitor::default();
+    monitor.fold(hello());
+    monitor.fold(generation(100, 1, 0, &[]));
+    monitor.fold(generation(200, 2, 1, &["a"]));
+    monitor.fold(Frame::Full(snapshot(300, Evidence::Log, GroupState::PreparingRebalance, &["a"])));
+    let mut rebuilt = |frame| {
+        let mut ids = Vec::new();
+        monitor.fold_streaming(frame, &mut |group| ids.push(group.id.to_string()));
+        ids
+    };
+    let other = snapshot(800, Evidence::Log, GroupState::Stable, &["a"]).body.groups.into_values();
+    let body = Snapshot { groups: other.map(|group| ("other".into(), group)).collect(), ..Snapshot::default() };
+    assert_eq!(rebuilt(Frame::Partial(Stamped { at: At(800), body })), ["other"]);
+    assert!(rebuilt(poll_without_news(2300)).contains(&"g".to_owned()), "its rebalance goes on");
+}

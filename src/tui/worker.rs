@@ -136,7 +136,7 @@ impl Task {
 }
 
 /// Makes what a screen would have to wait for. A small group, or one without a backlog, has nothing of that kind.
-fn prepare(group: &Arc<GroupView>) {
+pub(super) fn prepare(group: &Arc<GroupView>) {
     let size = group.partition_count().max(group.metrics.as_ref().map_or(0, |metrics| metrics.loads.len()));
     let has_backlog = group.drains.is_some_and(|drains| drains.group.drain != Drain::Done);
     if size >= LARGE_GROUP && has_backlog {

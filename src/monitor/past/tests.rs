@@ -342,3 +342,20 @@ proptest! {
         compare(&World::new(written, every, &[(ago, Act::Reads(speed))], true), Verdict::Lagging)?;
     }
 }
+
+#[test]
+fn among_many_groups_a_standstill_takes_few_moments_and_leads_to_the_same_verdict() {
+    for (act, alone) in [(Act::Hangs, true), (Act::Hangs, false), (Act::Leaves, false)] {
+        let world = World::new(10, 5, &[(4000, act)], alone);
+        let [few, many] = [0, MANY_GROUPS].map(|others| {
+            let (mut monitor, mut body) = (Monitor::default(), world.snapshot(0));
+            body.groups.extend((0..others).map(|number| (format!("other-{number}").into(), Group::default())));
+            monitor.fold(Frame::Hello(Hello::default()));
+            monitor.fold(Frame::Past(Stamped { at: At(0), body: world.past() }));
+            monitor.fold(Frame::Full(Stamped { at: At(0), body }));
+            (monitor.view().groups[0].judgement.rank(), monitor.lags(&"g".into()).count())
+        });
+        assert_eq!((many.0, many.0.1), (few.0, Verdict::Stopped), "{act:?}");
+        assert!(many.1 <= 12 && few.1 > 60, "{} and {} moments", many.1, few.1);
+    }
+}

@@ -8,6 +8,7 @@ mod glance;
 mod keys;
 mod metadata;
 mod packed;
+mod prepared;
 mod real_names;
 mod sizes;
 mod streaming;
