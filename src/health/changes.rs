@@ -2,20 +2,14 @@
 
 use std::time::Duration;
 
-use super::Incident;
 use super::advice::rate;
 use super::lag_rise::FlowHistory;
 use super::rebalances::{CauseKind, Summary};
-use super::tuning::{COMPLETE, RATE_NOISE};
+use super::tuning::{BEFORE_CHANGE, CHANGE_LEAD, COMPLETE, ONE_CHANGE, RATE_NOISE};
+use super::{Incident, Severity};
 use crate::model::figures::plural;
 use crate::model::{At, Name, Wall};
 
-/// Rebalances that follow each other this closely are one change. A rollout waits for each pod to be ready.
-const ONE_CHANGE: Duration = Duration::from_secs(90);
-/// How long before an incident a change may have caused it.
-const LEAD: Duration = Duration::from_secs(900);
-/// The longest time over which the throughput before a change is measured.
-const WINDOW: Duration = Duration::from_secs(600);
 const MAX_CHANGES: usize = 16;
 
 /// Members were added, removed or replaced, or the assignor changed.
@@ -33,7 +27,7 @@ pub struct Change {
     pub after: Option<f64>,
     /// It was made during the incident that is still open.
     pub(crate) is_in_open_incident: bool,
-    /// It was made shortly before that.
+    /// It was made shortly before that began, or became critical.
     pub(crate) precedes_open_incident: bool,
 }
 
@@ -84,18 +78,24 @@ impl History<'_> {
     /// The changes since shortly before its first incident, oldest first.
     pub(crate) fn changes(&self) -> Vec<Change> {
         let Some(first) = self.incidents.first() else { return Vec::new() };
-        let mut changes = self.unmeasured(self.started.at(first.began).minus(LEAD));
+        let mut changes = self.unmeasured(self.started.at(first.began).minus(CHANGE_LEAD));
         let spans: Vec<(At, At)> =
             changes.iter().map(|change| (self.started.when(change.began), self.started.when(change.ended))).collect();
+        let open = self.incidents.last().filter(|it| it.ended.is_none());
+        let opened = open.map(|it| it.began);
+        // A consumer that waits on purpose is in an incident all the time.
+        let worsened = open.and_then(|it| it.verdicts.iter().find(|span| span.severity == Severity::Critical));
+        let onsets = [opened, worsened.map(|span| span.at)];
         for (index, (change, (began, ended))) in changes.iter_mut().zip(&spans).enumerate() {
             let incident = self.incidents.iter().find(|it| it.ended.is_none_or(|it| it > *began));
             // Only with a backlog is the throughput a limit. It had one before the incident opened.
             let busy_since = incident.filter(|it| it.began <= *began).map(|it| it.began.minus(self.time_lag));
-            let opened = self.incidents.last().filter(|it| it.ended.is_none()).map(|it| it.began);
             change.is_in_open_incident = opened.is_some_and(|at| at <= *began);
-            change.precedes_open_incident = opened.is_some_and(|at| at > *began && at.since(*ended) <= LEAD);
+            change.precedes_open_incident =
+                onsets.into_iter().flatten().any(|at| at > *began && at.since(*ended) <= CHANGE_LEAD);
             let earlier = index.checked_sub(1).map(|earlier| spans[earlier].1);
-            let from = busy_since.max(earlier).map_or(began.minus(WINDOW), |from| from.max(began.minus(WINDOW)));
+            let from =
+                busy_since.max(earlier).map_or(began.minus(BEFORE_CHANGE), |from| from.max(began.minus(BEFORE_CHANGE)));
             change.before = self.flow.output(from, *began);
             let until = [spans.get(index + 1).map(|next| next.0), incident.and_then(|it| it.ended)];
             change.after = match until.into_iter().flatten().min() {
@@ -126,13 +126,11 @@ impl History<'_> {
             // Members that come and go again and again were not changed by anybody, and neither was a new group.
             let is_churn = replaced > 2 * counts.0.max(counts.1);
             let is_birth = counts.0 == 0 && self.rebalances.since.is_some_and(|it| began.since(it) <= ONE_CHANGE);
-            if (joined + gone > 0 || assignor.is_some()) && !is_churn && !is_birth {
-                let replaced = replaced.min(counts.0);
+            let replaced = replaced.min(counts.0);
+            if (counts.0 != counts.1 || replaced > 0 || assignor.is_some()) && !is_churn && !is_birth {
                 changes.push(Change { began, ended, members: counts, replaced, assignor, ..Change::default() });
             }
         }
-        changes
-            .retain(|change| change.members.0 != change.members.1 || change.replaced > 0 || change.assignor.is_some());
         changes.reverse();
         changes
     }

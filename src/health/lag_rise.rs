@@ -90,9 +90,17 @@ impl Sample {
 pub(crate) struct FlowHistory {
     samples: Vec<Sample>,
     partitions: usize,
+    /// The sum of the committed offsets.
+    committed: i64,
 }
 
 impl FlowHistory {
+    /// Whether these committed offsets differ from those of the last call.
+    pub(crate) fn has_new_commits(&mut self, commits: impl Iterator<Item = i64>) -> bool {
+        let sum = commits.fold(0, i64::wrapping_add);
+        std::mem::replace(&mut self.committed, sum) != sum
+    }
+
     /// Adds the log end offset and the lag of each partition that has both. Replaces samples from `at` on.
     pub(crate) fn record(
         &mut self,

@@ -123,8 +123,37 @@ pub(crate) const MILDER_AFTER: Duration = seconds(45);
 /// A backlog that has stopped draining before must drain for this long, times the square of its relapses, up to a
 /// limit.
 pub(crate) const AFTER_RELAPSE: (Duration, Duration) = (seconds(120), seconds(900));
+/// An old backlog is catching up once it has drained for this long, or by this share. A few quick commits show neither.
+pub(crate) const RECOVERY: (Duration, f64) = (seconds(90), 0.1);
 /// How long a new verdict must hold before it is an event.
 pub(crate) const EVENT_AFTER: Duration = seconds(5);
+
+// Changes and advice
+
+/// Rebalances that follow each other this closely are one change. A rollout waits for each pod to be ready.
+pub(crate) const ONE_CHANGE: Duration = seconds(90);
+/// How long before an incident a change may have caused it.
+pub(crate) const CHANGE_LEAD: Duration = seconds(900);
+/// The longest time over which the throughput before a change is measured.
+pub(crate) const BEFORE_CHANGE: Duration = seconds(600);
+/// How long before and after a change a rise of the lag may seem to begin, if that change caused it.
+pub(crate) const COINCIDENT: (Duration, Duration) = (seconds(60), seconds(120));
+/// A lag of fewer records says too little about capacity.
+pub(crate) const SMALLEST_BACKLOG: u128 = 50;
+/// The smallest growth of the members whose effect stands out from the noise of the rates, and the share of that growth
+/// that the throughput must follow.
+pub(crate) const MEASURABLE_GROWTH: f64 = 1.0 / 3.0;
+pub(crate) const SCALES: f64 = 1.0 / 3.0;
+/// Output has fallen if it is below this share of what it was.
+pub(crate) const OUTPUT_FELL: f64 = 0.9;
+/// Input has risen if it is this many times the most that a member has kept up with.
+pub(crate) const INPUT_ROSE: f64 = 1.1;
+/// A member seems to have stopped, not slowed down, if it has been silent for this share of its backlog's age.
+pub(crate) const MOSTLY_SILENT: f64 = 0.8;
+/// A former owner was as slow if it read at most this many times as much.
+pub(crate) const AS_SLOW: f64 = 1.5;
+/// The owners of a topic are slow below this share of what another member keeps up with.
+pub(crate) const SLOW_OWNER: f64 = 0.5;
 
 // The model of progress
 

@@ -233,6 +233,7 @@ fn context(group: &GroupView, basis: &AdviceBasis) -> Context {
         slow_member: group.basis.as_ref().and_then(|basis| basis.slow_member(&group.capacity_errors())),
         drain_without_slow: without.map_or(Drain::Unknown, |option| option.drain.drain),
         subscriptions: group.members.iter().map(|member| member.subscription.clone()).collect(),
+        kept_up_with: group.members.iter().map(|member| member.kept_up_with).collect(),
         backlogs: group.partitions.iter().map(backlog).collect(),
         time_lag: group.thresholds.time_lag,
         stuck: group.incident().into_iter().flat_map(|incident| &incident.stuck).find_map(|stuck| {
@@ -252,6 +253,8 @@ fn backlog(partition: &PartitionView) -> Backlog {
     Backlog {
         exists: partition.signs.owner_trend.is_some(),
         age: partition.time_lag.at_least().unwrap_or_default(),
+        may_wait: partition.may_wait,
+        silent: partition.signs.silent,
         stalled_for: partition.signs.stalled_for,
         new_owners: partition.signs.new_owners,
         slowest: partition.rates.slowest,

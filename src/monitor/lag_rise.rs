@@ -8,13 +8,20 @@ use crate::health::lag_rise::{FlowHistory, LagRise};
 use crate::health::{Drain, PartitionLag, Severity, Verdict};
 use crate::model::{At, Wall};
 
-/// Adds the offsets of a poll.
+/// Adds the offsets of a poll. A consumer that commits rarely counts as of its commits: between them, its output would
+/// seem to be 0.
 pub(super) fn record(history: &mut FlowHistory, partitions: &[PartitionView], skipped: u64, keep: Duration) {
+    let awaits_commit = |it: &PartitionView| it.rates.awaits_commit;
+    let is_news = history.has_new_commits(partitions.iter().filter_map(|it| it.commit));
+    let is_late = |it: &PartitionView| it.lag.records() > Some(0) && !awaits_commit(it);
+    if !is_news && partitions.iter().any(awaits_commit) && !partitions.iter().any(is_late) {
+        return;
+    }
     if let Some(at) = partitions.iter().filter_map(|partition| partition.end_at).max() {
         // Retention does not read.
         let unread = |partition: &PartitionView| match partition.lag {
             PartitionLag::Expired { lost, readable } => Some(lost.saturating_add(readable)),
-            lag => lag.records(),
+            _ => partition.lag_at_commit(),
         };
         let known = partitions.iter().filter_map(|partition| partition.end.zip(unread(partition)));
         history.record(at, known, skipped, keep);

@@ -7,7 +7,7 @@ use super::plan::rounded;
 use super::view::{MemberView, PartitionView, Rates, RebalanceView, seen_at};
 use crate::health::evidence::{GroupEvidence, GroupPoll, PartitionEvidence, PartitionPoll, Tracker};
 use crate::health::rebalances::Took;
-use crate::health::{Committed, PartitionFacts, PartitionLag, Rate, TimeLag};
+use crate::health::{AgeTrend, Committed, PartitionFacts, PartitionLag, Rate, TimeLag};
 use crate::model::{At, Description, Group, GroupKind, Name, Snapshot};
 
 /// What the newest facts and all earlier ones show. `known` has the facts that decide the state of each partition.
@@ -94,12 +94,24 @@ pub(super) fn show(
         }
         row.without_records = without_records(group, row).unwrap_or(0);
     }
+    for same in partitions.chunk_by_mut(|a, b| a.topic == b.topic) {
+        let keeps_up = |it: &PartitionView| {
+            it.signs.age_trend.is_none() && it.rates.consumed.is_some_and(|it| it.per_second > 0.0)
+        };
+        let is_steady = |it: &PartitionView| matches!(it.signs.age_trend, Some(AgeTrend::Steady(_)));
+        if same.iter().any(is_steady) && !same.iter().any(keeps_up) {
+            same.iter_mut().for_each(|it| it.may_wait = is_steady(it));
+        }
+    }
     for (member, speed) in members.iter_mut().zip(&evidence.members) {
         let held = member.partitions.iter().flatten().filter_map(|place| partitions.get(*place));
-        (member.time_lag, member.rates) = (time_lag(held.clone()), rates(held));
-        member.capacity = speed.capacity.map(rounded);
-        member.capacity_at_least = speed.throughput.filter(|_| speed.capacity.is_none()).map(rounded);
-        member.drain_error = speed.drain_error;
+        (member.time_lag, member.rates) = (time_lag(held.clone()), rates(held.clone()));
+        // A member that waits on purpose has a backlog, and still does not work at its limit.
+        let mut backlogs = held.filter(|it| it.signs.age_trend.is_some()).peekable();
+        let may_wait = backlogs.peek().is_some() && backlogs.all(|it| it.may_wait);
+        member.capacity = speed.capacity.filter(|_| !may_wait).map(rounded);
+        member.capacity_at_least = speed.throughput.filter(|_| member.capacity.is_none()).map(rounded);
+        (member.kept_up_with, member.drain_error) = (speed.kept_up_with.map(rounded), speed.drain_error);
     }
 }
 

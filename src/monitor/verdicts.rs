@@ -8,8 +8,8 @@ use super::context::BuildContext;
 use super::view::{GroupView, MemberView, PartitionView};
 use super::{forecasts, progress};
 use crate::assign::client::is_cooperative;
-use crate::health::incident::{Incidents, Judged};
-use crate::health::tuning::SECOND_ROUND_WITHIN;
+use crate::health::incident::{GroupBacklog, Incidents, Judged, Overdue};
+use crate::health::tuning::{AGE_MARGIN, DRAINS_FOR, SECOND_ROUND_WITHIN};
 use crate::health::verdict::{
     GroupSigns, Grouped, Hidden, Owner, PartitionSigns, Remark, Unread, is_quiet, judge, judge_group, judge_member,
 };
@@ -53,13 +53,30 @@ pub(super) fn judge_all(group: &mut GroupView, incidents: &mut Incidents, contex
     if let (TimeLag::Known { time, .. }, true) = (group.time_lag, group.totals.at_least()) {
         group.time_lag = TimeLag::MoreThan(time);
     }
-    let oldest = progress::time_lag(group.partitions.iter().filter(|it| it.signs.owner_trend.is_some()));
-    let trend = forecasts::trend(group.partitions.iter());
-    group.judgement = incidents.review_group(judgement, (oldest, trend), group.thresholds.time_lag, now);
+    group.judgement = incidents.review_group(judgement, backlog(group, wall), group.thresholds.time_lag, now);
     incidents.record(&group.judgement, now, context.preferences.keep);
     group.incident_list = incidents.list();
     forecasts::finish(group);
     at
+}
+
+fn backlog(group: &GroupView, now: Option<Wall>) -> GroupBacklog {
+    let behind = || group.partitions.iter().filter(|it| it.signs.owner_trend.is_some());
+    let mut overdue = Overdue::default();
+    for partition in behind().filter(|it| it.time_lag.at_least() > Some(group.thresholds.time_lag)) {
+        overdue.partitions += 1;
+        overdue.lag += u128::from(partition.lag.records().unwrap_or(0));
+        overdue.lag_at_commits += u128::from(partition.lag_at_commit().unwrap_or(0));
+        overdue.has_commit |= partition.signs.silent.is_zero();
+    }
+    GroupBacklog {
+        oldest: progress::time_lag(behind()),
+        trend: forecasts::trend(group.partitions.iter()),
+        overdue,
+        has_new_owners: rebalancing(group).is_some()
+            || now.zip(group.rebalances.list.first()).is_some_and(|(now, last)| now.since(last.ended) < DRAINS_FOR),
+        is_gone: group.partitions.iter().all(|it| it.rates.awaits_commit || it.time_lag.at_least() <= Some(AGE_MARGIN)),
+    }
 }
 
 /// What the verdicts of a group depend on besides its view.

@@ -2,6 +2,7 @@
 
 use super::absences::HOUR;
 use super::capacity::unless_slowed;
+use super::partitions::unless_hot;
 use super::{Case, Evidence, Found, Remedy, Setting, TOO_SLOW};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
@@ -79,7 +80,7 @@ fn skewed_lag(case: &Case<'_>) -> Option<Found> {
         found = found.adding("This is approximate: the client assigns differently than Java.");
     }
     let found = switching(case, found.figure("largest_lag", now).figure("planned_largest_lag", then), plan.assignor);
-    let found = unless_slowed(case, found);
+    let found = unless_hot(case, unless_slowed(case, found));
     Some(match case.planner.nearest() {
         Some((.., lag)) => found.figure("nearest_largest_lag", lag),
         None => found,

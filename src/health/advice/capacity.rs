@@ -1,27 +1,17 @@
 //! Groups that read less than they receive, or seem to: whether more members would help, by what was tried.
 
-use std::time::Duration;
-
 use super::{
-    CAPACITY, CONSUMER_GROUPS, Case, Evidence, Found, Needed, Partition, Remedy, Setting, TOO_SLOW, longer_than, rate,
+    CAPACITY, CONSUMER_GROUPS, COSTLY_RECORDS, Case, Evidence, Found, HOT_PARTITION, Needed, Partition, Remedy,
+    Setting, TOO_SLOW, longer_than, rate,
 };
 use crate::health::changes::Change;
 use crate::health::lag_rise::{Flow, RiseCause};
-use crate::health::tuning::{AGE_MARGIN, PATIENCE};
+use crate::health::tuning::{
+    AGE_MARGIN, COINCIDENT, MEASURABLE_GROWTH, OUTPUT_FELL, PATIENCE, SCALES, SMALLEST_BACKLOG,
+};
 use crate::health::verdict::Distance;
 use crate::health::{Drain, Reason, Severity};
 use crate::model::figures::{duration, plural};
-
-/// A lag of fewer records says too little about capacity.
-const SMALLEST_BACKLOG: u128 = 50;
-/// The smallest growth of the members whose effect stands out from the noise of the rates, and the share of that growth
-/// that the throughput must follow.
-const MEASURABLE_GROWTH: f64 = 1.0 / 3.0;
-const SCALES: f64 = 1.0 / 3.0;
-/// Output has fallen if it is below this share of what it was.
-pub(super) const OUTPUT_FELL: f64 = 0.9;
-/// How long before and after a change a rise of the lag may seem to begin, if that change caused it.
-const COINCIDENT: (Duration, Duration) = (Duration::from_secs(60), Duration::from_secs(120));
 
 fn is_late(case: &Case<'_>, drain: Drain) -> bool {
     match drain {
@@ -53,7 +43,7 @@ pub(crate) const WAITS_ON_PURPOSE: Remedy = Remedy {
     answers: TOO_SLOW,
     find: waits_on_purpose,
     #[cfg(test)]
-    docs: "The age of its records is steady, or its [framework](#frameworks) waits by design. The advice has the \
+    docs: "The age of its records is steady in a whole topic, or its [framework](#frameworks) waits by design. The advice has the \
            configuration that accepts this age, and silences advice on capacity. A group that reads exactly as much \
            as it receives looks the same, until more members leave the age as it is. Figures: `level_ms`. Settings: \
            `time-lag`.",
@@ -61,12 +51,13 @@ pub(crate) const WAITS_ON_PURPOSE: Remedy = Remedy {
 
 fn waits_on_purpose(case: &Case<'_>) -> Option<Found> {
     let level = case.judgement.reasons.iter().find_map(|finding| match finding.reason {
-        Reason::Distance(Distance::Steady { level, .. }) => Some(level),
+        Reason::Distance(Distance::Steady { level, .. }) if case.backlogs().any(|(_, it)| it.may_wait) => Some(level),
         _ => None,
     });
     let is_growing = case.judgement.severity == Severity::Critical;
     let level = level.filter(|_| !is_growing);
     let scaled = case.tried().find(|change| change.members.1 > change.members.0 && change.after.is_some());
+    let level = level.filter(|_| !scaled.is_some_and(Change::has_helped));
     let (why, is_proven) = match (case.framework.waits, scaled.map(|change| change.members)) {
         _ if !TOO_SLOW.contains(&case.reason()?) => return None,
         (Some(why), _) if !(is_growing && case.members.is_empty()) => (why.to_owned(), true),
@@ -120,7 +111,8 @@ pub(crate) const SLOW_DEPLOYMENT: Remedy = Remedy {
 };
 
 fn slow_deployment(case: &Case<'_>) -> Option<Found> {
-    let last = case.context.changes.iter().rfind(|change| change.is_deployment() && lacks_capacity(case))?;
+    let last = case.context.changes.iter().rfind(|change| change.is_deployment() && lacks_capacity(case));
+    let last = last.filter(|_| !were_faster(case))?;
     let at_rise = fall_of_output(case).filter(|(.., change)| *change == Some(last));
     let at_rise = at_rise.map(|(before, during, _)| (before.output, during.output));
     // Members that all have a backlog work at their limit. Before, they did only if that was during the incident.
@@ -130,7 +122,10 @@ fn slow_deployment(case: &Case<'_>) -> Option<Found> {
     let (before, after) = at_rise.or(below_before.filter(|_| is_limit || last.is_in_open_incident))?;
     let ago = case.now.since(last.ended);
     let why = format!("Output fell from {} to {} with the deployment {} ago", rate(before), rate(after), duration(ago));
-    let found = Found::because(why, "Roll it back, or find what made it slower".to_owned()).figure("ago_ms", ago);
+    let (doubt, other) = slowness_elsewhere(case);
+    let found = Found::because(why, "Roll it back, or find what made it slower".to_owned());
+    let found = found.adding(&format!("If the old version is as slow, check {doubt}.")).or_else(other);
+    let found = found.figure("ago_ms", ago);
     Some(found.figure("output_before", before).figure("output", after).silencing(CAPACITY))
 }
 
@@ -147,27 +142,43 @@ pub(crate) const SHARED_LIMIT: Remedy = Remedy {
 };
 
 fn shared_limit(case: &Case<'_>) -> Option<Found> {
-    let (working, busy) = (case.owners(|_, _| true).len(), case.owners(|_, backlog| backlog.exists).len());
+    let (working, busy) = (case.owners(|_, _| true).len(), case.owners(|_, it| it.exists && !it.may_wait).len());
     let change = case.tried().find(|change| change.members.1 > change.members.0 && change.members.0 > 0)?;
     let (from, to, before, after) = (change.members.0, change.members.1.min(working), change.before?, change.after?);
     let growth = to as f64 / from as f64 - 1.0;
     // A member that is as fast as before, beside others with little to do, shows a skew.
     let fastest = case.members.iter().filter_map(|member| member.capacity).fold(0.0, f64::max);
-    let got_slower = busy > from || fastest < f64::midpoint(before / from as f64, before / to as f64);
+    let is_slower = fastest < f64::midpoint(before / from as f64, before / to as f64);
+    let got_slower = busy > from || (is_slower && 2 * busy >= from);
     let has_scaled = after >= before * (1.0 + SCALES * growth);
     if growth < MEASURABLE_GROWTH - f64::EPSILON || has_scaled || !got_slower || !lacks_capacity(case) {
         return None;
     }
-    let (more, (quota, quotas)) = (if OUTPUT_FELL * after > before { "little more" } else { "no more" }, case.quota());
+    let more = if OUTPUT_FELL * after > before { "little more" } else { "no more" };
     let why = format!("{to} members read {more} than {from} did ({})", rate(after));
-    let found = Found::because(why, format!("Check the database or API behind them, or {quota}"));
+    let found = Found::because(why, format!("Check the database or API behind them, or {}", case.quota()));
     let found = found.figure("members_before", from).figure("members", to).figure("output_before", before);
-    Some(found.figure("output", after).checked_by(quotas).silencing(CAPACITY))
+    Some(found.figure("output", after).checked_by(case.quota_command()).silencing(CAPACITY))
 }
 
 /// Whether every member that has partitions has a backlog.
 fn is_saturated(case: &Case<'_>) -> bool {
     case.owners(|_, backlog| backlog.exists) == case.owners(|_, _| true)
+}
+
+/// Whether most members that fall behind have kept up with more. Then their version is not what made them slow.
+fn were_faster(case: &Case<'_>) -> bool {
+    let behind = case.falling_behind();
+    2 * behind.iter().filter(|member| case.former_rate(**member).is_some()).count() > behind.len()
+}
+
+/// What can slow a group down without any change to it.
+fn slowness_elsewhere(case: &Case<'_>) -> (String, &'static Remedy) {
+    if case.falling_behind().len() == 1 && case.owners(|_, _| true).len() > 1 {
+        ("the cost of the records that wait".to_owned(), &COSTLY_RECORDS)
+    } else {
+        (format!("the database or API behind it, or {}", case.quota()), &SHARED_LIMIT)
+    }
 }
 
 /// Whether the group reads less than before its lag rose, with neither less to read nor another set of members.
@@ -180,21 +191,22 @@ pub(super) fn has_slowed(case: &Case<'_>) -> bool {
     });
     let fell = fall_of_output(case).filter(|(before, during, _)| during.output < OUTPUT_FELL * before.output);
     let has_shrunk = case.context.changes.last().is_some_and(|change| change.members.1 < change.members.0);
-    fell.map_or(is_lower && !has_shrunk, |(.., change)| change.is_none())
+    were_faster(case) || fell.map_or(is_lower && !has_shrunk, |(.., change)| change.is_none())
 }
 
 /// Adds the second cause that advice on members and partitions must admit: that the members have become slower.
 pub(super) fn unless_slowed(case: &Case<'_>, found: Found) -> Found {
     let deployment = case.context.changes.iter().rfind(|change| change.is_deployment());
-    let deployment = deployment.filter(|it| it.precedes_open_incident && fall_of_output(case).is_none());
+    let at_fall = fall_of_output(case).and_then(|(.., change)| change);
+    let deployment = deployment.filter(|it| (it.precedes_open_incident || at_fall == Some(*it)) && !were_faster(case));
     let (doubt, other) = match deployment.map(|it| duration(case.now.since(it.ended))) {
         Some(ago) => {
             (format!("Or the deployment {ago} ago made it slower: compare its time per record"), &SLOW_DEPLOYMENT)
         }
-        None if has_slowed(case) => (
-            format!("But its output fell: first check the database or API behind it, or {}", case.quota().0),
-            &SHARED_LIMIT,
-        ),
+        None if has_slowed(case) => {
+            let (doubt, other) = slowness_elsewhere(case);
+            (format!("But its output fell: first check {doubt}"), other)
+        }
         None => return found,
     };
     let brief = found.brief.clone().map(|(cause, action)| (cause, format!("{action}. {doubt}")));
@@ -262,6 +274,9 @@ fn more_members(case: &Case<'_>) -> Option<Found> {
         found = found
             .adding(&format!("Try {step} first: unless the total rises too, the limit is shared."))
             .or_else(&SHARED_LIMIT);
+    }
+    if to_fall.is_none() && case.drain == Drain::Never {
+        found = found.or_else(&HOT_PARTITION);
     }
     let figures = [("to_fall", to_fall), ("in_time", in_time), ("first_step", step)];
     Some(found.figure("drain_within_ms", case.drain_within).figures(figures))

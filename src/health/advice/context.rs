@@ -13,6 +13,7 @@ use crate::assign::client::Client;
 use crate::health::changes::Change;
 use crate::health::lag_rise::LagRise;
 use crate::health::rebalances::MemberIdentity;
+use crate::health::tuning::OUTPUT_FELL;
 use crate::health::{Drain, Verdict};
 use crate::model::figures::count;
 use crate::model::{FetchQuota, Name, TopicSet};
@@ -40,6 +41,8 @@ pub(crate) struct Context {
     pub drain_without_slow: Drain,
     /// In the order of [`Situation::members`].
     pub subscriptions: Vec<Option<TopicSet>>,
+    /// The highest input that each has kept up with, in the same order.
+    pub kept_up_with: Vec<Option<f64>>,
     /// In the order of [`Situation::partitions`].
     pub backlogs: Vec<Backlog>,
     /// The value of `--time-lag`.
@@ -59,6 +62,10 @@ pub(crate) struct Backlog {
     pub exists: bool,
     /// The age of the oldest, at least.
     pub age: Duration,
+    /// That age is steady, and may be on purpose.
+    pub may_wait: bool,
+    /// How long its commit has stood still, also while it waits for its turn.
+    pub silent: Duration,
     /// How long its commit has stood still, unless it waits for its turn.
     pub stalled_for: Duration,
     /// How many new owners it has had since its commit last moved.
@@ -66,6 +73,13 @@ pub(crate) struct Backlog {
     /// The lowest throughput of its owner during this backlog, and of the owner before, in records per second.
     pub slowest: Option<f32>,
     pub slowest_before: Option<f32>,
+}
+
+impl Backlog {
+    /// Whether it is neither young nor the one that a consumer always has.
+    pub(super) fn is_unusual(&self, time_lag: Duration) -> bool {
+        self.exists && !self.may_wait && self.age > time_lag / 2
+    }
 }
 
 /// A member that is much slower than those that read the same topics. Rates are records per second.
@@ -114,6 +128,17 @@ impl Case<'_> {
             .collect()
     }
 
+    /// The indexes of the members with a backlog that is not young, and not the one that they always have.
+    pub(super) fn falling_behind(&self) -> BTreeSet<usize> {
+        self.owners(|_, backlog| backlog.is_unusual(self.context.time_lag))
+    }
+
+    /// The input that a member has kept up with before, if it can no longer read as much.
+    pub(super) fn former_rate(&self, member: usize) -> Option<f64> {
+        let (now, before) = (self.members.get(member)?.capacity?, (*self.context.kept_up_with.get(member)?)?);
+        (now < OUTPUT_FELL * before).then_some(before)
+    }
+
     pub(super) fn is_behind(&self) -> bool {
         matches!(self.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp)
     }
@@ -136,8 +161,8 @@ impl Case<'_> {
         Some(Name::new(self.context.identities.get(member)?.host.raw().trim_start_matches('/')))
     }
 
-    /// The fetch quota that its members have, if one is known, and the command that lists all quotas.
-    pub(super) fn quota(&self) -> (String, Option<String>) {
+    /// The fetch quota that its members have, if one is known.
+    pub(super) fn quota(&self) -> String {
         let Context { fetch_quotas, identities, .. } = self.context;
         let own =
             fetch_quotas.iter().find(|it| identities.iter().any(|who| it.client_id.as_ref() == Some(&who.client_id)));
@@ -145,8 +170,12 @@ impl Case<'_> {
             let whose = quota.client_id.as_ref().map_or_else(|| "the default".to_owned(), |id| format!("{id}'s"));
             format!("{whose} fetch quota of {}B/s", count(quota.bytes_per_second))
         });
-        let command = self.command("kafka-configs.sh", &["--describe", "--entity-type", "clients"]);
-        (words.unwrap_or_else(|| "a fetch quota".to_owned()), command)
+        words.unwrap_or_else(|| "a fetch quota".to_owned())
+    }
+
+    /// The command that lists the quotas of clients.
+    pub(super) fn quota_command(&self) -> Option<String> {
+        self.command("kafka-configs.sh", &["--describe", "--entity-type", "clients"])
     }
 
     /// Where to find out what its consumers do.

@@ -79,8 +79,9 @@ static FRAMEWORKS: &[Framework] = &[
 
 /// The framework that runs a group.
 pub(super) fn of(situation: &Situation<'_>, context: &Context) -> &'static Framework {
+    #[expect(clippy::expect_used, reason = "the patterns are constants, and every test of advice compiles them")]
     static PATTERNS: LazyLock<RegexSet> =
-        LazyLock::new(|| RegexSet::new(FRAMEWORKS.iter().map(|it| it.pattern)).unwrap_or_default());
+        LazyLock::new(|| RegexSet::new(FRAMEWORKS.iter().map(|it| it.pattern)).expect("valid patterns"));
     let reasons = &situation.judgement.reasons;
     let worst = reasons.iter().find_map(|finding| situation.partitions.get(finding.partition?));
     // The client ids of members say more than a name that anybody may choose.

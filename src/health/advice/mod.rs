@@ -34,7 +34,7 @@ use context::Case;
 pub(crate) use context::{Backlog, Context, SlowMember};
 use departures::{RESTARTS, SESSION_TIMEOUT, SLOW_POLL};
 use members::{SHARED_GROUP_ID, SURPLUS_MEMBERS};
-use offsets::{COMMITS_NOTHING, FIRST_COMMIT, NOT_SUBSCRIBED, PAST_END, SKIPPED_RECORDS, STUCK_RECORD};
+use offsets::{COMMITS_NOTHING, FIRST_COMMIT, LEFT_BEHIND, NOT_SUBSCRIBED, PAST_END, SKIPPED_RECORDS, STUCK_RECORD};
 use partitions::{HOT_PARTITION, NO_LEADER, OPEN_TRANSACTION, RETENTION};
 pub use situation::{Limit, Member, Needed, Partition, Plan, Planner, Retention, Situation};
 use slowness::{COSTLY_RECORDS, SLOW_MEMBER};
@@ -111,6 +111,7 @@ pub const REMEDIES: &[Remedy] = &[
     SILENT_MEMBERS,
     SHARED_GROUP_ID,
     NO_CONSUMERS,
+    LEFT_BEHIND,
     WAITS_ON_PURPOSE,
     AWAIT_EFFECT,
     SLOW_DEPLOYMENT,
@@ -285,6 +286,11 @@ impl Found {
     fn or_else(self, other: &Remedy) -> Self {
         let has_one = self.figures.iter().any(|(name, _)| *name == "alternative");
         if has_one { self } else { self.figure("alternative", &Name::new(other.name)) }
+    }
+
+    /// Names two causes that other remedies are about, the likelier one first.
+    fn either(self, cause: &Remedy, other: &Remedy) -> Self {
+        self.figure("cause", &Name::new(cause.name)).or_else(other)
     }
 
     /// Adds the figures that are known.

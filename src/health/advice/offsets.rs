@@ -5,12 +5,12 @@
 use std::time::Duration;
 
 use super::{
-    CAPACITY, CHURN, CONSUMER_CONFIGS, Case, Evidence, Found, MANAGING_GROUPS, Partition, Remedy, SILENT_MEMBERS,
-    Setting,
+    Backlog, CAPACITY, CHURN, CONSUMER_CONFIGS, COSTLY_RECORDS, Case, Evidence, Found, MANAGING_GROUPS, Partition,
+    Remedy, SILENT_MEMBERS, Setting, TOO_SLOW,
 };
 use crate::health::verdict::{Position, rules};
 use crate::health::{PartitionLag, Reason, Severity, SkipCause, Verdict};
-use crate::model::figures::{and_more, capital, count};
+use crate::model::figures::{and_more, capital, count, duration};
 
 /// How long a new group may take for its first commit.
 const FIRST_COMMIT_WITHIN: Duration = Duration::from_secs(180);
@@ -24,7 +24,8 @@ pub(crate) const STUCK_RECORD: Remedy = Remedy {
     #[cfg(test)]
     docs: "A running consumer does not get past an offset, or successive owners stop there. The commit is where the \
            failing batch begins, so the bad record may be a later one: take its offset from the consumer's log. If \
-           several partitions stand still, up to three are named, and no reset. Silences advice on capacity and \
+           several partitions stand still, up to three are named. Then there is no reset, nor if the owner \
+           may hang. Silences advice on capacity and \
            restarts. Figures: `topic`, `partition`, `offset`, `partitions`.",
 };
 
@@ -32,7 +33,8 @@ fn stuck_record(case: &Case<'_>) -> Option<Found> {
     let crashes = case.finding(&rules::CRASH_LOOP);
     // The next owner of a silent member's partitions has stopped there too, while other members go on.
     let stopped_again = case.finding(&rules::SILENT).filter(|(_, worst)| {
-        let again = case.owners(|it, backlog| it.has(&rules::SILENT) && backlog.new_owners > 0);
+        let was_replaced = case.tried().any(|change| change.replaced > 0);
+        let again = case.owners(|it, backlog| it.has(&rules::SILENT) && (backlog.new_owners > 0 || was_replaced));
         again.len() == 1
             && again.first().copied() == worst.owner
             && case.owners(|it, _| it.has(&rules::SILENT)) == again
@@ -56,6 +58,14 @@ fn stuck_record(case: &Case<'_>) -> Option<Found> {
     let place = ["--topic", partition.topic.raw(), "--partition", &number, "--offset", &at];
     let found =
         found.checked_by(case.command("kafka-console-consumer.sh", &[&place[..], &["--max-messages", "1"]].concat()));
+    // Only an owner that still commits shows that it does not hang.
+    let commits = |(it, backlog): (&Partition<'_>, &Backlog)| {
+        it.owner == partition.owner
+            && it.consumed > Some(0.0)
+            && (!backlog.exists || backlog.silent < case.context.time_lag)
+    };
+    let may_hang = *rule == rules::SILENT || (*rule == rules::STUCK && !case.backlogs().any(commits));
+    let found = if may_hang { found.adding("Or that member hangs.").or_else(&SILENT_MEMBERS) } else { found };
     if count > 1 {
         // A consumer that dies at one record also stops its other partitions, so each of them may have that record.
         let others = case.partitions.iter().filter(|other| other.has(rule) && other.name() != name);
@@ -65,6 +75,9 @@ fn stuck_record(case: &Case<'_>) -> Option<Found> {
         let also = format!("Also look at {}{}.", others.join(", "), and_more(count.saturating_sub(1 + others.len())));
         return Some(if others.is_empty() { found } else { found.adding(&also) });
     }
+    if may_hang {
+        return Some(found);
+    }
     // A consumer commits whole batches, so the record that fails may be a later one.
     let next = offset.saturating_add(1).to_string();
     let found = found
@@ -73,6 +86,36 @@ fn stuck_record(case: &Case<'_>) -> Option<Found> {
     let action = format!("Check {log}. Only if it blames that record, stop the group and reset to {next}");
     let found = found.brief(format!("{who} offset {offset} of {name}"), action);
     Some(found.command(reset_command(case, partition, &["--to-offset", &next])))
+}
+
+pub(crate) const LEFT_BEHIND: Remedy = Remedy {
+    name: "left_behind",
+    source: MANAGING_GROUPS,
+    evidence: Evidence::Facts,
+    answers: TOO_SLOW,
+    find: left_behind,
+    #[cfg(test)]
+    docs: "The partition with the oldest record has not moved for `--time-lag`, and is that much further behind than \
+           the others of its owner, which has time to spare. Its commit is not overdue yet, so it is only a suspect, \
+           and no reset is offered. Figures: `cause`, `topic`, `partition`, `offset`.",
+};
+
+fn left_behind(case: &Case<'_>) -> Option<Found> {
+    let (partition, backlog) = case.backlogs().max_by_key(|(_, backlog)| backlog.age)?;
+    let (owner, offset, time_lag) = (partition.owner?, partition.commit?, case.context.time_lag);
+    let others = || case.backlogs().filter(|(it, _)| it.owner == Some(owner) && !std::ptr::eq(*it, partition));
+    let has_time = others().all(|(_, other)| !other.is_unusual(time_lag))
+        && others().any(|(it, other)| it.consumed > Some(0.0) && other.silent < backlog.silent);
+    let lead = backlog
+        .age
+        .saturating_sub(others().filter(|(_, it)| it.exists).map(|(_, it)| it.age).max().unwrap_or_default());
+    let is_suspect = backlog.exists && has_time && lead.min(backlog.silent) > time_lag;
+    let name =
+        (is_suspect && case.is_behind() && case.judgement.severity <= Severity::Warn).then(|| partition.name())?;
+    let why = format!("{name} has not moved for {}, while its owner keeps up elsewhere", duration(backlog.silent));
+    let action = format!("Look for offset {offset} in {}: a record is stuck, or they are slow", case.log("its log"));
+    let found = Found::because(why, action).either(&STUCK_RECORD, &COSTLY_RECORDS).naming([&partition.topic]);
+    Some(found.figure("topic", &partition.topic).figure("partition", partition.number).figure("offset", offset))
 }
 
 fn reset_command(case: &Case<'_>, partition: &Partition<'_>, target: &[&str]) -> Option<String> {

@@ -16,6 +16,8 @@ use crate::model::figures::{count, duration};
 const HOT: f64 = 1.5;
 /// It also has at least this share of the lag.
 const HOT_LAG_SHARE: f64 = 0.2;
+/// The share of a member's capacity from which a daily peak makes a partition hot.
+const NEARLY_HOT: f64 = 0.7;
 /// The default of the broker's `transaction.max.timeout.ms`. A transaction that is open for longer hangs.
 const LONGEST_TRANSACTION: Duration = Duration::from_secs(900);
 
@@ -63,8 +65,7 @@ fn hot_partition(case: &Case<'_>) -> Option<Found> {
     });
     let (hot, written, capacity) = overloaded.max_by_key(|(partition, ..)| partition.lag.readable())?;
     let share = hot.lag.readable()? as f64 / totals.lag as f64;
-    let others = case.partitions.iter().filter_map(|partition| partition.written).sum::<f64>() - written;
-    if share < HOT_LAG_SHARE || written * (case.partitions.len() - 1) as f64 <= HOT * others {
+    if share < HOT_LAG_SHARE || !stands_out(case, written) {
         return None;
     }
     let spread = (written / (capacity * super::USABLE_CAPACITY)).ceil() as usize;
@@ -82,6 +83,31 @@ fn hot_partition(case: &Case<'_>) -> Option<Found> {
         unless_slowed(case, Found::new(text).brief(why, action)).naming([&hot.topic]).figure("topic", &hot.topic);
     let found = found.figure("partition", hot.number).figure("share_of_lag", share).silencing(CAPACITY);
     Some(found.figure("written", written).figure("capacity", capacity).figure("spread_over", spread))
+}
+
+/// Whether a partition with this input receives much more than the others.
+fn stands_out(case: &Case<'_>, written: f64) -> bool {
+    let others = case.partitions.iter().filter_map(|partition| partition.written).sum::<f64>() - written;
+    written * (case.partitions.len() - 1) as f64 > HOT * others
+}
+
+/// Adds the limit of any other assignment: a partition that takes most of a member by itself.
+pub(super) fn unless_hot(case: &Case<'_>, found: Found) -> Found {
+    let loads = case.partitions.iter().filter_map(|partition| {
+        let (written, capacity) = (partition.written?, case.members.get(partition.owner?)?.capacity?);
+        (capacity > 0.0 && stands_out(case, written)).then(|| (partition, written / capacity))
+    });
+    match loads.max_by(|a, b| a.1.total_cmp(&b.1)).filter(|(_, load)| *load > NEARLY_HOT) {
+        Some((hot, load)) => {
+            let limit = format!(
+                "{} alone takes {:.0} % of a member: if that grows, spread its keys.",
+                hot.name(),
+                100.0 * load
+            );
+            found.adding(&limit).naming([&hot.topic]).or_else(&HOT_PARTITION)
+        }
+        None => found,
+    }
 }
 
 pub(crate) const RETENTION: Remedy = Remedy {

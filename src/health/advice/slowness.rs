@@ -2,17 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use super::capacity::{OUTPUT_FELL, fall_of_output, has_slowed, lacks_capacity};
-use super::{CAPACITY, CONSUMER_GROUPS, Case, Evidence, Found, Remedy, SHARED_LIMIT, SKEWED_LAG, TOO_SLOW, rate};
+use super::capacity::{fall_of_output, has_slowed, lacks_capacity};
+use super::{
+    CAPACITY, CONSUMER_GROUPS, Case, Evidence, Found, Remedy, SHARED_LIMIT, SKEWED_LAG, SlowMember, TOO_SLOW, rate,
+};
 use crate::health::Drain;
+use crate::health::tuning::{AS_SLOW, OUTPUT_FELL, SLOW_OWNER};
 use crate::health::verdict::rules;
 use crate::model::Name;
 use crate::model::figures::and_more;
-
-/// A former owner was as slow if it read at most this many times as much.
-const AS_SLOW: f64 = 1.5;
-/// The owners of a topic are slow below this share of what another member keeps up with.
-const SLOW_OWNER: f64 = 0.5;
 
 /// A member that is slow for some reason.
 struct Suspect {
@@ -26,21 +24,34 @@ struct Suspect {
 /// fell.
 fn suspect(case: &Case<'_>) -> Option<Suspect> {
     // A slow member commits seldom, so the trend of its backlog may be unknown.
-    if let Some(slow) =
-        case.context.slow_member.filter(|_| case.is_behind() || case.finding(&rules::NO_TREND).is_some())
-    {
-        // One member does not explain why the others have slowed down.
-        if !slow.peers_keep_up && has_slowed(case) {
-            return None;
-        }
+    let is_behind = case.is_behind() || case.finding(&rules::NO_TREND).is_some();
+    let explains = |slow: &SlowMember| {
+        let owned = case.partitions.iter().filter(|it| it.owner == Some(slow.member));
+        let is_overloaded = owned.filter_map(|it| it.written).sum::<f64>() > slow.peer_rate && slow.peer_measured;
+        // One member does not explain why the others have slowed down, nor an input that no other could handle.
+        (slow.peers_keep_up || case.falling_behind().len() == 1 || !has_slowed(case))
+            && (!is_overloaded || case.former_rate(slow.member).is_some())
+    };
+    if let Some(slow) = case.context.slow_member.filter(|slow| is_behind && explains(slow)) {
         let least = if slow.peer_measured { "" } else { "at least " };
         let reads = format!("reads {}, the others {least}{}", rate(slow.capacity), rate(slow.peer_rate));
         return Some(Suspect { member: slow.member, capacity: slow.capacity, reads });
     }
-    let (before, during, change) = fall_of_output(case).filter(|_| lacks_capacity(case))?;
-    let mut busy = case.owners(|_, backlog| backlog.exists && backlog.age > case.context.time_lag / 2).into_iter();
-    let member = busy.next().filter(|_| busy.next().is_none() && change.is_none())?;
-    let (capacity, fall) = (case.members.get(member)?.capacity?, before.output - during.output);
+    let mut behind = case.falling_behind().into_iter();
+    let member = behind.next().filter(|_| behind.next().is_none() && lacks_capacity(case))?;
+    let capacity = case.members.get(member)?.capacity?;
+    if let Some(before) = case.former_rate(member) {
+        let reads = format!("reads {}, and has kept up with {} before", rate(capacity), rate(before));
+        return Some(Suspect { member, capacity, reads });
+    }
+    let others = case.context.kept_up_with.iter().enumerate().filter(|(other, _)| *other != member);
+    if let Some(best) = others.filter_map(|(_, it)| *it).reduce(f64::max).filter(|best| capacity < SLOW_OWNER * best) {
+        let reads = format!("reads {}, and another has kept up with {}", rate(capacity), rate(best));
+        return Some(Suspect { member, capacity, reads });
+    }
+    let is_new = case.context.kept_up_with.get(member)?.is_none();
+    let (before, during, _) = fall_of_output(case).filter(|(.., change)| change.is_none() && is_new)?;
+    let fall = before.output - during.output;
     // More input would explain it as well.
     let is_slower = capacity < OUTPUT_FELL * (capacity + fall) && during.input - before.input < fall / 2.0;
     let reads = format!("reads {}, and the group's output fell by {}", rate(capacity), rate(fall));
@@ -121,8 +132,8 @@ pub(crate) const SLOW_MEMBER: Remedy = Remedy {
     find: slow_member,
     #[cfg(test)]
     docs: "A member with a backlog has at most 65 % of the median capacity of those that read the same topics, or \
-           80 % of what they keep up with, beyond the errors of both figures. Or it alone is behind since the \
-           output fell. Look at its host first. Stop it without a replacement only if the others have capacity to \
+           80 % of what they keep up with, beyond the errors of both figures. Or it alone is behind, and reads \
+           less than before, or half of what another has kept up with. Look at its host first. Stop it without a replacement only if the others have capacity to \
            spare. Figures: `member`, `client_id`, `host`, `capacity`, `peer_rate`, `drain_without_ms`.",
 };
 

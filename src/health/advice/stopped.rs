@@ -40,14 +40,14 @@ fn fetch_quota(case: &Case<'_>) -> Option<Found> {
         return None;
     }
     let why = format!("{waiting} of {all} partitions wait while the others go on");
-    let (quota, quotas) = case.quota();
+    let quota = case.quota();
     let action = format!(
         "Suspect {quota}. If the consumers are not throttled, look in their logs for offset {offset} of {}",
         first.name()
     );
     let found = Found::because(why, action).or_else(&STUCK_RECORD).naming([&first.topic]).figure("partitions", waiting);
     let found = found.figure("topic", &first.topic).figure("partition", first.number).figure("offset", offset);
-    Some(found.checked_by(quotas).silencing(&[STUCK_RECORD]).silencing(CAPACITY).silencing(CHURN))
+    Some(found.checked_by(case.quota_command()).silencing(&[STUCK_RECORD]).silencing(CAPACITY).silencing(CHURN))
 }
 
 pub(crate) const SILENT_MEMBERS: Remedy = Remedy {

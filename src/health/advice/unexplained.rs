@@ -1,7 +1,13 @@
 //! Where to look if no remedy explains a verdict.
 
-use super::{CONSUMER_GROUPS, Case, Evidence, Found, Remedy};
+use super::{
+    CONSUMER_GROUPS, COSTLY_RECORDS, Case, Evidence, Found, HOT_PARTITION, MORE_MEMBERS, RESTARTS, Remedy,
+    SHARED_LIMIT, SILENT_MEMBERS, SLOW_DEPLOYMENT, SLOW_MEMBER, STUCK_RECORD, TOO_SLOW, rate,
+};
+use crate::health::changes::Change;
+use crate::health::tuning::{INPUT_ROSE, MOSTLY_SILENT};
 use crate::health::{Severity, Verdict};
+use crate::model::figures::{and_more, duration};
 
 /// The first step for any verdict that is trouble.
 pub(crate) fn place_to_look(verdict: Verdict) -> Option<&'static str> {
@@ -22,14 +28,87 @@ pub(crate) const WHERE_TO_LOOK: Remedy = Remedy {
     answers: &[],
     find: where_to_look,
     #[cfg(test)]
-    docs: "The severity is warn or critical, and no other remedy answers the reason. The offsets show no cause, so \
-           this says where one may show.",
+    docs: "The severity is warn or critical, and no other remedy answers the reason. A group that commits every few minutes \
+           takes long to show its capacity. Until then, this names the two causes that fit who is behind, and since \
+           when. Otherwise it says where a cause may show. Figures: `cause`.",
 };
 
 fn where_to_look(case: &Case<'_>) -> Option<Found> {
     let judgement = case.judgement;
     let place = place_to_look(judgement.verdict).filter(|_| judgement.severity <= Severity::Warn)?;
-    let found = Found::new(format!("{place}."));
+    let is_slow = case.reason().is_some_and(|reason| TOO_SLOW.contains(&reason));
+    let causes = owners_in_a_row(case).or_else(|| is_slow.then(|| two_causes(case)).flatten());
+    let found = causes.unwrap_or_else(|| Found::new(format!("{place}.")));
     let status = case.framework.status(&case.context.group);
     Some(status.into_iter().fold(found, |found, status| found.adding(&format!("Begin with {status}."))))
+}
+
+/// In a storm, a commit that several owners have not moved. It may not be overdue yet.
+fn owners_in_a_row(case: &Case<'_>) -> Option<Found> {
+    let is_storm = case.rebalances.frequency.storm.is_some();
+    let unmoved = case.backlogs().filter(|(_, it)| is_storm && it.age > case.context.time_lag);
+    let (partition, backlog) = unmoved.max_by_key(|(_, it)| (it.new_owners, it.age))?;
+    let (owners, offset) = (Some(backlog.new_owners).filter(|it| *it >= 2)?, partition.commit?);
+    let why = format!("{owners} new owners have not moved {} past offset {offset}", partition.name());
+    let action = "Read the logs of those that left: they fail at a record, or are restarted".to_owned();
+    Some(Found::because(why, action).either(&STUCK_RECORD, &RESTARTS).naming([&partition.topic]))
+}
+
+/// The two causes that fit a backlog whose consumers have shown no capacity, and how to tell them apart.
+fn two_causes(case: &Case<'_>) -> Option<Found> {
+    let (behind, time_lag) = (case.falling_behind(), case.context.time_lag);
+    let (oldest, backlog) = case.backlogs().filter(|(_, it)| it.is_unusual(time_lag)).max_by_key(|(_, it)| it.age)?;
+    let owner = oldest.owner?;
+    let (label, name) = (case.label(Some(owner)), oldest.name());
+    let owned = || case.backlogs().filter(|(it, _)| it.owner == Some(owner));
+    let is_alone = behind.len() == 1 && case.owners(|_, _| true).len() > 1;
+    let is_one_partition = behind.len() == 1 && owned().filter(|(_, it)| it.is_unusual(time_lag)).count() == 1;
+    let input = owned().filter_map(|(it, _)| it.written).sum::<f64>();
+    let usual_input = *case.context.kept_up_with.get(owner)?;
+    let has_more_input = usual_input.is_some_and(|before| input > INPUT_ROSE * before);
+    let who = format!("{label}{}", and_more(behind.len().saturating_sub(1)));
+    let scale_out = "Add a member: unless the total rises too, the limit is shared".to_owned();
+    let silent = owned().filter(|(_, it)| it.exists).map(|(_, it)| it.silent).min().unwrap_or_default();
+    let is_silent = owned().all(|(it, other)| other.exists || it.written <= Some(0.0))
+        && (silent >= backlog.age.mul_f64(MOSTLY_SILENT) || owned().all(|(it, _)| it.consumed == Some(0.0)));
+    let deployment = case.context.changes.last().filter(|it| it.is_deployment() && it.precedes_open_incident);
+    let ago = |change: &Change| duration(case.now.since(change.ended));
+
+    let (why, action, causes) = match deployment {
+        _ if is_silent && behind.len() == 1 => (
+            format!("{label} has committed nothing for {}", duration(silent)),
+            "Take a thread dump: it hangs, or waits at a record".to_owned(),
+            (&SILENT_MEMBERS, &STUCK_RECORD),
+        ),
+        Some(change) => (
+            format!("It fell behind after the deployment {} ago", ago(change)),
+            "Compare its time per record with the old version's. If that is the same, add members".to_owned(),
+            (&SLOW_DEPLOYMENT, &MORE_MEMBERS),
+        ),
+        None if has_more_input && behind.len() == 1 => (
+            format!("{label} receives {}, more than ever, and {name} is furthest behind", rate(input)),
+            "If most of it goes there, spread its keys. Otherwise add members".to_owned(),
+            (&HOT_PARTITION, &MORE_MEMBERS),
+        ),
+        None if has_more_input => {
+            (format!("The input rose, and {who} fell behind"), scale_out, (&MORE_MEMBERS, &SHARED_LIMIT))
+        }
+        None if is_one_partition && owned().count() > 1 => (
+            format!("Only {name} is behind"),
+            "Look at its records in the consumer's log: one is stuck, or they cost more".to_owned(),
+            (&STUCK_RECORD, &COSTLY_RECORDS),
+        ),
+        None if is_alone => (
+            format!("Only {label} is behind"),
+            "Check its host. If that is fine, its records cost more".to_owned(),
+            (&SLOW_MEMBER, &COSTLY_RECORDS),
+        ),
+        None if usual_input.is_none() => (format!("{who} fell behind"), scale_out, (&MORE_MEMBERS, &SHARED_LIMIT)),
+        None => (
+            format!("{who} fell behind without more input than before"),
+            "Check the database or API behind the group. If that is fine, the records cost more".to_owned(),
+            (&SHARED_LIMIT, &COSTLY_RECORDS),
+        ),
+    };
+    Some(Found::because(why, action).either(causes.0, causes.1).naming([&label, &oldest.topic]))
 }

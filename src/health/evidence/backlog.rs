@@ -98,6 +98,13 @@ impl Backlog {
         self.trend.0 != Direction::Unknown
     }
 
+    /// A rebalance drops what was fetched, so the order of the partitions begins anew.
+    fn refetched(&mut self, rebalanced_at: Option<At>) {
+        if matches!(self.turn, Turn::Passed(at) if Some(at) <= rebalanced_at) {
+            self.turn = Turn::Waits;
+        }
+    }
+
     /// Adds a commit of the owner that left this partition out. Its oldest record is `age` old.
     fn passed_over(&mut self, frontier: Frontier, stalled_for: Duration, age: Duration, has_moved: bool, now: At) {
         let is_after = |time: At| matches!(frontier, Frontier::Known(at) | Frontier::Assumed(at) if at > time);
@@ -164,10 +171,15 @@ pub(super) fn conclude(
 
     // Records are in flight while they are young, or while they wait for a commit that catches up as it usually does.
     let time_lag = group.thresholds.time_lag;
-    let in_rhythm = rhythm >= LONG_CYCLE
+    let awaits_commit = rhythm >= LONG_CYCLE
         && reading.offset.is_some()
-        && reading.track.had_caught_up(rhythm, time_lag)
+        && (owner.reader != Reader::Nobody || reading.track.unassigned_for(now) <= time_lag)
         && stalled_for <= rhythm.mul_f64(RHYTHM_MARGIN) + AGE_MARGIN;
+    let in_rhythm = awaits_commit && reading.track.had_caught_up(rhythm, time_lag);
+    rates.awaits_commit = awaits_commit;
+    if rhythm >= LONG_CYCLE {
+        rates.since_commit = reading.written_after_commit(rhythm.mul_f64(RHYTHM_MARGIN), now).unwrap_or(0);
+    }
     rates.in_flight = in_rhythm || (rates.in_flight && age <= time_lag);
     let has_backlog = reading.records() > 0 && !rates.in_flight;
 
@@ -177,6 +189,7 @@ pub(super) fn conclude(
             if !stalled_for.is_zero() && (reading.poll.owner.is_some() || owner.moved_alone_ago.is_some()) =>
         {
             let backlog = &mut reading.track.trouble_mut().backlog;
+            backlog.refetched(context.rebalanced_at);
             backlog.passed_over(frontier, stalled_for, age, has_moved, now);
             if backlog.turn == (Turn::Overtaken { is_proven: true }) && stalled_for > patience {
                 backlog.turn = Turn::Stuck;
@@ -320,7 +333,9 @@ fn trends(
         let lag = if reading.advance.is_some() { lag } else { lag_before };
         backlog.growing = (!drains && age.time > time_lag / 2).then_some((input, lag));
     }
-    let rises = trend == Direction::Rising && now.since(backlog.trend.1) >= GROWS_FOR && backlog.is_first_in_line();
+    // One commit may fall into a burst. Only a later one shows that the backlog grows.
+    let is_confirmed = now.since(backlog.trend.1) >= GROWS_FOR.max(owner.standstill + SHORTEST);
+    let rises = trend == Direction::Rising && is_confirmed && backlog.is_first_in_line();
     // Nothing but a fault explains a consumer that stands still behind records this old.
     let hangs = owner.stands_still && age.time > LONGEST_CYCLE && stalled_for >= 2 * SHORTEST;
     let is_bound = !matches!(time, TimeLag::Known { .. });

@@ -31,6 +31,8 @@ pub(super) struct Consumer {
     shrunk_at: Option<At>,
     /// Its highest throughput so far, in records per second.
     fastest: f64,
+    /// The highest input that its lag stayed level under.
+    kept_up_with: Option<f64>,
 }
 
 #[derive(Debug, Clone)]
@@ -90,7 +92,8 @@ impl Consumer {
 
     pub(super) fn speed(&self, now: At) -> Speed {
         let drain_error = self.progress.relative_error().filter(|_| self.progress.is_saturated());
-        Speed { capacity: self.progress.capacity(now), throughput: self.progress.throughput(), drain_error }
+        let (capacity, throughput) = (self.progress.capacity(now), self.progress.throughput());
+        Speed { capacity, throughput, kept_up_with: self.kept_up_with, drain_error }
     }
 
     /// Takes in a poll. Partitions with an offset come first.
@@ -103,6 +106,12 @@ impl Consumer {
         let (group, seen) = (context.poll, context.seen);
         let throughput = self.progress.throughput().filter(|_| member.is_some());
         self.fastest = self.fastest.max(throughput.unwrap_or(0.0));
+        if let Some((output, input)) =
+            throughput.filter(|it| *it > 0.0).zip(self.progress.input().filter(|it| *it > 0.0))
+            && self.progress.direction() == Some(Direction::Flat)
+        {
+            self.kept_up_with = Some(output.min(input).max(self.kept_up_with.unwrap_or(0.0)));
+        }
         for reading in readings.iter_mut() {
             reading.find_skip(throughput, self.fastest, context);
         }

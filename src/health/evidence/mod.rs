@@ -52,6 +52,13 @@ pub(crate) struct GroupPoll<'a> {
     pub keep: Duration,
 }
 
+impl GroupPoll<'_> {
+    /// How long ago the last rebalance ended.
+    fn since_rebalance(&self) -> Option<Duration> {
+        self.rebalances_now.zip(self.rebalances.first()).map(|(now, newest)| now.since(newest.ended))
+    }
+}
+
 /// A partition in that poll. Partitions are sorted by topic and number.
 pub(crate) struct PartitionPoll<'a> {
     pub topic: &'a Name,
@@ -88,6 +95,8 @@ pub(crate) struct PartitionEvidence {
 pub(crate) struct Speed {
     pub capacity: Option<f64>,
     pub throughput: Option<f64>,
+    /// The highest input that it has kept up with.
+    pub kept_up_with: Option<f64>,
     /// The relative error of the rate at which it gains on its backlog, if it works on one now.
     pub drain_error: Option<f64>,
 }
@@ -150,6 +159,8 @@ struct Context<'a> {
     usual_peak: Option<Duration>,
     has_committed: bool,
     run_period: Option<Duration>,
+    /// When the last rebalance ended.
+    rebalanced_at: Option<At>,
 }
 
 impl Tracker {
@@ -197,6 +208,7 @@ impl Tracker {
         let recorded = poll.started.zip(context.newest_commit).map(|(zero, newest)| zero.at(poll.now).since(newest));
         let last_commit_age = unmoved.max(recorded).unwrap_or_default();
         self.topics = topics;
+        share_steady_levels(&mut evidence, partitions, time_lag);
         compare_partitions(&mut evidence, poll, last_commit_age);
         GroupEvidence {
             partitions: evidence,
@@ -227,6 +239,7 @@ impl Tracker {
             usual_peak: self.usual_peak.map(|(peak, _)| peak),
             has_committed: self.has_committed,
             run_period: poll.rebalances_now.and_then(|now| membership::run_period(poll.rebalances, now)),
+            rebalanced_at: poll.since_rebalance().map(|ago| poll.now.minus(ago)),
         }
     }
 
@@ -328,14 +341,35 @@ fn read<'a>(
     readings
 }
 
+/// A consumer that waits on purpose does so for a whole topic. A partition with few records takes long to show that by
+/// itself.
+fn share_steady_levels(evidence: &mut [PartitionEvidence], partitions: &[PartitionPoll<'_>], time_lag: Duration) {
+    let mut rest = evidence;
+    for same in partitions.chunk_by(|a, b| a.topic == b.topic) {
+        let of_topic;
+        (of_topic, rest) = rest.split_at_mut(same.len());
+        let level = |it: &PartitionEvidence| match it.signs.age_trend {
+            Some(AgeTrend::Steady(level)) => Some(level),
+            _ => None,
+        };
+        let (steady, lowest) = (of_topic.iter().filter_map(level).count(), of_topic.iter().filter_map(level).min());
+        let Some(level) = lowest.filter(|_| 2 * steady >= of_topic.len()) else { continue };
+        for PartitionEvidence { signs, time_lag: age, .. } in of_topic {
+            let is_level = matches!(*age, TimeLag::Known { time, .. } if time.abs_diff(level) <= time_lag);
+            if is_level && matches!(signs.age_trend, Some(AgeTrend::Growing | AgeTrend::Unsettled)) {
+                (signs.age_trend, signs.owner_trend) = (Some(AgeTrend::Steady(level)), Some(Direction::Flat));
+            }
+        }
+    }
+}
+
 /// Concludes what only all partitions together show.
 fn compare_partitions(evidence: &mut [PartitionEvidence], poll: &GroupPoll<'_>, last_commit_age: Duration) {
     // An owner that dies at one record also stops its other partitions, but those get other owners, too.
     let most_owners = evidence.iter().filter_map(|partition| partition.signs.crash_loop).max();
     let in_use = evidence.iter().any(|partition| partition.signs.unheld || partition.signs.run_period.is_some());
     let is_empty = poll.description.state == GroupState::Empty && poll.description.members.is_empty();
-    let emptied = poll.rebalances_now.zip(poll.rebalances.first()).map(|(now, newest)| now.since(newest.ended));
-    let unused_for = last_commit_age.min(emptied.unwrap_or(Duration::MAX));
+    let unused_for = last_commit_age.min(poll.since_rebalance().unwrap_or(Duration::MAX));
     let dormancy = match () {
         () if in_use || !is_empty => None,
         () if unused_for >= DORMANT_AFTER => Some(Dormancy::Unused(unused_for)),

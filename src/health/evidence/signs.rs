@@ -141,6 +141,10 @@ pub struct PartitionRates {
     pub two_steps: Option<u64>,
     /// The records of a backlog that the consumer has probably processed since its last commit.
     pub uncommitted: u64,
+    /// Its consumer commits rarely, and the next commit is not late.
+    pub awaits_commit: bool,
+    /// The records that arrived within such a cycle after the last commit. Nothing shows yet whether they were read.
+    pub since_commit: u64,
     /// The lowest throughput of its owner during this backlog, and of the owner before, in records per second.
     pub slowest: Option<f32>,
     pub slowest_before: Option<f32>,

@@ -32,7 +32,7 @@ declare! {
          risen for 45 s, until it drains or is steady. If the age is only a lower bound, lag ÷ write rate counts, too";
     BEHIND_BY = "behind_by", "LAGGING, warn; critical if rising",
         "more records than `--lag`, and not draining";
-    NO_TREND = "no_trend", "UNKNOWN, warn",
+    NO_TREND = "no_trend", "UNKNOWN, warn; LAGGING in a group that was seen to be fine",
         "older than `--time-lag`, and there are too few commits to show whether it drains";
     WATCHED_SHORTLY = "watched_shortly", "UNKNOWN",
         "records wait and their age is not known yet, or they are only old because of an outage. Also a group that \

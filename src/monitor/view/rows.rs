@@ -56,6 +56,8 @@ pub struct MemberView {
     pub capacity: Option<f64>,
     /// The throughput of a member without a measured capacity. It can do at least this much.
     pub capacity_at_least: Option<f64>,
+    /// The highest input that it has kept up with. A capacity below that shows that it has become slower.
+    pub kept_up_with: Option<f64>,
     /// The trend of its total lag.
     pub direction: Direction,
     /// The relative error of the rate at which it gains on its backlog, if that is measured now.
@@ -134,6 +136,8 @@ pub struct PartitionView {
     pub time_lag: TimeLag,
     /// Whether its lag rose or fell within its owner's window.
     pub direction: Direction,
+    /// Its age is steady, and no partition of its topic is read at once. Its consumer may wait on purpose.
+    pub may_wait: bool,
     /// How its committed offset moves.
     pub signs: CommitSigns,
     #[serde(skip)]
@@ -161,6 +165,11 @@ pub struct Rates {
 }
 
 impl PartitionView {
+    /// Its lag without the records that only a rare commit makes wait.
+    pub(crate) fn lag_at_commit(&self) -> Option<u64> {
+        Some(self.lag.records()?.saturating_sub(self.rates.since_commit))
+    }
+
     /// How many records retention can delete before it reaches the committed offset.
     pub fn to_log_start(&self) -> Option<u64> {
         u64::try_from(self.commit?.checked_sub(self.start?)?).ok()

@@ -3,6 +3,7 @@
 use fastrand::Rng;
 use lagtop::frame::{Frame, Stamped};
 use lagtop::health::{Severity, Verdict};
+use lagtop::model::calendar::Zone;
 use lagtop::monitor::Monitor;
 
 use super::describe;
@@ -33,6 +34,28 @@ fn whole_workloads_get_no_false_page_and_no_false_ok() {
         let is_right = !(score.is_healthy && score.keeps_up && score.paged) && score.false_ok == 0;
         assert!(is_right, "{}: {score:?}", Workload::new(score.seed).describe());
     }
+}
+
+#[test]
+fn a_few_quick_commits_are_no_recovery_and_a_dead_group_has_nothing_in_flight() {
+    // A sink behind a hot partition; a wave rises during a rolling restart; a job with rare checkpoints dies.
+    for seed in [100_469, 101_219, 100_979] {
+        let score = Score::of(seed, |_, _, _| ());
+        assert!(score.trouble > 0 && score.false_ok == 0, "{}: {score:?}", Workload::new(seed).describe());
+    }
+}
+
+#[test]
+fn a_burst_before_a_checkpoint_pages_nobody_and_is_no_fall_of_the_output() {
+    let mut explained = 0;
+    let score = Score::of(100_305, |_, group, _| {
+        if let Some(rise) = &group.lag_rise {
+            let why = rise.describe(&Zone::default(), None);
+            assert!(!why.contains("to 0/s") && rise.cause() != "rewind", "{why}");
+            explained += 1;
+        }
+    });
+    assert!(score.keeps_up && score.critical == 0 && explained > 0, "{score:?}");
 }
 
 #[test]

@@ -1,4 +1,5 @@
 use super::*;
+use crate::health::TimeLag;
 use crate::health::changes::Change;
 use crate::health::lag_rise::{Flow, LagRise, RiseCause};
 use crate::health::verdict::Distance;
@@ -77,6 +78,8 @@ fn a_steady_age_gets_the_configuration_that_accepts_it() {
     scene.context.group = "mail[eu]".into();
     let steady = Distance::Steady { level: seconds(120), threshold: seconds(60) };
     scene.finds(Verdict::Lagging, Severity::Warn, steady, 0);
+    assert_eq!(scene.remedies(), ["more_members"], "other partitions of the topic are read at once");
+    scene.context.backlogs[0].may_wait = true;
     assert_eq!(scene.remedies(), ["waits_on_purpose"]);
     let text = scene.says("waits_on_purpose").unwrap();
     assert!(text.contains(r#"match = "mail[[]eu[]]", time-lag = "3m". Otherwise one more member"#), "{text}");
@@ -95,4 +98,56 @@ fn housekeeping_is_no_answer_to_trouble() {
         scene.finds(verdict, Severity::Warn, Distance::CaughtUp, 0);
         assert_eq!(scene.remedies(), ["where_to_look", "surplus_members"]);
     }
+}
+
+/// The cause and its alternative in the first piece of advice.
+fn causes(scene: &Scene) -> [String; 2] {
+    let first = &scene.advice()[0];
+    let figure = |name| match first.found.figures.iter().find(|(it, _)| *it == name) {
+        Some((_, Figure::Name(remedy))) => remedy.to_string(),
+        _ => first.remedy.to_owned(),
+    };
+    [figure("cause"), figure("alternative")]
+}
+
+#[test]
+fn without_a_capacity_the_two_causes_follow_from_who_is_behind() {
+    let mut scene = overloaded();
+    (scene.drain, scene.needed) = (Drain::Unknown, None);
+    scene.members.iter_mut().for_each(|member| member.capacity = None);
+    let no_trend = Distance::NoTrend { time: TimeLag::Unknown, threshold: seconds(60), watched: seconds(90) };
+    scene.finds(Verdict::Lagging, Severity::Warn, no_trend, 0);
+    scene.context.kept_up_with = vec![Some(100.0); 2];
+    assert_eq!(causes(&scene), ["shared_limit", "costly_records"]);
+    scene.context.kept_up_with = vec![Some(50.0); 2];
+    assert_eq!(causes(&scene), ["more_members", "shared_limit"]);
+    scene.context.backlogs[0] = Backlog::default();
+    assert_eq!(causes(&scene), ["hot_partition", "more_members"]);
+    scene.context.kept_up_with = vec![Some(100.0); 2];
+    assert_eq!(causes(&scene), ["slow_member", "costly_records"]);
+    scene.context.changes = vec![Change { precedes_open_incident: true, ..change((2, 2), 2, 200.0, Some(200.0)) }];
+    assert_eq!(causes(&scene), ["slow_deployment", "more_members"]);
+    scene.context.backlogs[1].silent = seconds(290);
+    assert_eq!(causes(&scene), ["silent_members", "stuck_record"]);
+    assert!(scene.says("where_to_look").unwrap().starts_with("b has committed nothing for 4m50s."));
+
+    // The same owner keeps up with its other partition.
+    scene.partitions[0].owner = Some(1);
+    assert!(scene.says("left_behind").unwrap().starts_with("t-1 has not moved for 4m50s"));
+    assert_eq!(
+        (causes(&scene), scene.advice()[0].command()),
+        (["stuck_record", "costly_records"].map(String::from), None)
+    );
+}
+
+#[test]
+fn a_member_that_has_kept_up_with_more_is_slow_and_its_version_is_not_to_blame() {
+    let mut scene = overloaded();
+    scene.context.identities = vec![MemberIdentity::default(); 2];
+    scene.context.changes = vec![Change { is_in_open_incident: false, ..change((2, 2), 2, 2000.0, Some(1000.0)) }];
+    scene.context.lag_rise = Some(output_fell(NOW - 190_000));
+    scene.context.backlogs[0] = Backlog::default();
+    scene.context.kept_up_with = vec![Some(900.0); 2];
+    assert_eq!(scene.remedies()[0], "slow_member");
+    assert!(scene.says("slow_member").unwrap().contains("it reads 500/s, and has kept up with 900/s before"));
 }

@@ -398,6 +398,10 @@ impl Track {
         self.lagging.map_or(Duration::ZERO, |at| now.since(at).min(self.unmoved_for(now)))
     }
 
+    pub(super) fn unassigned_for(&self, now: At) -> Duration {
+        self.trouble().unassigned.map_or(Duration::ZERO, |(since, _)| now.since(since))
+    }
+
     /// How often the commit has advanced since the partition is unassigned.
     pub(super) fn advances_alone(&self) -> u8 {
         self.trouble().unassigned.map_or(0, |(_, advances)| advances)
@@ -431,5 +435,13 @@ fn commit_time(commit: Committed, stalled_for: Duration, context: &Context<'_>) 
 impl Reading<'_> {
     pub(super) fn records(&self) -> u64 {
         self.lag.records().unwrap_or(0)
+    }
+
+    /// The part of its lag that arrived within `span` after its commit last moved.
+    pub(super) fn written_after_commit(&self, span: Duration, now: At) -> Option<u64> {
+        let moved = self.track.moved?;
+        let until = if now.since(moved) > span { self.log.end_at(moved.plus(span)) } else { None };
+        let (end, then) = (until.or(self.poll.facts.end.map(|(end, _)| end))?, self.log.end_at(moved)?);
+        Some(u64::try_from(end.saturating_sub(then)).unwrap_or(0).min(self.records()))
     }
 }

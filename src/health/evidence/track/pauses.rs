@@ -61,8 +61,8 @@ impl Reading<'_> {
             return None;
         }
         // One long pause among short ones was a fault.
-        let before = track.pauses.map(|[last, before]| last.max(before));
-        let counted = before.map_or(pause, |before| pause.min(Duration::from_secs_f32(2.0 * before)));
+        let before = track.pauses.map(|[last, before]| Duration::from_secs_f32(last.max(before)));
+        let counted = before.map_or(pause, |before| pause.min(2 * before));
         track.pauses = Some([pause.as_secs_f32(), track.pauses.unwrap_or_default()[0]]);
         track.counted = [counted.as_secs_f32(), track.counted[0]];
         Some(if before.is_some() { counted } else { counted.min(FIRST_PAUSE * group.thresholds.time_lag) })

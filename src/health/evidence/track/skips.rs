@@ -52,8 +52,6 @@ impl Reading<'_> {
         let (group, track) = (context.poll, &self.track);
         let unseen = context.seen.since(context.seen_before.unwrap_or(context.seen));
         let sees_every_run = group.description.evidence == Evidence::Log || unseen <= SHORTEST_RUN;
-        let rebalanced =
-            group.rebalances_now.zip(group.rebalances.first()).map(|(now, newest)| now.since(newest.ended));
         // Otherwise this may be the first commit that lagtop sees of a consumer that assigns itself.
         let had_stopped = track.owner.is_some() || advance.pause > LONGEST_CYCLE;
         track.advances_alone() == 1
@@ -62,6 +60,6 @@ impl Reading<'_> {
             && !group.description.simple
             && had_stopped
             && sees_every_run
-            && rebalanced.is_none_or(|ago| ago > unseen)
+            && group.since_rebalance().is_none_or(|ago| ago > unseen)
     }
 }

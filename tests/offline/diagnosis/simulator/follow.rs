@@ -96,7 +96,8 @@ impl Followed {
             let Some(advice) = advice.filter(|advice| advice.remedy != "await_effect") else { continue };
             followed.steps.push(advice.remedy);
             let causes = true_causes(&workload, fault);
-            if causes.contains(&advice.remedy) || name(advice, "alternative").is_some_and(|it| causes.contains(&it)) {
+            let named = [name(advice, "cause").or(Some(advice.remedy)), name(advice, "alternative")];
+            if named.into_iter().flatten().any(|it| causes.contains(&it)) {
                 followed.named_by = Some(followed.steps.len());
             }
             followed.is_harmful |=

@@ -30,7 +30,12 @@ impl Observer {
     pub(crate) fn poll(&mut self, simulation: &Simulation, reads_log: bool) -> Arc<GroupView> {
         let at = At(simulation.now_ms);
         if self.polls == 0 {
-            self.monitor.fold(Frame::Hello(Hello { started: EPOCH, ..Hello::default() }));
+            // Advice has commands only if it knows an address.
+            self.monitor.fold(Frame::Hello(Hello {
+                started: EPOCH,
+                cluster: "broker:9092".into(),
+                ..Hello::default()
+            }));
             if simulation.now_ms > 120_000 {
                 self.monitor.fold(Frame::Past(Stamped { at, body: simulation.past(reads_log) }));
             }

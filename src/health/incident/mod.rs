@@ -1,13 +1,17 @@
 //! Stage 3: incidents. One opens on evidence of trouble, and closes only on evidence of recovery. This stage reads the
 //! verdicts of the rules, and never an offset's history.
 
+mod course;
+
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::tuning::{AFTER_RELAPSE, CALM_FOR, MILDER_AFTER};
+use super::tuning::{AFTER_RELAPSE, CALM_FOR, DRAINS_FOR, MILDER_AFTER, RECOVERY, SHORTEST, USUAL_PEAK};
 use super::verdict::{Distance, Position, Silence, Unread, Unresolved};
 use super::{Direction, Finding, Judgement, Reason, Severity, TimeLag, Verdict};
 use crate::model::{At, Name};
+use course::Course;
+pub(crate) use course::{GroupBacklog, Overdue};
 
 /// The most incidents of a group, verdicts of an incident, and stuck offsets of an incident that are kept.
 const MAX_INCIDENTS: usize = 16;
@@ -97,6 +101,7 @@ pub(crate) struct Incidents {
     shown: Option<(Severity, Verdict, At)>,
     /// How often its backlog has stopped draining since then.
     relapses: u32,
+    course: Course,
     was_fine: bool,
 }
 
@@ -139,12 +144,11 @@ impl Incidents {
         carried
     }
 
-    /// The verdict on the group, from the one that its partitions lead to. `oldest` is the age of its oldest record that is
-    /// not in flight, and `trend` that of its lag.
+    /// The verdict on the group, from the one that its partitions lead to.
     pub(crate) fn review_group(
         &mut self,
         mut judgement: Judgement,
-        (oldest, trend): (TimeLag, Direction),
+        backlog @ GroupBacklog { oldest, trend, overdue, .. }: GroupBacklog,
         threshold: Duration,
         now: At,
     ) -> Judgement {
@@ -153,9 +157,27 @@ impl Incidents {
             judgement.carry(Unresolved { verdict, severity, lasting, time: oldest });
             judgement
         };
+        let is_troubled = self.shown.is_some_and(|(severity, ..)| severity <= Severity::Warn);
+        self.course.follow(overdue, is_troubled, now);
+        let is_old = oldest.at_least().is_some_and(|age| age > threshold.mul_f64(USUAL_PEAK));
         let has = |is: fn(&Reason) -> bool| judgement.reasons.iter().any(|finding| is(&finding.reason));
         let awaits_trend = has(|it| matches!(it, Reason::Distance(Distance::Behind { .. } | Distance::NoTrend { .. })));
-        let is_behind = judgement.severity <= Severity::Warn || judgement.verdict == Verdict::CatchingUp;
+        let was_draining = self.shown.is_some_and(|(_, verdict, _)| verdict == Verdict::CatchingUp);
+        // A group that was fine or draining is behind until something shows that it drains. Only a first look cannot tell.
+        let was_seen = (was_draining || self.was_fine) && overdue.partitions > 0;
+        if was_seen && awaits_trend && judgement.rank() == (Severity::Warn, Verdict::Unknown) {
+            let leads = judgement
+                .reasons
+                .iter_mut()
+                .filter(|it| (it.severity, it.verdict) == (Severity::Warn, Verdict::Unknown));
+            leads.for_each(|finding| finding.verdict = Verdict::Lagging);
+            judgement.verdict = Verdict::Lagging;
+        }
+        if judgement.verdict == Verdict::CatchingUp && is_old && self.course.contradicts_draining() {
+            judgement = carry(judgement, Severity::Warn, Verdict::Lagging);
+        }
+        let is_behind =
+            judgement.severity <= Severity::Warn || matches!(judgement.verdict, Verdict::CatchingUp | Verdict::Stopped);
         if judgement.verdict == Verdict::Unknown && judgement.is_inconclusive() && !awaits_trend {
             let worst = self.partitions.iter().map(|open| open.severity).min().filter(|it| *it < judgement.severity);
             return worst
@@ -165,7 +187,6 @@ impl Incidents {
         let Some((severity, verdict, at)) =
             self.shown.filter(|(severity, verdict, _)| (*severity, *verdict) < judgement.rank())
         else {
-            let was_draining = self.shown.is_some_and(|(_, verdict, _)| verdict == Verdict::CatchingUp);
             self.relapses += u32::from(was_draining && judgement.severity <= Severity::Warn);
             self.shown = (is_behind && judgement.verdict != Verdict::Unknown).then_some((
                 judgement.severity,
@@ -174,9 +195,14 @@ impl Incidents {
             ));
             return judgement;
         };
-        // The verdict has become milder.
+        // The verdict has become milder. What drains is not stuck, even if its recovery is not proven.
+        let (severity, verdict) = match (verdict, judgement.verdict) {
+            (Verdict::Stalled, Verdict::CatchingUp) => (Severity::Warn, Verdict::Lagging),
+            _ => (severity, verdict),
+        };
         let after_relapse = AFTER_RELAPSE.0.saturating_mul(self.relapses.saturating_pow(2)).min(AFTER_RELAPSE.1);
         let is_near = oldest.at_least().is_some_and(|age| age > threshold / 2);
+        let is_unproven = is_old && !self.course.has_fallen_to(overdue);
         let wait = match (verdict, judgement.verdict) {
             // An owner's backlog passes from one of its partitions to the next.
             (Verdict::Lagging, Verdict::Lagging | Verdict::Unknown) if awaits_trend => {
@@ -185,7 +211,18 @@ impl Incidents {
             }
             // An age that swings around the threshold would open and close an incident with every commit.
             (Verdict::Lagging | Verdict::CatchingUp, Verdict::Ok) if is_near => CALM_FOR,
+            (Verdict::Lagging, Verdict::Ok) if !backlog.is_gone => DRAINS_FOR,
+            // The last commits of the old owners say nothing about the new ones.
+            (Verdict::Lagging | Verdict::Stopped, Verdict::CatchingUp) if is_old && backlog.has_new_owners => {
+                Duration::MAX
+            }
+            (Verdict::Lagging | Verdict::Stopped, Verdict::CatchingUp) if is_unproven => after_relapse.max(RECOVERY.0),
+            (Verdict::Lagging, Verdict::CatchingUp) if is_old => after_relapse.max(SHORTEST),
             (Verdict::Lagging, Verdict::CatchingUp) => after_relapse,
+            // In a storm, each rebalance hides the backlog for a moment.
+            (Verdict::Lagging, Verdict::Rebalancing) if judgement.severity == severity => AFTER_RELAPSE.0,
+            // A member that is back may crash again before it reads.
+            (Verdict::Stopped, Verdict::Ok) if severity == Severity::Note && !backlog.is_gone => MILDER_AFTER,
             (Verdict::Stalled | Verdict::Stopped, _) if judgement.severity == severity => MILDER_AFTER,
             _ => Duration::ZERO,
         };
