@@ -1,5 +1,5 @@
 //! Scores verdicts and advice on seeded workloads of an hour each: `cargo bench --bench simulation -- FIRST COUNT`.
-//! docs/accuracy.md has the method and the results.
+//! The seeds that miss a goal come last. docs/accuracy.md has the method and the results.
 #![allow(clippy::print_stdout, clippy::expect_used, dead_code, unused_imports)]
 
 #[path = "../tests/offline/diagnosis"]
@@ -67,5 +67,12 @@ fn main() {
     ];
     for (check, holds) in checks {
         row(check, followed.iter().filter(|it| holds(it)).count(), followed.len());
+    }
+    println!();
+    for score in scores.iter().filter(|it| (it.is_healthy && it.paged) || it.false_ok > 0) {
+        println!("- {score:?}");
+    }
+    for fault in followed.iter().filter(|it| it.named_by.is_none() || it.is_harmful || it.is_repeated) {
+        println!("- {fault:?}");
     }
 }

@@ -1,6 +1,7 @@
 //! Reports: the view without a terminal. `json` is for programs, `table` for people. `incident` reviews a recording.
 
 pub mod document;
+mod grid;
 pub mod hash;
 pub mod incident;
 pub mod json;

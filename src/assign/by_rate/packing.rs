@@ -227,16 +227,16 @@ impl<'a> Packing<'a> {
     }
 
     /// Moves and swaps partitions until the excess is at most `enough`, and returns whether it is. Otherwise it gives up
-    /// after looking at `patience` steps without progress, and leaves the best packing that it saw.
+    /// after looking at `idle_steps` steps without progress, and leaves the best packing that it saw.
     ///
     /// A member that no step helps weighs more from then on, until its excess is worth passing on to another member (the
     /// breakout method of Morris, 1993). Members that only pass it back and forth are shaken out of that.
-    pub(super) fn repair(&mut self, goal: Goal, enough: f64, patience: usize) -> bool {
+    pub(super) fn repair(&mut self, goal: Goal, enough: f64, idle_steps: usize) -> bool {
         let members = self.held.len() as u32;
         let mut weights = vec![1.0; members as usize];
         let (mut best, mut tried, mut undo) = (self.excess(goal), 0, Vec::new());
         let (mut order, mut roomy): (Vec<(f64, u32)>, Vec<u32>) = Default::default();
-        while best > enough && tried <= patience {
+        while best > enough && tried <= idle_steps {
             order.clear();
             order.extend((0..members).map(|member| (self.shortfall(member, goal), member)));
             order.sort_unstable_by(|a, b| b.0.total_cmp(&a.0).then(a.1.cmp(&b.1)));

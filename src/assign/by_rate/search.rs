@@ -14,8 +14,8 @@ const PRECISION: f64 = 1.02;
 const LAST_TRY: f64 = 0.97;
 const MAX_LAST_TRIES: usize = 16;
 /// How many steps a repair looks at without progress, for each partition and at most.
-const PATIENCE: usize = 400;
-const MAX_PATIENCE: usize = 30_000;
+const IDLE_STEPS: usize = 400;
+const MAX_IDLE_STEPS: usize = 30_000;
 /// The most moves for which it is worth trying to do without one more.
 const FEW_MOVES: usize = 16;
 
@@ -33,7 +33,7 @@ pub(super) struct Best<'a> {
     pub packing: Packing<'a>,
     pub outcome: Outcome,
     start: Packing<'a>,
-    patience: usize,
+    idle_steps: usize,
 }
 
 impl Outcome {
@@ -77,27 +77,27 @@ impl Instance<'_> {
         Packing::new(self, self.homes, Outcome::Drains.goal(self.least_time()))
     }
 
-    fn patience(&self) -> usize {
-        (PATIENCE * self.demands.len()).min(MAX_PATIENCE)
+    fn idle_steps(&self) -> usize {
+        (IDLE_STEPS * self.demands.len()).min(MAX_IDLE_STEPS)
     }
 
     /// The packing with the shortest drain time that was found, or else with the slowest growth.
     pub(super) fn best<'a>(&'a self) -> Best<'a> {
-        let (start, patience) = (self.start(), self.patience());
+        let (start, idle_steps) = (self.start(), self.idle_steps());
         let mut packing = start.clone();
         let outcome = [Outcome::Drains, Outcome::Tight].into_iter().find(|outcome| {
             let goal = outcome.goal(f64::INFINITY);
-            self.least_excess(goal.usable) <= 0.0 && packing.repair(goal, 0.0, 4 * patience)
+            self.least_excess(goal.usable) <= 0.0 && packing.repair(goal, 0.0, 4 * idle_steps)
         });
         let Some(outcome) = outcome else {
-            packing.repair(Outcome::Grows.goal(f64::INFINITY), PRECISION * self.least_excess(1.0), patience);
-            return Best { packing, outcome: Outcome::Grows, start, patience };
+            packing.repair(Outcome::Grows.goal(f64::INFINITY), PRECISION * self.least_excess(1.0), idle_steps);
+            return Best { packing, outcome: Outcome::Grows, start, idle_steps };
         };
         let mut too_short = self.least_time().max(1e-3);
         let mut tried = packing.clone();
-        let mut improve = |packing: &mut Packing<'a>, seconds: f64, patience| {
+        let mut improve = |packing: &mut Packing<'a>, seconds: f64, idle_steps| {
             let is_met =
-                tried.repair(outcome.goal(seconds), 0.0, patience) && tried.drain_time() < packing.drain_time();
+                tried.repair(outcome.goal(seconds), 0.0, idle_steps) && tried.drain_time() < packing.drain_time();
             if is_met {
                 packing.clone_from(&tried);
             }
@@ -105,7 +105,7 @@ impl Instance<'_> {
         };
         while packing.drain_time() > PRECISION * too_short {
             let seconds = (packing.drain_time() * too_short).sqrt();
-            if !improve(&mut packing, seconds, patience / 2) {
+            if !improve(&mut packing, seconds, idle_steps / 2) {
                 too_short = seconds.max(PRECISION * too_short);
             }
         }
@@ -113,11 +113,11 @@ impl Instance<'_> {
         let least = self.least_time().max(1e-3);
         for _ in 0..MAX_LAST_TRIES {
             let seconds = LAST_TRY * packing.drain_time();
-            if seconds < least || !improve(&mut packing, seconds, (3 * patience).min(MAX_PATIENCE)) {
+            if seconds < least || !improve(&mut packing, seconds, (3 * idle_steps).min(MAX_IDLE_STEPS)) {
                 break;
             }
         }
-        Best { packing, outcome, start, patience }
+        Best { packing, outcome, start, idle_steps }
     }
 }
 
@@ -143,7 +143,7 @@ impl<'a> Best<'a> {
         loop {
             let mut tried = self.start.clone();
             tried.max_moves = max_moves;
-            if tried.repair(goal, enough, self.patience) {
+            if tried.repair(goal, enough, self.idle_steps) {
                 tried.simplify(goal, enough);
                 if (tried.moves, tried.squares()) < (simplest.moves, simplest.squares()) {
                     simplest = tried;

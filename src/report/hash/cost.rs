@@ -5,13 +5,14 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 use uuid::Uuid;
 
-use super::{lines, table};
 use crate::metadata::changes::Observation;
 use crate::metadata::cost::{Cost, WAYS, costs};
 use crate::metadata::what_if::Reader;
 use crate::metadata::{TopicInput, has_hash};
 use crate::model::Name;
 use crate::model::figures::{count, plural};
+use crate::report::grid::Column::{Figures, Text};
+use crate::report::grid::Grid;
 
 #[derive(Debug, Serialize)]
 pub(super) struct Costs {
@@ -69,8 +70,15 @@ impl Costs {
             plural(self.groups, "group"),
             plural(self.topics, "topic"),
         );
-        let mut table =
-            table(&["WHAT IS KEPT", "HOLDS", "WRITES", "PARTITIONS", "EXAMPLE: HOLDS", "WRITES", "PARTITIONS"]);
+        let mut table = Grid::plain(&[
+            Text("WHAT IS KEPT"),
+            Figures("HOLDS"),
+            Figures("WRITES"),
+            Figures("PARTITIONS"),
+            Figures("EXAMPLE: HOLDS"),
+            Figures("WRITES"),
+            Figures("PARTITIONS"),
+        ]);
         let bytes = |bytes: usize| format!("{}B", count(bytes as u128));
         for (here, example) in self.ways.iter().zip(&self.example) {
             let mut row = vec![here.way.to_owned()];
@@ -79,7 +87,7 @@ impl Costs {
             }
             table.add_row(row);
         }
-        lines(&mut out, &table);
+        table.write_to(&mut out);
         out
     }
 }

@@ -7,12 +7,12 @@ mod cost;
 mod input;
 mod what_if;
 
-use std::fmt::Write as _;
 use std::sync::Arc;
 
-use comfy_table::{CellAlignment, Table, presets};
 use serde::Serialize;
 
+use super::grid::Column::{Figures, Text};
+use super::grid::Grid;
 use super::json::metadata::{self, Topic};
 use super::{Format, Outcome};
 use crate::metadata::changes::Observation;
@@ -154,7 +154,14 @@ impl Report {
     fn table(&self) -> String {
         let mut out = String::new();
         if !self.topics.is_empty() {
-            let mut table = table(&["TOPIC", "ID", "PARTITIONS", "HASH", "HEX", "RACKS"]);
+            let mut table = Grid::plain(&[
+                Text("TOPIC"),
+                Text("ID"),
+                Figures("PARTITIONS"),
+                Figures("HASH"),
+                Text("HEX"),
+                Text("RACKS"),
+            ]);
             for topic in &self.topics {
                 let (hash, hex) = hash_cells(topic.hash.as_deref());
                 table.add_row([
@@ -166,10 +173,17 @@ impl Report {
                     racks(topic),
                 ]);
             }
-            lines(&mut out, &table);
+            table.write_to(&mut out);
         }
         if !self.groups.is_empty() {
-            let mut table = table(&["GROUP", "TYPE", "EPOCH", "COMPUTED", "HEX", "STORED"]);
+            let mut table = Grid::plain(&[
+                Text("GROUP"),
+                Text("TYPE"),
+                Figures("EPOCH"),
+                Figures("COMPUTED"),
+                Text("HEX"),
+                Text("STORED"),
+            ]);
             for group in &self.groups {
                 let (epoch, computed, stored) = match &group.hash {
                     Hash::Live(live) => (live.epoch(), live.computed_hash(), live.verdict()),
@@ -195,7 +209,7 @@ impl Report {
             if !out.is_empty() {
                 out.push('\n');
             }
-            lines(&mut out, &table);
+            table.write_to(&mut out);
         }
         out
     }
@@ -227,29 +241,6 @@ fn racks(topic: &Topic) -> String {
         }
     }
     parts.join(" ")
-}
-
-fn table(titles: &[&str]) -> Table {
-    let mut table = Table::new();
-    table.load_style(presets::NOTHING);
-    table.set_header(titles.iter().copied());
-    for (place, title) in titles.iter().enumerate() {
-        if let (
-            Some(column),
-            "PARTITIONS" | "HASH" | "EPOCH" | "COMPUTED" | "MEMBERS" | "LAG" | "HOLDS" | "WRITES" | "EXAMPLE: HOLDS",
-        ) = (table.column_mut(place), *title)
-        {
-            column.set_cell_alignment(CellAlignment::Right);
-        }
-    }
-    table
-}
-
-fn lines(out: &mut String, table: &Table) {
-    for line in table.lines() {
-        // Writing to a string cannot fail.
-        let _ = writeln!(out, "{}", line.trim_end());
-    }
 }
 
 #[cfg(test)]

@@ -4,11 +4,12 @@ use std::fmt::Write as _;
 
 use serde::Serialize;
 
-use super::{lines, table};
 use crate::metadata::edit::Edit;
 use crate::metadata::what_if::{Foreseen, Foresight};
 use crate::model::Name;
 use crate::model::figures::count;
+use crate::report::grid::Column::{Figures, Text};
+use crate::report::grid::Grid;
 use crate::report::json::kind;
 use crate::report::json::metadata::effect;
 
@@ -98,7 +99,14 @@ impl WhatIf {
             return out;
         }
         out.push('\n');
-        let mut table = table(&["GROUP", "TYPE", "MEMBERS", "LAG", "TOPICS", "WHAT HAPPENS"]);
+        let mut table = Grid::plain(&[
+            Text("GROUP"),
+            Text("TYPE"),
+            Figures("MEMBERS"),
+            Figures("LAG"),
+            Text("TOPICS"),
+            Text("WHAT HAPPENS"),
+        ]);
         for group in &self.groups {
             let topics: Vec<String> = group.topics.iter().map(Name::to_string).collect();
             table.add_row([
@@ -110,7 +118,7 @@ impl WhatIf {
                 group.text.to_string(),
             ]);
         }
-        lines(&mut out, &table);
+        table.write_to(&mut out);
         out
     }
 }

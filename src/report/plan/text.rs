@@ -4,8 +4,6 @@
 use std::borrow::Cow;
 use std::fmt::Write;
 
-use comfy_table::{CellAlignment, Table, presets};
-
 use super::{Moved, PlanReport, Saved};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
@@ -18,6 +16,8 @@ use crate::model::name::safe;
 use crate::monitor::plan::Change;
 use crate::monitor::view::{DrainView, Fit, MemberChange, PlannedMember};
 use crate::report::document::escape_markdown;
+use crate::report::grid::Column::{self, Figures, Text};
+use crate::report::grid::Grid;
 
 /// The most moves that are listed.
 const LISTED: usize = 50;
@@ -45,20 +45,10 @@ impl Page {
         self.line(&item);
     }
 
-    /// Adds a table. `right` lists the columns with figures, which are aligned to the right.
-    fn table(&mut self, head: &[&str], rows: Vec<Vec<String>>, right: &[usize]) {
-        let mut table = Table::new();
-        table.load_style(if self.markdown { presets::ASCII_MARKDOWN } else { presets::NOTHING });
-        table.set_header(head.iter().copied());
-        for place in right {
-            if let Some(column) = table.column_mut(*place) {
-                column.set_cell_alignment(CellAlignment::Right);
-            }
-        }
-        table.add_rows(rows);
-        for line in table.lines() {
-            self.line(&line);
-        }
+    fn table(&mut self, columns: &[Column], rows: Vec<Vec<String>>) {
+        let mut table = if self.markdown { Grid::markdown(columns) } else { Grid::plain(columns) };
+        rows.into_iter().for_each(|row| table.add_row(row));
+        table.write_to(&mut self.out);
     }
 
     /// A name, escaped so that it cannot break the page.
@@ -185,8 +175,8 @@ fn members(page: &mut Page, report: &PlanReport<'_>) {
     let folds = others > 0 && !report.with_statistics;
     let mut rows: Vec<Vec<String>> = members.into_iter().filter(|it| !(folds && is_bystander(it))).map(row).collect();
     rows.extend(folds.then(|| vec![format!("{others} more, no backlog")]));
-    let head = ["MEMBER", "PARTITIONS", "LAG", "DRAINS", "", "PARTITIONS", "LAG", "DRAINS", "MOVES"];
-    page.table(&head, rows, &[1, 2, 3, 5, 6, 7]);
+    let load = [Figures("PARTITIONS"), Figures("LAG"), Figures("DRAINS")];
+    page.table(&[&[Text("MEMBER")][..], &load, &[Text("")], &load, &[Text("MOVES")]].concat(), rows);
 }
 
 fn figures(page: &mut Page, report: &PlanReport<'_>) {
@@ -216,7 +206,7 @@ fn figures(page: &mut Page, report: &PlanReport<'_>) {
         rows.push(row("largest member lag", &|ahead| ahead.largest_lag.to_string()));
         rows.push(row("lag, max / mean", &|ahead| ratio(ahead.over_mean)));
     }
-    page.table(&["", "NOW", "THEN"], rows, &[1, 2]);
+    page.table(&[Text(""), Figures("NOW"), Figures("THEN")], rows);
 }
 
 fn moves(page: &mut Page, report: &PlanReport<'_>) {
@@ -258,7 +248,7 @@ fn frontier(page: &mut Page, report: &PlanReport<'_>) {
         let even = if point.even { "" } else { "less even partition counts" };
         vec![point.moves.to_string(), point.largest_lag.to_string(), even.to_owned()]
     });
-    page.table(&["MOVES", "LARGEST MEMBER LAG", ""], rows.collect(), &[0, 1]);
+    page.table(&[Figures("MOVES"), Figures("LARGEST MEMBER LAG"), Text("")], rows.collect());
 }
 
 /// The settings that give the plan, or why there are none.

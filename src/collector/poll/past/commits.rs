@@ -13,7 +13,7 @@ const LEAST: usize = 8;
 
 /// What groups did, on the clock of the stream, and the coordinators' clock at the stream's time 0. `now` and `wall` are
 /// the same moment on both clocks. `reported` counts the partitions of this and earlier reports.
-pub(super) fn told(
+pub(super) fn on_stream_clock(
     trails: BTreeMap<Name, GroupTrail>,
     reported: &mut usize,
     now: At,
@@ -26,10 +26,10 @@ pub(super) fn told(
     let at = |written: Wall| now.minus(wall.since(written));
     *reported += commits().count();
     let most = (MOST / (*reported).max(1)).max(LEAST);
-    let told = |commit: PastCommit| PastCommit { at: at(Wall(commit.at.0)), ..commit };
-    let told = |commits| PastCommit::thinned(commits, At(wall.0), most).into_iter().map(told).collect();
+    let shifted = |commit: PastCommit| PastCommit { at: at(Wall(commit.at.0)), ..commit };
+    let thinned = |commits| PastCommit::thinned(commits, At(wall.0), most).into_iter().map(shifted).collect();
     let past = |trail: GroupTrail| GroupPast {
-        commits: by_partition(trail.commits, told),
+        commits: by_partition(trail.commits, thinned),
         held: by_partition(trail.held, at),
         empty: trail.empty.map(at),
     };
@@ -57,14 +57,15 @@ mod tests {
             held: [("t".into(), [(0, Wall(940_000))].into())].into(),
             empty: None,
         };
-        let told = |newest: i64| {
-            let (groups, zero) = told([("g".into(), trail(newest))].into(), &mut 0, At(5000), Wall(1_000_000));
+        let times = |newest: i64| {
+            let (groups, zero) =
+                on_stream_clock([("g".into(), trail(newest))].into(), &mut 0, At(5000), Wall(1_000_000));
             let group = &groups["g"];
             let times: Vec<i64> = group.commits["t"][&0].iter().map(|commit| commit.at.0).collect();
             assert_eq!(zero.at(At(times[0])), Wall(970_000));
             (times, group.held["t"][&0])
         };
-        assert_eq!(told(999_000), (vec![-25_000, 4000], At(-55_000)));
-        assert_eq!(told(1_010_000), (vec![-35_000, 5000], At(-65_000)), "10 s ahead");
+        assert_eq!(times(999_000), (vec![-25_000, 4000], At(-55_000)));
+        assert_eq!(times(1_010_000), (vec![-35_000, 5000], At(-65_000)), "10 s ahead");
     }
 }

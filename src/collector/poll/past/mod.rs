@@ -346,7 +346,7 @@ impl PastFacts {
         }
         if !trails.is_empty() {
             let (groups, coordinators) =
-                commits::told(trails, &mut self.reported, state.clock.now(), state.clock.wall());
+                commits::on_stream_clock(trails, &mut self.reported, state.clock.now(), state.clock.wall());
             self.found.groups.extend(groups);
             self.found.coordinators = coordinators;
         }

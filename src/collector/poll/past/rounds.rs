@@ -12,7 +12,7 @@ use crate::collector::poll::calls::PastEnds;
 use crate::kafka::{CallError, ClusterClient, Timed};
 
 /// How long the age of commits is narrowed down.
-const LONGEST: Duration = Duration::from_secs(2);
+const SEARCH_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Searches the logs of one leader, all at the same time.
 pub(super) async fn search(client: &dyn ClusterClient, leader: i32, mut logs: Searches) -> Result<PastEnds, CallError> {
@@ -23,7 +23,7 @@ pub(super) async fn search(client: &dyn ClusterClient, leader: i32, mut logs: Se
     for _ in 0..ROUNDS {
         let next: BTreeMap<Log, Vec<Timed>> = logs.iter().map(|(log, search)| (log.clone(), search.next())).collect();
         // If the leader goes down meanwhile, the ages of the commits stay less exact.
-        let is_over = (is_down || began.elapsed() > LONGEST) && logs.values().all(Search::is_answered);
+        let is_over = (is_down || began.elapsed() > SEARCH_TIMEOUT) && logs.values().all(Search::is_answered);
         if is_over || next.values().all(Vec::is_empty) {
             break;
         }
