@@ -135,6 +135,13 @@ fn alerts_and_checks_follow_an_incident() {
     }
     prometheus.wait_for(r#"lagtop_group_severity{group="billing",severity="critical"}"#);
     assert_eq!(since(), firing_since);
+
+    // It also keeps firing while the coordinator is killed.
+    kafka.kill_broker(1);
+    prometheus.wait_for("lagtop_up == 0");
+    kafka.start_brokers();
+    prometheus.wait_for(r#"lagtop_group_severity{group="billing",severity="critical"} and on () lagtop_up == 1"#);
+    assert_eq!(since(), firing_since);
     members.push(kafka.join(&billing, 1));
     prometheus.wait_for(&format!(r#"lagtop_group_lag_records{{group="billing"}} == 0 unless on (group) {alert}"#));
     wait_for_events("billing  rebalance", 2);
