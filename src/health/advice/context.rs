@@ -6,9 +6,9 @@ use std::ops::Deref;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::Situation;
 use super::absences::Absence;
 use super::frameworks::Framework;
+use super::{Found, Situation};
 use crate::assign::client::Client;
 use crate::health::changes::Change;
 use crate::health::lag_rise::LagRise;
@@ -161,16 +161,24 @@ impl Case<'_> {
         Some(Name::new(self.context.identities.get(member)?.host.raw().trim_start_matches('/')))
     }
 
-    /// The fetch quota that its members have, if one is known.
+    /// The fetch quota that its members have, or may have.
     pub(super) fn quota(&self) -> String {
+        self.known_quota().unwrap_or_else(|| "a fetch quota".to_owned())
+    }
+
+    /// Adds that a quota which is known to apply may be the cause.
+    pub(super) fn unless_throttled(&self, found: Found) -> Found {
+        self.known_quota().into_iter().fold(found, |found, quota| found.adding(&format!("Or {quota} holds it back.")))
+    }
+
+    fn known_quota(&self) -> Option<String> {
         let Context { fetch_quotas, identities, .. } = self.context;
         let own =
             fetch_quotas.iter().find(|it| identities.iter().any(|who| it.client_id.as_ref() == Some(&who.client_id)));
-        let words = own.or_else(|| fetch_quotas.iter().find(|it| it.client_id.is_none())).map(|quota| {
+        own.or_else(|| fetch_quotas.iter().find(|it| it.client_id.is_none())).map(|quota| {
             let whose = quota.client_id.as_ref().map_or_else(|| "the default".to_owned(), |id| format!("{id}'s"));
             format!("{whose} fetch quota of {}B/s", count(quota.bytes_per_second))
-        });
-        words.unwrap_or_else(|| "a fetch quota".to_owned())
+        })
     }
 
     /// The command that lists the quotas of clients.

@@ -33,7 +33,7 @@ fn stuck_record(case: &Case<'_>) -> Option<Found> {
     let crashes = case.finding(&rules::CRASH_LOOP);
     // The next owner of a silent member's partitions has stopped there too, while other members go on.
     let stopped_again = case.finding(&rules::SILENT).filter(|(_, worst)| {
-        let was_replaced = case.tried().any(|change| change.replaced > 0);
+        let was_replaced = case.tried().any(|change| change.replaced > 0 && !change.is_deployment());
         let again = case.owners(|it, backlog| it.has(&rules::SILENT) && (backlog.new_owners > 0 || was_replaced));
         again.len() == 1
             && again.first().copied() == worst.owner

@@ -39,6 +39,10 @@ fn suspect(case: &Case<'_>) -> Option<Suspect> {
     }
     let mut behind = case.falling_behind().into_iter();
     let member = behind.next().filter(|_| behind.next().is_none() && lacks_capacity(case))?;
+    // Only members that keep up show that the cause is not in what all of them run or call.
+    if case.owners(|_, _| true).len() < 2 {
+        return None;
+    }
     let capacity = case.members.get(member)?.capacity?;
     if let Some(before) = case.former_rate(member) {
         let reads = format!("reads {}, and has kept up with {} before", rate(capacity), rate(before));
@@ -132,7 +136,7 @@ pub(crate) const SLOW_MEMBER: Remedy = Remedy {
     find: slow_member,
     #[cfg(test)]
     docs: "A member with a backlog has at most 65 % of the median capacity of those that read the same topics, or \
-           80 % of what they keep up with, beyond the errors of both figures. Or it alone is behind, and reads \
+           80 % of what they keep up with, beyond the errors of both figures. Or it alone of several is behind, and reads \
            less than before, or half of what another has kept up with. Look at its host first. Stop it without a replacement only if the others have capacity to \
            spare. Figures: `member`, `client_id`, `host`, `capacity`, `peer_rate`, `drain_without_ms`.",
 };

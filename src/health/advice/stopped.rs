@@ -75,7 +75,7 @@ fn silent_members(case: &Case<'_>) -> Option<Found> {
     };
     let id = case.context.identities.get(member).map(|who| &who.id);
     let found = found.figure("members", silent).figures([("member", id), ("host", case.host(member).as_ref())]);
-    Some(found.silencing(CAPACITY))
+    Some(case.unless_throttled(found).silencing(CAPACITY))
 }
 
 pub(crate) const NO_CONSUMERS: Remedy = Remedy {

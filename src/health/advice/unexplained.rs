@@ -39,6 +39,7 @@ fn where_to_look(case: &Case<'_>) -> Option<Found> {
     let is_slow = case.reason().is_some_and(|reason| TOO_SLOW.contains(&reason));
     let causes = owners_in_a_row(case).or_else(|| is_slow.then(|| two_causes(case)).flatten());
     let found = causes.unwrap_or_else(|| Found::new(format!("{place}.")));
+    let found = if judgement.verdict == Verdict::Rewound { found } else { case.unless_throttled(found) };
     let status = case.framework.status(&case.context.group);
     Some(status.into_iter().fold(found, |found, status| found.adding(&format!("Begin with {status}."))))
 }

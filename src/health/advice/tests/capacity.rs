@@ -130,6 +130,8 @@ fn without_a_capacity_the_two_causes_follow_from_who_is_behind() {
     scene.context.backlogs[1].silent = seconds(290);
     assert_eq!(causes(&scene), ["silent_members", "stuck_record"]);
     assert!(scene.says("where_to_look").unwrap().starts_with("b has committed nothing for 4m50s."));
+    scene.context.fetch_quotas = [crate::model::FetchQuota { client_id: None, bytes_per_second: 2000 }].into();
+    assert!(scene.says("where_to_look").unwrap().ends_with("Or the default fetch quota of 2kB/s holds it back."));
 
     // The same owner keeps up with its other partition.
     scene.partitions[0].owner = Some(1);
@@ -150,4 +152,6 @@ fn a_member_that_has_kept_up_with_more_is_slow_and_its_version_is_not_to_blame()
     scene.context.kept_up_with = vec![Some(900.0); 2];
     assert_eq!(scene.remedies()[0], "slow_member");
     assert!(scene.says("slow_member").unwrap().contains("it reads 500/s, and has kept up with 900/s before"));
+    scene.partitions[0].owner = Some(1);
+    assert_eq!(scene.remedies(), ["more_members"], "the only member cannot be compared");
 }
