@@ -100,7 +100,9 @@ pub(super) fn show(
         };
         let is_steady = |it: &PartitionView| matches!(it.signs.age_trend, Some(AgeTrend::Steady(_)));
         if same.iter().any(is_steady) && !same.iter().any(keeps_up) {
-            same.iter_mut().for_each(|it| it.may_wait = is_steady(it));
+            for row in same {
+                row.may_wait = is_steady(row);
+            }
         }
     }
     for (member, speed) in members.iter_mut().zip(&evidence.members) {

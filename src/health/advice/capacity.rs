@@ -149,7 +149,8 @@ fn shared_limit(case: &Case<'_>) -> Option<Found> {
     // A member that is as fast as before, beside others with little to do, shows a skew.
     let fastest = case.members.iter().filter_map(|member| member.capacity).fold(0.0, f64::max);
     let is_slower = fastest < f64::midpoint(before / from as f64, before / to as f64);
-    let got_slower = busy > from || (is_slower && 2 * busy >= from);
+    // One member that is behind may have costly records.
+    let got_slower = busy > from || (is_slower && busy > 1 && 2 * busy >= from);
     let has_scaled = after >= before * (1.0 + SCALES * growth);
     if growth < MEASURABLE_GROWTH - f64::EPSILON || has_scaled || !got_slower || !lacks_capacity(case) {
         return None;

@@ -61,17 +61,17 @@ fn two_causes(case: &Case<'_>) -> Option<Found> {
     let (oldest, backlog) = case.backlogs().filter(|(_, it)| it.is_unusual(time_lag)).max_by_key(|(_, it)| it.age)?;
     let owner = oldest.owner?;
     let (label, name) = (case.label(Some(owner)), oldest.name());
-    let owned = || case.backlogs().filter(|(it, _)| it.owner == Some(owner));
+    let of_owner = || case.backlogs().filter(|(it, _)| it.owner == Some(owner));
     let is_alone = behind.len() == 1 && case.owners(|_, _| true).len() > 1;
-    let is_one_partition = behind.len() == 1 && owned().filter(|(_, it)| it.is_unusual(time_lag)).count() == 1;
-    let input = owned().filter_map(|(it, _)| it.written).sum::<f64>();
+    let is_one_partition = behind.len() == 1 && of_owner().filter(|(_, it)| it.is_unusual(time_lag)).count() == 1;
+    let input = of_owner().filter_map(|(it, _)| it.written).sum::<f64>();
     let usual_input = *case.context.kept_up_with.get(owner)?;
     let has_more_input = usual_input.is_some_and(|before| input > INPUT_ROSE * before);
     let who = format!("{label}{}", and_more(behind.len().saturating_sub(1)));
     let scale_out = "Add a member: unless the total rises too, the limit is shared".to_owned();
-    let silent = owned().filter(|(_, it)| it.exists).map(|(_, it)| it.silent).min().unwrap_or_default();
-    let is_silent = owned().all(|(it, other)| other.exists || it.written <= Some(0.0))
-        && (silent >= backlog.age.mul_f64(MOSTLY_SILENT) || owned().all(|(it, _)| it.consumed == Some(0.0)));
+    let silent = of_owner().filter(|(_, it)| it.exists).map(|(_, it)| it.silent).min().unwrap_or_default();
+    let is_silent = of_owner().all(|(it, other)| other.exists || it.written <= Some(0.0))
+        && (silent >= backlog.age.mul_f64(MOSTLY_SILENT) || of_owner().all(|(it, _)| it.consumed == Some(0.0)));
     let deployment = case.context.changes.last().filter(|it| it.is_deployment() && it.precedes_open_incident);
     let ago = |change: &Change| duration(case.now.since(change.ended));
 
@@ -94,7 +94,7 @@ fn two_causes(case: &Case<'_>) -> Option<Found> {
         None if has_more_input => {
             (format!("The input rose, and {who} fell behind"), scale_out, (&MORE_MEMBERS, &SHARED_LIMIT))
         }
-        None if is_one_partition && owned().count() > 1 => (
+        None if is_one_partition && of_owner().count() > 1 => (
             format!("Only {name} is behind"),
             "Look at its records in the consumer's log: one is stuck, or they cost more".to_owned(),
             (&STUCK_RECORD, &COSTLY_RECORDS),

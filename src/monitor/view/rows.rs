@@ -108,6 +108,7 @@ impl MemberView {
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[allow(clippy::struct_excessive_bools)] // each is a fact of its own
 pub struct PartitionView {
     #[serde(skip)]
     pub topic: Name,

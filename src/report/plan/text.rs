@@ -47,7 +47,9 @@ impl Page {
 
     fn table(&mut self, columns: &[Column], rows: Vec<Vec<String>>) {
         let mut table = if self.markdown { Grid::markdown(columns) } else { Grid::plain(columns) };
-        rows.into_iter().for_each(|row| table.add_row(row));
+        for row in rows {
+            table.add_row(row);
+        }
         table.write_to(&mut self.out);
     }
 
