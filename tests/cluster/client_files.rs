@@ -93,12 +93,13 @@ fn no_log_and_no_frame_has_a_secret() {
         let bytes = std::fs::read(kafka.dir().join(name)).expect("a file");
         String::from_utf8_lossy(&bytes).into_owned()
     };
-    wait_until("the cluster in the frames", DEADLINE, || {
-        if read("frames").contains(kafka.id()) { Ok(()) } else { Err(read("log")) }
+    wait_until("the cluster in the frames, and librdkafka's settings in the log", DEADLINE, || {
+        let log = read("log");
+        let has_settings = log.contains("sasl.password") && log.contains("PLAIN");
+        if read("frames").contains(kafka.id()) && has_settings { Ok(()) } else { Err(log) }
     });
     drop(collector);
     let log = read("log");
-    assert!(log.contains("sasl.password") && log.contains("PLAIN"), "{log}");
     for part in ["c'd", "%l{m}n", "&|*?<>"] {
         assert!(ODD.contains(part) && !log.contains(part) && !read("frames").contains(part), "{part}: {log}");
     }

@@ -349,6 +349,8 @@ fn a_share_group_is_judged_by_its_backlog() {
     let group = until(&mut collector, id, "all to be read", || {}, read);
     assert_eq!(judged(&group), (Verdict::Ok, Severity::Ok, "caught_up"), "{:?}", group.judgement);
     drop(members);
+    // A member that is closing could still acquire records, and release them again.
+    until(&mut collector, id, "the member to leave", || {}, |group| group.members.is_empty());
     let write = || _ = kafka.produce(id, 0, 5);
     // The oldest unread record is only seconds old, so this is still a note.
     let stopped = |group: &GroupView| judged(group) == (Verdict::Stopped, Severity::Note, "no_members");
