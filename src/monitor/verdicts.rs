@@ -67,6 +67,7 @@ fn backlog(group: &GroupView, now: Option<Wall>) -> GroupBacklog {
         overdue.partitions += 1;
         overdue.lag += u128::from(partition.lag.records().unwrap_or(0));
         overdue.lag_at_commits += u128::from(partition.lag_at_commit().unwrap_or(0));
+        overdue.had_outage |= partition.signs.away.is_some();
         overdue.has_commit |= partition.signs.silent.is_zero();
     }
     GroupBacklog {
@@ -75,7 +76,8 @@ fn backlog(group: &GroupView, now: Option<Wall>) -> GroupBacklog {
         overdue,
         has_new_owners: rebalancing(group).is_some()
             || now.zip(group.rebalances.list.first()).is_some_and(|(now, last)| now.since(last.ended) < DRAINS_FOR),
-        is_gone: group.partitions.iter().all(|it| it.rates.awaits_commit || it.time_lag.at_least() <= Some(AGE_MARGIN)),
+        is_gone: progress::time_lag(group.partitions.iter().filter(|it| !it.rates.awaits_commit)).at_least()
+            <= Some(AGE_MARGIN),
     }
 }
 

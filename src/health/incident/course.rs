@@ -26,6 +26,8 @@ pub(crate) struct Overdue {
     pub lag_at_commits: u128,
     /// One of them has just been committed.
     pub has_commit: bool,
+    /// They could not be read for a part of the time that their records have waited.
+    pub had_outage: bool,
 }
 
 #[derive(Debug, Clone, Copy, Default)]
@@ -42,7 +44,7 @@ pub(super) struct Course {
 
 impl Course {
     pub(super) fn follow(&mut self, overdue: Overdue, is_troubled: bool, now: At) {
-        let Overdue { partitions, lag, lag_at_commits, has_commit } = overdue;
+        let Overdue { partitions, lag, lag_at_commits, has_commit, .. } = overdue;
         if partitions != self.partitions {
             *self = Self { partitions, ..Self::default() };
         }

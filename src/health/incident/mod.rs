@@ -163,8 +163,9 @@ impl Incidents {
         let has = |is: fn(&Reason) -> bool| judgement.reasons.iter().any(|finding| is(&finding.reason));
         let awaits_trend = has(|it| matches!(it, Reason::Distance(Distance::Behind { .. } | Distance::NoTrend { .. })));
         let was_draining = self.shown.is_some_and(|(_, verdict, _)| verdict == Verdict::CatchingUp);
-        // A group that was fine or draining is behind until something shows that it drains. Only a first look cannot tell.
-        let was_seen = (was_draining || self.was_fine) && overdue.partitions > 0;
+        // A group that was fine or draining is behind until something shows that it drains. Only a first look, or one
+        // after an outage, cannot tell.
+        let was_seen = (was_draining || self.was_fine) && overdue.partitions > 0 && !overdue.had_outage;
         if was_seen && awaits_trend && judgement.rank() == (Severity::Warn, Verdict::Unknown) {
             let leads = judgement
                 .reasons
@@ -223,6 +224,7 @@ impl Incidents {
             (Verdict::Lagging, Verdict::Rebalancing) if judgement.severity == severity => AFTER_RELAPSE.0,
             // A member that is back may crash again before it reads.
             (Verdict::Stopped, Verdict::Ok) if severity == Severity::Note && !backlog.is_gone => MILDER_AFTER,
+            (_, Verdict::Ok | Verdict::Empty) if severity == Severity::Note => Duration::ZERO,
             (Verdict::Stalled | Verdict::Stopped, _) if judgement.severity == severity => MILDER_AFTER,
             _ => Duration::ZERO,
         };

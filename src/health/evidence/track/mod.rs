@@ -275,6 +275,10 @@ impl Track {
         let is_repeated = self.moved.replace(commit.seen).is_some();
         let is_new_owner = self.handover.take().is_some();
         if commit.offset < from {
+            // A share group's start offset is only a lower bound while it is not known which records above it are done.
+            if poll.facts.share.is_some_and(|share| share.unread_from.is_none() && share.done > Some(0)) {
+                return None;
+            }
             let from = self.trouble().rewound.map_or(from, |before| before.from.max(from));
             let trouble = self.trouble_mut();
             trouble.rewound = Some(Rewound { from, to: commit.offset, at: commit.seen });
