@@ -65,7 +65,7 @@ fn hot_partition(case: &Case<'_>) -> Option<Found> {
     });
     let (hot, written, capacity) = overloaded.max_by_key(|(partition, ..)| partition.lag.readable())?;
     let share = hot.lag.readable()? as f64 / totals.lag as f64;
-    if share < HOT_LAG_SHARE || !stands_out(case, written) {
+    if share < HOT_LAG_SHARE || !stands_out(case)(written) {
         return None;
     }
     let spread = (written / (capacity * super::USABLE_CAPACITY)).ceil() as usize;
@@ -85,17 +85,19 @@ fn hot_partition(case: &Case<'_>) -> Option<Found> {
     Some(found.figure("written", written).figure("capacity", capacity).figure("spread_over", spread))
 }
 
-/// Whether a partition with this input receives much more than the others.
-fn stands_out(case: &Case<'_>, written: f64) -> bool {
-    let others = case.partitions.iter().filter_map(|partition| partition.written).sum::<f64>() - written;
-    written * (case.partitions.len() - 1) as f64 > HOT * others
+/// The test whether a partition with some input receives much more than the others.
+fn stands_out(case: &Case<'_>) -> impl Fn(f64) -> bool + use<> {
+    let total: f64 = case.partitions.iter().filter_map(|partition| partition.written).sum();
+    let others = case.partitions.len().saturating_sub(1) as f64;
+    move |written| written * others > HOT * (total - written)
 }
 
 /// Adds the limit of any other assignment: a partition that takes most of a member by itself.
 pub(super) fn unless_hot(case: &Case<'_>, found: Found) -> Found {
+    let stands_out = stands_out(case);
     let loads = case.partitions.iter().filter_map(|partition| {
         let (written, capacity) = (partition.written?, case.members.get(partition.owner?)?.capacity?);
-        (capacity > 0.0 && stands_out(case, written)).then(|| (partition, written / capacity))
+        (capacity > 0.0 && stands_out(written)).then(|| (partition, written / capacity))
     });
     match loads.max_by(|a, b| a.1.total_cmp(&b.1)).filter(|(_, load)| *load > NEARLY_HOT) {
         Some((hot, load)) => {
