@@ -108,6 +108,8 @@ fn zipf(name: &'static str, kind: &str, random: &mut fastrand::Rng) -> Workload 
     };
     // A full batch would hold up each rebalance for 50 s.
     let mut workload = group(name, Java, MEMBERS, &[0.2; 2 * PARTITIONS]).set("max.poll.records", "10");
+    // The input of a second arrives at once, so a member that has caught up lets no record wait much longer.
+    workload.worker.late_ms = 1500;
     workload.worker.topics.push(format!("{name}.b"));
     Workload {
         truth: Truth::Needs("skewed_lag"),

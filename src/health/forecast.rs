@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, HashSet};
 use std::fmt;
 use std::time::Duration;
 
+use super::tuning::UNMEASURED;
 use crate::assign::by_rate::USABLE;
 use crate::assign::{Assignment, GroupInput, TopicPartition};
 use crate::model::Name;
@@ -154,9 +155,23 @@ impl Pace {
 
     /// The capacity of each member, measured or assumed; `None` if no member's is measured.
     pub(crate) fn capacities<'a>(&'a self, group: &'a GroupInput) -> impl Iterator<Item = Option<f64>> + 'a {
-        let typical = self.typical();
+        self.capacities_assuming(group, self.typical())
+    }
+
+    /// The same if members without a measured capacity are slower than the median, as half of them are.
+    pub(crate) fn cautious_capacities<'a>(&'a self, group: &'a GroupInput) -> impl Iterator<Item = Option<f64>> + 'a {
+        let slowest = self.capacity.values().copied().fold(f64::INFINITY, f64::min);
+        let assumed = self.typical().map(|median| slowest.min(UNMEASURED.1 * median).max(UNMEASURED.0 * median));
+        self.capacities_assuming(group, assumed)
+    }
+
+    fn capacities_assuming<'a>(
+        &'a self,
+        group: &'a GroupInput,
+        assumed: Option<f64>,
+    ) -> impl Iterator<Item = Option<f64>> + 'a {
         group.members.iter().map(move |member| {
-            let capacity = self.capacity.get(&member.id).copied().or(typical)?;
+            let capacity = self.capacity.get(&member.id).copied().or(assumed)?;
             // Without some room, it would not keep up all the time.
             Some(capacity.max(self.keeps_up_with(&member.owned).unwrap_or(0.0) / (USABLE - 1e-6)))
         })

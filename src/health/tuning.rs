@@ -78,7 +78,8 @@ pub(crate) const AGE_MARGIN: Duration = seconds(10);
 pub(crate) const AGE_WINDOW: Duration = seconds(60);
 /// An age is steady if it stays the same for as long as it took to get there, within these limits.
 pub(crate) const STEADY_AFTER: (Duration, Duration) = (seconds(120), seconds(900));
-/// After a recovery, a peak of the age counts as usual up to this many times `--time-lag`. A higher one was an incident.
+/// After a recovery, a peak of the age counts as usual up to this many times `--time-lag`, plus the time between two
+/// rare commits. A higher one was an incident.
 pub(crate) const USUAL_PEAK: f64 = 2.5;
 /// The next burst may be this many times as high as the last one.
 pub(crate) const PEAK_SPREAD: f64 = 1.5;
@@ -123,7 +124,8 @@ pub(crate) const MILDER_AFTER: Duration = seconds(45);
 /// A backlog that has stopped draining before must drain for this long, times the square of its relapses, up to a
 /// limit.
 pub(crate) const AFTER_RELAPSE: (Duration, Duration) = (seconds(120), seconds(900));
-/// An old backlog is catching up once it has drained for this long, or by this share. A few quick commits show neither.
+/// An old backlog is catching up once it has drained for this long, or its lag and its age by this share. A few
+/// quick commits show neither.
 pub(crate) const RECOVERY: (Duration, f64) = (seconds(90), 0.1);
 /// How long a new verdict must hold before it is an event.
 pub(crate) const EVENT_AFTER: Duration = seconds(5);
@@ -146,6 +148,8 @@ pub(crate) const MEASURABLE_GROWTH: f64 = 1.0 / 3.0;
 pub(crate) const SCALES: f64 = 1.0 / 3.0;
 /// Output has fallen if it is below this share of what it was.
 pub(crate) const OUTPUT_FELL: f64 = 0.9;
+/// The same where nothing else shows that the figure before was a limit, or that the one now is.
+pub(crate) const OUTPUT_FELL_CLEARLY: f64 = OUTPUT_FELL * OUTPUT_FELL;
 /// Input has risen if it is this many times the most that a member has kept up with.
 pub(crate) const INPUT_ROSE: f64 = 1.1;
 /// A member seems to have stopped, not slowed down, if it has been silent for this share of its backlog's age.
@@ -199,5 +203,7 @@ pub(crate) const MIN_PAUSES: usize = 3;
 pub(crate) const JITTER: (usize, f64) = (16, 1.5);
 /// No throughput is known more exactly than this share.
 pub(crate) const MIN_RATE_ERROR: f64 = 0.01;
+/// A plan counts on an unmeasured member to be as fast as the slowest measured one, within these shares of the median.
+pub(crate) const UNMEASURED: (f64, f64) = (0.75, 0.9);
 /// How long a capacity counts after the backlog that showed it.
 pub(crate) const CAPACITY_LIFETIME: Duration = seconds(1800);

@@ -157,9 +157,18 @@ impl<'a> Solver<'a> {
             let input = self.pace.written(tp).unwrap_or(0.0).max(0.0);
             Demand { input, backlog: self.pace.backlog(tp) as f64 + input * pause }
         };
-        let capacities: Vec<f64> = self.pace.capacities(&asked).map(|it| it.unwrap_or(0.0).max(0.0)).collect();
-        let rates = Rates { demand: &demand, capacities: &capacities, spreads_topics: self.costs.is_none() };
-        let (assignment, outcome) = by_rate::plan(&asked, &rates, max_moves);
+        let known = |capacity: Option<f64>| capacity.unwrap_or(0.0).max(0.0);
+        let plan = |capacities: &[f64]| {
+            by_rate::plan(
+                &asked,
+                &Rates { demand: &demand, capacities, spreads_topics: self.costs.is_none() },
+                max_moves,
+            )
+        };
+        let likely: Vec<f64> = self.pace.capacities(&asked).map(known).collect();
+        let cautious: Vec<f64> = self.pace.cautious_capacities(&asked).map(known).collect();
+        let safe = (cautious != likely).then(|| plan(&cautious)).filter(|(_, outcome)| *outcome == Outcome::Drains);
+        let (assignment, outcome) = safe.unwrap_or_else(|| plan(&likely));
         let planned = self.judge(asked.clone(), assignment);
         if outcome == Outcome::Grows || !planned.moves.forced.is_empty() || !planned.moves.taken.is_empty() {
             return planned;
