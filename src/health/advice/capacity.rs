@@ -7,7 +7,8 @@ use super::{
 use crate::health::changes::Change;
 use crate::health::lag_rise::{Flow, RiseCause};
 use crate::health::tuning::{
-    AGE_MARGIN, COINCIDENT, MEASURABLE_GROWTH, OUTPUT_FELL, PATIENCE, SCALES, SMALLEST_BACKLOG,
+    AGE_MARGIN, CHANGE_LEAD, COINCIDENT, MEASURABLE_GROWTH, OUTPUT_FELL, OUTPUT_FELL_CLEARLY, PATIENCE, SCALES,
+    SMALLEST_BACKLOG,
 };
 use crate::health::verdict::Distance;
 use crate::health::{Drain, Reason, Severity};
@@ -34,6 +35,12 @@ pub(super) fn fall_of_output<'a>(case: &'a Case<'_>) -> Option<(Flow, Flow, Opti
     // Between two rare commits, the output seems to be 0.
     let before = rise.before.filter(|before| 0.0 < rise.during.output && rise.during.output < before.output)?;
     Some((before, rise.during, case.context.changes.iter().find(is_near)))
+}
+
+/// The input before and during the rise of the lag, if it rose for that reason alone.
+pub(super) fn rise_of_input(case: &Case<'_>) -> Option<(f64, f64)> {
+    let rise = case.context.lag_rise.as_ref().filter(|it| it.cause == RiseCause::InputUp)?;
+    Some((rise.before?.input, rise.during.input)).filter(|(before, during)| *before < OUTPUT_FELL_CLEARLY * during)
 }
 
 pub(crate) const WAITS_ON_PURPOSE: Remedy = Remedy {
@@ -116,7 +123,7 @@ fn slow_deployment(case: &Case<'_>) -> Option<Found> {
     let at_rise = fall_of_output(case).filter(|(.., change)| *change == Some(last));
     let at_rise = at_rise.map(|(before, during, _)| (before.output, during.output));
     // Members that all have a backlog work at their limit. Before, they did only if that was during the incident.
-    let share = if last.is_in_open_incident { OUTPUT_FELL.powi(2) } else { OUTPUT_FELL };
+    let share = if last.is_in_open_incident { OUTPUT_FELL_CLEARLY } else { OUTPUT_FELL };
     let is_limit = is_saturated(case) && last.members.1 >= last.members.0 && fall_of_output(case).is_none();
     let below_before = last.before.zip(last.after).filter(|(before, after)| *after < share * before);
     let (before, after) = at_rise.or(below_before.filter(|_| is_limit || last.is_in_open_incident))?;
@@ -174,8 +181,8 @@ fn were_faster(case: &Case<'_>) -> bool {
 }
 
 /// What can slow a group down without any change to it.
-fn slowness_elsewhere(case: &Case<'_>) -> (String, &'static Remedy) {
-    if case.falling_behind().len() == 1 && case.owners(|_, _| true).len() > 1 {
+pub(super) fn slowness_elsewhere(case: &Case<'_>) -> (String, &'static Remedy) {
+    if case.alone_behind().is_some() {
         ("the cost of the records that wait".to_owned(), &COSTLY_RECORDS)
     } else {
         (format!("the database or API behind it, or {}", case.quota()), &SHARED_LIMIT)
@@ -199,7 +206,12 @@ pub(super) fn has_slowed(case: &Case<'_>) -> bool {
 pub(super) fn unless_slowed(case: &Case<'_>, found: Found) -> Found {
     let deployment = case.context.changes.iter().rfind(|change| change.is_deployment());
     let at_fall = fall_of_output(case).and_then(|(.., change)| change);
-    let deployment = deployment.filter(|it| (it.precedes_open_incident || at_fall == Some(*it)) && !were_faster(case));
+    // A group that waits on purpose is in its incident long before any deployment.
+    let is_recent = |change: &Change| {
+        case.now.since(change.ended) <= CHANGE_LEAD && !has_slowed(case) && rise_of_input(case).is_none()
+    };
+    let deployment = deployment
+        .filter(|it| (it.precedes_open_incident || at_fall == Some(*it) || is_recent(it)) && !were_faster(case));
     let (doubt, other) = match deployment.map(|it| duration(case.now.since(it.ended))) {
         Some(ago) => {
             (format!("Or the deployment {ago} ago made it slower: compare its time per record"), &SLOW_DEPLOYMENT)
@@ -265,19 +277,20 @@ fn more_members(case: &Case<'_>) -> Option<Found> {
     if let Some(setting) = case.framework.member_count {
         found = found.adding(&format!("Members are added with {setting}.")).setting(Setting::named(setting));
     }
-    let has_scaled = case.tried().any(|change| change.members.1 > change.members.0 && change.has_helped());
+    let grew = || case.tried().filter(|change| change.members.1 > change.members.0);
+    let has_scaled = grew().any(Change::has_helped);
     let goal = in_time.or(to_fall).unwrap_or(usize::MAX);
-    let step = Some((2 * now).min(most)).filter(|step| now < *step && *step < goal && !has_scaled);
+    let step = Some((2 * now).min(most)).filter(|step| now < *step && *step < goal && grew().next().is_none());
     if !has_scaled {
         found = unless_slowed(case, found);
+    }
+    if to_fall.is_none() && case.drain == Drain::Never {
+        found = found.or_else(&HOT_PARTITION);
     }
     if let Some(step) = step {
         found = found
             .adding(&format!("Try {step} first: unless the total rises too, the limit is shared."))
             .or_else(&SHARED_LIMIT);
-    }
-    if to_fall.is_none() && case.drain == Drain::Never {
-        found = found.or_else(&HOT_PARTITION);
     }
     let figures = [("to_fall", to_fall), ("in_time", in_time), ("first_step", step)];
     Some(found.figure("drain_within_ms", case.drain_within).figures(figures))

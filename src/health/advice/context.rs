@@ -133,6 +133,18 @@ impl Case<'_> {
         self.owners(|_, backlog| backlog.is_unusual(self.context.time_lag))
     }
 
+    /// The member that falls behind while the others keep up.
+    pub(super) fn alone_behind(&self) -> Option<usize> {
+        let behind = self.falling_behind();
+        behind.first().copied().filter(|_| behind.len() == 1 && self.only_owner().is_none())
+    }
+
+    /// The member that has all assigned partitions.
+    pub(super) fn only_owner(&self) -> Option<usize> {
+        let owners = self.owners(|_, _| true);
+        owners.first().copied().filter(|_| owners.len() == 1)
+    }
+
     /// The input that a member has kept up with before, if it can no longer read as much.
     pub(super) fn former_rate(&self, member: usize) -> Option<f64> {
         let (now, before) = (self.members.get(member)?.capacity?, (*self.context.kept_up_with.get(member)?)?);

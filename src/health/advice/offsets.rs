@@ -4,10 +4,12 @@
 
 use std::time::Duration;
 
+use super::unexplained::owners_in_a_row;
 use super::{
     Backlog, CAPACITY, CHURN, CONSUMER_CONFIGS, COSTLY_RECORDS, Case, Evidence, Found, MANAGING_GROUPS, Partition,
     Remedy, SILENT_MEMBERS, Setting, TOO_SLOW,
 };
+use crate::health::tuning::CRASH_LOOP_OWNERS;
 use crate::health::verdict::{Position, rules};
 use crate::health::{PartitionLag, Reason, Severity, SkipCause, Verdict};
 use crate::model::figures::{and_more, capital, count, duration};
@@ -96,11 +98,17 @@ pub(crate) const LEFT_BEHIND: Remedy = Remedy {
     find: left_behind,
     #[cfg(test)]
     docs: "The partition with the oldest record has not moved for `--time-lag`, and is that much further behind than \
-           the others of its owner, which has time to spare. Its commit is not overdue yet, so it is only a suspect, \
+           the others of its owner, which has time to spare. Or three new owners have not moved it. Its commit is not overdue yet, so it is only a suspect, \
            and no reset is offered. Figures: `cause`, `topic`, `partition`, `offset`.",
 };
 
 fn left_behind(case: &Case<'_>) -> Option<Found> {
+    let is_trouble = case.is_behind() && case.judgement.severity <= Severity::Warn;
+    if let Some(found) =
+        owners_in_a_row(case, CRASH_LOOP_OWNERS).filter(|_| is_trouble && case.rebalances.restart.is_none())
+    {
+        return Some(found);
+    }
     let (partition, backlog) = case.backlogs().max_by_key(|(_, backlog)| backlog.age)?;
     let (owner, offset, time_lag) = (partition.owner?, partition.commit?, case.context.time_lag);
     let others = || case.backlogs().filter(|(it, _)| it.owner == Some(owner) && !std::ptr::eq(*it, partition));
@@ -110,8 +118,7 @@ fn left_behind(case: &Case<'_>) -> Option<Found> {
         .age
         .saturating_sub(others().filter(|(_, it)| it.exists).map(|(_, it)| it.age).max().unwrap_or_default());
     let is_suspect = backlog.exists && has_time && lead.min(backlog.silent) > time_lag;
-    let name =
-        (is_suspect && case.is_behind() && case.judgement.severity <= Severity::Warn).then(|| partition.name())?;
+    let name = (is_suspect && is_trouble).then(|| partition.name())?;
     let why = format!("{name} has not moved for {}, while its owner keeps up elsewhere", duration(backlog.silent));
     let action = format!("Look for offset {offset} in {}: a record is stuck, or they are slow", case.log("its log"));
     let found = Found::because(why, action).either(&STUCK_RECORD, &COSTLY_RECORDS).naming([&partition.topic]);

@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use super::capacity::{fall_of_output, has_slowed, lacks_capacity};
+use super::capacity::{fall_of_output, has_slowed, lacks_capacity, rise_of_input};
 use super::{
-    CAPACITY, CONSUMER_GROUPS, Case, Evidence, Found, Remedy, SHARED_LIMIT, SKEWED_LAG, SlowMember, TOO_SLOW, rate,
+    CAPACITY, CONSUMER_GROUPS, Case, Evidence, Found, HOT_PARTITION, MORE_MEMBERS, Remedy, SHARED_LIMIT, SKEWED_LAG,
+    SlowMember, TOO_SLOW, rate,
 };
 use crate::health::Drain;
-use crate::health::tuning::{AS_SLOW, OUTPUT_FELL, SLOW_OWNER};
+use crate::health::tuning::{AS_SLOW, OUTPUT_FELL, OUTPUT_FELL_CLEARLY, SLOW_OWNER};
 use crate::health::verdict::rules;
 use crate::model::Name;
 use crate::model::figures::and_more;
@@ -37,16 +38,17 @@ fn suspect(case: &Case<'_>) -> Option<Suspect> {
         let reads = format!("reads {}, the others {least}{}", rate(slow.capacity), rate(slow.peer_rate));
         return Some(Suspect { member: slow.member, capacity: slow.capacity, reads });
     }
-    let mut behind = case.falling_behind().into_iter();
-    let member = behind.next().filter(|_| behind.next().is_none() && lacks_capacity(case))?;
-    // Only members that keep up show that the cause is not in what all of them run or call.
-    if case.owners(|_, _| true).len() < 2 {
-        return None;
-    }
+    let member = case.alone_behind().or_else(|| case.only_owner()).filter(|_| lacks_capacity(case))?;
     let capacity = case.members.get(member)?.capacity?;
-    if let Some(before) = case.former_rate(member) {
+    // Without others that keep up, only a clear fall counts.
+    let has_peers = case.only_owner().is_none();
+    if let Some(before) = case.former_rate(member).filter(|before| has_peers || capacity < OUTPUT_FELL_CLEARLY * before)
+    {
         let reads = format!("reads {}, and has kept up with {} before", rate(capacity), rate(before));
         return Some(Suspect { member, capacity, reads });
+    }
+    if !has_peers {
+        return None;
     }
     let others = case.context.kept_up_with.iter().enumerate().filter(|(other, _)| *other != member);
     if let Some(best) = others.filter_map(|(_, it)| *it).reduce(f64::max).filter(|best| capacity < SLOW_OWNER * best) {
@@ -88,9 +90,12 @@ pub(crate) const COSTLY_RECORDS: Remedy = Remedy {
 fn costly_records(case: &Case<'_>) -> Option<Found> {
     let of_partition = || {
         let Suspect { member, capacity, .. } = suspect(case)?;
+        // The pace of a group's only member swings with the partition that it reads.
+        let is_successor = case.only_owner().is_some() && case.tried().any(|change| change.replaced > 0);
+        let as_slow = (AS_SLOW * capacity).max(case.context.slow_member.map_or(0.0, |it| SLOW_OWNER * it.peer_rate));
         let moved = case.backlogs().filter(|(partition, backlog)| {
             partition.owner == Some(member)
-                && backlog.slowest_before.is_some_and(|it| f64::from(it) <= AS_SLOW * capacity)
+                && (is_successor || backlog.slowest_before.is_some_and(|it| f64::from(it) <= as_slow))
         });
         let (partition, _) = moved.max_by_key(|(_, backlog)| backlog.age)?;
         let why = format!("The slowness moved with {}: its records cost more ({})", partition.name(), rate(capacity));
@@ -137,19 +142,35 @@ pub(crate) const SLOW_MEMBER: Remedy = Remedy {
     #[cfg(test)]
     docs: "A member with a backlog has at most 65 % of the median capacity of those that read the same topics, or \
            80 % of what they keep up with, beyond the errors of both figures. Or it alone of several is behind, and reads \
-           less than before, or half of what another has kept up with. Look at its host first. Stop it without a replacement only if the others have capacity to \
+           less than before, or half of what another has kept up with. A group's only member counts if it reads a fifth less \
+           than before. Look at its host first. Stop it without a replacement only if the others have capacity to \
            spare. Figures: `member`, `client_id`, `host`, `capacity`, `peer_rate`, `drain_without_ms`.",
 };
 
 fn slow_member(case: &Case<'_>) -> Option<Found> {
     let Suspect { member, capacity, reads } = suspect(case).filter(|_| topic_behind(case).is_none())?;
     let (who, label, slow) = (case.context.identities.get(member)?, case.label(Some(member)), case.context.slow_member);
+    // Another replacement only helps if the others can handle their input.
+    if slow.is_none_or(|it| !it.peers_keep_up) && case.tried().any(|change| change.replaced == 1) {
+        return None;
+    }
     let action = format!("Check or replace {}{}", case.located(member), and_more(slow.map_or(0, |it| it.also_slow)));
-    let test = "If the next owner is as slow, the records cost more";
+    // Only members that keep up show that the cause is not in what all of them call.
+    let (test, other) = match (case.only_owner(), rise_of_input(case).filter(|_| case.former_rate(member).is_none())) {
+        (_, Some((before, now))) => (
+            format!("But the input rose from {} to {}: if it was always as slow, add members", rate(before), rate(now)),
+            &MORE_MEMBERS,
+        ),
+        (Some(_), None) => (
+            format!("If the next one is as slow, check the database or API behind it, or {}", case.quota()),
+            &SHARED_LIMIT,
+        ),
+        (None, None) => ("If the next owner is as slow, the records cost more".to_owned(), &COSTLY_RECORDS),
+    };
     let mut found = Found::new(format!("{action}: it {reads}. {test}."))
         .brief(format!("{label} {reads}"), format!("{action}. {test}"))
         .naming([&label])
-        .or_else(&COSTLY_RECORDS)
+        .or_else(other)
         .figure("member", &who.id)
         .figure("client_id", &who.client_id)
         .figure("host", &case.host(member)?)
@@ -162,6 +183,7 @@ fn slow_member(case: &Case<'_>) -> Option<Found> {
     Some(match slow {
         Some(slow) if slow.peers_keep_up => found.silencing(CAPACITY),
         Some(_) => found.silencing(&[SKEWED_LAG]),
+        None if case.only_owner().is_some() => found.silencing(&[HOT_PARTITION]),
         None => found,
     })
 }

@@ -1,11 +1,13 @@
 //! Where to look if no remedy explains a verdict.
 
+use super::capacity::{rise_of_input, slowness_elsewhere};
 use super::{
     CONSUMER_GROUPS, COSTLY_RECORDS, Case, Evidence, Found, HOT_PARTITION, MORE_MEMBERS, RESTARTS, Remedy,
     SHARED_LIMIT, SILENT_MEMBERS, SLOW_DEPLOYMENT, SLOW_MEMBER, STUCK_RECORD, TOO_SLOW, rate,
 };
 use crate::health::changes::Change;
-use crate::health::tuning::{INPUT_ROSE, MOSTLY_SILENT};
+use crate::health::lag_rise::RiseCause;
+use crate::health::tuning::{INPUT_ROSE, MOSTLY_SILENT, OUTPUT_FELL};
 use crate::health::{Severity, Verdict};
 use crate::model::figures::{and_more, duration};
 
@@ -30,26 +32,26 @@ pub(crate) const WHERE_TO_LOOK: Remedy = Remedy {
     #[cfg(test)]
     docs: "The severity is warn or critical, and no other remedy answers the reason. A group that commits every few minutes \
            takes long to show its capacity. Until then, this names the two causes that fit who is behind, and since \
-           when. Otherwise it says where a cause may show. Figures: `cause`.",
+           when. Otherwise it says where a cause may show. Figures: `cause`, `member`.",
 };
 
 fn where_to_look(case: &Case<'_>) -> Option<Found> {
     let judgement = case.judgement;
     let place = place_to_look(judgement.verdict).filter(|_| judgement.severity <= Severity::Warn)?;
     let is_slow = case.reason().is_some_and(|reason| TOO_SLOW.contains(&reason));
-    let causes = owners_in_a_row(case).or_else(|| is_slow.then(|| two_causes(case)).flatten());
+    let causes = owners_in_a_row(case, 2).filter(|_| case.rebalances.frequency.storm.is_some());
+    let causes = causes.or_else(|| is_slow.then(|| two_causes(case)).flatten());
     let found = causes.unwrap_or_else(|| Found::new(format!("{place}.")));
     let found = if judgement.verdict == Verdict::Rewound { found } else { case.unless_throttled(found) };
     let status = case.framework.status(&case.context.group);
     Some(status.into_iter().fold(found, |found, status| found.adding(&format!("Begin with {status}."))))
 }
 
-/// In a storm, a commit that several owners have not moved. It may not be overdue yet.
-fn owners_in_a_row(case: &Case<'_>) -> Option<Found> {
-    let is_storm = case.rebalances.frequency.storm.is_some();
-    let unmoved = case.backlogs().filter(|(_, it)| is_storm && it.age > case.context.time_lag);
+/// A commit that at least this many new owners have not moved. It may not be overdue yet.
+pub(super) fn owners_in_a_row(case: &Case<'_>, least: usize) -> Option<Found> {
+    let unmoved = case.backlogs().filter(|(_, it)| it.age > case.context.time_lag);
     let (partition, backlog) = unmoved.max_by_key(|(_, it)| (it.new_owners, it.age))?;
-    let (owners, offset) = (Some(backlog.new_owners).filter(|it| *it >= 2)?, partition.commit?);
+    let (owners, offset) = (Some(backlog.new_owners).filter(|it| usize::from(*it) >= least)?, partition.commit?);
     let why = format!("{owners} new owners have not moved {} past offset {offset}", partition.name());
     let action = "Read the logs of those that left: they fail at a record, or are restarted".to_owned();
     Some(Found::because(why, action).either(&STUCK_RECORD, &RESTARTS).naming([&partition.topic]))
@@ -62,17 +64,23 @@ fn two_causes(case: &Case<'_>) -> Option<Found> {
     let owner = oldest.owner?;
     let (label, name) = (case.label(Some(owner)), oldest.name());
     let of_owner = || case.backlogs().filter(|(it, _)| it.owner == Some(owner));
-    let is_alone = behind.len() == 1 && case.owners(|_, _| true).len() > 1;
     let is_one_partition = behind.len() == 1 && of_owner().filter(|(_, it)| it.is_unusual(time_lag)).count() == 1;
     let input = of_owner().filter_map(|(it, _)| it.written).sum::<f64>();
     let usual_input = *case.context.kept_up_with.get(owner)?;
-    let has_more_input = usual_input.is_some_and(|before| input > INPUT_ROSE * before);
+    let rise = case.context.lag_rise.as_ref().map(|rise| rise.cause);
+    let is_above_usual = usual_input.is_some_and(|before| input > INPUT_ROSE * before);
+    let has_more_input = (is_above_usual && rise != Some(RiseCause::OutputDown)) || rise_of_input(case).is_some();
     let who = format!("{label}{}", and_more(behind.len().saturating_sub(1)));
     let scale_out = "Add a member: unless the total rises too, the limit is shared".to_owned();
     let silent = of_owner().filter(|(_, it)| it.exists).map(|(_, it)| it.silent).min().unwrap_or_default();
     let is_silent = of_owner().all(|(it, other)| other.exists || it.written <= Some(0.0))
         && (silent >= backlog.age.mul_f64(MOSTLY_SILENT) || of_owner().all(|(it, _)| it.consumed == Some(0.0)));
-    let deployment = case.context.changes.last().filter(|it| it.is_deployment() && it.precedes_open_incident);
+    // A version that has kept up with this input is not what made it slow.
+    let is_untried = usual_input.is_none_or(|before| before < OUTPUT_FELL * input);
+    let deployment =
+        case.context.changes.last().filter(|it| it.is_deployment() && it.precedes_open_incident && is_untried);
+    let is_successor =
+        behind.len() == 1 && case.tried().next().is_some_and(|it| it.replaced == 1 && it.members.0 == it.members.1);
     let ago = |change: &Change| duration(case.now.since(change.ended));
 
     let (why, action, causes) = match deployment {
@@ -81,13 +89,26 @@ fn two_causes(case: &Case<'_>) -> Option<Found> {
             "Take a thread dump: it hangs, or waits at a record".to_owned(),
             (&SILENT_MEMBERS, &STUCK_RECORD),
         ),
+        _ if is_successor && rise != Some(RiseCause::InputUp) => (
+            format!("{label} is behind, as the member before it was"),
+            "Look at what its records cost. If that is as usual, check the database or API behind it".to_owned(),
+            (&COSTLY_RECORDS, &SHARED_LIMIT),
+        ),
+        Some(change) if rise == Some(RiseCause::OutputDown) => {
+            let (doubt, other) = slowness_elsewhere(case);
+            (
+                format!("Its output fell after the deployment {} ago", ago(change)),
+                format!("Compare its time per record with the old version's. If that is the same, check {doubt}"),
+                (&SLOW_DEPLOYMENT, other),
+            )
+        }
         Some(change) => (
             format!("It fell behind after the deployment {} ago", ago(change)),
             "Compare its time per record with the old version's. If that is the same, add members".to_owned(),
             (&SLOW_DEPLOYMENT, &MORE_MEMBERS),
         ),
         None if has_more_input && behind.len() == 1 => (
-            format!("{label} receives {}, more than ever, and {name} is furthest behind", rate(input)),
+            format!("The input rose: {label} receives {}, and {name} is furthest behind", rate(input)),
             "If most of it goes there, spread its keys. Otherwise add members".to_owned(),
             (&HOT_PARTITION, &MORE_MEMBERS),
         ),
@@ -99,10 +120,15 @@ fn two_causes(case: &Case<'_>) -> Option<Found> {
             "Look at its records in the consumer's log: one is stuck, or they cost more".to_owned(),
             (&STUCK_RECORD, &COSTLY_RECORDS),
         ),
-        None if is_alone => (
+        None if case.alone_behind().is_some() => (
             format!("Only {label} is behind"),
-            "Check its host. If that is fine, its records cost more".to_owned(),
+            "Check or replace it. If the next owner is as slow, its records cost more".to_owned(),
             (&SLOW_MEMBER, &COSTLY_RECORDS),
+        ),
+        None if usual_input.is_some() && case.only_owner().is_some() => (
+            format!("{label} fell behind without more input than before"),
+            "Check or replace it. If the next one is as slow, check the database or API behind it".to_owned(),
+            (&SLOW_MEMBER, &SHARED_LIMIT),
         ),
         None if usual_input.is_none() => (format!("{who} fell behind"), scale_out, (&MORE_MEMBERS, &SHARED_LIMIT)),
         None => (
@@ -111,5 +137,7 @@ fn two_causes(case: &Case<'_>) -> Option<Found> {
             (&SHARED_LIMIT, &COSTLY_RECORDS),
         ),
     };
-    Some(Found::because(why, action).either(causes.0, causes.1).naming([&label, &oldest.topic]))
+    let suspect = case.context.identities.get(owner).filter(|_| causes.0.name == SLOW_MEMBER.name).map(|who| &who.id);
+    let found = Found::because(why, action).either(causes.0, causes.1).figures([("member", suspect)]);
+    Some(found.naming([&label, &oldest.topic]))
 }

@@ -126,7 +126,17 @@ fn without_a_capacity_the_two_causes_follow_from_who_is_behind() {
     scene.context.kept_up_with = vec![Some(100.0); 2];
     assert_eq!(causes(&scene), ["slow_member", "costly_records"]);
     scene.context.changes = vec![Change { precedes_open_incident: true, ..change((2, 2), 2, 200.0, Some(200.0)) }];
+    assert_eq!(causes(&scene), ["slow_member", "costly_records"], "this version has kept up");
+    let (before, during) = (Flow { input: 100.0, output: 100.0 }, Flow { input: 200.0, output: 100.0 });
+    scene.context.lag_rise =
+        Some(LagRise { cause: RiseCause::InputUp, before: Some(before), during, ..output_fell(NOW) });
+    assert_eq!(causes(&scene), ["hot_partition", "more_members"], "the rise of the lag shows more input");
+    (scene.context.lag_rise, scene.context.kept_up_with) = (None, vec![None; 2]);
     assert_eq!(causes(&scene), ["slow_deployment", "more_members"]);
+    scene.context.lag_rise = Some(output_fell(NOW - 190_000));
+    assert_eq!(causes(&scene), ["slow_deployment", "costly_records"]);
+    scene.context.changes = vec![change((2, 2), 1, 200.0, Some(200.0))];
+    assert_eq!(causes(&scene), ["costly_records", "shared_limit"]);
     scene.context.backlogs[1].silent = seconds(290);
     assert_eq!(causes(&scene), ["silent_members", "stuck_record"]);
     assert!(scene.says("where_to_look").unwrap().starts_with("b has committed nothing for 4m50s."));
@@ -153,5 +163,9 @@ fn a_member_that_has_kept_up_with_more_is_slow_and_its_version_is_not_to_blame()
     assert_eq!(scene.remedies()[0], "slow_member");
     assert!(scene.says("slow_member").unwrap().contains("it reads 500/s, and has kept up with 900/s before"));
     scene.partitions[0].owner = Some(1);
-    assert_eq!(scene.remedies(), ["more_members"], "the only member cannot be compared");
+    assert_eq!(causes(&scene), ["slow_member", "shared_limit"], "no other member rules out what it calls");
+    scene.context.changes = vec![change((1, 1), 1, 500.0, Some(500.0))];
+    assert_eq!(causes(&scene), ["costly_records", "shared_limit"], "another one is as slow");
+    (scene.context.changes, scene.context.kept_up_with) = (Vec::new(), vec![Some(570.0); 2]);
+    assert_eq!(scene.remedies(), ["more_members"], "so small a fall may be an error of either figure");
 }

@@ -62,6 +62,7 @@ fn act(workload: &mut Workload, advice: &Advice, group: &GroupView) -> bool {
     let goal = match advice.remedy {
         "more_members" => ["first_step", "in_time", "to_fall"].into_iter().find_map(|it| count(advice, it)),
         "waits_on_purpose" => Some(members + 1),
+        "where_to_look" if name(advice, "cause") == Some("more_members") => Some(members + 1),
         "skewed_lag" => count(advice, "more_members").map(|more| members + more),
         _ => None,
     };
@@ -100,11 +101,12 @@ impl Followed {
             if named.into_iter().flatten().any(|it| causes.contains(&it)) {
                 followed.named_by = Some(followed.steps.len());
             }
+            let step = named[0].unwrap_or(advice.remedy).to_owned();
             followed.is_harmful |=
                 (advice.command().is_some() && !causes.contains(&advice.remedy)) || advice.remedy == "surplus_members";
-            followed.is_repeated |= failed == Some(advice.remedy);
+            followed.is_repeated |= failed.as_ref() == Some(&step);
             if followed.named_by.is_none() {
-                failed = act(&mut workload, advice, &group).then_some(advice.remedy);
+                failed = act(&mut workload, advice, &group).then_some(step);
             }
             next_look = now + WAIT;
         }
