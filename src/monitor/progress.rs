@@ -7,7 +7,7 @@ use super::plan::rounded;
 use super::view::{MemberView, PartitionView, Rates, RebalanceView, seen_at};
 use crate::health::evidence::{GroupEvidence, GroupPoll, PartitionEvidence, PartitionPoll, Tracker};
 use crate::health::rebalances::Took;
-use crate::health::{AgeTrend, Committed, PartitionFacts, PartitionLag, Rate, TimeLag};
+use crate::health::{Committed, PartitionFacts, PartitionLag, Rate, TimeLag};
 use crate::model::{At, Description, Group, GroupKind, Name, Snapshot};
 
 /// What the newest facts and all earlier ones show. `known` has the facts that decide the state of each partition.
@@ -85,6 +85,7 @@ pub(super) fn show(
             open_for: row.open_for,
             direction: row.direction,
             rates: row.rates,
+            may_wait: row.may_wait,
             signs: row.signs,
         } = *evidence;
         // The row has the records that may be due to a slow call.
@@ -93,17 +94,6 @@ pub(super) fn show(
             (row.end_at, row.is_unpaired) = (Some(at), is_unpaired);
         }
         row.without_records = without_records(group, row).unwrap_or(0);
-    }
-    for same in partitions.chunk_by_mut(|a, b| a.topic == b.topic) {
-        let keeps_up = |it: &PartitionView| {
-            it.signs.age_trend.is_none() && it.rates.consumed.is_some_and(|it| it.per_second > 0.0)
-        };
-        let is_steady = |it: &PartitionView| matches!(it.signs.age_trend, Some(AgeTrend::Steady(_)));
-        if same.iter().any(is_steady) && !same.iter().any(keeps_up) {
-            for row in same {
-                row.may_wait = is_steady(row);
-            }
-        }
     }
     for (member, speed) in members.iter_mut().zip(&evidence.members) {
         let held = member.partitions.iter().flatten().filter_map(|place| partitions.get(*place));

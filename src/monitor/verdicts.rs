@@ -65,6 +65,7 @@ fn backlog(group: &GroupView, now: Option<Wall>) -> GroupBacklog {
     let mut overdue = Overdue::default();
     for partition in behind().filter(|it| it.time_lag.at_least() > Some(group.thresholds.time_lag)) {
         overdue.partitions += 1;
+        overdue.age = overdue.age.max(partition.time_lag.at_least().unwrap_or_default());
         overdue.lag += u128::from(partition.lag.records().unwrap_or(0));
         overdue.lag_at_commits += u128::from(partition.lag_at_commit().unwrap_or(0));
         overdue.had_outage |= partition.signs.away.is_some();

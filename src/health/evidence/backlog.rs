@@ -13,7 +13,7 @@ use crate::health::membership::{self, StalledPartition};
 use crate::health::tuning::{
     AGE_MARGIN, ARRIVES, COMMIT_GRACE, CRASH_LOOP_OWNERS, CRASH_LOOP_TIME, DRAINS_FOR, GROWS_FOR, INPUT_FELL,
     LEAST_PATIENCE, LONG_CYCLE, LONGEST_CYCLE, OVERTAKEN_BY, PATIENCE, PAUSE_SPREAD, PEAK_SPREAD, RHYTHM_MARGIN,
-    SHORTEST, USUAL_PEAK,
+    SHORTEST,
 };
 use crate::health::{Direction, Rate, TimeLag};
 use crate::model::{At, Name};
@@ -129,7 +129,9 @@ impl Backlog {
         if owner.frontier.is_some() && self.has_trend() {
             self.longest_batch = self.longest_batch.max(owner.last_pause);
         }
-        let trend = if owner.stands_still { Direction::Unknown } else { owner.trend.unwrap_or(self.trend.0) };
+        // An owner that has more to read than before may no longer gain.
+        let is_void = owner.stands_still || (owner.has_grown && self.fell_at.is_some());
+        let trend = if is_void { Direction::Unknown } else { owner.trend.unwrap_or(self.trend.0) };
         if trend != self.trend.0 {
             self.trend = (trend, now);
         }
@@ -223,7 +225,7 @@ pub(super) fn conclude(
     let unread = if arrives { Direction::Rising } else { Direction::Flat };
     let watched = reading.track.since.map_or(Duration::ZERO, |since| now.since(since));
     let (direction, trends) = if has_backlog {
-        let (trend, age_trend) = trends(reading, owner, (stalled_for, rates.written), context);
+        let (trend, age_trend) = trends(reading, owner, (stalled_for, rhythm, rates.written), context);
         match (turn, trend) {
             _ if is_stuck || owner.stands_still => (unread, Some((unread, age_trend))),
             (Turn::Passed(_), Direction::Falling) if !has_moved && age > 2 * stalled_for => {
@@ -240,7 +242,7 @@ pub(super) fn conclude(
         if reading.offset.is_some() {
             reading.track.resolve(|it| {
                 it.backlog = Backlog { turn, in_turn_at, ..Backlog::NONE };
-                let peak = it.ages.as_mut().map(|ages| ages.caught_up(time_lag.mul_f64(USUAL_PEAK), now));
+                let peak = it.ages.as_mut().map(|ages| ages.caught_up(context.highest_usual, now));
                 reading.drained_from =
                     peak.filter(|_| backlog.has_trend() && owner.trend != Some(Direction::Rising)).unwrap_or_default();
                 it.ages = it.ages.filter(|ages| !ages.is_forgettable());
@@ -302,6 +304,7 @@ pub(super) fn conclude(
         open_transaction,
         open_for: if open_transaction > 0 { log.open_for(now, group.fresh) } else { TimeLag::None },
         direction,
+        may_wait: false,
         rates,
         signs,
     }
@@ -311,7 +314,7 @@ pub(super) fn conclude(
 fn trends(
     reading: &mut Reading<'_>,
     owner: &ConsumerState<'_>,
-    (stalled_for, written): (Duration, Option<Rate>),
+    (stalled_for, rhythm, written): (Duration, Duration, Option<Rate>),
     context: &Context<'_>,
 ) -> (Direction, AgeTrend) {
     let (group, now) = (context.poll, context.poll.now);
@@ -335,12 +338,14 @@ fn trends(
     }
     // One commit may fall into a burst. Only a later one shows that the backlog grows.
     let is_confirmed = now.since(backlog.trend.1) >= GROWS_FOR.max(owner.standstill + SHORTEST);
-    let rises = trend == Direction::Rising && is_confirmed && backlog.is_first_in_line();
+    let rises = trend == Direction::Rising && is_confirmed && owner.is_behind && backlog.is_first_in_line();
     // Nothing but a fault explains a consumer that stands still behind records this old.
     let hangs = owner.stands_still && age.time > LONGEST_CYCLE && stalled_for >= 2 * SHORTEST;
     let is_bound = !matches!(time, TimeLag::Known { .. });
-    let is_old = age.time > time_lag
-        || (is_bound && written.is_some_and(|it| lag as f64 > it.per_second * time_lag.as_secs_f64()));
+    // Records that only wait for the next commit may have been read.
+    let old = time_lag.saturating_add(if context.commits_rarely { rhythm } else { AGE_MARGIN });
+    let is_old =
+        age.time > old || (is_bound && written.is_some_and(|it| lag as f64 > it.per_second * old.as_secs_f64()));
     // An age from before the history has no known peaks.
     let is_before_history =
         reading.offset.and_then(|it| reading.log.written(it)).is_some_and(|it| it.earliest.is_none());
@@ -351,9 +356,9 @@ fn trends(
         return (Direction::Rising, AgeTrend::Growing);
     }
     if trend == Direction::Falling {
-        ages.drains(age.time, time_lag.mul_f64(USUAL_PEAK));
+        ages.drains(age.time, context.highest_usual);
     }
-    let limit = |peak: &Duration| peak.mul_f64(PEAK_SPREAD).min(time_lag.mul_f64(USUAL_PEAK));
+    let limit = |peak: &Duration| peak.mul_f64(PEAK_SPREAD).min(context.highest_usual);
     let usual = context.usual_peak.filter(|peak| age.time <= limit(peak) && !owner.stands_still);
     (trend, usual.filter(|_| !backlog.is_overtaken()).map_or(AgeTrend::Unsettled, AgeTrend::Usual))
 }

@@ -7,8 +7,10 @@ use super::track::Reading;
 use super::{Context, PartitionRates, Speed};
 use crate::assign::client::Client;
 use crate::health::progress::{CommitTime, ConsumerProgress, Offsets};
-use crate::health::tuning::{INPUT_WINDOW, LEAST_PATIENCE, LONGEST_CYCLE, MAX_UNCOMMITTED, PATIENCE, SHORTEST};
-use crate::health::{Direction, PartitionLag, Rate};
+use crate::health::tuning::{
+    COMMIT_GRACE, INPUT_WINDOW, LEAST_PATIENCE, LONGEST_CYCLE, MAX_UNCOMMITTED, PATIENCE, SHORTEST,
+};
+use crate::health::{Direction, LogHistory, PartitionLag, Rate};
 use crate::model::{At, GroupKind, Member, Name};
 
 /// Who reads a set of partitions.
@@ -56,6 +58,7 @@ pub(super) enum Frontier {
 }
 
 /// A consumer after a poll.
+#[allow(clippy::struct_excessive_bools)] // each is a fact of its own
 pub(super) struct ConsumerState<'a> {
     progress: &'a ConsumerProgress,
     pub reader: Reader,
@@ -64,6 +67,10 @@ pub(super) struct ConsumerState<'a> {
     /// The standstill before this poll.
     pub last_pause: Duration,
     pub shrunk_at: Option<At>,
+    /// It is a member that has more partitions than in the poll before.
+    pub has_grown: bool,
+    /// Its last commit left a backlog.
+    pub is_behind: bool,
     /// When the next commit is late, with the time for the batch in hand.
     pub late_after: Option<Duration>,
     /// Set if it has advanced in this poll.
@@ -86,8 +93,8 @@ pub(super) struct ConsumerState<'a> {
 }
 
 impl Consumer {
-    pub(super) fn with_cycle(cycle: Option<Duration>) -> Self {
-        Self { progress: ConsumerProgress::with_cycle(cycle), ..Self::default() }
+    pub(super) fn new(cycle: Option<Duration>, kept_up_with: Option<f64>) -> Self {
+        Self { progress: ConsumerProgress::with_cycle(cycle), kept_up_with, ..Self::default() }
     }
 
     pub(super) fn speed(&self, now: At) -> Speed {
@@ -127,7 +134,8 @@ impl Consumer {
             }
             None => Reader::Nobody,
         };
-        if readings.len() < std::mem::replace(&mut self.assigned, readings.len()) && reader != Reader::Nobody {
+        let assigned_before = std::mem::replace(&mut self.assigned, readings.len());
+        if readings.len() < assigned_before && reader != Reader::Nobody {
             self.shrunk_at = Some(group.now);
         }
         self.progress.commits_in_background = member.is_some() && group.group.kind == GroupKind::Consumer;
@@ -164,9 +172,11 @@ impl Consumer {
             Some(trend) => Some(trend),
             // Only the end of its first long batch will show its pace.
             None if !is_within(progress.late_after()) && !progress.is_saturated() => Some(Direction::Unknown),
-            // Between two rare commits, only the input is known.
+            // Between two rare commits, only the input is known, and whether the next one is as quick as those before.
             None if standstill >= INPUT_WINDOW && progress.direction() == Some(Direction::Falling) => {
-                Some(if input(standstill) > progress.throughput() { Direction::Flat } else { Direction::Falling })
+                let has_slowed = standstill > progress.longest_step().max(context.rhythm) + COMMIT_GRACE;
+                let trend = if has_slowed { Direction::Unknown } else { Direction::Falling };
+                Some(if input(standstill) > progress.throughput() { Direction::Flat } else { trend })
             }
             None => progress.direction(),
         };
@@ -200,6 +210,8 @@ impl Consumer {
             standstill,
             last_pause,
             shrunk_at: self.shrunk_at,
+            has_grown: member.is_some() && (1..readings.len()).contains(&assigned_before),
+            is_behind: progress.is_behind(),
             late_after,
             frontier,
             moved_ago: readings.iter().filter_map(moved_ago).min().filter(|_| reader != Reader::Nobody),
@@ -262,6 +274,11 @@ impl Consumer {
     }
 }
 
+/// How fast a log grows, where there are no commits to measure between.
+pub(crate) fn input_rate(log: &LogHistory, now: At) -> Option<Rate> {
+    [INPUT_WINDOW, SHORTEST].into_iter().find_map(|span| log.produced_before(span, now))
+}
+
 impl Reading<'_> {
     fn frontier(&self, context: &Context<'_>) -> Option<Frontier> {
         let (advance, offset) = self.advance.zip(self.offset)?;
@@ -313,10 +330,9 @@ impl ConsumerState<'_> {
         let on_time =
             known && progress.late_after().is_some_and(|late| reading.track.stalled_for(context.seen) <= late);
         let small = estimate.is_some_and(|estimate| lag <= estimate.two_steps && !progress.commits_rarely());
-        let from_log = || [INPUT_WINDOW, SHORTEST].into_iter().find_map(|span| reading.log.produced_before(span, now));
         let resting = (known && at_rest).then_some(Rate { per_second: 0.0, window: self.standstill });
         let rates = PartitionRates {
-            written: current.map(|estimate| estimate.written).or_else(from_log),
+            written: current.map(|estimate| estimate.written).or_else(|| input_rate(reading.log, now)),
             consumed: current.map(|estimate| estimate.consumed).or(resting),
             in_flight: on_time && (self.keeps_up || small),
             two_steps: estimate.map(|estimate| estimate.two_steps),

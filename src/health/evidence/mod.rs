@@ -23,10 +23,13 @@ pub use signs::{AgeTrend, Away, Between, CommitSigns, Committed, Dormancy, Parti
 
 use super::freshness::Looks;
 use super::rebalances::Rebalance;
-use super::tuning::{DORMANT_AFTER, RECONNECT, RHYTHM_MEMORY, SHORTEST, USUAL_PEAK};
+use super::tuning::{
+    DORMANT_AFTER, LEAST_PATIENCE, LONG_CYCLE, OUTPUT_FELL_CLEARLY, RECONNECT, RHYTHM_MEMORY, SHORTEST, USUAL_PEAK,
+};
 use super::{Direction, LogHistory, PartitionFacts, PartitionLag, Thresholds, TimeLag, membership};
 use crate::model::{At, Description, Group, GroupKind, GroupState, Member, Name, Wall};
 use consumer::Consumer;
+pub(crate) use consumer::input_rate;
 use track::{Reading, Track};
 
 /// A poll of a group.
@@ -86,12 +89,13 @@ pub(crate) struct PartitionEvidence {
     pub open_transaction: u64,
     pub open_for: TimeLag,
     pub direction: Direction,
+    pub may_wait: bool,
     pub rates: PartitionRates,
     pub signs: CommitSigns,
 }
 
 /// How fast a consumer is, in records per second.
-#[derive(Debug, Clone, Copy, Default)]
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub(crate) struct Speed {
     pub capacity: Option<f64>,
     pub throughput: Option<f64>,
@@ -123,8 +127,12 @@ pub(crate) struct Tracker {
     unassigned: Option<Box<Consumer>>,
     /// The commit cycle that was last measured for any member.
     cycle: Option<Duration>,
+    /// What its only member had kept up with before it became slower. That holds for a member that replaces it.
+    slowed_from: Option<f64>,
     /// The longest pause after which commits catch up again and again.
     rhythm: Duration,
+    /// Whether polls saw commits stand still in its last long pause. Otherwise only the polls may have been that rare.
+    saw_pause: bool,
     /// The highest age beyond `--time-lag` that a backlog has drained from without an incident, and when.
     usual_peak: Option<(Duration, At)>,
     has_committed: bool,
@@ -156,7 +164,11 @@ struct Context<'a> {
     /// The newest timestamp of a commit, by the coordinator's clock. It is only compared with other such timestamps.
     newest_commit: Option<Wall>,
     rhythm: Duration,
+    /// Its commits are known to be rare.
+    commits_rarely: bool,
     usual_peak: Option<Duration>,
+    /// No higher age counts as a usual peak.
+    highest_usual: Duration,
     has_committed: bool,
     run_period: Option<Duration>,
     /// When the last rebalance ended.
@@ -176,10 +188,11 @@ impl Tracker {
         if readings.first().is_none_or(|reading| owner(reading).is_some()) {
             self.unassigned = None;
         }
-        let mut confirmed_pause = None;
+        let (mut confirmed_pause, mut has_backlog) = (None, false);
         for owned in readings.chunk_by_mut(|a, b| owner(a) == owner(b)) {
             let member = owner(&owned[0]).and_then(|index| poll.description.members.get(index));
-            let new = || Box::new(Consumer::with_cycle(self.cycle));
+            let kept_up_with = self.slowed_from.filter(|_| poll.description.members.len() == 1);
+            let new = || Box::new(Consumer::new(self.cycle, kept_up_with));
             let consumer = match member {
                 Some(member) => self.members.entry(member.id.clone()).or_insert_with(new),
                 None => self.unassigned.get_or_insert_with(new),
@@ -188,17 +201,21 @@ impl Tracker {
             for (index, reading) in owned.iter_mut().enumerate() {
                 confirmed_pause = confirmed_pause.max(reading.learn_pause(&state, &context));
                 evidence[reading.index] = backlog::conclude(reading, index, &state, &context);
+                has_backlog |= evidence[reading.index].signs.age_trend.is_some();
             }
             self.cycle = member.and(consumer.progress.cycle()).or(self.cycle);
         }
         if let Some(pause) = confirmed_pause {
             let elapsed = context.seen.since(context.seen_before.unwrap_or(context.seen));
             self.rhythm = pause.max(self.rhythm.saturating_sub(elapsed.max(pause) / RHYTHM_MEMORY));
+            if pause >= LONG_CYCLE {
+                self.saw_pause = poll.is_past || pause > 2 * elapsed;
+            }
         }
         let (time_lag, earlier) =
             (poll.thresholds.time_lag, self.usual_peak.filter(|(_, at)| poll.now.since(*at) <= poll.keep));
         let drained = readings.iter().map(|reading| reading.drained_from).max();
-        self.usual_peak = match drained.filter(|peak| (time_lag..=time_lag.mul_f64(USUAL_PEAK)).contains(peak)) {
+        self.usual_peak = match drained.filter(|peak| (time_lag..=context.highest_usual).contains(peak)) {
             Some(peak) => Some((earlier.map_or(peak, |(earlier, _)| earlier.max(peak)), poll.now)),
             None => earlier,
         };
@@ -208,7 +225,9 @@ impl Tracker {
         let recorded = poll.started.zip(context.newest_commit).map(|(zero, newest)| zero.at(poll.now).since(newest));
         let last_commit_age = unmoved.max(recorded).unwrap_or_default();
         self.topics = topics;
-        share_steady_levels(&mut evidence, partitions, time_lag);
+        if has_backlog {
+            share_steady_levels(&mut evidence, partitions, time_lag);
+        }
         compare_partitions(&mut evidence, poll, last_commit_age);
         GroupEvidence {
             partitions: evidence,
@@ -228,6 +247,7 @@ impl Tracker {
         self.has_committed |= partitions.iter().any(|partition| partition.commit.is_some());
         let seen_before = self.seen;
         self.seen = poll.seen.or(self.seen);
+        let rare_commits = if self.saw_pause && self.rhythm >= LEAST_PATIENCE { self.rhythm } else { Duration::ZERO };
         Context {
             poll,
             seen: self.seen.unwrap_or(poll.now),
@@ -236,7 +256,9 @@ impl Tracker {
             stale_since,
             newest_commit: partitions.iter().filter_map(|partition| partition.commit?.recorded).max(),
             rhythm: self.rhythm,
+            commits_rarely: self.saw_pause && self.rhythm >= LONG_CYCLE,
             usual_peak: self.usual_peak.map(|(peak, _)| peak),
+            highest_usual: poll.thresholds.time_lag.mul_f64(USUAL_PEAK).saturating_add(rare_commits),
             has_committed: self.has_committed,
             run_period: poll.rebalances_now.and_then(|now| membership::run_period(poll.rebalances, now)),
             rebalanced_at: poll.since_rebalance().map(|ago| poll.now.minus(ago)),
@@ -260,6 +282,9 @@ impl Tracker {
             let present: BTreeSet<&Name> = members.iter().map(|member| &member.id).collect();
             self.members.retain(|id, _| present.contains(id));
         }
+        if let [Some(Speed { capacity: Some(capacity), kept_up_with, .. })] = speeds[..] {
+            self.slowed_from = kept_up_with.filter(|before| capacity < OUTPUT_FELL_CLEARLY * before);
+        }
         speeds.into_iter().map(Option::unwrap_or_default).collect()
     }
 
@@ -279,6 +304,23 @@ impl Tracker {
         }
         for (id, consumer) in &earlier.members {
             self.members.entry(id.clone()).or_default().progress.inherit_capacity(&consumer.progress);
+        }
+    }
+
+    /// Notes that the commits were the same at `seen`. Returns false, and notes nothing, if polls are missing.
+    pub(crate) fn confirm(&mut self, seen: At, now: At, fresh: Duration) -> bool {
+        let mut looks = self.looks;
+        let is_unbroken = looks.look(Some(seen), fresh).is_none() && looks.stale_since(now, fresh).is_none();
+        if is_unbroken {
+            (self.looks, self.seen) = (looks, Some(seen));
+        }
+        is_unbroken
+    }
+
+    /// Notes how much each log of a topic grew in such a poll.
+    pub(crate) fn add_to_lags(&mut self, topic: &Name, records: impl Iterator<Item = u64>, read_at: At) {
+        for (track, records) in self.topics.get_mut(topic).into_iter().flatten().zip(records) {
+            track.add_to_lag(records, read_at);
         }
     }
 
@@ -353,12 +395,20 @@ fn share_steady_levels(evidence: &mut [PartitionEvidence], partitions: &[Partiti
             _ => None,
         };
         let (steady, lowest) = (of_topic.iter().filter_map(level).count(), of_topic.iter().filter_map(level).min());
-        let Some(level) = lowest.filter(|_| 2 * steady >= of_topic.len()) else { continue };
-        for PartitionEvidence { signs, time_lag: age, .. } in of_topic {
-            let is_level = matches!(*age, TimeLag::Known { time, .. } if time.abs_diff(level) <= time_lag);
-            if is_level && matches!(signs.age_trend, Some(AgeTrend::Growing | AgeTrend::Unsettled)) {
-                (signs.age_trend, signs.owner_trend) = (Some(AgeTrend::Steady(level)), Some(Direction::Flat));
+        let Some(lowest) = lowest else { continue };
+        let is_common = 2 * steady >= of_topic.len();
+        let keeps_up = |it: &PartitionEvidence| {
+            it.signs.age_trend.is_none() && it.rates.consumed.is_some_and(|it| it.per_second > 0.0)
+        };
+        let may_wait = !of_topic.iter().any(keeps_up);
+        for partition in of_topic {
+            let is_level =
+                matches!(partition.time_lag, TimeLag::Known { time, .. } if time.abs_diff(lowest) <= time_lag);
+            let signs = &mut partition.signs;
+            if is_common && is_level && matches!(signs.age_trend, Some(AgeTrend::Growing | AgeTrend::Unsettled)) {
+                (signs.age_trend, signs.owner_trend) = (Some(AgeTrend::Steady(lowest)), Some(Direction::Flat));
             }
+            partition.may_wait = may_wait && level(partition).is_some();
         }
     }
 }

@@ -1,5 +1,7 @@
 //! What an old backlog has really done, whatever its rates predict.
 
+use std::time::Duration;
+
 use crate::health::tuning::{DRAINS_FOR, RECOVERY};
 use crate::health::{Direction, TimeLag};
 use crate::model::At;
@@ -21,6 +23,8 @@ pub(crate) struct GroupBacklog {
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Overdue {
     pub partitions: usize,
+    /// The age of their oldest record, at least.
+    pub age: Duration,
     pub lag: u128,
     /// The same without the records that only a rare commit makes wait.
     pub lag_at_commits: u128,
@@ -32,11 +36,10 @@ pub(crate) struct Overdue {
 
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Course {
-    /// The number of overdue partitions. Lags of other partitions cannot be compared.
-    partitions: usize,
-    /// The highest lag while the group was in trouble; 0 if it was not.
-    peak: u128,
-    is_at_peak: bool,
+    /// The newest figures. Lags of another number of partitions cannot be compared with them.
+    now: Overdue,
+    /// The highest lag and age while the group was in trouble; 0 if it was not.
+    peak: (u128, Duration),
     /// The lag at a recent commit, and how many such marks in a row were no lower than the one before.
     mark: Option<(At, u128)>,
     rises: u8,
@@ -44,12 +47,14 @@ pub(super) struct Course {
 
 impl Course {
     pub(super) fn follow(&mut self, overdue: Overdue, is_troubled: bool, now: At) {
-        let Overdue { partitions, lag, lag_at_commits, has_commit, .. } = overdue;
-        if partitions != self.partitions {
-            *self = Self { partitions, ..Self::default() };
+        let Overdue { partitions, age, lag, lag_at_commits, has_commit, .. } = overdue;
+        if partitions != self.now.partitions {
+            *self = Self::default();
         }
-        self.peak = if is_troubled { self.peak.max(lag) } else { self.peak };
-        self.is_at_peak = self.peak > 0 && lag_at_commits >= self.peak;
+        self.now = overdue;
+        if is_troubled {
+            self.peak = (self.peak.0.max(lag), self.peak.1.max(age));
+        }
         if has_commit && self.mark.is_none_or(|(at, _)| now.since(at) >= DRAINS_FOR) {
             let before = self.mark.replace((now, lag_at_commits));
             let has_risen = before.is_some_and(|(_, before)| lag_at_commits >= before);
@@ -57,12 +62,14 @@ impl Course {
         }
     }
 
-    pub(super) fn has_fallen_to(&self, overdue: Overdue) -> bool {
-        overdue.lag as f64 <= (1.0 - RECOVERY.1) * self.peak as f64
+    /// Whether it is clearly below its peak. The lag alone also falls after a burst, while the oldest records stay.
+    pub(super) fn has_fallen(&self) -> bool {
+        let rest = 1.0 - RECOVERY.1;
+        self.now.lag as f64 <= rest * self.peak.0 as f64 && self.now.age <= self.peak.1.mul_f64(rest)
     }
 
     /// Whether it is as high as ever, or keeps rising. One rise may be a burst.
     pub(super) fn contradicts_draining(&self) -> bool {
-        self.is_at_peak || self.rises >= 2
+        (1..=self.now.lag_at_commits).contains(&self.peak.0) || self.rises >= 2
     }
 }

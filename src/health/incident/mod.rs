@@ -101,6 +101,8 @@ pub(crate) struct Incidents {
     shown: Option<(Severity, Verdict, At)>,
     /// How often its backlog has stopped draining since then.
     relapses: u32,
+    /// How often it has gone from STOPPED back to STALLED since then.
+    returns: u32,
     course: Course,
     was_fine: bool,
 }
@@ -188,6 +190,8 @@ impl Incidents {
         let Some((severity, verdict, at)) =
             self.shown.filter(|(severity, verdict, _)| (*severity, *verdict) < judgement.rank())
         else {
+            let was_stopped = self.shown.is_some_and(|(_, verdict, _)| verdict == Verdict::Stopped);
+            self.returns += u32::from(was_stopped && judgement.verdict == Verdict::Stalled);
             self.relapses += u32::from(was_draining && judgement.severity <= Severity::Warn);
             self.shown = (is_behind && judgement.verdict != Verdict::Unknown).then_some((
                 judgement.severity,
@@ -203,7 +207,7 @@ impl Incidents {
         };
         let after_relapse = AFTER_RELAPSE.0.saturating_mul(self.relapses.saturating_pow(2)).min(AFTER_RELAPSE.1);
         let is_near = oldest.at_least().is_some_and(|age| age > threshold / 2);
-        let is_unproven = is_old && !self.course.has_fallen_to(overdue);
+        let is_unproven = is_old && !self.course.has_fallen();
         let wait = match (verdict, judgement.verdict) {
             // An owner's backlog passes from one of its partitions to the next.
             (Verdict::Lagging, Verdict::Lagging | Verdict::Unknown) if awaits_trend => {
@@ -225,12 +229,16 @@ impl Incidents {
             // A member that is back may crash again before it reads.
             (Verdict::Stopped, Verdict::Ok) if severity == Severity::Note && !backlog.is_gone => MILDER_AFTER,
             (_, Verdict::Ok | Verdict::Empty) if severity == Severity::Note => Duration::ZERO,
+            // A crashing member comes and goes, and so do the signs of its life.
+            (Verdict::Stalled, Verdict::Stopped) if judgement.severity == severity && self.returns > 1 => {
+                AFTER_RELAPSE.1
+            }
             (Verdict::Stalled | Verdict::Stopped, _) if judgement.severity == severity => MILDER_AFTER,
             _ => Duration::ZERO,
         };
         if now.since(at) >= wait {
             self.shown = is_behind.then_some((judgement.severity, judgement.verdict, now));
-            self.relapses = if is_behind { self.relapses } else { 0 };
+            (self.relapses, self.returns) = if is_behind { (self.relapses, self.returns) } else { (0, 0) };
             return judgement;
         }
         let drains = judgement.verdict == Verdict::Ok && trend == Direction::Falling && now.since(at) >= after_relapse;

@@ -143,6 +143,12 @@ impl ConsumerProgress {
         (!window.saturated).then_some(Direction::Unknown)
     }
 
+    /// The longest time from one sample of its window to the next.
+    pub(crate) fn longest_step(&self) -> Duration {
+        let samples = self.window.and_then(|it| self.series.samples().get(it.output_span.first..=it.output_span.last));
+        samples.unwrap_or_default().windows(2).map(|pair| pair[1].at.since(pair[0].at)).max().unwrap_or_default()
+    }
+
     /// The time since the last commit, or since the series began.
     pub(crate) fn since_commit(&self, now: At) -> Duration {
         self.series.newest().map_or(Duration::ZERO, |sample| now.since(sample.at))

@@ -9,7 +9,7 @@ use super::series::Sample;
 use crate::health::Direction;
 use crate::health::tuning::{
     BURST, BURST_EDGE, CHANCE, CHANGE_OF_PACE, JITTER, LONGEST_WINDOW, MIN_BURSTS, MIN_COMMITS, MIN_PAUSES,
-    MIN_RATE_ERROR, RECENT_WINDOW, SHORTEST,
+    MIN_RATE_ERROR, RECENT_WINDOW, RECOVERY, SHORTEST,
 };
 
 /// A range of samples, by index.
@@ -87,6 +87,8 @@ pub(super) struct Window {
     pub error: f64,
     /// The consumer worked on a backlog all the time.
     pub saturated: bool,
+    /// The lag has not fallen in its last part.
+    has_stalled: bool,
     /// The longest of its recurring pauses.
     pub usual_pause: Duration,
 }
@@ -113,6 +115,10 @@ impl Window {
         let scatter = output_span
             .scatter(samples, |sample| sample.consumed - if bursts.is_some() { 0.0 } else { sample.written });
         let timing = throughput * (0.5 + newest.error / 2.0);
+        // A long window is slow to show that a fall has ended.
+        let earlier = samples[output_span.first..].iter().rfind(|it| newest.at.since(it.at) >= RECOVERY.0);
+        let has_stalled = bursts.or(stop_and_go).is_none()
+            && earlier.is_some_and(|it| newest.consumed - it.consumed <= newest.written - it.written);
         let usual_pause = stop_and_go.and_then(|_| pauses.iter().map(|pause| step(pause - 1).length).max());
         Some(Self {
             output_span,
@@ -126,12 +132,16 @@ impl Window {
                 + burst_error
                 + MIN_RATE_ERROR * throughput,
             saturated,
+            has_stalled,
             usual_pause: usual_pause.unwrap_or_default(),
         })
     }
 
     pub(super) fn direction(&self) -> Direction {
-        Direction::of_change(self.input - self.throughput, self.error)
+        match Direction::of_change(self.input - self.throughput, self.error) {
+            Direction::Falling if self.has_stalled => Direction::Flat,
+            direction => direction,
+        }
     }
 }
 

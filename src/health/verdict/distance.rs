@@ -22,14 +22,15 @@ declare! {
         "behind by less than the thresholds";
     USUAL_PEAK = "usual_peak", "OK, note",
         "older than `--time-lag`, but within 1.5 times a peak that the group has drained from within `--keep`, and within \
-         2.5 times `--time-lag`";
+         2.5 times `--time-lag` plus a rhythm of a minute or more";
     CATCHING_UP = "catching_up", "CATCHING UP, note",
         "past a threshold, and the backlog drains. A lag that only falls because of retention does not";
     STEADILY_BEHIND = "steadily_behind", "LAGGING, warn",
         "older than `--time-lag`, and the age has been the same for as long as it took to get there (2 to 15 min)";
     BEHIND = "behind", "LAGGING, warn; critical if `growing`",
         "older than `--time-lag`. It is growing from when the age passes its earlier peaks while the backlog has \
-         risen for 45 s, until it drains or is steady. If the age is only a lower bound, lag ÷ write rate counts, too";
+         risen for 45 s, until it drains or is steady. For that, it must pass `--time-lag` by 10 s, or by a \
+         rhythm of 25 s or more. If the age is only a lower bound, lag ÷ write rate counts, too";
     BEHIND_BY = "behind_by", "LAGGING, warn; critical if rising",
         "more records than `--lag`, and not draining";
     NO_TREND = "no_trend", "UNKNOWN, warn; LAGGING in a group that was seen to be fine",

@@ -155,7 +155,7 @@ impl Reason {
         self.kind().after_verdict()
     }
 
-    pub(super) fn records(&mut self) -> Option<&mut Records> {
+    pub(crate) fn records(&mut self) -> Option<&mut Records> {
         self.kind_mut().records()
     }
 

@@ -38,11 +38,18 @@ fn whole_workloads_get_no_false_page_and_no_false_ok() {
 
 #[test]
 fn a_few_quick_commits_are_no_recovery_and_a_dead_group_has_nothing_in_flight() {
-    // A sink behind a hot partition; a wave rises during a rolling restart; a job with rare checkpoints dies.
-    for seed in [100_469, 101_219, 100_979] {
+    // A sink behind a hot partition; a wave rises during a rolling restart; a job with rare checkpoints dies; a batch of
+    // costly records follows a quick one.
+    for seed in [100_469, 101_219, 100_979, 200_313] {
         let score = Score::of(seed, |_, _, _| ());
         assert!(score.trouble > 0 && score.false_ok == 0, "{}: {score:?}", Workload::new(seed).describe());
     }
+}
+
+#[test]
+fn a_wave_that_just_reaches_the_threshold_is_not_critical() {
+    let score = Score::of(500_253, |_, _, _| ());
+    assert!(score.keeps_up && score.critical == 0, "{score:?}");
 }
 
 #[test]

@@ -155,6 +155,11 @@ impl Track {
         });
     }
 
+    /// Notes that the log grew by `records` until `read_at`, and that the commit stood still.
+    pub(super) fn add_to_lag(&mut self, records: u64, read_at: At) {
+        self.last_lag = self.last_lag.map(|(lag, _)| (lag.saturating_add(records), read_at));
+    }
+
     /// Takes in a poll.
     pub(super) fn observe<'a>(
         &'a mut self,
@@ -295,9 +300,9 @@ impl Track {
             }
         });
         let time = commit_time(commit, stalled_for, context)?;
-        let waited =
-            log.written(from).filter(|written| written.earliest.is_some()).map(|it| time.at.since(it.estimate));
-        let pause = if is_repeated { stalled_for } else { waited.unwrap_or(stalled_for) };
+        let written = if is_repeated { None } else { log.written(from).filter(|written| written.earliest.is_some()) };
+        let waited = written.map(|it| time.at.since(it.estimate));
+        let pause = waited.unwrap_or(stalled_for);
         let pause = commit.since.map_or(pause, |since| pause.min(since.pause));
         Some(Advance { time, from, pause, is_whole_pause: is_repeated || waited.is_some(), is_repeated, is_new_owner })
     }

@@ -27,11 +27,12 @@ impl Reading<'_> {
         } else {
             let leapt = pace.is_some_and(|pace| step as f64 > LEAP.0 * pace * elapsed) && step >= LEAP.1 && step > lag;
             // The offsets of a compacted log have holes.
-            let was_old = self
-                .log
-                .written(advance.from)
-                .is_some_and(|it| context.seen.since(it.latest) > context.poll.thresholds.time_lag);
-            (leapt && was_old && !self.poll.is_compacted).then_some(SkipCause::Leap)
+            let was_old = || {
+                self.log
+                    .written(advance.from)
+                    .is_some_and(|it| context.seen.since(it.latest) > context.poll.thresholds.time_lag)
+            };
+            (leapt && was_old() && !self.poll.is_compacted).then_some(SkipCause::Leap)
         };
         // Nobody knows when a new owner began to read.
         let pace = (lag > step && cause.is_none() && !advance.is_new_owner).then_some(step as f64 / elapsed);

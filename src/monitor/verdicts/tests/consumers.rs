@@ -269,7 +269,8 @@ fn one_that_takes_its_partitions_in_turn_leaves_none_of_them() {
         behind.iter().map(|it| it.1).collect::<Vec<_>>()
     );
     let less = look(&mut scene, 5);
-    let verdicts: Vec<_> = less[40..].iter().map(verdict).collect();
+    // Its oldest record gets older meanwhile, so only time proves the recovery.
+    let verdicts: Vec<_> = less[65..].iter().map(verdict).collect();
     assert!(verdicts.iter().all(|now| *now == (Verdict::CatchingUp, Severity::Note)), "{verdicts:?}");
     // A partition that is left out once its owner has time to spare is stuck.
     let group = scene.for_seconds(400, |scene, _| {
