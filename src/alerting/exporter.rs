@@ -26,6 +26,9 @@ pub(crate) async fn run(
 ) -> SourceEnded {
     let (sender, mut queries) = mpsc::channel(MAX_CONNECTIONS);
     tokio::spawn(server::serve(listener, sender));
+    if !extras.partitions && !extras.kafka_exporter {
+        watcher.pack();
+    }
     let mut exporter = Exporter { extras, topics, ..Exporter::default() };
     loop {
         tokio::select! {

@@ -6,7 +6,7 @@ use crate::health::freshness::fresh;
 use crate::health::{LagTotals, PartitionLag, Rate, Severity, TimeLag, Verdict};
 use crate::model::figures::duration;
 use crate::model::pattern::Pattern;
-use crate::model::{At, GroupKind, GroupState, Missing, Problem, Scope};
+use crate::model::{At, GroupKind, GroupState, Missing, Name, Problem, Scope};
 use crate::monitor::view::{Feed, GroupView, Hidden, PartitionView, View};
 
 /// The list of groups and their members are not read in every poll. They may be this much older than offsets.
@@ -69,6 +69,11 @@ pub(super) struct GroupReading<'a> {
     pub is_described: bool,
     /// Whether that holds for all its offsets, too.
     pub is_complete: bool,
+    /// The lag in each of its topics.
+    pub topics: Vec<(Name, Lag)>,
+    /// Records per second, if every active partition has a rate.
+    pub written: Option<f64>,
+    pub consumed: Option<f64>,
 }
 
 impl Reading {
@@ -118,17 +123,32 @@ impl Reading {
 
     /// Names the first of these patterns that matches no topic of any group. The groups only seem to have no lag then.
     pub(super) fn topic_gap(&self, patterns: &[Pattern]) -> Option<String> {
-        let partitions = || self.view.groups.iter().flat_map(|group| &group.partitions);
-        let pattern = patterns.iter().find(|pattern| !partitions().any(|it| pattern.is_match(it.topic.raw())))?;
+        let is_read = |pattern: &Pattern| {
+            self.view
+                .groups
+                .iter()
+                .any(|it| it.topic_summaries().iter().any(|topic| pattern.is_match(topic.name.raw())))
+        };
+        let pattern = patterns.iter().find(|pattern| !is_read(pattern))?;
         Some(format!("no selected group reads a visible topic that matches {pattern}"))
     }
 
     pub(super) fn group<'a>(&self, view: &'a GroupView) -> GroupReading<'a> {
         let is_described = self.is_recent(self.view.described_at(view)) && !lacks(view, &Missing::Members);
         let has_all_partitions = view.hidden.is_none() && has_whole_topics(view);
-        let lag = self.lag(&view.partitions, has_all_partitions);
+        let partitions = view.partition_figures();
+        let lag = self.lag(&partitions, has_all_partitions);
         let has_offsets = !tracks_offsets(view) || (has_all_partitions && lag.unknown == 0);
-        GroupReading { view, lag, is_described, is_complete: is_described && has_offsets }
+        let is_complete = is_described && has_offsets;
+        let topics = partitions.chunk_by(|a, b| a.topic == b.topic);
+        let topics = topics.map(|rows| (rows[0].topic.clone(), self.lag(rows, has_whole_topics(view)))).collect();
+        let rate = |total: Option<Rate>, of: fn(&PartitionView) -> Option<Rate>| {
+            let is_whole = partitions.iter().all(|it| of(it).is_some() || !is_active(it));
+            total.filter(|_| is_complete && is_whole).map(|rate| rate.per_second)
+        };
+        let written = rate(view.rates.written, |partition| partition.rates.written);
+        let consumed = rate(view.rates.consumed, |partition| partition.rates.consumed);
+        GroupReading { view, lag, is_described, is_complete, topics, written, consumed }
     }
 
     /// The lag of these partitions. Unless they `are_all` that belong in the sum, it is a lower bound.
@@ -172,19 +192,15 @@ impl GroupReading<'_> {
     /// `None` while assignments change, or if one cannot be decoded.
     pub(super) fn idle_members(&self) -> Option<f64> {
         let is_settled = matches!(self.view.state, GroupState::Stable | GroupState::Empty);
-        let is_known = self.view.members.iter().all(|member| member.partitions.is_some());
+        let is_known = self.view.knows_assignments();
         (self.is_described && is_settled && is_known).then_some(self.view.idle as f64)
     }
+}
 
-    /// A rate of the group in records per second, if every active partition has one.
-    pub(super) fn rate(&self, total: Option<Rate>, of: fn(&PartitionView) -> Option<Rate>) -> Option<f64> {
-        let is_at_rest = |partition: &PartitionView| {
-            partition.time_lag == TimeLag::None && partition.rates.written.is_some_and(|rate| rate.per_second == 0.0)
-        };
-        let mut active = self.view.partitions.iter().filter(|partition| has_lag(partition) && !is_at_rest(partition));
-        let is_whole = active.all(|partition| of(partition).is_some());
-        total.filter(|_| self.is_complete && is_whole).map(|rate| rate.per_second)
-    }
+/// Whether a partition has a lag, and records wait or may arrive.
+fn is_active(partition: &PartitionView) -> bool {
+    let is_quiet = partition.rates.written.is_some_and(|rate| rate.per_second == 0.0);
+    has_lag(partition) && !(partition.time_lag == TimeLag::None && is_quiet)
 }
 
 /// False for groups that only elect a leader, such as Kafka Connect's workers.

@@ -29,6 +29,11 @@ impl Watcher {
         Self { source, monitor, availability: Availability::default(), since_last_view: Clock::start(), collectors: 0 }
     }
 
+    /// From now on, groups are packed.
+    pub(super) fn pack(&mut self) {
+        self.monitor = std::mem::take(&mut self.monitor).packing();
+    }
+
     /// Waits for the next view. Returns whether the cluster went or came back with it. This is cancel safe.
     pub(crate) async fn advance(&mut self) -> Result<Option<Change>, SourceEnded> {
         loop {

@@ -123,7 +123,8 @@ impl FlowHistory {
         {
             return;
         }
-        self.samples.retain(|old| old.at < at && at.since(old.at) <= keep);
+        while self.samples.pop_if(|old| old.at >= at).is_some() {}
+        self.samples.drain(..self.samples.iter().take_while(|old| at.since(old.at) > keep).count());
         if recounted
             || known != self.partitions
             || self.samples.last().is_some_and(|last| last.written > sample.written)

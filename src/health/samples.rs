@@ -68,7 +68,7 @@ impl Samples {
     /// The samples from the last one of at most `value` on. The values must ascend.
     pub(super) fn since_value(&self, value: i64) -> impl Iterator<Item = (At, i64)> + '_ {
         // Most commits are near the end, where the samples are in the processor's cache.
-        let near_end = self.ring.iter().rev().take(4).position(|(_, sampled)| *sampled <= value);
+        let near_end = self.ring.iter().rev().take(8).position(|(_, sampled)| *sampled <= value);
         let above = near_end.map_or_else(
             || self.ring.partition_point(|(_, sampled)| *sampled <= value),
             |newer| self.ring.len() - newer,

@@ -4,22 +4,23 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::context::BuildContext;
-use super::members::{is_reconciling, members};
+use super::lag_curve::Trend;
+use super::members::{Membership, is_reconciling, members, set_owners};
 use super::memory::GroupMemory;
 use super::pairing::LatePartitions;
 use super::plan::{Answered, Basis, Facts, LazyPlan, Question};
-use super::preferences::Preferences;
+use super::verdicts::JudgedAt;
 use super::view::{GroupView, MemberView, PartitionView, RebalanceView};
-use super::{forecasts, hidden, partitions, progress, verdicts};
+use super::{forecasts, hidden, keeping_up, partitions, progress, verdicts};
+use crate::health::evidence::Speed;
 use crate::health::idle::AssignmentState;
-use crate::health::{IdleReason, LagTotals, PartitionFacts};
+use crate::health::{IdleReason, LagTotals, PartitionFacts, Reset, Verdict};
 use crate::model::{Description, Evidence, Group, GroupKind, GroupState, Name, Problem, Scope, Snapshot};
 
-/// The members and partitions of a group as one poll has them, and the facts that decide the state of each partition.
+/// The partitions of a group as one poll has them, and the facts that decide the state of each.
 pub(super) struct Rows {
     pub partitions: Vec<PartitionView>,
     pub known: Vec<PartitionFacts>,
-    members: Vec<MemberView>,
 }
 
 impl Rows {
@@ -27,32 +28,54 @@ impl Rows {
         let nothing = Description::default();
         let description = group.description.as_ref().unwrap_or(&nothing);
         let (mut partitions, known) = partitions::gather(group, description, context, late);
-        Self { members: members(description, &mut partitions), partitions, known }
+        set_owners(description, &mut partitions);
+        Self { partitions, known }
     }
+}
+
+/// How much of a view is wanted.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Detail {
+    Whole,
+    /// A group that keeps up needs neither members nor the input of a plan for its figures and its verdict.
+    Figures,
+}
+
+/// A group that was just judged, with what [`complete`] needs.
+pub(super) struct Built {
+    pub view: GroupView,
+    pub speeds: Vec<Speed>,
+    pub judged_at: JudgedAt,
+}
+
+/// What the input of a plan is made from, besides the group.
+#[derive(Clone, Copy)]
+pub(super) struct PlanInputs<'a> {
+    /// Only the brokers and the topics count.
+    pub metadata: &'a Snapshot,
+    pub reset: Reset,
 }
 
 /// Adds a poll to what is remembered of a group, and returns its view with its verdicts.
 pub(super) fn build(
     (id, group): (&Name, &Group),
-    Rows { mut partitions, known, mut members }: Rows,
+    Rows { mut partitions, known }: Rows,
     rebalances: RebalanceView,
     memory: &mut GroupMemory,
-    context: &BuildContext<'_>,
-) -> (GroupView, verdicts::JudgedAt) {
+    (context, detail): (&BuildContext<'_>, Detail),
+) -> Built {
     let BuildContext { facts, preferences, .. } = *context;
     let nothing = Description::default();
     let description = group.description.as_ref().unwrap_or(&nothing);
     let evidence =
         progress::observe(&mut memory.tracker, (id, group, description), (&partitions, known), &rebalances, context);
-    progress::show(&evidence, group, &mut partitions, &mut members);
+    progress::show(&evidence, group, &mut partitions);
     let totals = totals(&partitions);
-    for member in &mut members {
-        let held = member.partitions.iter().flatten().filter_map(|place| partitions.get(*place));
-        member.totals = self::totals(held);
-    }
     let gap = if context.past.is_some() { Duration::MAX } else { memory.tracker.longest_gap(context.fresh) };
     memory.lags.record(totals.behind(), &partitions, gap, preferences.keep);
-    let trend = memory.lags.trend();
+    super::lag_rise::record(&mut memory.flow, &partitions, memory.tracker.skipped, preferences.keep);
+    // Nothing shows the curves of the past.
+    let trend = if context.past.is_some() { Trend::default() } else { memory.lags.trend() };
     let mut view = GroupView {
         id: id.clone(),
         kind: group.kind.clone(),
@@ -84,47 +107,78 @@ pub(super) fn build(
         thresholds: preferences.thresholds.of(id),
         storm: preferences.storm,
         problems: problems(id, &partitions, facts),
+        rates: progress::rates(&partitions),
+        partitions,
         ..GroupView::default()
     };
     view.hidden = hidden::hidden(&view, group, description, facts);
+    let (membership, speeds) = (Membership::of(&group.kind, &description.members), evidence.members);
+    let inputs = PlanInputs { metadata: facts, reset: preferences.reset_of(id) };
+    let keeps_up = detail == Detail::Figures && keeping_up::summarize(&mut view, description, membership, &speeds);
+    if !keeps_up {
+        // The past needs no plans.
+        add_members(&mut view, description, &speeds, context.past.is_none().then_some(inputs));
+    }
+    if view.basis.is_some() || view.metrics.is_some() {
+        view.lazy_plan = LazyPlan::of(Question::of(preferences.assignor));
+    }
+    if membership.count == 0 {
+        forecasts::of_standalone(&mut view, evidence.standalone);
+    }
+    let judged_at = verdicts::judge_all(&mut view, membership, &mut memory.incidents, context);
+    if keeps_up && view.judgement.verdict != Verdict::Ok {
+        complete(&mut view, description, &speeds, inputs, judged_at);
+    }
+    let span = view.incident().and_then(|incident| incident.verdicts.last());
+    memory.standing = memory.standing.then(view.judgement.verdict, span.map_or(context.now, |span| span.at));
+    view.standing = memory.standing;
+    Built { view, speeds, judged_at }
+}
+
+/// Gives a group that was judged before its members, the input of its plan, and the verdicts on its rows.
+pub(super) fn complete(
+    view: &mut GroupView,
+    description: &Description,
+    speeds: &[Speed],
+    inputs: PlanInputs<'_>,
+    judged_at: JudgedAt,
+) {
+    add_members(view, description, speeds, Some(inputs));
+    verdicts::judge_rows(view, judged_at);
+}
+
+fn add_members(view: &mut GroupView, description: &Description, speeds: &[Speed], inputs: Option<PlanInputs<'_>>) {
+    let partitions = &view.partitions;
+    let mut members = members(description, partitions);
+    progress::show_speeds(speeds, partitions, &mut members);
+    for member in &mut members {
+        member.totals = totals(member.partitions.iter().flatten().filter_map(|place| partitions.get(*place)));
+    }
     // No member is idle while assignments are being made.
     if !view.state.is_assigning() {
         view.idle = members.iter().filter(|member| member.is_idle()).count();
     }
-    view.rates = progress::rates(partitions.iter());
-    let assigns = (group.kind.is_consumer() || group.kind == GroupKind::Streams) && !members.is_empty();
-    // The past needs no plans.
-    if assigns && context.past.is_none() {
+    let assigns = (view.kind.is_consumer() || view.kind == GroupKind::Streams) && !members.is_empty();
+    if let Some(PlanInputs { metadata, reset }) = inputs.filter(|_| assigns) {
         let capacity = members.iter().filter_map(|member| Some((member.id.clone(), member.capacity?))).collect();
-        let facts = Facts {
-            kind: &group.kind,
+        let basis = Basis::of(&Facts {
+            kind: &view.kind,
             description,
-            snapshot: facts,
-            partitions: &partitions,
-            reset: preferences.thresholds.reset_of(id).unwrap_or(preferences.reset),
+            snapshot: metadata,
+            partitions,
+            reset,
             reconciling: members.iter().any(|member| member.reconciling),
             capacity: &capacity,
             rebalance: progress::rebalance_time(&view.rebalances),
-        };
-        let basis = Basis::of(&facts);
-        judge(&mut view, basis, &mut members, preferences);
+        });
+        judge(view, basis, &mut members);
     }
-    super::lag_rise::record(&mut memory.flow, &partitions, view.skipped, preferences.keep);
     view.members = members;
-    view.partitions = partitions;
-    if view.members.is_empty() {
-        forecasts::of_standalone(&mut view, evidence.standalone);
-    }
-    let judged_at = verdicts::judge_all(&mut view, &mut memory.incidents, context);
-    let span = view.incident().and_then(|incident| incident.verdicts.last());
-    memory.standing = memory.standing.then(view.judgement.verdict, span.map_or(context.now, |span| span.at));
-    view.standing = memory.standing;
-    (view, judged_at)
 }
 
 /// Judges the current assignment, explains why members are idle, and notes what a plan is made from. If the assignment
 /// of a member cannot be decoded, lagtop does not know who owns what and judges nothing.
-fn judge(view: &mut GroupView, basis: Basis, members: &mut [MemberView], preferences: &Preferences) {
+fn judge(view: &mut GroupView, basis: Basis, members: &mut [MemberView]) {
     let told = members.iter().all(|member| member.undecodable.is_none());
     let Answered { metrics, drains, members: forecasts } = basis.now();
     let assumed = members.iter().any(|member| member.subscription.is_none());
@@ -154,7 +208,6 @@ fn judge(view: &mut GroupView, basis: Basis, members: &mut [MemberView], prefere
     }
     // Streams groups have no plan and take no what-if questions, since they do not assign single partitions.
     view.basis = view.kind.is_consumer().then(|| Arc::new(basis));
-    view.lazy_plan = LazyPlan::of(Question::of(preferences.assignor));
 }
 
 /// How far a member without partitions is in the group's rebalance.

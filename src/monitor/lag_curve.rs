@@ -23,6 +23,7 @@ pub(super) struct LagCurve {
 }
 
 /// The curve at evenly spaced times, oldest first.
+#[derive(Default)]
 pub(super) struct Trend {
     pub values: Vec<u64>,
     pub span: Duration,
@@ -53,6 +54,13 @@ impl LagCurve {
         }
         self.missing = missing;
         self.samples.push(at, lag, keep, MAX_SAMPLES);
+    }
+
+    /// Adds a total over the same partitions as the last one, without a gap.
+    pub(super) fn extend(&mut self, at: At, lag: Option<u128>, keep: Duration) {
+        if let Some(lag) = lag.and_then(|lag| i64::try_from(lag).ok()) {
+            self.samples.push(at, lag, keep, MAX_SAMPLES);
+        }
     }
 
     pub(super) fn trend(&self) -> Trend {

@@ -29,7 +29,7 @@ pub(super) fn record(history: &mut FlowHistory, partitions: &[PartitionView], sk
 }
 
 /// What was changed around the incidents of a judged group.
-pub(super) fn changes(flow: &FlowHistory, group: &GroupView, started: Wall, now: At) -> Vec<Change> {
+pub(super) fn changes(flow: &FlowHistory, group: &GroupView, members: usize, started: Wall, now: At) -> Vec<Change> {
     // A member with a backlog that has not committed yet would count as 0.
     let is_measured = |member: &MemberView| {
         let mut partitions = member.partitions.iter().flatten().filter_map(|index| group.partitions.get(*index));
@@ -40,7 +40,7 @@ pub(super) fn changes(flow: &FlowHistory, group: &GroupView, started: Wall, now:
         incidents: group.incidents(),
         rebalances: &group.rebalances,
         flow,
-        members: group.members.len(),
+        members,
         throughput: group.rates.consumed.filter(|_| group.members.iter().all(is_measured)).map(|rate| rate.per_second),
         time_lag: group.thresholds.time_lag,
         started,

@@ -1,14 +1,17 @@
 //! What the monitor remembers about a group between snapshots.
 
+use std::sync::Arc;
+
 use super::events::Reported;
 use super::lag_curve::LagCurve;
 use super::pairing::LatePartitions;
 use super::plan::PlanMemory;
+use super::rest::Rest;
 use super::standing::VerdictSince;
 use crate::health::evidence::Tracker;
 use crate::health::incident::Incidents;
 use crate::health::lag_rise::FlowHistory;
-use crate::model::At;
+use crate::model::{At, FlatGroup};
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct GroupMemory {
@@ -24,4 +27,7 @@ pub(super) struct GroupMemory {
     pub standing: VerdictSince,
     pub events: Reported,
     pub plan: PlanMemory,
+    pub rest: Option<Box<Rest>>,
+    /// The description that its packed views share; `None` if there is a newer one.
+    pub described: Option<Arc<FlatGroup>>,
 }

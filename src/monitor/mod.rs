@@ -8,6 +8,7 @@ mod events;
 mod forecasts;
 mod group;
 mod hidden;
+mod keeping_up;
 mod lag_curve;
 mod lag_rise;
 mod logs;
@@ -23,6 +24,7 @@ mod preferences;
 mod progress;
 mod rebalances;
 mod refresh;
+mod rest;
 mod standing;
 mod timestamps;
 mod verdicts;
@@ -62,7 +64,11 @@ pub struct Monitor {
     reach: Reach,
     /// The number of finished polls, and the times of the last two.
     polls: Polls,
-    is_packing: bool,
+    /// Set if groups are packed: the brokers and the topics, which they share.
+    packing: Option<Arc<Snapshot>>,
+    /// The groups that a screen shows, sorted.
+    on_screen: Vec<Name>,
+    reviews: plan::ReviewBudget,
     view: View,
 }
 
@@ -74,7 +80,12 @@ impl Monitor {
 
     /// The same monitor, but its views have [`packed`] groups.
     pub(crate) fn packing(self) -> Self {
-        Self { is_packing: true, ..self }
+        Self { packing: Some(Arc::new(metadata_of(&self.facts))), ..self }
+    }
+
+    /// Sets the groups that a screen shows, sorted. They never [`rest`], and the reviews of their plans are never put off.
+    pub(crate) fn set_on_screen(&mut self, groups: &[Name]) {
+        groups.clone_into(&mut self.on_screen);
     }
 
     /// The view as of the newest frame.
@@ -122,6 +133,8 @@ impl Monitor {
             Frame::Full(Stamped { at, body }) => {
                 self.compare_cluster(&body, at);
                 self.facts = body;
+                self.memory.values_mut().for_each(|memory| (memory.described, memory.rest) = (None, None));
+                self.share_metadata();
                 let all = self.facts.groups.keys().chain(self.memory.keys()).cloned().collect();
                 self.logs.take(&self.facts, self.facts.topics.keys(), self.preferences.keep);
                 if self.facts.progress.is_none_or(|progress| progress.all_seen) {
@@ -137,11 +150,20 @@ impl Monitor {
                 let read: BTreeSet<Name> = body.offsets.keys().chain(&topics).cloned().collect();
                 // A single look has no interval. With librdkafka it takes many polls, and reads each group once.
                 let ends_timed_poll = body.progress.is_some_and(|progress| progress.interval_ms > 0);
+                let has_new_metadata = !topics.is_empty()
+                    || body.cluster.as_ref().is_some_and(|it| it.brokers != *self.view.cluster.nodes);
+                self.outdate(&body, has_new_metadata);
                 self.facts.apply(body);
+                if has_new_metadata {
+                    self.share_metadata();
+                }
                 // Only a partial snapshot needs these. They would add up where groups come and go.
                 self.facts.gone_groups.clear();
                 self.logs.take(&self.facts, &read, self.preferences.keep);
-                touched.extend(self.apply_history(at));
+                for id in self.apply_history(at) {
+                    self.memory.get_mut(&id).into_iter().for_each(|memory| memory.rest = None);
+                    touched.insert(id);
+                }
                 if ends_timed_poll {
                     touched.extend(self.overdue(at, &touched));
                 }
@@ -181,6 +203,25 @@ impl Monitor {
         }
     }
 
+    /// Forgets what packed groups keep of facts that `news` replaces.
+    fn outdate(&mut self, news: &Snapshot, has_new_metadata: bool) {
+        if self.packing.is_none() {
+            return;
+        }
+        if has_new_metadata || news.problems.is_some() {
+            self.memory.values_mut().for_each(|memory| memory.rest = None);
+        }
+        for (id, news) in &news.groups {
+            let Some(memory) = self.memory.get_mut(id) else { continue };
+            memory.described.take_if(|_| news.description.is_some());
+            memory.rest.take_if(|_| !self.facts.groups.get(id).is_some_and(|known| rest::is_confirmation(news, known)));
+        }
+    }
+
+    fn share_metadata(&mut self) {
+        self.packing.iter_mut().for_each(|metadata| *metadata = Arc::new(metadata_of(&self.facts)));
+    }
+
     /// Starts over if the news is from another cluster, going by its id. Nothing known about the old cluster holds for
     /// the new one.
     fn compare_cluster(&mut self, news: &Snapshot, at: At) {
@@ -191,7 +232,7 @@ impl Monitor {
         };
         let View { started, feed, cluster, .. } = std::mem::take(&mut self.view);
         let preferences = std::mem::take(&mut self.preferences);
-        *self = Self { is_packing: self.is_packing, ..Self::new(preferences) };
+        *self = Self { packing: self.packing.as_ref().map(|_| Arc::default()), ..Self::new(preferences) };
         self.view.now = at;
         self.view.started = started;
         self.view.feed = feed;
@@ -312,7 +353,10 @@ impl Monitor {
             no_past,
             polls: self.polls,
             reach: self.reach,
-            is_packing: self.is_packing,
+            packing: self.packing.as_ref(),
+            on_screen: &self.on_screen,
+            topic_cache: BTreeMap::new(),
+            reviews: &mut self.reviews,
             ends_poll: topics.is_none() || view.progress.polls != polls_before,
             history,
             events: Vec::new(),
@@ -367,6 +411,10 @@ impl Monitor {
         self.view.events = self.history.feed();
         self.view.events_forgotten = self.history.forgotten();
     }
+}
+
+fn metadata_of(facts: &Snapshot) -> Snapshot {
+    Snapshot { cluster: facts.cluster.clone(), topics: facts.topics.clone(), ..Snapshot::default() }
 }
 
 fn reads_any(group: &GroupView, topics: &BTreeSet<&Name>) -> bool {

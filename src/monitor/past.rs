@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use super::context::{BuildContext, Since};
 use super::events::Reported;
-use super::group;
+use super::group::{self, Detail};
 use super::memory::GroupMemory;
 use super::pairing::LatePartitions;
 use super::view::{PartitionView, RebalanceView};
@@ -97,7 +97,7 @@ impl Backfill<'_> {
             let context = BuildContext { facts: &facts, now, started, past: Some(&since), ..self.context };
             let summary = RebalanceView { list: Arc::new(rebalances.to_vec()), ..RebalanceView::default() };
             let rows = group::Rows::of(&group, &mut LatePartitions::default(), &context);
-            let (view, _) = group::build((self.id, &group), rows, summary, memory, &context);
+            let view = group::build((self.id, &group), rows, summary, memory, (&context, Detail::Figures)).view;
             if let Some(started) = self.context.started.filter(|_| seen.is_none()) {
                 events.extend(memory.events.look(&view, None, now, started));
             }

@@ -5,6 +5,7 @@ use std::time::Duration;
 use crate::assign::Assignor;
 use crate::health::rebalances::Storm;
 use crate::health::{Reset, Rules};
+use crate::model::Name;
 
 /// The user's settings for the view.
 #[derive(Debug, Clone)]
@@ -23,6 +24,13 @@ pub struct Preferences {
     pub advice: bool,
     /// The time within which a lag should be gone. Advice says how many members that takes.
     pub drain_within: Duration,
+}
+
+impl Preferences {
+    /// What a partition without a commit counts for in the plans of a group.
+    pub(super) fn reset_of(&self, group: &Name) -> Reset {
+        self.thresholds.reset_of(group).unwrap_or(self.reset)
+    }
 }
 
 impl Default for Preferences {

@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::context::BuildContext;
 use super::plan::rounded;
 use super::view::{MemberView, PartitionView, Rates, RebalanceView, seen_at};
-use crate::health::evidence::{GroupEvidence, GroupPoll, PartitionEvidence, PartitionPoll, Tracker};
+use crate::health::evidence::{GroupEvidence, GroupPoll, PartitionEvidence, PartitionPoll, Speed, Tracker};
 use crate::health::rebalances::Took;
 use crate::health::{Committed, PartitionFacts, PartitionLag, Rate, TimeLag};
 use crate::model::{At, Description, Group, GroupKind, Name, Snapshot};
@@ -67,12 +67,7 @@ pub(super) fn observe(
 }
 
 /// Puts the evidence into the rows.
-pub(super) fn show(
-    evidence: &GroupEvidence,
-    group: &Group,
-    partitions: &mut [PartitionView],
-    members: &mut [MemberView],
-) {
+pub(super) fn show(evidence: &GroupEvidence, group: &Group, partitions: &mut [PartitionView]) {
     for (row, evidence) in partitions.iter_mut().zip(&evidence.partitions) {
         let (doubtful, measured);
         PartitionEvidence {
@@ -95,7 +90,11 @@ pub(super) fn show(
         }
         row.without_records = without_records(group, row).unwrap_or(0);
     }
-    for (member, speed) in members.iter_mut().zip(&evidence.members) {
+}
+
+/// Gives the members their figures.
+pub(super) fn show_speeds(speeds: &[Speed], partitions: &[PartitionView], members: &mut [MemberView]) {
+    for (member, speed) in members.iter_mut().zip(speeds) {
         let held = member.partitions.iter().flatten().filter_map(|place| partitions.get(*place));
         (member.time_lag, member.rates) = (time_lag(held.clone()), rates(held.clone()));
         // A member that waits on purpose has a backlog, and still does not work at its limit.

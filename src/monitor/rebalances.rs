@@ -43,10 +43,10 @@ impl Polls {
     }
 }
 
-/// What the newest description says, unless it was used before.
+/// What the newest description says, unless it was used before. A group at rest has no `rows`.
 pub(super) fn poll<'a>(
     (id, group): (&'a Name, &'a Group),
-    rows: &'a Rows,
+    rows: Option<&'a Rows>,
     memory: &mut GroupMemory,
     polls: Polls,
     context: &BuildContext<'_>,
@@ -69,11 +69,12 @@ pub(super) fn poll<'a>(
     memory.polled = Some(at);
     let wall = started.unwrap_or_default().at(at);
     let alone = !by_log && matches!(description.log_gap, None | Some(LogGap::Failed));
-    let commits = rows.partitions.iter().zip(&rows.known).filter_map(|(partition, facts)| {
-        let lag_waiting = PartitionLag::of(facts, now, fresh).records().map(|lag| lag > 0);
-        let (topic, partition, offset) = (&partition.topic, partition.partition, partition.commit?);
-        Some(Committed { topic, partition, offset, lag_waiting })
-    });
+    let commits =
+        rows.into_iter().flat_map(|rows| rows.partitions.iter().zip(&rows.known)).filter_map(|(partition, facts)| {
+            let lag_waiting = PartitionLag::of(facts, now, fresh).records().map(|lag| lag > 0);
+            let (topic, partition, offset) = (&partition.topic, partition.partition, partition.commit?);
+            Some(Committed { topic, partition, offset, lag_waiting })
+        });
     Some(Poll {
         group: id,
         kind: &group.kind,
@@ -85,7 +86,7 @@ pub(super) fn poll<'a>(
         // With the log, the collector only reports changes. Without it, each group is described at a time of its own.
         unchanged_until: polls.unchanged_until(now).filter(|_| by_log),
         alone,
-        commits: (alone && group.commits.is_some()).then(|| commits.collect()),
+        commits: (alone && group.commits.is_some() && rows.is_some()).then(|| commits.collect()),
     })
 }
 

@@ -6,14 +6,18 @@ use std::sync::Arc;
 
 use super::advice::{self, LazyAdvice};
 use super::context::BuildContext;
+use super::group::{self, Built, Detail};
 use super::memory::GroupMemory;
 use super::metadata::MetadataWatch;
+use super::packed::{self, Sources};
+use super::plan::ReviewBudget;
 use super::rebalances::{self, Polls};
+use super::rest::{self, Rest, TopicCache};
 use super::view::{GroupView, View};
-use super::{group, lag_rise, past};
+use super::{lag_rise, past};
 use crate::health::Verdict;
 use crate::health::rebalances::{GroupEvent, History, Reach};
-use crate::model::{Group, Name, NoPast};
+use crate::model::{FlatGroup, Group, Name, NoPast, Snapshot};
 
 /// Receives each rebuilt group before the view is complete.
 pub(crate) type OnGroup<'a> = &'a mut dyn FnMut(&Arc<GroupView>);
@@ -26,7 +30,11 @@ pub(super) struct Refresh<'a> {
     pub no_past: &'a BTreeMap<Name, NoPast>,
     pub polls: Polls,
     pub reach: Reach,
-    pub is_packing: bool,
+    /// The brokers and the topics, if groups are packed.
+    pub packing: Option<&'a Arc<Snapshot>>,
+    pub on_screen: &'a [Name],
+    pub topic_cache: TopicCache,
+    pub reviews: &'a mut ReviewBudget,
     /// The snapshot ends a poll. Otherwise it only has news from the coordinator log.
     pub ends_poll: bool,
     pub history: &'a mut History,
@@ -51,7 +59,7 @@ impl Refresh<'_> {
             while let Some(mut view) = previous.next_if(|view| next.is_none_or(|id| view.id < *id)) {
                 if new_metadata.contains(&view.id) {
                     let view = Arc::make_mut(&mut view);
-                    view.unpack();
+                    view.packed.iter_mut().for_each(|packed| packed.forget_unpacked());
                     view.metadata = self.watch.of(&view.id).cloned().unwrap_or_default();
                 }
                 // The time since a rebalance changes a verdict, too.
@@ -67,9 +75,12 @@ impl Refresh<'_> {
                 groups.push(view);
             }
             let Some(id) = next else { break };
-            let before = previous.next_if(|view| view.id == *id);
+            let mut before = previous.next_if(|view| view.id == *id);
             if let Some((id, group)) = self.context.facts.groups.get_key_value(id) {
-                let view = self.rebuild(id, group, before, memories.entry(id.clone()).or_default());
+                let memory = memories.entry(id.clone()).or_default();
+                memory.rest.take_if(|_| new_history.contains(id) || new_metadata.contains(id) || self.is_shown(id));
+                let updated = before.take_if(|view| self.update(id, group, view, memory));
+                let view = updated.unwrap_or_else(|| self.rebuild(id, group, before, memory));
                 on_group(&view);
                 groups.push(view);
                 continue;
@@ -90,6 +101,24 @@ impl Refresh<'_> {
         groups
     }
 
+    fn is_shown(&self, id: &Name) -> bool {
+        self.on_screen.binary_search(id).is_ok()
+    }
+
+    /// Brings the view of a group at rest up to date. Returns false if it must be rebuilt instead.
+    fn update(&mut self, id: &Name, group: &Group, view: &mut Arc<GroupView>, memory: &mut GroupMemory) -> bool {
+        let context = self.context;
+        if !rest::update(view, group, memory, &mut self.topic_cache, &context) {
+            return false;
+        }
+        if let Some(poll) = rebalances::poll((id, group), None, memory, self.polls, &context) {
+            self.history.poll(&poll);
+        }
+        let summary = rebalances::summary(self.history, (id, group), &view.rebalances, self.reach, &context);
+        Arc::make_mut(view).rebalances = summary;
+        true
+    }
+
     fn rebuild(
         &mut self,
         id: &Name,
@@ -102,28 +131,36 @@ impl Refresh<'_> {
         let before = before.map(|before| before.rebalances.clone()).unwrap_or_default();
         self.history.set_session_timeout(id, group.session_timeout_ms());
         let rows = group::Rows::of(group, &mut memory.late, &context);
-        if let Some(poll) = rebalances::poll((id, group), &rows, memory, self.polls, &context) {
+        if let Some(poll) = rebalances::poll((id, group), Some(&rows), memory, self.polls, &context) {
             self.history.poll(&poll);
         }
         let summary = rebalances::summary(self.history, (id, group), &before, self.reach, &context);
-        let (mut view, judged_at) = group::build((id, group), rows, summary, memory, &context);
+        let packing = self.packing.filter(|_| (1..=packed::MAX_PARTITIONS).contains(&rows.partitions.len()));
+        let detail = if packing.is_some() { Detail::Figures } else { Detail::Whole };
+        let Built { mut view, speeds, judged_at } =
+            group::build((id, group), rows, summary, memory, (&context, detail));
         view.no_past = past::unknown(self.no_past, &view.partitions);
         view.metadata = self.watch.of(id).cloned().unwrap_or_default();
         if let Some(pace) = rebalances::pace(&view, now) {
             self.history.pace(id, pace);
         }
-        memory.plan.hold(&mut view, now, preferences.drain_within);
+        let is_shown = self.is_shown(id);
+        memory.plan.hold(&mut view, now, preferences.drain_within, || is_shown || self.reviews.take(now));
         let is_healthy_job = view.runs_on_schedule() && view.judgement.verdict == Verdict::Ok;
         if preferences.advice && !advice::is_new_cluster(self.view) && !is_healthy_job {
             view.lazy_advice = LazyAdvice::of(&view, &facts.topics, self.view, preferences);
         }
         if let Some(started) = started {
             view.lag_rise = lag_rise::explain(&memory.flow, &view, started);
-            view.changes = lag_rise::changes(&memory.flow, &view, started, now);
+            view.changes = lag_rise::changes(&memory.flow, &view, judged_at.membership.count, started, now);
             self.events.extend(memory.events.look(&view, group.description.as_ref(), now, started));
         }
-        if self.is_packing {
-            view.pack(judged_at);
+        memory.rest = packing.and_then(|_| Rest::of(&view, &context));
+        if let Some(metadata) = packing.cloned() {
+            let flatten =
+                || Arc::new(FlatGroup::new(group.kind.clone(), group.description.clone().unwrap_or_default()));
+            let group = Arc::clone(memory.described.get_or_insert_with(flatten));
+            view.pack(Sources { group, metadata, speeds, reset: preferences.reset_of(id), judged_at });
         }
         Arc::new(view)
     }

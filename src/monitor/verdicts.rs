@@ -1,10 +1,10 @@
 //! From a group's view to the verdicts on its partitions, its members and itself.
 
-use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use super::context::BuildContext;
+use super::members::Membership;
 use super::view::{GroupView, MemberView, PartitionView};
 use super::{forecasts, progress};
 use crate::assign::client::is_cooperative;
@@ -21,18 +21,19 @@ type Lasting = Option<(Duration, bool)>;
 
 /// Judges a group whose rows have their evidence: its partitions, then its members, then the whole group. Earlier
 /// trouble stays at each level until something shows a recovery.
-pub(super) fn judge_all(group: &mut GroupView, incidents: &mut Incidents, context: &BuildContext<'_>) -> JudgedAt {
+pub(super) fn judge_all(
+    group: &mut GroupView,
+    membership: Membership,
+    incidents: &mut Incidents,
+    context: &BuildContext<'_>,
+) -> JudgedAt {
     let now = context.now;
     let wall = context.started.map(|zero| zero.at(now).plus(group.rebalances.clock_ahead.unwrap_or_default()));
-    let between_rounds = wall.and_then(|wall| between_rounds(group, wall));
-    if between_rounds.is_some() {
-        group.idle = 0;
-        group.members.iter_mut().for_each(|member| member.idle = None);
-    }
     if group.runs_on_schedule() {
         group.rebalances.frequency.storm = None;
     }
-    let at = JudgedAt { now, rebalancing: rebalancing(group).or(between_rounds) };
+    let between_rounds = wall.and_then(|wall| between_rounds(group, wall));
+    let at = JudgedAt { now, rebalancing: rebalancing(group), between_rounds, membership };
     judge_partitions(group, at);
     // A new collector may not have read the commits yet.
     if group.progress_read {
@@ -87,12 +88,21 @@ fn backlog(group: &GroupView, now: Option<Wall>) -> GroupBacklog {
 pub(super) struct JudgedAt {
     now: At,
     rebalancing: Lasting,
+    between_rounds: Lasting,
+    pub membership: Membership,
+}
+
+impl JudgedAt {
+    fn rebalancing(self) -> Lasting {
+        self.rebalancing.or(self.between_rounds)
+    }
 }
 
 /// Restores the verdicts on the rows of a group that was judged before.
 pub(super) fn judge_rows(group: &mut GroupView, at: JudgedAt) {
     judge_partitions(group, at);
     judge_members(group, at);
+    forecasts::finish(group);
 }
 
 fn judge_partitions(group: &mut GroupView, at: JudgedAt) {
@@ -105,17 +115,22 @@ fn judge_partitions(group: &mut GroupView, at: JudgedAt) {
 
 /// Judges the members, and returns the verdict that the rules give the whole group.
 fn judge_members(group: &mut GroupView, at: JudgedAt) -> Judgement {
-    let judged: Vec<Judgement> = group.members.iter().map(|member| of_member(group, member, at.rebalancing)).collect();
+    if at.between_rounds.is_some() {
+        group.idle = 0;
+        group.members.iter_mut().for_each(|member| member.idle = None);
+    }
+    let judged: Vec<Judgement> =
+        group.members.iter().map(|member| of_member(group, member, at.rebalancing())).collect();
     for (member, judgement) in group.members.iter_mut().zip(judged) {
         member.judgement = judgement;
     }
-    let quiet = nothing_arrives(group);
+    let quiet = nothing_arrives(group, at.membership.count);
     for first in &quiet {
         if let Some(member) = group.members.get_mut(*first) {
             member.judgement.note(Remark::NothingArrives { members: 1, first: *first });
         }
     }
-    let signs = group_signs(group, &quiet, at.rebalancing);
+    let signs = group_signs(group, &quiet, at);
     let judgement = judge_group(&signs, (0..group.partitions.len()).filter_map(|place| grouped(group, place)));
     for reason in judgement.reasons.iter().map(|finding| finding.reason) {
         if let Reason::Remark(remark @ Remark::Uneven { member, .. }) = reason
@@ -128,12 +143,12 @@ fn judge_members(group: &mut GroupView, at: JudgedAt) -> Judgement {
 }
 
 fn partition_signs(group: &GroupView, partition: &PartitionView, at: JudgedAt) -> PartitionSigns {
-    let JudgedAt { now, rebalancing } = at;
+    let (now, rebalancing) = (at.now, at.rebalancing());
     let until_next_run = partition.signs.run_period.map_or(Duration::ZERO, |period| period + period / 2);
     PartitionSigns {
         now,
         lag: partition.lag,
-        owner: owner(group, partition, rebalancing.is_some()),
+        owner: owner(group, partition, at),
         control_record: partition.control_record,
         doubtful: partition.doubtful,
         without_records: partition.without_records,
@@ -184,24 +199,21 @@ fn of_member(group: &GroupView, member: &MemberView, rebalancing: Lasting) -> Ju
 }
 
 /// The facts that decide the verdict on a group. `quiet` has the indexes of members whose partitions receive nothing.
-fn group_signs(group: &GroupView, quiet: &[usize], rebalancing: Lasting) -> GroupSigns {
-    let owned = |member: &MemberView| member.partitions.as_ref().map_or(0, Vec::len) + member.others();
-    // In a share group, several members can have the same partition.
-    let counted = group.members.iter().map(owned).enumerate().filter(|_| group.kind != GroupKind::Share);
-    let (largest, most) = counted.max_by_key(|(place, owned)| (*owned, Reverse(*place))).unwrap_or_default();
+fn group_signs(group: &GroupView, quiet: &[usize], at: JudgedAt) -> GroupSigns {
+    let (Membership { count, most, largest, owned, undecodable, .. }, rebalancing) = (at.membership, at.rebalancing());
     GroupSigns {
         described: is_read(group),
         reads_partitions: group.kind.reads_partitions(),
         needs_log: group.kind == GroupKind::ShareOrStreams,
-        members: group.members.len(),
+        members: count,
         idle: if rebalancing.is_some() { 0 } else { group.idle },
         nothing_arrives: quiet.first().map(|first| (quiet.len(), *first)),
         most,
         largest,
-        owned: group.members.iter().map(owned).sum(),
+        owned,
         rebalancing,
         storm: group.rebalances.frequency.storm.map(|count| (count, group.storm.window)),
-        undecodable: group.members.iter().filter(|member| member.undecodable.is_some()).count(),
+        undecodable,
         problems: group.problems.len(),
         hidden: group.hidden,
     }
@@ -229,33 +241,32 @@ fn between_rounds(group: &GroupView, now: Wall) -> Lasting {
     (is_cooperative && has_revoked && group.state == GroupState::Stable).then(|| (now.since(first.began), true))
 }
 
-fn owner(group: &GroupView, partition: &PartitionView, rebalancing: bool) -> Owner {
+fn owner(group: &GroupView, partition: &PartitionView, at: JudgedAt) -> Owner {
     match group.state {
         _ if partition.owner.is_some() => Owner::Member,
-        _ if group.described_at.is_none() || rebalancing => Owner::Unsettled,
+        _ if group.described_at.is_none() || at.rebalancing().is_some() => Owner::Unsettled,
         GroupState::Empty | GroupState::Dead => Owner::NoMembers { ever: !group.simple },
-        _ if group.members.is_empty() => Owner::NoMembers { ever: !group.simple },
+        _ if at.membership.count == 0 => Owner::NoMembers { ever: !group.simple },
         // lagtop does not know everything that the members hold.
-        _ if group.members.iter().any(|member| member.partitions.is_none() || member.unnamed.is_some()) => {
-            Owner::Unsettled
-        }
+        _ if !at.membership.knows_assignments || at.membership.has_unnamed => Owner::Unsettled,
         GroupState::Stable => Owner::Nobody { subscribed: partition.subscribed.unwrap_or(true) },
         _ => Owner::Unsettled,
     }
 }
 
 /// The indexes of members whose partitions all receive nothing, while other partitions do receive records.
-fn nothing_arrives(group: &GroupView) -> Vec<usize> {
+fn nothing_arrives(group: &GroupView, members: usize) -> Vec<usize> {
     let arrives = |partition: &PartitionView| partition.rates.written.is_some_and(|rate| rate.per_second > 0.0);
-    if group.kind == GroupKind::Share || !group.partitions.iter().any(arrives) {
+    if group.kind == GroupKind::Share || group.partitions.iter().all(arrives) || !group.partitions.iter().any(arrives) {
         return Vec::new();
     }
-    let quiet = |place: &usize| {
-        group.partitions.get(*place).is_some_and(|partition| is_quiet(partition.lag, partition.rates.written))
-    };
-    let held =
-        group.members.iter().enumerate().filter_map(|(place, member)| Some((place, member.partitions.as_ref()?)));
-    held.filter(|(_, held)| !held.is_empty() && held.iter().all(quiet)).map(|(place, _)| place).collect()
+    let mut are_quiet = vec![None; members];
+    for partition in &group.partitions {
+        if let Some(all) = partition.owner.and_then(|owner| are_quiet.get_mut(owner)) {
+            *all = Some(all.unwrap_or(true) && is_quiet(partition.lag, partition.rates.written));
+        }
+    }
+    (0..members).filter(|member| are_quiet[*member] == Some(true)).collect()
 }
 
 #[cfg(test)]

@@ -166,7 +166,7 @@ pub struct GroupView {
     pub members: Vec<MemberView>,
     /// The partitions that the group commits to, owns or subscribes to, sorted by topic and number.
     pub partitions: Vec<PartitionView>,
-    /// Only the dashboard sets this, in place of `members`, `partitions` and `basis`.
+    /// Only the dashboard and the exporter set this, in place of `members`, `partitions` and `basis`.
     pub packed: Option<Box<PackedRows>>,
     pub totals: LagTotals,
     /// Members without partitions.

@@ -1,5 +1,6 @@
-//! The table of groups. On screen, its cells and sort keys need nothing of a group's members and partitions.
+//! The table of groups. On screen, its sort keys and all cells but the plan need nothing of a group's members and partitions.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use ratatui::style::{Modifier, Style};
@@ -243,10 +244,19 @@ fn largest(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     or_dash(group.metrics.as_ref().map(|metrics| format!("{bound}{}", cx.count(metrics.largest_lag))))
 }
 
+/// Whether the row of a group says what its plan would do.
+pub(crate) fn tells_plan(group: &GroupView) -> bool {
+    !is_quiet(group) || group.drains.is_some_and(|drains| matches!(drains.group.drain, Drain::In(_) | Drain::Never))
+}
+
+/// As much of a group as its row on screen needs.
+pub(crate) fn listed(group: &Arc<GroupView>) -> &GroupView {
+    if tells_plan(group) { group.unpacked() } else { group }
+}
+
 /// The effect of the group's plan.
 fn plan(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
-    let has_backlog = group.drains.is_some_and(|drains| matches!(drains.group.drain, Drain::In(_) | Drain::Never));
-    if is_quiet(group) && !has_backlog {
+    if !tells_plan(group) {
         return cx.muted("-");
     }
     let Some(effect) = plan_effect::plan_effect(group, cx.look) else {

@@ -378,6 +378,9 @@ impl Dashboard {
 
     /// Sends an order without blocking. If the source has no room, the order waits for the next action.
     fn order(&mut self, order: Order) {
+        if let Order::OnScreen(Some(groups)) = &order {
+            self.worker.on_screen.send_replace(groups.clone());
+        }
         if let Err(mpsc::error::TrySendError::Full(order)) = self.orders.try_send(order) {
             self.orders_lost.retain(|lost| std::mem::discriminant(lost) != std::mem::discriminant(&order));
             self.orders_lost.push(order);

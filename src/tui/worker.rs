@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::thread::JoinHandle;
 
 use tokio::runtime::Handle;
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, watch};
 
 use crate::frame::Frame;
 use crate::health::Drain;
@@ -14,6 +14,7 @@ use crate::monitor::Monitor;
 use crate::monitor::view::{GroupView, View};
 use crate::playback::{Answer, Control, Deck};
 use crate::source::{Input, Source};
+use crate::table::groups::tells_plan;
 
 /// How many rebuilt groups go to the screen at a time. Fewer arrive only with their view.
 const BATCH_GROUPS: usize = 32;
@@ -31,15 +32,19 @@ pub(super) enum Update {
 pub(super) struct Worker {
     pub updates: mpsc::Receiver<Update>,
     pub controls: mpsc::UnboundedSender<Control>,
+    /// The groups on screen, sorted.
+    pub on_screen: watch::Sender<Vec<Name>>,
     thread: JoinHandle<(Source, View)>,
 }
 
 impl Worker {
     pub(super) fn start(source: Source, deck: Deck, monitor: Monitor) -> io::Result<Self> {
         let ((sender, updates), (controls, received)) = (mpsc::channel(2), mpsc::unbounded_channel());
-        let (runtime, task) = (Handle::current(), Task { source, deck, monitor, updates: sender, has_ended: false });
+        let (on_screen, shown) = watch::channel(Vec::new());
+        let task = Task { source, deck, monitor, updates: sender, on_screen: shown, has_ended: false };
+        let runtime = Handle::current();
         let thread = std::thread::Builder::new().name("monitor".into()).spawn(move || task.run(&runtime, received))?;
-        Ok(Self { updates, controls, thread })
+        Ok(Self { updates, controls, on_screen, thread })
     }
 
     /// Ends the recording and the source, and returns the last view.
@@ -56,6 +61,7 @@ struct Task {
     deck: Deck,
     monitor: Monitor,
     updates: mpsc::Sender<Update>,
+    on_screen: watch::Receiver<Vec<Name>>,
     /// The source has said why it ended, so that the end of its messages is no failure.
     has_ended: bool,
 }
@@ -101,7 +107,8 @@ impl Task {
     fn take(&mut self, first: Input) {
         let waiting: Vec<Input> =
             (0..self.source.inputs.len()).map_while(|_| self.source.inputs.try_recv().ok()).collect();
-        let mut is_changed = false;
+        let (on_screen, mut is_changed) = (self.on_screen.borrow().clone(), false);
+        self.monitor.set_on_screen(&on_screen);
         for input in [first].into_iter().chain(waiting) {
             is_changed |= !matches!(input, Input::Frame(Frame::Event(_)));
             match input {
@@ -115,6 +122,9 @@ impl Task {
         if is_changed {
             let view = self.monitor.view();
             view.groups.iter().for_each(prepare);
+            for group in view.groups.iter().filter(|it| on_screen.binary_search(&it.id).is_ok() && tells_plan(it)) {
+                group.unpacked().plan();
+            }
             let _ = self.updates.blocking_send(Update::View(Box::new(view)));
         }
     }

@@ -3,9 +3,9 @@
 use std::fmt;
 
 use super::family::{Families, LabelValue, Labels};
-use crate::alerting::reading::{GroupReading, Lag, Reading, has_whole_topics};
+use crate::alerting::reading::{GroupReading, Lag, Reading};
 use crate::health::Verdict;
-use crate::model::Evidence;
+use crate::model::{Evidence, Name};
 use crate::monitor::view::PartitionView;
 
 /// A name, its help, and its value.
@@ -33,12 +33,8 @@ const GAUGES: [GroupGauge; 14] = [
     }),
     ("lagtop_group_members", "Members.", members),
     ("lagtop_group_idle_members", "Members without partitions.", |group| group.idle_members()),
-    ("lagtop_group_written_records_per_second", "Input of its partitions.", |group| {
-        group.rate(group.view.rates.written, |partition| partition.rates.written)
-    }),
-    ("lagtop_group_consumed_records_per_second", "Throughput.", |group| {
-        group.rate(group.view.rates.consumed, |partition| partition.rates.consumed)
-    }),
+    ("lagtop_group_written_records_per_second", "Input of its partitions.", |group| group.written),
+    ("lagtop_group_consumed_records_per_second", "Throughput.", |group| group.consumed),
     ("lagtop_group_skew_ratio", "Largest member lag divided by the mean.", |group| {
         group.view.skew().filter(|_| group.is_complete)
     }),
@@ -46,7 +42,7 @@ const GAUGES: [GroupGauge; 14] = [
 ];
 
 pub(super) fn members(group: &GroupReading<'_>) -> Option<f64> {
-    group.is_described.then_some(group.view.members.len() as f64)
+    group.is_described.then_some(group.view.member_summaries().count() as f64)
 }
 
 /// Plans cost CPU, and only help a group that is behind.
@@ -86,7 +82,7 @@ pub(super) fn write(out: &mut Families<'_>, reading: &Reading, groups: &[GroupRe
         |group: &GroupReading<'_>| group.view.incident().map_or(0.0, |it| reading.now.since(it.began).as_secs_f64());
     let incidents = labelled.iter().map(|(id, group)| ([id.clone()], Some(lasting(group))));
     out.gauge("lagtop_group_incident_seconds", "Age of the open incident, or 0.", incidents)?;
-    let topics: Vec<_> = topics(reading, groups, "group").collect();
+    let topics: Vec<_> = topics(groups, "group").collect();
     let records = topics.iter().map(|(labels, lag)| (labels.clone(), lag.records.exact()));
     out.gauge("lagtop_topic_lag_records", "Lag of a group in a topic.", records)?;
     let seconds = topics.into_iter().map(|(labels, lag)| (labels, lag.seconds.exact()));
@@ -102,15 +98,12 @@ pub(super) fn write_partitions(out: &mut Families<'_>, reading: &Reading, groups
 
 /// Each topic of each group.
 pub(super) fn topics<'a>(
-    reading: &'a Reading,
     groups: &'a [GroupReading<'a>],
     group_label: &'static str,
 ) -> impl Iterator<Item = (Labels<'a, 2>, Lag)> {
     groups.iter().flat_map(move |group| {
-        group.view.partitions.chunk_by(|a, b| a.topic == b.topic).map(move |partitions| {
-            let labels = [(group_label, (&group.view.id).into()), ("topic", (&partitions[0].topic).into())];
-            (labels, reading.lag(partitions, has_whole_topics(group.view)))
-        })
+        let labels = move |topic: &'a Name| [(group_label, (&group.view.id).into()), ("topic", topic.into())];
+        group.topics.iter().map(move |(topic, lag)| (labels(topic), *lag))
     })
 }
 

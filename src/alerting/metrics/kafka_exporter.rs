@@ -15,7 +15,7 @@ pub(super) fn write(out: &mut Families<'_>, reading: &Reading, groups: &[GroupRe
     out.scalar("kafka_brokers", "Brokers that are up.", reading.view.cluster.brokers().map(|count| count as f64))?;
     let sizes = groups.iter().map(|group| ([(GROUP, (&group.view.id).into())], members(group)));
     out.gauge("kafka_consumergroup_members", "Members of a group.", sizes)?;
-    let sums = topics(reading, groups, GROUP).map(|(labels, lag)| (labels, lag.records.exact()));
+    let sums = topics(groups, GROUP).map(|(labels, lag)| (labels, lag.records.exact()));
     out.gauge("kafka_consumergroup_lag_sum", "Lag of a group in a topic.", sums)?;
     let current = || partitions(reading, groups, GROUP).filter(|(.., lag)| lag.unknown == 0);
     let records = current().map(|(labels, _, lag)| (labels, lag.records.exact()));

@@ -103,7 +103,12 @@ impl From<PlanView> for LazyPlan {
 impl GroupView {
     /// The basis, also of a packed group.
     pub(in crate::monitor) fn any_basis(&self) -> Option<Arc<Basis>> {
-        self.basis.clone().or_else(|| self.packed.as_ref()?.basis())
+        if self.packed.is_none() {
+            return self.basis.clone();
+        }
+        let mut whole = self.clone();
+        whole.unpack();
+        whole.basis
     }
 
     fn placed(&self) -> Option<&Placed> {

@@ -34,7 +34,7 @@ pub use basis::{Facts, rounded};
 pub use lazy::LazyPlan;
 pub(crate) use options::{Change, PlanOption, is_worthwhile};
 pub(crate) use review::{Held, Terms};
-pub(super) use schedule::PlanMemory;
+pub(super) use schedule::{PlanMemory, ReviewBudget};
 pub(crate) use slow_member::CapacityErrors;
 pub(super) use what_if::recommending;
 pub use what_if::what_if;

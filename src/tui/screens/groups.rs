@@ -5,7 +5,7 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 
 use crate::monitor::view::{GroupView, NO_GROUPS};
-use crate::table::groups::{GroupRow, Groups};
+use crate::table::groups::{GroupRow, Groups, listed};
 use crate::tui::canvas::Canvas;
 use crate::tui::layout;
 use crate::tui::screens::{group, start, tally};
@@ -34,10 +34,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
 
 pub(super) fn table(state: &State) -> Listed<'_, Groups> {
     let rows = state.groups.visible();
-    table_of(
-        state,
-        rows.filter_map(|(_, index, selected)| Some((&**state.view.groups.get(index)?.unpacked(), selected))),
-    )
+    table_of(state, rows.filter_map(|(_, index, selected)| Some((listed(state.view.groups.get(index)?), selected))))
 }
 
 /// A table of these groups, each with whether it is selected.

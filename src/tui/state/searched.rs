@@ -30,7 +30,7 @@ impl Searched for GroupView {
         match field {
             Field::Group => is(&self.id.safe()),
             Field::Topic => self.topic_summaries().iter().any(|topic| is(&topic.name.safe())),
-            Field::Broker => self.coordinator.iter().chain(self.leaders().iter()).any(|id| is(&id.to_string())),
+            Field::Broker => self.coordinator.iter().chain(&self.leaders()).any(|id| is(&id.to_string())),
             Field::Host => self.member_summaries().any(|member| is_host(member.host, is)),
             Field::Client => self.member_summaries().any(|member| is_name(member.client_id, is)),
             Field::Member => self

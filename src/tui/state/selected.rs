@@ -1,6 +1,7 @@
 //! What is selected on the screen.
 
 use crate::monitor::view::{GroupView, Slice};
+use crate::table::groups::listed;
 use crate::tui::state::event_rows::EventKey;
 use crate::tui::state::{Focus, Page, Screen, State};
 
@@ -27,7 +28,7 @@ impl State {
     pub fn slice_groups(&self) -> impl Iterator<Item = &GroupView> {
         let places = self.selected_slice().map(|slice| slice.groups.as_slice()).unwrap_or_default();
         let ordered = self.index.order().iter().filter(|place| places.binary_search(place).is_ok());
-        ordered.filter_map(|place| self.view.groups.get(*place)).map(|group| &**group.unpacked())
+        ordered.filter_map(|place| self.view.groups.get(*place)).map(listed)
     }
 
     /// The selected event.

@@ -3,10 +3,21 @@
 use std::time::Duration;
 
 use super::*;
+use crate::frame::Frame;
 use crate::monitor::Monitor;
 use crate::monitor::metadata::readers;
+use crate::monitor::view::GroupView;
+use crate::recording::Stream;
 use crate::source::demo::{Frames, Options, Scenario};
 use crate::table::groups::Groups;
+
+/// No group rests: the tests of `monitor::rest` cover that.
+fn fold(monitors: &mut [Monitor; 2], frame: &Frame) {
+    for monitor in monitors {
+        monitor.set_on_screen(&monitor.view().groups.iter().map(|group| group.id.clone()).collect::<Vec<_>>());
+        monitor.fold(frame.clone());
+    }
+}
 
 /// The views of a scene from a plain and from a packing monitor.
 fn views(scene: &str, lasts: Duration) -> impl Iterator<Item = [View; 2]> {
@@ -17,9 +28,7 @@ fn views(scene: &str, lasts: Duration) -> impl Iterator<Item = [View; 2]> {
     (0..lasts.as_secs()).step_by(10).map(move |second| {
         frames.extend(demo.look(Duration::from_secs(second)));
         for frame in frames.drain(..) {
-            for monitor in &mut monitors {
-                monitor.fold(frame.clone());
-            }
+            fold(&mut monitors, &frame);
         }
         monitors.each_ref().map(Monitor::view)
     })
@@ -38,6 +47,33 @@ fn unpacking_gives_the_same_groups_plans_and_advice() {
                 assert_eq!((unpacked.planned_owner(0), unpacked.advice()), (plain.planned_owner(0), plain.advice()));
             }
         }
+    }
+}
+
+#[test]
+fn every_poll_of_a_recording_has_the_same_figures_and_rows() {
+    let names =
+        ["abandoned-groups", "burst-java-848", "idle-members", "lost-marker", "returns-off", "streams-repartition"];
+    for name in names {
+        let path = format!("{}/tests/data/incidents/{name}.lagtop", env!("CARGO_MANIFEST_DIR"));
+        let mut stream = Stream::open(std::fs::File::open(path).unwrap()).unwrap();
+        let (mut monitors, mut compared) = ([Monitor::default(), Monitor::default().packing()], 0);
+        while let Some(frame) = stream.next_frame().unwrap() {
+            fold(&mut monitors, &frame);
+            let [plain, packed] = monitors.each_ref().map(Monitor::view);
+            for (plain, packed) in plain.groups.iter().zip(&packed.groups).filter(|(_, it)| it.packed.is_some()) {
+                let (members, partitions, basis) =
+                    (plain.members.clone(), plain.partitions.clone(), plain.basis.clone());
+                assert_eq!(
+                    GroupView { members, partitions, basis, packed: None, ..(**packed).clone() },
+                    **plain,
+                    "{name}"
+                );
+                assert_eq!(packed.unpacked(), plain, "{name}");
+                compared += 1;
+            }
+        }
+        assert!(compared > 0, "{name}");
     }
 }
 

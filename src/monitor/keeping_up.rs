@@ -1,0 +1,56 @@
+//! The figures of the assignment of a group that keeps up. They are those that the input of a plan would give, which is
+//! not built then.
+
+use super::members::{Membership, assigned};
+use super::view::{DrainView, GroupView, PartitionView};
+use crate::assign::metrics::{Load, Metrics};
+use crate::health::evidence::Speed;
+use crate::health::{Drain, MemberForecast, Outlook, PartitionLag};
+use crate::model::{Description, GroupState};
+
+/// Sets the idle members, the metrics and the drain time of a stable group without a backlog, in which no capacity is
+/// known. Returns whether it is one.
+pub(super) fn summarize(
+    group: &mut GroupView,
+    description: &Description,
+    membership: Membership,
+    speeds: &[Speed],
+) -> bool {
+    let is_settled = group.kind.is_consumer() && group.state == GroupState::Stable && membership.count > 0;
+    let is_known = membership.knows_assignments && membership.undecodable == 0;
+    if !is_settled || !is_known || speeds.iter().any(|speed| speed.capacity.is_some()) {
+        return false;
+    }
+    let (mut loads, mut largest_partition) = (vec![Load::default(); membership.count], 0);
+    for partition in &group.partitions {
+        let Some(lag) = lag_in_flight(partition) else { return false };
+        if let Some(load) = partition.owner.and_then(|owner| loads.get_mut(owner)) {
+            (load.partitions, load.lag) = (load.partitions + 1, load.lag + u128::from(lag));
+            largest_partition = largest_partition.max(lag);
+        }
+    }
+    let members = || description.members.iter().zip(&loads);
+    // Two members may claim the same partition.
+    if members().any(|(member, load)| assigned(member) != load.partitions as usize) {
+        return false;
+    }
+    group.idle = members().filter(|(member, load)| load.partitions == 0 && member.others() == 0).count();
+    group.metrics = Some(Metrics::of_loads(loads, largest_partition.into()));
+    group.drains = Some(DrainView {
+        group: MemberForecast { drain: Drain::Done, assumed: false },
+        of: membership.count,
+        ahead: [Some(Outlook::default()); 2],
+        ..DrainView::default()
+    });
+    true
+}
+
+/// The lag of a partition that exists and has no backlog.
+fn lag_in_flight(partition: &PartitionView) -> Option<u64> {
+    match partition.lag {
+        _ if partition.leader.is_none() => None,
+        PartitionLag::Known(lag) => (lag == 0 || partition.rates.in_flight).then_some(lag),
+        PartitionLag::NoCommit { held: Some(0) } | PartitionLag::Abandoned { .. } => Some(0),
+        _ => None,
+    }
+}
