@@ -121,10 +121,11 @@ fn scrape(port: u16) -> Result<usize, String> {
         Ok(String::from_utf8_lossy(&text).into_owned())
     };
     let text = read().map_err(|e| e.to_string())?;
-    if text.contains("kminion_kafka_consumer_group_topic_lag") || text.contains("lagtop_group_lag_records{") {
+    // kminion has no lag for groups that never had members.
+    if text.contains("kminion_kafka_consumer_group_info{") || text.contains("lagtop_group_lag_records{") {
         Ok(text.len())
     } else {
-        Err(text)
+        Err(format!("{} bytes without a group", text.len()))
     }
 }
 
