@@ -30,6 +30,8 @@ pub(super) struct Absence<'a> {
     pub tenure: Option<Duration>,
     /// It came back under the same member id, so its process lived on (KIP-848).
     pub same_process: bool,
+    /// See [`Rebalance::ends_a_run`].
+    pub ended_a_run: bool,
     /// It probably took too long between two polls.
     pub slow_poll: bool,
     /// A slow poll fits, even if this one absence does not prove it.
@@ -66,6 +68,7 @@ fn pair_up<'a>(situation: &Situation<'a>) -> Vec<Absence<'a>> {
                 back_after: Duration::ZERO,
                 tenure,
                 same_process: false,
+                ended_a_run: rebalance.ends_a_run(),
                 slow_poll: false,
                 suspect: false,
             };

@@ -134,7 +134,9 @@ fn distinct(absences: &[&Absence<'_>]) -> usize {
 
 /// The absences for this reason that a session timeout could bridge, each with how long the member was silent.
 fn bridgeable<'a>(case: &Case<'a>, reason: DepartureCause) -> Vec<(&'a DepartedMember, Duration)> {
-    let explained = |absence: &Absence<'_>| absence.slow_poll || (absence.suspect && reason == DepartureCause::Crashed);
+    let explained = |absence: &Absence<'_>| {
+        absence.slow_poll || if reason == DepartureCause::Crashed { absence.suspect } else { absence.ended_a_run }
+    };
     let absences =
         case.absences.iter().filter(|absence| absence.cause(case.context.client) == reason && !explained(absence));
     let silent = absences.map(|absence| {
@@ -229,9 +231,9 @@ pub(crate) const RESTARTS: Remedy = Remedy {
     find: restarts,
     #[cfg(test)]
     docs: "At least two members shut down in the last hour, and were back within 5 min. A static member would keep \
-           its partitions until its session ends. Not for one stop of the whole group, a crash loop, or Kafka \
-           Connect. Figures: `restarts`, `longest_ms`. Settings: `group.instance.id`, `session.timeout.ms`, \
-           `consumer.session.timeout.ms`.",
+           its partitions until its session ends. Not for one stop of the whole group, a job that was done, a \
+           crash loop, or Kafka Connect. Figures: `restarts`, `longest_ms`. Settings: `group.instance.id`, \
+           `session.timeout.ms`, `consumer.session.timeout.ms`.",
 };
 
 fn restarts(case: &Case<'_>) -> Option<Found> {

@@ -57,7 +57,7 @@ impl Planned {
             }
             planned += 1;
             joined += came.count;
-            if rebalance.emptied && went.list.iter().all(|gone| gone.why.lag_waiting == Some(false)) {
+            if rebalance.ends_a_run() {
                 finished_runs += std::mem::take(&mut planned);
                 (deployments, is_pure) = (1, false);
                 (left, replacements) = Default::default();
@@ -77,6 +77,13 @@ impl Planned {
                 + if deployments <= MAX_DEPLOYMENTS { planned.saturating_sub(deployments) } else { 0 },
             restart: is_restart.then_some(RollingRestart { members: left.len(), rebalances: all }),
         }
+    }
+}
+
+impl Rebalance {
+    /// Whether the last members left with nothing to read, as a job does, or a service that scales to zero.
+    pub(crate) fn ends_a_run(&self) -> bool {
+        self.emptied && self.gone.list.iter().all(|gone| gone.why.lag_waiting == Some(false))
     }
 }
 

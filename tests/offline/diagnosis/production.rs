@@ -104,7 +104,9 @@ fn deployments_and_scaling_are_no_storm() {
         throughout(deployed, "05:14:00", "05:23:20", |group| is(group, Verdict::Ok) && is_calm(group));
     }
     throughout("surge-rollout/parcel-service", "05:08:00", END, |group| is(group, Verdict::Ok));
-    throughout("scale-to-zero/thumbnailer", "05:01:00", END, |it| is_calm(it) && !is(it, Verdict::Rebalancing));
+    throughout("scale-to-zero/thumbnailer", "05:01:00", END, |group| {
+        is_calm(group) && !is(group, Verdict::Rebalancing) && !advises(group, "restarts")
+    });
 }
 
 #[test]
