@@ -24,14 +24,14 @@ const AUTO_COMMIT: Duration = Duration::from_secs(5);
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Absence<'a> {
     pub gone: &'a DepartedMember,
+    /// The rebalance in which it left.
+    pub rebalance: &'a Rebalance,
     pub left: Wall,
     pub back_after: Duration,
     /// How long it had been a member, if its arrival is known.
     pub tenure: Option<Duration>,
     /// It came back under the same member id, so its process lived on (KIP-848).
     pub same_process: bool,
-    /// See [`Rebalance::ends_a_run`].
-    pub ended_a_run: bool,
     /// It probably took too long between two polls.
     pub slow_poll: bool,
     /// A slow poll fits, even if this one absence does not prove it.
@@ -64,11 +64,11 @@ fn pair_up<'a>(situation: &Situation<'a>) -> Vec<Absence<'a>> {
             let tenure = joined.remove(&gone.who.id).map(|joined| left.since(joined));
             let absence = Absence {
                 gone,
+                rebalance,
                 left,
                 back_after: Duration::ZERO,
                 tenure,
                 same_process: false,
-                ended_a_run: rebalance.ends_a_run(),
                 slow_poll: false,
                 suspect: false,
             };

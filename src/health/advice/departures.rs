@@ -135,7 +135,8 @@ fn distinct(absences: &[&Absence<'_>]) -> usize {
 /// The absences for this reason that a session timeout could bridge, each with how long the member was silent.
 fn bridgeable<'a>(case: &Case<'a>, reason: DepartureCause) -> Vec<(&'a DepartedMember, Duration)> {
     let explained = |absence: &Absence<'_>| {
-        absence.slow_poll || if reason == DepartureCause::Crashed { absence.suspect } else { absence.ended_a_run }
+        absence.slow_poll
+            || if reason == DepartureCause::Crashed { absence.suspect } else { absence.rebalance.ends_a_run() }
     };
     let absences =
         case.absences.iter().filter(|absence| absence.cause(case.context.client) == reason && !explained(absence));
