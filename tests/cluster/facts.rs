@@ -370,14 +370,20 @@ fn an_id_without_a_name_is_not_a_deleted_topic() {
     let kafka = shared();
     let id = "f.created";
     kafka.create_topic("f.created.0", 1);
-    let _members = kafka.start_group(&GroupSpec::consumer(id).pattern("f\\.created\\..*"), 1);
+    let members = kafka.start_group(&GroupSpec::consumer(id).pattern("f\\.created\\..*"), 1);
     let frames = Frames::collect(&kafka.bootstrap(), &["-g", id]);
     let held = |told: &Told| {
         // On a loaded machine a call may time out. That is a problem of the cluster, not of the group.
         let wrong = told.facts.problems.iter().flatten().find(|problem| problem.scope != Scope::Cluster);
         assert_eq!(wrong, None, "{:#?} {:?}", told.facts.problems, told.facts.groups);
         let description = told.by_log(id)?;
-        let member = description.members.first().ok_or("no member")?;
+        let member = description.members.first().ok_or_else(|| {
+            format!(
+                "no member in {description:?}; broker: {:?}; client: {:?}",
+                kafka.try_describe(id),
+                members[0].info()
+            )
+        })?;
         let names: Vec<String> = member.assignment.iter().flat_map(|held| held.keys()).map(Name::to_string).collect();
         assert!(names.iter().all(|name| name.starts_with("f.created.")), "{names:?}");
         Ok::<usize, String>(names.len())
