@@ -25,7 +25,7 @@ pub struct Change {
     /// The records per second that the group read; `None` if that is not known.
     pub before: Option<f64>,
     pub after: Option<f64>,
-    /// It was made during the incident that is still open.
+    /// It was made during the incident that is still open, or during one that has come back.
     pub(crate) is_in_open_incident: bool,
     /// It was made shortly before that began, or became critical.
     pub(crate) precedes_open_incident: bool,
@@ -83,6 +83,9 @@ impl History<'_> {
             changes.iter().map(|change| (self.started.when(change.began), self.started.when(change.ended))).collect();
         let open = self.incidents.last().filter(|it| it.ended.is_none());
         let opened = open.map(|it| it.began);
+        let relapse = self.incidents.iter().rev().nth(1).zip(opened);
+        let relapse = relapse.filter(|(last, opened)| last.ended.is_some_and(|it| opened.since(it) <= CHANGE_LEAD));
+        let first_opened = relapse.map(|(last, _)| last.began).or(opened);
         // A consumer that waits on purpose is in an incident all the time.
         let worsened = open.and_then(|it| it.verdicts.iter().find(|span| span.severity == Severity::Critical));
         let onsets = [opened, worsened.map(|span| span.at)];
@@ -90,7 +93,7 @@ impl History<'_> {
             let incident = self.incidents.iter().find(|it| it.ended.is_none_or(|it| it > *began));
             // Only with a backlog is the throughput a limit. It had one before the incident opened.
             let busy_since = incident.filter(|it| it.began <= *began).map(|it| it.began.minus(self.time_lag));
-            change.is_in_open_incident = opened.is_some_and(|at| at <= *began);
+            change.is_in_open_incident = busy_since.is_some() && first_opened.is_some_and(|at| at <= *began);
             change.precedes_open_incident =
                 onsets.into_iter().flatten().any(|at| at > *began && at.since(*ended) <= CHANGE_LEAD);
             let earlier = index.checked_sub(1).map(|earlier| spans[earlier].1);

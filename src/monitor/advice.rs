@@ -16,7 +16,7 @@ use crate::health::advice::{
 };
 use crate::health::rebalances::MemberIdentity;
 use crate::health::{Direction, Drain, NoDrain, Severity, Verdict};
-use crate::model::{FetchQuota, MemberLog, Name, Topic, Wall};
+use crate::model::{At, FetchQuota, MemberLog, Name, Topic, Wall};
 
 /// How long after a switch to another cluster no advice is given. Offsets that came from the old cluster, and consumers
 /// that have not followed yet, look like faults.
@@ -42,6 +42,8 @@ pub struct LazyAdvice {
 #[derive(Debug, Clone)]
 struct AdviceBasis {
     now: Wall,
+    /// The same moment on the clock of the stream.
+    at: At,
     drain_within: Duration,
     bootstrap: Option<Name>,
     fetch_quotas: Arc<[FetchQuota]>,
@@ -73,6 +75,7 @@ impl LazyAdvice {
             read.filter_map(|partition| Some((partition.topic.clone(), retention(topics.get(&partition.topic)?))));
         let basis = AdviceBasis {
             now: view.wall(view.now).unwrap_or_default(),
+            at: view.now,
             bootstrap: bootstrap(view),
             fetch_quotas: Arc::clone(&view.cluster.fetch_quotas),
             drain_within: preferences.drain_within,
@@ -223,6 +226,11 @@ fn context(group: &GroupView, basis: &AdviceBasis) -> Context {
         host: member.host.clone(),
     });
     let without = group.simulated_options().iter().find(|option| matches!(option.change, Change::Without(_)));
+    // A consumer that was fine under traffic until its lag rose does not wait on purpose.
+    let was_prompt = group.lag_rise.as_ref().zip(group.incident()).is_some_and(|(rise, incident)| {
+        let opened = basis.now.minus(basis.at.since(incident.began));
+        !incident.or_earlier && rise.began <= opened && rise.before.is_some_and(|before| before.output > 0.0)
+    });
     Context {
         group: group.id.clone(),
         bootstrap: basis.bootstrap.clone(),
@@ -234,7 +242,7 @@ fn context(group: &GroupView, basis: &AdviceBasis) -> Context {
         drain_without_slow: without.map_or(Drain::Unknown, |option| option.drain.drain),
         subscriptions: group.members.iter().map(|member| member.subscription.clone()).collect(),
         kept_up_with: group.members.iter().map(|member| member.kept_up_with).collect(),
-        backlogs: group.partitions.iter().map(backlog).collect(),
+        backlogs: group.partitions.iter().map(|partition| backlog(partition, was_prompt)).collect(),
         time_lag: group.thresholds.time_lag,
         stuck: group.incident().into_iter().flat_map(|incident| &incident.stuck).find_map(|stuck| {
             let is_it = |it: &PartitionView| {
@@ -249,11 +257,11 @@ fn context(group: &GroupView, basis: &AdviceBasis) -> Context {
     }
 }
 
-fn backlog(partition: &PartitionView) -> Backlog {
+fn backlog(partition: &PartitionView, was_prompt: bool) -> Backlog {
     Backlog {
         exists: partition.signs.owner_trend.is_some(),
         age: partition.time_lag.at_least().unwrap_or_default(),
-        may_wait: partition.may_wait,
+        may_wait: partition.may_wait && !was_prompt,
         silent: partition.signs.silent,
         stalled_for: partition.signs.stalled_for,
         new_owners: partition.signs.new_owners,

@@ -50,10 +50,10 @@ pub(crate) const WAITS_ON_PURPOSE: Remedy = Remedy {
     answers: TOO_SLOW,
     find: waits_on_purpose,
     #[cfg(test)]
-    docs: "The age of its records is steady in a whole topic, or its [framework](#frameworks) waits by design. The advice has the \
-           configuration that accepts this age, and silences advice on capacity. A group that reads exactly as much \
-           as it receives looks the same, until more members leave the age as it is. Figures: `level_ms`. Settings: \
-           `time-lag`.",
+    docs: "The age of its records is steady in a whole topic, or its [framework](#frameworks) waits by design. Not if \
+           the group was fine until its lag rose. The advice has the configuration that accepts this age, and silences \
+           advice on capacity. A group that reads exactly as much as it receives looks the same, until more members \
+           leave the age as it is. Figures: `level_ms`. Settings: `time-lag`.",
 };
 
 fn waits_on_purpose(case: &Case<'_>) -> Option<Found> {
@@ -63,7 +63,7 @@ fn waits_on_purpose(case: &Case<'_>) -> Option<Found> {
     });
     let is_growing = case.judgement.severity == Severity::Critical;
     let level = level.filter(|_| !is_growing);
-    let scaled = case.tried().find(|change| change.members.1 > change.members.0 && change.after.is_some());
+    let scaled = case.scale_out().filter(|change| change.after.is_some());
     let level = level.filter(|_| !scaled.is_some_and(Change::has_helped));
     let (why, is_proven) = match (case.framework.waits, scaled.map(|change| change.members)) {
         _ if !TOO_SLOW.contains(&case.reason()?) => return None,
@@ -119,7 +119,7 @@ pub(crate) const SLOW_DEPLOYMENT: Remedy = Remedy {
 
 fn slow_deployment(case: &Case<'_>) -> Option<Found> {
     let last = case.context.changes.iter().rfind(|change| change.is_deployment() && lacks_capacity(case));
-    let last = last.filter(|_| !were_faster(case))?;
+    let last = last.filter(|_| !were_faster(case, OUTPUT_FELL_CLEARLY))?;
     let at_rise = fall_of_output(case).filter(|(.., change)| *change == Some(last));
     let at_rise = at_rise.map(|(before, during, _)| (before.output, during.output));
     // Members that all have a backlog work at their limit. Before, they did only if that was during the incident.
@@ -145,12 +145,14 @@ pub(crate) const SHARED_LIMIT: Remedy = Remedy {
     #[cfg(test)]
     docs: "The members grew by a third or more, each got slower, and the total followed by less than a third of that \
            growth. Silences advice on capacity. Until that was tried, a shared limit is only the second cause of other \
-           advice. Figures: `members_before`, `members`, `output_before`, `output`.",
+           advice. If only some members are behind, costly records are its second cause. Figures: `members_before`, \
+           `members`, `output_before`, `output`.",
 };
 
 fn shared_limit(case: &Case<'_>) -> Option<Found> {
     let (working, busy) = (case.owners(|_, _| true).len(), case.owners(|_, it| it.exists && !it.may_wait).len());
-    let change = case.tried().find(|change| change.members.1 > change.members.0 && change.members.0 > 0)?;
+    // Members that got no partitions show nothing.
+    let change = case.tried().find(|change| (1..change.members.1.min(working)).contains(&change.members.0))?;
     let (from, to, before, after) = (change.members.0, change.members.1.min(working), change.before?, change.after?);
     let growth = to as f64 / from as f64 - 1.0;
     // A member that is as fast as before, beside others with little to do, shows a skew.
@@ -165,6 +167,13 @@ fn shared_limit(case: &Case<'_>) -> Option<Found> {
     let more = if OUTPUT_FELL * after > before { "little more" } else { "no more" };
     let why = format!("{to} members read {more} than {from} did ({})", rate(after));
     let found = Found::because(why, format!("Check the database or API behind them, or {}", case.quota()));
+    let found = match case.backlogs().max_by_key(|(_, it)| it.age) {
+        Some((oldest, _)) if case.falling_behind().len() < working || case.context.slow_member.is_some() => {
+            let doubt = format!("If those are fine, the records of {} cost more.", oldest.name());
+            found.adding(&doubt).naming([&oldest.topic]).or_else(&COSTLY_RECORDS)
+        }
+        _ => found,
+    };
     let found = found.figure("members_before", from).figure("members", to).figure("output_before", before);
     Some(found.figure("output", after).checked_by(case.quota_command()).silencing(CAPACITY))
 }
@@ -174,15 +183,17 @@ fn is_saturated(case: &Case<'_>) -> bool {
     case.owners(|_, backlog| backlog.exists) == case.owners(|_, _| true)
 }
 
-/// Whether most members that fall behind have kept up with more. Then their version is not what made them slow.
-fn were_faster(case: &Case<'_>) -> bool {
+/// Whether most members that fall behind read less than this share of what they have kept up with. Then their version
+/// is not what made them slow.
+fn were_faster(case: &Case<'_>, share: f64) -> bool {
     let behind = case.falling_behind();
-    2 * behind.iter().filter(|member| case.former_rate(**member).is_some()).count() > behind.len()
+    2 * behind.iter().filter(|member| case.former_rate(**member, share).is_some()).count() > behind.len()
 }
 
 /// What can slow a group down without any change to it.
 pub(super) fn slowness_elsewhere(case: &Case<'_>) -> (String, &'static Remedy) {
-    if case.alone_behind().is_some() {
+    // Costly records would have made the new member slow.
+    if case.alone_behind().is_some() && !case.has_replaced_in_vain() {
         ("the cost of the records that wait".to_owned(), &COSTLY_RECORDS)
     } else {
         (format!("the database or API behind it, or {}", case.quota()), &SHARED_LIMIT)
@@ -199,7 +210,7 @@ pub(super) fn has_slowed(case: &Case<'_>) -> bool {
     });
     let fell = fall_of_output(case).filter(|(before, during, _)| during.output < OUTPUT_FELL * before.output);
     let has_shrunk = case.context.changes.last().is_some_and(|change| change.members.1 < change.members.0);
-    were_faster(case) || fell.map_or(is_lower && !has_shrunk, |(.., change)| change.is_none())
+    were_faster(case, OUTPUT_FELL) || fell.map_or(is_lower && !has_shrunk, |(.., change)| change.is_none())
 }
 
 /// Adds the second cause that advice on members and partitions must admit: that the members have become slower.
@@ -210,8 +221,8 @@ pub(super) fn unless_slowed(case: &Case<'_>, found: Found) -> Found {
     let is_recent = |change: &Change| {
         case.now.since(change.ended) <= CHANGE_LEAD && !has_slowed(case) && rise_of_input(case).is_none()
     };
-    let deployment = deployment
-        .filter(|it| (it.precedes_open_incident || at_fall == Some(*it) || is_recent(it)) && !were_faster(case));
+    let deployment = deployment.filter(|it| it.precedes_open_incident || at_fall == Some(*it) || is_recent(it));
+    let deployment = deployment.filter(|_| !were_faster(case, OUTPUT_FELL_CLEARLY));
     let (doubt, other) = match deployment.map(|it| duration(case.now.since(it.ended))) {
         Some(ago) => {
             (format!("Or the deployment {ago} ago made it slower: compare its time per record"), &SLOW_DEPLOYMENT)
@@ -219,6 +230,10 @@ pub(super) fn unless_slowed(case: &Case<'_>, found: Found) -> Found {
         None if has_slowed(case) => {
             let (doubt, other) = slowness_elsewhere(case);
             (format!("But its output fell: first check {doubt}"), other)
+        }
+        None if case.has_replaced_in_vain() => {
+            let (doubt, other) = slowness_elsewhere(case);
+            (format!("But a new member changed nothing: first check {doubt}"), other)
         }
         None => return found,
     };
@@ -236,14 +251,19 @@ pub(crate) const MORE_MEMBERS: Remedy = Remedy {
     docs: "The lag of at least 50 records never drains, or takes longer than `--drain-within`, and no cheaper \
            [option](#options) clears it in time. lagtop simulates each number of members with the group's own \
            assignor. A new member gets the median capacity, and the numbers plan with 85 % of each. More than twice \
-           the members is advised in a first step that shows whether the group scales. Figures: `members`, `most`, \
-           `drain_within_ms`, `to_fall` and `in_time` (the members that shrink the lag, and that clear it in time), \
-           `first_step`. Settings: `tasks.max`, `num.stream.threads`.",
+           the members is advised in a first step that shows whether the group scales. Not while the effect of the \
+           last new members is unknown. Figures: `members`, `most`, `drain_within_ms`, `to_fall` and `in_time` (the \
+           members that shrink the lag, and that clear it in time), `first_step`. Settings: `tasks.max`, \
+           `num.stream.threads`.",
 };
 
 fn more_members(case: &Case<'_>) -> Option<Found> {
     let better = case.plan.as_ref().filter(|plan| plan.gains).map(|plan| plan.drain);
     if !lacks_capacity(case) || better.is_some_and(|drain| matches!(drain, Drain::In(_)) && !is_late(case, drain)) {
+        return None;
+    }
+    // The capacities are from before the last members came.
+    if case.scale_out().is_some_and(|change| change.after.is_none()) {
         return None;
     }
     let Needed { to_fall, in_time, most } = case.planner.needed(case.drain_within)?;
@@ -277,10 +297,9 @@ fn more_members(case: &Case<'_>) -> Option<Found> {
     if let Some(setting) = case.framework.member_count {
         found = found.adding(&format!("Members are added with {setting}.")).setting(Setting::named(setting));
     }
-    let grew = || case.tried().filter(|change| change.members.1 > change.members.0);
-    let has_scaled = grew().any(Change::has_helped);
+    let has_scaled = case.scale_out().is_some_and(Change::has_helped);
     let goal = in_time.or(to_fall).unwrap_or(usize::MAX);
-    let step = Some((2 * now).min(most)).filter(|step| now < *step && *step < goal && grew().next().is_none());
+    let step = Some((2 * now).min(most)).filter(|step| now < *step && *step < goal && case.scale_out().is_none());
     if !has_scaled {
         found = unless_slowed(case, found);
     }

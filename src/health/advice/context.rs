@@ -13,7 +13,6 @@ use crate::assign::client::Client;
 use crate::health::changes::Change;
 use crate::health::lag_rise::LagRise;
 use crate::health::rebalances::MemberIdentity;
-use crate::health::tuning::OUTPUT_FELL;
 use crate::health::{Drain, Verdict};
 use crate::model::figures::count;
 use crate::model::{FetchQuota, Name, TopicSet};
@@ -145,10 +144,10 @@ impl Case<'_> {
         owners.first().copied().filter(|_| owners.len() == 1)
     }
 
-    /// The input that a member has kept up with before, if it can no longer read as much.
-    pub(super) fn former_rate(&self, member: usize) -> Option<f64> {
+    /// The input that a member has kept up with before, if it now reads less than this share of it.
+    pub(super) fn former_rate(&self, member: usize, share: f64) -> Option<f64> {
         let (now, before) = (self.members.get(member)?.capacity?, (*self.context.kept_up_with.get(member)?)?);
-        (now < OUTPUT_FELL * before).then_some(before)
+        (now < share * before).then_some(before)
     }
 
     pub(super) fn is_behind(&self) -> bool {
@@ -158,6 +157,16 @@ impl Case<'_> {
     /// The changes during the open incident, the newest first.
     pub(super) fn tried(&self) -> impl Iterator<Item = &Change> {
         self.context.changes.iter().rev().take_while(|change| change.is_in_open_incident)
+    }
+
+    /// The last change during the open incident that added members.
+    pub(super) fn scale_out(&self) -> Option<&Change> {
+        self.tried().find(|change| change.members.1 > change.members.0)
+    }
+
+    /// Whether a single member was replaced during the open incident, and the group reads no more since.
+    pub(super) fn has_replaced_in_vain(&self) -> bool {
+        self.tried().any(|change| change.replaced == 1 && !change.has_helped())
     }
 
     /// A member by its name, with its host unless the name says it.

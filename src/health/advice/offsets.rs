@@ -98,8 +98,9 @@ pub(crate) const LEFT_BEHIND: Remedy = Remedy {
     find: left_behind,
     #[cfg(test)]
     docs: "The partition with the oldest record has not moved for `--time-lag`, and is that much further behind than \
-           the others of its owner, which has time to spare. Or three new owners have not moved it. Its commit is not overdue yet, so it is only a suspect, \
-           and no reset is offered. Figures: `cause`, `topic`, `partition`, `offset`.",
+           the others of its owner, which has time to spare and could read all its input. Or three new owners have not \
+           moved it. Its commit is not overdue yet, so it is only a suspect, and no reset is offered. Figures: \
+           `cause`, `topic`, `partition`, `offset`.",
 };
 
 fn left_behind(case: &Case<'_>) -> Option<Found> {
@@ -112,7 +113,9 @@ fn left_behind(case: &Case<'_>) -> Option<Found> {
     let (partition, backlog) = case.backlogs().max_by_key(|(_, backlog)| backlog.age)?;
     let (owner, offset, time_lag) = (partition.owner?, partition.commit?, case.context.time_lag);
     let others = || case.backlogs().filter(|(it, _)| it.owner == Some(owner) && !std::ptr::eq(*it, partition));
-    let has_time = others().all(|(_, other)| !other.is_unusual(time_lag))
+    let is_hot = case.members.get(owner)?.capacity.is_some_and(|capacity| partition.written > Some(capacity));
+    let has_time = !is_hot
+        && others().all(|(_, other)| !other.is_unusual(time_lag))
         && others().any(|(it, other)| it.consumed > Some(0.0) && other.silent < backlog.silent);
     let lead = backlog
         .age

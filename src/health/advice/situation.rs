@@ -5,7 +5,7 @@ use std::time::Duration;
 use crate::assign::{Assignor, Protocol};
 use crate::health::rebalances::Summary;
 use crate::health::verdict::rules::{self, Rule};
-use crate::health::{Drain, Finding, IdleReason, Judgement, LagTotals, PartitionLag, TimeLag, Verdict};
+use crate::health::{Drain, Finding, IdleReason, Judgement, LagTotals, PartitionLag, Reason, TimeLag, Verdict};
 use crate::model::{GroupKind, Name, Wall};
 
 pub struct Situation<'a> {
@@ -137,7 +137,8 @@ impl<'a> Situation<'a> {
     /// The rule behind the verdict. Trouble that only stays because it is unresolved has the rule that its verdict is about.
     pub(super) fn reason(&self) -> Option<&'static Rule> {
         let Judgement { verdict, reasons, .. } = self.judgement;
-        let same = reasons.iter().filter(|finding| finding.verdict == *verdict).map(|it| it.reason.declaration());
+        let decides = |finding: &&Finding| finding.verdict == *verdict && !matches!(finding.reason, Reason::Remark(_));
+        let same = reasons.iter().filter(decides).map(|it| it.reason.declaration());
         let usual = match verdict {
             Verdict::Lagging => Some(&rules::BEHIND),
             Verdict::Stalled => Some(&rules::STUCK),

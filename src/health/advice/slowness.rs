@@ -8,6 +8,7 @@ use super::{
     SlowMember, TOO_SLOW, rate,
 };
 use crate::health::Drain;
+use crate::health::changes::Change;
 use crate::health::tuning::{AS_SLOW, OUTPUT_FELL, OUTPUT_FELL_CLEARLY, SLOW_OWNER};
 use crate::health::verdict::rules;
 use crate::model::Name;
@@ -31,7 +32,7 @@ fn suspect(case: &Case<'_>) -> Option<Suspect> {
         let is_overloaded = owned.filter_map(|it| it.written).sum::<f64>() > slow.peer_rate && slow.peer_measured;
         // One member does not explain why the others have slowed down, nor an input that no other could handle.
         (slow.peers_keep_up || case.falling_behind().len() == 1 || !has_slowed(case))
-            && (!is_overloaded || case.former_rate(slow.member).is_some())
+            && (!is_overloaded || case.former_rate(slow.member, OUTPUT_FELL).is_some())
     };
     if let Some(slow) = case.context.slow_member.filter(|slow| is_behind && explains(slow)) {
         let least = if slow.peer_measured { "" } else { "at least " };
@@ -42,8 +43,7 @@ fn suspect(case: &Case<'_>) -> Option<Suspect> {
     let capacity = case.members.get(member)?.capacity?;
     // Without others that keep up, only a clear fall counts.
     let has_peers = case.only_owner().is_none();
-    if let Some(before) = case.former_rate(member).filter(|before| has_peers || capacity < OUTPUT_FELL_CLEARLY * before)
-    {
+    if let Some(before) = case.former_rate(member, if has_peers { OUTPUT_FELL } else { OUTPUT_FELL_CLEARLY }) {
         let reads = format!("reads {}, and has kept up with {} before", rate(capacity), rate(before));
         return Some(Suspect { member, capacity, reads });
     }
@@ -95,7 +95,7 @@ fn costly_records(case: &Case<'_>) -> Option<Found> {
         let as_slow = (AS_SLOW * capacity).max(case.context.slow_member.map_or(0.0, |it| SLOW_OWNER * it.peer_rate));
         let moved = case.backlogs().filter(|(partition, backlog)| {
             partition.owner == Some(member)
-                && (is_successor || backlog.slowest_before.is_some_and(|it| f64::from(it) <= as_slow))
+                && backlog.slowest_before.is_some_and(|it| is_successor || f64::from(it) <= as_slow)
         });
         let (partition, _) = moved.max_by_key(|(_, backlog)| backlog.age)?;
         let why = format!("The slowness moved with {}: its records cost more ({})", partition.name(), rate(capacity));
@@ -140,33 +140,44 @@ pub(crate) const SLOW_MEMBER: Remedy = Remedy {
     answers: TOO_SLOW,
     find: slow_member,
     #[cfg(test)]
-    docs: "A member with a backlog has at most 65 % of the median capacity of those that read the same topics, or \
-           80 % of what they keep up with, beyond the errors of both figures. Or it alone of several is behind, and reads \
-           less than before, or half of what another has kept up with. A group's only member counts if it reads a fifth less \
-           than before. Look at its host first. Stop it without a replacement only if the others have capacity to \
-           spare. Figures: `member`, `client_id`, `host`, `capacity`, `peer_rate`, `drain_without_ms`.",
+    docs: "A member with a backlog has at most 65 % of the median capacity of those that read the same topics, or 80 % \
+           of what they keep up with, beyond the errors of both figures. Or it alone of several is behind, and reads \
+           less than before, or half of what another has kept up with. A group's only member counts if it reads a \
+           fifth less than before. Not for a member that has just replaced another. Look at its host first. Stop it \
+           without a replacement only if the others have capacity to spare. Figures: `member`, `client_id`, `host`, \
+           `capacity`, `peer_rate`, `drain_without_ms`.",
 };
 
 fn slow_member(case: &Case<'_>) -> Option<Found> {
     let Suspect { member, capacity, reads } = suspect(case).filter(|_| topic_behind(case).is_none())?;
     let (who, label, slow) = (case.context.identities.get(member)?, case.label(Some(member)), case.context.slow_member);
-    // Another replacement only helps if the others can handle their input.
-    if slow.is_none_or(|it| !it.peers_keep_up) && case.tried().any(|change| change.replaced == 1) {
+    // Another replacement only helps if it is of another member, and the rest can handle their input.
+    let is_spent = |change: &Change| {
+        let rebalances = case.rebalances.list.iter().filter(|it| (change.began..=change.ended).contains(&it.began));
+        let mut joined = rebalances.flat_map(|it| &it.joined.list);
+        change.replaced == 1 && (slow.is_none_or(|it| !it.peers_keep_up) || joined.any(|new| new.id == who.id))
+    };
+    if case.tried().any(is_spent) {
         return None;
     }
     let action = format!("Check or replace {}{}", case.located(member), and_more(slow.map_or(0, |it| it.also_slow)));
     // Only members that keep up show that the cause is not in what all of them call.
-    let (test, other) = match (case.only_owner(), rise_of_input(case).filter(|_| case.former_rate(member).is_none())) {
-        (_, Some((before, now))) => (
-            format!("But the input rose from {} to {}: if it was always as slow, add members", rate(before), rate(now)),
-            &MORE_MEMBERS,
-        ),
-        (Some(_), None) => (
-            format!("If the next one is as slow, check the database or API behind it, or {}", case.quota()),
-            &SHARED_LIMIT,
-        ),
-        (None, None) => ("If the next owner is as slow, the records cost more".to_owned(), &COSTLY_RECORDS),
-    };
+    let (test, other) =
+        match (case.only_owner(), rise_of_input(case).filter(|_| case.former_rate(member, OUTPUT_FELL).is_none())) {
+            (_, Some((before, now))) => (
+                format!(
+                    "But the input rose from {} to {}: if it was always as slow, add members",
+                    rate(before),
+                    rate(now)
+                ),
+                &MORE_MEMBERS,
+            ),
+            (Some(_), None) => (
+                format!("If the next one is as slow, check the database or API behind it, or {}", case.quota()),
+                &SHARED_LIMIT,
+            ),
+            (None, None) => ("If the next owner is as slow, the records cost more".to_owned(), &COSTLY_RECORDS),
+        };
     let mut found = Found::new(format!("{action}: it {reads}. {test}."))
         .brief(format!("{label} {reads}"), format!("{action}. {test}"))
         .naming([&label])

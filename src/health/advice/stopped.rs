@@ -1,7 +1,8 @@
 //! Consumption that has stopped in more than one partition: members that hang, are held back, or are gone.
 
 use super::{
-    Backlog, CAPACITY, CHURN, CONSUMER_GROUPS, Case, Evidence, Found, Partition, Remedy, SHARED_LIMIT, STUCK_RECORD,
+    Backlog, CAPACITY, CHURN, CONSUMER_GROUPS, COSTLY_RECORDS, Case, Evidence, Found, Partition, Remedy, SHARED_LIMIT,
+    STUCK_RECORD,
 };
 use crate::health::Severity;
 use crate::health::tuning::OVERTAKEN_BY;
@@ -57,17 +58,25 @@ pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
     answers: &[&rules::SILENT],
     find: silent_members,
     #[cfg(test)]
-    docs: "Members are in the group, and commit nothing although records wait. One member hangs, or waits at a \
-           record. If all do, they probably wait for the same thing. Figures: `members`, `member`, `host`.",
+    docs: "Members are in the group, and commit nothing although records wait. One member hangs, or waits at a record. \
+           If several do, they probably wait for the same thing. A restart is advised once. Figures: `cause`, \
+           `members`, `member`, `host`.",
 };
 
 fn silent_members(case: &Case<'_>) -> Option<Found> {
     let (_, worst) = case.finding(&rules::SILENT)?;
     let (member, silent) = (worst.owner?, case.owners(|partition, _| partition.has(&rules::SILENT)).len().max(1));
     let (label, who) = (case.label(Some(member)), format!("{}{}", case.located(member), and_more(silent - 1)));
-    let found = if silent > 1 && silent == case.owners(|_, backlog| backlog.exists).len() {
-        let text = format!("Check what all {silent} members wait for: a database, an API, or the brokers.");
-        Found::new(text).adding(&format!("Look at {}.", case.log("their logs"))).or_else(&SHARED_LIMIT)
+    let found = if silent > 1 {
+        let all = if silent == case.owners(|_, _| true).len() { "all " } else { "" };
+        let text = format!("Check what {all}{silent} members wait for: a database, an API, or the brokers.");
+        let place = case.log(&format!("the logs of {who}"));
+        Found::new(text).adding(&format!("Look at {place}.")).naming([&label]).or_else(&SHARED_LIMIT)
+    } else if case.tried().any(|change| change.replaced == 1) {
+        let why = format!("{label} has stopped, although a member was replaced");
+        let action =
+            format!("Check {}: a record is stuck, a batch takes very long, or it hangs too", case.log("its log"));
+        Found::because(why, action).naming([&label]).either(&STUCK_RECORD, &COSTLY_RECORDS)
     } else {
         let place = case.log(&format!("the log or a thread dump of {who}"));
         let text = format!("Check {place}, then restart it. If the next owner stops there too, a record is stuck.");

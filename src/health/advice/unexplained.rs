@@ -8,6 +8,7 @@ use super::{
 use crate::health::changes::Change;
 use crate::health::lag_rise::RiseCause;
 use crate::health::tuning::{INPUT_ROSE, MOSTLY_SILENT, OUTPUT_FELL};
+use crate::health::verdict::rules;
 use crate::health::{Severity, Verdict};
 use crate::model::figures::{and_more, duration};
 
@@ -40,7 +41,7 @@ fn where_to_look(case: &Case<'_>) -> Option<Found> {
     let place = place_to_look(judgement.verdict).filter(|_| judgement.severity <= Severity::Warn)?;
     let is_slow = case.reason().is_some_and(|reason| TOO_SLOW.contains(&reason));
     let causes = owners_in_a_row(case, 2).filter(|_| case.rebalances.frequency.storm.is_some());
-    let causes = causes.or_else(|| is_slow.then(|| two_causes(case)).flatten());
+    let causes = causes.or_else(|| is_slow.then(|| two_causes(case)).flatten()).or_else(|| stopped_before(case));
     let found = causes.unwrap_or_else(|| Found::new(format!("{place}.")));
     let found = if judgement.verdict == Verdict::Rewound { found } else { case.unless_throttled(found) };
     let status = case.framework.status(&case.context.group);
@@ -57,6 +58,16 @@ pub(super) fn owners_in_a_row(case: &Case<'_>, least: usize) -> Option<Found> {
     Some(Found::because(why, action).either(&STUCK_RECORD, &RESTARTS).naming([&partition.topic]))
 }
 
+/// Members that had stopped, and have not been seen to recover.
+fn stopped_before(case: &Case<'_>) -> Option<Found> {
+    let is_carried = case.judgement.verdict == Verdict::Stopped && case.reason() == Some(&rules::UNRESOLVED);
+    let owned = case.backlogs().filter(|(it, _)| it.owner.is_some() && is_carried);
+    let (oldest, _) = owned.max_by_key(|(_, it)| it.age)?;
+    let why = format!("{} stood still, and has not caught up since", oldest.name());
+    let action = "Read the log of its owner at that time: a batch took very long, or it hung".to_owned();
+    Some(Found::because(why, action).either(&COSTLY_RECORDS, &SILENT_MEMBERS).naming([&oldest.topic]))
+}
+
 /// The two causes that fit a backlog whose consumers have shown no capacity, and how to tell them apart.
 fn two_causes(case: &Case<'_>) -> Option<Found> {
     let (behind, time_lag) = (case.falling_behind(), case.context.time_lag);
@@ -69,7 +80,8 @@ fn two_causes(case: &Case<'_>) -> Option<Found> {
     let usual_input = *case.context.kept_up_with.get(owner)?;
     let rise = case.context.lag_rise.as_ref().map(|rise| rise.cause);
     let is_above_usual = usual_input.is_some_and(|before| input > INPUT_ROSE * before);
-    let has_more_input = (is_above_usual && rise != Some(RiseCause::OutputDown)) || rise_of_input(case).is_some();
+    let has_more_input = (is_above_usual && rise != Some(RiseCause::OutputDown))
+        || (rise_of_input(case).is_some() && usual_input.is_none_or(|before| input >= before));
     let who = format!("{label}{}", and_more(behind.len().saturating_sub(1)));
     let scale_out = "Add a member: unless the total rises too, the limit is shared".to_owned();
     let silent = of_owner().filter(|(_, it)| it.exists).map(|(_, it)| it.silent).min().unwrap_or_default();
@@ -79,8 +91,8 @@ fn two_causes(case: &Case<'_>) -> Option<Found> {
     let is_untried = usual_input.is_none_or(|before| before < OUTPUT_FELL * input);
     let deployment =
         case.context.changes.last().filter(|it| it.is_deployment() && it.precedes_open_incident && is_untried);
-    let is_successor =
-        behind.len() == 1 && case.tried().next().is_some_and(|it| it.replaced == 1 && it.members.0 == it.members.1);
+    let is_successor = behind.len() == 1 && case.tried().any(|it| it.replaced == 1);
+    let has_scaled_in_vain = behind.len() > 1 && case.scale_out().is_some_and(|it| !it.has_helped());
     let ago = |change: &Change| duration(case.now.since(change.ended));
 
     let (why, action, causes) = match deployment {
@@ -89,7 +101,17 @@ fn two_causes(case: &Case<'_>) -> Option<Found> {
             "Take a thread dump: it hangs, or waits at a record".to_owned(),
             (&SILENT_MEMBERS, &STUCK_RECORD),
         ),
-        _ if is_successor && rise != Some(RiseCause::InputUp) => (
+        _ if is_successor && backlog.new_owners > 0 => (
+            format!("The new owner has not moved {name} either"),
+            "Look at its records in the consumer's log: one is stuck, or they cost more".to_owned(),
+            (&STUCK_RECORD, &COSTLY_RECORDS),
+        ),
+        _ if has_scaled_in_vain => (
+            format!("More members have not helped {who}"),
+            "Check the database or API behind the group. If that is fine, the records cost more".to_owned(),
+            (&SHARED_LIMIT, &COSTLY_RECORDS),
+        ),
+        _ if is_successor && !(has_more_input && rise == Some(RiseCause::InputUp)) => (
             format!("{label} is behind, as the member before it was"),
             "Look at what its records cost. If that is as usual, check the database or API behind it".to_owned(),
             (&COSTLY_RECORDS, &SHARED_LIMIT),

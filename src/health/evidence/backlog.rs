@@ -325,7 +325,8 @@ fn trends(
     let (ages, backlog) = (trouble.ages.get_or_insert(Ages::starting_at(first_age, now)), &mut trouble.backlog);
     let trend = backlog.follow(owner, now);
     if let Some(level) = ages.steady(age, pause, time_lag) {
-        backlog.growing = None;
+        // What an owner reads at a steady age may be its input, not its limit.
+        (backlog.growing, backlog.owners) = (None, [None; 2]);
         return (Direction::Flat, AgeTrend::Steady(level));
     }
     // The owner's total also falls while it reads cheap records of another partition. So unless its input has fallen,

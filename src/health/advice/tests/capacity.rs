@@ -2,7 +2,7 @@ use super::*;
 use crate::health::TimeLag;
 use crate::health::changes::Change;
 use crate::health::lag_rise::{Flow, LagRise, RiseCause};
-use crate::health::verdict::Distance;
+use crate::health::verdict::{Distance, Remark, Silence, Unresolved};
 
 /// Two members of 500 records a second are behind, and eight would keep up.
 fn overloaded() -> Scene {
@@ -100,6 +100,82 @@ fn housekeeping_is_no_answer_to_trouble() {
     }
 }
 
+#[test]
+fn trouble_that_is_carried_is_not_answered_by_a_remark() {
+    let mut scene = overloaded();
+    let idle = Some(crate::health::IdleReason::MoreMembersThanPartitions { members: 3, partitions: 2 });
+    scene.members.push(Member { idle, ..Member::default() });
+    let (severity, lasting, time) = (Severity::Warn, seconds(200), TimeLag::Unknown);
+    for (verdict, first) in [(Verdict::Lagging, "more_members"), (Verdict::Stopped, "where_to_look")] {
+        scene.judgement.reasons.clear();
+        scene.finds(verdict, severity, Unresolved { verdict, severity, lasting, time }, 0);
+        scene.finds(verdict, severity, Remark::Idle { members: 1, of: 3 }, 0);
+        assert_eq!(scene.remedies(), [first, "surplus_members"]);
+    }
+    assert_eq!(causes(&scene), ["costly_records", "silent_members"]);
+}
+
+#[test]
+fn a_scale_out_is_not_advised_again_until_it_has_helped() {
+    let mut scene = overloaded();
+    scene.context.kept_up_with = vec![None; 2];
+    scene.finds(
+        Verdict::Lagging,
+        Severity::Critical,
+        Distance::Steady { level: seconds(300), threshold: seconds(60) },
+        0,
+    );
+    let long_ago = Wall(NOW - 400_000);
+    scene.context.changes = vec![Change { ended: long_ago, ..change((1, 2), 0, 1000.0, None) }];
+    assert_eq!(causes(&scene), ["shared_limit", "costly_records"]);
+    assert_eq!(scene.remedies(), ["where_to_look"], "its effect is still not measured");
+    // The last members got no partitions.
+    scene.context.changes = vec![change((1, 2), 0, 1000.0, Some(1000.0)), change((2, 5), 0, 1000.0, Some(1000.0))];
+    assert_eq!(scene.remedies(), ["shared_limit"]);
+}
+
+#[test]
+fn a_replacement_that_changed_nothing_points_to_what_all_members_call() {
+    let mut scene = overloaded();
+    scene.context.changes = vec![change((2, 2), 1, 1000.0, Some(1000.0))];
+    assert_eq!(causes(&scene), ["more_members", "shared_limit"]);
+    assert!(scene.says("more_members").unwrap().contains("But a new member changed nothing: first check the database"));
+}
+
+#[test]
+fn a_replacement_is_not_replaced_but_another_slow_member_is() {
+    let mut scene = overloaded();
+    let who = |id: &str| MemberIdentity { id: id.into(), ..MemberIdentity::default() };
+    scene.context.identities = vec![who("old"), who("new")];
+    scene.context.changes = vec![change((2, 2), 1, 1000.0, Some(1000.0))];
+    let joined = Members { count: 1, list: vec![Arc::new(who("new"))] };
+    let rebalance = Rebalance { began: scene.context.changes[0].began, joined, ..Rebalance::default() };
+    Arc::make_mut(&mut scene.rebalances.list).push(Arc::new(rebalance));
+    let is_blamed = [0, 1].map(|member| {
+        let slow =
+            SlowMember { member, capacity: 50.0, peer_rate: 500.0, peers_keep_up: true, ..SlowMember::default() };
+        scene.context.slow_member = Some(slow);
+        scene.says("slow_member").is_some()
+    });
+    assert_eq!(is_blamed, [true, false]);
+}
+
+#[test]
+fn a_silent_member_is_restarted_once() {
+    let mut scene = overloaded();
+    scene.partitions[1].owner = Some(0);
+    scene.finds(
+        Verdict::Stopped,
+        Severity::Critical,
+        Silence::Silent { silent: seconds(300), patience: seconds(60) },
+        0,
+    );
+    assert!(scene.says("silent_members").unwrap().contains("then restart it"));
+    scene.context.changes = vec![change((1, 1), 1, 0.0, None)];
+    assert_eq!(causes(&scene), ["stuck_record", "costly_records"]);
+    assert!(scene.says("silent_members").unwrap().starts_with("a has stopped, although a member was replaced."));
+}
+
 /// The cause and its alternative in the first piece of advice.
 fn causes(scene: &Scene) -> [String; 2] {
     let first = &scene.advice()[0];
@@ -165,6 +241,8 @@ fn a_member_that_has_kept_up_with_more_is_slow_and_its_version_is_not_to_blame()
     scene.partitions[0].owner = Some(1);
     assert_eq!(causes(&scene), ["slow_member", "shared_limit"], "no other member rules out what it calls");
     scene.context.changes = vec![change((1, 1), 1, 500.0, Some(500.0))];
+    assert_eq!(scene.remedies(), ["more_members"], "the one before was replaced while it kept up");
+    scene.context.backlogs[1].slowest_before = Some(900.0);
     assert_eq!(causes(&scene), ["costly_records", "shared_limit"], "another one is as slow");
     (scene.context.changes, scene.context.kept_up_with) = (Vec::new(), vec![Some(570.0); 2]);
     assert_eq!(scene.remedies(), ["more_members"], "so small a fall may be an error of either figure");
