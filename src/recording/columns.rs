@@ -8,13 +8,14 @@
 use std::collections::HashMap;
 use std::hash::{BuildHasherDefault, Hasher};
 
+use hashbrown::HashTable;
 use rmp::Marker;
 use rmp::encode::write_sint;
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 /// Stands where a figure was taken out. MessagePack never uses this byte.
 const HOLE: u8 = 0xc1;
-/// The most places whose last figure is remembered. Each takes about 50 bytes.
+/// The most places whose last figure is remembered. Each takes about 35 bytes.
 const REMEMBERED: usize = 4 << 20;
 /// The most figures in one text. While a column is read, each takes 16 bytes. A million partitions have 10 million.
 const MOST_FIGURES: usize = 32 << 20;
@@ -26,7 +27,8 @@ const DEEPEST: usize = 64;
 pub(super) struct Columns {
     /// Places and their figures, in the order in which they first appeared.
     last: Vec<(u64, Last)>,
-    indexes: HashMap<u64, usize, BuildHasherDefault<Same>>,
+    /// The index of each place. There are at most [`REMEMBERED`].
+    indexes: HashTable<u32>,
     /// The index after the last one in use. Frames repeat their order, so this saves most lookups.
     next: usize,
     /// Places that the writer has left out. The reader remembers them, so they count towards the limit.
@@ -179,7 +181,8 @@ impl Columns {
     /// The last figure at a place. [`Self::remember`] must follow.
     fn last(&mut self, place: u64) -> Last {
         if self.last.get(self.next).is_none_or(|(expected, _)| *expected != place) {
-            self.next = self.indexes.get(&place).copied().unwrap_or(self.last.len());
+            let found = self.indexes.find(place, |index| self.last[*index as usize].0 == place);
+            self.next = found.map_or(self.last.len(), |index| *index as usize);
         }
         self.last.get(self.next).map(|(_, last)| *last).unwrap_or_default()
     }
@@ -191,8 +194,8 @@ impl Columns {
         if let Some(known) = self.last.get_mut(self.next) {
             *known = entry;
         } else if self.last.len() + self.left_out < REMEMBERED {
-            self.indexes.insert(place, self.next);
             self.last.push(entry);
+            self.indexes.insert_unique(place, self.next as u32, |index| self.last[*index as usize].0);
         }
         self.next += 1;
     }

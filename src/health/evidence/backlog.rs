@@ -255,6 +255,10 @@ pub(super) fn conclude(
         let backlog = &mut reading.track.trouble_mut().backlog;
         (rates.slowest, rates.slowest_before) = backlog.compare_owners(&member.id, owner.busy_rate());
     }
+    // Until a group's rhythm is known, all its records in flight count as a backlog. Young ones leave nothing to keep.
+    if age <= AGE_MARGIN && owner.late_after.is_none() && !group.is_past {
+        reading.track.resolve(|it| _ = it.ages.take_if(|ages| it.backlog == Backlog::NONE && ages.is_forgettable()));
+    }
     let pace = rates.consumed.map_or(0.0, |rate| rate.per_second);
     reading.track.purge.observe(reading.poll.facts.start, reading.offset, pace);
     let is_safe = rates.in_flight || reading.track.purge.follows_commit() || group.is_past;

@@ -355,6 +355,8 @@ impl Polled {
 
 impl Polled {
     fn note_commits(&mut self, poll: &Poll<'_>) -> Option<Arc<PolledCommits>> {
+        // The log has the commits from now on.
+        self.commits.take_if(|_| !poll.alone);
         let commits = Arc::new(PolledCommits::new(poll.commits.as_ref()?, poll.wall, self.commits.as_deref()));
         self.commits = Some(Arc::clone(&commits));
         Some(commits)
