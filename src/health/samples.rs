@@ -5,6 +5,9 @@ use std::time::Duration;
 
 use crate::model::At;
 
+/// So many of the newest samples are searched one by one.
+const NEAR_END: usize = 8;
+
 /// A ring of values, oldest first. Each takes 16 bytes.
 ///
 /// If a value does not change, the ring keeps only its first and last sample, which loses nothing. Once the ring is
@@ -68,7 +71,7 @@ impl Samples {
     /// The samples from the last one of at most `value` on. The values must ascend.
     pub(super) fn since_value(&self, value: i64) -> impl Iterator<Item = (At, i64)> + '_ {
         // Most commits are near the end, where the samples are in the processor's cache.
-        let near_end = self.ring.iter().rev().take(8).position(|(_, sampled)| *sampled <= value);
+        let near_end = self.ring.iter().rev().take(NEAR_END).position(|(_, sampled)| *sampled <= value);
         let above = near_end.map_or_else(
             || self.ring.partition_point(|(_, sampled)| *sampled <= value),
             |newer| self.ring.len() - newer,
@@ -105,7 +108,9 @@ impl Samples {
     /// The values at `from`, and then at ever earlier times, each `step` before the last one. They are interpolated
     /// linearly between samples. After the newest sample the value stays the same. Before the oldest it is `None`.
     pub(crate) fn backwards(&self, from: At, step: Duration) -> impl Iterator<Item = Option<f64>> + '_ {
-        let mut next = self.ring.len();
+        // Most times are recent, where the samples are in the processor's cache.
+        let is_recent = self.ring.iter().rev().nth(NEAR_END).is_none_or(|(at, _)| *at <= from);
+        let mut next = if is_recent { self.ring.len() } else { self.ring.partition_point(|(at, _)| *at <= from) };
         (0u32..).map(move |back| {
             let at = from.minus(step * back);
             while next > 0 && self.ring[next - 1].0 > at {

@@ -274,10 +274,8 @@ impl Monitor {
         self.logs.recall(&ends, self.preferences.keep);
         self.no_past.retain(|topic, _| !ends.contains_key(topic));
         self.no_past.extend(unknown);
-        for (name, past) in groups {
-            self.backfill(&name, &past, coordinators, now);
-            touched.insert(name);
-        }
+        self.backfill(&groups, coordinators, now);
+        touched.extend(groups.into_keys());
         touched
     }
 
@@ -295,15 +293,22 @@ impl Monitor {
         readers
     }
 
-    /// Replays a group's historical commits to backfill its lag and verdict.
-    fn backfill(&mut self, id: &Name, past: &GroupPast, coordinators: Wall, now: At) {
+    /// Replays the historical commits of groups to backfill their lags and verdicts.
+    fn backfill(&mut self, groups: &BTreeMap<Name, GroupPast>, coordinators: Wall, now: At) {
         let Self { facts, logs, preferences, view, memory, history, reach, .. } = self;
-        let Some(group) = facts.groups.get(id) else { return };
         let fresh = fresh_after(facts.progress.unwrap_or_default());
         let context = BuildContext { facts, logs, now, started: view.started, fresh, preferences, past: None };
-        let rebalances = rebalances::summary(history, (id, group), &view::RebalanceView::default(), *reach, &context);
-        let backfill = past::Backfill { id, past, coordinators, group, rebalances: &rebalances.list, context };
-        backfill.run(memory.entry(id.clone()).or_default()).into_iter().for_each(|event| history.add(event));
+        let with_memory = groups.iter().filter_map(|(id, past)| {
+            let (group, none) = (facts.groups.get(id)?, view::RebalanceView::default());
+            let rebalances = rebalances::summary(history, (id, group), &none, *reach, &context).list;
+            let backfill = past::Backfill { id, past, coordinators, group, rebalances, context };
+            Some((backfill, memory.remove(id).unwrap_or_default()))
+        });
+        let mut backfills: Vec<_> = with_memory.collect();
+        for event in past::run_all(&mut backfills) {
+            history.add(event);
+        }
+        memory.extend(backfills.into_iter().map(|(backfill, memory)| (backfill.id.clone(), memory)));
     }
 
     /// The groups that a partial snapshot has news about.

@@ -3,8 +3,11 @@
 //! it holds are those of a dashboard that has watched all the time.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::num::NonZero;
 use std::ops::Bound::Excluded;
+use std::panic::resume_unwind;
 use std::sync::Arc;
+use std::thread;
 use std::time::Duration;
 
 use super::context::{BuildContext, Since};
@@ -28,6 +31,8 @@ const LEAST: Duration = Duration::from_secs(30);
 const STEADY: Duration = Duration::from_secs(60);
 /// With more groups than this, the time in which one has done nothing is replayed in a few long steps.
 const MANY_GROUPS: usize = 200;
+/// lagtop may share its machine with what it watches.
+const MAX_THREADS: usize = 4;
 
 /// The topics of these partitions whose past is not known, and why.
 pub(super) fn unknown(all: &BTreeMap<Name, NoPast>, partitions: &[PartitionView]) -> Vec<(Name, NoPast)> {
@@ -44,15 +49,31 @@ pub(super) struct Backfill<'a> {
     /// The facts about now.
     pub group: &'a Group,
     /// Newest first.
-    pub rebalances: &'a [Arc<Rebalance>],
+    pub rebalances: Arc<Vec<Arc<Rebalance>>>,
     pub context: BuildContext<'a>,
+}
+
+/// Replays the past of these groups, on several threads if they are many. Returns their events in their order.
+pub(super) fn run_all(backfills: &mut [(Backfill<'_>, Box<GroupMemory>)]) -> Vec<GroupEvent> {
+    let run = |part: &mut [(Backfill<'_>, Box<GroupMemory>)]| -> Vec<GroupEvent> {
+        part.iter_mut().flat_map(|(backfill, memory)| backfill.run(memory)).collect()
+    };
+    if backfills.len() <= MANY_GROUPS {
+        return run(backfills);
+    }
+    let threads = thread::available_parallelism().map_or(1, NonZero::get).min(MAX_THREADS);
+    let size = backfills.len().div_ceil(threads);
+    thread::scope(|scope| {
+        let parts: Vec<_> = backfills.chunks_mut(size).map(|part| scope.spawn(move || run(part))).collect();
+        parts.into_iter().flat_map(|part| part.join().unwrap_or_else(|panic| resume_unwind(panic))).collect()
+    })
 }
 
 impl Backfill<'_> {
     /// Replays the past, and remembers that instead of what `memory` has. Verdicts from before an outage stay as they
     /// were seen. Returns the events of the rest. Nothing happens if the past is known for too short a time, or if the
     /// monitor has missed nothing of it.
-    pub(super) fn run(&self, memory: &mut GroupMemory) -> Vec<GroupEvent> {
+    fn run(&self, memory: &mut GroupMemory) -> Vec<GroupEvent> {
         let BuildContext { facts: present, now: end, fresh, .. } = self.context;
         let missed = memory.tracker.missed(end, fresh);
         let Some(begin) = self.begin().filter(|begin| missed.is_none_or(|missed| *begin < missed)) else {

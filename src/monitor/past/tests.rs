@@ -359,3 +359,21 @@ fn among_many_groups_a_standstill_takes_few_moments_and_leads_to_the_same_verdic
         assert!(many.1 <= 12 && few.1 > 60, "{} and {} moments", many.1, few.1);
     }
 }
+
+#[test]
+fn groups_that_are_replayed_on_several_threads_each_get_their_own_past() {
+    let world = World::new(10, 5, &[(1000, Act::Hangs)], false);
+    let (mut body, mut past) = (world.snapshot(0), world.past());
+    let (group, trail) = (body.groups.remove("g").unwrap(), past.groups.remove("g").unwrap());
+    for number in 0..3 * MANY_GROUPS {
+        let id = Name::from(format!("{number:03}"));
+        body.groups.insert(id.clone(), group.clone());
+        past.groups.extend((number % 2 == 0).then(|| (id, trail.clone())));
+    }
+    let mut monitor = Monitor::default();
+    monitor.fold(Frame::Hello(Hello::default()));
+    monitor.fold(Frame::Past(Stamped { at: At(0), body: past }));
+    monitor.fold(Frame::Full(Stamped { at: At(0), body }));
+    let has_past: Vec<bool> = monitor.view().groups.iter().map(|group| group.lived_since.is_some()).collect();
+    assert_eq!(has_past, [true, false].repeat(3 * MANY_GROUPS / 2));
+}
