@@ -115,7 +115,7 @@ async fn observe(
     let mut next_poll = Some(Instant::now());
     let mut forced = false;
     loop {
-        if forced || next_poll.is_some_and(|at| at <= Instant::now()) {
+        if forced || next_poll.is_some_and(|at| at <= Instant::now() || poller.can_complete_first_look()) {
             let began = Instant::now();
             let partial = polled(&mut poller, std::mem::take(&mut forced), &mut trouble, output).await;
             let at = clock.now();

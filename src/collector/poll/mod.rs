@@ -58,11 +58,21 @@ fn was_paused(began: At, took: Duration, state: &ClusterState) -> bool {
     state.clock.now().since(began) > took + MAX_PAUSE
 }
 
+/// Whether a poll has had everything that a first verdict needs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum FirstLook {
+    Incomplete,
+    /// The last poll ended while the history was being read.
+    AwaitsHistory,
+    Complete,
+}
+
 pub(super) struct Poller {
     pub interval: Duration,
     /// The groups on screen. `None` treats all groups alike.
     pub on_screen: Option<Vec<Name>>,
     polls: u64,
+    first_look: FirstLook,
     calls: Calls,
     state: ClusterState,
     listing: Listing,
@@ -90,6 +100,7 @@ impl Poller {
             interval: Duration::ZERO,
             on_screen: None,
             polls: 0,
+            first_look: FirstLook::Incomplete,
             calls: Calls::new(client),
             listing: Listing::default(),
             metadata: Metadata::default(),
@@ -143,9 +154,16 @@ impl Poller {
         self.wait_for(|call| matches!(call, Call::Probe), probe::PATIENCE).await;
 
         self.polls += 1;
+        let all_seen = self.has_seen_all() && self.probe.is_over();
+        self.first_look = match self.first_look {
+            _ if all_seen => FirstLook::Complete,
+            FirstLook::Complete => FirstLook::Complete,
+            _ if self.awaits_history() => FirstLook::AwaitsHistory,
+            _ => FirstLook::Incomplete,
+        };
         self.state.delta.progress = Some(Progress {
             polls: self.polls,
-            all_seen: self.has_seen_all() && self.probe.is_over(),
+            all_seen,
             interval_ms: millis(self.interval),
             took_ms: millis(began.elapsed()),
             delay_ms: millis(slowness::delay(&self.calls)),
@@ -320,6 +338,18 @@ impl Poller {
             && self.past.is_settled()
             && !calls.unanswered().any(is_awaited)
             && !(self.interval.is_zero() && slowness::is_undecided(calls, state))
+    }
+
+    /// Whether the start of a coordinator log, its history, or the past of a log is on its way.
+    fn awaits_history(&self) -> bool {
+        log::is_reading_history(&self.state)
+            || self.calls.unanswered().any(|(call, _)| matches!(call, Call::LogStart(_)))
+            || !self.past.is_settled()
+    }
+
+    /// Whether the history that the first look was waiting for has arrived. The next poll is due at once then.
+    pub(super) fn can_complete_first_look(&self) -> bool {
+        self.first_look == FirstLook::AwaitsHistory && !self.awaits_history()
     }
 
     /// Whether a slow broker is all that keeps the log from being current. Waiting would not help then.

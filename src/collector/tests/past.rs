@@ -34,6 +34,17 @@ async fn every_lagging_partition_gets_its_past_whole_groups_at_a_time_and_the_wo
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_first_look_ends_with_the_history_and_not_with_the_next_interval() {
+    let fate = |is_history| Fate { before: seconds(if is_history { 5 } else { 0 }), ..Fate::default() };
+    let mut cluster = Scripted::new(readers(), move |api, _, at| fate(api == Api::Fetch && at < At(1000)));
+    cluster.log_base = Some(10_000_000);
+    let seen = watch(&Arc::new(cluster), 60, tokio::time::sleep(seconds(100))).await;
+    let progress = |second| seen.at(second).progress;
+    assert_eq!([2, 10].map(|second| progress(second).all_seen), [false, true]);
+    assert_eq!([59, 100].map(|second| progress(second).polls - progress(10).polls), [0, 1]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_subscription_without_a_commit_gets_the_age_of_its_oldest_record() {
     let readers = vec![Reader::new("new", 1, "t", Pace::Never)];
     let seen = watch_for(Scripted::new(readers, |_, _, _| Fate::default()), 5).await;
