@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::advice::rate;
 use super::lag_rise::FlowHistory;
 use super::rebalances::{CauseKind, Summary};
-use super::tuning::{BEFORE_CHANGE, CHANGE_LEAD, COMPLETE, ONE_CHANGE, RATE_NOISE};
+use super::tuning::{BEFORE_CHANGE, CHANGE_LEAD, COMPLETE, MAX_DEPLOYMENTS, ONE_CHANGE, RATE_NOISE};
 use super::{Incident, Severity};
 use crate::model::figures::plural;
 use crate::model::{At, Name, Wall};
@@ -127,7 +127,7 @@ impl History<'_> {
             });
             let replaced = joined.min(gone);
             // Members that come and go again and again were not changed by anybody, and neither was a new group.
-            let is_churn = replaced > 2 * counts.0.max(counts.1);
+            let is_churn = replaced > (MAX_DEPLOYMENTS + 1) * counts.0.max(counts.1);
             let is_birth = counts.0 == 0 && self.rebalances.since.is_some_and(|it| began.since(it) <= ONE_CHANGE);
             let replaced = replaced.min(counts.0);
             if (counts.0 != counts.1 || replaced > 0 || assignor.is_some()) && !is_churn && !is_birth {
