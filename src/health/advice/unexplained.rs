@@ -20,7 +20,8 @@ pub(crate) fn place_to_look(verdict: Verdict) -> Option<&'static str> {
         Verdict::Rewound => "Find out who moved the offsets back: a reset, a seek, or a restart from a checkpoint",
         Verdict::Rebalancing => "Check the logs of the members that leave or do not join, and whether they restart",
         Verdict::Unknown => "Watch the next commits, and check the consumers' logs meanwhile",
-        Verdict::CatchingUp | Verdict::Empty | Verdict::Ok => return None,
+        Verdict::CatchingUp => "Check that the partitions that wait move when their turn comes",
+        Verdict::Empty | Verdict::Ok => return None,
     })
 }
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::health::tuning::{DRAINS_FOR, RECOVERY};
+use crate::health::tuning::{DRAINS_FOR, RECOVERY, USUAL_PEAK};
 use crate::health::{Direction, TimeLag};
 use crate::model::At;
 
@@ -17,6 +17,13 @@ pub(crate) struct GroupBacklog {
     pub has_new_owners: bool,
     /// Not even the records in flight have waited for long, unless commits are rare.
     pub is_gone: bool,
+}
+
+impl GroupBacklog {
+    /// Whether its oldest record has waited longer than in any usual peak.
+    pub(super) fn is_old(&self, threshold: Duration) -> bool {
+        self.oldest.at_least().is_some_and(|age| age > threshold.mul_f64(USUAL_PEAK))
+    }
 }
 
 /// The partitions that are more than `--time-lag` behind.

@@ -6,7 +6,7 @@ mod course;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::tuning::{AFTER_RELAPSE, CALM_FOR, DRAINS_FOR, MILDER_AFTER, RECOVERY, SHORTEST, USUAL_PEAK};
+use super::tuning::{AFTER_RELAPSE, CALM_FOR, DRAINS_FOR, MILDER_AFTER, RECOVERY, SHORTEST};
 use super::verdict::{Distance, Position, Silence, Unread, Unresolved};
 use super::{Direction, Finding, Judgement, Reason, Severity, TimeLag, Verdict};
 use crate::model::{At, Name};
@@ -103,6 +103,8 @@ pub(crate) struct Incidents {
     relapses: u32,
     /// How often it has gone from STOPPED back to STALLED since then.
     returns: u32,
+    /// When it last stopped being behind.
+    recovered_at: Option<At>,
     course: Course,
     was_fine: bool,
 }
@@ -141,6 +143,12 @@ impl Incidents {
                         Reason::Silence(Silence::Stuck { .. } | Silence::CrashLoop { .. })
                     ),
                 });
+            } else if let Some(open) = open.filter(|open| open.awaits_turn(&judged)) {
+                self.partitions.push(OpenPartition {
+                    verdict: Verdict::Lagging,
+                    severity: Severity::Warn,
+                    ..open.clone()
+                });
             }
         }
         carried
@@ -148,6 +156,26 @@ impl Incidents {
 
     /// The verdict on the group, from the one that its partitions lead to.
     pub(crate) fn review_group(
+        &mut self,
+        judgement: Judgement,
+        backlog: GroupBacklog,
+        threshold: Duration,
+        now: At,
+    ) -> Judgement {
+        let mut judgement = self.hold_verdict(judgement, backlog, threshold, now);
+        // The total may fall while a partition is stuck. Only its own commit tells that from waiting for its turn.
+        if judgement.rank() == (Severity::Note, Verdict::CatchingUp)
+            && backlog.is_old(threshold)
+            && let Some(since) = self.partitions.iter().map(|open| open.since).min()
+        {
+            let (verdict, severity) = (Verdict::CatchingUp, Severity::Warn);
+            judgement.carry(Unresolved { verdict, severity, lasting: now.since(since), time: backlog.oldest });
+        }
+        judgement
+    }
+
+    /// Keeps a verdict until a milder one has held for long enough.
+    fn hold_verdict(
         &mut self,
         mut judgement: Judgement,
         backlog @ GroupBacklog { oldest, trend, overdue, .. }: GroupBacklog,
@@ -161,7 +189,7 @@ impl Incidents {
         };
         let is_troubled = self.shown.is_some_and(|(severity, ..)| severity <= Severity::Warn);
         self.course.follow(overdue, is_troubled, now);
-        let is_old = oldest.at_least().is_some_and(|age| age > threshold.mul_f64(USUAL_PEAK));
+        let is_old = backlog.is_old(threshold);
         let has = |is: fn(&Reason) -> bool| judgement.reasons.iter().any(|finding| is(&finding.reason));
         let awaits_trend = has(|it| matches!(it, Reason::Distance(Distance::Behind { .. } | Distance::NoTrend { .. })));
         let was_draining = self.shown.is_some_and(|(_, verdict, _)| verdict == Verdict::CatchingUp);
@@ -169,12 +197,12 @@ impl Incidents {
         // after an outage, cannot tell.
         let was_seen = (was_draining || self.was_fine) && overdue.partitions > 0 && !overdue.had_outage;
         if was_seen && awaits_trend && judgement.rank() == (Severity::Warn, Verdict::Unknown) {
-            let leads = judgement
-                .reasons
-                .iter_mut()
-                .filter(|it| (it.severity, it.verdict) == (Severity::Warn, Verdict::Unknown));
-            leads.for_each(|finding| finding.verdict = Verdict::Lagging);
-            judgement.verdict = Verdict::Lagging;
+            rename(&mut judgement, Verdict::Lagging);
+        }
+        // The rest of a backlog is in flight just after a commit, and not just before the next one.
+        let has_just_recovered = self.shown.is_none() && self.recovered_at.is_some_and(|at| now.since(at) < DRAINS_FOR);
+        if has_just_recovered && !is_old && judgement.rank() == (Severity::Note, Verdict::CatchingUp) {
+            rename(&mut judgement, Verdict::Ok);
         }
         if judgement.verdict == Verdict::CatchingUp && is_old && self.course.contradicts_draining() {
             judgement = carry(judgement, Severity::Warn, Verdict::Lagging);
@@ -201,10 +229,8 @@ impl Incidents {
             return judgement;
         };
         // The verdict has become milder. What drains is not stuck, even if its recovery is not proven.
-        let (severity, verdict) = match (verdict, judgement.verdict) {
-            (Verdict::Stalled, Verdict::CatchingUp) => (Severity::Warn, Verdict::Lagging),
-            _ => (severity, verdict),
-        };
+        let is_unstuck = (verdict, judgement.verdict) == (Verdict::Stalled, Verdict::CatchingUp);
+        let (severity, verdict) = if is_unstuck { (Severity::Warn, Verdict::Lagging) } else { (severity, verdict) };
         let after_relapse = AFTER_RELAPSE.0.saturating_mul(self.relapses.saturating_pow(2)).min(AFTER_RELAPSE.1);
         let is_near = oldest.at_least().is_some_and(|age| age > threshold / 2);
         let is_unproven = is_old && !self.course.has_fallen();
@@ -238,12 +264,14 @@ impl Incidents {
         };
         if now.since(at) >= wait {
             self.shown = is_behind.then_some((judgement.severity, judgement.verdict, now));
-            (self.relapses, self.returns) = if is_behind { (self.relapses, self.returns) } else { (0, 0) };
+            if !is_behind {
+                (self.relapses, self.returns, self.recovered_at) = (0, 0, Some(now));
+            }
             return judgement;
         }
         let drains = judgement.verdict == Verdict::Ok && trend == Direction::Falling && now.since(at) >= after_relapse;
         if verdict != Verdict::CatchingUp && !drains {
-            return carry(judgement, severity, verdict);
+            return carry(judgement, severity, if is_unstuck { Verdict::CatchingUp } else { verdict });
         }
         self.shown = Some((Severity::Note, Verdict::CatchingUp, at));
         (judgement.severity, judgement.verdict) = (Severity::Note, Verdict::CatchingUp);
@@ -309,6 +337,13 @@ impl Incidents {
     }
 }
 
+/// Gives a judgement, and the findings that decide it, another verdict of the same severity.
+fn rename(judgement: &mut Judgement, verdict: Verdict) {
+    let rank = judgement.rank();
+    judgement.reasons.iter_mut().filter(|it| (it.severity, it.verdict) == rank).for_each(|it| it.verdict = verdict);
+    judgement.verdict = verdict;
+}
+
 /// Whether a finding is trouble that lasts until the partition recovers. A leap of the commit is over when it is seen.
 fn is_trouble(finding: &Finding) -> bool {
     finding.severity <= Severity::Warn
@@ -321,10 +356,18 @@ fn is_trouble(finding: &Finding) -> bool {
 }
 
 impl OpenPartition {
+    /// Whether it only catches up by the trend of its owner, and has not moved since it was in trouble.
+    fn awaits_turn(&self, judged: &Judged<'_>) -> bool {
+        judged.judgement.verdict == Verdict::CatchingUp && judged.commit == self.commit
+    }
+
     /// What stays of this trouble, if the new verdict is inconclusive and would say less.
     fn unresolved(&self, judged: &Judged<'_>, now: At) -> Option<Unresolved> {
         let new = judged.judgement;
-        if new.severity < self.severity || !new.is_inconclusive() {
+        // That an age is usual excuses new trouble, but ends none.
+        let is_usual = |it: &Finding| matches!(it.reason, Reason::Distance(Distance::UsualPeak { .. }));
+        let is_only_excused = judged.commit == self.commit && new.reasons.iter().any(is_usual);
+        if new.severity < self.severity || !(new.is_inconclusive() || is_only_excused) {
             return None;
         }
         let is_unread = |it: &Finding| {
