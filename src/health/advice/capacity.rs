@@ -252,9 +252,9 @@ pub(crate) const MORE_MEMBERS: Remedy = Remedy {
            [option](#options) clears it in time. lagtop simulates each number of members with the group's own \
            assignor. A new member gets the median capacity, and the numbers plan with 85 % of each. More than twice \
            the members is advised in a first step that shows whether the group scales. Not while the effect of the \
-           last new members is unknown. Figures: `members`, `most`, `drain_within_ms`, `to_fall` and `in_time` (the \
-           members that shrink the lag, and that clear it in time), `first_step`. Settings: `tasks.max`, \
-           `num.stream.threads`.",
+           last new members is unknown, or none although all are busy. Figures: `members`, `most`, `drain_within_ms`, \
+           `to_fall` and `in_time` (the members that shrink the lag, and that clear it in time), `first_step`. \
+           Settings: `tasks.max`, `num.stream.threads`.",
 };
 
 fn more_members(case: &Case<'_>) -> Option<Found> {
@@ -262,8 +262,8 @@ fn more_members(case: &Case<'_>) -> Option<Found> {
     if !lacks_capacity(case) || better.is_some_and(|drain| matches!(drain, Drain::In(_)) && !is_late(case, drain)) {
         return None;
     }
-    // The capacities are from before the last members came.
-    if case.scale_out().is_some_and(|change| change.after.is_none()) {
+    // The capacities are from before the last members came, or those work at their limit and have added nothing.
+    if case.scale_out().is_some_and(|it| it.after.is_none() || (is_saturated(case) && it.after <= it.before)) {
         return None;
     }
     let Needed { to_fall, in_time, most } = case.planner.needed(case.drain_within)?;

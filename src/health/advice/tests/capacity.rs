@@ -129,6 +129,8 @@ fn a_scale_out_is_not_advised_again_until_it_has_helped() {
     scene.context.changes = vec![Change { ended: long_ago, ..change((1, 2), 0, 1000.0, None) }];
     assert_eq!(causes(&scene), ["shared_limit", "costly_records"]);
     assert_eq!(scene.remedies(), ["where_to_look"], "its effect is still not measured");
+    scene.context.changes = vec![change((4, 5), 0, 1000.0, Some(990.0))];
+    assert_eq!(scene.remedies(), ["where_to_look"], "the step is too small to prove a shared limit");
     // The last members got no partitions.
     scene.context.changes = vec![change((1, 2), 0, 1000.0, Some(1000.0)), change((2, 5), 0, 1000.0, Some(1000.0))];
     assert_eq!(scene.remedies(), ["shared_limit"]);
