@@ -152,7 +152,7 @@ fn patience(reading: &Reading<'_>, owner: &ConsumerState<'_>, rhythm: Duration, 
         (None, _) if owner.late_after.is_some() && reading.outlasts_any_cycle(now) => LEAST_PATIENCE.max(2 * rhythm),
         (None, _) => PATIENCE.max(2 * rhythm),
     };
-    let batch = (2 * reading.track.trouble().backlog.longest_batch).min(PATIENCE);
+    let batch = (2 * reading.track.trouble().backlog.longest_batch).min(LONGEST_CYCLE);
     usual.max(batch).max(owner.late_after.unwrap_or_default())
 }
 

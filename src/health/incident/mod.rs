@@ -103,8 +103,8 @@ pub(crate) struct Incidents {
     relapses: u32,
     /// How often it has gone from STOPPED back to STALLED since then.
     returns: u32,
-    /// When it last stopped being behind.
-    recovered_at: Option<At>,
+    /// Since when a group that was fine drains a young backlog.
+    drains_since: Option<At>,
     course: Course,
     was_fine: bool,
 }
@@ -199,9 +199,11 @@ impl Incidents {
         if was_seen && awaits_trend && judgement.rank() == (Severity::Warn, Verdict::Unknown) {
             rename(&mut judgement, Verdict::Lagging);
         }
-        // The rest of a backlog is in flight just after a commit, and not just before the next one.
-        let has_just_recovered = self.shown.is_none() && self.recovered_at.is_some_and(|at| now.since(at) < DRAINS_FOR);
-        if has_just_recovered && !is_old && judgement.rank() == (Severity::Note, Verdict::CatchingUp) {
+        // The rest of a backlog may pass the threshold just before it is gone.
+        let is_rest =
+            self.was_fine && self.shown.is_none() && judgement.rank() == (Severity::Note, Verdict::CatchingUp);
+        self.drains_since = (is_rest && !is_old).then(|| self.drains_since.unwrap_or(now));
+        if self.drains_since.is_some_and(|since| now.since(since) < DRAINS_FOR) {
             rename(&mut judgement, Verdict::Ok);
         }
         if judgement.verdict == Verdict::CatchingUp && is_old && self.course.contradicts_draining() {
@@ -264,9 +266,7 @@ impl Incidents {
         };
         if now.since(at) >= wait {
             self.shown = is_behind.then_some((judgement.severity, judgement.verdict, now));
-            if !is_behind {
-                (self.relapses, self.returns, self.recovered_at) = (0, 0, Some(now));
-            }
+            (self.relapses, self.returns) = if is_behind { (self.relapses, self.returns) } else { (0, 0) };
             return judgement;
         }
         let drains = judgement.verdict == Verdict::Ok && trend == Direction::Falling && now.since(at) >= after_relapse;
