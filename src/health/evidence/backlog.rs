@@ -190,10 +190,12 @@ pub(super) fn conclude(
         (Some(frontier), None)
             if !stalled_for.is_zero() && (reading.poll.owner.is_some() || owner.moved_alone_ago.is_some()) =>
         {
+            // A partition may miss the first fetch of its new owner, and come last in the second.
+            let owned_for = reading.track.handover.map_or(Duration::MAX, |handover| now.since(handover.first));
             let backlog = &mut reading.track.trouble_mut().backlog;
             backlog.refetched(context.rebalanced_at);
             backlog.passed_over(frontier, stalled_for, age, has_moved, now);
-            if backlog.turn == (Turn::Overtaken { is_proven: true }) && stalled_for > patience {
+            if backlog.turn == (Turn::Overtaken { is_proven: true }) && stalled_for.min(owned_for) > patience {
                 backlog.turn = Turn::Stuck;
             }
         }

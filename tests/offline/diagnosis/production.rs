@@ -51,6 +51,14 @@ fn records_that_wait_are_trouble_whoever_owns_them() {
 }
 
 #[test]
+fn a_new_owner_has_time_to_come_to_a_partition() {
+    // A rolling restart of `benches/diagnosis` ends at 00:49:20. The new owner first reads partition 6 at 00:50:02.
+    let is_blamed = |group: &GroupView| is(group, Verdict::Stalled) || advises(group, "stuck_record");
+    throughout("handover/zipf-dynamic-2", "00:49:00", END, |group| !is_blamed(group));
+    at("handover/zipf-dynamic-2", "00:49:58", is_trouble);
+}
+
+#[test]
 fn a_first_look_finds_a_stuck_partition_beside_a_backlog() {
     at("stuck-first-look/settlement", END, |group| is(group, Verdict::Stalled));
     at("stuck-first-advice/payment-service", END, |it| is(it, Verdict::Stalled) && !advises(it, "slow_member"));
