@@ -169,7 +169,7 @@ fn add_members(view: &mut GroupView, description: &Description, speeds: &[Speed]
             reset,
             reconciling: members.iter().any(|member| member.reconciling),
             capacity: &capacity,
-            rebalance: progress::rebalance_time(&view.rebalances),
+            rebalance: progress::rebalance_time(&view.rebalances, &description.members),
         });
         judge(view, basis, &mut members);
     }
