@@ -274,6 +274,27 @@ fn a_share_group_whose_log_is_not_read_any_more_is_stale() {
 }
 
 #[test]
+fn a_share_group_has_not_moved_back_when_only_its_start_offset_is_known() {
+    use crate::model::{ShareOffsets, SharePartition};
+    let moves_back_with = |done: i32| {
+        let mut monitor = Monitor::default();
+        monitor.fold(hello());
+        for (number, done, unread_from) in [(0, 50, Some(150)), (1, done, None)] {
+            let Frame::Partial(Stamped { at, mut body }) = poll(number, "b") else { panic!("no poll") };
+            for group in body.groups.values_mut() {
+                let state = SharePartition { start: Some(100), done: Some(done), unread_from, until: None };
+                let topics = [("t".into(), [(0, state)].into())].into();
+                (group.kind, group.share) = (GroupKind::Share, Some(ShareOffsets { at, topics, incomplete: false }));
+            }
+            monitor.fold(Frame::Partial(Stamped { at, body }));
+        }
+        monitor.view().groups[0].partitions[0].signs.rewound.is_some()
+    };
+    assert!(!moves_back_with(50));
+    assert!(moves_back_with(0), "a reset leaves nothing done");
+}
+
+#[test]
 fn rates_and_forecast_come_with_time() {
     use crate::health::{Drain, Rate};
     let mut monitor = Monitor::default();
