@@ -11,6 +11,8 @@ const fn seconds(seconds: u64) -> Duration {
 
 /// When a commit is overdue if the group's rhythm is not known. This is the default of `max.poll.interval.ms`.
 pub const PATIENCE: Duration = seconds(300);
+/// The same until the first commit. A delay or a checkpoint interval of five minutes is common, and a commit follows it.
+pub(crate) const FIRST_PATIENCE: Duration = PATIENCE.saturating_add(COMMIT_GRACE);
 /// The longest commit cycle that lagtop allows for before it has seen one: checkpoints every 10 minutes, and a margin.
 pub(crate) const LONGEST_CYCLE: Duration = seconds(660);
 /// Three default commit intervals. A commit may be this much later than usual.

@@ -11,9 +11,9 @@ use super::track::Reading;
 use super::{AgeTrend, CommitSigns, Context, PartitionEvidence};
 use crate::health::membership::{self, StalledPartition};
 use crate::health::tuning::{
-    AGE_MARGIN, ARRIVES, COMMIT_GRACE, CRASH_LOOP_OWNERS, CRASH_LOOP_TIME, DRAINS_FOR, GROWS_FOR, INPUT_FELL,
-    LEAST_PATIENCE, LONG_CYCLE, LONGEST_CYCLE, OVERTAKEN_BY, PATIENCE, PAUSE_SPREAD, PEAK_SPREAD, RHYTHM_MARGIN,
-    SHORTEST,
+    AGE_MARGIN, ARRIVES, COMMIT_GRACE, CRASH_LOOP_OWNERS, CRASH_LOOP_TIME, DRAINS_FOR, FIRST_PATIENCE, GROWS_FOR,
+    INPUT_FELL, LEAST_PATIENCE, LONG_CYCLE, LONGEST_CYCLE, OVERTAKEN_BY, PATIENCE, PAUSE_SPREAD, PEAK_SPREAD,
+    RHYTHM_MARGIN, SHORTEST,
 };
 use crate::health::{Direction, Rate, TimeLag};
 use crate::model::{At, Name};
@@ -150,6 +150,7 @@ fn patience(reading: &Reading<'_>, owner: &ConsumerState<'_>, rhythm: Duration, 
         (Some(_), _) => (rhythm * PAUSE_SPREAD).clamp(LEAST_PATIENCE, PATIENCE).max(2 * rhythm),
         (None, Reader::Group) if owner.moved_alone_ago.is_some() && owner.late_after.is_none() => LONGEST_CYCLE,
         (None, _) if owner.late_after.is_some() && reading.outlasts_any_cycle(now) => LEAST_PATIENCE.max(2 * rhythm),
+        (None, _) if owner.late_after.is_none() => FIRST_PATIENCE.max(2 * rhythm),
         (None, _) => PATIENCE.max(2 * rhythm),
     };
     let batch = (2 * reading.track.trouble().backlog.longest_batch).min(LONGEST_CYCLE);

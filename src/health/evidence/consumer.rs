@@ -8,7 +8,7 @@ use super::{Context, PartitionRates, Speed};
 use crate::assign::client::Client;
 use crate::health::progress::{CommitTime, ConsumerProgress, Offsets};
 use crate::health::tuning::{
-    COMMIT_GRACE, INPUT_WINDOW, LEAST_PATIENCE, LONGEST_CYCLE, MAX_UNCOMMITTED, PATIENCE, SHORTEST,
+    COMMIT_GRACE, FIRST_PATIENCE, INPUT_WINDOW, LEAST_PATIENCE, LONGEST_CYCLE, MAX_UNCOMMITTED, SHORTEST,
 };
 use crate::health::{Direction, LogHistory, PartitionLag, Rate};
 use crate::model::{At, GroupKind, Member, Name};
@@ -187,7 +187,7 @@ impl Consumer {
                 Some(late) => late.max(context.rhythm),
                 None if readings.iter().any(|reading| reading.outlasts_any_cycle(group.now)) => 2 * SHORTEST,
                 None if reader == Reader::Group => LONGEST_CYCLE,
-                None => PATIENCE,
+                None => FIRST_PATIENCE,
             };
         let lag: f64 = readings.iter().map(|reading| reading.records() as f64).sum();
         let throughput = progress.throughput().unwrap_or(0.0);
