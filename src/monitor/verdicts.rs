@@ -41,6 +41,7 @@ pub(super) fn judge_all(
             topic: &it.topic,
             partition: it.partition,
             commit: it.commit,
+            lag: it.lag.records().unwrap_or(0),
             time_lag: it.time_lag,
             judgement: &it.judgement,
         });
@@ -75,9 +76,14 @@ fn backlog(group: &GroupView, now: Option<Wall>) -> GroupBacklog {
     GroupBacklog {
         oldest: progress::time_lag(behind()),
         trend: forecasts::trend(group.partitions.iter()),
+        drain: group.drains.unwrap_or_default().group.drain,
         overdue,
         has_new_owners: rebalancing(group).is_some()
             || now.zip(group.rebalances.list.first()).is_some_and(|(now, last)| now.since(last.ended) < DRAINS_FOR),
+        awaits_new_owner: group
+            .partitions
+            .iter()
+            .any(|it| it.signs.new_owners > 0 && it.time_lag.at_least() > Some(AGE_MARGIN)),
         is_gone: progress::time_lag(group.partitions.iter().filter(|it| !it.rates.awaits_commit)).at_least()
             <= Some(AGE_MARGIN),
     }

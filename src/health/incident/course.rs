@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use crate::health::tuning::{DRAINS_FOR, RECOVERY, USUAL_PEAK};
-use crate::health::{Direction, TimeLag};
+use crate::health::{Direction, Drain, TimeLag};
 use crate::model::At;
 
 /// The records of a group that are not in flight.
@@ -12,9 +12,12 @@ pub(crate) struct GroupBacklog {
     /// The age of the oldest.
     pub oldest: TimeLag,
     pub trend: Direction,
+    pub drain: Drain,
     pub overdue: Overdue,
     /// The group is rebalancing, or was a moment ago.
     pub has_new_owners: bool,
+    /// Records wait in a partition that its new owner has not committed yet.
+    pub awaits_new_owner: bool,
     /// Not even the records in flight have waited for long, unless commits are rare.
     pub is_gone: bool,
 }
@@ -23,6 +26,10 @@ impl GroupBacklog {
     /// Whether its oldest record has waited longer than in any usual peak.
     pub(super) fn is_old(&self, threshold: Duration) -> bool {
         self.oldest.at_least().is_some_and(|age| age > threshold.mul_f64(USUAL_PEAK))
+    }
+
+    pub(super) fn is_nearly_gone(&self) -> bool {
+        self.drain == Drain::Done || matches!(self.drain, Drain::In(time) if time <= DRAINS_FOR)
     }
 }
 

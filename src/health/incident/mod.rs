@@ -73,6 +73,7 @@ pub(crate) struct Judged<'a> {
     pub topic: &'a Name,
     pub partition: i32,
     pub commit: Option<i64>,
+    pub lag: u64,
     pub time_lag: TimeLag,
     pub judgement: &'a Judgement,
 }
@@ -82,7 +83,9 @@ pub(crate) struct Judged<'a> {
 struct OpenPartition {
     topic: Name,
     partition: i32,
+    /// Its commit and lag when the rules last found trouble.
     commit: Option<i64>,
+    lag: u64,
     verdict: Verdict,
     severity: Severity,
     since: At,
@@ -103,8 +106,6 @@ pub(crate) struct Incidents {
     relapses: u32,
     /// How often it has gone from STOPPED back to STALLED since then.
     returns: u32,
-    /// Since when a group that was fine drains a young backlog.
-    drains_since: Option<At>,
     course: Course,
     was_fine: bool,
 }
@@ -135,6 +136,7 @@ impl Incidents {
                     topic: judged.topic.clone(),
                     partition: judged.partition,
                     commit: judged.commit,
+                    lag: judged.lag,
                     verdict: if finding.verdict == Verdict::Rebalancing { Verdict::Lagging } else { finding.verdict },
                     severity: finding.severity,
                     since: open.map_or(now, |open| open.since),
@@ -143,7 +145,7 @@ impl Incidents {
                         Reason::Silence(Silence::Stuck { .. } | Silence::CrashLoop { .. })
                     ),
                 });
-            } else if let Some(open) = open.filter(|open| open.awaits_turn(&judged)) {
+            } else if let Some(open) = open.filter(|open| open.has_not_gained(&judged)) {
                 self.partitions.push(OpenPartition {
                     verdict: Verdict::Lagging,
                     severity: Severity::Warn,
@@ -163,7 +165,7 @@ impl Incidents {
         now: At,
     ) -> Judgement {
         let mut judgement = self.hold_verdict(judgement, backlog, threshold, now);
-        // The total may fall while a partition is stuck. Only its own commit tells that from waiting for its turn.
+        // The total may fall while a partition is stuck or falls behind. Only its own lag tells that from waiting its turn.
         if judgement.rank() == (Severity::Note, Verdict::CatchingUp)
             && backlog.is_old(threshold)
             && let Some(since) = self.partitions.iter().map(|open| open.since).min()
@@ -200,10 +202,8 @@ impl Incidents {
             rename(&mut judgement, Verdict::Lagging);
         }
         // The rest of a backlog may pass the threshold just before it is gone.
-        let is_rest =
-            self.was_fine && self.shown.is_none() && judgement.rank() == (Severity::Note, Verdict::CatchingUp);
-        self.drains_since = (is_rest && !is_old).then(|| self.drains_since.unwrap_or(now));
-        if self.drains_since.is_some_and(|since| now.since(since) < DRAINS_FOR) {
+        let is_rest = self.was_fine && self.shown.is_none() && backlog.is_nearly_gone() && !is_old;
+        if is_rest && judgement.rank() == (Severity::Note, Verdict::CatchingUp) {
             rename(&mut judgement, Verdict::Ok);
         }
         if judgement.verdict == Verdict::CatchingUp && is_old && self.course.contradicts_draining() {
@@ -236,6 +236,7 @@ impl Incidents {
         let after_relapse = AFTER_RELAPSE.0.saturating_mul(self.relapses.saturating_pow(2)).min(AFTER_RELAPSE.1);
         let is_near = oldest.at_least().is_some_and(|age| age > threshold / 2);
         let is_unproven = is_old && !self.course.has_fallen();
+        let is_unread = !backlog.is_gone || backlog.awaits_new_owner;
         let wait = match (verdict, judgement.verdict) {
             // An owner's backlog passes from one of its partitions to the next.
             (Verdict::Lagging, Verdict::Lagging | Verdict::Unknown) if awaits_trend => {
@@ -250,12 +251,11 @@ impl Incidents {
                 Duration::MAX
             }
             (Verdict::Lagging | Verdict::Stopped, Verdict::CatchingUp) if is_unproven => after_relapse.max(RECOVERY.0),
-            (Verdict::Lagging, Verdict::CatchingUp) if is_old => after_relapse.max(SHORTEST),
-            (Verdict::Lagging, Verdict::CatchingUp) => after_relapse,
+            (Verdict::Lagging, Verdict::CatchingUp) => after_relapse.max(SHORTEST),
             // In a storm, each rebalance hides the backlog for a moment.
             (Verdict::Lagging, Verdict::Rebalancing) if judgement.severity == severity => AFTER_RELAPSE.0,
             // A member that is back may crash again before it reads.
-            (Verdict::Stopped, Verdict::Ok) if severity == Severity::Note && !backlog.is_gone => MILDER_AFTER,
+            (Verdict::Stopped, Verdict::Ok) if severity == Severity::Note && is_unread => MILDER_AFTER,
             (_, Verdict::Ok | Verdict::Empty) if severity == Severity::Note => Duration::ZERO,
             // A crashing member comes and goes, and so do the signs of its life.
             (Verdict::Stalled, Verdict::Stopped) if judgement.severity == severity && self.returns > 1 => {
@@ -356,16 +356,18 @@ fn is_trouble(finding: &Finding) -> bool {
 }
 
 impl OpenPartition {
-    /// Whether it only catches up by the trend of its owner, and has not moved since it was in trouble.
-    fn awaits_turn(&self, judged: &Judged<'_>) -> bool {
-        judged.judgement.verdict == Verdict::CatchingUp && judged.commit == self.commit
+    /// Whether it only catches up by the trend of its owner: its own lag is not clearly below that of its trouble.
+    fn has_not_gained(&self, judged: &Judged<'_>) -> bool {
+        let has_fallen = judged.commit != self.commit && judged.lag as f64 <= (1.0 - RECOVERY.1) * self.lag as f64;
+        judged.judgement.verdict == Verdict::CatchingUp && !has_fallen
     }
 
     /// What stays of this trouble, if the new verdict is inconclusive and would say less.
     fn unresolved(&self, judged: &Judged<'_>, now: At) -> Option<Unresolved> {
         let new = judged.judgement;
-        // That an age is usual excuses new trouble, but ends none.
-        let is_usual = |it: &Finding| matches!(it.reason, Reason::Distance(Distance::UsualPeak { .. }));
+        // That an age is usual or steady excuses new trouble, but ends none.
+        let is_usual =
+            |it: &Finding| matches!(it.reason, Reason::Distance(Distance::UsualPeak { .. } | Distance::Steady { .. }));
         let is_only_excused = judged.commit == self.commit && new.reasons.iter().any(is_usual);
         if new.severity < self.severity || !(new.is_inconclusive() || is_only_excused) {
             return None;

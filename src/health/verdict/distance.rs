@@ -23,7 +23,7 @@ declare! {
     USUAL_PEAK = "usual_peak", "OK, note",
         "older than `--time-lag`, but within 1.5 times a peak that the group has drained from within `--keep`, and within \
          2.5 times `--time-lag` plus a rhythm of a minute or more";
-    CATCHING_UP = "catching_up", "CATCHING UP, note",
+    CATCHING_UP = "catching_up", "CATCHING UP, note; [warn](#incidents) until a recovery is proven",
         "past a threshold, and the backlog drains. A lag that only falls because of retention does not";
     STEADILY_BEHIND = "steadily_behind", "LAGGING, warn",
         "older than `--time-lag`, and the age has been the same for as long as it took to get there (2 to 15 min)";

@@ -47,9 +47,10 @@ fn a_few_quick_commits_are_no_recovery_and_a_dead_group_has_nothing_in_flight() 
 }
 
 #[test]
-fn a_total_that_falls_does_not_excuse_a_partition_that_has_not_moved() {
-    // A record is stuck while its owner drains what a shared limit, or a hang, has left in other partitions.
-    for seed in [102_062, 800_124] {
+fn a_total_that_falls_does_not_excuse_a_partition_that_has_not_gained() {
+    // A record is stuck while its owner drains what a shared limit, or a hang, has left in other partitions. A hot
+    // partition stays behind while others drain.
+    for seed in [102_062, 800_124, 401_357] {
         let score = Score::of(seed, |_, group, _| assert_consistent(group));
         assert!(score.trouble > 0 && score.false_ok == 0, "{score:?}");
     }
@@ -57,11 +58,18 @@ fn a_total_that_falls_does_not_excuse_a_partition_that_has_not_moved() {
 
 #[test]
 fn the_verdict_neither_flickers_at_a_recovery_nor_between_two_crashes() {
-    // A stuck record is fixed; costly records end; a group with usual peaks is in a crash loop.
-    for seed in [800_034, 800_732, 800_638] {
+    // A stuck record is fixed; costly records end; a group with usual peaks is in a crash loop. So are the only
+    // members of a group that commits rarely, and of one with a steady delay.
+    for seed in [800_034, 800_732, 800_638, 1_000_258, 1_000_689] {
         let score = Score::of(seed, |_, group, _| assert_consistent(group));
         assert!(score.changes <= 6, "{score:?}");
     }
+}
+
+#[test]
+fn a_new_consumer_that_waits_five_minutes_has_not_stopped() {
+    let score = Score::of(1_000_036, |_, group, _| assert_consistent(group));
+    assert!(score.keeps_up && score.critical == 0, "{score:?}");
 }
 
 #[test]
