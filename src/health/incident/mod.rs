@@ -86,7 +86,10 @@ struct OpenPartition {
     /// Its commit and lag when the rules last found trouble.
     commit: Option<i64>,
     lag: u64,
+    /// Its lowest lag since then, and when that was.
+    lowest: (u64, At),
     verdict: Verdict,
+    /// `Note` while it gains.
     severity: Severity,
     since: At,
     /// The rules found that this commit is stuck.
@@ -137,6 +140,7 @@ impl Incidents {
                     partition: judged.partition,
                     commit: judged.commit,
                     lag: judged.lag,
+                    lowest: (judged.lag, now),
                     verdict: if finding.verdict == Verdict::Rebalancing { Verdict::Lagging } else { finding.verdict },
                     severity: finding.severity,
                     since: open.map_or(now, |open| open.since),
@@ -145,10 +149,11 @@ impl Incidents {
                         Reason::Silence(Silence::Stuck { .. } | Silence::CrashLoop { .. })
                     ),
                 });
-            } else if let Some(open) = open.filter(|open| open.has_not_gained(&judged)) {
+            } else if let Some(open) = open.filter(|_| judged.judgement.verdict == Verdict::CatchingUp) {
                 self.partitions.push(OpenPartition {
                     verdict: Verdict::Lagging,
-                    severity: Severity::Warn,
+                    severity: if open.gains(&judged, now) { Severity::Note } else { Severity::Warn },
+                    lowest: open.lowest.min((judged.lag, now)),
                     ..open.clone()
                 });
             }
@@ -168,7 +173,7 @@ impl Incidents {
         // The total may fall while a partition is stuck or falls behind. Only its own lag tells that from waiting its turn.
         if judgement.rank() == (Severity::Note, Verdict::CatchingUp)
             && backlog.is_old(threshold)
-            && let Some(since) = self.partitions.iter().map(|open| open.since).min()
+            && let Some(since) = self.troubled().map(|open| open.since).min()
         {
             let (verdict, severity) = (Verdict::CatchingUp, Severity::Warn);
             judgement.carry(Unresolved { verdict, severity, lasting: now.since(since), time: backlog.oldest });
@@ -212,7 +217,7 @@ impl Incidents {
         let is_behind =
             judgement.severity <= Severity::Warn || matches!(judgement.verdict, Verdict::CatchingUp | Verdict::Stopped);
         if judgement.verdict == Verdict::Unknown && judgement.is_inconclusive() && !awaits_trend {
-            let worst = self.partitions.iter().map(|open| open.severity).min().filter(|it| *it < judgement.severity);
+            let worst = self.troubled().map(|open| open.severity).min().filter(|it| *it < judgement.severity);
             return worst
                 .into_iter()
                 .fold(judgement, |judgement, severity| carry(judgement, severity, Verdict::Unknown));
@@ -278,6 +283,10 @@ impl Incidents {
         let reason = Distance::CatchingUp { time: oldest, estimate: None };
         judgement.reasons.insert(0, Finding::new(Severity::Note, Verdict::CatchingUp, reason));
         judgement
+    }
+
+    fn troubled(&self) -> impl Iterator<Item = &OpenPartition> {
+        self.partitions.iter().filter(|open| open.severity <= Severity::Warn)
     }
 
     fn open(&self) -> Option<&Incident> {
@@ -356,10 +365,11 @@ fn is_trouble(finding: &Finding) -> bool {
 }
 
 impl OpenPartition {
-    /// Whether it only catches up by the trend of its owner: its own lag is not clearly below that of its trouble.
-    fn has_not_gained(&self, judged: &Judged<'_>) -> bool {
-        let has_fallen = judged.commit != self.commit && judged.lag as f64 <= (1.0 - RECOVERY.1) * self.lag as f64;
-        judged.judgement.verdict == Verdict::CatchingUp && !has_fallen
+    /// Whether it catches up by its own lag, and not only by the trend of its owner.
+    fn gains(&self, judged: &Judged<'_>, now: At) -> bool {
+        let is_below = |low: u64, high: u64| low as f64 <= (1.0 - RECOVERY.1) * high as f64;
+        let has_relapsed = is_below(self.lowest.0, judged.lag) && now.since(self.lowest.1) > RECOVERY.0;
+        judged.commit != self.commit && is_below(judged.lag, self.lag) && !has_relapsed
     }
 
     /// What stays of this trouble, if the new verdict is inconclusive and would say less.
@@ -369,7 +379,10 @@ impl OpenPartition {
         let is_usual =
             |it: &Finding| matches!(it.reason, Reason::Distance(Distance::UsualPeak { .. } | Distance::Steady { .. }));
         let is_only_excused = judged.commit == self.commit && new.reasons.iter().any(is_usual);
-        if new.severity < self.severity || !(new.is_inconclusive() || is_only_excused) {
+        if self.severity == Severity::Note
+            || new.severity < self.severity
+            || !(new.is_inconclusive() || is_only_excused)
+        {
             return None;
         }
         let is_unread = |it: &Finding| {
