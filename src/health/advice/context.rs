@@ -8,11 +8,13 @@ use std::time::Duration;
 
 use super::absences::Absence;
 use super::frameworks::Framework;
-use super::{Found, Situation};
+use super::{Found, Partition, Situation};
 use crate::assign::client::Client;
 use crate::health::changes::Change;
 use crate::health::lag_rise::LagRise;
 use crate::health::rebalances::MemberIdentity;
+use crate::health::tuning::LEAST_PATIENCE;
+use crate::health::verdict::rules;
 use crate::health::{Drain, Verdict};
 use crate::model::figures::count;
 use crate::model::{FetchQuota, Name, TopicSet};
@@ -152,6 +154,14 @@ impl Case<'_> {
 
     pub(super) fn is_behind(&self) -> bool {
         matches!(self.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp)
+    }
+
+    /// The worst partition whose owner is silent, unless that owner is too new to have committed.
+    pub(super) fn silent_partition(&self) -> Option<&Partition<'_>> {
+        let (_, partition) = self.finding(&rules::SILENT)?;
+        let is_handed_over = self.backlogs().any(|(it, backlog)| std::ptr::eq(it, partition) && backlog.new_owners > 0);
+        let is_recent = self.rebalances.list.first().is_some_and(|it| self.now.since(it.ended) < LEAST_PATIENCE);
+        (!(is_handed_over && is_recent)).then_some(partition)
     }
 
     /// The changes during the open incident, the newest first.

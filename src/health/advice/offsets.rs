@@ -38,6 +38,7 @@ fn stuck_record(case: &Case<'_>) -> Option<Found> {
         let was_replaced = case.tried().any(|change| change.replaced > 0 && !change.is_deployment());
         let again = case.owners(|it, backlog| it.has(&rules::SILENT) && (backlog.new_owners > 0 || was_replaced));
         again.len() == 1
+            && case.silent_partition().is_some()
             && again.first().copied() == worst.owner
             && case.owners(|it, _| it.has(&rules::SILENT)) == again
             && case.owners(|_, _| true).len() > 1

@@ -143,7 +143,7 @@ pub(crate) const SLOW_MEMBER: Remedy = Remedy {
     docs: "A member with a backlog has at most 65 % of the median capacity of those that read the same topics, or 80 % \
            of what they keep up with, beyond the errors of both figures. Or it alone of several is behind, and reads \
            less than before, or half of what another has kept up with. A group's only member counts if it reads a \
-           fifth less than before. Not for a member that has just replaced another. Look at its host first. Stop it \
+           fifth less than before, and more members would not keep up either. Not for a member that has just replaced another. Look at its host first. Stop it \
            without a replacement only if the others have capacity to spare. Figures: `member`, `client_id`, `host`, \
            `capacity`, `peer_rate`, `drain_without_ms`.",
 };
@@ -151,6 +151,10 @@ pub(crate) const SLOW_MEMBER: Remedy = Remedy {
 fn slow_member(case: &Case<'_>) -> Option<Found> {
     let Suspect { member, capacity, reads } = suspect(case).filter(|_| topic_behind(case).is_none())?;
     let (who, label, slow) = (case.context.identities.get(member)?, case.label(Some(member)), case.context.slow_member);
+    // A second member tells a slow host from a slow database, and may cure both.
+    if case.members.len() == 1 && case.planner.needed(case.drain_within).is_some_and(|it| it.to_fall.is_some()) {
+        return None;
+    }
     // Another replacement only helps if it is of another member, and the rest can handle their input.
     let is_spent = |change: &Change| {
         let rebalances = case.rebalances.list.iter().filter(|it| (change.began..=change.ended).contains(&it.began));

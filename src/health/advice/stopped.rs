@@ -59,12 +59,12 @@ pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
     find: silent_members,
     #[cfg(test)]
     docs: "Members are in the group, and commit nothing although records wait. One member hangs, or waits at a record. \
-           If several do, they probably wait for the same thing. A restart is advised once. Figures: `cause`, \
+           If several do, they probably wait for the same thing. A restart is advised once, and not in the first minute of a new owner. Figures: `cause`, \
            `members`, `member`, `host`.",
 };
 
 fn silent_members(case: &Case<'_>) -> Option<Found> {
-    let (_, worst) = case.finding(&rules::SILENT)?;
+    let worst = case.silent_partition()?;
     let (member, silent) = (worst.owner?, case.owners(|partition, _| partition.has(&rules::SILENT)).len().max(1));
     let (label, who) = (case.label(Some(member)), format!("{}{}", case.located(member), and_more(silent - 1)));
     let found = if silent > 1 {

@@ -94,6 +94,10 @@ fn two_causes(case: &Case<'_>) -> Option<Found> {
         case.context.changes.last().filter(|it| it.is_deployment() && it.precedes_open_incident && is_untried);
     let is_successor = behind.len() == 1 && case.tried().any(|it| it.replaced == 1);
     let has_scaled_in_vain = behind.len() > 1 && case.scale_out().is_some_and(|it| !it.has_helped());
+    let fell_behind = match rise {
+        Some(RiseCause::Burst) => "has not caught up since a burst",
+        _ => "fell behind without more input than before",
+    };
     let ago = |change: &Change| duration(case.now.since(change.ended));
 
     let (why, action, causes) = match deployment {
@@ -149,13 +153,14 @@ fn two_causes(case: &Case<'_>) -> Option<Found> {
             (&SLOW_MEMBER, &COSTLY_RECORDS),
         ),
         None if usual_input.is_some() && case.only_owner().is_some() => (
-            format!("{label} fell behind without more input than before"),
-            "Check or replace it. If the next one is as slow, check the database or API behind it".to_owned(),
+            format!("{label} {fell_behind}"),
+            "Unless it gains, check or replace it. If the next one is as slow, check the database or API behind it"
+                .to_owned(),
             (&SLOW_MEMBER, &SHARED_LIMIT),
         ),
         None if usual_input.is_none() => (format!("{who} fell behind"), scale_out, (&MORE_MEMBERS, &SHARED_LIMIT)),
         None => (
-            format!("{who} fell behind without more input than before"),
+            format!("{who} {fell_behind}"),
             "Check the database or API behind the group. If that is fine, the records cost more".to_owned(),
             (&SHARED_LIMIT, &COSTLY_RECORDS),
         ),

@@ -178,6 +178,19 @@ fn a_silent_member_is_restarted_once() {
     assert!(scene.says("silent_members").unwrap().starts_with("a has stopped, although a member was replaced."));
 }
 
+#[test]
+fn a_new_owner_is_not_blamed_for_the_silence_before_it() {
+    let mut scene = overloaded();
+    let silent = Silence::Silent { silent: seconds(300), patience: seconds(60) };
+    scene.finds(Verdict::Stopped, Severity::Critical, silent, 0);
+    scene.context.backlogs[0].new_owners = 1;
+    let first_remedies = [15_000, 90_000].map(|ago| {
+        scene.rebalances.list = Arc::new(vec![Arc::new(Rebalance { ended: Wall(NOW - ago), ..Rebalance::default() })]);
+        scene.remedies()[0]
+    });
+    assert_eq!(first_remedies, ["where_to_look", "silent_members"]);
+}
+
 /// The cause and its alternative in the first piece of advice.
 fn causes(scene: &Scene) -> [String; 2] {
     let first = &scene.advice()[0];
@@ -242,6 +255,11 @@ fn a_member_that_has_kept_up_with_more_is_slow_and_its_version_is_not_to_blame()
     assert!(scene.says("slow_member").unwrap().contains("it reads 500/s, and has kept up with 900/s before"));
     scene.partitions[0].owner = Some(1);
     assert_eq!(causes(&scene), ["slow_member", "shared_limit"], "no other member rules out what it calls");
+    let idle = scene.members.pop();
+    scene.partitions.iter_mut().for_each(|partition| partition.owner = Some(0));
+    assert_eq!(causes(&scene), ["more_members", "shared_limit"], "a second member tells, and may cure");
+    scene.members.extend(idle);
+    scene.partitions.iter_mut().for_each(|partition| partition.owner = Some(1));
     scene.context.changes = vec![change((1, 1), 1, 500.0, Some(500.0))];
     assert_eq!(scene.remedies(), ["more_members"], "the one before was replaced while it kept up");
     scene.context.backlogs[1].slowest_before = Some(900.0);

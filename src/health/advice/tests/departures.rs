@@ -84,6 +84,21 @@ fn restarts_need_static_members() {
 }
 
 #[test]
+fn a_sole_member_that_is_back_at_once_has_restarted_even_if_nothing_waited() {
+    let is_advised = [3, 120].map(|away| {
+        let mut scene = Scene::new();
+        let why = DepartureEvidence { back_after: Some(seconds(away)), lag_waiting: Some(false), ..Default::default() };
+        for minutes_later in [0, 5] {
+            scene.went("pay-1", DepartureCause::Left, &why);
+            let left = Arc::make_mut(Arc::make_mut(&mut scene.rebalances.list).last_mut().unwrap());
+            (left.emptied, left.began) = (true, left.began.plus(seconds(60 * minutes_later)));
+        }
+        scene.says("restarts").is_some()
+    });
+    assert_eq!(is_advised, [true, false]);
+}
+
+#[test]
 fn a_longer_session_is_one_that_the_client_accepts() {
     let mut scene = Scene::new();
     let (session_timeout, rebalance_timeout) = (Some(seconds(10)), Some(seconds(60)));
