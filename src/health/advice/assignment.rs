@@ -48,7 +48,8 @@ pub(crate) const SKEWED_LAG: Remedy = Remedy {
     find: skewed_lag,
     #[cfg(test)]
     docs: "The group is in trouble, and the recommended [option](#options) is another assignor or a plan, perhaps \
-           with more members. Figures: `assignor`, `moves`, `more_members`, `largest_lag`, `planned_largest_lag`, \
+           with more members. Not while the effect of the last new members is unknown. \
+           Figures: `assignor`, `moves`, `more_members`, `largest_lag`, `planned_largest_lag`, \
            `nearest_largest_lag` (under the best built-in assignor). Settings: `partition.assignment.strategy`, \
            `group.remote.assignor`.",
 };
@@ -56,7 +57,7 @@ pub(crate) const SKEWED_LAG: Remedy = Remedy {
 fn skewed_lag(case: &Case<'_>) -> Option<Found> {
     let plan = case.plan.as_ref().filter(|plan| plan.gains && case.judgement.severity <= Severity::Warn)?;
     // An assignment that is being handed over only looks skewed.
-    if case.rebalances.ongoing.is_some() {
+    if case.rebalances.ongoing.is_some() || case.has_unmeasured_scale_out() {
         return None;
     }
     let (now, then) = plan.largest;

@@ -262,8 +262,8 @@ fn more_members(case: &Case<'_>) -> Option<Found> {
     if !lacks_capacity(case) || better.is_some_and(|drain| matches!(drain, Drain::In(_)) && !is_late(case, drain)) {
         return None;
     }
-    // The capacities are from before the last members came, or those work at their limit and have added nothing.
-    if case.scale_out().is_some_and(|it| it.after.is_none() || (is_saturated(case) && it.after <= it.before)) {
+    let has_added_nothing = is_saturated(case) && case.scale_out().is_some_and(|it| it.after <= it.before);
+    if has_added_nothing || case.has_unmeasured_scale_out() {
         return None;
     }
     let Needed { to_fall, in_time, most } = case.planner.needed(case.drain_within)?;

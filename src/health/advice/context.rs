@@ -13,7 +13,7 @@ use crate::assign::client::Client;
 use crate::health::changes::Change;
 use crate::health::lag_rise::LagRise;
 use crate::health::rebalances::MemberIdentity;
-use crate::health::tuning::LEAST_PATIENCE;
+use crate::health::tuning::{LEAST_PATIENCE, LONGEST_CYCLE};
 use crate::health::verdict::rules;
 use crate::health::{Drain, Verdict};
 use crate::model::figures::count;
@@ -172,6 +172,13 @@ impl Case<'_> {
     /// The last change during the open incident that added members.
     pub(super) fn scale_out(&self) -> Option<&Change> {
         self.tried().find(|change| change.members.1 > change.members.0)
+    }
+
+    /// Whether members were just added, and no commits show yet what they read. All capacities are from before.
+    pub(super) fn has_unmeasured_scale_out(&self) -> bool {
+        let is_unmeasured = |it: &Change| it.members.1 > it.members.0 && it.after.is_none();
+        let last = self.context.changes.last().filter(|it| self.now.since(it.ended) < LONGEST_CYCLE);
+        last.is_some_and(is_unmeasured) || self.scale_out().is_some_and(is_unmeasured)
     }
 
     /// Whether a single member was replaced during the open incident, and the group reads no more since.
