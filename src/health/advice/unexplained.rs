@@ -111,6 +111,15 @@ fn two_causes(case: &Case<'_>) -> Option<Found> {
             "Look at its records in the consumer's log: one is stuck, or they cost more".to_owned(),
             (&STUCK_RECORD, &COSTLY_RECORDS),
         ),
+        _ if has_scaled_in_vain
+            && case.scale_out().is_some_and(|it| case.owners(|_, _| true).len() <= it.members.0) =>
+        {
+            (
+                "The last members got no partitions".to_owned(),
+                "Unless it gains, add partitions, or find what slows it: a database, an API, or its records".to_owned(),
+                (&SHARED_LIMIT, &COSTLY_RECORDS),
+            )
+        }
         _ if has_scaled_in_vain => (
             format!("More members have not helped {who}"),
             "Check the database or API behind the group. If that is fine, the records cost more".to_owned(),

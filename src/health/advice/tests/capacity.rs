@@ -131,6 +131,7 @@ fn a_scale_out_is_not_advised_again_until_it_has_helped() {
     assert_eq!(scene.remedies(), ["where_to_look"], "its effect is still not measured");
     scene.context.changes = vec![change((4, 5), 0, 1000.0, Some(990.0))];
     assert_eq!(scene.remedies(), ["where_to_look"], "the step is too small to prove a shared limit");
+    assert!(scene.says("where_to_look").unwrap().starts_with("The last members got no partitions."));
     // The last members got no partitions.
     scene.context.changes = vec![change((1, 2), 0, 1000.0, Some(1000.0)), change((2, 5), 0, 1000.0, Some(1000.0))];
     assert_eq!(scene.remedies(), ["shared_limit"]);
