@@ -25,7 +25,7 @@ pub(super) const SCENE: Scene = Scene {
             "...and the two stay idle: a partition has one consumer at most. The advice says how many are of use.",
             "group:checkout",
         ),
-        at(50, &[Partition("carts", None, Receives(300))])
+        at(40, &[Partition("carts", None, Receives(300))])
             .says("The rush ends by itself, and the six working members catch up.", "group:checkout"),
     ],
 };
