@@ -174,6 +174,12 @@ impl Case<'_> {
         self.tried().find(|change| change.members.1 > change.members.0)
     }
 
+    /// The members before a change and those with partitions after it, if they are more. Idle ones show nothing.
+    pub(super) fn owners_added(&self, change: &Change) -> Option<(usize, usize)> {
+        let (from, to) = (change.members.0, change.members.1.min(self.owners(|_, _| true).len()));
+        (from < to).then_some((from, to))
+    }
+
     /// Whether members were just added, and no commits show yet what they read. All capacities are from before.
     pub(super) fn has_unmeasured_scale_out(&self) -> bool {
         let is_unmeasured = |it: &Change| it.members.1 > it.members.0 && it.after.is_none();

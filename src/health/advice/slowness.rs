@@ -143,9 +143,9 @@ pub(crate) const SLOW_MEMBER: Remedy = Remedy {
     docs: "A member with a backlog has at most 65 % of the median capacity of those that read the same topics, or 80 % \
            of what they keep up with, beyond the errors of both figures. Or it alone of several is behind, and reads \
            less than before, or half of what another has kept up with. A group's only member counts if it reads a \
-           fifth less than before, and more members would not keep up either. Not for a member that has just replaced another. Look at its host first. Stop it \
-           without a replacement only if the others have capacity to spare. Figures: `member`, `client_id`, `host`, \
-           `capacity`, `peer_rate`, `drain_without_ms`.",
+           fifth less than before, and more members would not keep up either. Not for a member that has just replaced \
+           another. Look at its host first. Stop it without a replacement only if the others have capacity to spare. \
+           Figures: `member`, `client_id`, `host`, `capacity`, `peer_rate`, `drain_without_ms`.",
 };
 
 fn slow_member(case: &Case<'_>) -> Option<Found> {

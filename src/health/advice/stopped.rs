@@ -59,8 +59,8 @@ pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
     find: silent_members,
     #[cfg(test)]
     docs: "Members are in the group, and commit nothing although records wait. One member hangs, or waits at a record. \
-           If several do, they probably wait for the same thing. A restart is advised once, and not in the first minute of a new owner. Figures: `cause`, \
-           `members`, `member`, `host`.",
+           If several do, they probably wait for the same thing. A restart is advised once, and not in the first minute \
+           of a new owner. Figures: `cause`, `members`, `member`, `host`.",
 };
 
 fn silent_members(case: &Case<'_>) -> Option<Found> {

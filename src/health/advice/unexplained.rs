@@ -9,7 +9,7 @@ use crate::health::changes::Change;
 use crate::health::lag_rise::RiseCause;
 use crate::health::tuning::{INPUT_ROSE, MOSTLY_SILENT, OUTPUT_FELL};
 use crate::health::verdict::rules;
-use crate::health::{Severity, Verdict};
+use crate::health::{Drain, Severity, Verdict};
 use crate::model::figures::{and_more, duration};
 
 /// The first step for any verdict that is trouble.
@@ -34,7 +34,8 @@ pub(crate) const WHERE_TO_LOOK: Remedy = Remedy {
     #[cfg(test)]
     docs: "The severity is warn or critical, and no other remedy answers the reason. A group that commits every few minutes \
            takes long to show its capacity. Until then, this names the two causes that fit who is behind, and since \
-           when. Otherwise it says where a cause may show. Figures: `cause`, `member`.",
+           when. A backlog that has begun to drain within `--drain-within` gets no cause. Otherwise it says where a \
+           cause may show. Figures: `cause`, `member`.",
 };
 
 fn where_to_look(case: &Case<'_>) -> Option<Found> {
@@ -42,6 +43,7 @@ fn where_to_look(case: &Case<'_>) -> Option<Found> {
     let place = place_to_look(judgement.verdict).filter(|_| judgement.severity <= Severity::Warn)?;
     let is_slow = case.reason().is_some_and(|reason| TOO_SLOW.contains(&reason));
     let causes = owners_in_a_row(case, 2).filter(|_| case.rebalances.frequency.storm.is_some());
+    let causes = causes.or_else(|| unproven_recovery(case));
     let causes = causes.or_else(|| is_slow.then(|| two_causes(case)).flatten()).or_else(|| stopped_before(case));
     let found = causes.unwrap_or_else(|| Found::new(format!("{place}.")));
     let found = if judgement.verdict == Verdict::Rewound { found } else { case.unless_throttled(found) };
@@ -57,6 +59,16 @@ pub(super) fn owners_in_a_row(case: &Case<'_>, least: usize) -> Option<Found> {
     let why = format!("{owners} new owners have not moved {} past offset {offset}", partition.name());
     let action = "Read the logs of those that left: they fail at a record, or are restarted".to_owned();
     Some(Found::because(why, action).either(&STUCK_RECORD, &RESTARTS).naming([&partition.topic]))
+}
+
+/// A backlog that drains in time, and is only LAGGING until that is proven. Its rates point to no cause.
+fn unproven_recovery(case: &Case<'_>) -> Option<Found> {
+    let [lead, others @ ..] = &case.judgement.reasons[..] else { return None };
+    let is_held = lead.verdict == Verdict::Lagging && lead.reason.declaration() == &rules::UNRESOLVED;
+    let drains = matches!(case.drain, Drain::In(time) if time <= case.drain_within)
+        && others.iter().all(|finding| finding.severity > Severity::Warn);
+    let action = "Watch the next commits before you change anything";
+    (is_held && drains).then(|| Found::because("Its backlog has begun to drain".to_owned(), action.to_owned()))
 }
 
 /// Members that had stopped, and have not been seen to recover.
@@ -111,15 +123,11 @@ fn two_causes(case: &Case<'_>) -> Option<Found> {
             "Look at its records in the consumer's log: one is stuck, or they cost more".to_owned(),
             (&STUCK_RECORD, &COSTLY_RECORDS),
         ),
-        _ if has_scaled_in_vain
-            && case.scale_out().is_some_and(|it| case.owners(|_, _| true).len() <= it.members.0) =>
-        {
-            (
-                "The last members got no partitions".to_owned(),
-                "Unless it gains, add partitions, or find what slows it: a database, an API, or its records".to_owned(),
-                (&SHARED_LIMIT, &COSTLY_RECORDS),
-            )
-        }
+        _ if has_scaled_in_vain && case.scale_out().is_some_and(|it| case.owners_added(it).is_none()) => (
+            "The last members got no partitions".to_owned(),
+            "Unless it gains, add partitions, or find what slows it: a database, an API, or its records".to_owned(),
+            (&SHARED_LIMIT, &COSTLY_RECORDS),
+        ),
         _ if has_scaled_in_vain => (
             format!("More members have not helped {who}"),
             "Check the database or API behind the group. If that is fine, the records cost more".to_owned(),

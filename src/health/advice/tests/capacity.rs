@@ -116,6 +116,22 @@ fn trouble_that_is_carried_is_not_answered_by_a_remark() {
 }
 
 #[test]
+fn a_backlog_that_drains_gets_no_cause_while_its_verdict_is_held() {
+    let mut scene = overloaded();
+    scene.context.kept_up_with = vec![None; 2];
+    let (verdict, severity, time) = (Verdict::Lagging, Severity::Warn, TimeLag::Unknown);
+    scene.finds(verdict, severity, Unresolved { verdict, severity, lasting: seconds(200), time }, 0);
+    let catching_up = Distance::CatchingUp { time, estimate: None };
+    scene.judgement.reasons.push(Finding::new(Severity::Note, Verdict::CatchingUp, catching_up));
+    scene.drain = Drain::In(seconds(60));
+    let text = scene.says("where_to_look").unwrap();
+    assert_eq!(text, "Its backlog has begun to drain. Watch the next commits before you change anything.");
+    // Another partition is still behind.
+    scene.finds(verdict, severity, Distance::Steady { level: seconds(300), threshold: seconds(60) }, 1);
+    assert_eq!(causes(&scene), ["more_members", "shared_limit"]);
+}
+
+#[test]
 fn a_scale_out_is_not_advised_again_until_it_has_helped() {
     let mut scene = overloaded();
     scene.context.kept_up_with = vec![None; 2];
