@@ -10,7 +10,6 @@ use super::{
 use crate::assign::client::Client;
 use crate::health::member_name::NameParts;
 use crate::health::rebalances::{DepartedMember, DepartureCause};
-use crate::health::tuning::MIN_ABSENCE;
 use crate::health::verdict::rules;
 use crate::model::figures::{and_more, duration};
 use crate::model::{GroupKind, Name, millis};
@@ -136,7 +135,7 @@ fn distinct(absences: &[&Absence<'_>]) -> usize {
 /// The absences for this reason that a session timeout could bridge, each with how long the member was silent.
 fn bridgeable<'a>(case: &Case<'a>, reason: DepartureCause) -> Vec<(&'a DepartedMember, Duration)> {
     let explained = |absence: &Absence<'_>| {
-        let was_done = absence.rebalance.ends_a_run() && absence.back_after >= MIN_ABSENCE;
+        let was_done = absence.rebalance.ends_a_run(Some(absence.back_after));
         absence.slow_poll || if reason == DepartureCause::Crashed { absence.suspect } else { was_done }
     };
     let absences =

@@ -2,10 +2,11 @@
 //! they are no storm, since they end by themselves. In a deployment, no member that replaced another one leaves again.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use super::cause::DepartureCause;
 use super::rebalance::{DepartedMember, Rebalance};
-use crate::health::tuning::{COMMIT_GRACE, MAX_DEPLOYMENTS};
+use crate::health::tuning::{COMMIT_GRACE, MAX_DEPLOYMENTS, MIN_ABSENCE};
 use crate::model::Name;
 
 /// A rolling restart that is under way, or has just ended.
@@ -33,7 +34,8 @@ impl Planned {
         let (mut all, mut joined, mut is_pure) = (0, 0, true);
         // Members that failed and have not been replaced yet.
         let mut failed = 0_usize;
-        for rebalance in list {
+        let mut list = list.peekable();
+        while let Some(rebalance) = list.next() {
             let (came, went) = (&rebalance.joined, &rebalance.gone);
             all += 1;
             if rebalance.is_second_round() && rebalance.causes.len() == 1 {
@@ -57,7 +59,7 @@ impl Planned {
             }
             planned += 1;
             joined += came.count;
-            if rebalance.ends_a_run() {
+            if rebalance.ends_a_run(list.peek().map(|next| next.began.since(rebalance.ended))) {
                 finished_runs += std::mem::take(&mut planned);
                 (deployments, is_pure) = (1, false);
                 (left, replacements) = Default::default();
@@ -81,9 +83,12 @@ impl Planned {
 }
 
 impl Rebalance {
-    /// Whether the last members left with nothing to read, as a job does, or a service that scales to zero.
-    pub(crate) fn ends_a_run(&self) -> bool {
-        self.emptied && self.gone.list.iter().all(|gone| gone.why.lag_waiting == Some(false))
+    /// Whether the last members left with nothing to read, as a job does, or a service that scales to zero. `absence` is
+    /// the time until a member was back, if one was.
+    pub(crate) fn ends_a_run(&self, absence: Option<Duration>) -> bool {
+        self.emptied
+            && self.gone.list.iter().all(|gone| gone.why.lag_waiting == Some(false))
+            && absence.is_none_or(|absence| absence >= MIN_ABSENCE)
     }
 }
 

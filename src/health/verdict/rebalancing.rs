@@ -17,7 +17,7 @@ declare! {
          30 s, a group that is OK stays OK";
     STORM = "storm", "REBALANCING, warn",
         "as many rebalances as `--storm` allows, within its time. A deployment counts as one. Second rounds do not \
-         count, and neither do the runs of a job that leaves when it has read everything";
+         count, and neither do the runs of a job that leaves when it has read everything, and stays away for 30 s";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

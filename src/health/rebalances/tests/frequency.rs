@@ -110,6 +110,24 @@ fn a_rolling_restart_is_no_storm() {
 }
 
 #[test]
+fn a_member_that_is_back_at_once_does_not_run_a_job() {
+    let excused = |absence: i64| {
+        let runs = (0..4).flat_map(|run| {
+            let who = Arc::new(MemberIdentity { id: format!("m{run}").into(), ..MemberIdentity::default() });
+            let (verdict, lag_waiting) = (DepartureCause::Left, Some(false));
+            let why = DepartureEvidence { verdict, lag_waiting, ..DepartureEvidence::default() };
+            let gone = Members { count: 1, list: vec![DepartedMember { who: Arc::clone(&who), why }] };
+            let (came, went) = (run * (10_000 + absence), run * (10_000 + absence) + 10_000);
+            let joined = Rebalance { joined: Members { count: 1, list: vec![who] }, ..from_to(came, came) };
+            [joined, Rebalance { gone, emptied: true, ..from_to(went, went) }]
+        });
+        // The last member is still there.
+        restart::Planned::among(runs.collect::<Vec<_>>()[..7].iter()).excused
+    };
+    assert_eq!((excused(60_000), excused(5000)), (6, 0));
+}
+
+#[test]
 fn second_rounds_make_no_storm() {
     let cause = Cause { kind: CauseKind::SecondRound, certainty: Certainty::Likely, wall: Wall(NOW) };
     let rounds = [from_to(NOW, NOW), Rebalance { causes: vec![cause], ..from_to(NOW, NOW) }];
