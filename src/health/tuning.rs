@@ -129,6 +129,9 @@ pub(crate) const AFTER_RELAPSE: (Duration, Duration) = (seconds(120), seconds(90
 /// An old backlog is catching up once it has drained for this long, or its lag and its age by this share. A few
 /// quick commits show neither.
 pub(crate) const RECOVERY: (Duration, f64) = (seconds(90), 0.1);
+/// The records of a burst are equally old, so their age rises until the last is read. Their partition recovers once only
+/// this share of them is left.
+pub(crate) const MOSTLY_DRAINED: f64 = 0.5;
 /// How long a new verdict must hold before it is an event.
 pub(crate) const EVENT_AFTER: Duration = seconds(5);
 

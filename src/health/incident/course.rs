@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::health::tuning::{DRAINS_FOR, RECOVERY, USUAL_PEAK};
+use crate::health::tuning::{DRAINS_FOR, MOSTLY_DRAINED, RECOVERY, USUAL_PEAK};
 use crate::health::{Direction, Drain, TimeLag};
 use crate::model::At;
 
@@ -48,6 +48,11 @@ pub(crate) struct Overdue {
     pub had_outage: bool,
 }
 
+/// Whether a lag or an age differs from a higher one by more than a few quick commits explain.
+pub(super) fn is_clearly_below(low: f64, high: f64) -> bool {
+    low <= (1.0 - RECOVERY.1) * high
+}
+
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Course {
     /// The newest figures. Lags of another number of partitions cannot be compared with them.
@@ -78,8 +83,13 @@ impl Course {
 
     /// Whether it is clearly below its peak. The lag alone also falls after a burst, while the oldest records stay.
     pub(super) fn has_fallen(&self) -> bool {
-        let rest = 1.0 - RECOVERY.1;
-        self.now.lag as f64 <= rest * self.peak.0 as f64 && self.now.age <= self.peak.1.mul_f64(rest)
+        is_clearly_below(self.now.lag as f64, self.peak.0 as f64)
+            && is_clearly_below(self.now.age.as_secs_f64(), self.peak.1.as_secs_f64())
+    }
+
+    /// Whether its records are older than they were while it was in trouble, and most of them are left.
+    pub(super) fn is_ageing(&self) -> bool {
+        self.peak.0 > 0 && self.now.age > self.peak.1 && self.now.lag as f64 > MOSTLY_DRAINED * self.peak.0 as f64
     }
 
     /// Whether it is as high as ever, or keeps rising. One rise may be a burst.

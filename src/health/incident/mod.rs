@@ -6,11 +6,11 @@ mod course;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::tuning::{AFTER_RELAPSE, CALM_FOR, DRAINS_FOR, MILDER_AFTER, RECOVERY, SHORTEST};
+use super::tuning::{AFTER_RELAPSE, CALM_FOR, DRAINS_FOR, MILDER_AFTER, MOSTLY_DRAINED, RECOVERY, SHORTEST};
 use super::verdict::{Distance, Position, Silence, Unread, Unresolved};
 use super::{Direction, Finding, Judgement, Reason, Severity, TimeLag, Verdict};
 use crate::model::{At, Name};
-use course::Course;
+use course::{Course, is_clearly_below};
 pub(crate) use course::{GroupBacklog, Overdue};
 
 /// The most incidents of a group, verdicts of an incident, and stuck offsets of an incident that are kept.
@@ -83,14 +83,16 @@ pub(crate) struct Judged<'a> {
 struct OpenPartition {
     topic: Name,
     partition: i32,
-    /// Its commit and lag when the rules last found trouble.
+    /// Its commit, lag and age when the rules last found trouble.
     commit: Option<i64>,
     lag: u64,
+    age: Option<Duration>,
     /// Its lowest lag since then, and when that was.
     lowest: (u64, At),
     verdict: Verdict,
-    /// `Note` while it gains.
     severity: Severity,
+    /// It catches up by its own figures. It is kept in case that ends.
+    is_recovering: bool,
     since: At,
     /// The rules found that this commit is stuck.
     is_stuck: bool,
@@ -140,9 +142,11 @@ impl Incidents {
                     partition: judged.partition,
                     commit: judged.commit,
                     lag: judged.lag,
+                    age: judged.time_lag.at_least(),
                     lowest: (judged.lag, now),
                     verdict: if finding.verdict == Verdict::Rebalancing { Verdict::Lagging } else { finding.verdict },
                     severity: finding.severity,
+                    is_recovering: false,
                     since: open.map_or(now, |open| open.since),
                     is_stuck: matches!(
                         finding.reason,
@@ -152,7 +156,8 @@ impl Incidents {
             } else if let Some(open) = open.filter(|_| judged.judgement.verdict == Verdict::CatchingUp) {
                 self.partitions.push(OpenPartition {
                     verdict: Verdict::Lagging,
-                    severity: if open.gains(&judged, now) { Severity::Note } else { Severity::Warn },
+                    severity: Severity::Warn,
+                    is_recovering: open.gains(&judged, now),
                     lowest: open.lowest.min((judged.lag, now)),
                     ..open.clone()
                 });
@@ -171,9 +176,11 @@ impl Incidents {
     ) -> Judgement {
         let mut judgement = self.hold_verdict(judgement, backlog, threshold, now);
         // The total may fall while a partition is stuck or falls behind. Only its own lag tells that from waiting its turn.
+        // Partitions that had no trend were never in trouble by themselves, so the whole backlog must gain, too.
+        let ageing = self.open().filter(|_| self.course.is_ageing()).map(|incident| incident.began);
         if judgement.rank() == (Severity::Note, Verdict::CatchingUp)
             && backlog.is_old(threshold)
-            && let Some(since) = self.troubled().map(|open| open.since).min()
+            && let Some(since) = self.troubled().map(|open| open.since).min().or(ageing)
         {
             let (verdict, severity) = (Verdict::CatchingUp, Severity::Warn);
             judgement.carry(Unresolved { verdict, severity, lasting: now.since(since), time: backlog.oldest });
@@ -286,7 +293,7 @@ impl Incidents {
     }
 
     fn troubled(&self) -> impl Iterator<Item = &OpenPartition> {
-        self.partitions.iter().filter(|open| open.severity <= Severity::Warn)
+        self.partitions.iter().filter(|open| !open.is_recovering)
     }
 
     fn open(&self) -> Option<&Incident> {
@@ -365,11 +372,13 @@ fn is_trouble(finding: &Finding) -> bool {
 }
 
 impl OpenPartition {
-    /// Whether it catches up by its own lag, and not only by the trend of its owner.
+    /// Whether it catches up by its own lag and age, and not only by the trend of its owner. One large commit lowers the
+    /// lag alone, and so does an input that has fallen.
     fn gains(&self, judged: &Judged<'_>, now: At) -> bool {
-        let is_below = |low: u64, high: u64| low as f64 <= (1.0 - RECOVERY.1) * high as f64;
-        let has_relapsed = is_below(self.lowest.0, judged.lag) && now.since(self.lowest.1) > RECOVERY.0;
-        judged.commit != self.commit && is_below(judged.lag, self.lag) && !has_relapsed
+        let [lag, before, lowest] = [judged.lag, self.lag, self.lowest.0].map(|lag| lag as f64);
+        let has_relapsed = is_clearly_below(lowest, lag) && now.since(self.lowest.1) > RECOVERY.0;
+        let has_fallen = is_clearly_below(lag, before) && judged.time_lag.at_least() <= self.age;
+        judged.commit != self.commit && (has_fallen || lag <= MOSTLY_DRAINED * before) && !has_relapsed
     }
 
     /// What stays of this trouble, if the new verdict is inconclusive and would say less.
@@ -379,10 +388,7 @@ impl OpenPartition {
         let is_usual =
             |it: &Finding| matches!(it.reason, Reason::Distance(Distance::UsualPeak { .. } | Distance::Steady { .. }));
         let is_only_excused = judged.commit == self.commit && new.reasons.iter().any(is_usual);
-        if self.severity == Severity::Note
-            || new.severity < self.severity
-            || !(new.is_inconclusive() || is_only_excused)
-        {
+        if self.is_recovering || new.severity < self.severity || !(new.is_inconclusive() || is_only_excused) {
             return None;
         }
         let is_unread = |it: &Finding| {

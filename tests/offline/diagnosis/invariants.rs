@@ -47,6 +47,15 @@ fn a_few_quick_commits_are_no_recovery_and_a_dead_group_has_nothing_in_flight() 
 }
 
 #[test]
+fn a_lag_that_has_fallen_does_not_excuse_records_that_get_older() {
+    // One large commit lowers the lag, and a slow member reads what it receives.
+    for seed in [401_412, 500_739] {
+        let score = Score::of(seed, |_, group, _| assert_consistent(group));
+        assert!(score.trouble > 0 && score.false_ok == 0, "{score:?}");
+    }
+}
+
+#[test]
 fn a_total_that_falls_does_not_excuse_a_partition_that_has_not_gained() {
     // A record is stuck while its owner drains what a shared limit, or a hang, has left in other partitions. A hot
     // partition stays behind while others drain. One gains at first, and then sticks.
