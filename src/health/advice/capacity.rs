@@ -151,8 +151,9 @@ pub(crate) const SHARED_LIMIT: Remedy = Remedy {
 
 fn shared_limit(case: &Case<'_>) -> Option<Found> {
     let (working, busy) = (case.owners(|_, _| true).len(), case.owners(|_, it| it.exists && !it.may_wait).len());
-    let change = case.tried().find(|change| change.members.0 > 0 && case.owners_added(change).is_some())?;
-    let ((from, to), before, after) = (case.owners_added(change)?, change.before?, change.after?);
+    let mut tried = case.tried().filter(|change| change.members.0 > 0);
+    let (change, (from, to)) = tried.find_map(|change| Some((change, case.owners_added(change)?)))?;
+    let (before, after) = (change.before?, change.after?);
     let growth = to as f64 / from as f64 - 1.0;
     // A member that is as fast as before, beside others with little to do, shows a skew.
     let fastest = case.members.iter().filter_map(|member| member.capacity).fold(0.0, f64::max);

@@ -43,7 +43,9 @@ fn where_to_look(case: &Case<'_>) -> Option<Found> {
     let place = place_to_look(judgement.verdict).filter(|_| judgement.severity <= Severity::Warn)?;
     let is_slow = case.reason().is_some_and(|reason| TOO_SLOW.contains(&reason));
     let causes = owners_in_a_row(case, 2).filter(|_| case.rebalances.frequency.storm.is_some());
-    let causes = causes.or_else(|| unproven_recovery(case));
+    if let Some(found) = unproven_recovery(case).filter(|_| causes.is_none()) {
+        return Some(found);
+    }
     let causes = causes.or_else(|| is_slow.then(|| two_causes(case)).flatten()).or_else(|| stopped_before(case));
     let found = causes.unwrap_or_else(|| Found::new(format!("{place}.")));
     let found = if judgement.verdict == Verdict::Rewound { found } else { case.unless_throttled(found) };

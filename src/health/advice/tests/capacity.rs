@@ -124,6 +124,7 @@ fn a_backlog_that_drains_gets_no_cause_while_its_verdict_is_held() {
     let catching_up = Distance::CatchingUp { time, estimate: None };
     scene.judgement.reasons.push(Finding::new(Severity::Note, Verdict::CatchingUp, catching_up));
     scene.drain = Drain::In(seconds(60));
+    scene.context.fetch_quotas = [crate::model::FetchQuota { client_id: None, bytes_per_second: 1024 }].into();
     let text = scene.says("where_to_look").unwrap();
     assert_eq!(text, "Its backlog has begun to drain. Watch the next commits before you change anything.");
     // Another partition is still behind.
