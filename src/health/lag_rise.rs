@@ -238,7 +238,8 @@ impl FlowHistory {
         let input = |index: usize| samples[index].flow_to(samples[index + 1]).input;
         let steepest = (start..end).max_by(|a, b| input(*a).total_cmp(&input(*b)))?;
         let is_calm = |index: &usize| input(*index) * BURST_FACTOR < input(steepest);
-        let from = (0..steepest).rfind(is_calm).map_or(0, |calm| calm + 1);
+        // Input that was high from the first sample on may have been the usual one.
+        let from = (0..steepest).rfind(is_calm)? + 1;
         let to = (steepest..samples.len() - 1).find(is_calm)?;
         // One calm poll does not end a burst: producers write in batches.
         let newest = *samples.last()?;
@@ -362,6 +363,8 @@ mod tests {
         let hiccup = |second| if second < 600 || (1000..1004).contains(&second) { 5 } else { 90 };
         assert_eq!(cause(watch(|second| (hiccup(second), 50))), Some(RiseCause::InputUp));
         assert_eq!(cause(watch(|_| (30, 20))), Some(RiseCause::Deficit));
+        let overload = |second| (if second < 1100 { 20 } else { 1 }, 10);
+        assert_eq!(cause(watch(overload)), Some(RiseCause::Deficit), "no calm time came before");
         assert_eq!(cause(watch(|second| (if second == 0 { 90_000 } else { 10 }, 20))), None, "it only fell");
     }
 
