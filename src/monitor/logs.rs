@@ -8,6 +8,9 @@ use uuid::Uuid;
 use crate::health::LogHistory;
 use crate::model::{At, Column, Name, PastEnds, Snapshot};
 
+/// Log ends are only thinned out. If they expired, the age of records that wait for longer would stop growing.
+const KEEP_ENDS: Duration = Duration::MAX;
+
 /// The history of every partition of the topics that groups read.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Logs {
@@ -22,7 +25,7 @@ struct Topic {
 }
 
 impl Logs {
-    /// Takes in the newest facts about these topics.
+    /// Takes in the newest facts about these topics. Log starts expire after `keep`.
     pub(super) fn take<'a>(&mut self, facts: &Snapshot, topics: impl IntoIterator<Item = &'a Name>, keep: Duration) {
         for name in topics {
             let Some(topic) = facts.topics.get(name) else { continue };
@@ -41,7 +44,7 @@ impl Logs {
                     if let Some((stable, at)) = read(&offsets.stable, number) {
                         log.stable(at, stable, end);
                     }
-                    log.end(at, end, keep);
+                    log.end(at, end, KEEP_ENDS);
                 }
                 if let Some((start, at)) = read(&offsets.start, number) {
                     log.start(at, start, keep);
@@ -51,12 +54,12 @@ impl Logs {
     }
 
     /// Adds ends of the past, by topic and partition.
-    pub(super) fn recall(&mut self, ends: &PastEnds, keep: Duration) {
+    pub(super) fn recall(&mut self, ends: &PastEnds) {
         for (topic, partitions) in ends {
             let Some(known) = self.topics.get_mut(topic) else { continue };
             for (number, ends) in partitions {
                 if let Some(log) = usize::try_from(*number).ok().and_then(|number| known.partitions.get_mut(number)) {
-                    log.recall(ends, keep);
+                    log.recall(ends, KEEP_ENDS);
                 }
             }
         }

@@ -18,7 +18,7 @@ pub struct Preferences {
     pub storm: Storm,
     /// The thresholds above which a group lags.
     pub thresholds: Rules,
-    /// How far back the history of lags, ends and commits reaches.
+    /// How far back the history of lags and commits reaches.
     pub keep: Duration,
     /// Whether to say what would help.
     pub advice: bool,

@@ -166,7 +166,7 @@ pub struct Judging {
     /// A partition with a longer time lag is lagging.
     #[arg(long, value_name = "TIME", default_value = "1m", value_parser = longer_than)]
     pub time_lag: Duration,
-    /// How much history of lags, log ends and commits to keep, from 1m to 24h. Any time needs the same memory: about
+    /// How much history of lags and commits to keep, from 1m to 24h. Any time needs the same memory: about
     /// 2.5 KB a partition and 2 KB a partition of a group.
     #[arg(long, value_name = "TIME", default_value = "1h", value_parser = keep)]
     pub keep: Duration,
