@@ -1,5 +1,5 @@
-//! Scores verdicts and advice on seeded workloads of an hour each: `cargo bench --bench simulation -- FIRST COUNT`.
-//! The seeds that miss a goal come last. docs/accuracy.md has the method and the results.
+//! Scores verdicts and advice on seeded workloads: `cargo bench --bench simulation -- FIRST COUNT`.
+//! The seeds that miss a goal follow each table. docs/accuracy.md has the method and the results.
 #![allow(clippy::print_stdout, clippy::expect_used, dead_code, unused_imports)]
 
 #[path = "../tests/offline/diagnosis"]
@@ -10,13 +10,13 @@ mod diagnosis {
 use std::num::NonZero;
 
 use diagnosis::simulator::follow::Followed;
-use diagnosis::simulator::score::Score;
+use diagnosis::simulator::score::{Score, Watch};
 
 /// A condition with its name.
 type Named<T> = (&'static str, fn(&T) -> bool);
 
 /// The result for each seed, on all cores.
-fn for_seeds<T: Send>(first: u64, count: u64, run: fn(u64) -> T) -> Vec<T> {
+fn for_seeds<T: Send>(first: u64, count: u64, run: impl Fn(u64) -> T + Copy + Send) -> Vec<T> {
     let threads = std::thread::available_parallelism().map_or(1, NonZero::get);
     std::thread::scope(|scope| {
         let part = |thread| {
@@ -31,11 +31,13 @@ fn row(check: &str, part: usize, whole: usize) {
     println!("| {check} | {part} of {whole} | {:.3} % |", 100.0 * part as f64 / whole.max(1) as f64);
 }
 
-fn main() {
-    let numbers: Vec<u64> = std::env::args().filter_map(|argument| argument.parse().ok()).collect();
-    let (first, count) = if let [first, count] = numbers[..] { (first, count) } else { (0, 200) };
-    println!("Seeds {first} to {}\n\n| check | count | share |\n| --- | --- | --- |", first + count - 1);
-    let scores = for_seeds(first, count, |seed| Score::of(seed, |_, _, _| ()));
+fn heading(title: &str, first: u64, count: u64) {
+    println!("\n{title}: seeds {first} to {}\n\n| check | count | share |\n| --- | --- | --- |", first + count - 1);
+}
+
+fn verdicts(watch: Watch, first: u64, count: u64) {
+    heading(&format!("{watch:?}"), first, count);
+    let scores = for_seeds(first, count, |seed| Score::of_watch(watch, seed, |_, _, _| ()));
     let sum = |among: fn(&Score) -> bool, of: fn(&Score) -> usize| scores.iter().filter(|it| among(it)).map(of).sum();
     let kinds: [Named<Score>; 2] = [("keep up", |it| it.keeps_up), ("have no fault", |it| it.is_healthy)];
     for (kind, among) in kinds {
@@ -48,6 +50,11 @@ fn main() {
     }
     row("polls with trouble that look fine", sum(|_| true, |it| it.false_ok), sum(|_| true, |it| it.trouble));
     row("groups with such a poll", sum(|it| it.false_ok > 0, |_| 1), sum(|it| it.trouble > 0, |_| 1));
+    row(
+        "polls with grave trouble that are not critical",
+        sum(|_| true, |it| it.missed_page),
+        sum(|_| true, |it| it.grave),
+    );
     let kinds: [Named<Score>; 3] =
         [("all groups", |_| true), ("no fault", |it| it.is_healthy), ("faults", |it| !it.is_healthy)];
     for (kind, among) in kinds {
@@ -57,6 +64,14 @@ fn main() {
             sum(among, |_| 1),
         );
     }
+    println!();
+    for score in scores.iter().filter(|it| (it.is_healthy && it.paged) || it.false_ok > 0) {
+        println!("- {score:?}");
+    }
+}
+
+fn advice(first: u64, count: u64) {
+    heading("Advice", first, count);
     let followed: Vec<Followed> =
         for_seeds(first, count, |seed| Followed::of(seed, |_, _| ())).into_iter().flatten().collect();
     let checks: [Named<Followed>; 4] = [
@@ -69,10 +84,17 @@ fn main() {
         row(check, followed.iter().filter(|it| holds(it)).count(), followed.len());
     }
     println!();
-    for score in scores.iter().filter(|it| (it.is_healthy && it.paged) || it.false_ok > 0) {
-        println!("- {score:?}");
-    }
     for fault in followed.iter().filter(|it| it.named_by.is_none() || it.is_harmful || it.is_repeated) {
         println!("- {fault:?}");
     }
+}
+
+fn main() {
+    let numbers: Vec<u64> = std::env::args().filter_map(|argument| argument.parse().ok()).collect();
+    let (first, count) = if let [first, count] = numbers[..] { (first, count) } else { (0, 200) };
+    let [with, without] = [true, false].map(|has_history| Watch::FirstLook { has_history });
+    for watch in [Watch::Hour, with, without, Watch::Disturbed, Watch::Night] {
+        verdicts(watch, first, count);
+    }
+    advice(first, count);
 }

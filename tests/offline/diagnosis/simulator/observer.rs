@@ -23,6 +23,8 @@ pub(crate) struct Observer {
     polls: u64,
     /// How many copies of the group it watches beside it.
     pub copies: usize,
+    /// As with `--history off`.
+    pub lacks_history: bool,
 }
 
 impl Observer {
@@ -36,7 +38,7 @@ impl Observer {
                 cluster: "broker:9092".into(),
                 ..Hello::default()
             }));
-            if simulation.now_ms > 120_000 {
+            if simulation.now_ms > 120_000 && !self.lacks_history {
                 self.monitor.fold(Frame::Past(Stamped { at, body: simulation.past(reads_log) }));
             }
         }
@@ -75,14 +77,14 @@ impl Simulation {
 
     /// What the collector finds out about the time before its first poll.
     fn past(&self, reads_log: bool) -> Past {
+        let history = self.now_ms - 3_600_000..self.now_ms;
         let ends = |log: &Log| {
             let mut times = [3600, 900, 300, 120, 60].map(|age| self.now_ms - 1000 * age).to_vec();
             // The collector narrows down when the record at the commit was written.
             let written = log.ends.partition_point(|end| *end <= log.commit().1) as i64 * TICK_MS;
             let error = ((self.now_ms - written) / 40).max(1000);
-            times.extend(
-                [written - error, written + error].into_iter().filter(|at| *at < self.now_ms && !self.event_time),
-            );
+            let narrowed = [written - error, written + error].into_iter();
+            times.extend(narrowed.filter(|at| history.contains(at) && !self.event_time));
             times.sort_unstable();
             let end = |at: i64| if self.event_time { log.end } else { log.ends[(at / TICK_MS) as usize] };
             times.into_iter().filter(|at| *at >= 0).map(|at| (At(at), end(at))).collect()

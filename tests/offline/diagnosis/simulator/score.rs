@@ -1,7 +1,9 @@
 //! The verdict of every poll, held against the truth of a workload.
 
 use std::collections::VecDeque;
+use std::ops::Range;
 
+use fastrand::Rng;
 use lagtop::health::verdict::Distance;
 use lagtop::health::{Direction, Drain, Reason, Severity, TimeLag, Verdict};
 use lagtop::monitor::view::GroupView;
@@ -12,6 +14,8 @@ use super::workload::{LENGTH, Workload};
 /// How long the shipped alert waits, and the default of `--time-lag`, in seconds.
 const ALERT_AFTER: i64 = 120;
 const TIME_LAG: i64 = 60;
+/// After this many seconds, records in a backlog that does not drain deserve a page, however their consumer commits.
+const PAGE_AFTER: i64 = 1200;
 
 /// What is really going on.
 #[derive(Default)]
@@ -57,6 +61,35 @@ pub(crate) fn looks_fine(group: &GroupView) -> bool {
     matches!(group.judgement.severity, Severity::Ok | Severity::Note)
 }
 
+/// When and how lagtop watches a workload.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Watch {
+    /// From its start, for an hour.
+    Hour,
+    /// For four hours. Three seeds in four have a fault that stays.
+    Night,
+    /// The same workloads, for 15 minutes from minute 40.
+    FirstLook { has_history: bool },
+    /// The same for an hour, with extra rebalances, new collectors, and up to 10 minutes at a time without polls.
+    Disturbed,
+}
+
+impl Watch {
+    /// The workload, and the seconds in which it is watched.
+    fn of(self, seed: u64) -> (Workload, Range<i64>) {
+        let seconds = match self {
+            Self::Hour => return (Workload::new(seed), 0..LENGTH),
+            Self::Disturbed => 0..LENGTH,
+            Self::Night => 0..4 * LENGTH,
+            Self::FirstLook { .. } => 2400..3300,
+        };
+        let mut workload =
+            if seed.is_multiple_of(4) { Workload::healthy(seed) } else { Workload::with_one_fault(seed) };
+        workload.simulation.poll_seconds = 5;
+        (workload, seconds)
+    }
+}
+
 /// How one workload went.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Score {
@@ -72,23 +105,45 @@ pub(crate) struct Score {
     /// The polls with trouble, and those of them that looked fine.
     pub trouble: usize,
     pub false_ok: usize,
+    /// The polls with trouble that deserves a page, and those of them that were not critical.
+    pub grave: usize,
+    pub missed_page: usize,
     /// After the first verdict that is not UNKNOWN.
     pub changes: usize,
 }
 
 impl Score {
     /// Watches a workload for an hour. `each` gets every poll, and whether there was trouble.
-    pub(crate) fn of(seed: u64, mut each: impl FnMut(&Workload, &GroupView, bool)) -> Self {
-        let (mut workload, mut observer, mut truth) = (Workload::new(seed), Observer::default(), Truth::default());
+    pub(crate) fn of(seed: u64, each: impl FnMut(&Workload, &GroupView, bool)) -> Self {
+        Self::of_watch(Watch::Hour, seed, each)
+    }
+
+    pub(crate) fn of_watch(watch: Watch, seed: u64, mut each: impl FnMut(&Workload, &GroupView, bool)) -> Self {
+        let ((mut workload, seconds), mut observer, mut truth) =
+            (watch.of(seed), Observer::default(), Truth::default());
+        observer.lacks_history = matches!(watch, Watch::FirstLook { has_history: false });
         let is_healthy = workload.faults.is_empty();
         let mut score = Self { seed, is_healthy, keeps_up: is_healthy, ..Self::default() };
-        let (mut verdict, mut calm_at) = (None, 0);
-        while workload.simulation.seconds() < LENGTH {
+        let (mut verdict, mut calm_at, mut away_until) = (None, 0, seconds.start);
+        let mut rng = Rng::with_seed(seed);
+        while workload.simulation.seconds() < seconds.end {
             workload.run(workload.simulation.poll_seconds);
-            let group = observer.poll(&workload.simulation, workload.simulation.reads_log);
             truth.record(&workload);
             score.keeps_up = score.keeps_up && !truth.is_behind(&workload, TIME_LAG);
             let (now, is_trouble) = (workload.simulation.seconds(), truth.is_trouble(&workload));
+            if matches!(watch, Watch::Disturbed) && now > 200 {
+                match rng.usize(..150) {
+                    0 => away_until = now + rng.i64(10..600),
+                    1 => observer.restart_collector(&workload.simulation),
+                    2 => workload.simulation.rebalance(),
+                    _ => {}
+                }
+            }
+            if now < away_until {
+                calm_at = now;
+                continue;
+            }
+            let group = observer.poll(&workload.simulation, workload.simulation.reads_log);
             each(&workload, &group, is_trouble);
             let is_critical = group.judgement.severity == Severity::Critical;
             calm_at = if is_critical { calm_at } else { now };
@@ -97,6 +152,9 @@ impl Score {
             score.critical += usize::from(is_critical);
             score.trouble += usize::from(is_trouble);
             score.false_ok += usize::from(is_trouble && looks_fine(&group));
+            let is_grave = is_trouble && truth.is_behind(&workload, PAGE_AFTER);
+            score.grave += usize::from(is_grave);
+            score.missed_page += usize::from(is_grave && !is_critical);
             score.changes += usize::from(verdict.is_some_and(|before| before != group.judgement.verdict));
             if verdict.is_some() || group.judgement.verdict != Verdict::Unknown {
                 verdict = Some(group.judgement.verdict);

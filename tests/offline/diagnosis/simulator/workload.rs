@@ -121,7 +121,7 @@ impl Workload {
         let (rng, partitions) = (&mut workload.simulation.rng, workload.simulation.logs.len());
         let (fault, from) = (Fault::ALL[rng.usize(..Fault::ALL.len())], rng.i64(300..LENGTH / 2));
         let (partition, overload) = (rng.usize(..partitions), between(rng, 1.1, 2.5));
-        workload.faults.push(Episode { fault, from, until: LENGTH + 1, partition, overload, member: 0 });
+        workload.faults.push(Episode { fault, from, until: i64::MAX, partition, overload, member: 0 });
         workload
     }
 
