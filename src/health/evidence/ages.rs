@@ -90,8 +90,8 @@ impl Ages {
     }
 
     /// Notes that the backlog drains. From now on, only peaks up to `usual` or the present age count.
-    pub(super) fn drains(&mut self, age: Duration, usual: Duration) {
-        let limit = Age::new(usual.max(age), Duration::ZERO);
+    pub(super) fn drains(&mut self, age: Age, usual: Duration) {
+        let limit = Age { time: usual.max(age.time), margin: AGE_MARGIN.max(age.margin) };
         if self.peak.0.time + self.peak.0.margin > limit.time + limit.margin {
             self.peak.0 = limit;
         }
@@ -99,7 +99,7 @@ impl Ages {
 
     /// Notes that the backlog is gone. Returns the highest wait since the last time.
     pub(super) fn caught_up(&mut self, usual: Duration, now: At) -> Duration {
-        self.drains(Duration::ZERO, usual);
+        self.drains(Age::default(), usual);
         (self.settled, self.level_since, self.run.1) = (None, now, now);
         std::mem::take(&mut self.episode)
     }

@@ -98,9 +98,15 @@ impl Backlog {
         self.trend.0 != Direction::Unknown
     }
 
-    /// A rebalance drops what was fetched, so the order of the partitions begins anew.
-    fn refetched(&mut self, rebalanced_at: Option<At>) {
-        if matches!(self.turn, Turn::Passed(at) if Some(at) <= rebalanced_at) {
+    /// The part of a standstill in which no owner was seen to work on older records.
+    fn out_of_turn(&self, stalled_for: Duration, now: At) -> Duration {
+        self.in_turn_at.filter(|_| !self.is_overtaken()).map_or(stalled_for, |at| stalled_for.min(now.since(at)))
+    }
+
+    /// A rebalance drops what was fetched, so the order of the partitions begins anew. Rebalances that never end do not
+    /// excuse it for ever.
+    fn refetched(&mut self, rebalanced_at: Option<At>, out_of_turn: Duration) {
+        if matches!(self.turn, Turn::Passed(at) if Some(at) <= rebalanced_at) && out_of_turn <= LONGEST_CYCLE {
             self.turn = Turn::Waits;
         }
     }
@@ -174,11 +180,14 @@ pub(super) fn conclude(
 
     // Records are in flight while they are young, or while they wait for a commit that catches up as it usually does.
     let time_lag = group.thresholds.time_lag;
+    let on_time = rhythm.mul_f64(RHYTHM_MARGIN) + AGE_MARGIN;
     let awaits_commit = rhythm >= LONG_CYCLE
         && reading.offset.is_some()
         && (owner.reader != Reader::Nobody || reading.track.unassigned_for(now) <= time_lag)
-        && stalled_for <= rhythm.mul_f64(RHYTHM_MARGIN) + AGE_MARGIN;
-    let in_rhythm = awaits_commit && reading.track.had_caught_up(rhythm, time_lag);
+        && stalled_for <= on_time;
+    // An outage is no silence, but it hides what commits did meanwhile. Only the age shows that they kept up.
+    let is_vouched = age <= on_time + time_lag / 2 || reading.track.away_within(age, now).is_none();
+    let in_rhythm = awaits_commit && is_vouched && reading.track.had_caught_up(rhythm, time_lag);
     rates.awaits_commit = awaits_commit;
     if rhythm >= LONG_CYCLE {
         rates.since_commit = reading.written_after_commit(rhythm.mul_f64(RHYTHM_MARGIN), now).unwrap_or(0);
@@ -187,14 +196,14 @@ pub(super) fn conclude(
     let has_backlog = reading.records() > 0 && !rates.in_flight;
 
     let has_moved = reading.track.moved.is_some();
+    // In a rebalance, all partitions are unassigned. The last commits of their members pass over no other one.
+    let is_read = reading.poll.owner.is_some() || owner.moved_alone_ago.is_some_and(|ago| Some(ago) == owner.moved_ago);
     match (owner.frontier, reading.advance) {
-        (Some(frontier), None)
-            if !stalled_for.is_zero() && (reading.poll.owner.is_some() || owner.moved_alone_ago.is_some()) =>
-        {
+        (Some(frontier), None) if !stalled_for.is_zero() && is_read => {
             // A partition may miss the first fetch of its new owner, and come last in the second.
             let owned_for = reading.track.handover.map_or(Duration::MAX, |handover| now.since(handover.first));
             let backlog = &mut reading.track.trouble_mut().backlog;
-            backlog.refetched(context.rebalanced_at);
+            backlog.refetched(context.rebalanced_at, backlog.out_of_turn(stalled_for, now));
             backlog.passed_over(frontier, stalled_for, age, has_moved, now);
             if backlog.turn == (Turn::Overtaken { is_proven: true }) && stalled_for.min(owned_for) > patience {
                 backlog.turn = Turn::Stuck;
@@ -267,13 +276,14 @@ pub(super) fn conclude(
     let is_safe = rates.in_flight || reading.track.purge.follows_commit() || group.is_past;
     let moves = within(reading.track.moved.map(|at| now.since(at)));
     let alone = reading.is_read_alone(context);
-    let out_of_turn = stalled_for.min(in_turn_at.filter(|_| !is_overtaken).map_or(Duration::MAX, |at| now.since(at)));
+    let out_of_turn = backlog.out_of_turn(stalled_for, now);
     let (track, log) = (&*reading.track, reading.log);
     let signs = CommitSigns {
         watched,
         silent,
         patience,
         moves,
+        has_moved,
         // A new owner commits the offset at which it starts.
         repeats: lately(track.recommitted.map(|at| now.since(at)))
             && track.handover.is_none_or(|handover| now.since(handover.last) + COMMIT_GRACE >= LEAST_PATIENCE),
@@ -354,20 +364,25 @@ fn trends(
     let old = time_lag.saturating_add(if context.commits_rarely { rhythm } else { AGE_MARGIN });
     let is_old =
         age.time > old || (is_bound && written.is_some_and(|it| lag as f64 > it.per_second * old.as_secs_f64()));
-    // An age from before the history has no known peaks.
     let is_before_history =
         reading.offset.and_then(|it| reading.log.written(it)).is_some_and(|it| it.earliest.is_none());
-    if hangs || (rises && is_old && (is_before_history || ages.passes_peaks(age, backlog.trend.1, now))) {
+    let gets_older = if is_before_history {
+        // Only the rates show it. In the past, later moments will show the age itself, unless that is long.
+        owner.falls_behind_by(now.since(backlog.trend.1)) > AGE_MARGIN && (!group.is_past || age.time > LONGEST_CYCLE)
+    } else {
+        ages.passes_peaks(age, backlog.trend.1, now)
+    };
+    if hangs || (rises && is_old && gets_older) {
         backlog.growing = Some((owner.input, backlog.growing.map_or(lag, |(_, lag)| lag)));
     }
     if backlog.growing.is_some() {
         return (Direction::Rising, AgeTrend::Growing);
     }
     if trend == Direction::Falling {
-        ages.drains(age.time, context.highest_usual);
+        ages.drains(age, context.highest_usual);
     }
     let limit = |peak: &Duration| peak.mul_f64(PEAK_SPREAD).min(context.highest_usual);
-    let usual = context.usual_peak.filter(|peak| age.time <= limit(peak) && !owner.stands_still);
+    let usual = context.usual_peak.filter(|peak| age.time <= limit(peak) && !is_before_history && !owner.stands_still);
     (trend, usual.filter(|_| !backlog.is_overtaken()).map_or(AgeTrend::Unsettled, AgeTrend::Usual))
 }
 

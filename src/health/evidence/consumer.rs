@@ -313,6 +313,12 @@ impl ConsumerState<'_> {
         self.progress.throughput().filter(|_| self.progress.is_saturated())
     }
 
+    /// How much older its oldest record gets in this time, at its present rates.
+    pub(super) fn falls_behind_by(&self, time: Duration) -> Duration {
+        let unread = 1.0 - self.progress.throughput().unwrap_or(0.0) / self.input.max(f64::EPSILON);
+        time.mul_f64(unread.clamp(0.0, 1.0))
+    }
+
     /// The rates of its partition with this index, and the trend of that partition's own lag. `in_flight` says what the
     /// sizes of its commits suggest.
     pub(super) fn rates(

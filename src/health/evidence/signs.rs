@@ -20,6 +20,8 @@ pub struct CommitSigns {
     pub patience: Duration,
     /// Whether the commit moved within `patience`.
     pub moves: bool,
+    /// Whether it was ever seen to move.
+    pub has_moved: bool,
     /// Whether the same offset was committed again within `patience`. Only `__consumer_offsets` shows this.
     pub repeats: bool,
     /// Whether the owner moved the commit of any of its partitions within `patience`.

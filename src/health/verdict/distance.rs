@@ -17,12 +17,12 @@ declare! {
         "no lag";
     IN_FLIGHT = "in_flight", "OK",
         "the lag waits for the next commit: it is young and no more than usual, or the last commit caught up and the \
-         next is on time by the group's rhythm";
+         next is on time by the group's rhythm. After an outage, the age must fit that rhythm, too";
     WITHIN = "within", "OK",
         "behind by less than the thresholds";
     USUAL_PEAK = "usual_peak", "OK, note",
-        "older than `--time-lag`, but within 1.5 times a peak that the group has drained from within `--keep`, and within \
-         2.5 times `--time-lag` plus a rhythm of a minute or more";
+        "older than `--time-lag`, but known to be within 1.5 times a peak that the group has drained from within `--keep`, \
+         and within 2.5 times `--time-lag` plus a rhythm of a minute or more";
     CATCHING_UP = "catching_up", "CATCHING UP, note; [warn](#incidents) until a recovery is proven",
         "past a threshold, and the backlog drains. A lag that only falls because of retention does not";
     STEADILY_BEHIND = "steadily_behind", "LAGGING, warn",
@@ -30,7 +30,8 @@ declare! {
     BEHIND = "behind", "LAGGING, warn; critical if `growing`",
         "older than `--time-lag`. It is growing from when the age passes its earlier peaks while the backlog has \
          risen for 45 s, until it drains or is steady. For that, it must pass `--time-lag` by 10 s, or by a \
-         rhythm of 25 s or more. If the age is only a lower bound, lag ÷ write rate counts, too";
+         rhythm of 25 s or more. If the age is only a lower bound, lag ÷ write rate counts, too, and the rates must \
+         show that it has grown by 10 s";
     BEHIND_BY = "behind_by", "LAGGING, warn; critical if rising",
         "more records than `--lag`, and not draining";
     NO_TREND = "no_trend", "UNKNOWN, warn; LAGGING in a group that was seen to be fine",

@@ -36,7 +36,9 @@ impl Reading<'_> {
             };
             if track.trouble().ages.is_some() || wait.time > 2 * AGE_MARGIN {
                 let ages = &mut track.trouble_mut().ages;
-                if !advance.is_repeated {
+                // A lower bound grows with the time watched. Beyond the threshold, that would pass for a rising age.
+                let is_old_bound = written.earliest.is_none() && wait.time > group.thresholds.time_lag;
+                if !advance.is_repeated || is_old_bound {
                     *ages = Some(Ages::starting_at(wait, group.now));
                 }
                 let ages = ages.get_or_insert(Ages::starting_at(Age::default(), group.now));
