@@ -32,6 +32,11 @@ impl TimeLag {
         }
     }
 
+    /// Whether it is known to be no longer than `limit`. A lower bound never is.
+    pub(crate) fn is_at_most(self, limit: Duration) -> bool {
+        matches!(self, Self::None | Self::Known { .. }) && self.at_least() <= Some(limit)
+    }
+
     /// Its state, its time and the error of that, as JSON has them.
     pub(crate) fn parts(self) -> (&'static str, Option<u64>, Option<u64>) {
         match self {

@@ -13,7 +13,7 @@ use crate::health::tuning::{AGE_MARGIN, DRAINS_FOR, SECOND_ROUND_WITHIN};
 use crate::health::verdict::{
     GroupSigns, Grouped, Hidden, Owner, PartitionSigns, Remark, Unread, is_quiet, judge, judge_group, judge_member,
 };
-use crate::health::{Judgement, Reason, Thresholds, TimeLag};
+use crate::health::{Judgement, Reason, Thresholds, TimeLag, Verdict};
 use crate::model::{At, GroupKind, GroupState, Name, Wall};
 
 /// How long a rebalance has lasted, and whether it may have lasted longer.
@@ -84,6 +84,7 @@ fn backlog(group: &GroupView, now: Option<Wall>) -> GroupBacklog {
             .partitions
             .iter()
             .any(|it| it.signs.new_owners > 0 && it.time_lag.at_least() > Some(AGE_MARGIN)),
+        has_unmoved: behind().any(|it| !it.signs.has_moved && it.judgement.verdict == Verdict::CatchingUp),
         is_gone: progress::time_lag(group.partitions.iter().filter(|it| !it.rates.awaits_commit)).at_least()
             <= Some(AGE_MARGIN),
     }

@@ -2,12 +2,13 @@
 
 use std::time::Duration;
 
-use crate::health::tuning::{DRAINS_FOR, MOSTLY_DRAINED, RECOVERY, USUAL_PEAK};
+use crate::health::tuning::{DRAINS_FOR, RECOVERY, USUAL_PEAK};
 use crate::health::{Direction, Drain, TimeLag};
 use crate::model::At;
 
 /// The records of a group that are not in flight.
 #[derive(Debug, Clone, Copy)]
+#[allow(clippy::struct_excessive_bools)] // each is a fact of its own
 pub(crate) struct GroupBacklog {
     /// The age of the oldest.
     pub oldest: TimeLag,
@@ -18,6 +19,8 @@ pub(crate) struct GroupBacklog {
     pub has_new_owners: bool,
     /// Records wait in a partition that its new owner has not committed yet.
     pub awaits_new_owner: bool,
+    /// A partition only shares the trend of its owner: its own commit was never seen to move.
+    pub has_unmoved: bool,
     /// Not even the records in flight have waited for long, unless commits are rare.
     pub is_gone: bool,
 }
@@ -26,6 +29,11 @@ impl GroupBacklog {
     /// Whether its oldest record has waited longer than in any usual peak.
     pub(super) fn is_old(&self, threshold: Duration) -> bool {
         self.oldest.at_least().is_some_and(|age| age > threshold.mul_f64(USUAL_PEAK))
+    }
+
+    /// The same, or its age is not known well enough to rule that out.
+    pub(super) fn may_be_old(&self, threshold: Duration) -> bool {
+        !self.oldest.is_at_most(threshold.mul_f64(USUAL_PEAK))
     }
 
     pub(super) fn is_nearly_gone(&self) -> bool {
@@ -85,11 +93,6 @@ impl Course {
     pub(super) fn has_fallen(&self) -> bool {
         is_clearly_below(self.now.lag as f64, self.peak.0 as f64)
             && is_clearly_below(self.now.age.as_secs_f64(), self.peak.1.as_secs_f64())
-    }
-
-    /// Whether its records are older than they were while it was in trouble, and most of them are left.
-    pub(super) fn is_ageing(&self) -> bool {
-        self.peak.0 > 0 && self.now.age > self.peak.1 && self.now.lag as f64 > MOSTLY_DRAINED * self.peak.0 as f64
     }
 
     /// Whether it is as high as ever, or keeps rising. One rise may be a burst.

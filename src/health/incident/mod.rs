@@ -2,6 +2,8 @@
 //! verdicts of the rules, and never an offset's history.
 
 mod course;
+#[cfg(test)]
+mod tests;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -83,10 +85,10 @@ pub(crate) struct Judged<'a> {
 struct OpenPartition {
     topic: Name,
     partition: i32,
-    /// Its commit, lag and age when the rules last found trouble.
+    /// Its commit, its lag and the lower bound of its age when the rules last found trouble, or first found it behind.
     commit: Option<i64>,
     lag: u64,
-    age: Option<Duration>,
+    age: Duration,
     /// Its lowest lag since then, and when that was.
     lowest: (u64, At),
     verdict: Verdict,
@@ -128,6 +130,8 @@ impl Incidents {
         now: At,
     ) -> Vec<(usize, Unresolved)> {
         let (before, mut carried) = (std::mem::take(&mut self.partitions), Vec::new());
+        // A backlog that has only drained since the first look has no peak to compare with.
+        let has_seen_rise = self.was_fine || !before.is_empty();
         for (index, judged) in partitions.enumerate() {
             let found =
                 before.binary_search_by(|open| (&open.topic, open.partition).cmp(&(judged.topic, judged.partition)));
@@ -138,28 +142,23 @@ impl Incidents {
                 carried.push((index, unresolved));
             } else if let Some(finding) = judged.judgement.reasons.iter().find(|finding| is_trouble(finding)) {
                 self.partitions.push(OpenPartition {
-                    topic: judged.topic.clone(),
-                    partition: judged.partition,
-                    commit: judged.commit,
-                    lag: judged.lag,
-                    age: judged.time_lag.at_least(),
-                    lowest: (judged.lag, now),
                     verdict: if finding.verdict == Verdict::Rebalancing { Verdict::Lagging } else { finding.verdict },
                     severity: finding.severity,
-                    is_recovering: false,
                     since: open.map_or(now, |open| open.since),
                     is_stuck: matches!(
                         finding.reason,
                         Reason::Silence(Silence::Stuck { .. } | Silence::CrashLoop { .. })
                     ),
+                    ..OpenPartition::behind(&judged, now)
                 });
-            } else if let Some(open) = open.filter(|_| judged.judgement.verdict == Verdict::CatchingUp) {
+            } else if judged.judgement.verdict == Verdict::CatchingUp && has_seen_rise {
+                let open = open.cloned().unwrap_or_else(|| OpenPartition::behind(&judged, now));
                 self.partitions.push(OpenPartition {
                     verdict: Verdict::Lagging,
                     severity: Severity::Warn,
                     is_recovering: open.gains(&judged, now),
                     lowest: open.lowest.min((judged.lag, now)),
-                    ..open.clone()
+                    ..open
                 });
             }
         }
@@ -175,15 +174,16 @@ impl Incidents {
         now: At,
     ) -> Judgement {
         let mut judgement = self.hold_verdict(judgement, backlog, threshold, now);
+        if judgement.rank() != (Severity::Note, Verdict::CatchingUp) || !backlog.may_be_old(threshold) {
+            return judgement;
+        }
         // The total may fall while a partition is stuck or falls behind. Only its own lag tells that from waiting its turn.
-        // Partitions that had no trend were never in trouble by themselves, so the whole backlog must gain, too.
-        let ageing = self.open().filter(|_| self.course.is_ageing()).map(|incident| incident.began);
-        if judgement.rank() == (Severity::Note, Verdict::CatchingUp)
-            && backlog.is_old(threshold)
-            && let Some(since) = self.troubled().map(|open| open.since).min().or(ageing)
-        {
-            let (verdict, severity) = (Verdict::CatchingUp, Severity::Warn);
+        let (verdict, severity) = (Verdict::CatchingUp, Severity::Warn);
+        if let Some(since) = self.troubled().map(|open| open.since).min() {
             judgement.carry(Unresolved { verdict, severity, lasting: now.since(since), time: backlog.oldest });
+        } else if backlog.has_unmoved {
+            judgement.severity = severity;
+            judgement.reasons.iter_mut().take(1).for_each(|lead| lead.severity = severity);
         }
         judgement
     }
@@ -372,12 +372,29 @@ fn is_trouble(finding: &Finding) -> bool {
 }
 
 impl OpenPartition {
+    /// A partition that is behind from now on.
+    fn behind(judged: &Judged<'_>, now: At) -> Self {
+        Self {
+            topic: judged.topic.clone(),
+            partition: judged.partition,
+            commit: judged.commit,
+            lag: judged.lag,
+            age: judged.time_lag.at_least().unwrap_or_default(),
+            lowest: (judged.lag, now),
+            verdict: Verdict::Lagging,
+            severity: Severity::Warn,
+            is_recovering: false,
+            since: now,
+            is_stuck: false,
+        }
+    }
+
     /// Whether it catches up by its own lag and age, and not only by the trend of its owner. One large commit lowers the
     /// lag alone, and so does an input that has fallen.
     fn gains(&self, judged: &Judged<'_>, now: At) -> bool {
         let [lag, before, lowest] = [judged.lag, self.lag, self.lowest.0].map(|lag| lag as f64);
         let has_relapsed = is_clearly_below(lowest, lag) && now.since(self.lowest.1) > RECOVERY.0;
-        let has_fallen = is_clearly_below(lag, before) && judged.time_lag.at_least() <= self.age;
+        let has_fallen = is_clearly_below(lag, before) && judged.time_lag.is_at_most(self.age);
         judged.commit != self.commit && (has_fallen || lag <= MOSTLY_DRAINED * before) && !has_relapsed
     }
 

@@ -9,7 +9,7 @@ use lagtop::monitor::Monitor;
 use super::describe;
 use super::replay::frames;
 use super::simulator::Observer;
-use super::simulator::score::{Score, Truth, assert_consistent, looks_fine};
+use super::simulator::score::{Score, Truth, Watch, assert_consistent, looks_fine};
 use super::simulator::workload::{Episode, Fault, Workload};
 
 /// Seeds for each test. `LAGTOP_TEST_SEEDS` asks for more.
@@ -48,8 +48,8 @@ fn a_few_quick_commits_are_no_recovery_and_a_dead_group_has_nothing_in_flight() 
 
 #[test]
 fn a_lag_that_has_fallen_does_not_excuse_records_that_get_older() {
-    // One large commit lowers the lag, and a slow member reads what it receives.
-    for seed in [401_412, 500_739] {
+    // One large commit lowers the lag, and a slow member reads what it receives. A sink gets stuck while its owner drains.
+    for seed in [401_412, 500_739, 1_500_096] {
         let score = Score::of(seed, |_, group, _| assert_consistent(group));
         assert!(score.trouble > 0 && score.false_ok == 0, "{score:?}");
     }
@@ -72,6 +72,55 @@ fn the_verdict_neither_flickers_at_a_recovery_nor_between_two_crashes() {
     for seed in [800_034, 800_732, 800_638, 1_000_258, 1_000_689] {
         let score = Score::of(seed, |_, group, _| assert_consistent(group));
         assert!(score.changes <= 6, "{score:?}");
+    }
+}
+
+#[test]
+fn records_that_wait_for_hours_get_older_and_keep_their_page() {
+    let mut oldest = None;
+    let score = Score::of_watch(Watch::Night, 125, |_, group, _| oldest = group.time_lag.at_least());
+    assert!(score.grave > 1000 && score.missed_page == 0, "{score:?}");
+    assert!(oldest.is_some_and(|age| (100..110).contains(&(age.as_secs() / 60))), "{oldest:?}");
+}
+
+#[test]
+fn endless_rebalances_do_not_excuse_a_stuck_partition() {
+    let mut verdict = Verdict::Unknown;
+    let score = Score::of_watch(Watch::Night, 277, |_, group, _| verdict = group.judgement.verdict);
+    assert!(verdict == Verdict::Stalled && score.grave > 1000 && score.missed_page == 0, "{score:?}");
+}
+
+#[test]
+fn a_first_look_takes_neither_the_trend_of_an_owner_nor_a_lower_bound_for_an_excuse() {
+    // Owners drain other partitions beside one that is stuck. Then the bound of an old age is as low as a usual peak.
+    for (seed, has_history) in [(2315, true), (1925, false), (2373, false), (1133, false), (1850, false)] {
+        let score = Score::of_watch(Watch::FirstLook { has_history }, seed, |_, group, _| assert_consistent(group));
+        assert!(score.trouble > 0 && score.false_ok == 0, "{score:?}");
+    }
+}
+
+#[test]
+fn old_records_are_not_in_flight_after_an_outage() {
+    // While lagtop is away, a sink gets stuck, and a partition with checkpoints gets hot.
+    for seed in [3421, 3918] {
+        let score = Score::of_watch(Watch::Disturbed, seed, |_, group, _| assert_consistent(group));
+        assert!(score.trouble > 0 && score.false_ok == 0, "{score:?}");
+    }
+}
+
+#[test]
+fn a_rebalance_does_not_make_an_unassigned_partition_stuck() {
+    let score = Score::of_watch(Watch::Disturbed, 3234, |_, group, _| {
+        assert_ne!(group.judgement.verdict, Verdict::Stalled, "{}", describe(group));
+    });
+    assert!(score.grave > 0, "{score:?}");
+}
+
+#[test]
+fn a_first_look_does_not_page_for_noise_in_a_steady_delay() {
+    for (seed, has_history) in [(1432, true), (2296, false)] {
+        let score = Score::of_watch(Watch::FirstLook { has_history }, seed, |_, _, _| ());
+        assert!(score.is_healthy && score.critical == 0, "{score:?}");
     }
 }
 
