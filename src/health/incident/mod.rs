@@ -130,8 +130,8 @@ impl Incidents {
         now: At,
     ) -> Vec<(usize, Unresolved)> {
         let (before, mut carried) = (std::mem::take(&mut self.partitions), Vec::new());
-        // A backlog that has only drained since the first look has no peak to compare with.
-        let has_seen_rise = self.was_fine || !before.is_empty();
+        // In an incident, each partition must gain by itself. A backlog that was only ever seen to drain is none.
+        let is_in_trouble = !before.is_empty() || (self.was_fine && self.open().is_some());
         for (index, judged) in partitions.enumerate() {
             let found =
                 before.binary_search_by(|open| (&open.topic, open.partition).cmp(&(judged.topic, judged.partition)));
@@ -151,7 +151,7 @@ impl Incidents {
                     ),
                     ..OpenPartition::behind(&judged, now)
                 });
-            } else if judged.judgement.verdict == Verdict::CatchingUp && has_seen_rise {
+            } else if judged.judgement.verdict == Verdict::CatchingUp && is_in_trouble {
                 let open = open.cloned().unwrap_or_else(|| OpenPartition::behind(&judged, now));
                 self.partitions.push(OpenPartition {
                     verdict: Verdict::Lagging,
