@@ -209,6 +209,8 @@ fn rebalances_under_way() {
         commit(&members, &[("s.moving", 0, 0), ("s.moving", 1, 0), ("s.moving", 2, 0), ("s.moving", 3, 0)]);
         // The member keeps its session, but gives up no partition for now.
         members[0].stall(Duration::from_secs(300));
+        // It answers between two polls, so none is left that could join the rebalance.
+        members[0].info();
         let _second = kafka.join(&spec, 1);
         wait_until(&format!("{id} to be {state}"), DEADLINE, || {
             let group = kafka.describe(id);
