@@ -123,10 +123,9 @@ pub(crate) const MAX_DEPLOYMENTS: usize = 2;
 pub(crate) const CALM_FOR: Duration = seconds(300);
 /// A milder verdict of the same severity must hold for this long. That outlasts one run of a crashing member.
 pub(crate) const MILDER_AFTER: Duration = seconds(45);
-/// A backlog that has stopped draining before must drain for this long, times the square of its relapses, up to a
-/// limit.
+/// After relapses, a milder verdict must hold for this long, times the square of their number, up to a limit.
 pub(crate) const AFTER_RELAPSE: (Duration, Duration) = (seconds(120), seconds(900));
-/// An old backlog is catching up once it has drained for this long, or its lag and its age by this share. A few
+/// An old backlog is catching up once it has drained for this long, or the lag of each partition by this share. A few
 /// quick commits show neither.
 pub(crate) const RECOVERY: (Duration, f64) = (seconds(90), 0.1);
 /// The records of a burst are equally old, so their age rises until the last is read. Their partition recovers once only

@@ -8,12 +8,12 @@ use super::members::Membership;
 use super::view::{GroupView, MemberView, PartitionView};
 use super::{forecasts, progress};
 use crate::assign::client::is_cooperative;
-use crate::health::incident::{GroupBacklog, Incidents, Judged, Overdue};
+use crate::health::incident::{GroupBacklog, Incidents, Judged};
 use crate::health::tuning::{AGE_MARGIN, DRAINS_FOR, SECOND_ROUND_WITHIN};
 use crate::health::verdict::{
     GroupSigns, Grouped, Hidden, Owner, PartitionSigns, Remark, Unread, is_quiet, judge, judge_group, judge_member,
 };
-use crate::health::{Judgement, Reason, Thresholds, TimeLag, Verdict};
+use crate::health::{Drain, Judgement, Reason, Thresholds, TimeLag, Verdict};
 use crate::model::{At, GroupKind, GroupState, Name, Wall};
 
 /// How long a rebalance has lasted, and whether it may have lasted longer.
@@ -55,7 +55,7 @@ pub(super) fn judge_all(
     if let (TimeLag::Known { time, .. }, true) = (group.time_lag, group.totals.at_least()) {
         group.time_lag = TimeLag::MoreThan(time);
     }
-    group.judgement = incidents.review_group(judgement, backlog(group, wall), group.thresholds.time_lag, now);
+    group.judgement = incidents.review_group(judgement, &backlog(group, wall), now);
     incidents.record(&group.judgement, now, context.preferences.keep);
     group.incident_list = incidents.list();
     forecasts::finish(group);
@@ -64,20 +64,13 @@ pub(super) fn judge_all(
 
 fn backlog(group: &GroupView, now: Option<Wall>) -> GroupBacklog {
     let behind = || group.partitions.iter().filter(|it| it.signs.owner_trend.is_some());
-    let mut overdue = Overdue::default();
-    for partition in behind().filter(|it| it.time_lag.at_least() > Some(group.thresholds.time_lag)) {
-        overdue.partitions += 1;
-        overdue.age = overdue.age.max(partition.time_lag.at_least().unwrap_or_default());
-        overdue.lag += u128::from(partition.lag.records().unwrap_or(0));
-        overdue.lag_at_commits += u128::from(partition.lag_at_commit().unwrap_or(0));
-        overdue.had_outage |= partition.signs.away.is_some();
-        overdue.has_commit |= partition.signs.silent.is_zero();
-    }
+    let threshold = group.thresholds.time_lag;
+    let overdue = || behind().filter(|it| it.time_lag.at_least() > Some(threshold));
     GroupBacklog {
         oldest: progress::time_lag(behind()),
         trend: forecasts::trend(group.partitions.iter()),
-        drain: group.drains.unwrap_or_default().group.drain,
-        overdue,
+        threshold,
+        is_overdue: overdue().next().is_some() && overdue().all(|it| it.signs.away.is_none()),
         has_new_owners: rebalancing(group).is_some()
             || now.zip(group.rebalances.list.first()).is_some_and(|(now, last)| now.since(last.ended) < DRAINS_FOR),
         awaits_new_owner: group
@@ -85,6 +78,10 @@ fn backlog(group: &GroupView, now: Option<Wall>) -> GroupBacklog {
             .iter()
             .any(|it| it.signs.new_owners > 0 && it.time_lag.at_least() > Some(AGE_MARGIN)),
         has_unmoved: behind().any(|it| !it.signs.has_moved && it.judgement.verdict == Verdict::CatchingUp),
+        is_nearly_gone: match group.drains.unwrap_or_default().group.drain {
+            Drain::In(time) => time <= DRAINS_FOR,
+            drain => drain == Drain::Done,
+        },
         is_gone: progress::time_lag(group.partitions.iter().filter(|it| !it.rates.awaits_commit)).at_least()
             <= Some(AGE_MARGIN),
     }

@@ -1,19 +1,19 @@
 //! Stage 3: incidents. One opens on evidence of trouble, and closes only on evidence of recovery. This stage reads the
 //! verdicts of the rules, and never an offset's history.
 
-mod course;
+mod damping;
 #[cfg(test)]
 mod tests;
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::tuning::{AFTER_RELAPSE, CALM_FOR, DRAINS_FOR, MILDER_AFTER, MOSTLY_DRAINED, RECOVERY, SHORTEST};
+use super::tuning::{MOSTLY_DRAINED, RECOVERY, USUAL_PEAK};
 use super::verdict::{Distance, Position, Silence, Unread, Unresolved};
-use super::{Direction, Finding, Judgement, Reason, Severity, TimeLag, Verdict};
+use super::{Finding, Judgement, Reason, Severity, TimeLag, Verdict};
 use crate::model::{At, Name};
-use course::{Course, is_clearly_below};
-pub(crate) use course::{GroupBacklog, Overdue};
+pub(crate) use damping::GroupBacklog;
+use damping::{DRAINING, Damping};
 
 /// The most incidents of a group, verdicts of an incident, and stuck offsets of an incident that are kept.
 const MAX_INCIDENTS: usize = 16;
@@ -89,12 +89,14 @@ struct OpenPartition {
     commit: Option<i64>,
     lag: u64,
     age: Duration,
-    /// Its lowest lag since then, and when that was.
-    lowest: (u64, At),
+    /// Its lowest lag since then, when that was, and its commit at that time.
+    lowest: (u64, At, Option<i64>),
     verdict: Verdict,
     severity: Severity,
     /// It catches up by its own figures. It is kept in case that ends.
     is_recovering: bool,
+    /// Its group was only ever seen to drain, so it need not prove that it gains.
+    is_presumed: bool,
     since: At,
     /// The rules found that this commit is stuck.
     is_stuck: bool,
@@ -107,13 +109,7 @@ pub(crate) struct Incidents {
     partitions: Vec<OpenPartition>,
     /// Oldest first.
     list: Option<Arc<Vec<Incident>>>,
-    /// The verdict on the group while it is in trouble or catches up, and when the rules last agreed.
-    shown: Option<(Severity, Verdict, At)>,
-    /// How often its backlog has stopped draining since then.
-    relapses: u32,
-    /// How often it has gone from STOPPED back to STALLED since then.
-    returns: u32,
-    course: Course,
+    damping: Damping,
     was_fine: bool,
 }
 
@@ -130,8 +126,8 @@ impl Incidents {
         now: At,
     ) -> Vec<(usize, Unresolved)> {
         let (before, mut carried) = (std::mem::take(&mut self.partitions), Vec::new());
-        // In an incident, each partition must gain by itself. A backlog that was only ever seen to drain is none.
-        let is_in_trouble = !before.is_empty() || (self.was_fine && self.open().is_some());
+        // In an incident, each partition must gain by itself. Otherwise it only must not fall further behind.
+        let is_in_trouble = before.iter().any(|open| !open.is_presumed) || (self.was_fine && self.open().is_some());
         for (index, judged) in partitions.enumerate() {
             let found =
                 before.binary_search_by(|open| (&open.topic, open.partition).cmp(&(judged.topic, judged.partition)));
@@ -151,13 +147,14 @@ impl Incidents {
                     ),
                     ..OpenPartition::behind(&judged, now)
                 });
-            } else if judged.judgement.verdict == Verdict::CatchingUp && is_in_trouble {
+            } else if judged.judgement.verdict == Verdict::CatchingUp {
                 let open = open.cloned().unwrap_or_else(|| OpenPartition::behind(&judged, now));
                 self.partitions.push(OpenPartition {
                     verdict: Verdict::Lagging,
                     severity: Severity::Warn,
-                    is_recovering: open.gains(&judged, now),
-                    lowest: open.lowest.min((judged.lag, now)),
+                    is_recovering: (!is_in_trouble || open.gains(&judged)) && !open.has_relapsed(&judged, now),
+                    is_presumed: !is_in_trouble,
+                    lowest: open.lowest.min((judged.lag, now, judged.commit)),
                     ..open
                 });
             }
@@ -166,15 +163,9 @@ impl Incidents {
     }
 
     /// The verdict on the group, from the one that its partitions lead to.
-    pub(crate) fn review_group(
-        &mut self,
-        judgement: Judgement,
-        backlog: GroupBacklog,
-        threshold: Duration,
-        now: At,
-    ) -> Judgement {
-        let mut judgement = self.hold_verdict(judgement, backlog, threshold, now);
-        if judgement.rank() != (Severity::Note, Verdict::CatchingUp) || !backlog.may_be_old(threshold) {
+    pub(crate) fn review_group(&mut self, mut judgement: Judgement, backlog: &GroupBacklog, now: At) -> Judgement {
+        self.hold_verdict(&mut judgement, backlog, now);
+        if judgement.rank() != DRAINING || !backlog.may_be_old() {
             return judgement;
         }
         // The total may fall while a partition is stuck or falls behind. Only its own lag tells that from waiting its turn.
@@ -188,108 +179,44 @@ impl Incidents {
         judgement
     }
 
-    /// Keeps a verdict until a milder one has held for long enough.
-    fn hold_verdict(
-        &mut self,
-        mut judgement: Judgement,
-        backlog @ GroupBacklog { oldest, trend, overdue, .. }: GroupBacklog,
-        threshold: Duration,
-        now: At,
-    ) -> Judgement {
-        let lasting = self.open().map_or(Duration::ZERO, |incident| now.since(incident.began));
-        let carry = |mut judgement: Judgement, severity, verdict| {
-            judgement.carry(Unresolved { verdict, severity, lasting, time: oldest });
-            judgement
-        };
-        let is_troubled = self.shown.is_some_and(|(severity, ..)| severity <= Severity::Warn);
-        self.course.follow(overdue, is_troubled, now);
-        let is_old = backlog.is_old(threshold);
-        let has = |is: fn(&Reason) -> bool| judgement.reasons.iter().any(|finding| is(&finding.reason));
-        let awaits_trend = has(|it| matches!(it, Reason::Distance(Distance::Behind { .. } | Distance::NoTrend { .. })));
-        let was_draining = self.shown.is_some_and(|(_, verdict, _)| verdict == Verdict::CatchingUp);
+    /// Keeps a verdict while evidence is missing, and until a milder one has held for long enough.
+    fn hold_verdict(&mut self, judgement: &mut Judgement, backlog: &GroupBacklog, now: At) {
+        let is_trendless =
+            |it: &Finding| matches!(it.reason, Reason::Distance(Distance::Behind { .. } | Distance::NoTrend { .. }));
+        let (awaits_trend, shown) = (judgement.reasons.iter().any(is_trendless), self.damping.shown());
         // A group that was fine or draining is behind until something shows that it drains. Only a first look, or one
         // after an outage, cannot tell.
-        let was_seen = (was_draining || self.was_fine) && overdue.partitions > 0 && !overdue.had_outage;
-        if was_seen && awaits_trend && judgement.rank() == (Severity::Warn, Verdict::Unknown) {
-            rename(&mut judgement, Verdict::Lagging);
+        let was_seen = self.was_fine || shown.is_some_and(|(_, verdict)| verdict == Verdict::CatchingUp);
+        if was_seen && backlog.is_overdue && awaits_trend && judgement.rank() == (Severity::Warn, Verdict::Unknown) {
+            rename(judgement, Verdict::Lagging);
         }
         // The rest of a backlog may pass the threshold just before it is gone.
-        let is_rest = self.was_fine && self.shown.is_none() && backlog.is_nearly_gone() && !is_old;
-        if is_rest && judgement.rank() == (Severity::Note, Verdict::CatchingUp) {
-            rename(&mut judgement, Verdict::Ok);
+        let is_rest = self.was_fine && shown.is_none() && backlog.is_nearly_gone && !backlog.is_older(USUAL_PEAK);
+        if is_rest && judgement.rank() == DRAINING {
+            rename(judgement, Verdict::Ok);
         }
-        if judgement.verdict == Verdict::CatchingUp && is_old && self.course.contradicts_draining() {
-            judgement = carry(judgement, Severity::Warn, Verdict::Lagging);
-        }
-        let is_behind =
-            judgement.severity <= Severity::Warn || matches!(judgement.verdict, Verdict::CatchingUp | Verdict::Stopped);
-        if judgement.verdict == Verdict::Unknown && judgement.is_inconclusive() && !awaits_trend {
-            let worst = self.troubled().map(|open| open.severity).min().filter(|it| *it < judgement.severity);
-            return worst
-                .into_iter()
-                .fold(judgement, |judgement, severity| carry(judgement, severity, Verdict::Unknown));
-        }
-        let Some((severity, verdict, at)) =
-            self.shown.filter(|(severity, verdict, _)| (*severity, *verdict) < judgement.rank())
-        else {
-            let was_stopped = self.shown.is_some_and(|(_, verdict, _)| verdict == Verdict::Stopped);
-            self.returns += u32::from(was_stopped && judgement.verdict == Verdict::Stalled);
-            self.relapses += u32::from(was_draining && judgement.severity <= Severity::Warn);
-            self.shown = (is_behind && judgement.verdict != Verdict::Unknown).then_some((
-                judgement.severity,
-                judgement.verdict,
-                now,
-            ));
-            return judgement;
-        };
-        // The verdict has become milder. What drains is not stuck, even if its recovery is not proven.
-        let is_unstuck = (verdict, judgement.verdict) == (Verdict::Stalled, Verdict::CatchingUp);
-        let (severity, verdict) = if is_unstuck { (Severity::Warn, Verdict::Lagging) } else { (severity, verdict) };
-        let after_relapse = AFTER_RELAPSE.0.saturating_mul(self.relapses.saturating_pow(2)).min(AFTER_RELAPSE.1);
-        let is_near = oldest.at_least().is_some_and(|age| age > threshold / 2);
-        let is_unproven = is_old && !self.course.has_fallen();
-        let is_unread = !backlog.is_gone || backlog.awaits_new_owner;
-        let wait = match (verdict, judgement.verdict) {
+        let (new, worst) = (judgement.rank(), self.troubled().map(|open| open.severity).min());
+        let held = match (shown, new.1) {
+            (_, Verdict::Unknown) if judgement.is_inconclusive() && !awaits_trend => {
+                worst.filter(|worst| *worst < new.0).map(|worst| (worst, Verdict::Unknown))
+            }
             // An owner's backlog passes from one of its partitions to the next.
-            (Verdict::Lagging, Verdict::Lagging | Verdict::Unknown) if awaits_trend => {
-                self.shown = Some((severity, verdict, now));
-                return carry(judgement, severity, verdict);
+            (Some(shown @ (_, Verdict::Lagging)), Verdict::Lagging | Verdict::Unknown)
+                if awaits_trend && shown < new =>
+            {
+                self.damping.show(shown, now);
+                Some(shown)
             }
-            // An age that swings around the threshold would open and close an incident with every commit.
-            (Verdict::Lagging | Verdict::CatchingUp, Verdict::Ok) if is_near => CALM_FOR,
-            (Verdict::Lagging, Verdict::Ok) if !backlog.is_gone => DRAINS_FOR,
-            // The last commits of the old owners say nothing about the new ones.
-            (Verdict::Lagging | Verdict::Stopped, Verdict::CatchingUp) if is_old && backlog.has_new_owners => {
-                Duration::MAX
-            }
-            (Verdict::Lagging | Verdict::Stopped, Verdict::CatchingUp) if is_unproven => after_relapse.max(RECOVERY.0),
-            (Verdict::Lagging, Verdict::CatchingUp) => after_relapse.max(SHORTEST),
-            // In a storm, each rebalance hides the backlog for a moment.
-            (Verdict::Lagging, Verdict::Rebalancing) if judgement.severity == severity => AFTER_RELAPSE.0,
-            // A member that is back may crash again before it reads.
-            (Verdict::Stopped, Verdict::Ok) if severity == Severity::Note && is_unread => MILDER_AFTER,
-            (_, Verdict::Ok | Verdict::Empty) if severity == Severity::Note => Duration::ZERO,
-            // A crashing member comes and goes, and so do the signs of its life.
-            (Verdict::Stalled, Verdict::Stopped) if judgement.severity == severity && self.returns > 1 => {
-                AFTER_RELAPSE.1
-            }
-            (Verdict::Stalled | Verdict::Stopped, _) if judgement.severity == severity => MILDER_AFTER,
-            _ => Duration::ZERO,
+            _ => self.damping.hold(new, backlog, worst.is_none(), now),
         };
-        if now.since(at) >= wait {
-            self.shown = is_behind.then_some((judgement.severity, judgement.verdict, now));
-            (self.relapses, self.returns) = if is_behind { (self.relapses, self.returns) } else { (0, 0) };
-            return judgement;
+        if held == Some(DRAINING) {
+            (judgement.severity, judgement.verdict) = DRAINING;
+            let reason = Distance::CatchingUp { time: backlog.oldest, estimate: None };
+            judgement.reasons.insert(0, Finding::new(judgement.severity, judgement.verdict, reason));
+        } else if let Some((severity, verdict)) = held {
+            let lasting = self.open().map_or(Duration::ZERO, |incident| now.since(incident.began));
+            judgement.carry(Unresolved { verdict, severity, lasting, time: backlog.oldest });
         }
-        let drains = judgement.verdict == Verdict::Ok && trend == Direction::Falling && now.since(at) >= after_relapse;
-        if verdict != Verdict::CatchingUp && !drains {
-            return carry(judgement, severity, if is_unstuck { Verdict::CatchingUp } else { verdict });
-        }
-        self.shown = Some((Severity::Note, Verdict::CatchingUp, at));
-        (judgement.severity, judgement.verdict) = (Severity::Note, Verdict::CatchingUp);
-        let reason = Distance::CatchingUp { time: oldest, estimate: None };
-        judgement.reasons.insert(0, Finding::new(Severity::Note, Verdict::CatchingUp, reason));
-        judgement
     }
 
     fn troubled(&self) -> impl Iterator<Item = &OpenPartition> {
@@ -360,6 +287,11 @@ fn rename(judgement: &mut Judgement, verdict: Verdict) {
     judgement.verdict = verdict;
 }
 
+/// Whether a lag differs from a higher one by more than a few quick commits explain.
+fn is_clearly_below(low: u64, high: u64) -> bool {
+    low as f64 <= (1.0 - RECOVERY.1) * high as f64
+}
+
 /// Whether a finding is trouble that lasts until the partition recovers. A leap of the commit is over when it is seen.
 fn is_trouble(finding: &Finding) -> bool {
     finding.severity <= Severity::Warn
@@ -380,10 +312,11 @@ impl OpenPartition {
             commit: judged.commit,
             lag: judged.lag,
             age: judged.time_lag.at_least().unwrap_or_default(),
-            lowest: (judged.lag, now),
+            lowest: (judged.lag, now, judged.commit),
             verdict: Verdict::Lagging,
             severity: Severity::Warn,
             is_recovering: false,
+            is_presumed: false,
             since: now,
             is_stuck: false,
         }
@@ -391,11 +324,17 @@ impl OpenPartition {
 
     /// Whether it catches up by its own lag and age, and not only by the trend of its owner. One large commit lowers the
     /// lag alone, and so does an input that has fallen.
-    fn gains(&self, judged: &Judged<'_>, now: At) -> bool {
-        let [lag, before, lowest] = [judged.lag, self.lag, self.lowest.0].map(|lag| lag as f64);
-        let has_relapsed = is_clearly_below(lowest, lag) && now.since(self.lowest.1) > RECOVERY.0;
-        let has_fallen = is_clearly_below(lag, before) && judged.time_lag.is_at_most(self.age);
-        judged.commit != self.commit && (has_fallen || lag <= MOSTLY_DRAINED * before) && !has_relapsed
+    fn gains(&self, judged: &Judged<'_>) -> bool {
+        let has_fallen = is_clearly_below(judged.lag, self.lag) && judged.time_lag.is_at_most(self.age);
+        judged.commit != self.commit && (has_fallen || judged.lag as f64 <= MOSTLY_DRAINED * self.lag as f64)
+    }
+
+    /// A lag also rises during a long batch. Without earlier trouble, only a later commit tells.
+    fn has_relapsed(&self, judged: &Judged<'_>, now: At) -> bool {
+        let (lag, at, commit) = self.lowest;
+        is_clearly_below(lag, judged.lag)
+            && now.since(at) > RECOVERY.0
+            && !(self.is_presumed && commit == judged.commit)
     }
 
     /// What stays of this trouble, if the new verdict is inconclusive and would say less.
