@@ -192,7 +192,9 @@ pub(super) fn conclude(
     if rhythm >= LONG_CYCLE {
         rates.since_commit = reading.written_after_commit(rhythm.mul_f64(RHYTHM_MARGIN), now).unwrap_or(0);
     }
-    rates.in_flight = in_rhythm || (rates.in_flight && age <= time_lag);
+    // A lower bound does not show that records are young. Their number may show that they are not.
+    rates.in_flight =
+        in_rhythm || (rates.in_flight && age <= time_lag && (is_exact || !reading.outlasts_any_cycle(now)));
     let has_backlog = reading.records() > 0 && !rates.in_flight;
 
     let has_moved = reading.track.moved.is_some();

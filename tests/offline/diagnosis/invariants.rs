@@ -92,8 +92,10 @@ fn endless_rebalances_do_not_excuse_a_stuck_partition() {
 
 #[test]
 fn a_first_look_takes_neither_the_trend_of_an_owner_nor_a_lower_bound_for_an_excuse() {
-    // Owners drain other partitions beside one that is stuck. Then the bound of an old age is as low as a usual peak.
-    for (seed, has_history) in [(2315, true), (1925, false), (2373, false), (1133, false), (1850, false)] {
+    // Owners drain other partitions beside one that is stuck. Then the bound of an old age is as low as a usual peak,
+    // or as the age of records in flight.
+    let without_history = [1925, 2373, 1133, 1850, 1_700_203].map(|seed| (seed, false));
+    for (seed, has_history) in [(2315, true)].into_iter().chain(without_history) {
         let score = Score::of_watch(Watch::FirstLook { has_history }, seed, |_, group, _| assert_consistent(group));
         assert!(score.trouble > 0 && score.false_ok == 0, "{score:?}");
     }
