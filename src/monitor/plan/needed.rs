@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::solver::Solver;
 use super::{Basis, Question};
-use crate::assign::Assignor;
+use crate::assign::{Assignor, TopicPartition};
 use crate::health::Drain;
 use crate::health::advice::{Needed, USABLE_CAPACITY};
 
@@ -72,6 +72,23 @@ impl Solver<'_> {
         Some((((written + backlog / within.as_secs_f64().max(1.0)) / capacity).floor() as usize).saturating_add(1))
     }
 
+    /// The write rates of the partitions that members can get, the highest first.
+    fn inputs(&self) -> Vec<f64> {
+        let group = &self.basis.input;
+        let topics =
+            (0..).zip(&group.topics).filter(|(topic, _)| group.members.iter().any(|it| it.topics.contains(topic)));
+        let partitions =
+            topics.flat_map(|(topic, it)| (0..it.count()).map(move |partition| TopicPartition { topic, partition }));
+        let mut inputs: Vec<f64> = partitions.filter_map(|tp| self.pace.written(tp)).collect();
+        inputs.sort_unstable_by(|a, b| b.total_cmp(a));
+        inputs
+    }
+
+    /// The highest capacity of a member, also of one that is added.
+    fn fastest(&self) -> f64 {
+        self.pace.capacities(&self.basis.input).flatten().chain(self.pace.typical()).fold(0.0, f64::max)
+    }
+
     /// The fewest members, more than there are, with which the lag is gone in time.
     pub(super) fn fewest_in_time(
         &self,
@@ -92,7 +109,9 @@ impl Solver<'_> {
         enough: impl Fn(Drain) -> bool,
     ) -> Option<usize> {
         let drain = |members: usize| self.drain(&self.basis.question_for(assignor, members)?);
-        let is_enough = |members: usize| drain(members).is_some_and(&enough);
+        let (inputs, fastest) = (self.inputs(), self.fastest());
+        let is_enough =
+            |members: usize| least_peak_input(&inputs, members) <= fastest && drain(members).is_some_and(&enough);
         let (least, most) = members.into_inner();
         let (mut under, mut step) = (least.saturating_sub(1).max(self.basis.input.members.len()), 1);
         while under < most {
@@ -109,5 +128,33 @@ impl Solver<'_> {
             return Some(over);
         }
         None
+    }
+}
+
+/// Under any assignment, some member gets at least this input. By the pigeonhole principle, one has k + 1 of the
+/// k × `members` + 1 busiest partitions. `inputs` descend.
+fn least_peak_input(inputs: &[f64], members: usize) -> f64 {
+    let lasts = (0..inputs.len()).step_by(members.max(1));
+    lasts.enumerate().map(|(k, last)| inputs[last - k..=last].iter().sum()).fold(0.0, f64::max)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_assignment_has_a_lower_peak_input_than_the_bound() {
+        assert_eq!([2, 3, 5].map(|members| least_peak_input(&[4.0; 5], members) as u32), [12, 8, 4]);
+        let mut random = fastrand::Rng::with_seed(1);
+        for _ in 0..200 {
+            let mut inputs: Vec<f64> = (0..random.usize(1..7)).map(|_| f64::from(random.u8(..20))).collect();
+            inputs.sort_unstable_by(|a, b| b.total_cmp(a));
+            let members = random.usize(1..4);
+            for assignment in 0..members.pow(inputs.len() as u32) {
+                let mut loads = vec![0.0; members];
+                (0..).zip(&inputs).for_each(|(digit, input)| loads[assignment / members.pow(digit) % members] += input);
+                assert!(loads.iter().any(|load| *load >= least_peak_input(&inputs, members)), "{inputs:?} {members}");
+            }
+        }
     }
 }
