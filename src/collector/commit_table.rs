@@ -44,18 +44,32 @@ impl CommitTable {
 
     /// Sets a partition's commit and returns the previous one.
     pub(crate) fn insert(&mut self, topic: &Name, partition: i32, commit: Commit) -> Option<Commit> {
+        put(self.rows_mut(topic), partition, commit)
+    }
+
+    /// Takes the commits of `other` that have a time and that `replace` the one here, if there is any.
+    pub(crate) fn overlay_timed(&mut self, other: &Self, replace: impl Fn(&Commit, &Commit) -> bool) {
+        for (topic, commits) in other.topics() {
+            let mut timed = commits.iter().filter(|(_, commit)| commit.committed_at.is_some()).peekable();
+            if timed.peek().is_none() {
+                continue;
+            }
+            let rows = self.rows_mut(topic);
+            for (partition, commit) in timed {
+                if row_index(rows, *partition).ok().is_none_or(|row| replace(commit, &rows[row].1)) {
+                    put(rows, *partition, commit.clone());
+                }
+            }
+        }
+    }
+
+    /// The rows of a topic. The caller must not leave them empty.
+    fn rows_mut(&mut self, topic: &Name) -> &mut Vec<(i32, Commit)> {
         let index = self.topic_index(topic).unwrap_or_else(|index| {
             self.0.insert(index, (topic.clone(), Vec::new()));
             index
         });
-        let rows = &mut self.0[index].1;
-        match row_index(rows, partition) {
-            Ok(row) => Some(std::mem::replace(&mut rows[row].1, commit)),
-            Err(row) => {
-                rows.insert(row, (partition, commit));
-                None
-            }
-        }
+        &mut self.0[index].1
     }
 
     pub(crate) fn remove(&mut self, topic: &Name, partition: i32) {
@@ -68,6 +82,16 @@ impl CommitTable {
 
     fn topic_index(&self, topic: &Name) -> Result<usize, usize> {
         self.0.binary_search_by(|(name, _)| name.cmp(topic))
+    }
+}
+
+fn put(rows: &mut Vec<(i32, Commit)>, partition: i32, commit: Commit) -> Option<Commit> {
+    match row_index(rows, partition) {
+        Ok(row) => Some(std::mem::replace(&mut rows[row].1, commit)),
+        Err(row) => {
+            rows.insert(row, (partition, commit));
+            None
+        }
     }
 }
 

@@ -32,12 +32,9 @@ impl LogGroup {
     /// offset only forwards, and only if the group has committed since the request.
     pub(crate) fn annotate_commits(&self, polled: &mut CommitTable, requested: Sequence) {
         let is_newer = self.commits_changed > requested;
-        for (topic, partition, logged) in self.commits.iter().filter(|(.., commit)| commit.committed_at.is_some()) {
-            let offset = polled.get(topic, partition).map(|commit| commit.offset);
-            if offset.is_none_or(|offset| offset == logged.offset || (is_newer && offset < logged.offset)) {
-                polled.insert(topic, partition, logged.clone());
-            }
-        }
+        polled.overlay_timed(&self.commits, |logged, polled| {
+            polled.offset == logged.offset || (is_newer && polled.offset < logged.offset)
+        });
     }
 
     /// The commits in a poll without a response: those of the log, and the `previous` ones that are older than it.
@@ -45,10 +42,10 @@ impl LogGroup {
         let mut commits = CommitTable::default();
         let older =
             previous.into_iter().flat_map(CommitTable::iter).filter(|(.., commit)| commit.committed_at.is_none());
-        for (topic, partition, commit) in older.chain(self.commits.iter().filter(|(.., it)| it.committed_at.is_some()))
-        {
+        for (topic, partition, commit) in older {
             commits.insert(topic, partition, commit.clone());
         }
+        commits.overlay_timed(&self.commits, |_, _| true);
         commits
     }
 

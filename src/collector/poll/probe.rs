@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use super::calls::{Answer, Call, Calls};
-use super::state::{self, ClusterState};
+use super::state::ClusterState;
 use crate::collector::causes::{Cause, explain};
 use crate::collector::wall_now;
 use crate::frame::order::Isolation;
@@ -121,13 +121,22 @@ impl Lagging {
     /// The commits with lag, up to the limit.
     fn of(state: &ClusterState) -> Self {
         let mut lagging = Self { at: wall_now(), ..Self::default() };
-        for (count, state::Lagging { group, place, .. }) in state.lagging().enumerate() {
-            if count < MOST {
-                lagging.groups.entry(place).or_default().push(group);
-            } else {
-                lagging.left_out += 1;
+        let mut count = 0;
+        for (name, group) in state.groups.iter() {
+            for (topic, commits) in state.lagging(group) {
+                for commit in commits {
+                    count += 1;
+                    if count <= MOST {
+                        lagging
+                            .groups
+                            .entry((topic.clone(), commit.partition, commit.next))
+                            .or_default()
+                            .push(name.clone());
+                    }
+                }
             }
         }
+        lagging.left_out = count.saturating_sub(MOST);
         lagging
     }
 }

@@ -10,9 +10,8 @@ use tokio::time::Instant;
 use uuid::Uuid;
 
 use super::calls::{Answer, Call, Calls};
-use super::group_table::GroupEntry;
 use super::schedule;
-use super::state::{ClusterState, TopicConfigs};
+use super::state::{ClusterState, Lagging, TopicConfigs};
 use crate::kafka::{self, CallError, ClusterClient, Place, Probed};
 use crate::model::{Name, NoRecords, Probe};
 
@@ -25,12 +24,21 @@ const DEADLINE: Duration = Duration::from_secs(5);
 /// Commits with lag, by the place of the first record that may wait.
 #[derive(Debug, Default)]
 pub(super) struct Standstill {
-    stands: BTreeMap<Place, Stand>,
+    stands: BTreeMap<Name, Stands>,
     /// Topics that lagtop is not allowed to read.
     denied: BTreeSet<Name>,
     looked: Option<Instant>,
     /// What is being read: for which place, from where, and where its log ended.
     reading: Vec<Reading>,
+}
+
+/// Those of one topic.
+#[derive(Debug, Default)]
+struct Stands {
+    /// The topic's id, if it is known.
+    id: Option<Uuid>,
+    /// By partition and offset.
+    places: BTreeMap<(i32, i64), Stand>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -43,19 +51,40 @@ struct Stand {
     until: i64,
     /// Whether a record waits there. Then there is nothing more to find out.
     found: bool,
-    topic: Option<Uuid>,
+    /// What the current check has seen; `None` until it finds a commit here.
+    seen: Option<Seen>,
 }
 
-/// The groups whose commit is at a place.
-#[derive(Debug)]
-struct Lagging {
-    groups: Vec<Name>,
+#[derive(Debug, Clone, Copy)]
+struct Seen {
     /// How far a consumer with `read_committed` can read.
-    end: i64,
-    /// Whether one of the groups has members.
+    readable: i64,
+    /// Whether one of the groups with this commit has members.
     has_members: bool,
-    /// The topic's id, if it is known.
-    topic: Option<Uuid>,
+}
+
+impl Stands {
+    /// Notes a group's commits with lag. A shorter log, or one with another topic id, is a new log.
+    fn see(&mut self, id: Option<Uuid>, commits: impl Iterator<Item = Lagging>, has_members: bool, now: Instant) {
+        if std::mem::replace(&mut self.id, id) != id {
+            self.places.clear();
+        }
+        for Lagging { partition, next, readable, .. } in commits {
+            let new = Stand { since: now, end: readable, until: next, found: false, seen: None };
+            let stand = self.places.entry((partition, next)).or_insert(new);
+            if readable < stand.until && stand.seen.is_none() {
+                *stand = new;
+            }
+            stand.seen =
+                Some(Seen { readable, has_members: has_members || stand.seen.is_some_and(|it| it.has_members) });
+        }
+    }
+
+    /// Which offsets from this one on have no record. An empty range says that a record waits at the offset itself.
+    fn no_records(&self, partition: i32, from: i64) -> Option<NoRecords> {
+        let stand = self.places.get(&(partition, from)).filter(|stand| stand.found || stand.until > from)?;
+        Some(NoRecords { from, until: stand.until })
+    }
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -74,10 +103,15 @@ impl Standstill {
             return;
         }
         self.looked = Some(now);
-        let lagging = lagging(state);
-        self.reading = self.due(&lagging, now);
+        for (_, group) in state.groups.iter() {
+            for (topic, commits) in state.lagging(group) {
+                let id = state.newest(|state| state.topics.get(topic)?.id);
+                self.stands.entry(topic.clone()).or_default().see(id, commits, group.has_members(), now);
+            }
+        }
+        self.reading = self.due(now);
         // If the log was replaced, what was reported about the old one must go.
-        self.tell(&lagging, state);
+        self.tell(state);
         if self.reading.is_empty() {
             return;
         }
@@ -109,34 +143,36 @@ impl Standstill {
                 _ => {}
             }
         }
-        self.tell(&lagging(state), state);
+        self.tell(state);
     }
 
-    /// Updates where the commits with lag are. Returns the places where one record must be read.
-    fn due(&mut self, lagging: &BTreeMap<Place, Lagging>, now: Instant) -> Vec<Reading> {
-        // A shorter log, or one with another topic id, is a new log.
-        self.stands.retain(|place, stand| {
-            lagging.get(place).is_some_and(|lagging| lagging.topic == stand.topic && lagging.end >= stand.until)
-        });
+    /// Ends a check: forgets the places that it has not seen. Returns those where one record must be read.
+    fn due(&mut self, now: Instant) -> Vec<Reading> {
         let mut due = Vec::new();
-        for (place, Lagging { end, has_members, topic, .. }) in lagging {
-            let fresh = Stand { since: now, end: *end, until: place.2, found: false, topic: *topic };
-            let stand = self.stands.entry(place.clone()).or_insert(fresh);
-            // Without members, old records need no explanation.
-            let matters = *has_members || *end > stand.end;
-            let waits = *end > stand.until && !stand.found && !self.denied.contains(&place.0);
-            if waits && matters && due.len() < MOST && now.duration_since(stand.since) >= schedule::STANDSTILL {
-                stand.since = now;
-                let from = (place.0.clone(), place.1, stand.until);
-                due.push(Reading { place: place.clone(), from, end: *end });
-            }
-        }
+        self.stands.retain(|topic, stands| {
+            let is_denied = self.denied.contains(topic);
+            stands.places.retain(|&(partition, offset), stand| {
+                let Some(Seen { readable: end, has_members }) = stand.seen.take() else { return false };
+                // Without members, old records need no explanation.
+                let matters = has_members || end > stand.end;
+                let waits = end > stand.until && !stand.found && !is_denied;
+                if waits && matters && due.len() < MOST && now.duration_since(stand.since) >= schedule::STANDSTILL {
+                    stand.since = now;
+                    let [place, from] = [offset, stand.until].map(|offset| (topic.clone(), partition, offset));
+                    due.push(Reading { place, from, end });
+                }
+                true
+            });
+            !stands.places.is_empty()
+        });
         due
     }
 
     /// Stores what was found at a place whose log ended at `end` before it was read.
     fn learn(&mut self, place: &Place, found: Probe, end: i64) {
-        let Some(stand) = self.stands.get_mut(place) else { return };
+        let Some(stand) = self.stands.get_mut(&place.0).and_then(|it| it.places.get_mut(&(place.1, place.2))) else {
+            return;
+        };
         let until = match found {
             Probe::Record { offset, .. } => offset,
             Probe::NothingToRead => end,
@@ -146,37 +182,32 @@ impl Standstill {
     }
 
     /// Reports, for each group with lag, where no record waits.
-    fn tell(&self, lagging: &BTreeMap<Place, Lagging>, state: &mut ClusterState) {
-        let has_findings = self.stands.iter().any(|(place, stand)| stand.found || stand.until > place.2);
-        if !has_findings && state.groups.iter().all(|(_, group)| group.no_records().is_none_or(BTreeMap::is_empty)) {
-            return;
-        }
-        let mut of_groups: BTreeMap<&Name, Vec<&Place>> = BTreeMap::new();
-        for (place, Lagging { groups, .. }) in lagging {
-            for group in groups {
-                of_groups.entry(group).or_default().push(place);
+    fn tell(&self, state: &mut ClusterState) {
+        let mut places = self.stands.values().flat_map(|stands| &stands.places);
+        let has_findings = places.any(|((_, offset), stand)| stand.found || stand.until > *offset);
+        let mut news = Vec::new();
+        for (name, group) in state.groups.iter() {
+            let known = group.no_records().filter(|known| !known.is_empty());
+            if !has_findings && known.is_none() {
+                continue;
+            }
+            let (mut told, mut has_lag) = (BTreeMap::new(), false);
+            for (topic, commits) in state.lagging(group) {
+                let stands = self.stands.get(topic);
+                let found = |it: Lagging| {
+                    has_lag = true;
+                    Some((it.partition, stands?.no_records(it.partition, it.next)?))
+                };
+                let partitions: BTreeMap<i32, NoRecords> = commits.filter_map(found).collect();
+                told.extend((!partitions.is_empty()).then(|| (topic.clone(), partitions)));
+            }
+            if has_lag && known.map_or(!told.is_empty(), |known| *known != told) {
+                news.push((name.clone(), told));
             }
         }
-        for (group, places) in of_groups {
-            let told = self.no_records(places.into_iter());
-            let known = state.groups.get(group).and_then(GroupEntry::no_records);
-            if known.map_or(!told.is_empty(), |known| *known != told) {
-                state.groups.update(group, |delta| delta.no_records = Some(told));
-            }
+        for (name, told) in news {
+            state.groups.update(&name, |delta| delta.no_records = Some(told));
         }
-    }
-
-    /// The commits of a group at which no record waits.
-    fn no_records<'a>(&self, of: impl Iterator<Item = &'a Place>) -> BTreeMap<Name, BTreeMap<i32, NoRecords>> {
-        let mut topics: BTreeMap<Name, BTreeMap<i32, NoRecords>> = BTreeMap::new();
-        for place in of {
-            let until = self.stands.get(place).map_or(place.2, |stand| stand.until);
-            // An empty range says that a record waits at the commit itself.
-            if until > place.2 || self.stands.get(place).is_some_and(|stand| stand.found) {
-                topics.entry(place.0.clone()).or_default().insert(place.1, NoRecords { from: place.2, until });
-            }
-        }
-        topics
     }
 }
 
@@ -197,20 +228,6 @@ fn is_local(offset: i64, local_start: &Result<i64, CallError>, is_tiered: bool) 
     local_start.as_ref().map_or(!is_tiered, |start| offset >= *start)
 }
 
-/// The places of the commits with lag.
-fn lagging(state: &ClusterState) -> BTreeMap<Place, Lagging> {
-    let mut places: BTreeMap<Place, Lagging> = BTreeMap::new();
-    for super::state::Lagging { group, place, readable, .. } in state.lagging() {
-        let lagging = places.entry(place).or_insert_with_key(|place| {
-            let topic = state.newest(|state| state.topics.get(&place.0)?.id);
-            Lagging { groups: Vec::new(), end: readable, has_members: false, topic }
-        });
-        lagging.has_members = lagging.has_members || state.groups.get(&group).is_some_and(GroupEntry::has_members);
-        lagging.groups.push(group);
-    }
-    places
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -223,43 +240,56 @@ mod tests {
         Reading { place: place(offset), from: place(from), end }
     }
 
-    fn lagging(offset: i64, end: i64, has_members: bool) -> BTreeMap<Place, Lagging> {
-        BTreeMap::from([(
-            place(offset),
-            Lagging { groups: vec!["g".into()], end, has_members, topic: Some(Uuid::from_u128(1)) },
-        )])
+    impl Standstill {
+        /// A check that finds one commit with lag, in the topic with this id.
+        fn check_topic(
+            &mut self,
+            id: u128,
+            (next, readable, has_members): (i64, i64, bool),
+            now: Instant,
+        ) -> Vec<Reading> {
+            let commit = Lagging { partition: 0, next, readable, records: readable - next };
+            let stands = self.stands.entry("t".into()).or_default();
+            stands.see(Some(Uuid::from_u128(id)), [commit].into_iter(), has_members, now);
+            self.due(now)
+        }
+
+        fn check(&mut self, commit: (i64, i64, bool), now: Instant) -> Vec<Reading> {
+            self.check_topic(1, commit, now)
+        }
     }
 
     #[test]
     fn a_commit_that_stands_still_is_read_once_while_a_record_waits() {
         let (mut standstill, start) = (Standstill::default(), Instant::now());
         let after = |seconds| start + Duration::from_secs(seconds);
-        assert!(standstill.due(&lagging(5, 9, true), start).is_empty(), "it may move yet");
-        assert!(standstill.due(&lagging(7, 9, true), after(29)).is_empty(), "it moved");
-        assert!(standstill.due(&lagging(7, 9, true), after(40)).is_empty());
-        assert_eq!(standstill.due(&lagging(7, 9, true), after(59)), [reading(7, 7, 9)]);
-        assert!(standstill.due(&lagging(7, 9, true), after(60)).is_empty(), "it was asked");
+        assert!(standstill.check((5, 9, true), start).is_empty(), "it may move yet");
+        assert!(standstill.check((7, 9, true), after(29)).is_empty(), "it moved");
+        assert!(standstill.check((7, 9, true), after(40)).is_empty());
+        assert_eq!(standstill.check((7, 9, true), after(59)), [reading(7, 7, 9)]);
+        assert!(standstill.check((7, 9, true), after(60)).is_empty(), "it was asked");
         standstill.learn(&place(7), Probe::Record { offset: 7, time: None }, 9);
-        assert!(standstill.due(&lagging(7, 900, true), after(600)).is_empty(), "it is known");
+        assert!(standstill.check((7, 900, true), after(600)).is_empty(), "it is known");
     }
 
     #[test]
     fn where_nothing_waits_the_log_is_read_on_as_it_grows() {
         let (mut standstill, start) = (Standstill::default(), Instant::now());
         let after = |seconds| start + Duration::from_secs(seconds);
-        standstill.due(&lagging(5, 9, true), start);
-        assert_eq!(standstill.due(&lagging(5, 9, true), after(30)), [reading(5, 5, 9)]);
+        standstill.check((5, 9, true), start);
+        assert_eq!(standstill.check((5, 9, true), after(30)), [reading(5, 5, 9)]);
         standstill.learn(&place(5), Probe::NothingToRead, 9);
-        let told = |standstill: &Standstill| standstill.no_records([place(5)].iter())["t"][&0];
-        assert_eq!(told(&standstill), NoRecords { from: 5, until: 9 });
-        assert!(standstill.due(&lagging(5, 9, true), after(600)).is_empty(), "nothing came");
-        assert_eq!(standstill.due(&lagging(5, 12, true), after(601)), [reading(5, 9, 12)]);
+        let told = |standstill: &Standstill| standstill.stands["t"].no_records(0, 5);
+        assert_eq!(told(&standstill), Some(NoRecords { from: 5, until: 9 }));
+        assert!(standstill.check((5, 9, true), after(600)).is_empty(), "nothing came");
+        assert_eq!(standstill.check((5, 12, true), after(601)), [reading(5, 9, 12)]);
         standstill.learn(&place(5), Probe::Record { offset: 11, time: None }, 12);
-        assert_eq!(told(&standstill), NoRecords { from: 5, until: 11 });
-        let another = Lagging { topic: Some(Uuid::from_u128(2)), ..lagging(5, 12, true).remove(&place(5)).unwrap() };
-        let another = BTreeMap::from([(place(5), another)]);
-        assert!(standstill.due(&another, after(602)).is_empty());
-        assert!(standstill.no_records([place(5)].iter()).is_empty(), "another topic's log");
+        assert_eq!(told(&standstill), Some(NoRecords { from: 5, until: 11 }));
+        assert!(standstill.check((5, 10, true), after(602)).is_empty());
+        assert_eq!(told(&standstill), None, "a shorter log");
+        standstill.learn(&place(5), Probe::NothingToRead, 10);
+        assert!(standstill.check_topic(2, (5, 12, true), after(603)).is_empty());
+        assert_eq!(told(&standstill), None, "another topic's log");
     }
 
     #[test]
@@ -272,10 +302,10 @@ mod tests {
     fn of_a_group_without_members_only_new_records_matter() {
         let (mut standstill, start) = (Standstill::default(), Instant::now());
         let later = start + Duration::from_secs(600);
-        standstill.due(&lagging(5, 9, false), start);
-        assert!(standstill.due(&lagging(5, 9, false), later).is_empty());
-        assert_eq!(standstill.due(&lagging(5, 10, false), later).len(), 1);
+        standstill.check((5, 9, false), start);
+        assert!(standstill.check((5, 9, false), later).is_empty());
+        assert_eq!(standstill.check((5, 10, false), later).len(), 1);
         standstill.denied.insert("t".into());
-        assert!(standstill.due(&lagging(5, 10, false), later + schedule::STANDSTILL).is_empty());
+        assert!(standstill.check((5, 10, false), later + schedule::STANDSTILL).is_empty());
     }
 }

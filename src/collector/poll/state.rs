@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::group_table::GroupTable;
+use super::group_table::{GroupEntry, GroupTable};
 use crate::clock::Clock;
 use crate::collector::causes::{self, Problems};
 use crate::collector::commit_table::CommitTable;
@@ -10,7 +10,7 @@ use crate::collector::log_state::LogState;
 use crate::collector::shared_snapshot::SharedSnapshot;
 use crate::collector::{LATELY, Selection};
 use crate::frame::Settings;
-use crate::kafka::{CallError, ClientErrors, OffsetSpec, Place, TopicAnswer};
+use crate::kafka::{CallError, ClientErrors, OffsetSpec, TopicAnswer};
 use crate::model::{At, Column, Missing, Name, Partition, Presence, Scope, Snapshot};
 
 /// The state that the areas of a poll share.
@@ -70,13 +70,14 @@ pub(super) struct TopicConfigs {
 }
 
 /// A commit below the log end offset.
+#[derive(Debug, Clone, Copy)]
 pub(super) struct Lagging {
-    pub group: Name,
+    pub partition: i32,
     /// Where the group reads next: at the commit, or at the log start offset if that is higher.
-    pub place: Place,
+    pub next: i64,
     /// The newest last stable offset, or the log end offset if that is lower.
     pub readable: i64,
-    /// From the place to the log end offset.
+    /// From there to the log end offset.
     pub records: i64,
 }
 
@@ -209,26 +210,24 @@ impl ClusterState {
         !partitions.any(|partition| partition.leader.is_some()) || self.offsets(topic, OffsetSpec::Latest).is_some()
     }
 
-    /// Every commit with lag in a partition that has a leader, by group.
-    pub(super) fn lagging(&self) -> impl Iterator<Item = Lagging> {
-        self.groups.iter().flat_map(move |(group, entry)| {
-            entry.commits().into_iter().flat_map(CommitTable::topics).flat_map(move |(topic, commits)| {
-                let of = |spec| self.offsets(topic, spec);
-                let [starts, stables, ends] = [OffsetSpec::Earliest, OffsetSpec::Stable, OffsetSpec::Latest].map(of);
-                let partitions = self.partitions.get(topic);
-                commits.iter().filter_map(move |(partition, commit)| {
-                    let known = partitions?.get(usize::try_from(*partition).ok()?)?;
-                    let offset = |column: Option<&Column>| Some(column?.get(*partition)?.0);
-                    let end = offset(ends).filter(|_| known.leader.is_some())?;
-                    let next = offset(starts).map_or(commit.offset, |start| start.max(commit.offset));
-                    (next < end).then(|| Lagging {
-                        group: group.clone(),
-                        place: (topic.clone(), *partition, next),
-                        readable: offset(stables).map_or(next, |stable| stable.min(end)),
-                        records: end - next,
-                    })
-                })
-            })
+    /// A group's commits with lag in partitions that have a leader, by topic.
+    pub(super) fn lagging<'a>(
+        &'a self,
+        group: &'a GroupEntry,
+    ) -> impl Iterator<Item = (&'a Name, impl Iterator<Item = Lagging>)> {
+        group.commits().into_iter().flat_map(CommitTable::topics).map(move |(topic, commits)| {
+            let of = |spec| self.offsets(topic, spec);
+            let [starts, stables, ends] = [OffsetSpec::Earliest, OffsetSpec::Stable, OffsetSpec::Latest].map(of);
+            let partitions = self.partitions.get(topic);
+            let lagging = commits.iter().filter_map(move |&(partition, ref commit)| {
+                let known = partitions?.get(usize::try_from(partition).ok()?)?;
+                let offset = |column: Option<&Column>| Some(column?.get(partition)?.0);
+                let end = offset(ends).filter(|_| known.leader.is_some())?;
+                let next = offset(starts).map_or(commit.offset, |start| start.max(commit.offset));
+                let readable = offset(stables).map_or(next, |stable| stable.min(end));
+                (next < end).then(|| Lagging { partition, next, readable, records: end.saturating_sub(next) })
+            });
+            (topic, lagging)
         })
     }
 }

@@ -1,7 +1,7 @@
 //! Which partitions of the coordinator logs the selected groups need.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use crate::collector::log_state::Partitioner;
 use crate::collector::log_state::start::{FAVOURED, Limits, Plan};
@@ -30,17 +30,14 @@ pub(super) fn limits(history: History, state: &ClusterState) -> Limits {
 
 /// The partitions with the groups that are worst off: those that the user named, those that rebalance, and then by lag.
 fn in_trouble(state: &ClusterState) -> BTreeSet<i32> {
-    let mut lags: BTreeMap<Name, i64> = BTreeMap::new();
-    for lagging in state.lagging() {
-        let lag = lags.entry(lagging.group).or_default();
-        *lag = lag.saturating_add(lagging.records);
-    }
-    let mut lags: Vec<_> = lags.into_iter().collect();
+    let lag =
+        |group| state.lagging(group).flat_map(|(_, commits)| commits).map(|it| it.records).reduce(i64::saturating_add);
+    let mut lags: Vec<_> = state.groups.iter().filter_map(|(name, group)| Some((name, lag(group)?))).collect();
     lags.sort_by_key(|(_, lag)| Reverse(*lag));
     let rebalancing = state.groups.iter().filter(|(_, it)| it.outline().is_some_and(|it| it.state.is_assigning()));
     let groups = state.selection.named_groups().chain(rebalancing.map(|(name, _)| name.clone()));
     let mut partitions = BTreeSet::new();
-    for group in groups.chain(lags.into_iter().map(|(name, _)| name)) {
+    for group in groups.chain(lags.into_iter().map(|(name, _)| name.clone())) {
         if partitions.len() < FAVOURED {
             partitions.extend(partition_of(group.raw(), partition_count(Log::Groups, state)));
         }
