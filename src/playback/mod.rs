@@ -348,9 +348,9 @@ fn leap(tape: &Tape, view: &View) -> Duration {
     if leap < SHORTEST_LEAP { Duration::ZERO } else { leap.min(LONGEST_LEAP) }
 }
 
-/// The number of partitions of all groups.
+/// The number of partitions of all groups. A group that was not read yet takes as much room as one.
 fn partitions(view: &View) -> usize {
-    view.groups.iter().map(|group| group.partition_count()).sum()
+    view.groups.iter().map(|group| group.partition_count().max(1)).sum()
 }
 
 /// How many copies of a monitor with this view fit into `bytes`.
