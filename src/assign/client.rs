@@ -77,8 +77,11 @@ impl Client {
             Some("stream") => return Self::Java,
             _ => {}
         }
-        let clients = ids.into_iter().map(|id| Self::of_client_id(without_uuid(id.raw())));
-        clients.reduce(|a, b| if a == b { a } else { Self::Unknown }).unwrap_or_default()
+        let mut clients = ids.into_iter().map(|id| Self::of_client_id(without_uuid(id.raw())));
+        clients
+            .next()
+            .filter(|first| *first != Self::Unknown && clients.all(|it| it == *first))
+            .unwrap_or(Self::Unknown)
     }
 
     /// Whether a client made up this id, so that it says nothing but the group's name. Those of Kafka Connect and Kafka

@@ -66,8 +66,9 @@ pub(super) fn members(description: &Description, partitions: &[PartitionView]) -
         let held = member.assignment.as_ref().map(|topics| places(topics, partitions));
         let target = member.target.as_ref().filter(|_| held.is_some());
         let awaits = target.map(|target| {
-            let mut awaits = places(target, partitions);
-            awaits.retain(|place| !held.iter().flatten().any(|held| held == place));
+            let is_reached = member.assignment.as_ref() == Some(target);
+            let mut awaits = if is_reached { Vec::new() } else { places(target, partitions) };
+            awaits.retain(|place| held.as_ref().is_none_or(|held| held.binary_search(place).is_err()));
             awaits
         });
         MemberView {

@@ -184,7 +184,7 @@ impl Tracker {
         let mut readings = read(&mut topics, partitions, &mut evidence, &context);
         let shared = poll.group.kind == GroupKind::Share;
         let owner = |reading: &Reading<'_>| reading.poll.owner.filter(|_| !shared);
-        readings.sort_by_key(|reading| (owner(reading), reading.offset.is_none()));
+        readings.sort_by_cached_key(|reading| (owner(reading), reading.offset.is_none()));
         if readings.first().is_none_or(|reading| owner(reading).is_some()) {
             self.unassigned = None;
         }

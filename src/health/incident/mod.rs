@@ -126,6 +126,7 @@ impl Incidents {
         now: At,
     ) -> Vec<(usize, Unresolved)> {
         let (before, mut carried) = (std::mem::take(&mut self.partitions), Vec::new());
+        self.partitions.reserve_exact(before.len());
         // In an incident, each partition must gain by itself. Otherwise it only must not fall further behind.
         let is_in_trouble = before.iter().any(|open| !open.is_presumed) || (self.was_fine && self.open().is_some());
         for (index, judged) in partitions.enumerate() {
@@ -159,6 +160,7 @@ impl Incidents {
                 });
             }
         }
+        self.partitions.shrink_to_fit();
         carried
     }
 
