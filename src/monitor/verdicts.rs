@@ -8,7 +8,7 @@ use super::members::Membership;
 use super::view::{GroupView, MemberView, PartitionView};
 use super::{forecasts, progress};
 use crate::assign::client::is_cooperative;
-use crate::health::incident::{GroupBacklog, Incidents, Judged};
+use crate::health::incident::{GroupBacklog, Incidents, Judged, Overdue};
 use crate::health::tuning::{AGE_MARGIN, DRAINS_FOR, SECOND_ROUND_WITHIN};
 use crate::health::verdict::{
     GroupSigns, Grouped, Hidden, Owner, PartitionSigns, Remark, Unread, is_quiet, judge, judge_group, judge_member,
@@ -70,6 +70,11 @@ fn backlog(group: &GroupView, now: Option<Wall>) -> GroupBacklog {
         oldest: progress::time_lag(behind()),
         trend: forecasts::trend(group.partitions.iter()),
         threshold,
+        overdue: Overdue {
+            partitions: overdue().count(),
+            lag: overdue().filter_map(PartitionView::lag_at_commit).map(u128::from).sum(),
+            has_commit: overdue().any(|it| it.signs.silent.is_zero()),
+        },
         is_overdue: overdue().next().is_some() && overdue().all(|it| it.signs.away.is_none()),
         has_new_owners: rebalancing(group).is_some()
             || now.zip(group.rebalances.list.first()).is_some_and(|(now, last)| now.since(last.ended) < DRAINS_FOR),

@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use super::Overdue;
 use crate::health::tuning::{AFTER_RELAPSE, CALM_FOR, DRAINS_FOR, MILDER_AFTER, RECOVERY, SHORTEST, USUAL_PEAK};
 use crate::health::{Direction, Severity, TimeLag, Verdict};
 use crate::model::At;
@@ -21,7 +22,8 @@ pub(crate) struct GroupBacklog {
     pub trend: Direction,
     /// The group's `--time-lag`.
     pub threshold: Duration,
-    /// Some have waited for longer than that, and no outage hid a part of that time.
+    pub overdue: Overdue,
+    /// Some are overdue, and no outage hid a part of the time that they have waited.
     pub is_overdue: bool,
     /// The group is rebalancing, or was a moment ago.
     pub has_new_owners: bool,

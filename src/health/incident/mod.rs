@@ -2,6 +2,7 @@
 //! verdicts of the rules, and never an offset's history.
 
 mod damping;
+mod rises;
 #[cfg(test)]
 mod tests;
 
@@ -14,6 +15,8 @@ use super::{Finding, Judgement, Reason, Severity, TimeLag, Verdict};
 use crate::model::{At, Name};
 pub(crate) use damping::GroupBacklog;
 use damping::{DRAINING, Damping};
+pub(crate) use rises::Overdue;
+use rises::Rises;
 
 /// The most incidents of a group, verdicts of an incident, and stuck offsets of an incident that are kept.
 const MAX_INCIDENTS: usize = 16;
@@ -89,14 +92,12 @@ struct OpenPartition {
     commit: Option<i64>,
     lag: u64,
     age: Duration,
-    /// Its lowest lag since then, when that was, and its commit at that time.
-    lowest: (u64, At, Option<i64>),
+    /// Its lowest lag since then, and when that was.
+    lowest: (u64, At),
     verdict: Verdict,
     severity: Severity,
     /// It catches up by its own figures. It is kept in case that ends.
     is_recovering: bool,
-    /// Its group was only ever seen to drain, so it need not prove that it gains.
-    is_presumed: bool,
     since: At,
     /// The rules found that this commit is stuck.
     is_stuck: bool,
@@ -110,6 +111,7 @@ pub(crate) struct Incidents {
     /// Oldest first.
     list: Option<Arc<Vec<Incident>>>,
     damping: Damping,
+    rises: Rises,
     was_fine: bool,
 }
 
@@ -127,8 +129,8 @@ impl Incidents {
     ) -> Vec<(usize, Unresolved)> {
         let (before, mut carried) = (std::mem::take(&mut self.partitions), Vec::new());
         self.partitions.reserve_exact(before.len());
-        // In an incident, each partition must gain by itself. Otherwise it only must not fall further behind.
-        let is_in_trouble = before.iter().any(|open| !open.is_presumed) || (self.was_fine && self.open().is_some());
+        // In an incident, each partition must gain by itself. A backlog that was only ever seen to drain is none.
+        let is_in_trouble = !before.is_empty() || (self.was_fine && self.open().is_some());
         for (index, judged) in partitions.enumerate() {
             let found =
                 before.binary_search_by(|open| (&open.topic, open.partition).cmp(&(judged.topic, judged.partition)));
@@ -148,14 +150,13 @@ impl Incidents {
                     ),
                     ..OpenPartition::behind(&judged, now)
                 });
-            } else if judged.judgement.verdict == Verdict::CatchingUp {
+            } else if judged.judgement.verdict == Verdict::CatchingUp && is_in_trouble {
                 let open = open.cloned().unwrap_or_else(|| OpenPartition::behind(&judged, now));
                 self.partitions.push(OpenPartition {
                     verdict: Verdict::Lagging,
                     severity: Severity::Warn,
-                    is_recovering: (!is_in_trouble || open.gains(&judged)) && !open.has_relapsed(&judged, now),
-                    is_presumed: !is_in_trouble,
-                    lowest: open.lowest.min((judged.lag, now, judged.commit)),
+                    is_recovering: open.gains(&judged) && !open.has_relapsed(&judged, now),
+                    lowest: open.lowest.min((judged.lag, now)),
                     ..open
                 });
             }
@@ -197,6 +198,12 @@ impl Incidents {
         if is_rest && judgement.rank() == DRAINING {
             rename(judgement, Verdict::Ok);
         }
+        let lasting = self.open().map_or(Duration::ZERO, |incident| now.since(incident.began));
+        let unresolved = |(severity, verdict)| Unresolved { verdict, severity, lasting, time: backlog.oldest };
+        self.rises.follow(backlog.overdue, now);
+        if judgement.verdict == Verdict::CatchingUp && backlog.is_older(USUAL_PEAK) && self.rises.go_on() {
+            judgement.carry(unresolved((Severity::Warn, Verdict::Lagging)));
+        }
         let (new, worst) = (judgement.rank(), self.troubled().map(|open| open.severity).min());
         let held = match (shown, new.1) {
             (_, Verdict::Unknown) if judgement.is_inconclusive() && !awaits_trend => {
@@ -215,9 +222,8 @@ impl Incidents {
             (judgement.severity, judgement.verdict) = DRAINING;
             let reason = Distance::CatchingUp { time: backlog.oldest, estimate: None };
             judgement.reasons.insert(0, Finding::new(judgement.severity, judgement.verdict, reason));
-        } else if let Some((severity, verdict)) = held {
-            let lasting = self.open().map_or(Duration::ZERO, |incident| now.since(incident.began));
-            judgement.carry(Unresolved { verdict, severity, lasting, time: backlog.oldest });
+        } else if let Some(held) = held {
+            judgement.carry(unresolved(held));
         }
     }
 
@@ -314,11 +320,10 @@ impl OpenPartition {
             commit: judged.commit,
             lag: judged.lag,
             age: judged.time_lag.at_least().unwrap_or_default(),
-            lowest: (judged.lag, now, judged.commit),
+            lowest: (judged.lag, now),
             verdict: Verdict::Lagging,
             severity: Severity::Warn,
             is_recovering: false,
-            is_presumed: false,
             since: now,
             is_stuck: false,
         }
@@ -331,12 +336,8 @@ impl OpenPartition {
         judged.commit != self.commit && (has_fallen || judged.lag as f64 <= MOSTLY_DRAINED * self.lag as f64)
     }
 
-    /// A lag also rises during a long batch. Without earlier trouble, only a later commit tells.
     fn has_relapsed(&self, judged: &Judged<'_>, now: At) -> bool {
-        let (lag, at, commit) = self.lowest;
-        is_clearly_below(lag, judged.lag)
-            && now.since(at) > RECOVERY.0
-            && !(self.is_presumed && commit == judged.commit)
+        is_clearly_below(self.lowest.0, judged.lag) && now.since(self.lowest.1) > RECOVERY.0
     }
 
     /// What stays of this trouble, if the new verdict is inconclusive and would say less.

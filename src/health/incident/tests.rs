@@ -20,6 +20,7 @@ fn draining_backlog(oldest: TimeLag) -> GroupBacklog {
         oldest,
         trend: Direction::Falling,
         threshold: THRESHOLD,
+        overdue: Overdue::default(),
         is_overdue: true,
         has_new_owners: false,
         awaits_new_owner: false,
@@ -43,7 +44,8 @@ fn review(incidents: &mut Incidents, at: u64, lag: u64, (severity, verdict): Ran
 /// The severity of the group when the rules say that its partition drains.
 fn drains(incidents: &mut Incidents, at: u64, lag: u64, age: TimeLag) -> Severity {
     let judgement = review(incidents, at, lag, DRAINING, Distance::CatchingUp { time: age, estimate: None });
-    incidents.review_group(judgement, &draining_backlog(age), second(at)).severity
+    let overdue = Overdue { partitions: 1, lag: lag.into(), has_commit: true };
+    incidents.review_group(judgement, &GroupBacklog { overdue, ..draining_backlog(age) }, second(at)).severity
 }
 
 #[test]
@@ -62,9 +64,9 @@ fn an_age_that_is_not_known_to_be_lower_proves_nothing_until_the_lag_has_halved(
 }
 
 #[test]
-fn a_backlog_that_was_only_seen_to_drain_is_a_warning_once_it_stays_above_its_low() {
+fn a_backlog_that_was_only_seen_to_drain_is_a_warning_once_it_has_risen_twice_in_a_row() {
     let mut incidents = Incidents::default();
-    let severities = [(0, 1000), (10, 900), (60, 1100), (110, 950), (120, 1100)]
+    let severities = [(0, 1000), (30, 1100), (60, 900), (90, 950), (120, 1000)]
         .map(|(at, lag)| drains(&mut incidents, at, lag, known(600)));
     assert_eq!(severities, [Severity::Note, Severity::Note, Severity::Note, Severity::Note, Severity::Warn]);
 }
