@@ -5,7 +5,6 @@
 //! problems, `trouble` finds out why no broker can be reached, and `selection` holds the globs.
 
 mod causes;
-mod commit_table;
 pub(crate) mod log_state;
 mod orders;
 mod output;

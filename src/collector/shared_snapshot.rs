@@ -7,8 +7,7 @@ use std::sync::Arc;
 use serde::ser::SerializeStruct;
 use serde::{Serialize, Serializer};
 
-use super::commit_table::CommitTable;
-use crate::model::{FlatGroup, Group, Name, Snapshot};
+use crate::model::{CommitTable, FlatGroup, Group, Name, Snapshot};
 
 /// Serializes like a [`Snapshot`].
 #[derive(Debug, Default, PartialEq)]

@@ -1,7 +1,7 @@
 //! Assignments and descriptions in flat arrays, for what is kept of every group. A map takes half a kilobyte for its
 //! first entry, and most members read one topic.
 
-use crate::model::{Description, GroupKind, Name, TopicPartitions};
+use crate::model::{Description, GroupKind, Member, Name, TopicPartitions};
 
 /// [`TopicPartitions`] in flat arrays, in the same order.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -38,7 +38,7 @@ impl PartialEq<TopicPartitions> for PartitionTable {
 }
 
 /// A group's kind and description, with its assignments in flat arrays.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct FlatGroup {
     pub kind: GroupKind,
     /// The description, but no member has an assignment or a target. [`Self::to_model`] has them.
@@ -51,6 +51,31 @@ pub(crate) struct FlatGroup {
 struct MemberAssignment {
     current: Option<PartitionTable>,
     target: Option<PartitionTable>,
+}
+
+/// A member of a [`FlatGroup`].
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct FlatMember<'a> {
+    /// Everything but the next two.
+    pub outline: &'a Member,
+    pub assignment: Option<&'a PartitionTable>,
+    pub target: Option<&'a PartitionTable>,
+}
+
+impl<'a> FlatMember<'a> {
+    /// Its partitions by topic, as far as they are known.
+    pub(crate) fn assigned(self) -> impl Iterator<Item = (&'a Name, &'a [i32])> {
+        self.assignment.into_iter().flat_map(PartitionTable::iter)
+    }
+
+    /// KIP-848: whether its assignment differs from its target.
+    pub(crate) fn is_reconciling(self) -> bool {
+        let has_any = |(_, partitions): &(&Name, &[i32])| !partitions.is_empty();
+        self.target.is_some_and(|target| {
+            self.outline.unnamed.as_ref().is_some_and(|unnamed| unnamed.target != unnamed.held)
+                || target.iter().filter(has_any).ne(self.assigned().filter(has_any))
+        })
+    }
 }
 
 impl FlatGroup {
@@ -71,6 +96,14 @@ impl FlatGroup {
             member.target = assignment.target.as_ref().map(PartitionTable::to_model);
         }
         description
+    }
+
+    pub(crate) fn members(&self) -> impl ExactSizeIterator<Item = FlatMember<'_>> {
+        self.outline.members.iter().zip(&self.assignments).map(|(outline, tables)| FlatMember {
+            outline,
+            assignment: tables.current.as_ref(),
+            target: tables.target.as_ref(),
+        })
     }
 
     /// See [`Description::topics`].

@@ -2,6 +2,7 @@
 
 pub mod calendar;
 pub mod cluster;
+mod commit_table;
 pub mod event;
 pub mod figures;
 mod flat;
@@ -21,8 +22,9 @@ pub mod topic_set;
 
 pub use calendar::{Zone, rfc3339};
 pub use cluster::{Broker, Cluster, FetchQuota, GroupDefaults};
+pub(crate) use commit_table::CommitTable;
 pub use event::{Departure, Event, EventMember, Generation, What};
-pub(crate) use flat::{FlatGroup, PartitionTable};
+pub(crate) use flat::{FlatGroup, FlatMember, PartitionTable};
 pub use group::{
     Description, Evidence, Group, GroupKind, GroupState, LogGap, Member, MemberEpoch, MemberLog, PartitionsById, Tasks,
     TopicPartitions, Unnamed,

@@ -14,6 +14,7 @@ pub(super) type Since = BTreeMap<Name, BTreeMap<i32, Between>>;
 /// What a view is built from, besides the group's own facts.
 #[derive(Clone, Copy)]
 pub(super) struct BuildContext<'a> {
+    /// Everything but the groups.
     pub facts: &'a Snapshot,
     pub logs: &'a Logs,
     pub now: At,

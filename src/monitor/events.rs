@@ -1,15 +1,13 @@
 //! Events for the feed that are in no log record: new verdicts, commits that leapt or moved back, topics that lost
 //! their last subscriber, and metadata changes, for each group that they concern.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use super::members::subscribed;
 use super::view::{GroupView, MetadataLine};
 use crate::health::rebalances::{GroupEvent, GroupEventKind};
 use crate::health::tuning::EVENT_AFTER;
 use crate::health::{Judgement, Reason, Severity, Skip, Verdict};
-use crate::model::{At, Description, Evidence, GroupState, Name, Wall};
+use crate::model::{At, Evidence, GroupState, Name, TopicSet, Wall};
 
 /// What the feed has already reported about a group.
 #[derive(Debug, Clone, Default)]
@@ -19,7 +17,7 @@ pub(super) struct Reported {
     /// A new verdict that is not reported yet, and since when it holds.
     other: Option<(Verdict, At)>,
     /// Topics that members subscribe to.
-    subscribed: Option<BTreeSet<Name>>,
+    subscribed: Option<TopicSet>,
     /// When the newest of the reported commits that moved back was seen.
     back: Option<At>,
     /// The same for commits that leapt, and the count of skipped records then.
@@ -31,7 +29,7 @@ impl Reported {
     pub(super) fn look(
         &mut self,
         group: &GroupView,
-        description: Option<&Description>,
+        subscribed: Option<&TopicSet>,
         now: At,
         started: Wall,
     ) -> impl Iterator<Item = GroupEvent> + use<> {
@@ -55,7 +53,7 @@ impl Reported {
         if let Some((seen, what)) = self.skipped(group) {
             line(seen, what);
         }
-        for topic in self.left(group, description) {
+        for topic in self.left(group, subscribed) {
             line(now, GroupEventKind::TopicLeft { topic });
         }
         lines.into_iter()
@@ -105,18 +103,14 @@ impl Reported {
     }
 
     /// Topics that lost their last subscriber.
-    fn left(&mut self, group: &GroupView, description: Option<&Description>) -> Vec<Name> {
+    fn left(&mut self, group: &GroupView, subscribed: Option<&TopicSet>) -> Vec<Name> {
         // During a rebalance members are away for a moment.
         let settled = group.state == GroupState::Stable;
-        let Some(topics) = description.filter(|_| settled).and_then(subscribed) else { return Vec::new() };
-        let all = || topics.iter().copied().cloned().collect();
-        let before = self.subscribed.get_or_insert_with(all);
-        if topics.iter().copied().eq(before.iter()) {
+        let Some(topics) = subscribed.filter(|it| settled && self.subscribed.as_ref() != Some(it)) else {
             return Vec::new();
-        }
-        let left = before.iter().filter(|topic| !topics.contains(topic)).cloned().collect();
-        *before = all();
-        left
+        };
+        let before = self.subscribed.replace(topics.clone());
+        before.iter().flatten().filter(|topic| topics.binary_search(topic).is_err()).cloned().collect()
     }
 
     /// The commits that moved back since the last look, as one event.

@@ -4,34 +4,19 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::context::BuildContext;
+use super::group_facts::GroupFacts;
 use super::lag_curve::Trend;
-use super::members::{Membership, is_reconciling, members, set_owners};
+use super::members::members;
 use super::memory::GroupMemory;
-use super::pairing::LatePartitions;
+use super::partitions::PolledPartitions;
 use super::plan::{Answered, Basis, Facts, LazyPlan, Question};
 use super::verdicts::JudgedAt;
 use super::view::{GroupView, MemberView, PartitionView, RebalanceView};
-use super::{forecasts, hidden, keeping_up, partitions, progress, verdicts};
+use super::{forecasts, hidden, keeping_up, progress, verdicts};
 use crate::health::evidence::Speed;
 use crate::health::idle::AssignmentState;
-use crate::health::{IdleReason, LagTotals, PartitionFacts, Reset, Verdict};
-use crate::model::{Description, Evidence, Group, GroupKind, GroupState, Name, Problem, Scope, Snapshot};
-
-/// The partitions of a group as one poll has them, and the facts that decide the state of each.
-pub(super) struct Rows {
-    pub partitions: Vec<PartitionView>,
-    pub known: Vec<PartitionFacts>,
-}
-
-impl Rows {
-    pub(super) fn of(group: &Group, late: &mut LatePartitions, context: &BuildContext<'_>) -> Self {
-        let nothing = Description::default();
-        let description = group.description.as_ref().unwrap_or(&nothing);
-        let (mut partitions, known) = partitions::gather(group, description, context, late);
-        set_owners(description, &mut partitions);
-        Self { partitions, known }
-    }
-}
+use crate::health::{IdleReason, LagTotals, Reset, Verdict};
+use crate::model::{Evidence, FlatGroup, GroupKind, GroupState, Name, Problem, Scope, Snapshot};
 
 /// How much of a view is wanted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -58,18 +43,16 @@ pub(super) struct PlanInputs<'a> {
 
 /// Adds a poll to what is remembered of a group, and returns its view with its verdicts.
 pub(super) fn build(
-    (id, group): (&Name, &Group),
-    Rows { mut partitions, known }: Rows,
+    (id, group): (&Name, &GroupFacts),
+    polled: PolledPartitions<'_>,
     rebalances: RebalanceView,
     memory: &mut GroupMemory,
     (context, detail): (&BuildContext<'_>, Detail),
 ) -> Built {
     let BuildContext { facts, preferences, .. } = *context;
-    let nothing = Description::default();
-    let description = group.description.as_ref().unwrap_or(&nothing);
-    let evidence =
-        progress::observe(&mut memory.tracker, (id, group, description), (&partitions, known), &rebalances, context);
-    progress::show(&evidence, group, &mut partitions);
+    let (description, layout) = (&group.described.outline, group.layout(facts));
+    let evidence = progress::observe(&mut memory.tracker, (id, group), &polled.polls, &rebalances, context);
+    let partitions = polled.into_rows(&evidence.partitions);
     let totals = totals(&partitions);
     let gap = if context.past.is_some() { Duration::MAX } else { memory.tracker.longest_gap(context.fresh) };
     memory.lags.record(totals.behind(), &partitions, gap, preferences.keep);
@@ -79,7 +62,7 @@ pub(super) fn build(
     let mut view = GroupView {
         id: id.clone(),
         kind: group.kind.clone(),
-        state: state(group),
+        state: group.state(),
         evidence: description.evidence,
         assignor: description.assignor.clone(),
         coordinator: description.coordinator,
@@ -111,13 +94,13 @@ pub(super) fn build(
         partitions,
         ..GroupView::default()
     };
-    view.hidden = hidden::hidden(&view, group, description, facts);
-    let (membership, speeds) = (Membership::of(&group.kind, &description.members), evidence.members);
+    view.hidden = hidden::hidden(&view, group, facts);
+    let (membership, speeds) = (layout.membership, evidence.members);
     let inputs = PlanInputs { metadata: facts, reset: preferences.reset_of(id) };
-    let keeps_up = detail == Detail::Figures && keeping_up::summarize(&mut view, description, membership, &speeds);
+    let keeps_up = detail == Detail::Figures && keeping_up::summarize(&mut view, layout, &speeds);
     if !keeps_up {
         // The past needs no plans.
-        add_members(&mut view, description, &speeds, context.past.is_none().then_some(inputs));
+        add_members(&mut view, &group.described, &speeds, context.past.is_none().then_some(inputs));
     }
     if view.basis.is_some() || view.metrics.is_some() {
         view.lazy_plan = LazyPlan::of(Question::of(preferences.assignor));
@@ -127,7 +110,7 @@ pub(super) fn build(
     }
     let judged_at = verdicts::judge_all(&mut view, membership, &mut memory.incidents, context);
     if keeps_up && view.judgement.verdict != Verdict::Ok {
-        complete(&mut view, description, &speeds, inputs, judged_at);
+        complete(&mut view, &group.described, &speeds, inputs, judged_at);
     }
     let span = view.incident().and_then(|incident| incident.verdicts.last());
     memory.standing = memory.standing.then(view.judgement.verdict, span.map_or(context.now, |span| span.at));
@@ -138,18 +121,18 @@ pub(super) fn build(
 /// Gives a group that was judged before its members, the input of its plan, and the verdicts on its rows.
 pub(super) fn complete(
     view: &mut GroupView,
-    description: &Description,
+    described: &FlatGroup,
     speeds: &[Speed],
     inputs: PlanInputs<'_>,
     judged_at: JudgedAt,
 ) {
-    add_members(view, description, speeds, Some(inputs));
+    add_members(view, described, speeds, Some(inputs));
     verdicts::judge_rows(view, judged_at);
 }
 
-fn add_members(view: &mut GroupView, description: &Description, speeds: &[Speed], inputs: Option<PlanInputs<'_>>) {
+fn add_members(view: &mut GroupView, described: &FlatGroup, speeds: &[Speed], inputs: Option<PlanInputs<'_>>) {
     let partitions = &view.partitions;
-    let mut members = members(description, partitions);
+    let mut members = members(described, partitions);
     progress::show_speeds(speeds, partitions, &mut members);
     for member in &mut members {
         member.totals = totals(member.partitions.iter().flatten().filter_map(|place| partitions.get(*place)));
@@ -161,16 +144,19 @@ fn add_members(view: &mut GroupView, description: &Description, speeds: &[Speed]
     let assigns = (view.kind.is_consumer() || view.kind == GroupKind::Streams) && !members.is_empty();
     if let Some(PlanInputs { metadata, reset }) = inputs.filter(|_| assigns) {
         let capacity = members.iter().filter_map(|member| Some((member.id.clone(), member.capacity?))).collect();
-        let basis = Basis::of(&Facts {
-            kind: &view.kind,
-            description,
-            snapshot: metadata,
-            partitions,
-            reset,
-            reconciling: members.iter().any(|member| member.reconciling),
-            capacity: &capacity,
-            rebalance: progress::rebalance_time(&view.rebalances, &description.members),
-        });
+        let basis = Basis::of_flat(
+            described,
+            &Facts {
+                kind: &view.kind,
+                description: &described.outline,
+                snapshot: metadata,
+                partitions,
+                reset,
+                reconciling: members.iter().any(|member| member.reconciling),
+                capacity: &capacity,
+                rebalance: progress::rebalance_time(&view.rebalances, &described.outline.members),
+            },
+        );
         judge(view, basis, &mut members);
     }
     view.members = members;
@@ -224,17 +210,6 @@ fn standing(view: &GroupView, member: &MemberView) -> AssignmentState {
         GroupState::Reconciling | GroupState::Assigning if behind || epoch == Some(0) => AssignmentState::Joined,
         _ => AssignmentState::Rebalancing,
     }
-}
-
-/// The group's state. librdkafka does not know Assigning and Reconciling: they follow from current and target
-/// assignment.
-pub(super) fn state(group: &Group) -> GroupState {
-    let Some(description) = &group.description else { return group.listed_state.unwrap_or_default() };
-    let described = description.state;
-    if described != GroupState::Unknown || group.kind != GroupKind::Consumer || description.members.is_empty() {
-        return described;
-    }
-    if description.members.iter().any(is_reconciling) { GroupState::Reconciling } else { GroupState::Assigning }
 }
 
 /// The total lag of these partitions.

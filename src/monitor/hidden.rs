@@ -1,24 +1,15 @@
 //! What missing ACLs may hide about a group. Brokers silently leave out topics that the principal may not describe.
 //! So a group that seems to read nothing may just read nothing visible.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use super::group_facts::GroupFacts;
 use super::view::{GroupView, Hidden};
-use crate::model::{Description, Group, GroupKind, Member, Missing, Name, Presence, Problem, Snapshot};
+use crate::model::{CommitTable, GroupKind, Missing, Problem, Snapshot};
 
 /// What missing ACLs may hide, if anything. `view` must already have the group's problems.
-pub(super) fn hidden(view: &GroupView, group: &Group, description: &Description, facts: &Snapshot) -> Option<Hidden> {
-    let denied = |topic: &&Name| facts.topics.get(*topic).is_some_and(|topic| topic.presence == Presence::Denied);
-    // Each member repeats the topics of the one before.
-    let mut last = None;
-    let topics = group
-        .topics()
-        .filter(|topic| last.replace(*topic) != Some(*topic))
-        .filter(denied)
-        .collect::<BTreeSet<_>>()
-        .len();
-    if topics > 0 {
-        return Some(Hidden::Topics(topics));
+pub(super) fn hidden(view: &GroupView, group: &GroupFacts, facts: &Snapshot) -> Option<Hidden> {
+    let layout = group.layout(facts);
+    if layout.denied_topics > 0 {
+        return Some(Hidden::Topics(layout.denied_topics));
     }
     let of_group = |missing: &Missing| matches!(missing, Missing::Members | Missing::Commits | Missing::SomeCommits);
     if view.problems.iter().any(|problem| problem.lasting && of_group(&problem.missing)) {
@@ -30,16 +21,14 @@ pub(super) fn hidden(view: &GroupView, group: &Group, description: &Description,
     }
     let by_commits = group.kind.is_consumer() || group.kind == GroupKind::Unknown;
     // The log has every commit, even on topics that lagtop may not describe.
-    if !by_commits || description.follows_log() || group.commits.is_none() || group.description.is_none() {
+    if !by_commits || group.follows_log() || group.commits.is_none() || group.outline().is_none() {
         return None;
     }
     // Assignments name all their topics. So if members hold something, lagtop knows all that the group reads now.
-    let holds = |member: &Member| member.assignment.iter().flatten().any(|(_, numbers)| !numbers.is_empty());
-    let told = description.members.iter().all(|member| member.assignment.is_some());
-    if told && description.members.iter().any(holds) {
+    if layout.membership.knows_assignments && layout.partitions().any(|(_, it)| it.owner().is_some()) {
         return None;
     }
-    let none = group.commits.iter().flat_map(|commits| commits.topics.values()).all(BTreeMap::is_empty);
+    let none = group.commits.iter().all(CommitTable::is_empty);
     // Whatever was denied, it shows that ACLs apply to lagtop.
     let more = facts.cluster.as_ref().is_some_and(|cluster| cluster.hides_topics)
         || facts.problems.iter().flatten().any(Problem::is_access_gap);
@@ -48,8 +37,12 @@ pub(super) fn hidden(view: &GroupView, group: &Group, description: &Description,
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeMap;
+
     use super::*;
-    use crate::model::{Cluster, Commit, Commits, Evidence, Scope, ShareOffsets, Topic};
+    use crate::model::{
+        Cluster, Commit, Commits, Description, Evidence, Group, Member, Name, Presence, Scope, ShareOffsets, Topic,
+    };
 
     /// What is hidden about a group that has committed to the topics `commits` and has one member for each topic in
     /// `held`.
@@ -73,7 +66,7 @@ mod tests {
             ..Group::default()
         };
         let view = GroupView { problems, ..GroupView::default() };
-        hidden(&view, &group, group.description.as_ref().unwrap(), facts)
+        hidden(&view, &group.into(), facts)
     }
 
     #[test]
@@ -81,7 +74,7 @@ mod tests {
         let of = |incomplete| {
             let share = ShareOffsets { incomplete, ..ShareOffsets::default() };
             let group = Group { kind: GroupKind::Share, share: Some(share), ..Group::default() };
-            hidden(&GroupView::default(), &group, &Description::default(), &Snapshot::default())
+            hidden(&GroupView::default(), &group.into(), &Snapshot::default())
         };
         assert_eq!((of(false), of(true)), (None, Some(Hidden::Shares)));
     }

@@ -1,23 +1,19 @@
 //! The figures of the assignment of a group that keeps up. They are those that the input of a plan would give, which is
 //! not built then.
 
-use super::members::{Membership, assigned};
+use super::layout::Layout;
 use super::view::{DrainView, GroupView, PartitionView};
 use crate::assign::metrics::{Load, Metrics};
 use crate::health::evidence::Speed;
 use crate::health::{Drain, MemberForecast, Outlook, PartitionLag};
-use crate::model::{Description, GroupState};
+use crate::model::GroupState;
 
 /// Sets the idle members, the metrics and the drain time of a stable group without a backlog, in which no capacity is
 /// known. Returns whether it is one.
-pub(super) fn summarize(
-    group: &mut GroupView,
-    description: &Description,
-    membership: Membership,
-    speeds: &[Speed],
-) -> bool {
+pub(super) fn summarize(group: &mut GroupView, layout: &Layout, speeds: &[Speed]) -> bool {
+    let membership = layout.membership;
     let is_settled = group.kind.is_consumer() && group.state == GroupState::Stable && membership.count > 0;
-    let is_known = membership.knows_assignments && membership.undecodable == 0;
+    let is_known = membership.knows_assignments && membership.undecodable == 0 && layout.is_exclusive;
     if !is_settled || !is_known || speeds.iter().any(|speed| speed.capacity.is_some()) {
         return false;
     }
@@ -29,12 +25,7 @@ pub(super) fn summarize(
             largest_partition = largest_partition.max(lag);
         }
     }
-    let members = || description.members.iter().zip(&loads);
-    // Two members may claim the same partition.
-    if members().any(|(member, load)| assigned(member) != load.partitions as usize) {
-        return false;
-    }
-    group.idle = members().filter(|(member, load)| load.partitions == 0 && member.others() == 0).count();
+    group.idle = membership.idle;
     group.metrics = Some(Metrics::of_loads(loads, largest_partition.into()));
     group.drains = Some(DrainView {
         group: MemberForecast { drain: Drain::Done, assumed: false },

@@ -1,7 +1,5 @@
 //! What the monitor remembers about a group between snapshots.
 
-use std::sync::Arc;
-
 use super::events::Reported;
 use super::lag_curve::LagCurve;
 use super::pairing::LatePartitions;
@@ -11,7 +9,7 @@ use super::standing::VerdictSince;
 use crate::health::evidence::Tracker;
 use crate::health::incident::Incidents;
 use crate::health::lag_rise::FlowHistory;
-use crate::model::{At, FlatGroup};
+use crate::model::At;
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct GroupMemory {
@@ -28,6 +26,4 @@ pub(super) struct GroupMemory {
     pub events: Reported,
     pub plan: PlanMemory,
     pub rest: Option<Box<Rest>>,
-    /// The description that its packed views share; `None` if there is a newer one.
-    pub described: Option<Arc<FlatGroup>>,
 }

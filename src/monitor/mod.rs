@@ -7,10 +7,12 @@ mod context;
 mod events;
 mod forecasts;
 mod group;
+mod group_facts;
 mod hidden;
 mod keeping_up;
 mod lag_curve;
 mod lag_rise;
+mod layout;
 mod logs;
 mod members;
 mod memory;
@@ -38,10 +40,11 @@ use crate::health::freshness::fresh_after;
 use crate::health::rebalances::{History, Reach, ReadAt};
 use crate::model::{At, GroupPast, Name, NoPast, Past, Snapshot, Wall};
 use context::BuildContext;
+use group_facts::{Changed, GroupTable};
 use memory::GroupMemory;
 use rebalances::Polls;
 use refresh::{OnGroup, Refresh};
-use view::{Caption, Feed, GroupView, View};
+use view::{Caption, Feed, View};
 
 pub use plan::{Question, QuestionError, Reset, what_if};
 pub use preferences::{DRAIN_WITHIN, KEEP, Preferences};
@@ -50,7 +53,11 @@ pub use preferences::{DRAIN_WITHIN, KEEP, Preferences};
 #[derive(Debug, Clone, Default)]
 pub struct Monitor {
     preferences: Preferences,
+    /// Everything but the groups.
     facts: Snapshot,
+    groups: GroupTable,
+    /// The groups that the metadata watch must look at when they are rebuilt.
+    unwatched: BTreeSet<Name>,
     memory: HashMap<Name, Box<GroupMemory>>,
     logs: logs::Logs,
     /// What is known of the past and not taken in yet. It waits for the snapshot that it belongs to.
@@ -100,7 +107,8 @@ impl Monitor {
 
     /// The newest facts as a full snapshot.
     pub fn facts(&self) -> Frame {
-        Frame::Full(Stamped { at: self.view.now, body: self.facts.clone() })
+        let groups = self.groups.iter().map(|(id, group)| (id.clone(), group.to_model())).collect();
+        Frame::Full(Stamped { at: self.view.now, body: Snapshot { groups, ..self.facts.clone() } })
     }
 
     /// The total lag of a group in records, as far back as it is known, oldest first. The older, the further apart.
@@ -130,12 +138,15 @@ impl Monitor {
                 self.view.cluster.simulated = hello.simulated;
                 self.watch.set_pseudonyms(hello.pseudonyms);
             }
-            Frame::Full(Stamped { at, body }) => {
+            Frame::Full(Stamped { at, mut body }) => {
                 self.compare_cluster(&body, at);
+                self.groups.clear();
+                let groups = std::mem::take(&mut body.groups).into_iter();
+                self.groups.extend(groups.map(|(id, group)| (id, Box::new(group.into()))));
                 self.facts = body;
-                self.memory.values_mut().for_each(|memory| (memory.described, memory.rest) = (None, None));
-                self.share_metadata();
-                let all = self.facts.groups.keys().chain(self.memory.keys()).cloned().collect();
+                self.invalidate_metadata();
+                let all: BTreeSet<Name> = self.groups.keys().chain(self.memory.keys()).cloned().collect();
+                self.unwatched.clone_from(&all);
                 self.logs.take(&self.facts, self.facts.topics.keys(), self.preferences.keep);
                 if self.facts.progress.is_none_or(|progress| progress.all_seen) {
                     self.logs.tidy(&self.facts);
@@ -150,18 +161,10 @@ impl Monitor {
                 let read: BTreeSet<Name> = body.offsets.keys().chain(&topics).cloned().collect();
                 // A single look has no interval. With librdkafka it takes many polls, and reads each group once.
                 let ends_timed_poll = body.progress.is_some_and(|progress| progress.interval_ms > 0);
-                let has_new_metadata = !topics.is_empty()
-                    || body.cluster.as_ref().is_some_and(|it| it.brokers != *self.view.cluster.nodes);
-                self.outdate(&body, has_new_metadata);
-                self.facts.apply(body);
-                if has_new_metadata {
-                    self.share_metadata();
-                }
-                // Only a partial snapshot needs these. They would add up where groups come and go.
-                self.facts.gone_groups.clear();
+                self.apply(body);
                 self.logs.take(&self.facts, &read, self.preferences.keep);
                 for id in self.apply_history(at) {
-                    self.memory.get_mut(&id).into_iter().for_each(|memory| memory.rest = None);
+                    self.wake(&id);
                     touched.insert(id);
                 }
                 if ends_timed_poll {
@@ -174,6 +177,7 @@ impl Monitor {
                 let wall = self.view.wall(at);
                 if self.history.is_news(&body) {
                     self.watch.event(&body, at, wall);
+                    self.unwatched.extend(self.groups.contains_key(&body.group).then(|| body.group.clone()));
                 }
                 self.history.event(&body, ReadAt { at, wall });
             }
@@ -190,6 +194,7 @@ impl Monitor {
                         self.history.skipped(partition, until);
                         // How far back the log reaches must be found out again after the gap.
                         (self.reach, self.facts.log) = (Reach::Unknown, None);
+                        self.watch_all();
                     }
                     None => {}
                 }
@@ -203,22 +208,59 @@ impl Monitor {
         }
     }
 
-    /// Forgets what packed groups keep of facts that `news` replaces.
-    fn outdate(&mut self, news: &Snapshot, has_new_metadata: bool) {
-        if self.packing.is_none() {
-            return;
+    /// Applies a partial snapshot to the facts, and forgets what was derived from those that it replaces.
+    fn apply(&mut self, mut delta: Snapshot) {
+        for id in std::mem::take(&mut delta.gone_groups) {
+            self.groups.remove(&id);
+            self.wake(&id);
+            self.unwatched.insert(id);
         }
-        if has_new_metadata || news.problems.is_some() {
-            self.memory.values_mut().for_each(|memory| memory.rest = None);
+        for (id, newer) in std::mem::take(&mut delta.groups) {
+            let changed = if let Some(group) = self.groups.get_mut(&id) {
+                group.apply(newer)
+            } else {
+                self.groups.insert(id.clone(), Box::new(newer.into()));
+                Changed::Members
+            };
+            if changed > Changed::Times {
+                self.wake(&id);
+            }
+            if changed == Changed::Members {
+                self.unwatched.insert(id);
+            }
         }
-        for (id, news) in &news.groups {
-            let Some(memory) = self.memory.get_mut(id) else { continue };
-            memory.described.take_if(|_| news.description.is_some());
-            memory.rest.take_if(|_| !self.facts.groups.get(id).is_some_and(|known| rest::is_confirmation(news, known)));
+        if delta.problems.is_some() {
+            self.wake_all();
+        }
+        if delta.log.as_ref().is_some_and(|log| log.whole != self.facts.log.as_ref().is_none_or(|it| it.whole)) {
+            self.watch_all();
+        }
+        let has_new_metadata =
+            !delta.topics.is_empty() || delta.cluster.as_ref().is_some_and(|it| it.brokers != *self.view.cluster.nodes);
+        self.facts.apply(delta);
+        if has_new_metadata {
+            self.invalidate_metadata();
         }
     }
 
-    fn share_metadata(&mut self) {
+    /// Ends the [`rest`] of a group.
+    fn wake(&mut self, id: &Name) {
+        self.memory.get_mut(id).into_iter().for_each(|memory| memory.rest = None);
+    }
+
+    fn wake_all(&mut self) {
+        self.memory.values_mut().for_each(|memory| memory.rest = None);
+    }
+
+    fn watch_all(&mut self) {
+        self.unwatched.extend(self.groups.keys().cloned());
+    }
+
+    /// Forgets what was derived from the brokers and the topics.
+    fn invalidate_metadata(&mut self) {
+        self.groups.values_mut().for_each(|group| group.invalidate_layout());
+        self.wake_all();
+        self.watch_all();
         self.packing.iter_mut().for_each(|metadata| *metadata = Arc::new(metadata_of(&self.facts)));
     }
 
@@ -299,9 +341,10 @@ impl Monitor {
         let fresh = fresh_after(facts.progress.unwrap_or_default());
         let context = BuildContext { facts, logs, now, started: view.started, fresh, preferences, past: None };
         let with_memory = groups.iter().filter_map(|(id, past)| {
-            let (group, none) = (facts.groups.get(id)?, view::RebalanceView::default());
+            let (group, none) = (&**self.groups.get(id)?, view::RebalanceView::default());
             let rebalances = rebalances::summary(history, (id, group), &none, *reach, &context).list;
-            let backfill = past::Backfill { id, past, coordinators, group, rebalances, context };
+            let backfill =
+                past::Backfill { id, past, coordinators, group, group_count: self.groups.len(), rebalances, context };
             Some((backfill, memory.remove(id).unwrap_or_default()))
         });
         let mut backfills: Vec<_> = with_memory.collect();
@@ -315,21 +358,18 @@ impl Monitor {
     fn touched(&self, news: &Snapshot) -> BTreeSet<Name> {
         let topics: BTreeSet<&Name> = news.topics.keys().chain(news.offsets.keys()).collect();
         let named = news.groups.keys().chain(&news.gone_groups);
-        // Both are sorted. Most groups are named, and then their partitions need no look.
-        let mut reported = news.groups.keys().peekable();
-        let others = self.view.groups.iter().filter(|group| {
-            while reported.next_if(|id| **id < group.id).is_some() {}
-            reported.next_if_eq(&&group.id).is_none() && (news.problems.is_some() || reads_any(group, &topics))
-        });
-        named.chain(others.map(|group| &group.id)).cloned().collect()
+        if news.problems.is_some() {
+            return named.chain(self.groups.keys()).cloned().collect();
+        }
+        named.chain(self.readers(&topics)).cloned().collect()
     }
 
     /// The groups without news whose commits are stale at `now`. While no broker answers, no snapshot names them.
     fn overdue(&self, now: At, touched: &BTreeSet<Name>) -> Vec<Name> {
         let fresh = fresh_after(self.facts.progress.unwrap_or_default());
-        let overdue = self.facts.groups.iter().filter(|(id, group)| {
-            progress::commits_seen_at(group, &self.facts).is_some_and(|seen| now.since(seen) > fresh)
-                && !touched.contains(*id)
+        let overdue = self.groups.iter().filter(|(id, group)| {
+            !touched.contains(*id)
+                && progress::commits_seen_at(group, &self.facts).is_some_and(|seen| now.since(seen) > fresh)
                 && self.memory.get(*id).is_some_and(|memory| memory.tracker.is_stale(now, fresh))
         });
         overdue.map(|(id, _)| id.clone()).collect()
@@ -337,7 +377,8 @@ impl Monitor {
 
     /// The groups that read any of these topics.
     fn readers<'a>(&'a self, topics: &BTreeSet<&Name>) -> impl Iterator<Item = &'a Name> {
-        self.view.groups.iter().filter(|group| reads_any(group, topics)).map(|group| &group.id)
+        let groups = self.groups.iter().take_while(|_| !topics.is_empty());
+        groups.filter(|(_, group)| group.layout(&self.facts).has_any(topics)).map(|(id, _)| id)
     }
 
     /// Rebuilds the view as of `at`. `touched` are the groups with news, and `topics` the topics with news (`None`
@@ -346,6 +387,7 @@ impl Monitor {
         self.view.now = at;
         let polls_before = self.view.progress.polls;
         self.show_cluster();
+        let ends_poll = topics.is_none() || self.view.progress.polls != polls_before;
         let new_metadata = self.watch_metadata(touched, topics);
         let previous = std::mem::take(&mut self.view.groups);
         let Self { facts, logs, preferences, view, watch, no_past, history, memory, .. } = self;
@@ -353,6 +395,7 @@ impl Monitor {
         let context = BuildContext { facts, logs, now: at, started, fresh, preferences, past: None };
         let refresh = Refresh {
             context,
+            groups: &self.groups,
             view,
             watch,
             no_past,
@@ -362,11 +405,14 @@ impl Monitor {
             on_screen: &self.on_screen,
             topic_cache: BTreeMap::new(),
             reviews: &mut self.reviews,
-            ends_poll: topics.is_none() || view.progress.polls != polls_before,
+            ends_poll,
             history,
             events: Vec::new(),
         };
         view.groups = refresh.run(previous, memory, (touched, &new_metadata), on_group);
+        if ends_poll {
+            self.history.tidy(|name| self.groups.contains_key(name));
+        }
         self.show_events();
     }
 
@@ -401,8 +447,14 @@ impl Monitor {
     /// Looks for metadata changes. Returns the groups whose metadata view changed.
     fn watch_metadata(&mut self, touched: &BTreeSet<Name>, topics: Option<&BTreeSet<Name>>) -> BTreeSet<Name> {
         let at = self.view.now;
-        let look = metadata::Look { at, wall: self.view.wall(at), topics, groups: touched };
-        let explained = self.watch.look(&self.facts, look);
+        let groups: BTreeSet<Name> = self.unwatched.intersection(touched).cloned().collect();
+        self.unwatched.retain(|id| !groups.contains(id));
+        let look = metadata::Look { at, wall: self.view.wall(at), topics, groups: &groups };
+        let explained = self.watch.update(&self.facts, &self.groups, look);
+        // One group's hash can reveal a rack.
+        if !Arc::ptr_eq(&self.view.topics, self.watch.topics()) {
+            self.watch_all();
+        }
         let told = self.view.metadata_feed.first().map_or(0, |line| line.change.number);
         self.view.metadata_feed = self.watch.feed();
         events::metadata(&self.view.metadata_feed, told).for_each(|line| self.history.add(line));
@@ -412,7 +464,6 @@ impl Monitor {
     }
 
     fn show_events(&mut self) {
-        self.history.tidy(|name| self.facts.groups.contains_key(name));
         self.view.events = self.history.feed();
         self.view.events_forgotten = self.history.forgotten();
     }
@@ -420,10 +471,6 @@ impl Monitor {
 
 fn metadata_of(facts: &Snapshot) -> Snapshot {
     Snapshot { cluster: facts.cluster.clone(), topics: facts.topics.clone(), ..Snapshot::default() }
-}
-
-fn reads_any(group: &GroupView, topics: &BTreeSet<&Name>) -> bool {
-    !topics.is_empty() && group.topic_summaries().iter().any(|topic| topics.contains(&topic.name))
 }
 
 #[cfg(test)]

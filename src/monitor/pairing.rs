@@ -7,9 +7,10 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::context::BuildContext;
+use super::group_facts::GroupFacts;
 use super::view::seen_at;
 use crate::health::PartitionFacts;
-use crate::model::{At, Column, Description, Group, GroupKind, Name, Snapshot};
+use crate::model::{At, Column, GroupKind, Name, Snapshot};
 
 /// A commit and an end that were read within this time count as simultaneous.
 const SIMULTANEOUS: Duration = Duration::from_secs(2);
@@ -17,12 +18,12 @@ const SIMULTANEOUS: Duration = Duration::from_secs(2);
 const IN_STEP: Duration = Duration::from_secs(1);
 
 /// When a group's commits were last confirmed: when lagtop asked, and when it had the answer.
-pub(super) fn confirmed(group: &Group, facts: &Snapshot) -> Option<(At, At)> {
+pub(super) fn confirmed(group: &GroupFacts, facts: &Snapshot) -> Option<(At, At)> {
     if group.kind == GroupKind::Share {
         let read = group.share.as_ref()?.at.max(facts.log.as_ref().and_then(|log| log.shares_at).unwrap_or_default());
         return Some((read, read));
     }
-    let follows_log = group.description.as_ref().is_some_and(Description::follows_log);
+    let follows_log = group.follows_log();
     let answered = seen_at(group.commits_at, follows_log, facts.log.as_ref())?;
     let asked = if follows_log {
         // The watermarks that vouch for the log are asked for when the groups have answered.

@@ -13,8 +13,10 @@ use std::time::Duration;
 use super::context::{BuildContext, Since};
 use super::events::Reported;
 use super::group::{self, Detail};
+use super::group_facts::GroupFacts;
 use super::memory::GroupMemory;
 use super::pairing::LatePartitions;
+use super::partitions::PolledPartitions;
 use super::view::{PartitionView, RebalanceView};
 use crate::health::Between;
 use crate::health::incident::Incidents;
@@ -47,7 +49,9 @@ pub(super) struct Backfill<'a> {
     /// The coordinators' clock at the stream's time 0.
     pub coordinators: Wall,
     /// The facts about now.
-    pub group: &'a Group,
+    pub group: &'a GroupFacts,
+    /// How many groups are selected.
+    pub group_count: usize,
     /// Newest first.
     pub rebalances: Arc<Vec<Arc<Rebalance>>>,
     pub context: BuildContext<'a>,
@@ -96,7 +100,7 @@ impl Backfill<'_> {
         let known = |topic: &Name| Some((topic.clone(), present.topics.get(topic)?.clone()));
         let topics = self.past.commits.keys().filter_map(known).collect();
         let mut facts = Snapshot { topics, progress: present.progress, ..Snapshot::default() };
-        let (mut before, mut events) = (begin, Vec::new());
+        let (mut before, mut events, mut group) = (begin, Vec::new(), GroupFacts::default());
         for now in self.times(begin) {
             if let Some((_, incidents, standing)) = seen.take_if(|(judged_until, ..)| now >= *judged_until) {
                 (memory.incidents, memory.standing) = (incidents, standing);
@@ -106,18 +110,18 @@ impl Backfill<'_> {
                 commits.topics.iter().map(|(topic, of)| (topic.clone(), self.ends(topic, of, now))).collect();
             let later = self.rebalances.partition_point(|rebalance| rebalance.ended > self.coordinators.at(now));
             let rebalances = &self.rebalances[later..];
-            let group = Group {
+            group.apply(Group {
                 kind: self.group.kind.clone(),
                 description: Some(self.description(now, rebalances.first().is_some_and(|last| last.emptied))),
                 described_at: Some(now),
                 commits: Some(commits),
                 commits_at: Some(now),
                 ..Group::default()
-            };
+            });
             let started = Some(self.coordinators);
             let context = BuildContext { facts: &facts, now, started, past: Some(&since), ..self.context };
             let summary = RebalanceView { list: Arc::new(rebalances.to_vec()), ..RebalanceView::default() };
-            let rows = group::Rows::of(&group, &mut LatePartitions::default(), &context);
+            let rows = PolledPartitions::of(&group, &mut LatePartitions::default(), &context);
             let view = group::build((self.id, &group), rows, summary, memory, (&context, Detail::Figures)).view;
             if let Some(started) = self.context.started.filter(|_| seen.is_none()) {
                 events.extend(memory.events.look(&view, None, now, started));
@@ -164,7 +168,7 @@ impl Backfill<'_> {
         times.retain(|at| *at > begin);
         times.push(begin);
         times.reverse();
-        if self.context.facts.groups.len() > MANY_GROUPS {
+        if self.group_count > MANY_GROUPS {
             let commits = self.trails().filter_map(|(.., trail)| Some(trail.last()?.at));
             thin_standstill(&mut times, commits.chain(happened).fold(begin, At::max), self.context.now);
         }
@@ -215,7 +219,7 @@ impl Backfill<'_> {
 
     /// The members at a time. Of those before the present ones only the partitions are known.
     fn description(&self, now: At, is_empty: bool) -> Description {
-        let mut description = self.group.description.clone().unwrap_or_default();
+        let mut description = self.group.described.to_model();
         let mut others = TopicPartitions::new();
         if is_empty {
             description.members.clear();

@@ -1,57 +1,33 @@
-//! Hands a group's poll to its tracker, and puts the evidence into the rows of its view.
+//! Hands a group's poll to its tracker, and adds up the rates and ages of its partitions.
 
 use std::time::Duration;
 
 use super::context::BuildContext;
+use super::group_facts::GroupFacts;
 use super::plan::rounded;
 use super::view::{MemberView, PartitionView, Rates, RebalanceView, seen_at};
-use crate::health::evidence::{GroupEvidence, GroupPoll, PartitionEvidence, PartitionPoll, Speed, Tracker};
+use crate::health::evidence::{GroupEvidence, GroupPoll, PartitionPoll, Speed, Tracker};
 use crate::health::rebalances::Took;
-use crate::health::{Committed, PartitionFacts, PartitionLag, Rate, TimeLag};
-use crate::model::{At, Description, Group, GroupKind, Member, Name, Snapshot};
+use crate::health::{PartitionLag, Rate, TimeLag};
+use crate::model::{At, GroupKind, Member, Name, Snapshot};
 
-/// What the newest facts and all earlier ones show. `known` has the facts that decide the state of each partition.
+/// What the newest facts and all earlier ones show.
 pub(super) fn observe(
     tracker: &mut Tracker,
-    (id, group, description): (&Name, &Group, &Description),
-    (partitions, known): (&[PartitionView], Vec<PartitionFacts>),
+    (id, group): (&Name, &GroupFacts),
+    partitions: &[PartitionPoll<'_>],
     rebalances: &RebalanceView,
     context: &BuildContext<'_>,
 ) -> GroupEvidence {
-    let BuildContext { facts, logs, now, started, fresh, preferences, past, .. } = *context;
+    let BuildContext { facts, now, started, fresh, preferences, past, .. } = *context;
     let seen = commits_seen_at(group, facts);
-    let (mut polls, mut known) = (Vec::with_capacity(partitions.len()), known.into_iter());
-    for same in partitions.chunk_by(|a, b| a.topic == b.topic) {
-        let topic = &same[0].topic;
-        let commits = group.commits.as_ref().and_then(|commits| commits.topics.get(topic));
-        let (metadata, logs) = (facts.topics.get(topic), logs.of(topic));
-        let existing = metadata.map_or(0, |topic| topic.partitions.len());
-        polls.extend(same.iter().zip(known.by_ref()).map(|(row, facts)| {
-            // Share groups commit nothing. The first record that is not done takes the place of a commit.
-            let commit = match row.share {
-                Some(share) => (share.position().zip(share.until.or(group.share.as_ref().map(|share| share.at))))
-                    .map(|(offset, seen)| Committed { offset, recorded: None, seen, since: None }),
-                None => commits.and_then(|commits| commits.get(&row.partition)).zip(seen).map(|(commit, seen)| {
-                    let since = past.and_then(|past| past.get(topic)?.get(&row.partition).copied());
-                    Committed { offset: commit.offset, recorded: commit.committed_at, seen, since }
-                }),
-            };
-            PartitionPoll {
-                topic,
-                partition: row.partition,
-                facts,
-                log: usize::try_from(row.partition).ok().filter(|it| *it < existing).and_then(|it| logs.get(it)),
-                commit,
-                owner: row.owner,
-                without_records: without_records(group, row),
-                is_compacted: metadata.is_some_and(|topic| topic.compacted == Some(true)),
-            }
-        }));
-    }
     let poll = GroupPoll {
         id,
-        group,
-        description,
+        kind: &group.kind,
+        description: &group.described.outline,
+        is_described: group.outline().is_some(),
+        knows_assignments: group.layout(facts).membership.knows_assignments,
+        knows_commits: group.commits.is_some(),
         now,
         seen,
         fresh,
@@ -63,33 +39,7 @@ pub(super) fn observe(
         thresholds: preferences.thresholds.of(id),
         keep: preferences.keep,
     };
-    tracker.observe(&poll, &polls)
-}
-
-/// Puts the evidence into the rows.
-pub(super) fn show(evidence: &GroupEvidence, group: &Group, partitions: &mut [PartitionView]) {
-    for (row, evidence) in partitions.iter_mut().zip(&evidence.partitions) {
-        let (doubtful, measured);
-        PartitionEvidence {
-            lag: row.lag,
-            measured,
-            doubtful,
-            control_record: row.control_record,
-            time_lag: row.time_lag,
-            open_transaction: row.open_transaction,
-            open_for: row.open_for,
-            direction: row.direction,
-            rates: row.rates,
-            may_wait: row.may_wait,
-            signs: row.signs,
-        } = *evidence;
-        // The row has the records that may be due to a slow call.
-        row.doubtful = doubtful.max(row.doubtful.min(row.lag.records().unwrap_or(0)));
-        if let Some((at, is_unpaired)) = measured {
-            (row.end_at, row.is_unpaired) = (Some(at), is_unpaired);
-        }
-        row.without_records = without_records(group, row).unwrap_or(0);
-    }
+    tracker.observe(&poll, partitions)
 }
 
 /// Gives the members their figures.
@@ -107,23 +57,15 @@ pub(super) fn show_speeds(speeds: &[Speed], partitions: &[PartitionView], member
 }
 
 /// When a group's commits were last known to be current.
-pub(super) fn commits_seen_at(group: &Group, facts: &Snapshot) -> Option<At> {
+pub(super) fn commits_seen_at(group: &GroupFacts, facts: &Snapshot) -> Option<At> {
     let log = facts.log.as_ref();
     match &group.share {
         // The progress of share groups is in a log of its own.
         Some(share) if group.kind == GroupKind::Share => {
             Some(share.at.max(log.and_then(|log| log.shares_at).unwrap_or_default()))
         }
-        _ => seen_at(group.commits_at, group.description.as_ref().is_some_and(Description::follows_log), log),
+        _ => seen_at(group.commits_at, group.follows_log(), log),
     }
-}
-
-/// How many offsets have no committed record, from the commit on, or from the log start if that has passed the commit.
-/// `None` if lagtop has not read there.
-fn without_records(group: &Group, partition: &PartitionView) -> Option<u64> {
-    let known = group.no_records.as_ref()?.get(&partition.topic)?.get(&partition.partition)?;
-    let from = partition.commit.map(|commit| partition.start.map_or(commit, |start| start.max(commit)));
-    u64::try_from(known.until.checked_sub(known.from)?).ok().filter(|_| Some(known.from) == from)
 }
 
 /// The age of the oldest record that waits in these partitions, with or without a commit.

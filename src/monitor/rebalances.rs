@@ -3,12 +3,13 @@
 use std::time::Duration;
 
 use super::context::BuildContext;
-use super::group::{self, Rows};
+use super::group_facts::GroupFacts;
 use super::memory::GroupMemory;
 use super::view::{GroupView, PartitionView, RebalanceView};
 use crate::health::PartitionLag;
+use crate::health::evidence::PartitionPoll;
 use crate::health::rebalances::{Asked, Committed, History, Pace, Poll, Reach};
-use crate::model::{At, Evidence, Group, GroupKind, GroupState, LogGap, LogProgress, Name, Wall};
+use crate::model::{At, Evidence, GroupKind, GroupState, LogGap, LogProgress, Name, Wall};
 
 /// The times of the last two polls. A fact that did not change was still true at the poll before the newest.
 #[derive(Debug, Clone, Copy, Default)]
@@ -45,14 +46,14 @@ impl Polls {
 
 /// What the newest description says, unless it was used before. A group at rest has no `rows`.
 pub(super) fn poll<'a>(
-    (id, group): (&'a Name, &'a Group),
-    rows: Option<&'a Rows>,
+    (id, group): (&'a Name, &'a GroupFacts),
+    rows: Option<&[PartitionPoll<'a>]>,
     memory: &mut GroupMemory,
     polls: Polls,
     context: &BuildContext<'_>,
 ) -> Option<Poll<'a>> {
     let BuildContext { now, started, fresh, .. } = *context;
-    let description = group.description.as_ref()?;
+    let description = group.outline()?;
     let by_log = description.evidence == Evidence::Log;
     // The log is always current. Only the state of a classic group comes from a poll.
     let (asked, at) = match polls.asked.filter(|_| matches!(group.kind, GroupKind::Classic | GroupKind::Other(_))) {
@@ -69,16 +70,15 @@ pub(super) fn poll<'a>(
     memory.polled = Some(at);
     let wall = started.unwrap_or_default().at(at);
     let alone = !by_log && matches!(description.log_gap, None | Some(LogGap::Failed));
-    let commits =
-        rows.into_iter().flat_map(|rows| rows.partitions.iter().zip(&rows.known)).filter_map(|(partition, facts)| {
-            let lag_waiting = PartitionLag::of(facts, now, fresh).records().map(|lag| lag > 0);
-            let (topic, partition, offset) = (&partition.topic, partition.partition, partition.commit?);
-            Some(Committed { topic, partition, offset, lag_waiting })
-        });
+    let commits = rows.into_iter().flatten().filter_map(|row| {
+        let lag_waiting = PartitionLag::of(&row.facts, now, fresh).records().map(|lag| lag > 0);
+        let (topic, partition, offset) = (row.topic, row.partition, row.facts.commit?);
+        Some(Committed { topic, partition, offset, lag_waiting })
+    });
     Some(Poll {
         group: id,
         kind: &group.kind,
-        state: group::state(group),
+        state: group.state(),
         description,
         asked,
         at,
@@ -104,12 +104,12 @@ pub(super) fn pace(group: &GroupView, at: At) -> Option<Pace> {
 /// The summary of the group's rebalances so far. It shares the lists that have not changed with `before`.
 pub(super) fn summary(
     history: &History,
-    (id, group): (&Name, &Group),
+    (id, group): (&Name, &GroupFacts),
     before: &RebalanceView,
     reach: Reach,
     context: &BuildContext<'_>,
 ) -> RebalanceView {
-    let description = group.description.as_ref();
+    let description = group.outline();
     let asked = Asked {
         at: context.now,
         wall: context.started.map(|zero| zero.at(context.now)),
@@ -117,7 +117,7 @@ pub(super) fn summary(
         told_by_log: description.is_some_and(|description| description.evidence == Evidence::Log),
         reach,
         gap: description.is_some_and(|description| description.log_gap.is_some()),
-        at_rest: matches!(group::state(group), GroupState::Stable | GroupState::Empty),
+        at_rest: matches!(group.state(), GroupState::Stable | GroupState::Empty),
     };
     history.summary(id, asked, before)
 }

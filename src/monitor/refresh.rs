@@ -3,13 +3,16 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
+use std::vec;
 
 use super::advice::{self, LazyAdvice};
 use super::context::BuildContext;
 use super::group::{self, Built, Detail};
+use super::group_facts::{GroupFacts, GroupTable};
 use super::memory::GroupMemory;
 use super::metadata::MetadataWatch;
 use super::packed::{self, Sources};
+use super::partitions::PolledPartitions;
 use super::plan::ReviewBudget;
 use super::rebalances::{self, Polls};
 use super::rest::{self, Rest, TopicCache};
@@ -17,13 +20,14 @@ use super::view::{GroupView, View};
 use super::{lag_rise, past};
 use crate::health::Verdict;
 use crate::health::rebalances::{GroupEvent, History, Reach};
-use crate::model::{FlatGroup, Group, Name, NoPast, Snapshot};
+use crate::model::{Name, NoPast, Snapshot};
 
 /// Receives each rebuilt group before the view is complete.
 pub(crate) type OnGroup<'a> = &'a mut dyn FnMut(&Arc<GroupView>);
 
 pub(super) struct Refresh<'a> {
     pub context: BuildContext<'a>,
+    pub groups: &'a GroupTable,
     /// The new view, without its groups.
     pub view: &'a View,
     pub watch: &'a MetadataWatch,
@@ -53,19 +57,24 @@ impl Refresh<'_> {
         on_group: OnGroup<'_>,
     ) -> Vec<Arc<GroupView>> {
         let new_history = self.history.take_changed();
+        // The time since a rebalance changes a verdict, too.
+        let is_ageing =
+            |view: &&Arc<GroupView>| self.ends_poll && !touched.contains(&view.id) && view.rebalances.moves_on();
+        let ageing: Vec<Name> = previous.iter().filter(is_ageing).map(|view| view.id.clone()).collect();
+        let named: BTreeSet<&Name> = touched.iter().chain(new_metadata).chain(&new_history).chain(&ageing).collect();
         let mut groups = Vec::with_capacity(previous.len());
-        let mut previous = previous.into_iter().peekable();
-        for next in touched.iter().map(Some).chain([None]) {
-            while let Some(mut view) = previous.next_if(|view| next.is_none_or(|id| view.id < *id)) {
-                if new_metadata.contains(&view.id) {
+        let mut previous = previous.into_iter();
+        for id in named {
+            let mut before = take_until(id, &mut previous, &mut groups);
+            if !touched.contains(id) {
+                let Some(mut view) = before else { continue };
+                if new_metadata.contains(id) {
                     let view = Arc::make_mut(&mut view);
                     view.packed.iter_mut().for_each(|packed| packed.forget_unpacked());
-                    view.metadata = self.watch.of(&view.id).cloned().unwrap_or_default();
+                    view.metadata = self.watch.of(id).cloned().unwrap_or_default();
                 }
-                // The time since a rebalance changes a verdict, too.
-                if (new_history.contains(&view.id) || (self.ends_poll && view.rebalances.moves_on()))
-                    && let Some((id, group)) = self.context.facts.groups.get_key_value(&view.id)
-                    && let Some(memory) = memories.get_mut(id)
+                if (new_history.contains(id) || ageing.binary_search(id).is_ok())
+                    && let Some((group, memory)) = self.groups.get(id).zip(memories.get_mut(id))
                     && rebalances::summary(self.history, (id, group), &view.rebalances, self.reach, &self.context)
                         != view.rebalances
                 {
@@ -73,10 +82,9 @@ impl Refresh<'_> {
                     on_group(&view);
                 }
                 groups.push(view);
+                continue;
             }
-            let Some(id) = next else { break };
-            let mut before = previous.next_if(|view| view.id == *id);
-            if let Some((id, group)) = self.context.facts.groups.get_key_value(id) {
+            if let Some((id, group)) = self.groups.get_key_value(id) {
                 let memory = memories.entry(id.clone()).or_default();
                 memory.rest.take_if(|_| new_history.contains(id) || new_metadata.contains(id) || self.is_shown(id));
                 let updated = before.take_if(|view| self.update(id, group, view, memory));
@@ -95,6 +103,7 @@ impl Refresh<'_> {
                 self.history.set_session_timeout(id, None);
             }
         }
+        groups.extend(previous);
         // The views already have what the polls added to the history. They get the new events in the next pass.
         self.history.take_changed();
         self.events.into_iter().for_each(|event| self.history.add(event));
@@ -106,13 +115,13 @@ impl Refresh<'_> {
     }
 
     /// Brings the view of a group at rest up to date. Returns false if it must be rebuilt instead.
-    fn update(&mut self, id: &Name, group: &Group, view: &mut Arc<GroupView>, memory: &mut GroupMemory) -> bool {
+    fn update(&mut self, id: &Name, group: &GroupFacts, view: &mut Arc<GroupView>, memory: &mut GroupMemory) -> bool {
         let context = self.context;
         if !rest::update(view, group, memory, &mut self.topic_cache, &context) {
             return false;
         }
         if let Some(poll) = rebalances::poll((id, group), None, memory, self.polls, &context) {
-            self.history.poll(&poll);
+            self.history.poll_flat(&poll, &group.described);
         }
         let summary = rebalances::summary(self.history, (id, group), &view.rebalances, self.reach, &context);
         Arc::make_mut(view).rebalances = summary;
@@ -122,20 +131,25 @@ impl Refresh<'_> {
     fn rebuild(
         &mut self,
         id: &Name,
-        group: &Group,
+        group: &GroupFacts,
         before: Option<Arc<GroupView>>,
         memory: &mut GroupMemory,
     ) -> Arc<GroupView> {
         let context = self.context;
         let BuildContext { facts, now, started, preferences, .. } = context;
-        let before = before.map(|before| before.rebalances.clone()).unwrap_or_default();
-        self.history.set_session_timeout(id, group.session_timeout_ms());
-        let rows = group::Rows::of(group, &mut memory.late, &context);
-        if let Some(poll) = rebalances::poll((id, group), Some(&rows), memory, self.polls, &context) {
-            self.history.poll(&poll);
+        self.history.set_session_timeout(id, group.session_timeout_ms);
+        let rows = PolledPartitions::of(group, &mut memory.late, &context);
+        if let Some(poll) = rebalances::poll((id, group), Some(&rows.polls), memory, self.polls, &context) {
+            self.history.poll_flat(&poll, &group.described);
         }
-        let summary = rebalances::summary(self.history, (id, group), &before, self.reach, &context);
-        let packing = self.packing.filter(|_| (1..=packed::MAX_PARTITIONS).contains(&rows.partitions.len()));
+        let summary = rebalances::summary(
+            self.history,
+            (id, group),
+            &before.unwrap_or_default().rebalances,
+            self.reach,
+            &context,
+        );
+        let packing = self.packing.filter(|_| (1..=packed::MAX_PARTITIONS).contains(&rows.polls.len()));
         let detail = if packing.is_some() { Detail::Figures } else { Detail::Whole };
         let Built { mut view, speeds, judged_at } =
             group::build((id, group), rows, summary, memory, (&context, detail));
@@ -153,15 +167,27 @@ impl Refresh<'_> {
         if let Some(started) = started {
             view.lag_rise = lag_rise::explain(&memory.flow, &view, started);
             view.changes = lag_rise::changes(&memory.flow, &view, judged_at.membership.count, started, now);
-            self.events.extend(memory.events.look(&view, group.description.as_ref(), now, started));
+            self.events.extend(memory.events.look(&view, group.layout(facts).subscribed.as_ref(), now, started));
         }
         memory.rest = packing.and_then(|_| Rest::of(&view, &context));
         if let Some(metadata) = packing.cloned() {
-            let flatten =
-                || Arc::new(FlatGroup::new(group.kind.clone(), group.description.clone().unwrap_or_default()));
-            let group = Arc::clone(memory.described.get_or_insert_with(flatten));
+            let group = Arc::clone(&group.described);
             view.pack(Sources { group, metadata, speeds, reset: preferences.reset_of(id), judged_at });
         }
         Arc::new(view)
     }
+}
+
+/// Moves the groups before `id` to `passed`, and returns the one with that id. It reads few of them.
+fn take_until(
+    id: &Name,
+    groups: &mut vec::IntoIter<Arc<GroupView>>,
+    passed: &mut Vec<Arc<GroupView>>,
+) -> Option<Arc<GroupView>> {
+    // A poll names nearly every group.
+    if groups.as_slice().first()?.id < *id {
+        let count = groups.as_slice().partition_point(|group| group.id < *id);
+        passed.extend(groups.take(count));
+    }
+    if groups.as_slice().first()?.id == *id { groups.next() } else { None }
 }

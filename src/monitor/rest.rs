@@ -9,12 +9,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::context::BuildContext;
+use super::group_facts::GroupFacts;
 use super::memory::GroupMemory;
 use super::pairing;
 use super::view::{GroupView, PartitionView};
 use crate::health::evidence::{Tracker, input_rate};
 use crate::health::{PartitionLag, Rate, Severity, TimeLag, Verdict};
-use crate::model::{At, Group, GroupState, Name};
+use crate::model::{At, GroupState, Name};
 
 /// How long a group goes without a pass through the rules, and how long its verdict must have held before.
 const MAX_REST: Duration = Duration::from_secs(30);
@@ -55,22 +56,6 @@ pub(super) struct RowUpdate {
     /// In the order of the rows.
     pub topics: Vec<Arc<TopicLogs>>,
     pub elapsed: Duration,
-}
-
-/// Whether the news about a group only says that it was read again.
-pub(super) fn is_confirmation(news: &Group, known: &Group) -> bool {
-    let Group { described_at, description_asked_at, commits_at, commits_took_ms, .. } = *news;
-    let (kind, listed_state) = (known.kind.clone(), news.listed_state.and(known.listed_state));
-    *news
-        == Group {
-            kind,
-            listed_state,
-            described_at,
-            description_asked_at,
-            commits_at,
-            commits_took_ms,
-            ..Group::default()
-        }
 }
 
 impl TopicLogs {
@@ -152,7 +137,7 @@ impl Rest {
 /// Brings the view of a group without news of its own up to date. Returns false if it must be rebuilt instead.
 pub(super) fn update(
     view: &mut Arc<GroupView>,
-    group: &Group,
+    group: &GroupFacts,
     memory: &mut GroupMemory,
     cache: &mut TopicCache,
     context: &BuildContext<'_>,

@@ -449,7 +449,7 @@ fn a_group_that_is_gone_leaves_nothing_behind() {
         monitor.fold(Frame::Partial(Stamped { at: At(0), body }));
         assert_eq!((monitor.view.groups.len(), monitor.memory.len()), (groups, groups));
     }
-    assert_eq!(monitor.facts, Snapshot::default());
+    assert_eq!((monitor.facts, monitor.groups.len(), monitor.unwatched.len()), (Snapshot::default(), 0, 0));
 }
 
 #[test]

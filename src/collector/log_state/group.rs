@@ -5,10 +5,9 @@ use std::time::Duration;
 
 use super::membership::{Classic, LogMember, OwnedSince};
 use super::topics::{Held, TopicNames};
-use crate::collector::commit_table::CommitTable;
 use crate::kafka::records::streams_group::StreamsGroupTopologyValue;
 use crate::kafka::records::{Key, Value};
-use crate::model::{Commit, Departure, EventMember, GroupKind, Name, Wall, What};
+use crate::model::{Commit, CommitTable, Departure, EventMember, GroupKind, Name, Wall, What};
 
 /// How soon another member commits the partitions of one that left. The remaining members first join again, and Java
 /// consumers then commit every 5 s (`auto.commit.interval.ms`).

@@ -21,11 +21,12 @@ mod verify;
 use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
 use std::time::{Duration, Instant};
 
-use crate::collector::commit_table::CommitTable;
 use crate::collector::wall_now;
 use crate::kafka::records::{Key, Value, partition_of};
 use crate::kafka::{Log, Message, Position, Record};
-use crate::model::{At, Commits, Description, Event, GroupKind, GroupState, LogGap, Name, ShareOffsets, Wall};
+use crate::model::{
+    At, CommitTable, Commits, Description, Event, GroupKind, GroupState, LogGap, Name, ShareOffsets, Wall,
+};
 
 pub(super) use group::Sequence;
 use group::{LogGroup, Surroundings};

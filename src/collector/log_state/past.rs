@@ -4,9 +4,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use crate::collector::commit_table::CommitTable;
 use crate::kafka::records::{Key, Value};
-use crate::model::{At, Name, PastCommit, Wall, millis};
+use crate::model::{At, CommitTable, Name, PastCommit, Wall, millis};
 
 /// Older commits are not kept, except for the last of them.
 const KEPT: Duration = Duration::from_secs(3600);

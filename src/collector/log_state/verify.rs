@@ -5,8 +5,7 @@ use std::collections::BTreeMap;
 use super::group::{LogGroup, Sequence};
 use super::membership::{Classic, ClassicMember, Current, LogMember};
 use super::topics::{TopicNames, TopicRef};
-use crate::collector::commit_table::CommitTable;
-use crate::model::{Description, EventMember, Evidence, GroupKind, GroupState, Member, Name};
+use crate::model::{CommitTable, Description, EventMember, Evidence, GroupKind, GroupState, Member, Name};
 
 impl LogGroup {
     /// Whether the records that were read describe every member. One record describes a whole classic group.

@@ -6,11 +6,12 @@ use std::sync::Arc;
 
 use tokio::time::Instant;
 
-use crate::collector::commit_table::CommitTable;
 use crate::collector::log_state::Sequence;
 use crate::collector::shared_snapshot::SharedGroup;
 use crate::kafka::{CallError, CommittedOffset, Offsets, ShareOffset};
-use crate::model::{At, Description, FlatGroup, Group, GroupKind, GroupState, Name, NoRecords, ShareOffsets};
+use crate::model::{
+    At, CommitTable, Description, FlatGroup, Group, GroupKind, GroupState, Name, NoRecords, ShareOffsets,
+};
 
 /// What a coordinator answered about one group.
 pub(super) struct GroupResponse {

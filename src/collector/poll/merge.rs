@@ -10,12 +10,11 @@ use super::group_table::{Existence, GroupEntry, GroupOffsets, GroupResponse};
 use super::state::{ClusterState, ListStatus};
 use crate::collector::Selection;
 use crate::collector::causes::{self, Cause, Problems};
-use crate::collector::commit_table::CommitTable;
 use crate::collector::log_state::{LogState, Partitioner, Sequence};
-use crate::kafka::{CallError, Offsets, ShareOffset};
+use crate::kafka::{CallError, CommittedOffset, Offsets, ShareOffset};
 use crate::model::{
-    At, Description, Evidence, FlatGroup, GroupKind, GroupState, LogGap, Missing, Name, Scope, ShareOffsets,
-    SharePartition,
+    At, Commit, CommitTable, Description, Evidence, FlatGroup, GroupKind, GroupState, LogGap, Missing, Name, Scope,
+    ShareOffsets, SharePartition,
 };
 
 /// Marks the groups that the log has changed, and adds those that no list has shown yet. Returns their names.
@@ -127,6 +126,14 @@ fn share_offsets(at: At, offsets: &Offsets<ShareOffset>, end: impl Fn(&Name, i32
     ShareOffsets { at, topics: topics.collect(), incomplete: !offsets.failed.is_empty() }
 }
 
+fn commit_table(offsets: Offsets<CommittedOffset>) -> CommitTable {
+    let row = |CommittedOffset { partition, offset, leader_epoch }| {
+        (partition, Commit { offset, leader_epoch, committed_at: None })
+    };
+    let topics = offsets.topics.into_iter().map(|(topic, rows)| (topic, rows.into_iter().map(row).collect()));
+    CommitTable::from_sorted(topics.collect())
+}
+
 /// The successful parts of a response. The default stands for no response.
 #[derive(Default)]
 struct Polled {
@@ -234,7 +241,7 @@ impl<'a> Merger<'a> {
             }
         }
         let commits = commits.filter(|_| description.is_some() || group.existence == Existence::Exists);
-        let commits = commits.map(|offsets| CommitTable::from_response(offsets.topics));
+        let commits = commits.map(commit_table);
         Polled { requested_at, received_at, log_sequence, description, commits }
     }
 

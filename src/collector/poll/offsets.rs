@@ -9,10 +9,9 @@ use tokio::time::Instant;
 use super::calls::{Answer, Call, Calls, LeaderOffsets};
 use super::schedule;
 use super::state::ClusterState;
-use crate::collector::commit_table::CommitTable;
 use crate::frame::order::Isolation;
 use crate::kafka::{CallError, ErrorKind, OffsetSpec};
-use crate::model::{At, Column, Missing, Name, Scope, TopicOffsets};
+use crate::model::{At, Column, CommitTable, Missing, Name, Scope, TopicOffsets};
 
 const SPECS: [OffsetSpec; 3] = [OffsetSpec::Earliest, OffsetSpec::Stable, OffsetSpec::Latest];
 

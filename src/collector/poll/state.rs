@@ -5,13 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::group_table::{GroupEntry, GroupTable};
 use crate::clock::Clock;
 use crate::collector::causes::{self, Problems};
-use crate::collector::commit_table::CommitTable;
 use crate::collector::log_state::LogState;
 use crate::collector::shared_snapshot::SharedSnapshot;
 use crate::collector::{LATELY, Selection};
 use crate::frame::Settings;
 use crate::kafka::{CallError, ClientErrors, OffsetSpec, TopicAnswer};
-use crate::model::{At, Column, Missing, Name, Partition, Presence, Scope, Snapshot};
+use crate::model::{At, Column, CommitTable, Missing, Name, Partition, Presence, Scope, Snapshot};
 
 /// The state that the areas of a poll share.
 #[allow(clippy::struct_excessive_bools)] // They are independent.

@@ -128,7 +128,7 @@ impl Consumer {
             Some(_) => Reader::Member,
             None if group.description.simple
                 || readings.iter().any(|reading| alone(reading) || reading.poll.owner.is_some())
-                || group.description.members.iter().any(|member| member.assignment.is_none()) =>
+                || !group.knows_assignments =>
             {
                 Reader::Group
             }
@@ -138,7 +138,7 @@ impl Consumer {
         if readings.len() < assigned_before && reader != Reader::Nobody {
             self.shrunk_at = Some(group.now);
         }
-        self.progress.commits_in_background = member.is_some() && group.group.kind == GroupKind::Consumer;
+        self.progress.commits_in_background = member.is_some() && *group.kind == GroupKind::Consumer;
         // A sum over some partitions is not the consumer's rate.
         let is_unread = |it: &Reading<'_>| matches!(it.lag, PartitionLag::Unknown | PartitionLag::Stale { .. });
         self.progress.is_partial = readings.iter().any(is_unread);

@@ -27,16 +27,21 @@ use super::tuning::{
     DORMANT_AFTER, LEAST_PATIENCE, LONG_CYCLE, OUTPUT_FELL_CLEARLY, RECONNECT, RHYTHM_MEMORY, SHORTEST, USUAL_PEAK,
 };
 use super::{Direction, LogHistory, PartitionFacts, PartitionLag, Thresholds, TimeLag, membership};
-use crate::model::{At, Description, Group, GroupKind, GroupState, Member, Name, Wall};
+use crate::model::{At, Description, GroupKind, GroupState, Member, Name, Wall};
 use consumer::Consumer;
 pub(crate) use consumer::input_rate;
 use track::{Reading, Track};
 
 /// A poll of a group.
+#[allow(clippy::struct_excessive_bools)] // each is a fact of its own
 pub(crate) struct GroupPoll<'a> {
     pub id: &'a Name,
-    pub group: &'a Group,
+    pub kind: &'a GroupKind,
+    /// Without the assignments: the partitions name their owners.
     pub description: &'a Description,
+    pub is_described: bool,
+    pub knows_assignments: bool,
+    pub knows_commits: bool,
     pub now: At,
     /// When the commits were last known to be current.
     pub seen: Option<At>,
@@ -182,7 +187,7 @@ impl Tracker {
         let mut topics = std::mem::take(&mut self.topics);
         let mut evidence = vec![PartitionEvidence::default(); partitions.len()];
         let mut readings = read(&mut topics, partitions, &mut evidence, &context);
-        let shared = poll.group.kind == GroupKind::Share;
+        let shared = *poll.kind == GroupKind::Share;
         let owner = |reading: &Reading<'_>| reading.poll.owner.filter(|_| !shared);
         readings.sort_by_cached_key(|reading| (owner(reading), reading.offset.is_none()));
         if readings.first().is_none_or(|reading| owner(reading).is_some()) {
@@ -268,7 +273,7 @@ impl Tracker {
     /// Forgets the topics that polls have lacked for a while. Commits may go missing for a moment.
     fn forget_topics(&mut self, poll: &GroupPoll<'_>, partitions: &[PartitionPoll<'_>]) {
         let is_polled = |topic: &Name| partitions.binary_search_by(|partition| partition.topic.cmp(topic)).is_ok();
-        let lacks = poll.group.commits.is_some() && !self.topics.keys().all(is_polled);
+        let lacks = poll.knows_commits && !self.topics.keys().all(is_polled);
         self.lacks_topic = lacks.then(|| self.lacks_topic.unwrap_or(poll.now));
         if self.lacks_topic.is_some_and(|since| poll.now.since(since) >= SHORTEST) {
             self.topics.retain(|topic, _| is_polled(topic));
@@ -278,7 +283,7 @@ impl Tracker {
     /// The speed of each member. Forgets members that have left.
     fn speeds(&mut self, members: &[Member], poll: &GroupPoll<'_>) -> Vec<Speed> {
         let speeds: Vec<_> = members.iter().map(|it| Some(self.members.get(&it.id)?.speed(poll.now))).collect();
-        if speeds.iter().flatten().count() < self.members.len() && poll.group.description.is_some() {
+        if speeds.iter().flatten().count() < self.members.len() && poll.is_described {
             let present: BTreeSet<&Name> = members.iter().map(|member| &member.id).collect();
             self.members.retain(|id, _| present.contains(id));
         }

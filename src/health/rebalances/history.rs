@@ -11,7 +11,7 @@ use super::history_gap::HistoryGap;
 use super::polled::Poll;
 use super::rebalance::{GroupEvent, GroupEventKind, Ongoing, Rebalance};
 use super::restart::{Planned, RollingRestart};
-use crate::model::{At, Event, Evidence, GroupDefaults, Name, Wall};
+use crate::model::{At, Event, Evidence, FlatGroup, GroupDefaults, Name, Wall};
 
 /// The most lines in the feed.
 const FEED: usize = 1000;
@@ -137,7 +137,7 @@ impl History {
             Some(own) => self.session_timeouts.insert(group.clone(), own),
             None => self.session_timeouts.remove(group),
         };
-        let Some(known) = self.groups.get_mut(group).filter(|_| before != own) else { return };
+        let Some(known) = (before != own).then(|| self.groups.get_mut(group)).flatten() else { return };
         let mut out = Vec::new();
         known.set_defaults(group, with_own(self.defaults, own.as_ref()), &mut out);
         self.publish(out);
@@ -227,10 +227,15 @@ impl History {
 
     /// Adds a poll of a group.
     pub fn poll(&mut self, poll: &Poll<'_>) {
+        self.poll_flat(poll, &Arc::new(FlatGroup::new(poll.kind.clone(), poll.description.clone())));
+    }
+
+    /// The same with the assignments of `described`. The description in `poll` needs none.
+    pub(crate) fn poll_flat(&mut self, poll: &Poll<'_>, described: &Arc<FlatGroup>) {
         let group = self.groups.entry(poll.group.clone()).or_default();
         group.defaults = with_own(self.defaults, self.session_timeouts.get(poll.group));
         let mut out = Vec::new();
-        group.poll(poll, &mut out);
+        group.poll(poll, described, &mut out);
         self.publish(out);
     }
 

@@ -6,7 +6,8 @@ use std::sync::Arc;
 
 use super::rebalance::MemberIdentity;
 use crate::model::{
-    EventMember, MemberEpoch, Name, PartitionTable, PartitionsById, TopicPartitions, TopicSet, print_id,
+    EventMember, FlatGroup, FlatMember, MemberEpoch, Name, PartitionTable, PartitionsById, TopicPartitions, TopicSet,
+    print_id,
 };
 
 /// One member, as the log has shown it.
@@ -35,6 +36,25 @@ pub(super) fn all_held(held: &TopicPartitions, unnamed: &PartitionsById) -> Part
         all.to_mut().insert(Name::from(format!("topic id {}", print_id(*id))), partitions.clone());
     }
     PartitionTable::from(&*all)
+}
+
+impl From<FlatMember<'_>> for TrackedMember {
+    fn from(member: FlatMember<'_>) -> Self {
+        Self {
+            who: Arc::new(member.outline.into()),
+            subscription: member.outline.subscription.clone(),
+            held: member.assignment.cloned(),
+            ..Self::default()
+        }
+    }
+}
+
+/// Whether two polls saw the same members with the same subscriptions and partitions.
+pub(super) fn are_same(a: &FlatGroup, b: &FlatGroup) -> bool {
+    fn key(FlatMember { outline: it, assignment, .. }: FlatMember<'_>) -> impl PartialEq {
+        (&it.id, &it.instance_id, &it.client_id, &it.host, &it.subscription, it.others(), assignment)
+    }
+    std::ptr::eq(a, b) || a.members().map(key).eq(b.members().map(key))
 }
 
 impl TrackedMember {

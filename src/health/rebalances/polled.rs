@@ -12,15 +12,15 @@ use super::cause::{Cause, CauseKind, Certainty, DepartureEvidence, DepartureTime
 use super::cost::Change;
 use super::draft::Draft;
 use super::group::{GroupHistory, KEPT, ReadAt, line};
-use super::members::TrackedMember;
+use super::members::{TrackedMember, are_same};
 use super::moves::{self, Free, Held, Holding};
 use super::observed::ObservedRebalance;
-use super::polled_state::{Committed, PackedMember, PolledCommits};
+use super::polled_state::{Committed, PolledCommits};
 use super::rebalance::{DepartedMember, GroupEvent, GroupEventKind, MemberIdentity, Rebalance, Took};
 use crate::assign::client::is_cooperative;
 use crate::model::{
-    At, Departure, Description, Event, GroupDefaults, GroupKind, GroupState, LogGap, Member, MemberEpoch, Name,
-    PartitionTable, Wall,
+    At, Departure, Description, Event, FlatGroup, GroupDefaults, GroupKind, GroupState, LogGap, Member, MemberEpoch,
+    Name, PartitionTable, Wall,
 };
 
 /// What one poll showed of a group.
@@ -58,7 +58,7 @@ pub(super) struct Polled {
     last: Option<(At, bool)>,
     watch: Option<ObservedRebalance>,
     /// The group as it was when it last was at rest.
-    rest: Option<Rest<Vec<PackedMember>>>,
+    rest: Option<Rest<Arc<FlatGroup>>>,
     /// The group's commits, if only polls cover it and they have been read.
     commits: Option<Arc<PolledCommits>>,
     free: Free,
@@ -95,16 +95,18 @@ struct There {
     partitions: Option<usize>,
 }
 
-impl Rest<Vec<PackedMember>> {
+impl Rest<Arc<FlatGroup>> {
     fn unpack(self) -> Rest {
-        let members = self.members.into_iter().map(PackedMember::unpack);
-        let members = members.map(|(known, partitions)| (known.who.id.clone(), There { known, partitions })).collect();
+        let members = self.members.members().map(|member| {
+            let partitions = member.assignment.map(|assigned| assigned.partition_count() + member.outline.others());
+            (member.outline.id.clone(), There { known: member.into(), partitions })
+        });
         Rest {
             at: self.at,
             epoch: self.epoch,
             commits: self.commits,
             assignor: self.assignor,
-            members,
+            members: members.collect(),
             away: self.away,
         }
     }
@@ -114,7 +116,7 @@ impl Rest<Vec<PackedMember>> {
             let Some(instance) = &member.instance_id else { continue };
             if member.log.as_ref().is_none_or(|log| log.epoch != Some(MemberEpoch::AWAY)) {
                 self.away.remove(instance);
-            } else if self.members.iter().any(|known| known.instance_id() == Some(instance)) {
+            } else if self.members.outline.members.iter().any(|known| known.instance_id.as_ref() == Some(instance)) {
                 self.away.insert(instance.clone());
             }
         }
@@ -188,7 +190,7 @@ impl Polled {
 
 impl GroupHistory {
     /// Adds a poll.
-    pub(super) fn poll(&mut self, poll: &Poll<'_>, out: &mut Vec<GroupEvent>) {
+    pub(super) fn poll(&mut self, poll: &Poll<'_>, described: &Arc<FlatGroup>, out: &mut Vec<GroupEvent>) {
         self.name_members(poll.description);
         self.polled.since.get_or_insert(poll.wall);
         let commits = self.polled.note_commits(poll);
@@ -200,21 +202,20 @@ impl GroupHistory {
             Observation::AtRest => None,
             Observation::Ended(watch) => Some(watch),
         };
-        let Description { members, assignor, .. } = poll.description;
+        let (members, assignor) = (Arc::clone(described), &poll.description.assignor);
         let epoch = poll.description.epoch.filter(|_| !matches!(poll.kind, GroupKind::Classic | GroupKind::Other(_)));
         let polled = &mut self.polled;
         if let Some(rest) = polled.rest.as_mut().filter(|_| watch.is_none() && polled.kind.as_ref() == Some(poll.kind))
             && (rest.epoch, &rest.assignor) == (epoch, assignor)
-            && rest.members == *members
+            && are_same(&rest.members, described)
         {
-            (rest.at, rest.commits) = (poll.at, commits);
+            (rest.at, rest.commits, rest.members) = (poll.at, commits, members);
             polled.may_have_missed |= epoch.is_none();
             polled.watch.take_if(|_| poll.alone);
             return;
         }
-        let members = members.iter().map(PackedMember::from).collect();
         let now = Rest { at: poll.at, epoch, commits, assignor: assignor.clone(), members, away: BTreeSet::new() };
-        let (before, now) = (polled.rest.replace(now.clone()).map(Rest::unpack), now.unpack());
+        let before = polled.rest.replace(now.clone());
         let known = self.polled.kind.replace(poll.kind.clone());
         if let Some(before) = &before {
             self.polled.may_have_missed |= before.bumps_until(&now).is_none_or(|bumps| bumps > u32::from(poll.alone));
@@ -230,7 +231,7 @@ impl GroupHistory {
             self.side(side(GroupEventKind::TypeChanged { from, to: poll.kind.clone() }), out);
         }
         if let Some(before) = before {
-            self.derive(poll, (&before, &now), watch, same_type, out);
+            self.derive(poll, (&before.unpack(), &now.unpack()), watch, same_type, out);
         }
     }
 
@@ -375,12 +376,14 @@ impl Polled {
     }
 }
 
-impl Rest {
+impl<Members> Rest<Members> {
     /// By how much the group epoch has risen, if both polls had one.
     fn bumps_until(&self, later: &Self) -> Option<u32> {
         u32::try_from(later.epoch?.checked_sub(self.epoch?)?).ok()
     }
+}
 
+impl Rest {
     /// The members that are not in `other`.
     fn without<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = &'a There> {
         self.members.iter().filter(|(id, _)| !other.members.contains_key(*id)).map(|(_, there)| there)

@@ -1,11 +1,6 @@
-//! The members and commits that the last poll showed, in flat arrays. Nearly every poll finds the same members, so they
-//! are compared in this form, and unpacked only after a change.
+//! The commits that the last poll showed, in flat arrays.
 
-use std::sync::Arc;
-
-use super::members::TrackedMember;
-use super::rebalance::MemberIdentity;
-use crate::model::{Member, Name, PartitionTable, TopicSet, Wall};
+use crate::model::{Name, Wall};
 
 /// A commit as a poll read it.
 #[derive(Debug, Clone, Copy)]
@@ -59,48 +54,5 @@ impl PolledCommits {
     pub(super) fn get(&self, topic: &Name, partition: i32) -> Option<&PolledCommit> {
         let (_, rows) = &self.topics[self.topics.binary_search_by(|(name, _)| name.cmp(topic)).ok()?];
         rows.get(rows.binary_search_by_key(&partition, |row| row.partition).ok()?)
-    }
-}
-
-#[derive(Debug, Clone)]
-pub(super) struct PackedMember {
-    who: MemberIdentity,
-    subscription: Option<TopicSet>,
-    assignment: Option<PartitionTable>,
-    others: usize,
-}
-
-impl From<&Member> for PackedMember {
-    fn from(member: &Member) -> Self {
-        let assignment = member.assignment.as_ref().map(PartitionTable::from);
-        Self { who: member.into(), subscription: member.subscription.clone(), assignment, others: member.others() }
-    }
-}
-
-impl PartialEq<Member> for PackedMember {
-    fn eq(&self, member: &Member) -> bool {
-        let MemberIdentity { id, instance_id, client_id, host } = &self.who;
-        (id, instance_id, client_id, host) == (&member.id, &member.instance_id, &member.client_id, &member.host)
-            && (&self.subscription, self.others) == (&member.subscription, member.others())
-            && self.assignment.is_some() == member.assignment.is_some()
-            && self.assignment.as_ref().zip(member.assignment.as_ref()).is_none_or(|(was, is)| was == is)
-    }
-}
-
-impl PackedMember {
-    pub(super) fn instance_id(&self) -> Option<&Name> {
-        self.who.instance_id.as_ref()
-    }
-
-    /// The member, and how many partitions it has in all topics if its assignment can be decoded.
-    pub(super) fn unpack(self) -> (TrackedMember, Option<usize>) {
-        let member = TrackedMember {
-            who: Arc::new(self.who),
-            subscription: self.subscription,
-            held: self.assignment,
-            ..TrackedMember::default()
-        };
-        let partitions = member.held.as_ref().map(|_| member.partitions() + self.others);
-        (member, partitions)
     }
 }

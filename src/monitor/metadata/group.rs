@@ -9,7 +9,8 @@ use super::view::{
     Consequence, Explanation, FarMember, GroupMetadata, HashState, MetadataChange, Noticed, Outcome, TopicMetadata,
 };
 use crate::metadata::changes::{Change, Effect};
-use crate::model::{At, Description, Evidence, Group, GroupKind, Name, Presence};
+use crate::model::{At, Evidence, FlatGroup, GroupKind, Name, PartitionTable, Presence};
+use crate::monitor::group_facts::GroupFacts;
 
 /// How long an unexplained hash may wait for an explanation. It may be newer than the known topics and racks, so lagtop
 /// reads them again first.
@@ -98,7 +99,7 @@ impl Memory {
     /// Takes in the newest facts about the group.
     pub(super) fn describe(
         &mut self,
-        group: &Group,
+        group: &GroupFacts,
         is_log_whole: bool,
         at: At,
     ) -> (Option<Resubscribed>, Option<(i32, i32)>) {
@@ -108,7 +109,7 @@ impl Memory {
         }
         let now = subscribed(group);
         let before = std::mem::replace(&mut self.subscribed, now);
-        let description = group.description.as_ref().filter(|description| description.evidence == Evidence::Log);
+        let description = group.outline().filter(|description| description.evidence == Evidence::Log);
         self.by_log = description.is_some();
         let mut passed = None;
         if let Some(description) = description
@@ -289,7 +290,7 @@ impl Memory {
     }
 
     /// Rebuilds the view. Returns true if it changed.
-    pub(super) fn render(&mut self, group: &Group, topics: &Topics, at: At) -> bool {
+    pub(super) fn render(&mut self, group: &GroupFacts, topics: &Topics, at: At) -> bool {
         let shown = |topic: &Name| {
             topics.view(topic).cloned().unwrap_or_else(|| {
                 Arc::new(TopicMetadata { name: topic.clone(), presence: Presence::Unknown, ..TopicMetadata::default() })
@@ -301,7 +302,7 @@ impl Memory {
             stored: self.stored.filter(|_| self.by_log).map(|stored| stored.hash),
             epoch: self.stored.filter(|_| self.by_log).map(|stored| stored.epoch),
             topics: self.topics().iter().map(shown).collect(),
-            far: group.description.as_ref().map_or_else(Vec::new, |description| far(description, topics)),
+            far: far(&group.described, topics),
             changes: self.outcomes.iter().cloned().collect(),
         };
         let other = *self.view != view;
@@ -313,12 +314,12 @@ impl Memory {
 }
 
 /// The group's subscription, or what it reads if the subscription is unknown.
-fn subscribed(group: &Group) -> Subscribed {
-    let Some(description) = &group.description else { return Subscribed::default() };
+fn subscribed(group: &GroupFacts) -> Subscribed {
+    let Some(description) = group.outline() else { return Subscribed::default() };
     let members = &description.members;
     let reads = || {
-        let held = members.iter().flat_map(|member| member.assignment.iter().chain(&member.target));
-        let held = held.flat_map(|held| held.keys());
+        let held = group.described.members().flat_map(|member| [member.assignment, member.target]).flatten();
+        let held = held.flat_map(PartitionTable::iter).map(|(topic, _)| topic);
         held.chain(description.subscriptions().flatten()).cloned().collect()
     };
     if group.kind == GroupKind::Streams {
@@ -340,13 +341,13 @@ struct Placed<'a> {
 }
 
 /// Members that have a rack but hold partitions without a replica in it.
-fn far(description: &Description, topics: &Topics) -> Vec<FarMember> {
+fn far(group: &FlatGroup, topics: &Topics) -> Vec<FarMember> {
     let mut known: BTreeMap<&Name, Option<Placed<'_>>> = BTreeMap::new();
     let mut all = Vec::new();
-    for member in &description.members {
-        let Some(rack) = member.rack.as_ref().filter(|rack| !rack.is_empty()) else { continue };
+    for member in group.members() {
+        let Some(rack) = member.outline.rack.as_ref().filter(|rack| !rack.is_empty()) else { continue };
         let (mut far, mut held) = (0, 0);
-        for (topic, numbers) in member.assignment.iter().flatten() {
+        for (topic, numbers) in member.assigned() {
             let placed = known.entry(topic).or_insert_with(|| {
                 // If a topic's brokers have no racks, no member is far away from it.
                 let input = topics.hashes.input(topic).filter(|input| !input.racks().is_empty())?;
@@ -361,7 +362,7 @@ fn far(description: &Description, topics: &Topics) -> Vec<FarMember> {
             }
         }
         if far > 0 {
-            all.push(FarMember { member: member.id.clone(), rack: rack.clone(), far, held });
+            all.push(FarMember { member: member.outline.id.clone(), rack: rack.clone(), far, held });
         }
     }
     all

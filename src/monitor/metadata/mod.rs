@@ -15,6 +15,7 @@ mod what_if;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use super::group_facts::{GroupFacts, GroupTable};
 use crate::metadata::changes::{Change, Effect, Observation};
 use crate::model::{At, Event, Name, Snapshot, Wall, What};
 use explain::Found;
@@ -34,6 +35,8 @@ const FEED: usize = 1000;
 pub struct MetadataWatch {
     topics: Topics,
     groups: BTreeMap<Name, Memory>,
+    /// The groups whose state can change by time alone.
+    ageing: BTreeSet<Name>,
     feed: BTreeMap<u64, Arc<MetadataLine>>,
     next: u64,
     shown: Arc<Vec<Arc<MetadataLine>>>,
@@ -85,20 +88,24 @@ impl MetadataWatch {
 
     /// Takes in the newest facts. Returns the groups whose view changed.
     pub fn look(&mut self, facts: &Snapshot, look: Look<'_>) -> BTreeSet<Name> {
-        let mut present = facts.groups.keys().peekable();
-        self.groups.retain(|name, _| {
-            while present.next_if(|id| *id < name).is_some() {}
-            present.next_if_eq(&name).is_some()
-        });
+        self.groups.retain(|name, _| facts.groups.contains_key(name));
+        let groups = facts.groups.iter().map(|(name, group)| (name.clone(), Box::new(GroupFacts::from(group.clone()))));
+        self.update(facts, &groups.collect(), look)
+    }
+
+    /// The same with these `groups` instead of those in `facts`. The look must name the groups that are gone.
+    pub(super) fn update(&mut self, facts: &Snapshot, groups: &GroupTable, look: Look<'_>) -> BTreeSet<Name> {
         let mut resubscribed = Vec::new();
         for name in look.groups {
-            if let Some((name, group)) = facts.groups.get_key_value(name) {
+            if let Some((name, group)) = groups.get_key_value(name) {
                 let memory = self.groups.entry(name.clone()).or_default();
                 let (change, passed) = memory.describe(group, facts.log.as_ref().is_none_or(|log| log.whole), look.at);
                 resubscribed.extend(change.map(|change| (name.clone(), change)));
                 if let Some(epochs) = passed {
                     self.passed(name, epochs, look.at, look.wall);
                 }
+            } else {
+                self.groups.remove(name);
             }
         }
         let changes = self.topics.look(facts, look.topics);
@@ -107,12 +114,11 @@ impl MetadataWatch {
         }
         let mut touched: BTreeSet<Name> = look.groups.clone();
         self.noticed(changes, look);
-        let moving = self.groups.iter().filter(|(_, group)| group.moves_on()).map(|(name, _)| name.clone());
-        touched.extend(moving);
+        touched.append(&mut self.ageing);
         self.compute(&mut touched);
         // Only a group with a stored hash can differ from it.
-        let hashed = self.groups.iter().filter(|(name, group)| group.has_hash() && touched.contains(*name));
-        for name in hashed.map(|(name, _)| name.clone()).collect::<Vec<_>>() {
+        let hashed = touched.iter().filter(|name| self.groups.get(*name).is_some_and(Memory::has_hash));
+        for name in hashed.cloned().collect::<Vec<_>>() {
             let before = self.topics.brokers.clone();
             if self.explain(&name) {
                 let changes = self.topics.recheck(before);
@@ -126,13 +132,15 @@ impl MetadataWatch {
         }
         let mut shown = BTreeSet::new();
         for name in &touched {
-            if let (Some(memory), Some(group)) = (self.groups.get_mut(name), facts.groups.get(name))
+            if let (Some(memory), Some(group)) = (self.groups.get_mut(name), groups.get(name))
                 && memory.render(group, &self.topics, look.at)
             {
                 shown.insert(name.clone());
                 self.show(name);
             }
         }
+        touched.retain(|name| self.groups.get(name).is_some_and(Memory::moves_on));
+        self.ageing = touched;
         shown
     }
 

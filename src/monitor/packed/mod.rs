@@ -109,7 +109,7 @@ impl GroupView {
         let Some(packed) = self.packed.take() else { return };
         self.partitions = packed.partitions();
         let Sources { group, metadata, speeds, reset, judged_at } = packed.sources;
-        group::complete(self, &group.to_model(), &speeds, PlanInputs { metadata: &metadata, reset }, judged_at);
+        group::complete(self, &group, &speeds, PlanInputs { metadata: &metadata, reset }, judged_at);
         // Sorting by gain makes plans, which then lack the owner of each row.
         self.lazy_plan.forget();
     }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use super::{Basis, Reset};
 use crate::assign::{GroupInput, MemberInput, Protocol, TopicInput, TopicPartition};
 use crate::health::{Pace, PartitionLag};
-use crate::model::{Cluster, Description, GroupKind, Name, Snapshot, Topic, TopicSet};
+use crate::model::{Cluster, Description, FlatGroup, FlatMember, GroupKind, Name, Snapshot, Topic, TopicSet};
 use crate::monitor::view::PartitionView;
 
 /// The input of a [`Basis`].
@@ -29,6 +29,11 @@ pub struct Facts<'a> {
 impl Basis {
     /// The group as an assignor sees it, and how fast its members are.
     pub fn of(facts: &Facts<'_>) -> Self {
+        Self::of_flat(&FlatGroup::new(facts.kind.clone(), facts.description.clone()), facts)
+    }
+
+    /// The same with the assignments of `group`. The description in `facts` needs none.
+    pub(in crate::monitor) fn of_flat(group: &FlatGroup, facts: &Facts<'_>) -> Self {
         let mut basis = Self {
             protocol: match facts.kind {
                 GroupKind::Classic => Some(Protocol::Classic),
@@ -45,7 +50,7 @@ impl Basis {
         };
         let places = basis.take_topics(facts);
         basis.take_consumed(facts, &places);
-        basis.take_members(facts.description, &places);
+        basis.take_members(group, &places);
         basis.with_reset(facts.reset)
     }
 
@@ -106,11 +111,11 @@ impl Basis {
         }
     }
 
-    fn take_members(&mut self, description: &Description, places: &BTreeMap<&Name, u32>) {
+    fn take_members(&mut self, group: &FlatGroup, places: &BTreeMap<&Name, u32>) {
         let owned_by_any = LazyCell::new(|| {
-            let held = description.members.iter().flat_map(|member| member.assignment.iter().flatten());
+            let held = group.members().flat_map(FlatMember::assigned);
             let held = held.filter(|(_, numbers)| !numbers.is_empty()).map(|(topic, _)| topic);
-            let owned = held.chain(description.subscriptions().flatten());
+            let owned = held.chain(group.outline.subscriptions().flatten());
             let mut owned: Vec<u32> = owned.filter_map(|topic| places.get(topic).copied()).collect();
             owned.sort_unstable();
             owned.dedup();
@@ -118,7 +123,8 @@ impl Basis {
         });
         // The last subscription with the places of its topics. Mostly the next member has the same.
         let mut last: Option<(&TopicSet, Vec<u32>)> = None;
-        for member in &description.members {
+        for flat in group.members() {
+            let member = flat.outline;
             let topics = match (&member.subscription, &last) {
                 (Some(topics), Some((known, places))) if topics.is_shared_with(known) => places.clone(),
                 (Some(topics), _) => {
@@ -128,8 +134,7 @@ impl Basis {
                 }
                 (None, _) => (*owned_by_any).clone(),
             };
-            let held = member.assignment.iter().flatten();
-            let held = held.filter_map(|(topic, numbers)| Some((*places.get(topic)?, numbers)));
+            let held = flat.assigned().filter_map(|(topic, numbers)| Some((*places.get(topic)?, numbers)));
             let owned = held.flat_map(|(topic, numbers)| {
                 let numbers = numbers.iter().filter_map(|number| u32::try_from(*number).ok());
                 numbers.map(move |partition| TopicPartition { topic, partition })

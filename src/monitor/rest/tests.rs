@@ -1,8 +1,8 @@
 use super::*;
 use crate::frame::{Frame, Hello, Stamped};
 use crate::model::{
-    Column, Commit, Commits, Description, GroupKind, Listing, Member, Partition, Presence, Progress, Snapshot, Topic,
-    TopicOffsets,
+    Column, Commit, Commits, Description, Group, GroupKind, Listing, Member, Partition, Presence, Progress, Snapshot,
+    Topic, TopicOffsets,
 };
 use crate::monitor::Monitor;
 

@@ -1,7 +1,7 @@
 //! The log against polls.
 
 use super::*;
-use crate::collector::commit_table::CommitTable;
+use crate::model::CommitTable;
 
 fn polled(ids: &[&str]) -> Description {
     let member = |id: &&str| Member {

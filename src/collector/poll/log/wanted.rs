@@ -89,7 +89,7 @@ pub(super) fn needs_older_records(plan: &Plan, state: &ClusterState) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::collector::commit_table::CommitTable;
+    use crate::model::CommitTable;
     use crate::model::{Column, Commit, Partition, TopicOffsets};
 
     #[test]

@@ -1,6 +1,5 @@
 use super::*;
-use crate::collector::commit_table::CommitTable;
-use crate::model::{Column, Commit, Partition, Presence, TopicOffsets};
+use crate::model::{Column, Commit, CommitTable, Partition, Presence, TopicOffsets};
 
 /// Facts with topic `t`, whose only partition has this leader.
 fn state(leader: Option<i32>) -> ClusterState {

@@ -176,7 +176,7 @@ impl Track {
         if let Some(away) = context.away {
             self.discount_outage(away, now);
         }
-        if group.group.description.is_some() {
+        if group.is_described {
             self.assign(poll.owner.and_then(|index| group.description.members.get(index)).map(|it| &it.id), now);
         }
         let (before, unmoved_before) = (self.commit.map(|(offset, _)| offset), self.unmoved_for(now));
@@ -188,7 +188,7 @@ impl Track {
         let measured = facts.confirmed.and(lag.behind()).and_then(|_| facts.measure(now, group.fresh));
         let control_record = lag.behind() == Some(1)
             && poll.without_records != Some(0)
-            && group.group.kind != GroupKind::Share
+            && *group.kind != GroupKind::Share
             && !log.grew_before(SHORTEST, now);
         let offset = poll.commit.map(|commit| commit.offset);
         // The time lag counts from the first record that the group can read.

@@ -56,7 +56,7 @@ impl Reading<'_> {
         // Otherwise this may be the first commit that lagtop sees of a consumer that assigns itself.
         let had_stopped = track.owner.is_some() || advance.pause > LONGEST_CYCLE;
         track.advances_alone() == 1
-            && group.group.kind.is_consumer()
+            && group.kind.is_consumer()
             && group.description.members.is_empty()
             && !group.description.simple
             && had_stopped

@@ -1,19 +1,31 @@
 //! A group's committed offsets in flat arrays.
 
-use crate::kafka::CommittedOffset;
 use crate::model::{Commit, Commits, Name};
 
-/// Commits, sorted by topic and partition. No topic's list is empty.
+/// Commits, sorted by topic and partition.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct CommitTable(Vec<(Name, Vec<(i32, Commit)>)>);
 
 impl CommitTable {
-    /// Takes the sorted topics of an OffsetFetch response.
-    pub(crate) fn from_response(topics: Vec<(Name, Vec<CommittedOffset>)>) -> Self {
-        let row = |CommittedOffset { partition, offset, leader_epoch }| {
-            (partition, Commit { offset, leader_epoch, committed_at: None })
-        };
-        Self(topics.into_iter().map(|(topic, rows)| (topic, rows.into_iter().map(row).collect())).collect())
+    /// Takes topics and partitions that are sorted.
+    pub(crate) fn from_sorted(topics: Vec<(Name, Vec<(i32, Commit)>)>) -> Self {
+        Self(topics)
+    }
+
+    /// Takes all of `commits` instead of its own, in place if they are of the same partitions. Returns whether they were.
+    pub(crate) fn replace(&mut self, commits: &Commits) -> bool {
+        let mut is_same = self.0.iter().map(|(topic, _)| topic).eq(commits.topics.keys());
+        if !is_same {
+            self.0 = Vec::with_capacity(commits.topics.len());
+            self.0.extend(commits.topics.keys().map(|topic| (topic.clone(), Vec::new())));
+        }
+        for ((_, rows), commits) in self.0.iter_mut().zip(commits.topics.values()) {
+            is_same &= rows.iter().map(|(partition, _)| partition).eq(commits.keys());
+            rows.clear();
+            rows.reserve_exact(commits.len());
+            rows.extend(commits.iter().map(|(partition, commit)| (*partition, commit.clone())));
+        }
+        is_same
     }
 
     /// The form that frames use.
@@ -22,7 +34,7 @@ impl CommitTable {
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.0.iter().all(|(_, rows)| rows.is_empty())
     }
 
     pub(crate) fn topics(&self) -> impl Iterator<Item = (&Name, &[(i32, Commit)])> {
@@ -37,14 +49,26 @@ impl CommitTable {
         self.0.retain(|(topic, _)| keep(topic));
     }
 
+    /// The commits in one topic, by partition.
+    pub(crate) fn of_topic(&self, topic: &Name) -> &[(i32, Commit)] {
+        self.topic_index(topic).map_or(&[], |index| &self.0[index].1)
+    }
+
     pub(crate) fn get(&self, topic: &Name, partition: i32) -> Option<&Commit> {
-        let rows = &self.0[self.topic_index(topic).ok()?].1;
+        let rows = self.of_topic(topic);
         Some(&rows[row_index(rows, partition).ok()?].1)
     }
 
     /// Sets a partition's commit and returns the previous one.
     pub(crate) fn insert(&mut self, topic: &Name, partition: i32, commit: Commit) -> Option<Commit> {
-        put(self.rows_mut(topic), partition, commit)
+        let rows = self.rows_mut(topic);
+        match row_index(rows, partition) {
+            Ok(row) => Some(std::mem::replace(&mut rows[row].1, commit)),
+            Err(row) => {
+                rows.insert(row, (partition, commit));
+                None
+            }
+        }
     }
 
     /// Takes the commits of `other` that have a time and that `replace` the one here, if there is any.
@@ -56,8 +80,10 @@ impl CommitTable {
             }
             let rows = self.rows_mut(topic);
             for (partition, commit) in timed {
-                if row_index(rows, *partition).ok().is_none_or(|row| replace(commit, &rows[row].1)) {
-                    put(rows, *partition, commit.clone());
+                match row_index(rows, *partition) {
+                    Ok(row) if replace(commit, &rows[row].1) => rows[row].1 = commit.clone(),
+                    Ok(_) => {}
+                    Err(row) => rows.insert(row, (*partition, commit.clone())),
                 }
             }
         }
@@ -82,16 +108,6 @@ impl CommitTable {
 
     fn topic_index(&self, topic: &Name) -> Result<usize, usize> {
         self.0.binary_search_by(|(name, _)| name.cmp(topic))
-    }
-}
-
-fn put(rows: &mut Vec<(i32, Commit)>, partition: i32, commit: Commit) -> Option<Commit> {
-    match row_index(rows, partition) {
-        Ok(row) => Some(std::mem::replace(&mut rows[row].1, commit)),
-        Err(row) => {
-            rows.insert(row, (partition, commit));
-            None
-        }
     }
 }
 
