@@ -159,7 +159,7 @@ fn patience(reading: &Reading<'_>, owner: &ConsumerState<'_>, rhythm: Duration, 
         (None, _) if owner.late_after.is_none() => FIRST_PATIENCE.max(2 * rhythm),
         (None, _) => PATIENCE.max(2 * rhythm),
     };
-    let batch = (2 * reading.track.trouble().backlog.longest_batch).min(LONGEST_CYCLE);
+    let batch = (2 * reading.track.trouble.backlog.longest_batch).min(LONGEST_CYCLE);
     usual.max(batch).max(owner.late_after.unwrap_or_default())
 }
 
@@ -203,8 +203,9 @@ pub(super) fn conclude(
     match (owner.frontier, reading.advance) {
         (Some(frontier), None) if !stalled_for.is_zero() && is_read => {
             // A partition may miss the first fetch of its new owner, and come last in the second.
-            let owned_for = reading.track.handover.map_or(Duration::MAX, |handover| now.since(handover.first));
-            let backlog = &mut reading.track.trouble_mut().backlog;
+            let owned_for =
+                reading.track.anomalies.handover.map_or(Duration::MAX, |handover| now.since(handover.first));
+            let backlog = &mut reading.track.trouble.to_mut().backlog;
             backlog.refetched(context.rebalanced_at, backlog.out_of_turn(stalled_for, now));
             backlog.passed_over(frontier, stalled_for, age, has_moved, now);
             if backlog.turn == (Turn::Overtaken { is_proven: true }) && stalled_for.min(owned_for) > patience {
@@ -212,17 +213,17 @@ pub(super) fn conclude(
             }
         }
         _ if reading.track.moved == Some(context.seen) || reading.time_lag == TimeLag::None => {
-            reading.track.resolve(|it| (it.backlog.turn, it.backlog.in_turn_at) = (Turn::Waits, None));
+            reading.track.trouble.resolve(|it| (it.backlog.turn, it.backlog.in_turn_at) = (Turn::Waits, None));
         }
         _ => {}
     }
-    let backlog @ Backlog { turn, in_turn_at, .. } = reading.track.trouble().backlog;
+    let backlog @ Backlog { turn, in_turn_at, .. } = reading.track.trouble.backlog;
     let is_overtaken = backlog.is_overtaken();
 
     // The first new owner gets time for a commit of its own. So does one whose last commits may have been in the
     // partitions that it gave up. Neither takes back a proof.
     let within = |ago: Option<Duration>| ago.is_some_and(|ago| ago <= patience);
-    let handover = reading.track.handover.map(|handover| handover.first);
+    let handover = reading.track.anomalies.handover.map(|handover| handover.first);
     let excused = handover.max(owner.shrunk_at.filter(|_| !within(owner.moved_ago))).filter(|_| turn != Turn::Stuck);
     let silent = excused.map_or(stalled_for, |since| stalled_for.min(now.since(since)));
     let is_stuck = is_overtaken && silent > patience;
@@ -254,7 +255,7 @@ pub(super) fn conclude(
         }
     } else {
         if reading.offset.is_some() {
-            reading.track.resolve(|it| {
+            reading.track.trouble.resolve(|it| {
                 it.backlog = Backlog { turn, in_turn_at, ..Backlog::NONE };
                 let peak = it.ages.as_mut().map(|ages| ages.caught_up(context.highest_usual, now));
                 reading.drained_from =
@@ -266,12 +267,15 @@ pub(super) fn conclude(
     };
 
     if let Some(member) = reading.poll.owner.and_then(|it| group.description.members.get(it)).filter(|_| has_backlog) {
-        let backlog = &mut reading.track.trouble_mut().backlog;
+        let backlog = &mut reading.track.trouble.to_mut().backlog;
         (rates.slowest, rates.slowest_before) = backlog.compare_owners(&member.id, owner.busy_rate());
     }
     // Until a group's rhythm is known, all its records in flight count as a backlog. Young ones leave nothing to keep.
     if age <= AGE_MARGIN && owner.late_after.is_none() && !group.is_past {
-        reading.track.resolve(|it| _ = it.ages.take_if(|ages| it.backlog == Backlog::NONE && ages.is_forgettable()));
+        reading
+            .track
+            .trouble
+            .resolve(|it| _ = it.ages.take_if(|ages| it.backlog == Backlog::NONE && ages.is_forgettable()));
     }
     let pace = rates.consumed.map_or(0.0, |rate| rate.per_second);
     reading.track.purge.observe(reading.poll.facts.start, reading.offset, pace);
@@ -288,7 +292,10 @@ pub(super) fn conclude(
         has_moved,
         // A new owner commits the offset at which it starts.
         repeats: lately(track.recommitted.map(|at| now.since(at)))
-            && track.handover.is_none_or(|handover| now.since(handover.last) + COMMIT_GRACE >= LEAST_PATIENCE),
+            && track
+                .anomalies
+                .handover
+                .is_none_or(|handover| now.since(handover.last) + COMMIT_GRACE >= LEAST_PATIENCE),
         owner_moves,
         unheld: (alone && moves) || (within(owner.moved_alone_ago) && (in_turn || is_overtaken)),
         alone,
@@ -296,7 +303,7 @@ pub(super) fn conclude(
         owner_trend: trends.map(|(trend, _)| trend),
         age_trend: trends.map(|(_, age)| age),
         stalled_for: out_of_turn,
-        new_owners: track.handover.map_or(0, |handover| handover.owners),
+        new_owners: track.anomalies.handover.map_or(0, |handover| handover.owners),
         crash_loop: (!rates.in_flight).then(|| crash_loop(reading, owner, out_of_turn, context)).flatten(),
         // Runs that commit nothing are failed starts.
         run_period: context.run_period.filter(|period| out_of_turn <= *period + *period / 2),
@@ -306,7 +313,7 @@ pub(super) fn conclude(
         away: reading.time_lag.at_least().and_then(|time| track.away_within(time, now)),
         arrives: log.grew_before(ARRIVES, now),
         rewound: reading.rewound,
-        skipped: track.trouble().skip,
+        skipped: track.anomalies.skip,
         time_to_loss: reading.offset.filter(|_| !is_safe).and_then(|offset| log.time_to_loss(offset, pace)),
     };
     let open_transaction = if group.is_past { 0 } else { log.open_transaction(group.fresh) };
@@ -340,7 +347,7 @@ fn trends(
     let (age, lag, time_lag) = (reading.age.unwrap_or_default(), reading.records(), group.thresholds.time_lag);
     let first_age = if reading.track.moved.is_some() { Age::default() } else { age };
     let (pause, time) = (owner.late_after.unwrap_or_default() / 2, reading.time_lag);
-    let trouble = reading.track.trouble_mut();
+    let trouble = reading.track.trouble.to_mut();
     let (ages, backlog) = (trouble.ages.get_or_insert(Ages::starting_at(first_age, now)), &mut trouble.backlog);
     let trend = backlog.follow(owner, now);
     if let Some(level) = ages.steady(age, pause, time_lag) {
@@ -400,8 +407,8 @@ fn crash_loop(
         return None;
     }
     // The restarts of a static member cause no rebalance.
-    let is_static = owner.reader == Reader::StaticMember && reading.track.trouble().backlog.is_overtaken();
-    let restarts = reading.track.handover.map(|handover| usize::from(handover.owners));
+    let is_static = owner.reader == Reader::StaticMember && reading.track.trouble.backlog.is_overtaken();
+    let restarts = reading.track.anomalies.handover.map(|handover| usize::from(handover.owners));
     let stalled = StalledPartition { topic: reading.poll.topic, partition: reading.poll.partition, stalled_for };
     let assignor = group.description.assignor.as_ref();
     let departures =

@@ -193,7 +193,7 @@ impl Consumer {
         let throughput = progress.throughput().unwrap_or(0.0);
         // A new owner has not been seen behind yet, but it may have taken over a backlog.
         let inherits_backlog =
-            progress.throughput().is_none() && readings.iter().any(|it| it.track.trouble().backlog.has_trend());
+            progress.throughput().is_none() && readings.iter().any(|it| it.track.trouble.backlog.has_trend());
         let keeps_up = !(progress.is_behind() || inherits_backlog)
             && (progress.commits_rarely()
                 || lag <= throughput * progress.late_after().unwrap_or_default().as_secs_f64());

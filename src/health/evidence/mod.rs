@@ -15,7 +15,7 @@ mod consumer;
 mod signs;
 mod track;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -125,10 +125,10 @@ pub(crate) struct GroupEvidence {
 /// What is remembered about the offsets of a group.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Tracker {
-    /// By topic; index = partition number.
-    topics: BTreeMap<Name, Vec<Track>>,
-    /// By member id, and for the partitions without an owner.
-    members: BTreeMap<Name, Box<Consumer>>,
+    /// Sorted by topic; index = partition number.
+    topics: Vec<(Name, Vec<Track>)>,
+    /// Sorted by member id, and for the partitions without an owner.
+    members: Vec<(Name, Consumer)>,
     unassigned: Option<Box<Consumer>>,
     /// The commit cycle that was last measured for any member.
     cycle: Option<Duration>,
@@ -197,10 +197,10 @@ impl Tracker {
         for owned in readings.chunk_by_mut(|a, b| owner(a) == owner(b)) {
             let member = owner(&owned[0]).and_then(|index| poll.description.members.get(index));
             let kept_up_with = self.slowed_from.filter(|_| poll.description.members.len() == 1);
-            let new = || Box::new(Consumer::new(self.cycle, kept_up_with));
-            let consumer = match member {
-                Some(member) => self.members.entry(member.id.clone()).or_insert_with(new),
-                None => self.unassigned.get_or_insert_with(new),
+            let new = || Consumer::new(self.cycle, kept_up_with);
+            let consumer = match member.zip(owner(&owned[0])) {
+                Some((member, index)) => entry(&mut self.members, &member.id, index, new),
+                None => self.unassigned.get_or_insert_with(|| Box::new(new())),
             };
             let state = consumer.observe(owned, member, &context);
             for (index, reading) in owned.iter_mut().enumerate() {
@@ -273,20 +273,22 @@ impl Tracker {
     /// Forgets the topics that polls have lacked for a while. Commits may go missing for a moment.
     fn forget_topics(&mut self, poll: &GroupPoll<'_>, partitions: &[PartitionPoll<'_>]) {
         let is_polled = |topic: &Name| partitions.binary_search_by(|partition| partition.topic.cmp(topic)).is_ok();
-        let lacks = poll.knows_commits && !self.topics.keys().all(is_polled);
+        let lacks = poll.knows_commits && !self.topics.iter().all(|(topic, _)| is_polled(topic));
         self.lacks_topic = lacks.then(|| self.lacks_topic.unwrap_or(poll.now));
         if self.lacks_topic.is_some_and(|since| poll.now.since(since) >= SHORTEST) {
-            self.topics.retain(|topic, _| is_polled(topic));
+            self.topics.retain(|(topic, _)| is_polled(topic));
         }
     }
 
     /// The speed of each member. Forgets members that have left.
     fn speeds(&mut self, members: &[Member], poll: &GroupPoll<'_>) -> Vec<Speed> {
-        let speeds: Vec<_> = members.iter().map(|it| Some(self.members.get(&it.id)?.speed(poll.now))).collect();
+        let found = members.iter().enumerate().map(|(index, member)| position(&self.members, &member.id, index).ok());
+        let speeds: Vec<_> = found.map(|index| Some(self.members[index?].1.speed(poll.now))).collect();
         if speeds.iter().flatten().count() < self.members.len() && poll.is_described {
             let present: BTreeSet<&Name> = members.iter().map(|member| &member.id).collect();
-            self.members.retain(|id, _| present.contains(id));
+            self.members.retain(|(id, _)| present.contains(id));
         }
+        self.members.shrink_to_fit();
         if let [Some(Speed { capacity: Some(capacity), kept_up_with, .. })] = speeds[..] {
             self.slowed_from = kept_up_with.filter(|before| capacity < OUTPUT_FELL_CLEARLY * before);
         }
@@ -299,16 +301,17 @@ impl Tracker {
         self.has_committed |= earlier.has_committed;
         self.broker_outage = earlier.broker_outage.filter(|_| earlier.brokers_were_away(now));
         for (topic, tracks) in &mut self.topics {
+            let before = position(&earlier.topics, topic, 0).map_or(&[][..], |index| &earlier.topics[index].1);
             for (index, track) in tracks.iter_mut().enumerate() {
                 if let Some((since, until)) = self.broker_outage {
                     track.discount_outage(until.since(since), now);
-                    track.trouble_mut().backlog.after_outage(true);
+                    track.trouble.to_mut().backlog.after_outage(true);
                 }
-                track.inherit(earlier.topics.get(topic).and_then(|tracks| tracks.get(index)));
+                track.inherit(before.get(index));
             }
         }
         for (id, consumer) in &earlier.members {
-            self.members.entry(id.clone()).or_default().progress.inherit_capacity(&consumer.progress);
+            entry(&mut self.members, id, 0, Consumer::default).progress.inherit_capacity(&consumer.progress);
         }
     }
 
@@ -324,7 +327,8 @@ impl Tracker {
 
     /// Notes how much each log of a topic grew in such a poll.
     pub(crate) fn add_to_lags(&mut self, topic: &Name, records: impl Iterator<Item = u64>, read_at: At) {
-        for (track, records) in self.topics.get_mut(topic).into_iter().flatten().zip(records) {
+        let Ok(index) = position(&self.topics, topic, 0) else { return };
+        for (track, records) in self.topics[index].1.iter_mut().zip(records) {
             track.add_to_lag(records, read_at);
         }
     }
@@ -355,27 +359,42 @@ impl Tracker {
     }
 }
 
+/// Searches a list that is sorted by name. The name is probably at the index `hint`.
+fn position<T>(list: &[(Name, T)], name: &Name, hint: usize) -> Result<usize, usize> {
+    if list.get(hint).is_some_and(|(known, _)| known == name) {
+        Ok(hint)
+    } else {
+        list.binary_search_by(|(known, _)| known.cmp(name))
+    }
+}
+
+/// The value for a name in such a list, inserted if it is missing.
+fn entry<'a, T>(list: &'a mut Vec<(Name, T)>, name: &Name, hint: usize, new: impl FnOnce() -> T) -> &'a mut T {
+    let index = position(list, name, hint).unwrap_or_else(|index| {
+        list.insert(index, (name.clone(), new()));
+        index
+    });
+    &mut list[index].1
+}
+
 /// Adds the poll to the track of each partition that exists. The others get their state at once.
 fn read<'a>(
-    topics: &'a mut BTreeMap<Name, Vec<Track>>,
+    topics: &'a mut Vec<(Name, Vec<Track>)>,
     partitions: &'a [PartitionPoll<'a>],
     evidence: &mut [PartitionEvidence],
     context: &Context<'_>,
 ) -> Vec<Reading<'a>> {
     let by_topic = || partitions.chunk_by(|a, b| a.topic == b.topic);
-    for same in by_topic() {
+    for (index, same) in by_topic().enumerate() {
         // A new collector may not know the partitions of a topic yet.
         let count = same.iter().filter(|partition| partition.log.is_some()).count();
-        match topics.get_mut(same[0].topic) {
-            Some(tracks) if tracks.len() < count => tracks.resize_with(count, Track::default),
-            Some(_) => {}
-            None => _ = topics.insert(same[0].topic.clone(), vec![Track::default(); count]),
-        }
+        let tracks = entry(topics, same[0].topic, index, || Vec::with_capacity(count));
+        tracks.resize_with(count.max(tracks.len()), Track::default);
     }
     let (mut readings, mut all_tracks) = (Vec::with_capacity(partitions.len()), topics.iter_mut());
     let mut index = 0;
     for same in by_topic() {
-        let Some((_, tracks)) = all_tracks.find(|(topic, _)| *topic == same[0].topic) else { break };
+        let Some((_, tracks)) = all_tracks.find(|(topic, _)| topic == same[0].topic) else { break };
         let mut tracks = tracks.iter_mut();
         for partition in same {
             match partition.log.and_then(|log| Some((log, tracks.next()?))) {

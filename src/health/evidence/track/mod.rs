@@ -1,14 +1,16 @@
 //! One partition of one group over time: its state, when its commit moved and how far, and who had it. A partition
-//! that keeps up has a few plain fields. What only trouble needs is in a box.
+//! that keeps up has a few plain fields. What only trouble needs is in boxes.
 
 mod pauses;
 mod skips;
+mod trouble;
 
 use std::time::Duration;
 
-use super::ages::{Age, Ages};
+use self::trouble::{Anomalies, Handover, PastEnd, Sparse, Trouble};
+use super::ages::Age;
 use super::backlog::Backlog;
-use super::{Away, Committed, Context, PartitionPoll, Rewound, Skip};
+use super::{Away, Committed, Context, PartitionPoll, Rewound};
 use crate::health::progress::CommitTime;
 use crate::health::purge::{PurgeEvidence, is_repartition_topic};
 use crate::health::tuning::{CHECKPOINT_SHARE, MAX_CLOCK_LEAD, MAX_COMMIT_DELAY, SHORTEST, SKIP_SHOWN};
@@ -33,7 +35,6 @@ pub(super) struct Track {
     last_lag: Option<(u64, At)>,
     /// The last member that had it.
     owner: Option<Name>,
-    pub handover: Option<Handover>,
     /// The last two pauses after which a commit caught up, in seconds, the newest first.
     pauses: Option<[f32; 2]>,
     /// The same, as far as they count as its rhythm.
@@ -41,59 +42,8 @@ pub(super) struct Track {
     /// The age of the oldest record that the last commit left, in seconds.
     left: Option<f32>,
     pub purge: PurgeEvidence,
-    trouble: Option<Box<Trouble>>,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq)]
-pub(super) struct Trouble {
-    past_end: Option<PastEnd>,
-    rewound: Option<Rewound>,
-    pub skip: Option<Skip>,
-    /// Retention had passed the commit in the last poll.
-    expired: bool,
-    /// The records per second of the last commit, if it left a backlog.
-    pace: Option<f64>,
-    /// When the last outage ended, and how long it was.
-    away: Option<(At, Duration)>,
-    /// Since when it is unassigned, and how often the commit has advanced since.
-    unassigned: Option<(At, u8)>,
-    /// Without a commit: the first offset that was written while a consumer should have read it.
-    uncommitted_from: Option<i64>,
-    pub ages: Option<Ages>,
-    pub backlog: Backlog,
-}
-
-impl Trouble {
-    const NONE: Self = Self {
-        past_end: None,
-        rewound: None,
-        skip: None,
-        expired: false,
-        pace: None,
-        away: None,
-        unassigned: None,
-        uncommitted_from: None,
-        ages: None,
-        backlog: Backlog::NONE,
-    };
-}
-
-/// The new owners of a partition since its commit last moved.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct Handover {
-    pub first: At,
-    pub last: At,
-    pub owners: u8,
-}
-
-/// A commit that is past the end of its log.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct PastEnd {
-    commit: i64,
-    /// When lagtop first read an end that the commit is past.
-    end_read: At,
-    /// Whether the commit was also past an end that was read later. That rules out a race between the two reads.
-    confirmed: bool,
+    pub trouble: Sparse<Trouble>,
+    pub anomalies: Sparse<Anomalies>,
 }
 
 /// A partition in one poll.
@@ -139,22 +89,6 @@ pub(super) struct Advance {
 }
 
 impl Track {
-    pub(super) fn trouble(&self) -> &Trouble {
-        self.trouble.as_deref().unwrap_or(&Trouble::NONE)
-    }
-
-    pub(super) fn trouble_mut(&mut self) -> &mut Trouble {
-        self.trouble.get_or_insert_with(|| Box::new(Trouble::NONE))
-    }
-
-    /// Changes the trouble if there is any, and frees it if none is left.
-    pub(super) fn resolve(&mut self, change: impl FnOnce(&mut Trouble)) {
-        self.trouble.take_if(|trouble| {
-            change(trouble);
-            **trouble == Trouble::NONE
-        });
-    }
-
     /// Notes that the log grew by `records` until `read_at`, and that the commit stood still.
     pub(super) fn add_to_lag(&mut self, records: u64, read_at: At) {
         self.last_lag = self.last_lag.map(|(lag, _)| (lag.saturating_add(records), read_at));
@@ -170,8 +104,9 @@ impl Track {
     ) -> Reading<'a> {
         let (group, now) = (context.poll, context.poll.now);
         if self.life != log.life() {
-            let trouble = Some(Box::new(Trouble { past_end: self.trouble().past_end, ..Trouble::NONE }));
-            *self = Self { life: log.life(), owner: self.owner.take(), trouble, ..Self::default() };
+            let past_end = self.anomalies.past_end;
+            *self = Self { life: log.life(), owner: self.owner.take(), ..Self::default() };
+            self.anomalies.to_mut().past_end = past_end;
         }
         if let Some(away) = context.away {
             self.discount_outage(away, now);
@@ -182,7 +117,7 @@ impl Track {
         let (before, unmoved_before) = (self.commit.map(|(offset, _)| offset), self.unmoved_for(now));
         let advance = if poll.facts.unread { None } else { self.commit(poll, log, context) };
         // Read this before the lag clears it, so that a commit that moved back to the log end is reported once, too.
-        let rewound = self.trouble().rewound;
+        let rewound = self.anomalies.rewound;
         let facts = self.facts(poll, context);
         let lag = PartitionLag::of(&facts, now, group.fresh);
         let measured = facts.confirmed.and(lag.behind()).and_then(|_| facts.measure(now, group.fresh));
@@ -216,7 +151,7 @@ impl Track {
             self.last_lag = Some((lag, measured.map(|it| it.at).or(facts.end.map(|(_, at)| at)).unwrap_or(now)));
         }
         let is_recent = |at: At, time: Duration| now.since(at) <= time;
-        self.resolve(|it| {
+        self.anomalies.resolve(|it| {
             // At the end of the log there is nothing to read again. A reset of a commit past the end leads there.
             it.rewound = it.rewound.filter(|rewound| lag.behind() != Some(0) && is_recent(rewound.at, group.keep));
             it.skip = it.skip.filter(|skip| is_recent(skip.at, SKIP_SHOWN));
@@ -244,14 +179,15 @@ impl Track {
 
     fn assign(&mut self, owner: Option<&Name>, now: At) {
         let Some(owner) = owner else {
-            self.trouble_mut().unassigned.get_or_insert((now, 0));
+            self.trouble.to_mut().unassigned.get_or_insert((now, 0));
             return;
         };
-        self.resolve(|it| it.unassigned = None);
+        self.trouble.resolve(|it| it.unassigned = None);
         if self.owner.as_ref() != Some(owner) {
             // The first owner that lagtop sees may have had it for long.
             if self.since.is_some() {
-                let handover = self.handover.get_or_insert(Handover { first: now, last: now, owners: 0 });
+                let handover =
+                    self.anomalies.to_mut().handover.get_or_insert(Handover { first: now, last: now, owners: 0 });
                 (handover.last, handover.owners) = (now, handover.owners.saturating_add(1));
             }
             self.owner = Some(owner.clone());
@@ -263,7 +199,7 @@ impl Track {
         self.since.get_or_insert(context.seen);
         let Some(commit) = poll.commit else {
             (self.commit, self.recommitted) = (None, None);
-            self.resolve(|it| it.rewound = None);
+            self.anomalies.resolve(|it| it.rewound = None);
             return None;
         };
         let stalled_for = self.stalled_for(context.poll.now);
@@ -271,29 +207,30 @@ impl Track {
         if last.and_then(|(_, recorded)| recorded).zip(commit.recorded).is_some_and(|(last, new)| new > last) {
             self.recommitted = Some(commit.seen);
         }
-        let first = self.trouble().uncommitted_from.filter(|from| *from < commit.offset);
-        self.resolve(|it| {
+        let first = self.anomalies.uncommitted_from.filter(|from| *from < commit.offset);
+        self.anomalies.resolve(|it| {
             it.rewound = it.rewound.filter(|rewound| commit.offset < rewound.from);
             it.uncommitted_from = None;
         });
         let from = last.map(|(offset, _)| offset).or(first).filter(|from| *from != commit.offset)?;
         let is_repeated = self.moved.replace(commit.seen).is_some();
-        let is_new_owner = self.handover.take().is_some();
+        let is_new_owner = self.anomalies.handover.is_some();
+        self.anomalies.resolve(|it| it.handover = None);
         if commit.offset < from {
             // A share group's start offset is only a lower bound while it is not known which records above it are done.
             if poll.facts.share.is_some_and(|share| share.unread_from.is_none() && share.done > Some(0)) {
                 return None;
             }
-            let from = self.trouble().rewound.map_or(from, |before| before.from.max(from));
-            let trouble = self.trouble_mut();
-            trouble.rewound = Some(Rewound { from, to: commit.offset, at: commit.seen });
+            let from = self.anomalies.rewound.map_or(from, |before| before.from.max(from));
+            let trouble = self.trouble.to_mut();
+            self.anomalies.to_mut().rewound = Some(Rewound { from, to: commit.offset, at: commit.seen });
             // The old lag says nothing about the trend from here on.
             (trouble.backlog, trouble.ages, trouble.pace) = (Backlog::NONE, None, None);
             self.left = None;
             return None;
         }
         // The last commit of a member may be seen after it has left.
-        self.resolve(|it| {
+        self.trouble.resolve(|it| {
             if let Some((_, advances)) = it.unassigned.as_mut().filter(|(since, _)| Some(*since) < context.seen_before)
             {
                 *advances = advances.saturating_add(1);
@@ -330,7 +267,7 @@ impl Track {
         let recorded = context.newest_commit.zip(poll.commit.and_then(|commit| commit.recorded));
         let at_rest =
             recorded.is_some_and(|(newest, it)| newest.since(it) >= long) || self.unmoved_for(group.now) >= long;
-        let unassigned = self.trouble().unassigned.filter(|_| self.owner.is_some());
+        let unassigned = self.trouble.unassigned.filter(|_| self.owner.is_some());
         let moved_lately = |now| membership::moved_within(poll.topic, poll.partition, group.rebalances, long, now);
         at_rest
             && unassigned.is_none_or(|(since, _)| group.now.since(since) >= long)
@@ -341,28 +278,28 @@ impl Track {
     /// enough: a commit often passes an end that was read a moment before it.
     fn is_past_end(&mut self, commit: Option<i64>, end: Option<(i64, At)>) -> bool {
         let Some((commit, (_, end_read))) = commit.zip(end).filter(|(commit, (end, _))| commit > end) else {
-            self.resolve(|it| it.past_end = None);
+            self.anomalies.resolve(|it| it.past_end = None);
             return false;
         };
-        let past = match self.trouble().past_end {
+        let past = match self.anomalies.past_end {
             Some(before) if commit <= before.commit => {
                 PastEnd { commit, confirmed: before.confirmed || end_read > before.end_read, ..before }
             }
             _ => PastEnd { commit, end_read, confirmed: false },
         };
-        self.trouble_mut().past_end = Some(past);
+        self.anomalies.to_mut().past_end = Some(past);
         past.confirmed
     }
 
     pub(super) fn may_be_past_end(&self) -> bool {
-        self.trouble().past_end.is_some_and(|past| !past.confirmed)
+        self.anomalies.past_end.is_some_and(|past| !past.confirmed)
     }
 
     /// The oldest offset that is known to wait in a partition without a commit. Its owner may have begun at the end of
     /// the log, so only later records count. Without an owner, nobody has read any.
     fn uncommitted_from(&mut self, poll: &PartitionPoll<'_>, context: &Context<'_>) -> Option<i64> {
         let (end, _) = poll.facts.end?;
-        let from = *self.trouble_mut().uncommitted_from.get_or_insert(end);
+        let from = *self.anomalies.to_mut().uncommitted_from.get_or_insert(end);
         if self.owner.is_none() && poll.facts.subscribed == Some(true) {
             return poll.facts.start;
         }
@@ -372,26 +309,27 @@ impl Track {
     /// Adds an outage of length `away` that ended at `now`. That time counts neither as silence nor as time with lag or
     /// without an owner.
     pub(super) fn discount_outage(&mut self, away: Duration, now: At) {
-        let trouble = self.trouble.get_or_insert_with(|| Box::new(Trouble::NONE));
-        let counted = [self.handover.as_mut().map(|it| &mut it.first), trouble.unassigned.as_mut().map(|(at, _)| at)];
+        let (trouble, anomalies) = (self.trouble.to_mut(), self.anomalies.to_mut());
+        let counted =
+            [anomalies.handover.as_mut().map(|it| &mut it.first), trouble.unassigned.as_mut().map(|(at, _)| at)];
         for at in [self.since.as_mut(), self.moved.as_mut(), self.lagging.as_mut()].into_iter().chain(counted).flatten()
         {
             *at = at.plus(away).min(now);
         }
-        (trouble.away, trouble.pace) = (Some((now, away)), None);
+        (anomalies.away, trouble.pace) = (Some((now, away)), None);
         trouble.backlog.after_outage(false);
     }
 
     /// Keeps the leap that an earlier track of the same partition saw.
     pub(super) fn inherit(&mut self, earlier: Option<&Self>) {
-        if let Some(skip) = earlier.and_then(|earlier| earlier.trouble().skip) {
-            self.trouble_mut().skip = Some(skip);
+        if let Some(skip) = earlier.and_then(|earlier| earlier.anomalies.skip) {
+            self.anomalies.to_mut().skip = Some(skip);
         }
     }
 
     /// The part of the last outage that is within the last `window`, and how long ago the outage ended.
     pub(super) fn away_within(&self, window: Duration, now: At) -> Option<Away> {
-        let (ended, away) = self.trouble().away?;
+        let (ended, away) = self.anomalies.away?;
         let since = now.since(ended);
         let within = window.checked_sub(since).filter(|rest| !rest.is_zero())?;
         Some(Away { time: away.min(within), since })
@@ -408,12 +346,12 @@ impl Track {
     }
 
     pub(super) fn unassigned_for(&self, now: At) -> Duration {
-        self.trouble().unassigned.map_or(Duration::ZERO, |(since, _)| now.since(since))
+        self.trouble.unassigned.map_or(Duration::ZERO, |(since, _)| now.since(since))
     }
 
     /// How often the commit has advanced since the partition is unassigned.
     pub(super) fn advances_alone(&self) -> u8 {
-        self.trouble().unassigned.map_or(0, |(_, advances)| advances)
+        self.trouble.unassigned.map_or(0, |(_, advances)| advances)
     }
 
     /// The pause after which its own commits catch up.

@@ -34,8 +34,8 @@ impl Reading<'_> {
                 None if advance.time.commits > 1 => Age::new(advance.pause, Duration::ZERO),
                 None => Age::new(advance.time.at.since(written.estimate), written.gap()),
             };
-            if track.trouble().ages.is_some() || wait.time > 2 * AGE_MARGIN {
-                let ages = &mut track.trouble_mut().ages;
+            if track.trouble.ages.is_some() || wait.time > 2 * AGE_MARGIN {
+                let ages = &mut track.trouble.to_mut().ages;
                 // A lower bound grows with the time watched. Beyond the threshold, that would pass for a rising age.
                 let is_old_bound = written.earliest.is_none() && wait.time > group.thresholds.time_lag;
                 if !advance.is_repeated || is_old_bound {
@@ -46,7 +46,7 @@ impl Reading<'_> {
             }
         }
         // Waiting for its turn is no pause of the consumer.
-        let in_turn = track.trouble().backlog.is_first_in_line();
+        let in_turn = track.trouble.backlog.is_first_in_line();
         let pause = if in_turn { advance.pause.min(owner.last_pause + OVERTAKEN_BY) } else { advance.pause };
         // A part of a pause shows no more than that pauses can be long.
         if !advance.is_whole_pause && pause < LONG_CYCLE {

@@ -10,16 +10,16 @@ impl Reading<'_> {
     /// Tells a leap of the commit from reading. Its consumer reads `throughput` records per second now,
     /// and has read at most `fastest`.
     pub(in super::super) fn find_skip(&mut self, throughput: Option<f64>, fastest: f64, context: &Context<'_>) {
-        let was_expired = self.track.trouble().expired;
+        let was_expired = self.track.trouble.expired;
         let is_expired = matches!(self.lag, PartitionLag::Expired { lost: 2.., .. });
         if is_expired != was_expired && self.lag.records().is_some() {
-            self.track.trouble_mut().expired = is_expired;
+            self.track.trouble.to_mut().expired = is_expired;
         }
         let Some((advance, offset)) = self.advance.zip(self.offset) else { return };
         let (step, lag) = (offset.abs_diff(advance.from), self.records());
         let elapsed = advance.time.waited.as_secs_f64().max(1.0);
         let read = throughput.unwrap_or(0.0) * elapsed;
-        let pace = self.track.trouble().pace.map(|pace| pace.max(fastest));
+        let pace = self.track.trouble.pace.map(|pace| pace.max(fastest));
         let cause = if was_expired && step as f64 > EXPIRED_LEAP * read {
             Some(SkipCause::Retention)
         } else if self.is_reset(advance, context) {
@@ -36,14 +36,14 @@ impl Reading<'_> {
         };
         // Nobody knows when a new owner began to read.
         let pace = (lag > step && cause.is_none() && !advance.is_new_owner).then_some(step as f64 / elapsed);
-        if pace.is_some() || self.track.trouble().pace.is_some() {
-            self.track.trouble_mut().pace = pace;
+        if pace.is_some() || self.track.trouble.pace.is_some() {
+            self.track.trouble.to_mut().pace = pace;
         }
         if let Some(cause) = cause {
             self.skipped = if cause == SkipCause::Reset { step } else { step.saturating_sub(read as u64) };
-            let trouble = self.track.trouble_mut();
-            let records = self.skipped.saturating_add(trouble.skip.map_or(0, |earlier| earlier.records));
-            trouble.skip = Some(Skip { records, cause, at: context.seen });
+            let anomalies = self.track.anomalies.to_mut();
+            let records = self.skipped.saturating_add(anomalies.skip.map_or(0, |earlier| earlier.records));
+            anomalies.skip = Some(Skip { records, cause, at: context.seen });
             (self.advance, self.discontinuous) = (None, true);
         }
     }

@@ -1,0 +1,100 @@
+//! What a track remembers only while something is wrong. On a bad night every partition has [`Trouble`], but few have
+//! [`Anomalies`].
+
+use std::ops::Deref;
+use std::time::Duration;
+
+use crate::health::evidence::ages::Ages;
+use crate::health::evidence::backlog::Backlog;
+use crate::health::evidence::{Rewound, Skip};
+use crate::model::At;
+
+/// A partition that is behind, or has no owner.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(in super::super) struct Trouble {
+    /// Retention had passed the commit in the last poll.
+    pub expired: bool,
+    /// The records per second of the last commit, if it left a backlog.
+    pub pace: Option<f64>,
+    /// Since when it is unassigned, and how often the commit has advanced since.
+    pub unassigned: Option<(At, u8)>,
+    pub ages: Option<Ages>,
+    pub backlog: Backlog,
+}
+
+impl Empty for Trouble {
+    const EMPTY: &'static Self =
+        &Self { expired: false, pace: None, unassigned: None, ages: None, backlog: Backlog::NONE };
+}
+
+/// What has disturbed the sequence of its commits.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(in super::super) struct Anomalies {
+    pub handover: Option<Handover>,
+    pub(super) past_end: Option<PastEnd>,
+    pub rewound: Option<Rewound>,
+    pub skip: Option<Skip>,
+    /// When the last outage ended, and how long it was.
+    pub away: Option<(At, Duration)>,
+    /// Without a commit: the first offset that was written while a consumer should have read it.
+    pub uncommitted_from: Option<i64>,
+}
+
+impl Empty for Anomalies {
+    const EMPTY: &'static Self =
+        &Self { handover: None, past_end: None, rewound: None, skip: None, away: None, uncommitted_from: None };
+}
+
+/// The new owners of a partition since its commit last moved.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(in super::super) struct Handover {
+    pub first: At,
+    pub last: At,
+    pub owners: u8,
+}
+
+/// A commit that is past the end of its log.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct PastEnd {
+    pub commit: i64,
+    /// When lagtop first read an end that the commit is past.
+    pub end_read: At,
+    /// Whether the commit was also past an end that was read later. That rules out a race between the two reads.
+    pub confirmed: bool,
+}
+
+pub(in super::super) trait Empty: Copy + PartialEq + 'static {
+    const EMPTY: &'static Self;
+}
+
+/// A value that takes memory only while it is not empty.
+#[derive(Debug, Clone)]
+pub(in super::super) struct Sparse<T>(Option<Box<T>>);
+
+impl<T> Default for Sparse<T> {
+    fn default() -> Self {
+        Self(None)
+    }
+}
+
+impl<T: Empty> Deref for Sparse<T> {
+    type Target = T;
+
+    fn deref(&self) -> &T {
+        self.0.as_deref().unwrap_or(T::EMPTY)
+    }
+}
+
+impl<T: Empty> Sparse<T> {
+    pub(in super::super) fn to_mut(&mut self) -> &mut T {
+        self.0.get_or_insert_with(|| Box::new(*T::EMPTY))
+    }
+
+    /// Changes the value if there is one, and frees it if nothing is left.
+    pub(in super::super) fn resolve(&mut self, change: impl FnOnce(&mut T)) {
+        self.0.take_if(|value| {
+            change(value);
+            **value == *T::EMPTY
+        });
+    }
+}
