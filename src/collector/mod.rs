@@ -38,6 +38,9 @@ pub(crate) use selection::{glob, leave_out, matchers};
 
 /// The longest time between two full snapshots, so that a reader who joins a recording late catches up.
 const FULL_EVERY: Duration = Duration::from_secs(300);
+/// A recording, and a dashboard that can go back, remember every figure until the next full snapshot. After this many
+/// samples of the past, which take about 2 MB there, that one follows as soon as no more arrive.
+const FULL_AFTER_PAST_SAMPLES: usize = 20_000;
 /// How long changes in the coordinator log are collected before they are sent.
 const PUSH_AFTER: Duration = Duration::from_millis(100);
 
@@ -110,7 +113,7 @@ async fn observe(
     let mut trouble = Trouble { errors, clock, properties: settings.properties.clone(), told: None, looking: None };
     let mut poller = poll::Poller::new(client, open_log, settings.clone(), selection, clock);
     (poller.interval, poller.on_screen) = (asked.interval, asked.on_screen.clone());
-    let mut last_full = None;
+    let (mut last_full, mut past_samples) = (None, 0);
     let mut next_poll = Some(Instant::now());
     let mut forced = false;
     loop {
@@ -126,10 +129,12 @@ async fn observe(
                 return Ok(Some(id));
             }
             // Send events before the snapshot, so that a view of the snapshot includes them.
-            send_events(&mut poller, output, clock);
-            let full_due = last_full.is_none_or(|last: At| at.since(last) >= FULL_EVERY);
+            let new_samples = send_events(&mut poller, output, clock);
+            past_samples += new_samples;
+            let full_due = last_full.is_none_or(|last: At| at.since(last) >= FULL_EVERY)
+                || (new_samples == 0 && past_samples >= FULL_AFTER_PAST_SAMPLES);
             if full_due && poller.has_listed() {
-                last_full = Some(at);
+                (last_full, past_samples) = (Some(at), 0);
                 drop(partial);
                 output.send_snapshot(Extent::Full, at, poller.full());
             } else {
@@ -141,7 +146,7 @@ async fn observe(
             if let Some(id) = poller.another_cluster() {
                 return Ok(Some(id));
             }
-            send_events(&mut poller, output, clock);
+            past_samples += send_events(&mut poller, output, clock);
             output.send_snapshot(Extent::Partial, clock.now(), partial);
         }
         let unreached = !poller.has_listed();
@@ -171,7 +176,7 @@ async fn observe(
                 if let Some(id) = poller.another_cluster() {
                     return Ok(Some(id));
                 }
-                send_events(&mut poller, output, clock);
+                past_samples += send_events(&mut poller, output, clock);
                 if let Some(body) = poller.late_delta() {
                     output.send_snapshot(Extent::Partial, clock.now(), body);
                 }
@@ -193,16 +198,18 @@ async fn polled(poller: &mut poll::Poller, forced: bool, trouble: &mut Trouble, 
     }
 }
 
-fn send_events(poller: &mut poll::Poller, output: &impl Sink, clock: Clock) {
+/// Sends notes, events and the past. Returns how many samples of the past that were.
+fn send_events(poller: &mut poll::Poller, output: &impl Sink, clock: Clock) -> usize {
     for note in poller.take_notes() {
         output.send(Frame::Note(Stamped { at: clock.now(), body: note }));
     }
     for event in poller.take_events() {
         output.send(Frame::Event(Stamped { at: clock.now(), body: event }));
     }
-    if let Some(past) = poller.take_past() {
-        output.send(Frame::Past(Stamped { at: clock.now(), body: past }));
-    }
+    let Some(past) = poller.take_past() else { return 0 };
+    let samples = past.sample_count();
+    output.send(Frame::Past(Stamped { at: clock.now(), body: past }));
+    samples
 }
 
 fn wall_now() -> Wall {

@@ -20,6 +20,7 @@ struct Seen {
     monitor: Monitor,
     decoder: Decoder,
     views: Vec<View>,
+    full_snapshots: Vec<At>,
     others: Vec<Frame>,
 }
 
@@ -39,6 +40,7 @@ impl Sink for RefCell<Seen> {
         encode_snapshot(extent, &Stamped { at, body }, &mut bytes).unwrap();
         seen.decoder.push(&bytes);
         seen.monitor.fold(seen.decoder.next_frame().unwrap().unwrap());
+        seen.full_snapshots.extend((extent == Extent::Full).then_some(at));
         seen.views.push(seen.monitor.view());
     }
 

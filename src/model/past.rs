@@ -142,6 +142,13 @@ impl fmt::Display for NoPast {
 }
 
 impl Past {
+    /// The number of its log ends and commits.
+    pub(crate) fn sample_count(&self) -> usize {
+        let ends = self.ends.values().flat_map(BTreeMap::values).map(Vec::len);
+        let commits = self.groups.values().flat_map(|group| group.commits.values()).flat_map(BTreeMap::values);
+        ends.chain(commits.map(Vec::len)).sum()
+    }
+
     pub fn is_empty(&self) -> bool {
         self.ends.is_empty() && self.unknown.is_empty() && self.groups.is_empty()
     }

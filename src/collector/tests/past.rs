@@ -84,3 +84,18 @@ async fn a_group_without_a_commit_in_the_whole_history_is_stopped_at_once() {
     assert_eq!(verdict(Some(10_000_000)).await, Verdict::Stopped);
     assert_eq!(verdict(None).await, Verdict::Unknown, "without the log, it may only commit rarely");
 }
+
+#[tokio::test(start_paused = true)]
+async fn one_full_snapshot_follows_a_large_past_and_none_a_small_one() {
+    for (partitions, is_large) in [(3, false), (3000, true)] {
+        let fate = |_, _, _| Fate { after: Duration::from_millis(50), ..Fate::default() };
+        let mut cluster = Scripted::new(vec![Reader::new("g", 1, "t", Pace::Stopped(900))], fate);
+        cluster.partitions = partitions;
+        let seen = watch_for(cluster, 20).await;
+        let samples: usize = pasts(&seen).map(Past::sample_count).sum();
+        assert_eq!(samples >= FULL_AFTER_PAST_SAMPLES, is_large, "{samples}");
+        assert_eq!(seen.full_snapshots.len(), 1 + usize::from(is_large));
+        let last_past = seen.others.iter().rfind(|frame| matches!(frame, Frame::Past(_))).and_then(Frame::at);
+        assert!(!is_large || seen.full_snapshots.last().copied() > last_past);
+    }
+}
