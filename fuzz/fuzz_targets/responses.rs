@@ -1,4 +1,4 @@
-//! Decodes arbitrary bytes as the two responses that `kafka-protocol` lacks, in both of their versions. A decoder may
+//! Decodes arbitrary bytes as the responses that lagtop has its own decoders for, in all versions. A decoder may
 //! reject them, but must not panic or allocate memory without a limit.
 
 #![no_main]
@@ -15,6 +15,7 @@ mod kafka {
     pub fn decode(bytes: &[u8]) {
         let mut reader = records::Reader::new(bytes);
         reader.set_flexible(true);
+        let _ = messages::offset_fetch::decode(&mut reader.clone(), drop);
         for version in [0, 1] {
             let _ = messages::share_offsets::decode(&mut reader.clone(), version);
             let _ = messages::streams_group::decode(&mut reader.clone(), version);

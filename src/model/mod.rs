@@ -8,6 +8,7 @@ pub mod figures;
 mod flat;
 pub mod group;
 pub(crate) mod if_known;
+mod interner;
 pub mod name;
 pub mod nearest;
 pub mod offsets;

@@ -5,13 +5,14 @@
 //! the fault of CVE-2021-25743 in another tool.
 
 use std::borrow::{Borrow, Cow};
-use std::cell::RefCell;
 use std::cmp::Ordering;
 use std::fmt::{self, Write};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
+
+use super::interner::intern;
 
 /// How an empty name is shown.
 const EMPTY: &str = "(empty)";
@@ -48,15 +49,6 @@ impl Hash for Name {
     }
 }
 
-/// How many decoded names each thread remembers, and the longest one in bytes. A topic name has at most 249.
-const RECENT_NAMES: usize = 1024;
-const MAX_SHARED_BYTES: usize = 255;
-
-thread_local! {
-    /// Names that were decoded lately, by their hash.
-    static RECENT: RefCell<Vec<Name>> = RefCell::new(vec![Name::default(); RECENT_NAMES]);
-}
-
 impl Name {
     /// Wraps the raw text unchanged.
     pub fn new(raw: impl AsRef<str>) -> Self {
@@ -67,23 +59,9 @@ impl Name {
         }
     }
 
-    /// A name that shares its text with an equal one that was decoded lately. Topics and hosts repeat in every group.
-    fn shared(raw: &str) -> Self {
-        if raw.len() > MAX_SHARED_BYTES {
-            return Self::new(raw);
-        }
-        RECENT.with_borrow_mut(|recent| {
-            let name = &mut recent[xxhash_rust::xxh3::xxh3_64(raw.as_bytes()) as usize % RECENT_NAMES];
-            if name.raw() != raw {
-                *name = Self::new(raw);
-            }
-            name.clone()
-        })
-    }
-
     /// Wraps raw bytes. Invalid UTF-8 becomes U+FFFD.
     pub fn from_bytes(raw: &[u8]) -> Self {
-        Self::shared(&String::from_utf8_lossy(raw))
+        Self(intern(raw))
     }
 
     /// The text as it was received. Use it for identity, requests and JSON, but never for a terminal.
@@ -262,7 +240,26 @@ impl Serialize for Name {
 
 impl<'de> Deserialize<'de> for Name {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        String::deserialize(deserializer).map(|raw| Self::shared(&raw))
+        deserializer.deserialize_str(NameVisitor)
+    }
+}
+
+struct NameVisitor;
+
+impl de::Visitor<'_> for NameVisitor {
+    type Value = Name;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a string")
+    }
+
+    fn visit_str<E>(self, raw: &str) -> Result<Name, E> {
+        Ok(Name::from_bytes(raw.as_bytes()))
+    }
+
+    fn visit_bytes<E: de::Error>(self, raw: &[u8]) -> Result<Name, E> {
+        let text = str::from_utf8(raw).map_err(|_| E::invalid_value(de::Unexpected::Bytes(raw), &self))?;
+        self.visit_str(text)
     }
 }
 

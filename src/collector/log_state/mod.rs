@@ -18,8 +18,10 @@ mod topics;
 mod trust;
 mod verify;
 
-use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
+
+use foldhash::HashMap;
 
 use crate::collector::wall_now;
 use crate::kafka::records::{Key, Value, partition_of};

@@ -182,6 +182,7 @@ impl LogReader {
             batch: Vec::new(),
             unread: from.keys().copied().collect(),
             ended: BTreeSet::new(),
+            sent: BTreeMap::new(),
         };
         let thread = std::thread::Builder::new().name("coordinator-log".into()).spawn(move || reader.run());
         let thread = thread.map_err(|error| ConnectError::Client(Name::from(error.to_string())))?;
@@ -233,6 +234,8 @@ struct Reader {
     unread: BTreeSet<i32>,
     /// Partitions that were read to their end, and that the collector does not know of yet.
     ended: BTreeSet<i32>,
+    /// The last positions that were sent.
+    sent: BTreeMap<i32, (Option<i64>, i64)>,
 }
 
 /// The error if the channel is closed because the receiver was dropped.
@@ -240,24 +243,10 @@ struct Closed;
 
 impl Reader {
     fn run(mut self) {
-        let mut sent = BTreeMap::new();
-        while !self.stop.load(Ordering::Acquire) {
-            let outcome = self.read().and_then(|()| {
-                // A poll may be waiting for the position, which also moves over records that are not sent.
-                let positions = self.positions();
-                if positions == sent {
-                    return Ok(());
-                }
-                sent.clone_from(&positions);
-                self.tell(Message::Positions(positions))
-            });
-            if outcome.is_err() {
-                return;
-            }
-        }
+        while !self.stop.load(Ordering::Acquire) && self.read().and_then(|()| self.flush()).is_ok() {}
     }
 
-    /// Waits for the next answer of a broker, and sends all that it brought at once.
+    /// Waits for the next answer of a broker, and takes all that it brought.
     fn read(&mut self) -> Result<(), Closed> {
         let consumer = Arc::clone(&self.consumer);
         let Some(first) = consumer.poll(Duration::from_millis(200)) else { return Ok(()) };
@@ -273,7 +262,7 @@ impl Reader {
                 None => break,
             }
         }
-        self.flush()
+        Ok(())
     }
 
     fn take(&mut self, polled: Result<BorrowedMessage<'_>, KafkaError>) -> Result<(), Closed> {
@@ -315,20 +304,24 @@ impl Reader {
         Ok(())
     }
 
-    /// Sends the records, and after them which partitions were read to their end.
+    /// Sends the records, and after them which partitions were read to their end, and the positions.
     fn flush(&mut self) -> Result<(), Closed> {
         if !self.batch.is_empty() {
             let next = Vec::with_capacity(self.batch.len());
             let batch = std::mem::replace(&mut self.batch, next);
             self.tell(Message::Records(batch))?;
         }
-        let ended = std::mem::take(&mut self.ended);
-        if ended.is_empty() {
+        let (ended, positions) = (std::mem::take(&mut self.ended), self.positions());
+        if !ended.is_empty() {
+            let next = |partition: i32| positions.get(&partition).and_then(|(next, _)| *next);
+            self.tell(Message::CaughtUp(ended.into_iter().map(|partition| (partition, next(partition))).collect()))?;
+        }
+        // A poll may be waiting for the position, which also moves over records that are not sent.
+        if positions == self.sent {
             return Ok(());
         }
-        let positions = self.positions();
-        let next = |partition: i32| positions.get(&partition).and_then(|(next, _)| *next);
-        self.tell(Message::CaughtUp(ended.into_iter().map(|partition| (partition, next(partition))).collect()))
+        self.sent.clone_from(&positions);
+        self.tell(Message::Positions(positions))
     }
 
     fn tell(&self, message: Message) -> Result<(), Closed> {

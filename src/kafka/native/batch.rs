@@ -1,8 +1,8 @@
 //! Splits many items into pipelined requests, and pairs the answers with the items again.
 
-use std::collections::HashMap;
 use std::hash::Hash;
 
+use foldhash::{HashMap, HashMapExt};
 use futures::StreamExt;
 use futures::stream::FuturesOrdered;
 
@@ -40,9 +40,11 @@ pub(super) fn align<K: Hash + Eq, T>(
     keys: impl IntoIterator<Item = K>,
     answers: impl IntoIterator<Item = (K, Result<T, CallError>)>,
 ) -> Results<T> {
-    let mut answers: HashMap<_, _> = answers.into_iter().collect();
+    let keys = keys.into_iter();
+    let mut by_key = HashMap::with_capacity(keys.size_hint().0);
+    by_key.extend(answers);
     let missing = || Err(CallError::local(code::BAD_MESSAGE, "the broker's response leaves it out"));
-    keys.into_iter().map(|key| answers.remove(&key).unwrap_or_else(missing)).collect()
+    keys.map(|key| by_key.remove(&key).unwrap_or_else(missing)).collect()
 }
 
 #[cfg(test)]

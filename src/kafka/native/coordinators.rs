@@ -1,8 +1,9 @@
 //! Which groups exist, which broker coordinates each, and routing a call about many groups to those brokers.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 use std::sync::Mutex;
 
+use foldhash::{HashMap, HashMapExt};
 use futures::future::join_all;
 use kafka_protocol::messages::{FindCoordinatorResponse, ListGroupsResponse};
 
@@ -57,7 +58,7 @@ impl Coordinators {
             list.errors.extend(complete.err());
             for group in response.iter().flat_map(|body| &body.groups) {
                 let id = group.group_id.as_str();
-                let id = known.get_key_value(id).map_or_else(|| Name::new(id), |(id, _)| id.clone());
+                let id = Name::from_bytes(id.as_bytes());
                 // While a group moves, two brokers may list it.
                 if listed.insert(id.clone(), *broker).is_none() {
                     let kind = listed_kind(&group.group_type, &group.protocol_type);

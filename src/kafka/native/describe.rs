@@ -1,9 +1,9 @@
 //! Describes groups of all kinds, and decodes a group only when its bytes have changed.
 
-use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 
 use bytes::Buf;
+use foldhash::HashMap;
 use futures::future::join_all;
 use xxhash_rust::xxh3::xxh3_128;
 
@@ -119,7 +119,7 @@ impl Descriptions {
                 response.body.advance(cached.length);
                 continue;
             }
-            let (id, start) = (Name::new(id), response.body.clone());
+            let (id, start) = (Name::from_bytes(id.as_bytes()), response.body.clone());
             let (kind, description) = description::decode(origin.api, origin.coordinator, &mut response)?;
             let group = Arc::new(FlatGroup::new(kind, description));
             let answer = match CallError::check(error_code) {

@@ -134,17 +134,17 @@ fn identity(id: &str, client_id: &str, host: &str) -> Member {
 }
 
 fn non_empty(text: &str) -> Option<Name> {
-    (!text.is_empty()).then(|| Name::new(text))
+    (!text.is_empty()).then(|| Name::from_bytes(text.as_bytes()))
 }
 
 fn topics(names: &[TopicName]) -> TopicSet {
-    names.iter().map(|name| Name::new(name.as_str())).collect()
+    names.iter().map(|name| Name::from_bytes(name.as_bytes())).collect()
 }
 
 fn partitions(topics: impl Iterator<Item = (TopicName, Vec<i32>)>) -> TopicPartitions {
     let mut by_topic = TopicPartitions::new();
     for (topic, numbers) in topics.filter(|(_, numbers)| !numbers.is_empty()) {
-        let partitions = by_topic.entry(Name::new(topic.as_str())).or_default();
+        let partitions = by_topic.entry(Name::from_bytes(topic.as_bytes())).or_default();
         partitions.extend(numbers);
         partitions.sort_unstable();
     }

@@ -6,7 +6,7 @@ use super::batch::{GROUPS_PER_REQUEST, Results, align, in_chunks};
 use super::pipeline::Connection;
 use crate::kafka::cluster_client::{CommittedOffset, Offsets, ShareOffset};
 use crate::kafka::error::{CallError, code};
-use crate::kafka::wire::messages::share_offsets;
+use crate::kafka::wire::messages::{offset_fetch, share_offsets};
 use crate::kafka::wire::{Api, Request};
 use crate::model::Name;
 
@@ -15,29 +15,36 @@ pub(super) async fn committed(connection: Connection, groups: Vec<Name>) -> Resu
     let is_batched = connection.versions.negotiate(Api::OFFSET_FETCH).is_ok_and(|version| version >= 8);
     let connection = &connection;
     let results = in_chunks(&groups, if is_batched { GROUPS_PER_REQUEST } else { 1 }, |chunk| async move {
-        let body: OffsetFetchResponse = connection.send(Request::OffsetFetch(chunk)).await?.decode()?;
-        // The two layouts have the same fields in different types.
-        macro_rules! commits {
-            ($group:expr) => {{
-                let topics = $group.topics.iter().map(|topic| {
-                    let rows = topic.partitions.iter().map(|row| {
-                        let (partition, offset) = (row.partition_index, row.committed_offset);
-                        let leader_epoch = Some(row.committed_leader_epoch).filter(|epoch| *epoch >= 0);
-                        let commit = (offset >= 0).then_some(CommittedOffset { partition, offset, leader_epoch });
-                        (partition, row.error_code, commit)
-                    });
-                    (Name::from_bytes(topic.name.as_bytes()), rows)
-                });
-                collect($group.error_code, topics, |commit| commit.partition)
-            }};
+        let mut response = connection.send(Request::OffsetFetch(chunk)).await?;
+        if is_batched {
+            let convert = |group: offset_fetch::Group| (group.id, commits(group.error_code, group.topics));
+            return Ok(align(chunk.iter().cloned(), response.read(|reader| offset_fetch::decode(reader, convert))?));
         }
-        if !is_batched {
-            return Ok(vec![commits!(body)]);
-        }
-        let answers = body.groups.iter().map(|group| (group.group_id.as_str(), commits!(group)));
-        Ok(align(chunk.iter().map(Name::raw), answers))
+        let body: OffsetFetchResponse = response.decode()?;
+        let topics = body.topics.iter().map(|topic| {
+            let rows = topic.partitions.iter().map(|row| offset_fetch::Partition {
+                index: row.partition_index,
+                offset: Some(row.committed_offset).filter(|offset| *offset >= 0),
+                leader_epoch: row.committed_leader_epoch,
+                error_code: row.error_code,
+            });
+            (Name::from_bytes(topic.name.as_bytes()), rows.collect())
+        });
+        Ok(vec![commits(body.error_code, topics.collect())])
     });
     results.await
+}
+
+fn commits(
+    error_code: i16,
+    topics: Vec<(Name, Vec<offset_fetch::Partition>)>,
+) -> Result<Offsets<CommittedOffset>, CallError> {
+    let row = |offset_fetch::Partition { index: partition, offset, leader_epoch, error_code }| {
+        let leader_epoch = Some(leader_epoch).filter(|epoch| *epoch >= 0);
+        (partition, error_code, offset.map(|offset| CommittedOffset { partition, offset, leader_epoch }))
+    };
+    let topics = topics.into_iter().map(|(topic, rows)| (topic, rows.into_iter().map(row)));
+    collect(error_code, topics, |commit| commit.partition)
 }
 
 /// DescribeShareGroupOffsets for groups of one coordinator.

@@ -36,8 +36,10 @@ pub(super) fn decode(mut response: Response) -> Result<ClusterMetadata, WireErro
         let (host, rack) = (Name::new(&*broker.host), broker.rack.as_deref().map(Name::new));
         Some((broker.node_id.0, Broker { host, port: broker.port.try_into().ok()?, rack, rack_pending: false }))
     });
-    let topics =
-        metadata.topics.into_iter().map(|topic| Some((Name::new(topic.name.as_ref()?.as_str()), answer(topic)?)));
+    let topics = metadata
+        .topics
+        .into_iter()
+        .map(|topic| Some((Name::from_bytes(topic.name.as_ref()?.as_bytes()), answer(topic)?)));
     Ok(ClusterMetadata {
         cluster_id: metadata.cluster_id.as_deref().map(Name::new),
         controller: known(metadata.controller_id),

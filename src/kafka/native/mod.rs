@@ -18,11 +18,13 @@ mod quotas;
 mod timing;
 mod twins;
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 pub(super) use timing::BASE_TIMEOUT;
+
+use foldhash::HashMap;
 
 use super::{
     Batch, ClientErrors, ClusterClient, ClusterMetadata, CommittedOffset, ConnectError, GroupList, Limits, OffsetSpec,

@@ -249,20 +249,15 @@ impl Field for Option<Uuid> {
 impl Field for Name {
     const MIN: usize = 1;
     fn read(r: &mut Reader<'_>) -> Result<Self> {
-        r.str().map(name)
+        r.str().map(Name::from_bytes)
     }
 }
 
 impl Field for Option<Name> {
     const MIN: usize = 1;
     fn read(r: &mut Reader<'_>) -> Result<Self> {
-        r.nullable_str().map(|bytes| bytes.map(name))
+        r.nullable_str().map(|bytes| bytes.map(Name::from_bytes))
     }
-}
-
-/// Most names are valid UTF-8, and for those checking first is several times faster than a lossy conversion.
-fn name(bytes: &[u8]) -> Name {
-    str::from_utf8(bytes).map_or_else(|_| Name::from_bytes(bytes), Name::new)
 }
 
 /// Bytes that are not decoded here, because they belong to another protocol.

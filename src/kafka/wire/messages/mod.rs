@@ -1,5 +1,6 @@
-//! Decoders for the responses that `kafka-protocol` lacks. They check every length, and `fuzz/` runs them.
+//! Decoders for the responses that `kafka-protocol` lacks or is slow at. They check every length, and `fuzz/` runs them.
 
+pub(in crate::kafka) mod offset_fetch;
 pub(in crate::kafka) mod share_offsets;
 pub(in crate::kafka) mod streams_group;
 
@@ -14,6 +15,10 @@ fn name(reader: &mut Reader<'_>) -> Result<Name> {
 
 fn nullable_name(reader: &mut Reader<'_>) -> Result<Option<Name>> {
     Ok(reader.nullable_str()?.map(Name::from_bytes))
+}
+
+fn non_negative(reader: &mut Reader<'_>) -> Result<Option<i64>> {
+    Ok(reader.take(8)?.first_chunk().map(|bytes| i64::from_be_bytes(*bytes)).filter(|value| *value >= 0))
 }
 
 /// A struct: its fields, then tagged fields, which are skipped.

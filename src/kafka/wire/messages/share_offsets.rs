@@ -1,6 +1,6 @@
 //! DescribeShareGroupOffsetsResponse, versions 0 and 1. Version 1 adds the lag (KIP-1226).
 
-use super::{Result, name, structure, structures};
+use super::{Result, name, non_negative, structure, structures};
 use crate::kafka::records::Reader;
 use crate::model::Name;
 
@@ -34,10 +34,6 @@ fn partition(reader: &mut Reader<'_>, version: i16) -> Result<Partition> {
     let (index, start_offset, _leader_epoch) = (reader.i32()?, non_negative(reader)?, reader.i32()?);
     let lag = if version >= 1 { non_negative(reader)? } else { None };
     Ok(Partition { index, start_offset, lag, error_code: error_code(reader)? })
-}
-
-fn non_negative(reader: &mut Reader<'_>) -> Result<Option<i64>> {
-    Ok(reader.take(8)?.first_chunk().map(|bytes| i64::from_be_bytes(*bytes)).filter(|value| *value >= 0))
 }
 
 fn error_code(reader: &mut Reader<'_>) -> Result<i16> {
