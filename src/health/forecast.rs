@@ -5,7 +5,7 @@
 //! write rate is known.
 
 use std::cell::LazyCell;
-use std::collections::{BTreeMap, HashSet};
+use std::collections::BTreeMap;
 use std::fmt;
 use std::time::Duration;
 
@@ -243,7 +243,7 @@ impl Pace {
     /// The first partition with a backlog that a member subscribes to but the plan does not assign.
     fn unheld(&self, group: &GroupInput, plan: &Assignment) -> Option<TopicPartition> {
         // Most groups have no backlog.
-        let held = LazyCell::new(|| plan.members.iter().flatten().collect::<HashSet<_>>());
+        let held = LazyCell::new(|| plan.members.concat().into_iter().collect::<foldhash::HashSet<_>>());
         let topics = self.backlog.iter().enumerate().filter(|(_, topic)| topic.iter().any(|backlog| *backlog > 0));
         let all = topics.flat_map(|(topic, partitions)| {
             let behind = partitions.iter().enumerate().filter(|(_, backlog)| **backlog > 0);

@@ -4,6 +4,7 @@
 mod advice;
 mod breakdown;
 mod context;
+mod delta;
 mod events;
 mod forecasts;
 mod group;
@@ -32,15 +33,17 @@ mod timestamps;
 mod verdicts;
 pub mod view;
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+
+use foldhash::HashMap;
 
 use crate::frame::{Frame, Gap, Level, Note, Stamped};
 use crate::health::freshness::fresh_after;
 use crate::health::rebalances::{History, Reach, ReadAt};
 use crate::model::{At, GroupPast, Name, NoPast, Past, Snapshot, Wall};
 use context::BuildContext;
-use group_facts::{Changed, GroupTable};
+use group_facts::GroupTable;
 use memory::GroupMemory;
 use rebalances::Polls;
 use refresh::{OnGroup, Refresh};
@@ -208,62 +211,6 @@ impl Monitor {
         }
     }
 
-    /// Applies a partial snapshot to the facts, and forgets what was derived from those that it replaces.
-    fn apply(&mut self, mut delta: Snapshot) {
-        for id in std::mem::take(&mut delta.gone_groups) {
-            self.groups.remove(&id);
-            self.wake(&id);
-            self.unwatched.insert(id);
-        }
-        for (id, newer) in std::mem::take(&mut delta.groups) {
-            let changed = if let Some(group) = self.groups.get_mut(&id) {
-                group.apply(newer)
-            } else {
-                self.groups.insert(id.clone(), Box::new(newer.into()));
-                Changed::Members
-            };
-            if changed > Changed::Times {
-                self.wake(&id);
-            }
-            if changed == Changed::Members {
-                self.unwatched.insert(id);
-            }
-        }
-        if delta.problems.is_some() {
-            self.wake_all();
-        }
-        if delta.log.as_ref().is_some_and(|log| log.whole != self.facts.log.as_ref().is_none_or(|it| it.whole)) {
-            self.watch_all();
-        }
-        let has_new_metadata =
-            !delta.topics.is_empty() || delta.cluster.as_ref().is_some_and(|it| it.brokers != *self.view.cluster.nodes);
-        self.facts.apply(delta);
-        if has_new_metadata {
-            self.invalidate_metadata();
-        }
-    }
-
-    /// Ends the [`rest`] of a group.
-    fn wake(&mut self, id: &Name) {
-        self.memory.get_mut(id).into_iter().for_each(|memory| memory.rest = None);
-    }
-
-    fn wake_all(&mut self) {
-        self.memory.values_mut().for_each(|memory| memory.rest = None);
-    }
-
-    fn watch_all(&mut self) {
-        self.unwatched.extend(self.groups.keys().cloned());
-    }
-
-    /// Forgets what was derived from the brokers and the topics.
-    fn invalidate_metadata(&mut self) {
-        self.groups.values_mut().for_each(|group| group.invalidate_layout());
-        self.wake_all();
-        self.watch_all();
-        self.packing.iter_mut().for_each(|metadata| *metadata = Arc::new(metadata_of(&self.facts)));
-    }
-
     /// Starts over if the news is from another cluster, going by its id. Nothing known about the old cluster holds for
     /// the new one.
     fn compare_cluster(&mut self, news: &Snapshot, at: At) {
@@ -352,33 +299,6 @@ impl Monitor {
             history.add(event);
         }
         memory.extend(backfills.into_iter().map(|(backfill, memory)| (backfill.id.clone(), memory)));
-    }
-
-    /// The groups that a partial snapshot has news about.
-    fn touched(&self, news: &Snapshot) -> BTreeSet<Name> {
-        let topics: BTreeSet<&Name> = news.topics.keys().chain(news.offsets.keys()).collect();
-        let named = news.groups.keys().chain(&news.gone_groups);
-        if news.problems.is_some() {
-            return named.chain(self.groups.keys()).cloned().collect();
-        }
-        named.chain(self.readers(&topics)).cloned().collect()
-    }
-
-    /// The groups without news whose commits are stale at `now`. While no broker answers, no snapshot names them.
-    fn overdue(&self, now: At, touched: &BTreeSet<Name>) -> Vec<Name> {
-        let fresh = fresh_after(self.facts.progress.unwrap_or_default());
-        let overdue = self.groups.iter().filter(|(id, group)| {
-            !touched.contains(*id)
-                && progress::commits_seen_at(group, &self.facts).is_some_and(|seen| now.since(seen) > fresh)
-                && self.memory.get(*id).is_some_and(|memory| memory.tracker.is_stale(now, fresh))
-        });
-        overdue.map(|(id, _)| id.clone()).collect()
-    }
-
-    /// The groups that read any of these topics.
-    fn readers<'a>(&'a self, topics: &BTreeSet<&Name>) -> impl Iterator<Item = &'a Name> {
-        let groups = self.groups.iter().take_while(|_| !topics.is_empty());
-        groups.filter(|(_, group)| group.layout(&self.facts).has_any(topics)).map(|(id, _)| id)
     }
 
     /// Rebuilds the view as of `at`. `touched` are the groups with news, and `topics` the topics with news (`None`

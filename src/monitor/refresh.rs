@@ -1,9 +1,11 @@
 //! One pass over the groups after a snapshot. Each group is built, judged and published before the next one, so that its
 //! data is read from memory once, and its old view is freed in time for the next group to use the space.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::vec;
+
+use foldhash::HashMap;
 
 use super::advice::{self, LazyAdvice};
 use super::context::BuildContext;
@@ -171,8 +173,8 @@ impl Refresh<'_> {
         }
         memory.rest = packing.and_then(|_| Rest::of(&view, &context));
         if let Some(metadata) = packing.cloned() {
-            let group = Arc::clone(&group.described);
-            view.pack(Sources { group, metadata, speeds, reset: preferences.reset_of(id), judged_at });
+            let (layout, group) = (Arc::clone(group.layout(facts)), Arc::clone(&group.described));
+            view.pack(Sources { group, layout, metadata, speeds, reset: preferences.reset_of(id), judged_at });
         }
         Arc::new(view)
     }

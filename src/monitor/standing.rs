@@ -114,7 +114,7 @@ impl TallyPart {
 impl<'a> FromIterator<&'a TallyPart> for Tally {
     fn from_iter<I: IntoIterator<Item = &'a TallyPart>>(parts: I) -> Self {
         let mut tally = Self::default();
-        let mut topics: BTreeMap<&Name, Rate> = BTreeMap::new();
+        let mut topics: foldhash::HashMap<&Name, Rate> = foldhash::HashMap::default();
         for TallyPart { rank: (severity, verdict), lag, at_least, dormant, written, consumed } in parts {
             if *dormant {
                 tally.dormant += 1;
@@ -136,7 +136,8 @@ impl<'a> FromIterator<&'a TallyPart> for Tally {
             }
             tally.rates.consumed = Rate::sum([tally.rates.consumed, *consumed]);
         }
-        tally.rates.written = Rate::sum(topics.into_values().map(Some));
+        // A sum of floats depends on its order.
+        tally.rates.written = Rate::sum(BTreeMap::from_iter(topics).into_values().map(Some));
         tally
     }
 }

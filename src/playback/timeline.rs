@@ -81,22 +81,32 @@ impl Timeline {
         }
         *last = now.max(*last);
         let first = *first;
+        // Both are sorted by id.
+        let (mut known, mut new) = (self.verdicts.iter_mut().peekable(), Vec::new());
         for group in &view.groups {
             let span = Span { at: now, verdict: group.judgement.verdict, severity: group.judgement.severity };
             let same = |last: &Span| (last.verdict, last.severity) == (span.verdict, span.severity);
-            match self.verdicts.get_mut(&group.id) {
+            while known.next_if(|(id, _)| **id < group.id).is_some() {}
+            match known.next_if(|(id, _)| **id == group.id).map(|(_, spans)| spans) {
                 Some(spans) if self.changes >= MOST || spans.last().is_some_and(same) => continue,
                 Some(spans) => spans.push(span),
-                None => _ = self.verdicts.insert(group.id.clone(), vec![span]),
+                None => new.push((group.id.clone(), vec![span])),
             }
             self.changes += 1;
         }
+        self.verdicts.extend(new);
         if Arc::ptr_eq(&self.feed, &view.events) {
             return;
         }
-        self.feed = Arc::clone(&view.events);
+        let before = std::mem::replace(&mut self.feed, Arc::clone(&view.events));
+        let seen: foldhash::HashSet<_> = before.iter().map(Arc::as_ptr).collect();
         let began = view.wall(first).unwrap_or_default();
-        for event in view.events.iter().take_while(|event| event.wall >= began) {
+        for event in view
+            .events
+            .iter()
+            .filter(|event| !seen.contains(&Arc::as_ptr(event)))
+            .take_while(|event| event.wall >= began)
+        {
             let kind = MarkKind::of(event);
             if self.known.len() < MOST && self.known.insert((event.wall, event.group.clone(), kind)) && !begins {
                 self.marks.insert(Mark { at: now, group: event.group.clone(), kind });

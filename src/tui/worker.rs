@@ -122,7 +122,8 @@ impl Task {
         if is_changed {
             let view = self.monitor.view();
             view.groups.iter().for_each(prepare);
-            for group in view.groups.iter().filter(|it| on_screen.binary_search(&it.id).is_ok() && tells_plan(it)) {
+            let shown = on_screen.iter().filter_map(|id| view.groups.binary_search_by(|it| it.id.cmp(id)).ok());
+            for group in shown.map(|index| &view.groups[index]).filter(|it| tells_plan(it)) {
                 group.unpacked().plan();
             }
             let _ = self.updates.blocking_send(Update::View(Box::new(view)));

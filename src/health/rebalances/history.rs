@@ -1,8 +1,10 @@
 //! The histories of all groups, and one feed of what happened in any of them.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
+
+use foldhash::HashMap;
 
 use super::cost::{HourlyCost, Pace};
 use super::frequency::{Frequency, HOUR, Storm};

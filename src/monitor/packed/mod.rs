@@ -10,6 +10,7 @@ use std::borrow::Cow;
 use std::sync::{Arc, OnceLock};
 
 use super::group::{self, PlanInputs};
+use super::layout::Layout;
 use super::rest::RowUpdate;
 use super::verdicts::JudgedAt;
 use super::view::{GroupView, PartitionView};
@@ -37,6 +38,7 @@ pub struct PackedRows {
 #[derive(Debug, Clone, PartialEq)]
 pub(super) struct Sources {
     pub group: Arc<FlatGroup>,
+    pub layout: Arc<Layout>,
     /// The brokers and the topics.
     pub metadata: Arc<Snapshot>,
     pub speeds: Vec<Speed>,
@@ -65,9 +67,9 @@ pub(crate) struct TopicSummary {
 
 impl PackedRows {
     fn partitions(&self) -> Vec<PartitionView> {
-        let topics = self.topics.iter().flat_map(|topic| std::iter::repeat_n(&topic.name, topic.partitions));
+        let rows = self.rows.iter().zip(self.sources.layout.partitions());
         let mut partitions = Vec::with_capacity(self.rows.len());
-        partitions.extend(self.rows.iter().zip(topics).map(|(row, topic)| row.unpack(topic)));
+        partitions.extend(rows.map(|(row, (topic, partition))| row.unpack(topic, partition)));
         self.update.iter().for_each(|update| update.apply(&mut partitions));
         partitions
     }
@@ -108,7 +110,7 @@ impl GroupView {
     pub(super) fn unpack(&mut self) {
         let Some(packed) = self.packed.take() else { return };
         self.partitions = packed.partitions();
-        let Sources { group, metadata, speeds, reset, judged_at } = packed.sources;
+        let Sources { group, metadata, speeds, reset, judged_at, .. } = packed.sources;
         group::complete(self, &group, &speeds, PlanInputs { metadata: &metadata, reset }, judged_at);
         // Sorting by gain makes plans, which then lack the owner of each row.
         self.lazy_plan.forget();
@@ -177,7 +179,7 @@ impl GroupView {
 
     /// The ids of the brokers that lead its partitions.
     pub(crate) fn leaders(&self) -> Vec<i32> {
-        let packed = self.packed.iter().flat_map(|packed| &*packed.rows).map(PackedRow::leader);
+        let packed = self.packed.iter().flat_map(|packed| packed.sources.layout.partitions()).map(|(_, it)| it.leader);
         let mut leaders: Vec<i32> = self.partitions.iter().map(|row| row.leader).chain(packed).flatten().collect();
         leaders.sort_unstable();
         leaders.dedup();

@@ -1,10 +1,12 @@
-//! A partition of a group in a quarter of the room of its view. Nothing is lost but its topic and its judgement.
+//! A partition of a group in a fifth of the room of its view. Nothing is lost but its judgement, and what the layout has.
 
+use std::num::NonZero;
 use std::time::Duration;
 
 use crate::health::verdict::CommitSigns;
 use crate::health::{AgeTrend, Direction, Dormancy, Judgement, PartitionLag, Rate, TimeLag};
-use crate::model::{At, Name};
+use crate::model::At;
+use crate::monitor::layout::{PartitionLayout, TopicLayout};
 use crate::monitor::view::{PartitionRates, PartitionView};
 
 #[derive(Debug, Clone, PartialEq)]
@@ -19,27 +21,24 @@ pub(super) enum PackedRow {
 #[derive(Debug, Clone, PartialEq)]
 #[allow(clippy::struct_excessive_bools)] // each is a fact of its own
 pub(super) struct PlainRow {
-    partition: i32,
     commit: i64,
-    start: Option<i64>,
+    start: Option<Count>,
     end: i64,
     end_at: At,
-    stable: Option<i64>,
+    stable: Option<Count>,
     lag: u64,
     control_record: bool,
     time_lag: PackedAge,
     direction: Direction,
-    owner: Option<u32>,
-    subscribed: Option<bool>,
-    leader: i32,
-    written: Option<(f64, Millis)>,
-    consumed: Option<(f64, Millis)>,
+    /// Written and consumed records per second. A rate without a window is unknown.
+    rates: [f64; 2],
+    windows: [Option<Millis>; 2],
     in_flight: bool,
-    two_steps: Option<u64>,
+    two_steps: Option<Count>,
     awaits_commit: bool,
-    watched: Duration,
+    watched_ns: u64,
     silent: Millis,
-    patience: Duration,
+    patience_ns: u64,
     stalled_for: Millis,
     moves: bool,
     has_moved: bool,
@@ -69,18 +68,33 @@ struct Backlog {
     slowest_before: Option<f32>,
 }
 
+/// An offset or a number of records. It is stored plus one, so that `None` takes no room of its own.
 #[derive(Debug, Clone, Copy, PartialEq)]
-struct Millis(u32);
+struct Count(NonZero<u64>);
+
+impl Count {
+    fn of(count: impl TryInto<u64>) -> Option<Self> {
+        NonZero::<u64>::MIN.checked_add(count.try_into().ok()?).map(Self)
+    }
+
+    fn get(self) -> u64 {
+        self.0.get() - 1
+    }
+}
+
+/// Milliseconds, stored in the same way.
+#[derive(Debug, Clone, Copy, PartialEq)]
+struct Millis(NonZero<u32>);
 
 impl Millis {
     /// `None` if something would be lost.
     fn of(time: Duration) -> Option<Self> {
         let whole = u32::try_from(time.as_secs()).ok()?.checked_mul(1000)?.checked_add(time.subsec_millis())?;
-        time.subsec_nanos().is_multiple_of(1_000_000).then_some(Self(whole))
+        time.subsec_nanos().is_multiple_of(1_000_000).then_some(Self(NonZero::<u32>::MIN.checked_add(whole)?))
     }
 
     fn get(self) -> Duration {
-        Duration::from_millis(self.0.into())
+        Duration::from_millis(u64::from(self.0.get() - 1))
     }
 }
 
@@ -98,17 +112,10 @@ impl PackedRow {
         PlainRow::of(row).map_or_else(whole, Self::Plain)
     }
 
-    pub(super) fn unpack(&self, topic: &Name) -> PartitionView {
+    pub(super) fn unpack(&self, topic: &TopicLayout, partition: PartitionLayout) -> PartitionView {
         match self {
-            Self::Plain(row) => row.unpack(topic),
+            Self::Plain(row) => row.unpack(topic, partition),
             Self::Whole(row) => PartitionView::clone(row),
-        }
-    }
-
-    pub(super) fn leader(&self) -> Option<i32> {
-        match self {
-            Self::Plain(row) => Some(row.leader),
-            Self::Whole(row) => row.leader,
         }
     }
 }
@@ -119,7 +126,7 @@ impl PlainRow {
         let PartitionView {
             topic: _,
             judgement: _,
-            partition,
+            partition: _,
             commit: Some(commit),
             start,
             end: Some(end),
@@ -138,10 +145,10 @@ impl PlainRow {
             ref signs,
             unresolved: None,
             share: None,
-            owner,
+            owner: _,
             denied: false,
-            subscribed,
-            leader: Some(leader),
+            subscribed: _,
+            leader: _,
             ref rates,
         } = *row
         else {
@@ -198,15 +205,18 @@ impl PlainRow {
             slowest,
             slowest_before,
         };
-        let rate =
-            |rate: Option<Rate>| rate.map_or(Some(None), |it| Some(Some((it.per_second, Millis::of(it.window)?))));
+        let (start, stable) = (start.map(Count::of), stable.map(Count::of));
+        let (two_steps, windows) =
+            (two_steps.map(Count::of), [written, consumed].map(|rate| rate.map(|it| Millis::of(it.window))));
+        if [start, stable, two_steps].contains(&Some(None)) || windows.contains(&Some(None)) {
+            return None;
+        }
         Some(Self {
-            partition,
             commit,
-            start,
+            start: start.flatten(),
             end,
             end_at,
-            stable,
+            stable: stable.flatten(),
             lag,
             control_record,
             time_lag: match time_lag {
@@ -218,17 +228,14 @@ impl PlainRow {
                 TimeLag::Unknown => PackedAge::Unknown,
             },
             direction,
-            owner: owner.map(u32::try_from).transpose().ok()?,
-            subscribed,
-            leader,
-            written: rate(written)?,
-            consumed: rate(consumed)?,
+            rates: [written, consumed].map(|rate| rate.unwrap_or_default().per_second),
+            windows: windows.map(Option::flatten),
             in_flight,
-            two_steps,
+            two_steps: two_steps.flatten(),
             awaits_commit,
-            watched,
+            watched_ns: watched.as_nanos().try_into().ok()?,
             silent: Millis::of(silent)?,
-            patience,
+            patience_ns: patience.as_nanos().try_into().ok()?,
             stalled_for: Millis::of(stalled_for)?,
             moves,
             has_moved,
@@ -245,19 +252,12 @@ impl PlainRow {
         })
     }
 
-    fn unpack(&self, topic: &Name) -> PartitionView {
+    fn unpack(&self, topic: &TopicLayout, partition: PartitionLayout) -> PartitionView {
         let Self {
-            partition,
-            start,
-            stable,
             control_record,
             direction,
-            subscribed,
             in_flight,
-            two_steps,
             awaits_commit,
-            watched,
-            patience,
             moves,
             has_moved,
             repeats,
@@ -282,11 +282,14 @@ impl PlainRow {
             slowest,
             slowest_before,
         } = self.backlog.as_deref().copied().unwrap_or_default();
-        let [written, consumed] = [self.written, self.consumed]
-            .map(|it| it.map(|(per_second, window)| Rate { per_second, window: window.get() }));
+        let [written, consumed] =
+            [0, 1].map(|index| Some(Rate { per_second: self.rates[index], window: self.windows[index]?.get() }));
+        let [start, stable] = [self.start, self.stable].map(|offset| Some(offset?.get().cast_signed()));
+        let [watched, patience] = [self.watched_ns, self.patience_ns].map(Duration::from_nanos);
+        let two_steps = self.two_steps.map(Count::get);
         PartitionView {
-            topic: topic.clone(),
-            partition,
+            topic: topic.name.clone(),
+            partition: partition.number,
             commit: Some(self.commit),
             start,
             end: Some(self.end),
@@ -325,9 +328,9 @@ impl PlainRow {
                 arrives,
                 ..CommitSigns::default()
             },
-            owner: self.owner.map(|owner| owner as usize),
-            subscribed,
-            leader: Some(self.leader),
+            owner: partition.owner(),
+            subscribed: topic.subscribed,
+            leader: partition.leader,
             rates: PartitionRates {
                 written,
                 consumed,
