@@ -121,13 +121,11 @@ fn scrape(port: u16) -> Result<usize, String> {
         Ok(String::from_utf8_lossy(&text).into_owned())
     };
     let text = read().map_err(|e| e.to_string())?;
-    // kminion has no lag for groups that never had members, and no info for KIP-848 groups.
-    let series =
-        ["kminion_kafka_consumer_group_topic_lag{", "kminion_kafka_consumer_group_info{", "lagtop_group_lag_records{"];
+    let series = ["kminion_kafka_consumer_group_topic_lag{", "lagtop_group_lag_records{"];
     if series.iter().any(|name| text.contains(name)) {
         Ok(text.len())
     } else {
-        Err(format!("{} bytes without a group", text.len()))
+        Err(format!("{} bytes without a lag", text.len()))
     }
 }
 

@@ -186,6 +186,8 @@ final class Producing {
         if (coordinator == null) {
             Map<String, Object> config = clients.config(a);
             config.put("client.id", "__admin_client");
+            // A coordinator takes commits with a producer id for those of an open transaction.
+            config.put("enable.idempotence", "false");
             coordinator = producer(config);
         }
         return coordinator;
