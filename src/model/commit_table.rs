@@ -92,6 +92,8 @@ impl CommitTable {
     /// The rows of a topic. The caller must not leave them empty.
     fn rows_mut(&mut self, topic: &Name) -> &mut Vec<(i32, Commit)> {
         let index = self.topic_index(topic).unwrap_or_else(|index| {
+            // Most groups read one topic.
+            self.0.reserve_exact(1);
             self.0.insert(index, (topic.clone(), Vec::new()));
             index
         });

@@ -2,8 +2,9 @@
 //! their text are compared without reading it.
 
 use std::hash::BuildHasher;
-use std::sync::{Arc, LazyLock, Mutex, PoisonError};
+use std::sync::{LazyLock, Mutex, PoisonError};
 
+use arcstr::ArcStr;
 use hashbrown::HashTable;
 
 /// A longer text is rarely a name. A topic's has at most 249 bytes.
@@ -12,9 +13,9 @@ const MAX_BYTES: usize = 255;
 static NAMES: LazyLock<Mutex<Interner>> = LazyLock::new(Mutex::default);
 
 /// The shared copy of a text. Invalid UTF-8 becomes U+FFFD.
-pub(super) fn intern(bytes: &[u8]) -> Arc<str> {
+pub(super) fn intern(bytes: &[u8]) -> ArcStr {
     match bytes.len() {
-        0 => Arc::default(),
+        0 => ArcStr::default(),
         1..=MAX_BYTES => NAMES.lock().unwrap_or_else(PoisonError::into_inner).intern(bytes),
         _ => String::from_utf8_lossy(bytes).into(),
     }
@@ -22,24 +23,24 @@ pub(super) fn intern(bytes: &[u8]) -> Arc<str> {
 
 #[derive(Default)]
 struct Interner {
-    texts: HashTable<Arc<str>>,
+    texts: HashTable<ArcStr>,
     hasher: foldhash::fast::RandomState,
 }
 
 impl Interner {
-    fn intern(&mut self, bytes: &[u8]) -> Arc<str> {
+    fn intern(&mut self, bytes: &[u8]) -> ArcStr {
         let Self { texts, hasher } = self;
-        let (hash, rehash) = (hasher.hash_one(bytes), |text: &Arc<str>| hasher.hash_one(text.as_bytes()));
+        let (hash, rehash) = (hasher.hash_one(bytes), |text: &ArcStr| hasher.hash_one(text.as_bytes()));
         if let Some(known) = texts.find(hash, |text| text.as_bytes() == bytes) {
-            return Arc::clone(known);
+            return ArcStr::clone(known);
         }
         let Ok(text) = str::from_utf8(bytes) else { return String::from_utf8_lossy(bytes).into() };
         // Member ids come and go. Room for half as many again spreads the cost of a sweep over that many new names.
         if texts.len() == texts.capacity() {
-            texts.retain(|text| Arc::strong_count(text) > 1);
+            texts.retain(|text| ArcStr::strong_count(text) > Some(1));
             texts.reserve(texts.len() / 2 + 1, rehash);
         }
-        Arc::clone(texts.insert_unique(hash, text.into(), rehash).get())
+        ArcStr::clone(texts.insert_unique(hash, text.into(), rehash).get())
     }
 }
 
@@ -54,7 +55,7 @@ mod tests {
         for id in (0..10_000).map(|number| format!("member-{number}")) {
             assert_eq!(*interner.intern(id.as_bytes()), id);
         }
-        assert!(Arc::ptr_eq(&topic, &interner.intern(b"orders")));
+        assert!(ArcStr::ptr_eq(&topic, &interner.intern(b"orders")));
         assert!(interner.texts.capacity() < 100);
         assert_eq!(&*interner.intern(b"a\xff"), "a\u{fffd}");
     }

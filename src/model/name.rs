@@ -8,8 +8,8 @@ use std::borrow::{Borrow, Cow};
 use std::cmp::Ordering;
 use std::fmt::{self, Write};
 use std::hash::{Hash, Hasher};
-use std::sync::Arc;
 
+use arcstr::ArcStr;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
 use super::interner::intern;
@@ -17,22 +17,22 @@ use super::interner::intern;
 /// How an empty name is shown.
 const EMPTY: &str = "(empty)";
 
-/// Untrusted text. It is cheap to clone. `Ord` and `Eq` compare the raw UTF-8 text.
+/// Untrusted text. It is one word, and cheap to clone. `Ord` and `Eq` compare the raw UTF-8 text.
 #[derive(Clone, Eq)]
-pub struct Name(Arc<str>);
+pub struct Name(ArcStr);
 
 // Most equal names share their text, so comparing the addresses first saves a read from memory.
 impl PartialEq for Name {
     #[inline]
     fn eq(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.0, &other.0) || self.0 == other.0
+        ArcStr::ptr_eq(&self.0, &other.0) || self.0 == other.0
     }
 }
 
 impl Ord for Name {
     #[inline]
     fn cmp(&self, other: &Self) -> Ordering {
-        if Arc::ptr_eq(&self.0, &other.0) { Ordering::Equal } else { self.0.cmp(&other.0) }
+        if ArcStr::ptr_eq(&self.0, &other.0) { Ordering::Equal } else { self.0.cmp(&other.0) }
     }
 }
 
@@ -52,11 +52,7 @@ impl Hash for Name {
 impl Name {
     /// Wraps the raw text unchanged.
     pub fn new(raw: impl AsRef<str>) -> Self {
-        // About half of all names are empty, and the empty text takes no memory.
-        match raw.as_ref() {
-            "" => Self(Arc::default()),
-            raw => Self(Arc::from(raw)),
-        }
+        Self(raw.as_ref().into())
     }
 
     /// Wraps raw bytes. Invalid UTF-8 becomes U+FFFD.

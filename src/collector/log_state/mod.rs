@@ -50,7 +50,7 @@ type LogEnds<'a> = dyn Fn(&Name, i32) -> Option<i64> + 'a;
 #[derive(Debug, Default)]
 pub(crate) struct LogState {
     trust: Trust,
-    groups: HashMap<Name, LogGroup>,
+    groups: HashMap<Name, Box<LogGroup>>,
     shares: ShareLog,
     pub names: TopicNames,
     events: VecDeque<Waiting>,
@@ -268,7 +268,7 @@ impl LogState {
     }
 
     pub(super) fn group(&self, group: &Name) -> Option<&LogGroup> {
-        self.groups.get(group)
+        self.groups.get(group).map(Box::as_ref)
     }
 
     pub(super) fn group_mut(&mut self, group: &Name) -> &mut LogGroup {
@@ -289,7 +289,7 @@ impl LogState {
 
     /// Why the log may lack the newest records of this group. `None` if it does not, or if it was never read.
     pub(super) fn gap(&self, group: &Name) -> Option<LogGap> {
-        match self.groups.get(group) {
+        match self.group(group) {
             Some(LogGroup { undecodable: true, .. }) => Some(LogGap::Failed),
             Some(LogGroup { partition: Some(partition), .. }) => self.trust.gap(*partition),
             _ => self.trust.gap(self.partition(group)?),
@@ -384,7 +384,7 @@ impl LogState {
     /// What the log says about a group's past. It is forgotten here.
     pub(super) fn take_past(&mut self, group: &Name) -> GroupTrail {
         let commits = self.past.remove(group);
-        let known = self.groups.get(group);
+        let known = self.group(group);
         let held = known.map(LogGroup::held_since).unwrap_or_default();
         GroupTrail { commits, held, empty: known.and_then(|known| known.empty_since) }
     }

@@ -19,7 +19,7 @@ pub struct LazyPlan {
     /// The same, or what a new review chooses if the newest figures do not bear that out.
     held: OnceLock<Option<Arc<Held>>>,
     made: OnceLock<Option<Box<Placed>>>,
-    way: OnceLock<Option<Way>>,
+    way: OnceLock<Option<Box<Way>>>,
 }
 
 /// Why a view has the plan that it has.
@@ -145,7 +145,7 @@ impl GroupView {
     /// How to get the plan, or come close to it, with an assignor that Kafka ships. `None` if none beats the current
     /// assignment.
     pub fn way(&self) -> Option<&Way> {
-        self.lazy_plan.way.get_or_init(|| self.basis.as_ref()?.way(self.plan()?)).as_ref()
+        self.lazy_plan.way.get_or_init(|| self.basis.as_ref()?.way(self.plan()?).map(Box::new)).as_deref()
     }
 
     /// The owner of a partition under the plan, as an index into [`PlanView::members`]. `place` is an index into
