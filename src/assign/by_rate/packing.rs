@@ -47,7 +47,37 @@ pub(super) struct Goal {
 impl Goal {
     /// The records per second that a member lacks. Negative if it has room.
     fn shortfall(self, demand: Demand, capacity: f64) -> f64 {
-        demand.input + (demand.backlog * self.urgency - capacity).max(-self.usable * capacity)
+        demand.input + larger(demand.backlog * self.urgency - capacity, -self.usable * capacity)
+    }
+}
+
+/// `f64::max` in one instruction, for a `floor` that is a number.
+fn larger(value: f64, floor: f64) -> f64 {
+    if value > floor { value } else { floor }
+}
+
+/// What a member could give back in a step: nothing, or one of its candidates. The demands lie side by side, so that
+/// the compiler rates several steps at once.
+#[derive(Default)]
+struct Returns {
+    count: usize,
+    partitions: [Option<u32>; CANDIDATES + 1],
+    inputs: [f64; CANDIDATES + 1],
+    backlogs: [f64; CANDIDATES + 1],
+}
+
+impl Returns {
+    fn fill(&mut self, candidates: impl Iterator<Item = u32>, demands: &[Demand]) {
+        self.count = 1;
+        for partition in candidates {
+            Demand { input: self.inputs[self.count], backlog: self.backlogs[self.count] } = demands[partition as usize];
+            self.partitions[self.count] = Some(partition);
+            self.count += 1;
+        }
+    }
+
+    fn demands(&self) -> impl Iterator<Item = Demand> {
+        self.inputs[..self.count].iter().zip(&self.backlogs).map(|(&input, &backlog)| Demand { input, backlog })
     }
 }
 
@@ -299,21 +329,35 @@ impl<'a> Packing<'a> {
         let candidates = |member: u32| {
             let held = &self.held[member as usize];
             let stride = held.len().div_ceil(CANDIDATES).max(1);
-            held.iter().copied().skip(self.turn % stride).step_by(stride)
+            held[self.turn % stride..].iter().copied().step_by(stride)
         };
-        let excess = |member: u32, more| weights[member as usize] * self.shortfall_with(member, more, goal).max(0.0);
+        let excess = |member: u32| {
+            let member = member as usize;
+            let (weight, load, capacity) = (weights[member], self.loads[member], self.of.capacities[member]);
+            move |more: Demand| weight * larger(goal.shortfall(load + more, capacity), 0.0)
+        };
         let (mut best, mut best_value) = (None, 1e-9 * self.of.capacities[from as usize]);
+        let (offered, giver) = (candidates(from), excess(from));
+        let (mut returns, mut gains) = (Returns::default(), [0.0; CANDIDATES + 1]);
         for to in partners.chain(others.filter(|_| is_large)).filter(|to| *to != from) {
-            let before = excess(from, Demand::default()) + excess(to, Demand::default());
-            for partition in candidates(from) {
-                for back in std::iter::once(None).chain(candidates(to).map(Some)) {
-                    *tried += 1;
-                    let step = Step { partition, to, back };
-                    let transfer = self.transfer(step);
-                    let gain = before - excess(from, Demand::default() - transfer) - excess(to, transfer);
+            let (receiver, backs) = (excess(to), candidates(to));
+            let before = giver(Demand::default()) + receiver(Demand::default());
+            *tried += offered.len() * (1 + backs.len());
+            // No step gains more than the excess of both.
+            if before <= best_value {
+                continue;
+            }
+            returns.fill(backs, &self.of.demands);
+            for partition in offered.clone() {
+                let demand = self.of.demands[partition as usize];
+                for (gain, back) in gains.iter_mut().zip(returns.demands()) {
+                    *gain = before - giver(back - demand) - receiver(demand - back);
+                }
+                for (&gain, &back) in gains[..returns.count].iter().zip(&returns.partitions) {
                     if gain <= best_value {
                         continue;
                     }
+                    let step = Step { partition, to, back };
                     let value = gain / (1.0 + self.added_moves(step).max(0) as f64);
                     if value > best_value && self.is_allowed(step) {
                         (best, best_value) = (Some(step), value);
