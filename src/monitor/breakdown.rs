@@ -1,6 +1,6 @@
 //! All groups broken down by topic, host or broker: who reads a topic, what runs on a host, what a broker serves.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use super::view::{GroupView, MemberView, PartitionView, Rates, View};
 use crate::health::{Judgement, LagTotals, Rate, Severity, TimeLag, Verdict};
@@ -48,9 +48,8 @@ pub struct Slice {
 struct Draft {
     slice: Slice,
     times: Vec<TimeLag>,
-    consumed: Vec<Option<Rate>>,
-    /// The partitions, with the rate at which records are written to each.
-    written: BTreeMap<(Name, i32), Option<Rate>>,
+    /// The partitions of each topic in order, with the rate at which records are written to each.
+    written: BTreeMap<Name, Vec<(i32, Option<Rate>)>>,
 }
 
 impl Draft {
@@ -62,12 +61,26 @@ impl Draft {
     }
 
     fn partition(&mut self, partition: &PartitionView) {
-        self.slice.totals.add(&partition.lag);
-        self.slice.totals.doubt(partition.doubtful);
-        self.times.extend(partition.lag.records().map(|_| partition.time_lag));
-        self.consumed.push(partition.rates.consumed);
-        let written = self.written.entry((partition.topic.clone(), partition.partition)).or_default();
-        *written = written.or(partition.rates.written);
+        self.partitions(&partition.topic, std::slice::from_ref(partition));
+    }
+
+    fn partitions(&mut self, topic: &Name, partitions: &[PartitionView]) {
+        let written = self.written.entry(topic.clone()).or_default();
+        for partition in partitions {
+            self.slice.totals.add(&partition.lag);
+            self.slice.totals.doubt(partition.doubtful);
+            self.times.extend(partition.lag.records().map(|_| partition.time_lag));
+            self.slice.rates.consumed = Rate::sum([self.slice.rates.consumed, partition.rates.consumed]);
+            let (number, rate) = (partition.partition, partition.rates.written);
+            if written.last().is_none_or(|(last, _)| *last < number) {
+                written.push((number, rate));
+                continue;
+            }
+            match written.binary_search_by_key(&number, |(known, _)| *known) {
+                Ok(index) => written[index].1 = written[index].1.or(rate),
+                Err(index) => written.insert(index, (number, rate)),
+            }
+        }
     }
 
     fn judged(&mut self, judgement: &Judgement) {
@@ -78,9 +91,12 @@ impl Draft {
     fn finish(self, name: Name) -> Slice {
         Slice {
             name,
-            partitions: self.written.len(),
+            partitions: self.written.values().map(Vec::len).sum(),
             time_lag: TimeLag::longest(self.times),
-            rates: Rates { written: Rate::sum(self.written.into_values()), consumed: Rate::sum(self.consumed) },
+            rates: Rates {
+                written: Rate::sum(self.written.values().flatten().map(|(_, rate)| *rate)),
+                ..self.slice.rates
+            },
             ..self.slice
         }
     }
@@ -102,16 +118,18 @@ impl View {
     fn by_topic(&self) -> Vec<Slice> {
         let mut drafts = Drafts::default();
         for (place, group) in self.groups.iter().map(GroupView::to_unpacked).enumerate() {
-            let mut members: BTreeMap<&Name, BTreeSet<usize>> = BTreeMap::new();
-            for partition in &group.partitions {
-                let draft = drafts.of(partition.topic.clone());
+            for partitions in group.partitions.chunk_by(|a, b| a.topic == b.topic) {
+                let topic = &partitions[0].topic;
+                let draft = drafts.of(topic.clone());
                 draft.group(place, &group);
-                draft.partition(partition);
-                draft.judged(&partition.judgement);
-                members.entry(&partition.topic).or_default().extend(partition.owner);
-            }
-            for (topic, members) in members {
-                drafts.of(topic.clone()).slice.members += members.len();
+                draft.partitions(topic, partitions);
+                for partition in partitions {
+                    draft.judged(&partition.judgement);
+                }
+                let mut owners: Vec<usize> = partitions.iter().filter_map(|partition| partition.owner).collect();
+                owners.sort_unstable();
+                owners.dedup();
+                draft.slice.members += owners.len();
             }
         }
         drafts.finish(|topic| topic)

@@ -27,7 +27,8 @@ pub struct SliceRow<'a> {
 
 /// The topics of a group that has several, the largest lag first.
 pub(crate) fn topics_of(group: &Arc<GroupView>) -> Vec<Slice> {
-    if group.topic_summaries().len() < 2 {
+    let rows = &group.unpacked().partitions;
+    if rows.first().map(|row| &row.topic) == rows.last().map(|row| &row.topic) {
         return Vec::new();
     }
     let mut topics = View { groups: vec![Arc::clone(group)], ..View::default() }.by(Breakdown::Topics);

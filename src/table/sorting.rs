@@ -74,10 +74,21 @@ impl<T: Table> Sort<T> {
 
     /// The items in the order of their rows. Equal rows keep their order.
     pub(crate) fn sorted<'a, I>(self, rows: impl Iterator<Item = (I, T::Row<'a>)>) -> Vec<I> {
-        let mut keyed: Vec<(I, SortKey)> = rows.map(|(item, row)| (item, self.key(row))).collect();
-        keyed.sort_by(|(_, a), (_, b)| a.compare(b, self.descending()));
-        keyed.into_iter().map(|(item, _)| item).collect()
+        let (mut items, keys): (Vec<_>, Vec<_>) = rows.map(|(item, row)| (Some(item), self.key(row))).unzip();
+        order(&keys, self.descending()).into_iter().filter_map(|index| items[index].take()).collect()
     }
+}
+
+/// The indexes of the keys in order. Equal keys keep theirs.
+fn order(keys: &[SortKey], descending: bool) -> Vec<usize> {
+    let abbreviated = keys.iter().enumerate().map(|(index, key)| Some((key.abbreviated(descending)?, index)));
+    if let Some(mut abbreviated) = abbreviated.collect::<Option<Vec<_>>>() {
+        abbreviated.sort_by_key(|(key, _)| *key);
+        return abbreviated.into_iter().map(|(_, index)| index).collect();
+    }
+    let mut order: Vec<usize> = (0..keys.len()).collect();
+    order.sort_by(|a, b| keys[*a].compare(&keys[*b], descending));
+    order
 }
 
 /// A value to sort by.
@@ -141,6 +152,17 @@ impl SortKey {
         Self { then: then.map(whole), ..self }
     }
 
+    /// A word that ascends as [`Self::compare`] does, if the key fits into one. Words sort several times as fast.
+    fn abbreviated(&self, descending: bool) -> Option<i64> {
+        match (&self.value, self.then) {
+            (None, None) => Some(i64::MAX),
+            (Some(Value::Number(number)), None) => {
+                i64::try_from(if descending { !number } else { *number }).ok().filter(|word| *word < i64::MAX)
+            }
+            _ => None,
+        }
+    }
+
     pub(crate) fn compare(&self, other: &Self, descending: bool) -> Ordering {
         known_first(self.value.as_ref(), other.value.as_ref(), descending)
             .then_with(|| known_first(self.then, other.then, descending))
@@ -156,5 +178,25 @@ fn known_first<T: Ord>(a: Option<T>, b: Option<T>, descending: bool) -> Ordering
         (Some(a), Some(b)) if descending => b.cmp(&a),
         (Some(a), Some(b)) => a.cmp(&b),
         (a, b) => b.is_some().cmp(&a.is_some()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn abbreviated_keys_give_the_same_order() {
+        let numbers = [0, 1, -1, 7, i64::MAX.into(), i64::MIN.into(), i128::MAX];
+        let mut random = fastrand::Rng::with_seed(1);
+        for _ in 0..2000 {
+            let mut number = |choices| numbers.get(random.usize(..choices)).copied();
+            let keys: Vec<SortKey> = (0..4).map(|_| SortKey::number(number(9)).then(number(60))).collect();
+            for descending in [false, true] {
+                let mut expected = vec![0, 1, 2, 3];
+                expected.sort_by(|a: &usize, b| keys[*a].compare(&keys[*b], descending));
+                assert_eq!(order(&keys, descending), expected, "{keys:?}");
+            }
+        }
     }
 }

@@ -142,18 +142,24 @@ impl<K: Ord + Clone> List<K> {
 
     /// Replaces the rows. With `hold`, rows that were there before keep their order on screen.
     pub fn replace(&mut self, sorted: Vec<(K, usize)>, hold: bool) {
-        if hold && !self.rows.is_empty() {
+        if !hold || self.rows.is_empty() {
+            self.rows = sorted;
+        } else if !self.has_same_rows(&sorted) {
             let mut places: BTreeMap<&K, usize> = sorted.iter().map(|(key, place)| (key, *place)).collect();
             let kept = std::mem::take(&mut self.rows);
             let kept = kept.into_iter().filter_map(|(key, _)| places.remove(&key).map(|place| (key, place)));
             let mut rows: Vec<(K, usize)> = kept.collect();
             rows.extend(sorted.iter().filter(|(key, _)| places.contains_key(key)).cloned());
             self.rows = rows;
-        } else {
-            self.rows = sorted;
         }
         let found = self.selected.as_ref().and_then(|selected| self.rows.iter().position(|(key, _)| key == selected));
         self.select(if self.first { 0 } else { found.unwrap_or(self.index) });
+    }
+
+    /// Whether these are its rows, with the same indexes in the view, in any order.
+    fn has_same_rows(&self, rows: &[(K, usize)]) -> bool {
+        let keys: foldhash::HashMap<usize, &K> = rows.iter().map(|(key, index)| (*index, key)).collect();
+        self.rows.len() == rows.len() && self.rows.iter().all(|(key, index)| keys.get(index) == Some(&key))
     }
 
     /// Selects the row with this identity, or the first row if there is none.
