@@ -43,6 +43,9 @@ impl<'a> GroupRow<'a> {
     }
 }
 
+/// The column that needs the plan of each group.
+pub(crate) const PLAN_COLUMN: &str = "by-lag";
+
 type C = Column<Groups>;
 
 impl Table for Groups {
@@ -110,7 +113,7 @@ impl Table for Groups {
         })
         .up('a', |it| it.group.assignor.as_ref().map_or_else(SortKey::default, SortKey::text))
         .shrinks_to(10),
-        C::new("by-lag", "BY LAG", Optional(3), plan)
+        C::new(PLAN_COLUMN, "BY LAG", Optional(3), plan)
             .titled(|_, cx| cx.view.assignor.column().into())
             .down('y', |it| SortKey::number(it.group.gain()))
             .shrinks_to(10),

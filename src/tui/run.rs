@@ -227,7 +227,7 @@ impl Dashboard {
         self.draw()?;
         let mut drawn = Instant::now();
         let mut due = false;
-        let (mut summing, mut answering) = (JoinSet::new(), JoinSet::new());
+        let (mut summing, mut answering, mut ranking) = (JoinSet::new(), JoinSet::new(), JoinSet::new());
         loop {
             if answering.is_empty()
                 && let Some(work) = self.state.begin_answering()
@@ -238,6 +238,12 @@ impl Dashboard {
                 && let Some(work) = self.state.begin_summing()
             {
                 summing.spawn_blocking(work);
+            }
+            if ranking.is_empty()
+                && let Some(work) = self.state.begin_ranking()
+            {
+                ranking.spawn_blocking(work);
+                due = true;
             }
             // Signals first, then keys: a flood of frames must not delay the keys.
             let next = tokio::select! {
@@ -252,6 +258,10 @@ impl Dashboard {
                 Some(summed) = summing.join_next() => {
                     self.state.take_summed(summed?);
                     self.act(Action::Tick, Next::Draw)?
+                }
+                Some(ranked) = ranking.join_next() => {
+                    self.state.take_ranked(ranked?);
+                    self.act(Action::Tick, Next::DrawLater)?
                 }
                 Some(update) = self.worker.updates.recv() => match update {
                     Update::Groups(groups) => {

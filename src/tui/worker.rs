@@ -87,7 +87,8 @@ impl Task {
                 Event::Control(control) => self.deck.control(control, &self.monitor),
                 Event::Answer(answer) => {
                     if let Answer::Moment(moment) = &answer {
-                        moment.view.groups.iter().for_each(prepare);
+                        let on_screen = self.on_screen.borrow().clone();
+                        prepare(&moment.view, &on_screen);
                     }
                     let _ = self.updates.blocking_send(Update::Past(answer));
                 }
@@ -121,11 +122,7 @@ impl Task {
         }
         if is_changed {
             let view = self.monitor.view();
-            view.groups.iter().for_each(prepare);
-            let shown = on_screen.iter().filter_map(|id| view.groups.binary_search_by(|it| it.id.cmp(id)).ok());
-            for group in shown.map(|index| &view.groups[index]).filter(|it| tells_plan(it)) {
-                group.unpacked().plan();
-            }
+            prepare(&view, &on_screen);
             let _ = self.updates.blocking_send(Update::View(Box::new(view)));
         }
     }
@@ -134,8 +131,10 @@ impl Task {
         self.deck.keep(&frame);
         let (is_shown, mut batch) = (frame.is_shown(), Vec::new());
         self.monitor.fold_streaming(frame, &mut |group| {
-            prepare(group);
-            batch.push(Arc::clone(group));
+            // A large group waits for the view, so that only the last of several waiting polls is planned for.
+            if !(is_large(group) && has_backlog(group)) {
+                batch.push(Arc::clone(group));
+            }
             if batch.len() == BATCH_GROUPS {
                 let _ = self.updates.blocking_send(Update::Groups(std::mem::take(&mut batch)));
             }
@@ -146,12 +145,23 @@ impl Task {
     }
 }
 
-/// Makes what a screen would have to wait for. A small group, or one without a backlog, has nothing of that kind.
-pub(super) fn prepare(group: &Arc<GroupView>) {
-    let size = group.partition_count().max(group.metrics.as_ref().map_or(0, |metrics| metrics.loads.len()));
-    let has_backlog = group.drains.is_some_and(|drains| drains.group.drain != Drain::Done);
-    if size >= LARGE_GROUP && has_backlog {
-        group.plan();
-        group.unpacked().prepare();
+fn is_large(group: &GroupView) -> bool {
+    group.partition_count().max(group.metrics.as_ref().map_or(0, |metrics| metrics.loads.len())) >= LARGE_GROUP
+}
+
+fn has_backlog(group: &GroupView) -> bool {
+    group.drains.is_some_and(|drains| drains.group.drain != Drain::Done)
+}
+
+/// Makes the plans and the advice that a screen would have to wait for. `on_screen` is sorted.
+pub(super) fn prepare(view: &View, on_screen: &[Name]) {
+    for group in &view.groups {
+        let is_shown = on_screen.binary_search(&group.id).is_ok();
+        // Without a backlog, only a group that is too large to be packed takes long.
+        if is_large(group) && (has_backlog(group) || is_shown && group.packed.is_none()) {
+            group.unpacked().prepare();
+        } else if is_shown && tells_plan(group) {
+            group.unpacked().plan();
+        }
     }
 }

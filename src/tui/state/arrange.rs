@@ -3,9 +3,7 @@
 use std::sync::Arc;
 
 use crate::monitor::view::{GroupView, View};
-use crate::table::members::MemberRow;
-use crate::table::partitions::PartitionRow;
-use crate::table::slices::{SliceRow, topics_of};
+use crate::table::slices::SliceRow;
 use crate::tui::state::list::List;
 use crate::tui::state::{Screen, State, event_rows};
 use crate::wording::selection::may_read_selected_topics;
@@ -44,7 +42,7 @@ impl State {
         let (now, prompted) = (self.now, self.prompt.is_some());
         let holds = |holds: bool| hold && (holds || prompted);
         let hold_groups = holds(self.groups.holds(now));
-        self.index.sort(&self.view.groups, self.group_sort);
+        self.index.sort(&self.view.groups, self.group_sort, self.summing);
         self.index.filter(&self.view.groups, &self.groups.filter);
         // With thousands of groups, most polls change none of the rows.
         if !hold || self.held || self.groups.filter.only_marked || self.index.is_stale() {
@@ -84,21 +82,6 @@ impl State {
             _ => {}
         }
         self.held = hold_groups || hold_members || hold_partitions || hold_slices;
-    }
-
-    /// Rebuilds the members and partitions of the group on screen.
-    fn arrange_shown(&mut self, hold_members: bool, hold_partitions: bool) {
-        let group = self.shown_group();
-        let members = group.into_iter().flat_map(MemberRow::all).filter(|row| self.members.filter.accepts(row));
-        let members = self.member_sort.sorted(members.map(|row| ((row.member.id.clone(), row.index), row)));
-        let partitions =
-            group.into_iter().flat_map(PartitionRow::all).filter(|row| self.partitions.filter.accepts(row));
-        let partitions =
-            partitions.map(|row| (((row.partition.topic.clone(), row.partition.partition), row.index), row));
-        let partitions = self.partition_sort.sorted(partitions);
-        self.topics = group.and_then(|group| self.view.group(&group.id)).map(topics_of).unwrap_or_default();
-        self.members.replace(members, hold_members);
-        self.partitions.replace(partitions, hold_partitions);
     }
 
     /// Shows the members and partitions of the newly selected group.

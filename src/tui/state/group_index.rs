@@ -8,9 +8,11 @@ use std::sync::Arc;
 
 use crate::model::{At, Name};
 use crate::monitor::view::{GroupView, Tally, TallyPart};
-use crate::table::groups::{GroupRow, Groups};
+use crate::table::groups::Groups;
 use crate::table::sorting::{Sort, SortKey};
+use crate::tui::state::breakdown::Summing;
 use crate::tui::state::filter::{self, Filter};
+use crate::tui::state::ranking::Ranking;
 
 /// What is known of a group until it changes.
 #[derive(Debug, Clone, Default)]
@@ -25,9 +27,9 @@ struct Known {
 }
 
 impl Known {
-    fn new(group: &GroupView, sort: Sort<Groups>, filter: &Filter) -> Self {
+    fn new(group: &GroupView, key: SortKey, filter: &Filter) -> Self {
         Self {
-            key: sort.key(GroupRow::of(group)),
+            key,
             found: filter.finds(group),
             texts: OnceCell::new(),
             tally: TallyPart::of(group),
@@ -49,6 +51,7 @@ pub(crate) struct GroupIndex {
     /// The indexes of all groups, sorted.
     order: Vec<usize>,
     sort: Sort<Groups>,
+    pub(super) ranking: Ranking,
     /// The text of the filter that `found` is about.
     filter: String,
     /// The rows on screen are not those of this index.
@@ -73,6 +76,7 @@ impl GroupIndex {
         {
             return;
         }
+        self.ranking.outdate();
         let old = std::mem::take(&mut self.known);
         let mut old = before.iter().zip(old).peekable();
         self.known.reserve(groups.len());
@@ -80,7 +84,7 @@ impl GroupIndex {
             while old.next_if(|(before, _)| !Arc::ptr_eq(before, group) && before.id < group.id).is_some() {}
             let unchanged = old.next_if(|(before, _)| Arc::ptr_eq(before, group));
             let known = unchanged.map(|(_, known)| known);
-            self.known.push(known.unwrap_or_else(|| Known::new(group, self.sort, filter)));
+            self.known.push(known.unwrap_or_else(|| Known::new(group, self.ranking.key(group, self.sort), filter)));
         }
         if self.order.len() != groups.len() {
             self.order = (0..groups.len()).collect();
@@ -91,21 +95,26 @@ impl GroupIndex {
     /// Takes in one group ahead of its view.
     pub(crate) fn replace(&mut self, index: usize, group: &GroupView, filter: &Filter) {
         if let Some(known) = self.known.get_mut(index) {
-            (*known, self.unsorted) = (Known::new(group, self.sort, filter), true);
+            (*known, self.unsorted) = (Known::new(group, self.ranking.key(group, self.sort), filter), true);
         }
     }
 
     /// Sorts by another column, or in another direction.
-    pub(crate) fn sort(&mut self, groups: &[Arc<GroupView>], sort: Sort<Groups>) {
-        if sort.by != self.sort.by {
-            for (known, group) in self.known.iter_mut().zip(groups) {
-                known.key = sort.key(GroupRow::of(group));
-            }
-        }
-        if sort != self.sort {
-            self.sort = sort;
+    pub(super) fn sort(&mut self, groups: &[Arc<GroupView>], sort: Sort<Groups>, summing: Summing) {
+        let before = std::mem::replace(&mut self.sort, sort);
+        if sort.by != before.by {
+            self.ranking = Ranking::new(sort, summing);
+            self.update_keys(groups);
+        } else if sort != before {
             self.arrange();
         }
+    }
+
+    pub(super) fn update_keys(&mut self, groups: &[Arc<GroupView>]) {
+        for (known, group) in self.known.iter_mut().zip(groups) {
+            known.key = self.ranking.key(group, self.sort);
+        }
+        self.arrange();
     }
 
     /// Gathers what a filter searches, so that the first letter is answered as quickly as the next ones.

@@ -12,9 +12,11 @@ pub(super) mod filter;
 pub(super) mod foresight;
 pub(super) mod freshness;
 pub(super) mod group_index;
+mod group_rows;
 pub(super) mod list;
 pub(super) mod narration;
 pub(super) mod palette;
+mod ranking;
 pub(super) mod searched;
 pub(super) mod selected;
 pub(super) mod travel;
@@ -46,6 +48,7 @@ use crate::tui::state::event_rows::{EventKey, EventLineKey};
 use crate::tui::state::filter::Filter;
 use crate::tui::state::foresight::Foreseen;
 use crate::tui::state::group_index::GroupIndex;
+use crate::tui::state::group_rows::GroupRows;
 use crate::tui::state::list::{AnyList, List};
 use crate::tui::state::narration::Narration;
 use crate::tui::state::palette::Palette;
@@ -160,6 +163,7 @@ pub struct State {
     pub members: List<Name>,
     /// The topics of the group on screen, if it has several.
     pub(in crate::tui) topics: Vec<Slice>,
+    pub(in crate::tui) group_rows: GroupRows,
     pub partitions: List<(Name, i32)>,
     pub problems: List<ProblemKey>,
     pub rebalances: List<EventLineKey>,
@@ -240,6 +244,7 @@ impl State {
             summing: breakdown::Summing::Inline,
             members: List::default(),
             topics: Vec::new(),
+            group_rows: GroupRows::default(),
             partitions: List::default(),
             problems: List::default(),
             rebalances: List::default(),

@@ -1,4 +1,6 @@
-//! The thread that draws makes no plan and no advice for a large group.
+//! The thread that draws makes no plan and no advice for a large group, and none to sort by.
+
+use std::sync::Arc;
 
 use super::*;
 use crate::frame::{Frame, Hello, Stamped};
@@ -7,20 +9,20 @@ use crate::model::{
     Topic, TopicOffsets,
 };
 use crate::monitor::Monitor;
+use crate::monitor::view::GroupView;
 
-const PARTITIONS: i32 = 200;
-
-/// A poll of four members that read 10 records a second from each partition. The first one's receive twice as many.
-fn poll(second: i64) -> Frame {
+/// A poll of four members that read 10 records a second from each partition. The first one's receive `input`.
+fn poll(second: i64, count: i32, input: i64) -> Frame {
+    let each = count / 4;
     let at = At(second * 1000);
     let member = |number: i32| Member {
         id: format!("m-{number}").into(),
         subscription: Some(vec!["t".into()].into()),
-        assignment: Some([("t".into(), (50 * number..50 * (number + 1)).collect())].into()),
+        assignment: Some([("t".into(), (each * number..each * (number + 1)).collect())].into()),
         ..Member::default()
     };
     let members = (0..4).map(member).collect();
-    let commits = (0..PARTITIONS).map(|number| (number, Commit { offset: 10 * second, ..Commit::default() }));
+    let commits = (0..count).map(|number| (number, Commit { offset: 10 * second, ..Commit::default() }));
     let group = Group {
         kind: GroupKind::Classic,
         description: Some(Description { state: GroupState::Stable, members, ..Description::default() }),
@@ -29,8 +31,8 @@ fn poll(second: i64) -> Frame {
         commits_at: Some(at),
         ..Group::default()
     };
-    let partitions = vec![Partition { leader: Some(1), ..Partition::default() }; PARTITIONS as usize];
-    let values = (0..PARTITIONS).map(|number| Some(second * if number < 50 { 20 } else { 10 })).collect();
+    let partitions = vec![Partition { leader: Some(1), ..Partition::default() }; count as usize];
+    let values = (0..count).map(|number| Some(second * if number < each { input } else { 10 })).collect();
     let offsets = TopicOffsets { end: Some(Column { at, values, ..Column::default() }), ..TopicOffsets::default() };
     let body = Snapshot {
         listing: Some(Listing { complete: true, ..Listing::default() }),
@@ -42,23 +44,67 @@ fn poll(second: i64) -> Frame {
     Frame::Full(Stamped { at, body })
 }
 
-#[test]
-fn drawing_an_overloaded_group_leaves_nothing_to_make() {
+fn view_of(partitions: i32, input: i64) -> View {
     let mut monitor = Monitor::default().packing();
     monitor.fold(Frame::Hello(Hello::default()));
-    (0..240).step_by(5).for_each(|second| monitor.fold(poll(second)));
-    let view = monitor.view();
+    (0..240).step_by(5).for_each(|second| monitor.fold(poll(second, partitions, input)));
+    monitor.view()
+}
+
+#[test]
+fn drawing_an_overloaded_group_leaves_nothing_to_make() {
+    let view = view_of(200, 20);
+    assert_prepared(&view, &[]);
+    assert!(!view.groups[0].unpacked().advice().is_empty());
+}
+
+#[test]
+fn drawing_a_group_that_keeps_up_leaves_nothing_to_make() {
+    assert_prepared(&view_of(600, 10), &["g".into()]);
+}
+
+#[test]
+fn sorting_by_gain_makes_plans_elsewhere() {
+    let view = || {
+        let mut view = view_of(8, 20);
+        view.groups.insert(0, Arc::new(GroupView { id: "even".into(), ..(*view_of(8, 10).groups[0]).clone() }));
+        view
+    };
+    let first = |bench: &Bench| bench.state.groups.visible().next().unwrap().0.to_string();
+    let [mut deferred, mut inline] = [view(), view()].map(|view| Bench::with(view, (160, 50)));
+    deferred.state.summing = crate::tui::state::breakdown::Summing::Due;
+    assert!(deferred.state.begin_ranking().is_none());
+    deferred.go("sy");
+    inline.go("sy");
+    let plans = format!("{:?}", deferred.state.view.groups[1].lazy_plan);
+    assert!(plans.contains("made: OnceLock(<uninit>)"), "{plans}");
+    assert_eq!([first(&deferred), first(&inline)], ["even", "g"]);
+
+    let work = deferred.state.begin_ranking().unwrap();
+    deferred.state.take_ranked(work());
+    assert!(deferred.state.begin_ranking().is_none());
+    assert_eq!(first(&deferred), "g");
+
+    deferred.act(Action::View(Box::new(view())));
+    assert_eq!(first(&deferred), "g", "the order stays until the next one is known");
+    let late = deferred.state.begin_ranking().unwrap();
+    deferred.go("sg");
+    deferred.state.take_ranked(late());
+    assert_eq!(first(&deferred), "even");
+}
+
+fn assert_prepared(view: &View, on_screen: &[Name]) {
     let group = &view.groups[0];
     // What is made on demand prints as `<uninit>` until then.
-    let unmade = || format!("{group:?}").matches("<uninit>").count();
-    let unprepared = unmade();
-    crate::tui::worker::prepare(group);
-    let prepared = unmade();
-    assert!(prepared != unprepared && !group.unpacked().advice().is_empty());
+    let printed = || format!("{group:?}");
+    let unprepared = printed();
+    crate::tui::worker::prepare(view, on_screen);
+    let prepared = printed();
+    assert!(prepared != unprepared, "nothing was made");
     let mut bench = Bench::with(view.clone(), (160, 50));
     for keys in ["", "\n", "\t", "\n"] {
         bench.go(keys);
         bench.buffer();
-        assert_eq!(unmade(), prepared, "after {keys:?}");
+        assert!(printed() == prepared, "more was made after {keys:?}");
     }
 }
