@@ -16,7 +16,7 @@ use super::watcher::{Watcher, lagtop, once};
 use super::{Arguments, INTERVAL};
 
 /// Enough keys for several polls.
-const KEYS: usize = 1000;
+const KEYS: usize = 400;
 
 /// Prints what each program takes from its start to its figures. The programs take turns. Each group has
 /// `members` members.
@@ -75,10 +75,15 @@ pub(crate) fn keys(terminal: &mut Terminal) {
         // In a list of one group, the keys would change nothing.
         terminal.press("\r");
     }
-    let mut times: Vec<f64> = (0..KEYS).map(|number| answered(terminal, ["j", "k"][number % 2])).collect();
+    println!("\nFrom a key to the answer: {}", of_keys(terminal, &["j", "k"]));
+}
+
+/// Presses these keys in turn, and says how soon they were answered. Each must change the screen.
+pub(crate) fn of_keys(terminal: &mut Terminal, keys: &[&str]) -> String {
+    let mut times: Vec<f64> = keys.iter().cycle().take(KEYS).map(|key| answered(terminal, key)).collect();
     times.sort_by(f64::total_cmp);
     let [median, most, all] = [KEYS / 2, KEYS * 99 / 100, KEYS - 1].map(|index| times[index]);
-    println!("\nFrom a key to the answer: median {median:.1} ms, 99 % {most:.1} ms, longest {all:.1} ms");
+    format!("median {median:.1} ms, 99 % {most:.1} ms, longest {all:.1} ms")
 }
 
 /// The milliseconds from a key to the first byte that follows.

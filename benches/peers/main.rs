@@ -9,6 +9,7 @@ mod latency;
 mod process;
 mod quiet;
 mod side_by_side;
+mod simulated;
 #[path = "../../tests/support/mod.rs"]
 mod support;
 mod watcher;
@@ -52,7 +53,7 @@ struct Arguments {
     /// Also run Apache's ConsumerGroupCommand.
     #[arg(long)]
     apache: bool,
-    /// Workloads: N, storm-N, dormant-N or large with faked members, a or b with real consumers, past, quiet.
+    /// Workloads: N, storm-N, dormant-N or large with faked members, a or b with real consumers, keys, past, quiet.
     #[arg(long, default_value = "100", value_delimiter = ',')]
     workload: Vec<String>,
     /// How long the programs watch, in seconds.
@@ -81,6 +82,7 @@ fn main() {
         match workload.as_str() {
             "a" => measure(A, &arguments),
             "b" => measure(B, &arguments),
+            "keys" => simulated::measure(&arguments),
             "past" => measure_past(arguments.rounds),
             "quiet" => quiet::measure(&cluster().1, Duration::from_secs(arguments.window)),
             other => measure_fleet(Fleet::parse(other).expect("a workload that --help names"), &arguments),

@@ -87,6 +87,6 @@ pub(crate) fn first_verdicts(bootstrap: &str, proxy: &Proxy, arguments: &Argumen
     }
 }
 
-fn name(binary: &Path) -> String {
+pub(crate) fn name(binary: &Path) -> String {
     binary.file_name().unwrap_or_default().to_string_lossy().into_owned()
 }
