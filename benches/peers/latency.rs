@@ -16,7 +16,7 @@ use super::watcher::{Watcher, lagtop, once};
 use super::{Arguments, INTERVAL};
 
 /// Enough keys for several polls.
-const KEYS: usize = 400;
+const KEYS: usize = 1000;
 
 /// Prints what each program takes from its start to its figures. The programs take turns. Each group has
 /// `members` members.

@@ -152,7 +152,7 @@ impl SortKey {
         Self { then: then.map(whole), ..self }
     }
 
-    /// A word that ascends as [`Self::compare`] does, if the key fits into one. Words sort several times as fast.
+    /// A word that ascends as [`Self::compare`] does, if the key fits into one. Words are cheaper to sort.
     fn abbreviated(&self, descending: bool) -> Option<i64> {
         match (&self.value, self.then) {
             (None, None) => Some(i64::MAX),
