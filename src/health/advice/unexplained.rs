@@ -3,7 +3,7 @@
 use super::capacity::{rise_of_input, slowness_elsewhere};
 use super::{
     CONSUMER_GROUPS, COSTLY_RECORDS, Case, Evidence, Found, HOT_PARTITION, MORE_MEMBERS, RESTARTS, Remedy,
-    SHARED_LIMIT, SILENT_MEMBERS, SLOW_DEPLOYMENT, SLOW_MEMBER, STUCK_RECORD, TOO_SLOW, rate,
+    SHARED_LIMIT, SILENT_MEMBERS, SKEWED_LAG, SLOW_DEPLOYMENT, SLOW_MEMBER, STUCK_RECORD, TOO_SLOW, rate,
 };
 use crate::health::changes::Change;
 use crate::health::lag_rise::RiseCause;
@@ -83,6 +83,18 @@ fn stopped_before(case: &Case<'_>) -> Option<Found> {
     Some(Found::because(why, action).either(&COSTLY_RECORDS, &SILENT_MEMBERS).naming([&oldest.topic]))
 }
 
+/// The highest input that a member other than this one has now, or has kept up with.
+fn highest_peer_input(case: &Case<'_>, member: usize) -> f64 {
+    let mut inputs = vec![0.0; case.members.len()];
+    for partition in &case.partitions {
+        if let Some(input) = partition.owner.and_then(|owner| inputs.get_mut(owner)) {
+            *input += partition.written.unwrap_or(0.0);
+        }
+    }
+    let peers = inputs.iter().zip(&case.context.kept_up_with).enumerate().filter(|(peer, _)| *peer != member);
+    peers.map(|(_, (now, before))| before.unwrap_or(0.0).max(*now)).fold(0.0, f64::max)
+}
+
 /// The two causes that fit a backlog whose consumers have shown no capacity, and how to tell them apart.
 fn two_causes(case: &Case<'_>) -> Option<Found> {
     let (behind, time_lag) = (case.falling_behind(), case.context.time_lag);
@@ -97,6 +109,12 @@ fn two_causes(case: &Case<'_>) -> Option<Found> {
     let is_above_usual = usual_input.is_some_and(|before| input > INPUT_ROSE * before);
     let has_more_input = (is_above_usual && rise != Some(RiseCause::OutputDown))
         || (rise_of_input(case).is_some() && usual_input.is_none_or(|before| input >= before));
+    // Peers that keep up only speak against a member if they have handled as much.
+    let peer_input = highest_peer_input(case, owner);
+    let has_largest_share = case.alone_behind().is_some()
+        && usual_input.is_none()
+        && matches!(rise, None | Some(RiseCause::Deficit))
+        && input > INPUT_ROSE * peer_input;
     let who = format!("{label}{}", and_more(behind.len().saturating_sub(1)));
     let scale_out = "Add a member: unless the total rises too, the limit is shared".to_owned();
     let silent = of_owner().filter(|(_, it)| it.exists).map(|(_, it)| it.silent).min().unwrap_or_default();
@@ -160,6 +178,19 @@ fn two_causes(case: &Case<'_>) -> Option<Found> {
         ),
         None if has_more_input => {
             (format!("The input rose, and {who} fell behind"), scale_out, (&MORE_MEMBERS, &SHARED_LIMIT))
+        }
+        None if has_largest_share => {
+            let is_hot = of_owner().any(|(it, _)| it.written > Some(input / INPUT_ROSE));
+            let (step, cause) = if is_hot {
+                ("Spread the keys", &HOT_PARTITION)
+            } else {
+                ("Even out the assignment, or add members", &SKEWED_LAG)
+            };
+            (
+                format!("{label} receives {}, the others at most {}", rate(input), rate(peer_input)),
+                format!("{step}. It is only slow if it stays behind with an equal share"),
+                (cause, &SLOW_MEMBER),
+            )
         }
         None if is_one_partition && of_owner().count() > 1 => (
             format!("Only {name} is behind"),

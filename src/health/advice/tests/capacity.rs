@@ -220,6 +220,27 @@ fn causes(scene: &Scene) -> [String; 2] {
 }
 
 #[test]
+fn a_member_is_not_blamed_for_an_input_that_nobody_has_handled() {
+    let mut scene = overloaded();
+    (scene.drain, scene.needed) = (Drain::Unknown, None);
+    scene.members.iter_mut().for_each(|member| member.capacity = None);
+    let no_trend = Distance::NoTrend { time: TimeLag::Unknown, threshold: seconds(60), watched: seconds(90) };
+    scene.finds(Verdict::Lagging, Severity::Warn, no_trend, 1);
+    (scene.context.backlogs[0], scene.context.kept_up_with) = (Backlog::default(), vec![None; 2]);
+    assert_eq!(causes(&scene), ["slow_member", "costly_records"], "both have the same input");
+    scene.partitions[1].written = Some(200.0);
+    assert_eq!(causes(&scene), ["hot_partition", "slow_member"]);
+    scene.partitions.push(Partition { number: 2, ..scene.partitions[1].clone() });
+    scene.context.backlogs.push(scene.context.backlogs[1]);
+    assert_eq!(causes(&scene), ["skewed_lag", "slow_member"]);
+    assert!(scene.says("where_to_look").unwrap().starts_with("b receives 400/s, the others at most 100/s. Even out"));
+    for kept_up_with in [[Some(400.0), None], [None, Some(400.0)]] {
+        scene.context.kept_up_with = kept_up_with.into();
+        assert_eq!(causes(&scene), ["slow_member", "costly_records"], "{kept_up_with:?}");
+    }
+}
+
+#[test]
 fn without_a_capacity_the_two_causes_follow_from_who_is_behind() {
     let mut scene = overloaded();
     (scene.drain, scene.needed) = (Drain::Unknown, None);
