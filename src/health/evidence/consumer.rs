@@ -280,6 +280,16 @@ pub(crate) fn input_rate(log: &LogHistory, now: At) -> Option<Rate> {
 }
 
 impl Reading<'_> {
+    /// The input without commits to measure between. A first look does not search the past of a log without lag, but a
+    /// log that ends where its owner has stood all along has received nothing.
+    fn input(&self, context: &Context<'_>) -> Option<Rate> {
+        input_rate(self.log, context.poll.now).or_else(|| {
+            let ((end, _), window) = (self.poll.facts.end?, self.track.unmoved_for(context.seen));
+            let is_at_end = self.poll.owner.is_some() && !context.poll.is_past && end == self.offset.unwrap_or(0);
+            (is_at_end && window >= SHORTEST).then_some(Rate { per_second: 0.0, window })
+        })
+    }
+
     fn frontier(&self, context: &Context<'_>) -> Option<Frontier> {
         let (advance, offset) = self.advance.zip(self.offset)?;
         Some(match self.log.written(offset - 1).and_then(|written| written.earliest) {
@@ -338,7 +348,7 @@ impl ConsumerState<'_> {
         let small = estimate.is_some_and(|estimate| lag <= estimate.two_steps && !progress.commits_rarely());
         let resting = (known && at_rest).then_some(Rate { per_second: 0.0, window: self.standstill });
         let rates = PartitionRates {
-            written: current.map(|estimate| estimate.written).or_else(|| input_rate(reading.log, now)),
+            written: current.map(|estimate| estimate.written).or_else(|| reading.input(context)),
             consumed: current.map(|estimate| estimate.consumed).or(resting),
             in_flight: on_time && (self.keeps_up || small),
             two_steps: estimate.map(|estimate| estimate.two_steps),

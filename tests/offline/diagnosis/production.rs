@@ -155,6 +155,12 @@ fn a_sum_over_some_partitions_is_no_rate() {
 }
 
 #[test]
+fn an_empty_partition_does_not_hide_the_remedy_from_a_first_look() {
+    // Two equal members read 14/s each. Four partitions receive 7.5/s each, and the fifth nothing. Five members cured it.
+    at("first-empty/slow", END, |group| advises(group, "more_members"));
+}
+
+#[test]
 fn an_outage_and_a_slow_leak_are_trouble() {
     at("outage", "05:20:20", is_critical);
     throughout("leak", "05:17:00", "05:23:20", |group| is(group, Verdict::Lagging) && is_critical(group));
