@@ -181,7 +181,7 @@ fn two_causes(case: &Case<'_>) -> Option<Found> {
         }
         None if has_largest_share => {
             let is_hot = of_owner().any(|(it, _)| it.written > Some(input / INPUT_ROSE));
-            let (step, cause) = if is_hot {
+            let (step, remedy) = if is_hot {
                 ("Spread the keys", &HOT_PARTITION)
             } else {
                 ("Even out the assignment, or add members", &SKEWED_LAG)
@@ -189,7 +189,7 @@ fn two_causes(case: &Case<'_>) -> Option<Found> {
             (
                 format!("{label} receives {}, the others at most {}", rate(input), rate(peer_input)),
                 format!("{step}. It is only slow if it stays behind with an equal share"),
-                (cause, &SLOW_MEMBER),
+                (remedy, &SLOW_MEMBER),
             )
         }
         None if is_one_partition && of_owner().count() > 1 => (
