@@ -17,7 +17,7 @@ jobs:
       - uses: actions/checkout@v4
       - if: runner.os == 'Linux'
         run: sudo apt-get update && sudo apt-get install -y musl-tools
-      - run: .ci/release
+      - run: .ci/release ${{ runner.os == 'Linux' && '--pgo' || '' }}
       - name: Run the packaged binary
         run: |
           tar -xzf target/packages/*.tar.gz -C "$RUNNER_TEMP" --strip-components 1

@@ -87,7 +87,7 @@ pub(crate) fn of_keys(terminal: &mut Terminal, keys: &[&str]) -> String {
 }
 
 /// The milliseconds from a key to the first byte that follows.
-fn answered(terminal: &mut Terminal, key: &str) -> f64 {
+pub(crate) fn answered(terminal: &mut Terminal, key: &str) -> f64 {
     std::thread::sleep(Duration::from_millis(15));
     let before = terminal.bytes_written();
     let pressed = Instant::now();

@@ -12,6 +12,7 @@ mod side_by_side;
 mod simulated;
 #[path = "../../tests/support/mod.rs"]
 mod support;
+mod training;
 mod watcher;
 mod workload;
 
@@ -53,7 +54,8 @@ struct Arguments {
     /// Also run Apache's ConsumerGroupCommand.
     #[arg(long)]
     apache: bool,
-    /// Workloads: N, storm-N, dormant-N or large with faked members, a or b with real consumers, keys, past, quiet.
+    /// Workloads: N, storm-N, dormant-N or large with faked members, a or b with real consumers, keys, past, quiet,
+    /// training.
     #[arg(long, default_value = "100", value_delimiter = ',')]
     workload: Vec<String>,
     /// How long the programs watch, in seconds.
@@ -85,6 +87,7 @@ fn main() {
             "keys" => simulated::measure(&arguments),
             "past" => measure_past(arguments.rounds),
             "quiet" => quiet::measure(&cluster().1, Duration::from_secs(arguments.window)),
+            "training" => training::run(),
             other => measure_fleet(Fleet::parse(other).expect("a workload that --help names"), &arguments),
         }
     }

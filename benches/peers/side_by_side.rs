@@ -27,8 +27,7 @@ pub(crate) fn measure(bootstrap: &str, arguments: &Arguments) {
             // Processes of the same file would share its pages, and each would seem smaller.
             let copy = copies.path().join(format!("lagtop-{}", watchers.len()));
             std::fs::copy(&binary, &copy).expect("a copy of lagtop");
-            let start = if *way == "exporter" { Watcher::exporter } else { Watcher::dashboard };
-            watchers.push((format!("{}, {way}", name(&binary)), start(&copy, bootstrap, flags)));
+            watchers.push((format!("{}, {way}", name(&binary)), Watcher::lagtop(way, &copy, bootstrap, flags)));
         }
     }
     let all: Vec<&Watcher> = watchers.iter().map(|(_, watcher)| watcher).collect();

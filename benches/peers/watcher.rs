@@ -8,6 +8,8 @@ use std::sync::OnceLock;
 use std::thread;
 use std::time::{Duration, Instant};
 
+use rustix::process::{Pid, Signal, kill_process};
+
 use super::process;
 use super::support::terminal::Terminal;
 use super::support::{self, DEADLINE, LAGTOP, Running, wait_until};
@@ -48,6 +50,12 @@ pub(crate) enum Watcher {
 }
 
 impl Watcher {
+    /// Starts lagtop in one of the ways that `--ways` names.
+    pub(crate) fn lagtop(way: &str, binary: &Path, bootstrap: &str, flags: &[&str]) -> Self {
+        let start = if way == "exporter" { Self::exporter } else { Self::dashboard };
+        start(binary, bootstrap, flags)
+    }
+
     pub(crate) fn dashboard(binary: &Path, bootstrap: &str, flags: &[&str]) -> Self {
         let terminal = in_terminal(binary, &[&["-b", bootstrap], flags].concat(), (120, 40));
         terminal.wait("groups on the screen", |text| text.contains("group-"));
@@ -80,6 +88,20 @@ impl Watcher {
         let process = Running::start(&mut command);
         wait_until("kminion's figures", DEADLINE, || scrape(port));
         Self::Exporter { process, port }
+    }
+
+    /// Lets the program exit by itself. Dropping it kills it.
+    pub(crate) fn stop(self) {
+        match self {
+            Self::Dashboard(mut terminal) => {
+                terminal.signal(Signal::TERM);
+                terminal.ended();
+            }
+            Self::Collector(mut process) | Self::Exporter { mut process, .. } => {
+                kill_process(Pid::from_child(&process), Signal::TERM).expect("a running process");
+                process.wait().expect("its status");
+            }
+        }
     }
 
     /// The process id, and that of a collector that it started.
