@@ -133,6 +133,22 @@ fn both_clients_recover_from_closed_connections() {
     }
 }
 
+/// librdkafka gives up a lookup without ending the call, and tries again only when a connection opens or closes.
+#[test]
+fn librdkafka_recovers_from_a_lost_coordinator_lookup() {
+    const FIND_COORDINATOR: i16 = 10;
+    const COORDINATOR_NOT_AVAILABLE: i16 = 15;
+    let proxy = lagging("lost-lookup");
+    let args = ["collect", "-i", "500ms", NO_LOG, "-g", "lost-lookup*", "-b", &proxy.address(), &proxy.broker_map()];
+    let mut collector = Collector::start(lagtop(&args).arg("--kafka-client=librdkafka"));
+    collector.until("settled connections", |view| view.progress.all_seen && view.progress.polls >= 5);
+    proxy.rewrite(FIND_COORDINATOR, |_, body| body[4..6].copy_from_slice(&COORDINATOR_NOT_AVAILABLE.to_be_bytes()));
+    shared().commit_standalone("lost-lookup.new", &[("lost-lookup", 0, 6)]);
+    collector.until("the timeout", |view| view.groups.get(1).is_some_and(|group| !group.problems.is_empty()));
+    proxy.rewrite(FIND_COORDINATOR, |_, _| {});
+    collector.until("the lag", |view| view.groups[1].totals.lag == 4);
+}
+
 #[test]
 fn no_connection_is_opened_during_the_backoff() {
     let proxy = lagging("backoff");

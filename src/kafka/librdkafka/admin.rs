@@ -10,7 +10,7 @@ use std::ffi::c_void;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::JoinHandle;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use rdkafka::bindings as rd;
 use rdkafka::consumer::{BaseConsumer, Consumer};
@@ -27,6 +27,8 @@ const GRACE: Duration = Duration::from_millis(500);
 /// librdkafka's own timeout for calls that a coordinator answers, the longest that it allows. If it is over before
 /// librdkafka has found the coordinator, librdkafka aborts the process when it finds it (confluentinc/librdkafka#4605).
 const UNLIMITED: Duration = Duration::from_secs(3600);
+/// After this many deadlines, such a call counts as lost rather than slow.
+const DEADLINES_UNTIL_LOST: u32 = 4;
 
 /// The admin calls, made through one client.
 pub struct Admin {
@@ -34,11 +36,17 @@ pub struct Admin {
     /// The deadline of one call.
     timeout: Duration,
     /// Calls about a group that nobody waits for any more, since their deadline is over.
-    late: Mutex<BTreeMap<(u32, Name), oneshot::Receiver<Event>>>,
+    late: Mutex<BTreeMap<(u32, Name), PendingCall>>,
+    has_lost_call: AtomicBool,
     stop: Arc<AtomicBool>,
     thread: Option<JoinHandle<()>>,
     /// This field is last, so that it outlives the queue.
     consumer: Arc<BaseConsumer<Context>>,
+}
+
+struct PendingCall {
+    submitted_at: Instant,
+    receiver: oneshot::Receiver<Event>,
 }
 
 /// The queue on which results arrive.
@@ -96,11 +104,25 @@ impl Admin {
             let (stop, consumer) = (Arc::clone(&stop), Arc::clone(&consumer));
             std::thread::Builder::new().name("kafka-results".into()).spawn(move || serve(queue, &stop, &consumer))?
         };
-        Ok(Self { queue, timeout, late: Mutex::default(), stop, thread: Some(thread), consumer })
+        Ok(Self {
+            queue,
+            timeout,
+            late: Mutex::default(),
+            has_lost_call: AtomicBool::new(false),
+            stop,
+            thread: Some(thread),
+            consumer,
+        })
     }
 
     pub fn timeout(&self) -> Duration {
         self.timeout
+    }
+
+    /// Whether a call to a coordinator was lost since this was last asked. librdkafka resumes a failed lookup only when a
+    /// connection opens or closes, and its cache may keep a broker that it has retired. Only a new client is sure to recover.
+    pub(super) fn take_lost_call(&self) -> bool {
+        self.has_lost_call.swap(false, Ordering::Relaxed)
     }
 
     pub(super) fn rk(&self) -> *mut rd::rd_kafka_t {
@@ -141,16 +163,19 @@ impl Admin {
     ) -> Result<T, CallError> {
         let call = (op as u32, group.clone());
         let late = || self.late.lock().unwrap_or_else(PoisonError::into_inner);
-        let before = late().remove(&call);
+        let mut before = late().remove(&call);
         // An answer that has arrived in the meantime is too old.
-        let pending =
-            before.and_then(|mut before| matches!(before.try_recv(), Err(TryRecvError::Empty)).then_some(before));
-        let mut receiver = pending.unwrap_or_else(|| self.submit(op, UNLIMITED, submit));
-        match tokio::time::timeout(self.timeout + GRACE, &mut receiver).await {
+        let mut pending =
+            before.take_if(|before| matches!(before.receiver.try_recv(), Err(TryRecvError::Empty))).unwrap_or_else(
+                || PendingCall { submitted_at: Instant::now(), receiver: self.submit(op, UNLIMITED, submit) },
+            );
+        match tokio::time::timeout(self.timeout + GRACE, &mut pending.receiver).await {
             Ok(Ok(event)) => answer(&event, read),
             Ok(Err(_)) => Err(CallError::Timeout),
             Err(_) => {
-                late().insert(call, receiver);
+                let is_lost = pending.submitted_at.elapsed() / DEADLINES_UNTIL_LOST >= self.timeout;
+                self.has_lost_call.fetch_or(is_lost, Ordering::Relaxed);
+                late().insert(call, pending);
                 Err(CallError::Timeout)
             }
         }

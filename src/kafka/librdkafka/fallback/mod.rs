@@ -6,6 +6,8 @@ mod groups;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
+use std::thread;
+use std::time::Duration;
 
 use futures::future::{join_all, ready};
 use tokio::sync::Semaphore;
@@ -43,6 +45,25 @@ struct Handle {
     can_ask_groups: bool,
 }
 
+impl Handle {
+    /// A new handle that can ask for groups.
+    fn successor(&self, properties: &BTreeMap<String, String>) -> Result<Self, ConnectError> {
+        let client = self.client.with_group(properties)?;
+        let admin = Arc::new(client.admin(self.admin.timeout()).map_err(ConnectError::client)?);
+        Ok(Self { client, admin, can_ask_groups: true })
+    }
+
+    /// Closing a client blocks, so it is not left to the last call that still uses it.
+    fn close(self) {
+        thread::spawn(move || {
+            while Arc::strong_count(&self.admin) > 1 {
+                thread::sleep(Duration::from_millis(100));
+            }
+            drop(self);
+        });
+    }
+}
+
 impl FallbackClient {
     pub(in crate::kafka) fn new(properties: Properties<'_>) -> Result<Self, ConnectError> {
         let client = Client::connect_without_group(properties.0)?;
@@ -67,13 +88,23 @@ impl FallbackClient {
     fn group_admin(&self) -> Result<Arc<Admin>, ConnectError> {
         let mut handle = lock(&self.handle);
         if !handle.can_ask_groups {
-            let client = handle.client.with_group(&self.properties)?;
-            let admin = Arc::new(client.admin(handle.admin.timeout()).map_err(ConnectError::client)?);
-            let replaced = std::mem::replace(&mut *handle, Handle { client, admin, can_ask_groups: true });
-            // Closing a client blocks for a moment.
-            tokio::task::spawn_blocking(move || drop(replaced));
+            let successor = handle.successor(&self.properties)?;
+            std::mem::replace(&mut *handle, successor).close();
         }
         Ok(Arc::clone(&handle.admin))
+    }
+
+    /// Switches to a new client if that reaches the cluster. It knows only the bootstrap servers, which may be down.
+    async fn reconnect(&self) {
+        let successor = lock(&self.handle).successor(&self.properties);
+        let mut spare = match successor {
+            Ok(successor) => successor,
+            Err(error) => return tracing::warn!("cannot replace a client that lost a call: {error}"),
+        };
+        if spare.admin.metadata().await.is_ok() {
+            std::mem::swap(&mut *lock(&self.handle), &mut spare);
+        }
+        spare.close();
     }
 
     /// Makes a call about a group once its coordinator has room for it.
@@ -134,7 +165,14 @@ fn unsupported<'a, T: Clone + Send + 'a>(count: usize, what: &str) -> Batch<'a, 
 
 impl ClusterClient for FallbackClient {
     fn metadata<'a>(&'a self, topics: Option<&'a [Name]>) -> Single<'a, ClusterMetadata> {
-        Box::pin(metadata(self.admin(), topics))
+        Box::pin(async move {
+            let metadata = metadata(self.admin(), topics).await?;
+            // Only now is it known that no outage explains the loss.
+            if self.admin().take_lost_call() {
+                self.reconnect().await;
+            }
+            Ok(metadata)
+        })
     }
 
     fn list_groups(&self) -> Single<'_, GroupList> {
@@ -209,7 +247,7 @@ impl ClusterClient for FallbackClient {
 
     fn limits(&self) -> Limits {
         Limits {
-            round_trip: std::time::Duration::ZERO,
+            round_trip: Duration::ZERO,
             request_timeout: self.admin().timeout(),
             max_groups_per_poll: Some(MAX_GROUPS_PER_POLL),
         }
