@@ -8,7 +8,7 @@ use lagtop::cli::{Args, harden, run};
 
 /// Each poll replaces the views of all groups, and other threads free them. The allocators of glibc and musl are slow at
 /// that, and keep more memory. `.cargo/config.toml` has the settings.
-#[cfg(target_os = "linux")]
+#[cfg(all(target_os = "linux", feature = "jemalloc"))]
 #[global_allocator]
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 

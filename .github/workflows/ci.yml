@@ -17,6 +17,9 @@ jobs:
       - name: Install what the tests need
         run: sudo --preserve-env env "PATH=$PATH" tests/run --install-only
       - run: .ci/run
+        env:
+          # As in the packages. A checkout usually takes the system's.
+          LAGTOP_OPENSSL: built-in
 
   advisories:
     runs-on: ubuntu-24.04

@@ -102,7 +102,7 @@ impl<'a> State<'a> {
 
     pub(super) fn from_assignment(problem: &'a Problem, group: &GroupInput, plan: &Assignment) -> Self {
         let mut owners = vec![NOBODY; problem.lags.len()];
-        debug_assert_eq!(plan.members.len(), group.members.len());
+        assert!(!cfg!(test) || plan.members.len() == group.members.len());
         for (rank, &member) in problem.by_rank.iter().enumerate() {
             for number in plan.members[member as usize].iter().filter_map(|&tp| problem.flat.number(tp)) {
                 owners[number as usize] = rank as u32;

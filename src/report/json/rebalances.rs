@@ -421,7 +421,8 @@ fn moves(moves: &Moves) -> MovesRow {
 }
 
 fn event(happening: &GroupEvent) -> EventRow {
-    debug_assert!(!matches!(happening.what, GroupEventKind::Rebalance(_)), "rebalances have a list of their own");
+    #[cfg(test)]
+    assert!(!matches!(happening.what, GroupEventKind::Rebalance(_)), "rebalances have a list of their own");
     EventRow {
         event: happening.what.name(),
         at: rfc3339(happening.wall),
