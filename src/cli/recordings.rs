@@ -17,7 +17,7 @@ use crate::model::name::safe;
 use crate::model::{At, Name, Wall, Zone};
 use crate::monitor::view::View;
 use crate::playback::Player;
-use crate::recording::{Block, Loaded, Recorder, Tape, Target, Verify, anonymize, load, load_stream};
+use crate::recording::{Block, Loaded, Recorder, Tape, Target, Verify, anonymize, group_ids, load, load_stream};
 
 /// A view that is this much older than the requested moment gets a warning.
 const MAX_VIEW_AGE: Duration = Duration::from_secs(30);
@@ -39,9 +39,10 @@ pub(super) fn cannot_record(path: &Path, error: &io::Error) -> UsageError {
 }
 
 /// Opens the recordings and plain streams of the settings. Returns a sentence for each time span that they have lost.
-/// With pseudonyms, all of it is read into memory, so that no name is left.
+/// With pseudonyms, all of it is read into memory, so that no name is left. The groups in them resolve `selection`.
 pub(super) fn open(
     settings: &Settings,
+    selection: Option<&Selection>,
     pseudonyms: Option<&mut Pseudonyms>,
     depth: Verify,
 ) -> Result<(Tape, Vec<String>), UsageError> {
@@ -64,6 +65,9 @@ pub(super) fn open(
         all.extend(blocks);
     }
     let mut tape = Tape::of(all);
+    if let Some(selection) = selection.filter(|selection| selection.is_ambiguous()) {
+        selection.resolve(group_ids(&tape).iter().map(Name::raw));
+    }
     if let Some(pseudonyms) = pseudonyms {
         tape = anonymize(&tape, pseudonyms).map_err(|error| UsageError::Other(format!("--anonymize: {error}")))?;
     }
@@ -94,7 +98,7 @@ pub(super) fn views_at(
     mut pseudonyms: Option<&mut Pseudonyms>,
 ) -> Result<(Vec<View>, Player), UsageError> {
     let (selection, zone) = (settings.watch.selection()?, &settings.zone);
-    let (tape, damage) = open(settings, pseudonyms.as_deref_mut(), Verify::Fully)?;
+    let (tape, damage) = open(settings, Some(&selection), pseudonyms.as_deref_mut(), Verify::Fully)?;
     for warning in &damage {
         say(warning);
     }

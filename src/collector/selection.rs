@@ -1,6 +1,8 @@
 //! The groups and topics that the user selected with globs.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use globset::{Glob, GlobBuilder, GlobSet};
 use thiserror::Error;
@@ -27,21 +29,49 @@ pub struct PatternError {
 pub struct Selection {
     /// Without patterns, all groups or topics are selected.
     groups: Vec<Pattern>,
-    excluded: Vec<Pattern>,
+    /// Shared, so that the reader of the coordinator log selects what polls do.
+    excluded: Arc<[Exclusion]>,
     topics: Vec<Pattern>,
+}
+
+#[derive(Debug)]
+struct Exclusion {
+    pattern: Pattern,
+    /// A group has the whole list as its id, so that group alone is meant.
+    is_group_id: AtomicBool,
 }
 
 impl Selection {
     pub fn new(settings: &Settings) -> Result<Self, PatternError> {
+        let exclusion = |pattern| Exclusion { pattern, is_group_id: AtomicBool::new(false) };
         Ok(Self {
             groups: matchers(&settings.groups)?,
-            excluded: matchers(&settings.exclude_groups)?,
+            excluded: matchers(&settings.exclude_groups)?.into_iter().map(exclusion).collect(),
             topics: matchers(&settings.topics)?,
         })
     }
 
     pub fn group(&self, group: &str) -> bool {
-        (self.groups.is_empty() || any_matches(&self.groups, group)) && !any_matches(&self.excluded, group)
+        (self.groups.is_empty() || any_matches(&self.groups, group)) && !self.excludes(group)
+    }
+
+    fn excludes(&self, group: &str) -> bool {
+        self.excluded.iter().any(|Exclusion { pattern, is_group_id }| {
+            if is_group_id.load(Ordering::Relaxed) { group == pattern.list } else { pattern.is_match(group) }
+        })
+    }
+
+    /// Whether an exclusion such as `a,b` may be a list, or the id of one group.
+    pub(crate) fn is_ambiguous(&self) -> bool {
+        self.excluded.iter().any(|it| it.pattern.text != it.pattern.list)
+    }
+
+    /// Settles that by the groups that exist.
+    pub(crate) fn resolve<'a>(&self, groups: impl Iterator<Item = &'a str>) {
+        for group in groups {
+            let meant = self.excluded.iter().filter(|it| it.pattern.list == group && it.pattern.text != group);
+            meant.for_each(|it| it.is_group_id.store(true, Ordering::Relaxed));
+        }
     }
 
     /// The selected groups that the user named in full.
@@ -72,7 +102,7 @@ impl Selection {
             return None;
         }
         let is_near = |group: &&str| self.groups.iter().any(|it| resembles(it.text.trim_matches('*'), group));
-        let near: BTreeSet<&str> = groups.filter(is_near).filter(|it| !any_matches(&self.excluded, it)).collect();
+        let near: BTreeSet<&str> = groups.filter(is_near).filter(|it| !self.excludes(it)).collect();
         // Pseudonyms replace what is in quotes.
         let named: Vec<String> = near.iter().take(SUGGESTIONS).map(|it| format!("\"{}\"", name::safe(it))).collect();
         let more = and_more(near.len() - named.len());
@@ -158,6 +188,17 @@ mod tests {
         };
         assert_eq!(["a,b", "b, a?,", "a\\,b", "{a,b},c", ","].map(selected), ["a b a,b", "b ax", "a,b", "a b c", ""]);
         assert_eq!(selection(&["a,b"], &["x,b"]).named_groups().collect::<Vec<_>>(), [Name::new("a")]);
+    }
+
+    #[test]
+    fn an_exclusion_that_is_the_id_of_a_group_hides_no_other() {
+        let shown = |groups: &[&str]| {
+            let selection = selection(&[], &["a,b"]);
+            let of_reader = selection.clone();
+            selection.resolve(groups.iter().copied());
+            groups.iter().copied().filter(|group| of_reader.group(group)).collect::<Vec<_>>().join(" ")
+        };
+        assert_eq!([shown(&["a", "b", "c"]), shown(&["a", "a,b", "b", "c"])], ["c", "a b c"]);
     }
 
     #[test]

@@ -6,6 +6,8 @@
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeSet;
+use std::convert::Infallible;
 use std::fs::File;
 use std::io::{self, Cursor, Read};
 
@@ -13,7 +15,7 @@ use super::index::split;
 use super::{Block, Encoder, Head, RecordingError, SIGNATURE_BYTES, Stream, Tape, blocks, is_recording};
 use crate::frame::{Frame, FrameError, Pseudonyms};
 use crate::model::figures::duration;
-use crate::model::{Wall, Zone};
+use crate::model::{Name, Wall, Zone};
 
 /// How much [`Verify::Quickly`] decodes.
 const QUICK_DECODE_BYTES: u64 = 1 << 20;
@@ -125,18 +127,38 @@ pub(crate) fn load_stream(mut input: impl Read + Send + 'static) -> Result<Loade
 
 /// A copy in memory, with pseudonyms in place of names.
 pub(crate) fn anonymize(tape: &Tape, pseudonyms: &mut Pseudonyms) -> io::Result<Tape> {
-    let (mut copy, mut reached) = (TapeWriter::default(), None);
+    let mut copy = TapeWriter::default();
+    for_each_frame(tape, |mut frame| {
+        pseudonyms.hide(&mut frame);
+        copy.push(&frame)
+    })?;
+    copy.finish()
+}
+
+/// The ids of all groups on a tape. This reads all of it.
+pub(crate) fn group_ids(tape: &Tape) -> BTreeSet<Name> {
+    let mut ids = BTreeSet::new();
+    let Ok(()) = for_each_frame::<Infallible>(tape, |frame| {
+        if let Frame::Full(snapshot) | Frame::Partial(snapshot) = frame {
+            ids.extend(snapshot.body.groups.into_keys());
+        }
+        Ok(())
+    });
+    ids
+}
+
+fn for_each_frame<E>(tape: &Tape, mut visit: impl FnMut(Frame) -> Result<(), E>) -> Result<(), E> {
+    let mut reached = None;
     // Damage was reported when the blocks were loaded.
     for block in tape.numbers().filter_map(|number| tape.block(number)) {
         let Ok(stream) = block.open(reached) else { continue };
         let mut stream = stream.on_clock_of(tape.started());
-        while let Ok(Some(mut frame)) = stream.next_frame() {
-            pseudonyms.hide(&mut frame);
-            copy.push(&frame)?;
+        while let Ok(Some(frame)) = stream.next_frame() {
+            visit(frame)?;
         }
         reached = stream.reached();
     }
-    copy.finish()
+    Ok(())
 }
 
 #[derive(Default)]

@@ -33,7 +33,7 @@ use crate::model::{At, Wall};
 pub(crate) use encoder::EncodedFrame;
 pub use encoder::{Encoder, Piece};
 pub use index::{Block, blocks};
-pub(crate) use load::{Loaded, Verify, anonymize, load, load_stream};
+pub(crate) use load::{Loaded, Verify, anonymize, group_ids, load, load_stream};
 pub use recorder::{Recorder, Status, Target};
 pub use stream::{Reached, Stream};
 pub use tape::{Keep, Tape};

@@ -30,7 +30,7 @@ pub(in crate::cli) fn run(args: &Report, settings: &Settings) -> anyhow::Result<
     let (tape, damage) = if is_live {
         (recorded(watch(args, settings)?, pseudonyms.as_mut())?, Vec::new())
     } else {
-        open(settings, pseudonyms.as_mut(), Verify::Fully)?
+        open(settings, Some(&selection), pseudonyms.as_mut(), Verify::Fully)?
     };
     for warning in &damage {
         say(warning);
@@ -43,6 +43,8 @@ pub(in crate::cli) fn run(args: &Report, settings: &Settings) -> anyhow::Result<
     let last = args.last.or((is_live && from.is_none()).then_some(LAST));
     let from = last.map(|last| tape.ends().minus(last)).or(from);
     let selects = selects(&selection, pseudonyms.as_ref());
+    // A collector has applied the selection already.
+    let selects = |group: &Name| is_live || selects(group);
     let selected: Option<&dyn Fn(&Name) -> bool> = if settings.watch.groups.is_empty() { None } else { Some(&selects) };
     // With --group, the others still count in the totals.
     let is_included = |group: &Name| selected.is_some() || selects(group);

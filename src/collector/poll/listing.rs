@@ -65,6 +65,7 @@ impl Listing {
         }
         state.listed_groups = state.listed_groups.max(list.groups.len());
         let now = state.clock.now();
+        state.selection.resolve(list.groups.iter().map(|row| row.id.raw()));
         let near_miss = state.selection.near_miss(list.groups.iter().map(|row| row.id.raw()), now);
         match near_miss.filter(|_| list.errors.is_empty()) {
             Some(Problem { scope, missing, cause: text, remedy, lasting, .. }) => {
