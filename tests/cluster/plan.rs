@@ -273,6 +273,15 @@ fn the_planned_assignor_gives_a_set_to_its_member_or_to_who_owns_most_of_it() {
 }
 
 #[test]
+fn the_planned_assignor_follows_released_properties() {
+    let properties = include_str!("../data/released/7b0f94a.plan.properties").replace("skew-", "t-");
+    let config: BTreeMap<&str, &str> = properties.lines().filter_map(|line| line.split_once('=')).collect();
+    let owned = json!({"consumer-t-1": [], "consumer-t-2": [], "consumer-t-3": [], "consumer-t-4": []});
+    let rounds = shared().call("planned", json!({"config": config, "partitions": 12, "owned": owned}));
+    assert_eq!((&rounds[0]["consumer-t-1"], &rounds[0]["consumer-t-2"]), (&json!([0]), &json!([3, 4, 5])));
+}
+
+#[test]
 fn the_planned_assignor_copes_with_other_members_and_partitions() {
     let mut random = fastrand::Rng::with_seed(1);
     for _ in 0..300 {

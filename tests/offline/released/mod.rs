@@ -1,12 +1,17 @@
 //! Guards for the promises of docs/compatibility.md.
 #![allow(clippy::unwrap_used)]
 
+mod hidden_surface;
 mod library_paths;
 
 /// It never runs. It stops compiling when a released field, variant, signature or trait is gone or has changed.
 #[allow(warnings, clippy::all, clippy::pedantic, clippy::restriction)]
 mod frozen_program {
     include!("../../data/released/a8913ff.api.rs");
+
+    mod later {
+        include!("../../data/released/7b0f94a.api.rs");
+    }
 }
 
 use std::collections::BTreeSet;
@@ -18,7 +23,8 @@ use serde_json::Value;
 
 use crate::support::{lagtop, run};
 
-const RECORDINGS: [&str; 4] = ["0030ae0.frames", "266deeb.frames", "266deeb.lagtop", "a8913ff.lagtop"];
+const RECORDINGS: [&str; 5] =
+    ["0030ae0.frames", "266deeb.frames", "266deeb.lagtop", "a8913ff.lagtop", "7b0f94a.lagtop"];
 /// The moment of a8913ff.lagtop that its snapshot, plan and metrics show.
 const A8913FF_AT: &str = "05:23:20 UTC";
 
@@ -97,7 +103,7 @@ fn the_default_snapshot_has_every_json_path() {
     outputs.push(snapshot("a8913ff.lagtop", A8913FF_AT));
     // This group needs more members.
     outputs.push(snapshot("../incidents/turn-batch.lagtop", "00:36:30Z"));
-    for release in ["0030ae0", "266deeb", "a8913ff"] {
+    for release in ["0030ae0", "266deeb", "a8913ff", "7b0f94a"] {
         assert_has_paths_of(&format!("{release}.snapshot.json"), &outputs);
     }
 }
@@ -116,12 +122,27 @@ fn a_saved_plan_opens_with_every_json_path() {
     // Only a plan that leaves a lag has a ratio of lags later.
     let by_range = run(lagtop(&recorded).args(["--assignor", "range"])).json();
     assert_has_paths_of(file, &[plan, run(&mut lagtop(&recorded)).json(), by_range]);
+
+    let file = "7b0f94a.plan.json";
+    let plan = run(&mut lagtop(&["plan", "--input", &path(file), "--format", "json"])).json();
+    assert_eq!(plan["current"], json_values(&read(file))[0]["current"]);
+    let recorded = run(&mut lagtop(&["plan", &path("7b0f94a.lagtop"), "-g", "billing", "--format", "json"])).json();
+    assert_has_paths_of(file, &[plan, recorded]);
+}
+
+#[test]
+fn plan_properties_have_their_keys() {
+    let keys =
+        |text: &str| text.lines().filter_map(|line| Some(line.split_once('=')?.0.to_owned())).collect::<Vec<_>>();
+    let plan = ["plan", &path("a8913ff.lagtop"), "-g", "skew", "--at", A8913FF_AT, "--format", "properties"];
+    assert_eq!(keys(&run(&mut lagtop(&plan)).out), keys(&read("7b0f94a.plan.properties")));
 }
 
 #[test]
 fn events_have_every_json_path() {
     let events = |file| json_values(&run(&mut lagtop(&["events", &path(file), "--format", "json"])).out);
     assert_has_paths_of("a8913ff.events.jsonl", &["a8913ff.lagtop", "266deeb.lagtop"].map(events).concat());
+    assert_has_paths_of("7b0f94a.events.jsonl", &events("7b0f94a.lagtop"));
 }
 
 /// The type of each metric, and each metric with the names of its labels.
@@ -138,16 +159,18 @@ fn metric_shapes(exposition: &str) -> BTreeSet<String> {
 
 #[test]
 fn metrics_have_their_types_and_labels() {
-    let flags = ["--format", "prometheus", "--per-partition", "--compat", "kafka-exporter", "--at", A8913FF_AT];
-    let current = metric_shapes(&run(lagtop(&["snapshot", &path("a8913ff.lagtop")]).args(flags)).out);
-    let released = metric_shapes(&read("a8913ff.metrics.txt"));
-    assert!(released.contains("lagtop_topic_lag_records{group=,topic=}"), "{released:#?}");
-    let missing: Vec<_> = released.difference(&current).collect();
-    assert!(missing.is_empty(), "{missing:#?}");
+    for (release, at) in [("a8913ff", A8913FF_AT), ("7b0f94a", "-0s")] {
+        let flags = ["--format", "prometheus", "--per-partition", "--compat", "kafka-exporter", "--at", at];
+        let current = metric_shapes(&run(lagtop(&["snapshot", &path(&format!("{release}.lagtop"))]).args(flags)).out);
+        let released = metric_shapes(&read(&format!("{release}.metrics.txt")));
+        assert!(released.contains("lagtop_topic_lag_records{group=,topic=}"), "{released:#?}");
+        let missing: Vec<_> = released.difference(&current).collect();
+        assert!(missing.is_empty(), "{missing:#?}");
+    }
 }
 
 fn flags() -> String {
-    read("flags.txt") + &read("a8913ff.flags.txt")
+    read("flags.txt") + &read("a8913ff.flags.txt") + &read("7b0f94a.flags.txt")
 }
 
 /// A line of flags.txt.
@@ -211,7 +234,7 @@ fn variables_are_read() {
 fn configuration_keys_and_themes_are_read() {
     let folder = tempfile::tempdir().unwrap();
     fs::write(folder.path().join("client.properties"), "client.id=from-the-file").unwrap();
-    for release in ["266deeb", "a8913ff"] {
+    for release in ["266deeb", "a8913ff", "7b0f94a"] {
         fs::write(folder.path().join("config.toml"), read(&format!("{release}.config.toml"))).unwrap();
         let mut show = lagtop(&["config", "show", "--config", "config.toml", "-P", "test"]);
         let ran = run(show.current_dir(&folder).env("KAFKA_PASSWORD", "p"));
