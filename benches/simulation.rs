@@ -37,7 +37,7 @@ fn heading(title: &str, first: u64, count: u64) {
 
 fn verdicts(watch: Watch, first: u64, count: u64) {
     heading(&format!("{watch:?}"), first, count);
-    let scores = for_seeds(first, count, |seed| Score::of_watch(watch, seed, |_, _, _| ()));
+    let scores = for_seeds(first, count, |seed| Score::of(watch, seed, |_, _, _| ()));
     let sum = |among: fn(&Score) -> bool, of: fn(&Score) -> usize| scores.iter().filter(|it| among(it)).map(of).sum();
     let kinds: [Named<Score>; 2] = [("keep up", |it| it.keeps_up), ("have no fault", |it| it.is_healthy)];
     for (kind, among) in kinds {
@@ -72,8 +72,7 @@ fn verdicts(watch: Watch, first: u64, count: u64) {
 
 fn advice(first: u64, count: u64) {
     heading("Advice", first, count);
-    let followed: Vec<Followed> =
-        for_seeds(first, count, |seed| Followed::of(seed, |_, _| ())).into_iter().flatten().collect();
+    let followed: Vec<Followed> = for_seeds(first, count, Followed::of).into_iter().flatten().collect();
     let checks: [Named<Followed>; 4] = [
         ("the first advice names the cause", |it| it.named_by == Some(1)),
         ("the first or the second does", |it| it.named_by.is_some()),

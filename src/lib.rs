@@ -68,6 +68,10 @@
 // tests/offline/arrows.rs compares this table with the `use crate::` lines. Pure modules have no clock, environment,
 // randomness or I/O: time is an argument.
 
+// The simulator of tests/offline also drives private parts, and calls the library by its name.
+#[cfg(test)]
+extern crate self as lagtop;
+
 mod alerting;
 pub mod assign;
 #[doc(hidden)]

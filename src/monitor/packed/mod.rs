@@ -192,3 +192,6 @@ impl GroupView {
         self.partitions.iter().filter_map(|row| row.end_at).chain(packed).max()
     }
 }
+
+#[cfg(test)]
+mod tests;

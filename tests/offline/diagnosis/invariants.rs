@@ -28,7 +28,8 @@ fn faulty(seed: u64) -> Workload {
 
 #[test]
 fn whole_workloads_get_no_false_page_and_no_false_ok() {
-    let scores: Vec<Score> = seeds(6).map(|seed| Score::of(seed, |_, group, _| assert_consistent(group))).collect();
+    let scores: Vec<Score> =
+        seeds(6).map(|seed| Score::of(Watch::Hour, seed, |_, group, _| assert_consistent(group))).collect();
     assert!(scores.iter().any(|score| score.keeps_up) && scores.iter().any(|score| score.trouble > 0), "{scores:?}");
     for score in scores {
         let is_right = !(score.is_healthy && score.keeps_up && score.paged) && score.false_ok == 0;
@@ -41,8 +42,8 @@ fn a_few_quick_commits_are_no_recovery_and_a_dead_group_has_nothing_in_flight() 
     // A sink behind a hot partition; a wave rises during a rolling restart; a job with rare checkpoints dies; a batch of
     // costly records follows a quick one.
     for seed in [100_469, 101_219, 100_979, 200_313] {
-        let score = Score::of(seed, |_, _, _| ());
-        assert!(score.trouble > 0 && score.false_ok == 0, "{}: {score:?}", Workload::new(seed).describe());
+        let score = Score::pinned(Watch::Hour, seed, |_, _, _| ());
+        assert!(score.trouble > 0 && score.false_ok == 0, "{score:?}");
     }
 }
 
@@ -50,7 +51,7 @@ fn a_few_quick_commits_are_no_recovery_and_a_dead_group_has_nothing_in_flight() 
 fn a_lag_that_has_fallen_does_not_excuse_records_that_get_older() {
     // One large commit lowers the lag, and a slow member reads what it receives. A sink gets stuck while its owner drains.
     for seed in [401_412, 500_739, 1_500_096] {
-        let score = Score::of(seed, |_, group, _| assert_consistent(group));
+        let score = Score::pinned(Watch::Hour, seed, |_, group, _| assert_consistent(group));
         assert!(score.trouble > 0 && score.false_ok == 0, "{score:?}");
     }
 }
@@ -60,7 +61,7 @@ fn a_total_that_falls_does_not_excuse_a_partition_that_has_not_gained() {
     // A record is stuck while its owner drains what a shared limit, or a hang, has left in other partitions. A hot
     // partition stays behind while others drain. One gains at first, and then sticks.
     for seed in [102_062, 800_124, 401_357, 1_100_573] {
-        let score = Score::of(seed, |_, group, _| assert_consistent(group));
+        let score = Score::pinned(Watch::Hour, seed, |_, group, _| assert_consistent(group));
         assert!(score.trouble > 0 && score.false_ok == 0, "{score:?}");
     }
 }
@@ -70,7 +71,7 @@ fn the_verdict_neither_flickers_at_a_recovery_nor_between_two_crashes() {
     // A stuck record is fixed; costly records end; a group with usual peaks is in a crash loop. So are the only
     // members of a group that commits rarely, and of one with a steady delay.
     for seed in [800_034, 800_732, 800_638, 1_000_258, 1_000_689] {
-        let score = Score::of(seed, |_, group, _| assert_consistent(group));
+        let score = Score::pinned(Watch::Hour, seed, |_, group, _| assert_consistent(group));
         assert!(score.changes <= 6, "{score:?}");
     }
 }
@@ -78,7 +79,7 @@ fn the_verdict_neither_flickers_at_a_recovery_nor_between_two_crashes() {
 #[test]
 fn records_that_wait_for_hours_get_older_and_keep_their_page() {
     let mut oldest = None;
-    let score = Score::of_watch(Watch::Night, 125, |_, group, _| oldest = group.time_lag.at_least());
+    let score = Score::pinned(Watch::Night, 125, |_, group, _| oldest = group.time_lag.at_least());
     assert!(score.grave > 1000 && score.missed_page == 0, "{score:?}");
     assert!(oldest.is_some_and(|age| (100..110).contains(&(age.as_secs() / 60))), "{oldest:?}");
 }
@@ -86,7 +87,7 @@ fn records_that_wait_for_hours_get_older_and_keep_their_page() {
 #[test]
 fn endless_rebalances_do_not_excuse_a_stuck_partition() {
     let mut verdict = Verdict::Unknown;
-    let score = Score::of_watch(Watch::Night, 277, |_, group, _| verdict = group.judgement.verdict);
+    let score = Score::pinned(Watch::Night, 277, |_, group, _| verdict = group.judgement.verdict);
     assert!(verdict == Verdict::Stalled && score.grave > 1000 && score.missed_page == 0, "{score:?}");
 }
 
@@ -96,7 +97,7 @@ fn a_first_look_takes_neither_the_trend_of_an_owner_nor_a_lower_bound_for_an_exc
     // or as the age of records in flight.
     let without_history = [1925, 2373, 1133, 1850, 1_700_203].map(|seed| (seed, false));
     for (seed, has_history) in [(2315, true)].into_iter().chain(without_history) {
-        let score = Score::of_watch(Watch::FirstLook { has_history }, seed, |_, group, _| assert_consistent(group));
+        let score = Score::pinned(Watch::FirstLook { has_history }, seed, |_, group, _| assert_consistent(group));
         assert!(score.trouble > 0 && score.false_ok == 0, "{score:?}");
     }
 }
@@ -105,14 +106,14 @@ fn a_first_look_takes_neither_the_trend_of_an_owner_nor_a_lower_bound_for_an_exc
 fn old_records_are_not_in_flight_after_an_outage() {
     // While lagtop is away, a sink gets stuck, and a partition with checkpoints gets hot.
     for seed in [3421, 3918] {
-        let score = Score::of_watch(Watch::Disturbed, seed, |_, group, _| assert_consistent(group));
+        let score = Score::pinned(Watch::Disturbed, seed, |_, group, _| assert_consistent(group));
         assert!(score.trouble > 0 && score.false_ok == 0, "{score:?}");
     }
 }
 
 #[test]
 fn a_rebalance_does_not_make_an_unassigned_partition_stuck() {
-    let score = Score::of_watch(Watch::Disturbed, 3234, |_, group, _| {
+    let score = Score::pinned(Watch::Disturbed, 3234, |_, group, _| {
         assert_ne!(group.judgement.verdict, Verdict::Stalled, "{}", describe(group));
     });
     assert!(score.grave > 0, "{score:?}");
@@ -121,27 +122,27 @@ fn a_rebalance_does_not_make_an_unassigned_partition_stuck() {
 #[test]
 fn a_first_look_does_not_page_for_noise_in_a_steady_delay() {
     for (seed, has_history) in [(1432, true), (2296, false)] {
-        let score = Score::of_watch(Watch::FirstLook { has_history }, seed, |_, _, _| ());
+        let score = Score::pinned(Watch::FirstLook { has_history }, seed, |_, _, _| ());
         assert!(score.is_healthy && score.critical == 0, "{score:?}");
     }
 }
 
 #[test]
 fn a_new_consumer_that_waits_five_minutes_has_not_stopped() {
-    let score = Score::of(1_000_036, |_, group, _| assert_consistent(group));
+    let score = Score::pinned(Watch::Hour, 1_000_036, |_, group, _| assert_consistent(group));
     assert!(score.keeps_up && score.critical == 0, "{score:?}");
 }
 
 #[test]
 fn a_wave_that_just_reaches_the_threshold_is_not_critical() {
-    let score = Score::of(500_253, |_, _, _| ());
+    let score = Score::pinned(Watch::Hour, 500_253, |_, _, _| ());
     assert!(score.keeps_up && score.critical == 0, "{score:?}");
 }
 
 #[test]
 fn a_burst_before_a_checkpoint_pages_nobody_and_is_no_fall_of_the_output() {
     let mut explained = 0;
-    let score = Score::of(100_305, |_, group, _| {
+    let score = Score::pinned(Watch::Hour, 100_305, |_, group, _| {
         if let Some(rise) = &group.lag_rise {
             let why = rise.describe(&Zone::default(), None);
             assert!(!why.contains("to 0/s") && rise.cause() != "rewind", "{why}");

@@ -67,14 +67,14 @@ fn members_of_equal_speed_are_not_slow() {
 fn a_scale_out_is_not_advised_again_before_rare_commits_show_its_effect() {
     // The second one follows a deployment closely.
     for seed in [1_200_380, 1_200_879] {
-        let followed = Followed::of(seed, |_, _| ()).expect("trouble");
+        let followed = Followed::pinned(seed).expect("trouble");
         assert!(followed.steps.len() == 2 && !followed.is_repeated, "{followed:?}");
     }
 }
 
 #[test]
 fn following_the_advice_finds_the_cause() {
-    let all: Vec<Followed> = (0..6).filter_map(|seed| Followed::of(seed, |_, _| ())).collect();
+    let all: Vec<Followed> = (0..6).filter_map(Followed::of).collect();
     for Followed { seed, fault, steps, named_by, is_harmful, is_repeated } in &all {
         // Causes that only rates show are scored by `cargo bench --bench simulation`.
         let has_stopped = *fault < Fault::Overload;

@@ -5,17 +5,20 @@
 //! | `consumer` | how a client fetches, works and commits |
 //! | `observer` | the frames that a collector would send, and the monitor that folds them |
 //! | `workload` | whole workloads from a seed: traffic, deployments, faults |
+//! | `pinned` | the stored workloads of regression tests |
 //! | `score` | verdicts held against the truth |
 //! | `follow` | advice held against the truth, by following it |
 
 mod consumer;
 pub(crate) mod follow;
-mod observer;
+pub(crate) mod observer;
+mod pinned;
 pub(crate) mod score;
 pub(crate) mod workload;
 
 use fastrand::Rng;
 use lagtop::model::At;
+use serde::{Deserialize, Serialize};
 
 pub(crate) use consumer::{CommitStyle, Consumer};
 pub(crate) use observer::Observer;
@@ -23,7 +26,7 @@ pub(crate) use observer::Observer;
 const TICK_MS: i64 = 250;
 const TICK_SECONDS: f64 = 0.25;
 
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(crate) struct Log {
     pub start: i64,
     pub end: i64,
@@ -46,9 +49,10 @@ impl Log {
     }
 }
 
-#[derive(Clone)]
+#[derive(Clone, Serialize, Deserialize)]
 #[allow(clippy::struct_excessive_bools)] // each is a setting of its own
 pub(crate) struct Simulation {
+    #[serde(skip)]
     pub rng: Rng,
     pub logs: Vec<Log>,
     pub consumers: Vec<Consumer>,
@@ -80,6 +84,7 @@ pub(crate) struct Simulation {
     rebalancing_until_ms: i64,
     joined: u32,
     now_ms: i64,
+    #[serde(skip)]
     observer: Observer,
 }
 
@@ -104,7 +109,7 @@ impl Simulation {
             fetch_records: input as i64 * [2, 30, 600][rng.usize(..3)],
             delay_seconds: 0,
             slow_records: 0.0,
-            shared_limit: f64::INFINITY,
+            shared_limit: f64::MAX,
             standalone: false,
             running: true,
             restarts: 0,

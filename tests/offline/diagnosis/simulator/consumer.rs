@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 
 use lagtop::model::At;
+use serde::{Deserialize, Serialize};
 
 use super::{Log, Simulation, TICK_MS, TICK_SECONDS};
 
@@ -10,7 +11,7 @@ use super::{Log, Simulation, TICK_MS, TICK_SECONDS};
 const SLOW_RECORD_SECONDS: f64 = 2.7;
 
 /// When a consumer commits.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 pub(crate) enum CommitStyle {
     /// All partitions, every so many seconds, as checkpointing jobs do.
     All(i64),
@@ -34,7 +35,7 @@ impl CommitStyle {
     }
 }
 
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(crate) struct Consumer {
     pub id: u32,
     /// Records of the usual cost per second.

@@ -77,8 +77,17 @@ fn act(workload: &mut Workload, advice: &Advice, group: &GroupView) -> bool {
 
 impl Followed {
     /// Follows up to two pieces of advice on a workload with one lasting fault. `None` if that never pages anybody.
-    pub(crate) fn of(seed: u64, mut each: impl FnMut(&Workload, &GroupView)) -> Option<Self> {
-        let (mut workload, mut observer) = (Workload::with_one_fault(seed), Observer::default());
+    pub(crate) fn of(seed: u64) -> Option<Self> {
+        Self::of_workload(Workload::with_one_fault(seed), seed)
+    }
+
+    /// The same for a regression test.
+    pub(crate) fn pinned(seed: u64) -> Option<Self> {
+        Self::of_workload(Workload::pinned(seed, || Workload::with_one_fault(seed)), seed)
+    }
+
+    fn of_workload(mut workload: Workload, seed: u64) -> Option<Self> {
+        let mut observer = Observer::default();
         let (fault, from) = (workload.faults[0].fault, workload.faults[0].from);
         let mut followed =
             Self { seed, fault, steps: Vec::new(), named_by: None, is_harmful: false, is_repeated: false };
@@ -87,7 +96,6 @@ impl Followed {
             workload.run(workload.simulation.poll_seconds);
             let (group, now) =
                 (observer.poll(&workload.simulation, workload.simulation.reads_log), workload.simulation.seconds());
-            each(&workload, &group);
             // A consumer that waits on purpose is a warning before its fault, too.
             let paging = if workload.simulation.delay_seconds > 0 { Severity::Critical } else { Severity::Warn };
             if now < from || group.judgement.severity > paging {

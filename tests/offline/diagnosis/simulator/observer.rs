@@ -13,7 +13,7 @@ use lagtop::monitor::view::GroupView;
 
 use super::{Log, Simulation, TICK_MS};
 
-const EPOCH: Wall = Wall(1_800_000_000_000);
+pub(crate) const EPOCH: Wall = Wall(1_800_000_000_000);
 
 /// One run of lagtop.
 #[derive(Clone, Default)]
@@ -107,7 +107,7 @@ impl Simulation {
         [("t".into(), (0..).zip(self.logs.iter().map(of)).collect())].into()
     }
 
-    fn snapshot(&self, reads_log: bool, polls: u64) -> Snapshot {
+    pub(crate) fn snapshot(&self, reads_log: bool, polls: u64) -> Snapshot {
         let at = At(self.now_ms);
         let column = |of: fn(&Log) -> i64| {
             Some(Column { at, values: self.logs.iter().map(|log| Some(of(log))).collect(), ..Column::default() })

@@ -75,18 +75,23 @@ pub(crate) enum Watch {
 }
 
 impl Watch {
-    /// The workload, and the seconds in which it is watched.
-    fn of(self, seed: u64) -> (Workload, Range<i64>) {
-        let seconds = match self {
-            Self::Hour => return (Workload::new(seed), 0..LENGTH),
-            Self::Disturbed => 0..LENGTH,
+    /// The seconds in which the workload is watched.
+    fn seconds(self) -> Range<i64> {
+        match self {
+            Self::Hour | Self::Disturbed => 0..LENGTH,
             Self::Night => 0..4 * LENGTH,
             Self::FirstLook { .. } => 2400..3300,
+        }
+    }
+
+    fn workload(self, seed: u64) -> Workload {
+        let mut workload = match self {
+            Self::Hour => return Workload::new(seed),
+            _ if seed.is_multiple_of(4) => Workload::healthy(seed),
+            _ => Workload::with_one_fault(seed),
         };
-        let mut workload =
-            if seed.is_multiple_of(4) { Workload::healthy(seed) } else { Workload::with_one_fault(seed) };
         workload.simulation.poll_seconds = 5;
-        (workload, seconds)
+        workload
     }
 }
 
@@ -113,14 +118,23 @@ pub(crate) struct Score {
 }
 
 impl Score {
-    /// Watches a workload for an hour. `each` gets every poll, and whether there was trouble.
-    pub(crate) fn of(seed: u64, each: impl FnMut(&Workload, &GroupView, bool)) -> Self {
-        Self::of_watch(Watch::Hour, seed, each)
+    /// Watches the workload of a seed. `each` gets every poll, and whether there was trouble.
+    pub(crate) fn of(watch: Watch, seed: u64, each: impl FnMut(&Workload, &GroupView, bool)) -> Self {
+        Self::of_workload(watch.workload(seed), watch, seed, each)
     }
 
-    pub(crate) fn of_watch(watch: Watch, seed: u64, mut each: impl FnMut(&Workload, &GroupView, bool)) -> Self {
-        let ((mut workload, seconds), mut observer, mut truth) =
-            (watch.of(seed), Observer::default(), Truth::default());
+    /// The same for a regression test.
+    pub(crate) fn pinned(watch: Watch, seed: u64, each: impl FnMut(&Workload, &GroupView, bool)) -> Self {
+        Self::of_workload(Workload::pinned(seed, || watch.workload(seed)), watch, seed, each)
+    }
+
+    fn of_workload(
+        mut workload: Workload,
+        watch: Watch,
+        seed: u64,
+        mut each: impl FnMut(&Workload, &GroupView, bool),
+    ) -> Self {
+        let (seconds, mut observer, mut truth) = (watch.seconds(), Observer::default(), Truth::default());
         observer.lacks_history = matches!(watch, Watch::FirstLook { has_history: false });
         let is_healthy = workload.faults.is_empty();
         let mut score = Self { seed, is_healthy, keeps_up: is_healthy, ..Self::default() };

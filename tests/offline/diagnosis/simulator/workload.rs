@@ -3,6 +3,7 @@
 use std::f64::consts::TAU;
 
 use fastrand::Rng;
+use serde::{Deserialize, Serialize};
 
 use super::{CommitStyle, Simulation, range};
 
@@ -10,7 +11,7 @@ use super::{CommitStyle, Simulation, range};
 pub(crate) const LENGTH: i64 = 3600;
 
 /// Arrivals are random in all of them.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 pub(crate) enum Traffic {
     Even,
     /// On top, the input of `seconds` arrives at once, about once in `every` seconds.
@@ -25,7 +26,7 @@ pub(crate) enum Traffic {
     },
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) enum Fault {
     StuckRecord,
     HangingMember,
@@ -59,7 +60,7 @@ impl Fault {
 }
 
 /// A fault from one second to another.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 pub(crate) struct Episode {
     pub fault: Fault,
     pub from: i64,
@@ -72,7 +73,7 @@ pub(crate) struct Episode {
     pub member: u32,
 }
 
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 enum Change {
     Join,
     /// The oldest member, or the newest.
@@ -80,7 +81,7 @@ enum Change {
     LeaveNewest,
 }
 
-#[derive(Clone)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Workload {
     pub simulation: Simulation,
     pub traffic: Traffic,
@@ -299,7 +300,7 @@ impl Workload {
             Fault::Overload => self.input *= factor,
             Fault::HotPartition => simulation.logs[partition].weight *= factor,
             Fault::ExpensivePartition => simulation.logs[partition].cost *= factor,
-            Fault::SharedLimit => simulation.shared_limit = if begins { total / overload } else { f64::INFINITY },
+            Fault::SharedLimit => simulation.shared_limit = if begins { total / overload } else { f64::MAX },
             Fault::SlowDeployment => {
                 self.capacity /= factor;
                 plan_deployment(&mut self.changes, now, simulation.consumers.len(), &mut simulation.rng);
