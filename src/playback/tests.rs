@@ -1,6 +1,7 @@
 //! Any moment must be shown as if everything had been played up to there.
 
 use std::cell::RefCell;
+use std::sync::LazyLock;
 
 use super::*;
 use crate::frame::{Frame, Gap};
@@ -14,12 +15,12 @@ const HOUR: Duration = Duration::from_secs(3600);
 const STARTED: Wall = Wall(1_700_000_000_000);
 
 /// What the simulated cluster reports in 15 minutes, which have a whole round of its incident.
-fn frames() -> Vec<Frame> {
+static FRAMES: LazyLock<Vec<Frame>> = LazyLock::new(|| {
     let mut demo = Frames::new(Options { started: STARTED, history: Duration::ZERO, ..Options::default() });
     let mut frames = vec![Frames::hello(STARTED)];
     frames.extend((0..180).map(|poll| demo.poll(At(poll * 5000))));
     frames
-}
+});
 
 fn tape(frames: &[Frame]) -> Tape {
     let (mut encoder, mut tape) = (Encoder::default(), Tape::default());
@@ -30,17 +31,17 @@ fn tape(frames: &[Frame]) -> Tape {
 }
 
 /// The views after each snapshot, without any shortcut.
-fn played(frames: &[Frame]) -> Vec<View> {
+static PLAYED: LazyLock<Vec<View>> = LazyLock::new(|| {
     let mut monitor = Monitor::default();
     let mut views = Vec::new();
-    for frame in frames {
+    for frame in &*FRAMES {
         monitor.fold(frame.clone());
         if frame.at().is_some() {
             views.push(monitor.view());
         }
     }
     views
-}
+});
 
 /// Goes to some moments and steps from there. `first` is the first moment that is kept.
 fn try_moments(player: Player, views: &[View], first: usize) {
@@ -65,13 +66,12 @@ fn try_moments(player: Player, views: &[View], first: usize) {
 
 #[test]
 fn any_moment_is_as_if_played_up_to_there() {
-    let frames = frames();
-    try_moments(Player::new(tape(&frames), Preferences::default()), &played(&frames), 0);
+    try_moments(Player::new(tape(&FRAMES), Preferences::default()), &PLAYED, 0);
 }
 
 #[test]
 fn what_a_dashboard_keeps_is_as_it_was() {
-    let (frames, mut monitor) = (frames(), Monitor::default());
+    let (frames, mut monitor) = (&*FRAMES, Monitor::default());
     let mut player = Player::live(Preferences::default(), Keep { time: Duration::from_secs(300), bytes: 1 << 30 });
     for (number, frame) in frames.iter().enumerate() {
         player.add(crate::recording::EncodedFrame::new(frame).unwrap()).unwrap();
@@ -86,19 +86,18 @@ fn what_a_dashboard_keeps_is_as_it_was() {
     // The first of three blocks was dropped.
     let range = player.timeline().range;
     assert_eq!(range, Some((At(300_000), At(895_000))));
-    let views = played(&frames);
+    let views = &*PLAYED;
     player.seek(views[170].now);
     assert!(player.shown.cursor.is_none() && player.view() == views[170], "the last views are still there");
     // The others are made from copies of the monitor.
     player.live.as_mut().unwrap().recent.clear();
-    try_moments(player, &views, 60);
+    try_moments(player, views, 60);
 }
 
 #[test]
 fn a_far_moment_is_shown_at_once_and_whole_soon() {
-    let frames = frames();
-    let views = played(&frames);
-    let mut player = Player { patience: Duration::ZERO, ..Player::new(tape(&frames), Preferences::default()) };
+    let views = &*PLAYED;
+    let mut player = Player { patience: Duration::ZERO, ..Player::new(tape(&FRAMES), Preferences::default()) };
     let last = views.last().unwrap();
     player.seek(last.now);
     let soon = player.view();
@@ -115,22 +114,21 @@ fn a_far_moment_is_shown_at_once_and_whole_soon() {
 
 #[test]
 fn a_long_tape_is_explored_in_leaps() {
-    let frames = frames();
     let leap = Duration::from_secs(20);
-    let mut player = Player { leap, ..Player::new(tape(&frames), Preferences::default()) };
+    let mut player = Player { leap, ..Player::new(tape(&FRAMES), Preferences::default()) };
     while player.improve().is_some() {}
     let timeline = player.timeline();
     assert_eq!((timeline.range, timeline.gaps.len()), (Some((At(0), At(895_000))), 0));
     assert!(timeline.marks(None).count() > 3);
-    try_moments(player, &played(&frames), 0);
+    try_moments(player, &PLAYED, 0);
 }
 
 #[test]
 fn recordings_in_a_row_are_one_and_the_pause_shows() {
-    let (first, mut second) = (frames(), frames());
+    let mut second = FRAMES.clone();
     // It begins half an hour after the first one.
     second[0] = Frames::hello(STARTED.plus(Duration::from_secs(1800)));
-    let blocks = tape(&second).into_blocks().chain(tape(&first).into_blocks()).collect();
+    let blocks = tape(&second).into_blocks().chain(tape(&FRAMES).into_blocks()).collect();
     let mut player = Player::new(Tape::of(blocks), Preferences::default());
     while player.improve().is_some() {}
     let timeline = player.timeline();
@@ -147,7 +145,7 @@ fn recordings_in_a_row_are_one_and_the_pause_shows() {
 #[tokio::test]
 async fn keys_in_quick_succession_all_count() {
     let monitor = Monitor::default();
-    let mut deck = Deck::play(Player::new(tape(&frames()), Preferences::default()), Place::Time(At(0))).unwrap();
+    let mut deck = Deck::play(Player::new(tape(&FRAMES), Preferences::default()), Place::Time(At(0))).unwrap();
     for control in [Control::Pause, Control::Pause, Control::Pause, Control::Faster(true), Control::Faster(true)] {
         deck.control(control, &monitor);
     }
@@ -162,7 +160,7 @@ async fn keys_in_quick_succession_all_count() {
 
 #[test]
 fn where_nothing_is_kept_a_recording_begins_with_what_is_known() {
-    let (frames, mut monitor) = (frames(), Monitor::default());
+    let (frames, mut monitor) = (&*FRAMES, Monitor::default());
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("late.lagtop");
     let mut deck = Deck::live(Preferences::default(), Keep::default(), None).unwrap();

@@ -38,7 +38,7 @@ fn until(
     wanted: impl Fn(&GroupView) -> bool,
 ) -> GroupView {
     // Longer than a verdict waits for a commit.
-    let deadline = Instant::now() + 3 * DEADLINE;
+    let deadline = Instant::now() + crate::support::scaled(3 * DEADLINE);
     loop {
         each();
         let polls = collector.view().progress.polls;

@@ -48,7 +48,7 @@ impl Watch {
     /// Folds frames until the view is as wanted.
     #[track_caller]
     fn until<T>(&mut self, what: &str, mut wanted: impl FnMut(&View) -> Option<T>) -> T {
-        let deadline = std::time::Instant::now() + DEADLINE;
+        let deadline = std::time::Instant::now() + crate::support::scaled(DEADLINE);
         loop {
             let view = self.monitor.view();
             if let Some(found) = wanted(&view) {

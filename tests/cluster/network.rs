@@ -187,7 +187,7 @@ fn a_garbled_response_costs_at_most_a_collector_restart() {
         let _ = sender.send(());
     });
     for _ in 0..2 {
-        sent.recv_timeout(DEADLINE).expect("another attempt");
+        sent.recv_timeout(crate::support::scaled(DEADLINE)).expect("another attempt");
     }
     terminal.wait("a message", |text| text.contains("collector") || text.contains("cannot be decoded"));
     proxy.rewrite(3, |_, _| {});

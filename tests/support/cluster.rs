@@ -390,7 +390,7 @@ impl Cluster {
                 Ok(cluster) => cluster.to_string(),
                 Err(error) => error,
             };
-            if begun.elapsed() > Duration::from_secs(120) {
+            if begun.elapsed() > super::wait::scaled(Duration::from_secs(120)) {
                 return Err(format!("waited for {count} brokers; last seen: {seen}"));
             }
             std::thread::sleep(Duration::from_millis(50));

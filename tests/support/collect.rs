@@ -106,7 +106,7 @@ impl Collector {
     /// Reads frames until the view is as wanted.
     #[track_caller]
     pub(crate) fn until(&mut self, what: &str, wanted: impl Fn(&View) -> bool) -> View {
-        let deadline = Instant::now() + DEADLINE;
+        let deadline = Instant::now() + super::wait::scaled(DEADLINE);
         while !wanted(&self.view()) {
             match self.decoder.next_frame().expect("a frame of ours") {
                 Some(frame) => self.monitor.fold(frame),

@@ -12,7 +12,7 @@ use super::{DEADLINE, Running, wait_until};
 /// Sends raw bytes, and returns the whole response.
 pub(crate) fn exchange(address: &str, request: &str) -> io::Result<String> {
     let mut stream = TcpStream::connect(address)?;
-    stream.set_read_timeout(Some(DEADLINE))?;
+    stream.set_read_timeout(Some(super::wait::scaled(DEADLINE)))?;
     stream.write_all(request.as_bytes())?;
     let mut response = String::new();
     stream.read_to_string(&mut response)?;

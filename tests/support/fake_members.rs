@@ -96,7 +96,7 @@ impl FakeMembers {
     pub(crate) fn connect(address: &str, members: usize) -> Self {
         let connect = |_| {
             let stream = TcpStream::connect(address).expect("a broker");
-            stream.set_read_timeout(Some(DEADLINE)).expect("a timeout");
+            stream.set_read_timeout(Some(super::wait::scaled(DEADLINE))).expect("a timeout");
             Connection(stream)
         };
         Self((0..members).map(connect).collect())

@@ -97,5 +97,5 @@ pub(crate) use self::{
     security::*,
     tool::Tool,
     truth::*,
-    wait::{DEADLINE, wait_until},
+    wait::{DEADLINE, scaled, wait_until},
 };

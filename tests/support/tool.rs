@@ -97,7 +97,7 @@ impl Tool {
     pub(crate) fn try_call(&self, command: &str, args: Value) -> Answer {
         let (sender, receiver) = mpsc::channel();
         self.send(command, &args, Some(sender))?;
-        match receiver.recv_timeout(CALL) {
+        match receiver.recv_timeout(super::wait::scaled(CALL)) {
             Ok(answer) => answer,
             Err(mpsc::RecvTimeoutError::Timeout) => Err(format!("no answer in {} s\n{}", CALL.as_secs(), self.state())),
             Err(mpsc::RecvTimeoutError::Disconnected) => Err("the tool's process has ended".to_owned()),

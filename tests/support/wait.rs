@@ -5,7 +5,13 @@ use std::time::{Duration, Instant};
 /// Long enough for anything that these tests do on a loaded machine with two cores.
 pub(crate) const DEADLINE: Duration = Duration::from_secs(60);
 
-/// Calls `probe` until it returns `Ok`. At the deadline, panics with `what` and the last error.
+/// A deadline times `LAGTOP_TEST_SLOWDOWN`, which is for overloaded machines.
+pub(crate) fn scaled(deadline: Duration) -> Duration {
+    let factor = std::env::var("LAGTOP_TEST_SLOWDOWN").map_or(Ok(2), |factor| factor.parse());
+    deadline * factor.expect("LAGTOP_TEST_SLOWDOWN must be a whole number")
+}
+
+/// Calls `probe` until it returns `Ok`. At the [`scaled`] deadline, panics with `what` and the last error.
 #[track_caller]
 pub(crate) fn wait_until<T, E: std::fmt::Display>(
     what: &str,
@@ -17,7 +23,7 @@ pub(crate) fn wait_until<T, E: std::fmt::Display>(
     loop {
         match probe() {
             Ok(value) => return value,
-            Err(why) if begun.elapsed() > deadline => {
+            Err(why) if begun.elapsed() > scaled(deadline) => {
                 panic!("waited {:.1} s for {what}; last seen: {why}", begun.elapsed().as_secs_f64());
             }
             Err(_) => std::thread::sleep(pause),

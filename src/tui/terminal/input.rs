@@ -329,7 +329,9 @@ mod tests {
     proptest! {
         #[test]
         fn every_input_is_used_up(bytes in proptest::collection::vec(any::<u8>(), 0..80)) {
-            typed(&bytes);
+            let mut pending = Pending { bytes, pasted: None };
+            while pending.next(|| true).is_some() {}
+            proptest::prop_assert!(pending.bytes.is_empty() || pending.pasted.is_some(), "{:?}", pending.bytes);
         }
     }
 }

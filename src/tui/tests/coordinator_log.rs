@@ -179,9 +179,7 @@ fn every_key_and_size_on_the_new_screens() {
                 bench
             };
             for key in crate::tui::keymap::BINDINGS.iter().flat_map(|binding| binding.keys) {
-                let mut bench = start();
-                bench.key(*key);
-                bench.buffer();
+                start().assert_way_back_after(*key);
             }
             let mut bench = start();
             for (width, height) in sizes {
@@ -189,6 +187,7 @@ fn every_key_and_size_on_the_new_screens() {
                 bench.key(Key::PageDown);
                 bench.buffer();
             }
+            assert_eq!(bench.state.screen(), start().state.screen(), "{way:?}");
         }
     }
 }

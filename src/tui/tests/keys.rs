@@ -232,8 +232,7 @@ fn every_key_works_on_every_screen() {
                 for step in way {
                     bench.key(*step);
                 }
-                bench.key(*key);
-                bench.buffer();
+                bench.assert_way_back_after(*key);
             }
         }
     }

@@ -123,6 +123,18 @@ impl Bench {
         self.screen().join("\n")
     }
 
+    /// Presses a key, and checks that the screen still shows something and that Esc leads back to the groups.
+    #[track_caller]
+    fn assert_way_back_after(mut self, key: Key) {
+        self.key(key);
+        assert!(self.screen().iter().filter(|line| !line.trim().is_empty()).count() >= 2, "{key:?}");
+        for _ in 0..8 {
+            self.key(Key::Esc);
+        }
+        assert_eq!(*self.state.screen(), Screen::Groups, "{key:?}");
+        assert_eq!(self.press("q"), [Effect::Quit], "{key:?}");
+    }
+
     /// The row and column where `needle` starts.
     fn find(&self, needle: &str) -> (u16, u16) {
         for (y, line) in self.screen().iter().enumerate() {
