@@ -35,6 +35,11 @@ fn heading(title: &str, first: u64, count: u64) {
     println!("\n{title}: seeds {first} to {}\n\n| check | count | share |\n| --- | --- | --- |", first + count - 1);
 }
 
+/// Whether a third of its polls had trouble.
+fn is_lasting(score: &Score) -> bool {
+    3 * score.trouble >= score.polls.max(1)
+}
+
 fn verdicts(watch: Watch, first: u64, count: u64) {
     heading(&format!("{watch:?}"), first, count);
     let scores = for_seeds(first, count, |seed| Score::of(watch, seed, |_, _, _| ()));
@@ -55,17 +60,16 @@ fn verdicts(watch: Watch, first: u64, count: u64) {
         sum(|_| true, |it| it.missed_page),
         sum(|_| true, |it| it.grave),
     );
-    let kinds: [Named<Score>; 3] =
-        [("all groups", |_| true), ("no fault", |it| it.is_healthy), ("faults", |it| !it.is_healthy)];
-    for (kind, among) in kinds {
-        row(
-            &format!("at most 6 changes of the verdict: {kind}"),
-            sum(among, |it| (it.changes <= 6).into()),
-            sum(among, |_| 1),
-        );
-    }
+    row(
+        "groups that keep up: late for two minutes",
+        sum(|it| it.keeps_up, |it| it.paged_by_age.into()),
+        sum(|it| it.keeps_up, |_| 1),
+    );
+    row("lasting faults that page", sum(is_lasting, |it| it.paged.into()), sum(is_lasting, |_| 1));
     println!();
-    for score in scores.iter().filter(|it| (it.is_healthy && it.paged) || it.false_ok > 0) {
+    for score in
+        scores.iter().filter(|it| (it.keeps_up && it.paged) || (is_lasting(it) && !it.paged) || it.false_ok > 0)
+    {
         println!("- {score:?}");
     }
 }

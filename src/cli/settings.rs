@@ -1,5 +1,6 @@
 //! The resolved settings. Every command reads what it shares with other commands from here.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -12,9 +13,11 @@ use super::args::{
 };
 use super::config::Provenance;
 use super::named;
+use crate::collector::glob;
 use crate::frame::order::{LogMode, PastMode};
-use crate::health::{Rules, Thresholds};
+use crate::health::{Rule, Rules, Thresholds};
 use crate::model::Zone;
+use crate::model::pattern::split;
 use crate::monitor::Preferences;
 use crate::report::Timeout;
 
@@ -45,11 +48,13 @@ impl Settings {
         let flags = CommonFlags::of(args);
         let (planning, judging) = (flags.watch.planning, flags.judging.cloned().unwrap_or_default());
         let default = Thresholds { lag: judging.lag, time_lag: judging.time_lag, ..judging.rules.default };
+        let own_limit = provenance.is_limit_for_groups.then_some(judging.time_lag);
+        let rules = rules_of_named(&flags.watch.groups, own_limit).chain(judging.rules.rules).collect();
         let preferences = flags.preferences.unwrap_or(Preferences {
             reset: planning.assume_reset,
             assignor: planning.plan_assignor,
             storm: planning.storm,
-            thresholds: Rules { default, rules: judging.rules.rules },
+            thresholds: Rules { default, rules },
             keep: judging.keep,
             advice: judging.advice,
             drain_within: judging.drain_within,
@@ -87,6 +92,21 @@ impl Settings {
     pub(super) fn interval(&self) -> Duration {
         self.watch.interval.unwrap_or_default()
     }
+}
+
+/// A rule for each pattern of `--group`. Selecting groups reports those that are no globs.
+fn rules_of_named(lists: &[String], time_lag: Option<Duration>) -> impl Iterator<Item = Rule> {
+    let patterns =
+        lists.iter().flat_map(|list| split(list).into_iter().map(str::to_owned).chain([globset::escape(list)]));
+    patterns.collect::<BTreeSet<_>>().into_iter().filter_map(move |pattern| {
+        Some(Rule {
+            groups: glob(&pattern).ok()?.compile_matcher(),
+            time_lag,
+            lag: None,
+            abandoned_after: None,
+            reset: None,
+        })
+    })
 }
 
 /// The common flags that a command has. The mutable ones also take tables of the configuration file.

@@ -4,6 +4,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use uuid::Uuid;
+use uuid::fmt::Hyphenated;
+
 use super::rebalances::{DepartedMember, DepartureCause, Move, Rebalance};
 use super::tuning::{CRASH_LOOP_OWNERS, CRASH_LOOP_TIME, MIN_ABSENCE, MIN_POLL_INTERVAL};
 use crate::assign::client::Client;
@@ -24,8 +27,16 @@ pub(crate) fn is_throwaway(group: &Name) -> bool {
         || (id.starts_with("_confluent-ksql-") && id.contains("transient_"))
 }
 
-/// The time from run to run of a job that has come back at least twice at similar intervals, and is not overdue.
-/// `rebalances` are newest first.
+/// The parts of a group id before and after its UUID, if it has one.
+pub(crate) fn around_uuid(group: &Name) -> Option<(&str, &str)> {
+    let id = group.raw();
+    let is_uuid = |text: &[u8]| text[8] == b'-' && Uuid::try_parse_ascii(text).is_ok();
+    let start = id.as_bytes().windows(Hyphenated::LENGTH).position(is_uuid)?;
+    Some((&id[..start], &id[start + Hyphenated::LENGTH..]))
+}
+
+/// The time from run to run of a job that has come back at least twice at similar intervals, is away for most of
+/// the time, and is not overdue. `rebalances` are newest first.
 pub(crate) fn run_period(rebalances: &[Arc<Rebalance>], now: Wall) -> Option<Duration> {
     // For each absence: when the run before it ended, and when the next one began.
     let absences = rebalances.windows(2).filter(|pair| pair[1].emptied && !pair[0].emptied);
@@ -33,7 +44,7 @@ pub(crate) fn run_period(rebalances: &[Arc<Rebalance>], now: Wall) -> Option<Dur
     let period = absences.windows(2).map(|pair| pair[0].1.since(pair[1].1)).max()?;
     let lengths = || absences.iter().map(|(left, back)| back.since(*left));
     let (shortest, longest) = (lengths().min()?, lengths().max()?);
-    let regular = shortest >= MIN_ABSENCE && longest <= shortest + shortest / 2 && period <= 4 * longest;
+    let regular = shortest >= MIN_ABSENCE && longest <= shortest + shortest / 2 && period <= 2 * longest;
     let evicted = rebalances.iter().take(4).flat_map(|rebalance| &rebalance.gone.list).any(polled_slowly);
     (regular && !evicted && now.since(absences[0].1) <= period + period / 2).then_some(period)
 }

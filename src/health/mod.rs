@@ -4,6 +4,7 @@
 pub mod advice;
 pub(crate) mod changes;
 mod compat;
+mod course;
 pub(crate) mod evidence;
 pub mod forecast;
 pub mod freshness;

@@ -37,6 +37,12 @@ impl TimeLag {
         matches!(self, Self::None | Self::Known { .. }) && self.at_least() <= Some(limit)
     }
 
+    /// The lag divided by the write rate, unless the time is known.
+    pub(crate) fn estimate(self, lag: u128, written: Option<super::Rate>) -> Option<Duration> {
+        let written = written.filter(|rate| rate.per_second > 0.0 && !matches!(self, Self::Known { .. }))?;
+        Some(Duration::try_from_secs_f64(lag as f64 / written.per_second).unwrap_or(Duration::MAX))
+    }
+
     /// Its state, its time and the error of that, as JSON has them.
     pub(crate) fn parts(self) -> (&'static str, Option<u64>, Option<u64>) {
         match self {

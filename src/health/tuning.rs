@@ -1,4 +1,4 @@
-//! Every number that verdicts, rates and drain times are tuned by, with its reason. Facts about Kafka and its clients
+//! The main numbers that verdicts, rates and drain times are tuned by, with reasons. Facts about Kafka and its clients
 //! come first. The seeded workloads of docs/accuracy.md show what a change does.
 
 use std::time::Duration;
@@ -76,21 +76,21 @@ pub(crate) const OVERTAKEN_BY: Duration = seconds(30);
 
 /// Ages that differ by less are the same: two default commit intervals.
 pub(crate) const AGE_MARGIN: Duration = seconds(10);
-/// How long a new peak of the age counts as recent, and how long a level may go unconfirmed.
+/// How long a level of the age may go unconfirmed.
 pub(crate) const AGE_WINDOW: Duration = seconds(60);
 /// An age is steady if it stays the same for as long as it took to get there, within these limits.
 pub(crate) const STEADY_AFTER: (Duration, Duration) = (seconds(120), seconds(900));
-/// After a recovery, a peak of the age counts as usual up to this many times `--time-lag`, plus the time between two
-/// rare commits. A higher one was an incident.
-pub(crate) const USUAL_PEAK: f64 = 2.5;
-/// The next burst may be this many times as high as the last one.
+/// A backlog has turned when it has moved by one part in so many. A quick batch is less.
+pub(crate) const TURN: u64 = 10;
+/// The same for a fall that low input explains, and for the rise of a backlog that has not turned before.
+pub(crate) const TURN_IN_LULL: u64 = 4;
+pub(crate) const FIRST_RISE: u64 = 30;
+/// The next wait may be this many times as long as the usual one.
 pub(crate) const PEAK_SPREAD: f64 = 1.5;
-/// A backlog must grow for this long to be critical. That outlasts the trace of one burst in the window of the rates.
-pub(crate) const GROWS_FOR: Duration = seconds(45);
+/// How long a wait counts towards the usual one. Traffic and schedules repeat each week.
+pub(crate) const USUAL_FOR: Duration = seconds(7 * 24 * 3600);
 /// A backlog that has drained counts as draining for this much longer: one window of the rates.
 pub(crate) const DRAINS_FOR: Duration = seconds(30);
-/// An owner's input has changed if it is below this share of what it was. Less is within the noise of a short window.
-pub(crate) const INPUT_FELL: f64 = 0.75;
 /// How soon retention must reach the commit for a warning: the time to react to a page.
 pub(crate) const NEAR_LOSS: Duration = seconds(900);
 
@@ -105,7 +105,7 @@ pub(crate) const SKIP_SHOWN: Duration = seconds(300);
 
 // Members
 
-/// A group without members or commits for this long is dormant. A service that died last night is not.
+/// A group without members or commits for this long is dormant, unless lagtop saw it alive or the user named it.
 pub(crate) const DORMANT_AFTER: Duration = seconds(24 * 3600);
 /// A shorter absence is a restart, not the time between two runs.
 pub(crate) const MIN_ABSENCE: Duration = seconds(30);
@@ -119,18 +119,6 @@ pub(crate) const MAX_DEPLOYMENTS: usize = 2;
 
 // Incidents
 
-/// An age that is back under `--time-lag`, but above half of it, must stay there for this long.
-pub(crate) const CALM_FOR: Duration = seconds(300);
-/// A milder verdict of the same severity must hold for this long. That outlasts one run of a crashing member.
-pub(crate) const MILDER_AFTER: Duration = seconds(45);
-/// After relapses, a milder verdict must hold for this long, times the square of their number, up to a limit.
-pub(crate) const AFTER_RELAPSE: (Duration, Duration) = (seconds(120), seconds(900));
-/// An old backlog is catching up once it has drained for this long, or the lag of each partition by this share. A few
-/// quick commits show neither.
-pub(crate) const RECOVERY: (Duration, f64) = (seconds(90), 0.1);
-/// The records of a burst are equally old, so their age rises until the last is read. Their partition recovers once only
-/// this share of them is left.
-pub(crate) const MOSTLY_DRAINED: f64 = 0.5;
 /// How long a new verdict must hold before it is an event.
 pub(crate) const EVENT_AFTER: Duration = seconds(5);
 
@@ -189,6 +177,8 @@ pub(crate) const MAX_UNCOMMITTED: f64 = 0.9;
 /// The length of a window after a change (six default commits), and the length at which it stops growing.
 pub(crate) const RECENT_WINDOW: Duration = seconds(28);
 pub(crate) const LONGEST_WINDOW: Duration = seconds(180);
+/// A lag that is said to fall must be lower than it was this long ago.
+pub(crate) const FALLS_WITHIN: Duration = seconds(90);
 /// The fewest commits in a window that is shorter than [`RECENT_WINDOW`].
 pub(crate) const MIN_COMMITS: u32 = 3;
 /// A window stops at a step whose rate differs by the first share, or where its whole differs from its recent part by

@@ -45,6 +45,8 @@ struct AdviceBasis {
     /// The same moment on the clock of the stream.
     at: At,
     drain_within: Duration,
+    /// See [`Context::may_pause`].
+    may_pause: bool,
     bootstrap: Option<Name>,
     fetch_quotas: Arc<[FetchQuota]>,
     /// What the group's topics keep, sorted by name.
@@ -62,6 +64,7 @@ impl LazyAdvice {
     /// The advice for a group that was just judged.
     pub(super) fn of(
         group: &GroupView,
+        may_pause: bool,
         topics: &BTreeMap<Name, Topic>,
         view: &View,
         preferences: &Preferences,
@@ -76,6 +79,7 @@ impl LazyAdvice {
         let basis = AdviceBasis {
             now: view.wall(view.now).unwrap_or_default(),
             at: view.now,
+            may_pause,
             bootstrap: bootstrap(view),
             fetch_quotas: Arc::clone(&view.cluster.fetch_quotas),
             drain_within: preferences.drain_within,
@@ -250,6 +254,7 @@ fn context(group: &GroupView, basis: &AdviceBasis) -> Context {
             };
             group.partitions.iter().position(is_it)
         }),
+        may_pause: basis.may_pause && !was_prompt,
         changes: group.changes.clone(),
         lag_rise: group.lag_rise.clone(),
         fetch_quotas: Arc::clone(&basis.fetch_quotas),

@@ -1,5 +1,5 @@
-//! Events for the feed that are in no log record: new verdicts, commits that leapt or moved back, topics that lost
-//! their last subscriber, and metadata changes, for each group that they concern.
+//! Events for the feed that are in no log record: new verdicts and severities, commits that leapt or moved back, topics
+//! that lost their last subscriber, and metadata changes, for each group that they concern.
 
 use std::sync::Arc;
 
@@ -9,13 +9,16 @@ use crate::health::tuning::EVENT_AFTER;
 use crate::health::{Judgement, Reason, Severity, Skip, Verdict};
 use crate::model::{At, Evidence, GroupState, Name, TopicSet, Wall};
 
+/// A verdict with its severity. Those milder than a warning count as one.
+type Rank = (Severity, Verdict);
+
 /// What the feed has already reported about a group.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Reported {
     /// The last verdict; `None` if there was none yet.
-    verdict: Option<Verdict>,
+    verdict: Option<Rank>,
     /// A new verdict that is not reported yet, and since when it holds.
-    other: Option<(Verdict, At)>,
+    other: Option<(Rank, At)>,
     /// Topics that members subscribe to.
     subscribed: Option<TopicSet>,
     /// When the newest of the reported commits that moved back was seen.
@@ -61,27 +64,30 @@ impl Reported {
 
     /// The last reported verdict and the start of the new one, if the new one is worth an event.
     fn new_verdict(&mut self, judgement: &Judgement, now: At) -> Option<(Verdict, At)> {
-        let verdict = judgement.verdict;
-        // A rebalance has a line of its own. An unknown state is no news, unless a fault causes it.
+        let rank @ (severity, verdict) = (judgement.severity.min(Severity::Note), judgement.verdict);
+        // A rebalance has a line of its own. An unknown state is no news, unless it changes the severity.
         let news = match verdict {
             Verdict::Rebalancing if self.verdict.is_none() => true,
             Verdict::Unknown if judgement.lead().is_some_and(|it| matches!(it.reason, Reason::Unresolved(_))) => false,
-            Verdict::Rebalancing | Verdict::Unknown => judgement.severity == Severity::Critical,
+            Verdict::Rebalancing | Verdict::Unknown => {
+                severity <= Severity::Warn
+                    && (severity == Severity::Critical || self.verdict.is_some_and(|(last, _)| last != severity))
+            }
             _ => true,
         };
-        if !news || self.verdict == Some(verdict) {
+        if !news || self.verdict == Some(rank) {
             self.other = None;
             return None;
         }
-        let since = self.other.filter(|(other, _)| *other == verdict).map_or(now, |(_, since)| since);
-        self.other = Some((verdict, since));
+        let since = self.other.filter(|(other, _)| *other == rank).map_or(now, |(_, since)| since);
+        self.other = Some((rank, since));
         if now.since(since) < EVENT_AFTER {
             return None;
         }
         self.other = None;
         // The first verdict is not an event: it comes from a single look, which the next one may correct.
-        let told = self.verdict.replace(verdict)?;
-        Some((told, since))
+        let (_, before) = self.verdict.replace(rank)?;
+        Some((before, since))
     }
 
     /// The commits that leapt since the last look, as one event.

@@ -108,7 +108,7 @@ pub(super) fn build(
     if membership.count == 0 {
         forecasts::of_standalone(&mut view, evidence.standalone);
     }
-    let judged_at = verdicts::judge_all(&mut view, membership, &mut memory.incidents, context);
+    let judged_at = verdicts::judge_all(&mut view, membership, &evidence.partitions, memory, context);
     if keeps_up && view.judgement.verdict != Verdict::Ok {
         complete(&mut view, &group.described, &speeds, inputs, judged_at);
     }

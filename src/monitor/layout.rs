@@ -2,6 +2,7 @@
 //! offsets, so most polls find it ready.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use super::group_facts::GroupFacts;
 use super::members::Membership;
@@ -25,6 +26,8 @@ pub(super) struct TopicLayout {
     pub name: Name,
     pub presence: Presence,
     pub is_compacted: bool,
+    /// `retention.ms`, if it is known to delete records.
+    pub retention: Option<Duration>,
     pub subscribed: Option<bool>,
     /// Those that exist, and others that the group names, in ascending order.
     pub partitions: Box<[PartitionLayout]>,
@@ -103,6 +106,9 @@ impl TopicLayout {
             name: name.clone(),
             presence: topic.map_or(Presence::Unknown, |topic| topic.presence),
             is_compacted: topic.is_some_and(|topic| topic.compacted == Some(true)),
+            retention: topic
+                .filter(|topic| topic.compacted == Some(false))
+                .and_then(|topic| Some(Duration::from_millis(topic.retention_ms?.try_into().ok()?))),
             subscribed: subscribed.map(|topics| topics.binary_search(name).is_ok()),
             partitions: partitions.collect(),
         }

@@ -29,6 +29,7 @@ mod rebalances;
 mod refresh;
 mod rest;
 mod standing;
+mod succession;
 mod timestamps;
 mod verdicts;
 pub mod view;
@@ -62,6 +63,7 @@ pub struct Monitor {
     /// The groups that the metadata watch must look at when they are rebuilt.
     unwatched: BTreeSet<Name>,
     memory: HashMap<Name, Box<GroupMemory>>,
+    expired: succession::ExpiredGroups,
     logs: logs::Logs,
     /// What is known of the past and not taken in yet. It waits for the snapshot that it belongs to.
     past: Past,
@@ -309,6 +311,7 @@ impl Monitor {
         self.show_cluster();
         let ends_poll = topics.is_none() || self.view.progress.polls != polls_before;
         let new_metadata = self.watch_metadata(touched, topics);
+        self.find_successors(touched);
         let previous = std::mem::take(&mut self.view.groups);
         let Self { facts, logs, preferences, view, watch, no_past, history, memory, .. } = self;
         let (started, fresh) = (view.started, fresh_after(view.progress));
@@ -326,6 +329,7 @@ impl Monitor {
             topic_cache: BTreeMap::new(),
             reviews: &mut self.reviews,
             ends_poll,
+            expired: &mut self.expired,
             history,
             events: Vec::new(),
         };

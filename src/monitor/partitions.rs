@@ -96,6 +96,7 @@ impl<'a> PolledPartitions<'a> {
                     owner: partition.owner(),
                     without_records: no_records.and_then(|known| without_records(known.get(&number)?, &facts)),
                     is_compacted: topic.is_compacted,
+                    retention: topic.retention,
                     facts,
                 }
             }));

@@ -37,6 +37,8 @@ pub(super) fn observe(
         is_deploying: rebalances.restart.is_some(),
         is_past: past.is_some(),
         thresholds: preferences.thresholds.of(id),
+        is_named: preferences.thresholds.names(id),
+        has_own_limit: preferences.thresholds.has_own_limit(id),
         keep: preferences.keep,
     };
     tracker.observe(&poll, partitions)

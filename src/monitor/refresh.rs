@@ -18,6 +18,7 @@ use super::partitions::PolledPartitions;
 use super::plan::ReviewBudget;
 use super::rebalances::{self, Polls};
 use super::rest::{self, Rest, TopicCache};
+use super::succession::ExpiredGroups;
 use super::view::{GroupView, View};
 use super::{lag_rise, past};
 use crate::health::Verdict;
@@ -43,6 +44,7 @@ pub(super) struct Refresh<'a> {
     pub reviews: &'a mut ReviewBudget,
     /// The snapshot ends a poll. Otherwise it only has news from the coordinator log.
     pub ends_poll: bool,
+    pub expired: &'a mut ExpiredGroups,
     pub history: &'a mut History,
     /// The events that the verdicts of this pass have caused.
     pub events: Vec<GroupEvent>,
@@ -88,6 +90,9 @@ impl Refresh<'_> {
             }
             if let Some((id, group)) = self.groups.get_key_value(id) {
                 let memory = memories.entry(id.clone()).or_default();
+                if let Some(usage) = before.is_none().then(|| self.expired.take(id)).flatten() {
+                    memory.tracker.usage = usage;
+                }
                 memory.rest.take_if(|_| new_history.contains(id) || new_metadata.contains(id) || self.is_shown(id));
                 let updated = before.take_if(|view| self.update(id, group, view, memory));
                 let view = updated.unwrap_or_else(|| self.rebuild(id, group, before, memory));
@@ -97,8 +102,11 @@ impl Refresh<'_> {
             }
             // A new collector knows no groups until it has listed them. Their incidents must outlast that.
             let facts = self.context.facts;
-            if facts.progress.is_none_or(|it| it.all_seen) && facts.listing.is_none_or(|listing| listing.complete) {
-                memories.remove(id);
+            if facts.progress.is_none_or(|it| it.all_seen)
+                && facts.listing.is_none_or(|listing| listing.complete)
+                && let Some(usage) = memories.remove(id).and_then(|memory| memory.tracker.into_expired())
+            {
+                self.expired.insert(id, usage, self.view.now);
             }
             if before.is_some() {
                 self.history.gone(id, self.view.wall(self.view.now));
@@ -164,7 +172,9 @@ impl Refresh<'_> {
         memory.plan.hold(&mut view, now, preferences.drain_within, || is_shown || self.reviews.take(now));
         let is_healthy_job = view.runs_on_schedule() && view.judgement.verdict == Verdict::Ok;
         if preferences.advice && !advice::is_new_cluster(self.view) && !is_healthy_job {
-            view.lazy_advice = LazyAdvice::of(&view, &facts.topics, self.view, preferences);
+            let may_pause =
+                memory.tracker.may_pause_for(view.thresholds.time_lag) && !preferences.thresholds.has_own_limit(id);
+            view.lazy_advice = LazyAdvice::of(&view, may_pause, &facts.topics, self.view, preferences);
         }
         if let Some(started) = started {
             view.lag_rise = lag_rise::explain(&memory.flow, &view, started);

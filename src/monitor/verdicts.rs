@@ -5,15 +5,19 @@ use std::time::Duration;
 
 use super::context::BuildContext;
 use super::members::Membership;
+use super::memory::GroupMemory;
+use super::standing::VerdictSince;
 use super::view::{GroupView, MemberView, PartitionView};
 use super::{forecasts, progress};
 use crate::assign::client::is_cooperative;
-use crate::health::incident::{GroupBacklog, Incidents, Judged, Overdue};
-use crate::health::tuning::{AGE_MARGIN, DRAINS_FOR, SECOND_ROUND_WITHIN};
+use crate::health::evidence::{PartitionEvidence, Recovery};
+use crate::health::incident::Judged;
+use crate::health::tuning::{COMPLETE, SECOND_ROUND_WITHIN};
 use crate::health::verdict::{
-    GroupSigns, Grouped, Hidden, Owner, PartitionSigns, Remark, Unread, is_quiet, judge, judge_group, judge_member,
+    GroupSigns, Grouped, Hidden, Owner, PartitionSigns, Rebalancing, Remark, Unread, is_quiet, judge, judge_group,
+    judge_member,
 };
-use crate::health::{Drain, Judgement, Reason, Thresholds, TimeLag, Verdict};
+use crate::health::{Judgement, Reason, Severity, TimeLag, Verdict};
 use crate::model::{At, GroupKind, GroupState, Name, Wall};
 
 /// How long a rebalance has lasted, and whether it may have lasted longer.
@@ -24,7 +28,8 @@ type Lasting = Option<(Duration, bool)>;
 pub(super) fn judge_all(
     group: &mut GroupView,
     membership: Membership,
-    incidents: &mut Incidents,
+    evidence: &[PartitionEvidence],
+    GroupMemory { incidents, standing, .. }: &mut GroupMemory,
     context: &BuildContext<'_>,
 ) -> JudgedAt {
     let now = context.now;
@@ -33,16 +38,21 @@ pub(super) fn judge_all(
         group.rebalances.frequency.storm = None;
     }
     let between_rounds = wall.and_then(|wall| between_rounds(group, wall));
-    let at = JudgedAt { now, rebalancing: rebalancing(group), between_rounds, membership };
+    let is_calm = group.rebalances.frequency.storm.is_some() && wall.is_some_and(|wall| is_calm(group, wall));
+    let at = JudgedAt { now, rebalancing: rebalancing(group), between_rounds, is_calm, membership };
     judge_partitions(group, at);
+    if context.past.is_some() && incidents.open().is_none() && is_only_interpolated(group, evidence) {
+        (group.judgement, *standing) = (Judgement::unknown(Unread::NotRead), VerdictSince::default());
+        incidents.lose_sight();
+        return at;
+    }
     // A new collector may not have read the commits yet.
     if group.progress_read {
-        let judged = group.partitions.iter().map(|it| Judged {
+        let judged = group.partitions.iter().zip(evidence).map(|(it, evidence)| Judged {
             topic: &it.topic,
             partition: it.partition,
             commit: it.commit,
-            lag: it.lag.records().unwrap_or(0),
-            time_lag: it.time_lag,
+            evidence,
             judgement: &it.judgement,
         });
         for (index, unresolved) in incidents.review_partitions(judged, now) {
@@ -50,46 +60,40 @@ pub(super) fn judge_all(
             group.partitions[index].judgement.carry(unresolved);
         }
     }
-    let judgement = judge_members(group, at);
+    let mut judgement = judge_members(group, at);
+    if judgement.severity == Severity::Note && !drains_in_time(group, evidence, context.preferences.drain_within) {
+        judgement.amend(Severity::Warn, judgement.verdict);
+    }
     group.time_lag = progress::time_lag(group.partitions.iter());
     if let (TimeLag::Known { time, .. }, true) = (group.time_lag, group.totals.at_least()) {
         group.time_lag = TimeLag::MoreThan(time);
     }
-    group.judgement = incidents.review_group(judgement, &backlog(group, wall), now);
+    group.judgement = incidents.review_group(judgement, group.time_lag, now);
     incidents.record(&group.judgement, now, context.preferences.keep);
     group.incident_list = incidents.list();
     forecasts::finish(group);
     at
 }
 
-fn backlog(group: &GroupView, now: Option<Wall>) -> GroupBacklog {
-    let behind = || group.partitions.iter().filter(|it| it.signs.owner_trend.is_some());
-    let threshold = group.thresholds.time_lag;
-    let overdue = || behind().filter(|it| it.time_lag.at_least() > Some(threshold));
-    GroupBacklog {
-        oldest: progress::time_lag(behind()),
-        trend: forecasts::trend(group.partitions.iter()),
-        threshold,
-        overdue: Overdue {
-            partitions: overdue().count(),
-            lag: overdue().filter_map(PartitionView::lag_at_commit).map(u128::from).sum(),
-            has_commit: overdue().any(|it| it.signs.silent.is_zero()),
-        },
-        is_overdue: overdue().next().is_some() && overdue().all(|it| it.signs.away.is_none()),
-        has_new_owners: rebalancing(group).is_some()
-            || now.zip(group.rebalances.list.first()).is_some_and(|(now, last)| now.since(last.ended) < DRAINS_FOR),
-        awaits_new_owner: group
-            .partitions
-            .iter()
-            .any(|it| it.signs.new_owners > 0 && it.time_lag.at_least() > Some(AGE_MARGIN)),
-        has_unmoved: behind().any(|it| !it.signs.has_moved && it.judgement.verdict == Verdict::CatchingUp),
-        is_nearly_gone: match group.drains.unwrap_or_default().group.drain {
-            Drain::In(time) => time <= DRAINS_FOR,
-            drain => drain == Drain::Done,
-        },
-        is_gone: progress::time_lag(group.partitions.iter().filter(|it| !it.rates.awaits_commit)).at_least()
-            <= Some(AGE_MARGIN),
-    }
+/// Whether each partition that catches up has turned, and is drained within this time.
+fn drains_in_time(group: &GroupView, evidence: &[PartitionEvidence], within: Duration) -> bool {
+    let mut draining =
+        group.partitions.iter().zip(evidence).filter(|(it, _)| it.judgement.verdict == Verdict::CatchingUp);
+    draining.all(|(_, it)| matches!(it.recovery, Recovery::Within(time) if time <= within))
+}
+
+/// Whether partitions seem to be late at a moment of the past, and no sample of a log shows that any was.
+fn is_only_interpolated(group: &GroupView, evidence: &[PartitionEvidence]) -> bool {
+    let is_troubled = |it: &Judgement| it.severity <= Severity::Warn || it.verdict == Verdict::CatchingUp;
+    let mut troubled = group.partitions.iter().zip(evidence).filter(|(it, _)| is_troubled(&it.judgement)).peekable();
+    troubled.peek().is_some() && troubled.all(|(_, it)| it.is_interpolated)
+}
+
+/// Whether a group has been Stable for a while, and has no backlog.
+fn is_calm(group: &GroupView, now: Wall) -> bool {
+    group.state == GroupState::Stable
+        && group.rebalances.list.first().is_none_or(|last| now.since(last.ended) > COMPLETE)
+        && group.partitions.iter().all(|it| it.signs.owner_trend.is_none())
 }
 
 /// What the verdicts of a group depend on besides its view.
@@ -98,6 +102,8 @@ pub(super) struct JudgedAt {
     now: At,
     rebalancing: Lasting,
     between_rounds: Lasting,
+    /// A storm seems to be over.
+    is_calm: bool,
     pub membership: Membership,
 }
 
@@ -139,8 +145,12 @@ fn judge_members(group: &mut GroupView, at: JudgedAt) -> Judgement {
             member.judgement.note(Remark::NothingArrives { members: 1, first: *first });
         }
     }
-    let signs = group_signs(group, &quiet, at);
-    let judgement = judge_group(&signs, (0..group.partitions.len()).filter_map(|place| grouped(group, place)));
+    let mut signs = group_signs(group, &quiet, at);
+    let past_storm = signs.storm.take_if(|_| at.is_calm);
+    let mut judgement = judge_group(&signs, (0..group.partitions.len()).filter_map(|place| grouped(group, place)));
+    if let Some((count, window)) = past_storm {
+        judgement.add_note(Rebalancing::Storm { count, window }.into());
+    }
     for reason in judgement.reasons.iter().map(|finding| finding.reason) {
         if let Reason::Remark(remark @ Remark::Uneven { member, .. }) = reason
             && let Some(member) = group.members.get_mut(member)
@@ -153,7 +163,6 @@ fn judge_members(group: &mut GroupView, at: JudgedAt) -> Judgement {
 
 fn partition_signs(group: &GroupView, partition: &PartitionView, at: JudgedAt) -> PartitionSigns {
     let (now, rebalancing) = (at.now, at.rebalancing());
-    let until_next_run = partition.signs.run_period.map_or(Duration::ZERO, |period| period + period / 2);
     PartitionSigns {
         now,
         lag: partition.lag,
@@ -174,10 +183,7 @@ fn partition_signs(group: &GroupView, partition: &PartitionView, at: JudgedAt) -
         commit: partition.signs,
         group_commits: partition.signs.group_committed,
         rebalancing,
-        thresholds: Thresholds {
-            time_lag: group.thresholds.time_lag.saturating_add(until_next_run),
-            ..group.thresholds
-        },
+        thresholds: group.thresholds,
     }
 }
 

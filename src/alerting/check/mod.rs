@@ -68,7 +68,7 @@ impl Check {
         let groups: Vec<_> = consumers.map(|group| reading.group(group)).collect();
         let judged: Vec<_> = groups.iter().map(|group| (self.judge(group, reading), group.view)).collect();
         let worst = judged.iter().min_by_key(|(outcome, group)| {
-            (Reverse(outcome.status), group.judgement.rank(), Reverse(group.shown_lag()))
+            (Reverse(outcome.status), group.is_dormant(), group.judgement.rank(), Reverse(group.shown_lag()))
         });
         let count = |status: Status| judged.iter().filter(|(outcome, _)| outcome.status == status).count();
         let worst = worst.map(|(outcome, group)| {
@@ -83,6 +83,11 @@ impl Check {
                 gap.unwrap_or_else(|| "no visible consumer group matches the selection".to_owned()),
             ),
         };
+        let dormant =
+            judged.iter().filter(|(outcome, group)| outcome.status == Status::Ok && group.is_dormant()).count();
+        if dormant > 0 {
+            outcome.text = format!("{}; {} set aside", outcome.text, plural(dormant, "dormant group"));
+        }
         let is_open = !reading.has_all_groups() || judged.iter().any(|(outcome, _)| outcome.is_pending);
         outcome.is_pending = !reading.view.progress.all_seen || (is_open && outcome.status != Status::Critical);
         let counts = [Status::Ok, Status::Warning, Status::Critical, Status::Unknown]

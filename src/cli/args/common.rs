@@ -163,7 +163,7 @@ pub struct Judging {
     /// A partition with a lag of more than N records is lagging, whatever its time lag. If not given, only time counts.
     #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = records)]
     pub lag: Option<u64>,
-    /// A partition with a longer time lag is lagging.
+    /// Older records are late. With --group, nothing that lagtop learns raises this limit.
     #[arg(long, value_name = "TIME", default_value = "1m", value_parser = longer_than)]
     pub time_lag: Duration,
     /// How much history of lags and commits to keep, from 1m to 24h. Any time needs the same memory: about

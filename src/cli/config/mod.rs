@@ -57,6 +57,8 @@ pub(super) struct Provenance {
     pub warnings: Vec<String>,
     /// Whether the user left `--timeout` at its default.
     pub is_default_timeout: bool,
+    /// Whether `--time-lag` and `--group` were both given as flags or variables.
+    pub is_limit_for_groups: bool,
 }
 
 /// A setting as it is written, without the values of variables.

@@ -87,6 +87,7 @@ fn resolve(words: Vec<OsString>, environment: Environment<'_>) -> Result<Args, R
         let path = typed.get_one::<PathBuf>("config").map(PathBuf::as_path);
         Config::load(path, profile.as_deref().filter(|_| name != "profiles"), environment)?
     };
+    config.provenance.is_limit_for_groups = line.has("time_lag") && line.has("groups");
     add_keys(&mut line, &config, environment)?;
     config.provenance.is_default_timeout = !line.has("timeout");
     let matches = line.parse()?;

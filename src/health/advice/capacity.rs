@@ -2,7 +2,7 @@
 
 use super::{
     CAPACITY, CONSUMER_GROUPS, COSTLY_RECORDS, Case, Evidence, Found, HOT_PARTITION, Needed, Partition, Remedy,
-    Setting, TOO_SLOW, longer_than, rate,
+    Setting, TOO_SLOW, rate,
 };
 use crate::health::changes::Change;
 use crate::health::lag_rise::{Flow, RiseCause};
@@ -74,17 +74,14 @@ fn waits_on_purpose(case: &Case<'_>) -> Option<Found> {
         }
         _ => ("It waits on purpose, or reads just as much as arrives".to_owned(), false),
     };
-    let accepted = level.map(|level| humantime::format_duration(longer_than(level + AGE_MARGIN)).to_string());
-    let pattern = serde_json::Value::from(globset::escape(&case.context.group.safe()));
-    let accept = accepted.as_ref().map(|age| format!("[[thresholds.group]] match = {pattern}, time-lag = \"{age}\""));
-    let action = match accept {
-        Some(accept) if is_proven => format!("To accept it, configure {accept}"),
-        Some(accept) => format!("If it waits, configure {accept}. Otherwise one more member lowers the age"),
+    let action = match level {
+        Some(_) if is_proven => "Set its time-lag in [[thresholds.group]]".to_owned(),
+        Some(_) => "Add a member. If the delay is intended, set its time-lag in [[thresholds.group]]".to_owned(),
         None if is_growing => "Check the consumer's log: the age grows beyond any fixed delay".to_owned(),
         None => "Nothing, while the age stays near its delay".to_owned(),
     };
-    let mut found = Found::because(why, action).figures([("level_ms", level)]).silencing(CAPACITY);
-    found.settings.extend(accepted.map(|age| Setting::at_least("time-lag", &age)));
+    let found = Found::because(why, action).figures([("level_ms", level)]).silencing(CAPACITY);
+    let found = level.into_iter().fold(found, |found, level| case.accepting(found, level + AGE_MARGIN));
     Some(if is_proven { found } else { found.or_else(&MORE_MEMBERS) })
 }
 

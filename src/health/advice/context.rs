@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use super::absences::Absence;
 use super::frameworks::Framework;
-use super::{Found, Partition, Situation};
+use super::{Found, Partition, Setting, Situation, longer_than};
 use crate::assign::client::Client;
 use crate::health::changes::Change;
 use crate::health::lag_rise::LagRise;
@@ -48,6 +48,8 @@ pub(crate) struct Context {
     pub backlogs: Vec<Backlog>,
     /// The value of `--time-lag`.
     pub time_lag: Duration,
+    /// It may be a job or a sink: it has no limit of its own, and was not seen to commit on time.
+    pub may_pause: bool,
     /// The index of a partition whose commit is still the one that the incident proved to be stuck.
     pub stuck: Option<usize>,
     /// Oldest first.
@@ -222,6 +224,25 @@ impl Case<'_> {
         own.or_else(|| fetch_quotas.iter().find(|it| it.client_id.is_none())).map(|quota| {
             let whose = quota.client_id.as_ref().map_or_else(|| "the default".to_owned(), |id| format!("{id}'s"));
             format!("{whose} fetch quota of {}B/s", count(quota.bytes_per_second))
+        })
+    }
+
+    /// Adds the lines of lagtop's configuration that accept records of this age.
+    pub(super) fn accepting(&self, found: Found, age: Duration) -> Found {
+        let limit = humantime::format_duration(longer_than(age)).to_string();
+        let pattern = toml::Value::from(globset::escape(&self.context.group.safe().replace('\\', "\\\\")));
+        let lines = format!("[[thresholds.group]]\nmatch = {pattern}\ntime-lag = \"{limit}\"");
+        Found { configuration: Some(lines), ..found }.setting(Setting::at_least("time-lag", &limit))
+    }
+
+    /// Adds how to accept a stop that may be by design. `what` is the kind of consumer that stops like this.
+    pub(super) fn unless_by_design(&self, found: Found, what: &str) -> Found {
+        let age = self.backlogs().map(|(_, backlog)| backlog.age).max().filter(|_| self.context.may_pause);
+        age.filter(|age| *age > self.context.time_lag).into_iter().fold(found, |found, age| {
+            self.accepting(
+                found.adding(&format!("If it is a {what}, set its time-lag in [[thresholds.group]].")),
+                2 * age,
+            )
         })
     }
 

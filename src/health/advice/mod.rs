@@ -157,6 +157,7 @@ pub struct Found {
     pub settings: Vec<Setting>,
     command: Option<String>,
     check_command: Option<String>,
+    configuration: Option<String>,
     /// The later remedies that this one makes pointless.
     silences: Vec<&'static str>,
     /// It does not explain what is wrong now, so it comes last.
@@ -226,6 +227,11 @@ impl Advice {
     /// A command that only reads, and shows whether the advice is right. It comes before [`Self::command`].
     pub fn check_command(&self) -> Option<&str> {
         self.found.check_command.as_deref()
+    }
+
+    /// Lines for lagtop's configuration file.
+    pub(crate) fn configuration(&self) -> Option<&str> {
+        self.found.configuration.as_deref()
     }
 
     pub(crate) fn is(&self, remedy: &Remedy) -> bool {

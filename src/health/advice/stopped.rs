@@ -60,11 +60,11 @@ pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
     #[cfg(test)]
     docs: "Members are in the group, and commit nothing although records wait. One member hangs, or waits at a record. \
            If several do, they probably wait for the same thing. A restart is advised once, and not in the first minute \
-           of a new owner. Figures: `cause`, `members`, `member`, `host`.",
+           of a new owner. Figures: `cause`, `members`, `member`, `host`. Settings: `time-lag`, if it may be a sink.",
 };
 
 fn silent_members(case: &Case<'_>) -> Option<Found> {
-    let worst = case.silent_partition()?;
+    let worst = case.silent_partition().filter(|_| case.judgement.severity <= Severity::Warn)?;
     let (member, silent) = (worst.owner?, case.owners(|partition, _| partition.has(&rules::SILENT)).len().max(1));
     let (label, who) = (case.label(Some(member)), format!("{}{}", case.located(member), and_more(silent - 1)));
     let found = if silent > 1 {
@@ -84,6 +84,8 @@ fn silent_members(case: &Case<'_>) -> Option<Found> {
     };
     let id = case.context.identities.get(member).map(|who| &who.id);
     let found = found.figure("members", silent).figures([("member", id), ("host", case.host(member).as_ref())]);
+    let is_whole_group = silent == case.owners(|_, _| true).len();
+    let found = if is_whole_group { case.unless_by_design(found, "sink") } else { found };
     Some(case.unless_throttled(found).silencing(CAPACITY))
 }
 
@@ -95,7 +97,8 @@ pub(crate) const NO_CONSUMERS: Remedy = Remedy {
     find: no_consumers,
     #[cfg(test)]
     docs: "Records have waited too long in partitions without an owner: the group has no members, no member \
-           subscribes to their topic any more, or the assignor left them out. Figures: `partitions`, `topic`.",
+           subscribes to their topic any more, or the assignor left them out. Figures: `partitions`, `topic`. \
+           Settings: `time-lag`, if it may be a job.",
 };
 
 fn no_consumers(case: &Case<'_>) -> Option<Found> {
@@ -116,5 +119,6 @@ fn no_consumers(case: &Case<'_>) -> Option<Found> {
     } else {
         "Check whether its consumers should be running.".to_owned()
     };
-    Some(Found::new(text).naming([topic]).figure("partitions", finding.count).figure("topic", topic))
+    let found = Found::new(text).naming([topic]).figure("partitions", finding.count).figure("topic", topic);
+    Some(if *rule == rules::NO_MEMBERS { case.unless_by_design(found, "job") } else { found })
 }

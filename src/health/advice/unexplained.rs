@@ -63,14 +63,15 @@ pub(super) fn owners_in_a_row(case: &Case<'_>, least: usize) -> Option<Found> {
     Some(Found::because(why, action).either(&STUCK_RECORD, &RESTARTS).naming([&partition.topic]))
 }
 
-/// A backlog that drains in time, and is only LAGGING until that is proven. Its rates point to no cause.
+/// A backlog that drains in time, and is only trouble until a tenth is gone. Its rates point to no cause.
 fn unproven_recovery(case: &Case<'_>) -> Option<Found> {
-    let [lead, others @ ..] = &case.judgement.reasons[..] else { return None };
-    let is_held = lead.verdict == Verdict::Lagging && lead.reason.declaration() == &rules::UNRESOLVED;
-    let drains = matches!(case.drain, Drain::In(time) if time <= case.drain_within)
-        && others.iter().all(|finding| finding.severity > Severity::Warn);
+    let drains = match case.drain {
+        Drain::In(time) => time <= case.drain_within,
+        drain => drain != Drain::Never && case.judgement.verdict == Verdict::CatchingUp,
+    };
     let action = "Watch the next commits before you change anything";
-    (is_held && drains).then(|| Found::because("Its backlog has begun to drain".to_owned(), action.to_owned()))
+    (case.is_behind() && drains && case.finding(&rules::STEADILY_BEHIND).is_none())
+        .then(|| Found::because("Its backlog has begun to drain".to_owned(), action.to_owned()))
 }
 
 /// Members that had stopped, and have not been seen to recover.

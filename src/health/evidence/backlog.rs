@@ -5,17 +5,16 @@ use std::time::Duration;
 
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::ages::{Age, Ages};
 use super::consumer::{ConsumerState, Frontier, Reader};
 use super::track::Reading;
-use super::{AgeTrend, CommitSigns, Context, PartitionEvidence};
+use super::usual::{Wait, WaitKind};
+use super::{AgeTrend, CommitSigns, Context, PartitionEvidence, PartitionRates};
 use crate::health::membership::{self, StalledPartition};
 use crate::health::tuning::{
-    AGE_MARGIN, ARRIVES, COMMIT_GRACE, CRASH_LOOP_OWNERS, CRASH_LOOP_TIME, DRAINS_FOR, FIRST_PATIENCE, GROWS_FOR,
-    INPUT_FELL, LEAST_PATIENCE, LONG_CYCLE, LONGEST_CYCLE, OVERTAKEN_BY, PATIENCE, PAUSE_SPREAD, PEAK_SPREAD,
-    RHYTHM_MARGIN, SHORTEST,
+    AGE_MARGIN, ARRIVES, COMMIT_GRACE, CRASH_LOOP_OWNERS, CRASH_LOOP_TIME, DRAINS_FOR, FIRST_PATIENCE, LEAST_PATIENCE,
+    LONG_CYCLE, LONGEST_CYCLE, OVERTAKEN_BY, PATIENCE, PAUSE_SPREAD, RHYTHM_MARGIN, SHORTEST,
 };
-use crate::health::{Direction, Rate, TimeLag};
+use crate::health::{Direction, TimeLag};
 use crate::model::{At, Name};
 
 /// What a partition remembers of its backlog. All of it outlasts a change of the owner.
@@ -24,13 +23,11 @@ pub(super) struct Backlog {
     turn: Turn,
     /// When an owner last worked on older records instead.
     in_turn_at: Option<At>,
-    /// The last trend that an owner's commits showed, since when they show it, and when they last showed a fall.
-    trend: (Direction, At),
+    /// The last trend that an owner's commits showed, and when they last showed a fall.
+    trend: Direction,
     fell_at: Option<At>,
     /// The longest time between two commits of an owner since the backlog began.
     longest_batch: Duration,
-    /// Set while its age is growing: the owner's input at that time, and its own lag after its last commit.
-    growing: Option<(f64, u64)>,
     /// The last two owners that worked on it, the newest first: a hash of the id, and the lowest throughput.
     owners: [Option<(u64, f32)>; 2],
 }
@@ -56,10 +53,9 @@ impl Backlog {
     pub(super) const NONE: Self = Self {
         turn: Turn::Waits,
         in_turn_at: None,
-        trend: (Direction::Unknown, At(0)),
+        trend: Direction::Unknown,
         fell_at: None,
         longest_batch: Duration::ZERO,
-        growing: None,
         owners: [None; 2],
     };
 
@@ -95,7 +91,7 @@ impl Backlog {
     }
 
     pub(super) fn has_trend(&self) -> bool {
-        self.trend.0 != Direction::Unknown
+        self.trend != Direction::Unknown
     }
 
     /// The part of a standstill in which no owner was seen to work on older records.
@@ -137,10 +133,8 @@ impl Backlog {
         }
         // An owner that has more to read than before may no longer gain.
         let is_void = owner.stands_still || (owner.has_grown && self.fell_at.is_some());
-        let trend = if is_void { Direction::Unknown } else { owner.trend.unwrap_or(self.trend.0) };
-        if trend != self.trend.0 {
-            self.trend = (trend, now);
-        }
+        let trend = if is_void { Direction::Unknown } else { owner.trend.unwrap_or(self.trend) };
+        self.trend = trend;
         self.fell_at = match trend {
             Direction::Falling => Some(now),
             Direction::Unknown => None,
@@ -151,7 +145,8 @@ impl Backlog {
 }
 
 /// How long a commit may take before it is overdue.
-fn patience(reading: &Reading<'_>, owner: &ConsumerState<'_>, rhythm: Duration, now: At) -> Duration {
+fn patience(reading: &Reading<'_>, owner: &ConsumerState<'_>, rhythm: Duration, context: &Context<'_>) -> Duration {
+    let (group, now) = (context.poll, context.poll.now);
     let usual = match (reading.track.rhythm(), owner.reader) {
         (Some(_), _) => (rhythm * PAUSE_SPREAD).clamp(LEAST_PATIENCE, PATIENCE).max(2 * rhythm),
         (None, Reader::Group) if owner.moved_alone_ago.is_some() && owner.late_after.is_none() => LONGEST_CYCLE,
@@ -160,25 +155,22 @@ fn patience(reading: &Reading<'_>, owner: &ConsumerState<'_>, rhythm: Duration, 
         (None, _) => PATIENCE.max(2 * rhythm),
     };
     let batch = (2 * reading.track.trouble.backlog.longest_batch).min(LONGEST_CYCLE);
-    usual.max(batch).max(owner.late_after.unwrap_or_default())
+    let pause = context.usual.filter(|usual| usual.kind > WaitKind::Backlog).map(Wait::limit);
+    let learned = usual.max(batch).max(owner.late_after.max(pause).unwrap_or_default());
+    if group.has_own_limit { learned.min(context.limit.max(FIRST_PATIENCE)) } else { learned }
 }
 
-/// The evidence about the owner's partition with this index.
-pub(super) fn conclude(
-    reading: &mut Reading<'_>,
-    index: usize,
+/// Records are in flight while they are young, or while they wait for a commit that catches up as it usually does.
+fn find_in_flight(
+    reading: &Reading<'_>,
+    rates: &mut PartitionRates,
     owner: &ConsumerState<'_>,
+    (stalled_for, rhythm): (Duration, Duration),
     context: &Context<'_>,
-) -> PartitionEvidence {
+) {
     let (group, now) = (context.poll, context.poll.now);
-    let (mut rates, own_direction) = owner.rates(reading, index, context);
     let age = reading.age.map_or(Duration::ZERO, |age| age.time);
     let is_exact = matches!(reading.time_lag, TimeLag::Known { .. });
-    let stalled_for = reading.track.stalled_for(now).min(if is_exact { age } else { Duration::MAX });
-    let rhythm = reading.track.rhythm().unwrap_or_default().max(context.rhythm);
-    let patience = patience(reading, owner, rhythm, now);
-
-    // Records are in flight while they are young, or while they wait for a commit that catches up as it usually does.
     let time_lag = group.thresholds.time_lag;
     let on_time = rhythm.mul_f64(RHYTHM_MARGIN) + AGE_MARGIN;
     let awaits_commit = rhythm >= LONG_CYCLE
@@ -187,7 +179,8 @@ pub(super) fn conclude(
         && stalled_for <= on_time;
     // An outage is no silence, but it hides what commits did meanwhile. Only the age shows that they kept up.
     let is_vouched = age <= on_time + time_lag / 2 || reading.track.away_within(age, now).is_none();
-    let in_rhythm = awaits_commit && is_vouched && reading.track.had_caught_up(rhythm, time_lag);
+    let is_allowed = age <= time_lag || !group.has_own_limit;
+    let in_rhythm = awaits_commit && is_vouched && is_allowed && reading.track.had_caught_up(rhythm, time_lag);
     rates.awaits_commit = awaits_commit;
     if rhythm >= LONG_CYCLE {
         rates.since_commit = reading.written_after_commit(rhythm.mul_f64(RHYTHM_MARGIN), now).unwrap_or(0);
@@ -195,8 +188,16 @@ pub(super) fn conclude(
     // A lower bound does not show that records are young. Their number may show that they are not.
     rates.in_flight =
         in_rhythm || (rates.in_flight && age <= time_lag && (is_exact || !reading.outlasts_any_cycle(now)));
-    let has_backlog = reading.records() > 0 && !rates.in_flight;
+}
 
+/// Notes whether the owner's last commit passed the partition over.
+fn follow_turn(
+    reading: &mut Reading<'_>,
+    owner: &ConsumerState<'_>,
+    (stalled_for, patience): (Duration, Duration),
+    context: &Context<'_>,
+) {
+    let (now, age) = (context.poll.now, reading.age.map_or(Duration::ZERO, |age| age.time));
     let has_moved = reading.track.moved.is_some();
     // In a rebalance, all partitions are unassigned. The last commits of their members pass over no other one.
     let is_read = reading.poll.owner.is_some() || owner.moved_alone_ago.is_some_and(|ago| Some(ago) == owner.moved_ago);
@@ -217,6 +218,27 @@ pub(super) fn conclude(
         }
         _ => {}
     }
+}
+
+/// The evidence about the owner's partition with this index.
+pub(super) fn conclude(
+    reading: &mut Reading<'_>,
+    index: usize,
+    owner: &ConsumerState<'_>,
+    context: &Context<'_>,
+) -> PartitionEvidence {
+    let (group, now) = (context.poll, context.poll.now);
+    let (mut rates, own_direction) = owner.rates(reading, index, context);
+    let age = reading.age.map_or(Duration::ZERO, |age| age.time);
+    let is_exact = matches!(reading.time_lag, TimeLag::Known { .. });
+    let stalled_for = reading.track.stalled_for(now).min(if is_exact { age } else { Duration::MAX });
+    let rhythm = reading.track.rhythm().unwrap_or_default().max(context.rhythm);
+    let patience = patience(reading, owner, rhythm, context);
+
+    find_in_flight(reading, &mut rates, owner, (stalled_for, rhythm), context);
+    let has_backlog = reading.records() > 0 && !rates.in_flight;
+
+    follow_turn(reading, owner, (stalled_for, patience), context);
     let backlog @ Backlog { turn, in_turn_at, .. } = reading.track.trouble.backlog;
     let is_overtaken = backlog.is_overtaken();
 
@@ -239,29 +261,26 @@ pub(super) fn conclude(
     let arrives = rates.written.is_some_and(|rate| rate.per_second > 0.0);
     let unread = if arrives { Direction::Rising } else { Direction::Flat };
     let watched = reading.track.since.map_or(Duration::ZERO, |since| now.since(since));
+    let has_moved = reading.track.moved.is_some();
     let (direction, trends) = if has_backlog {
-        let (trend, age_trend) = trends(reading, owner, (stalled_for, rhythm, rates.written), context);
-        match (turn, trend) {
-            _ if is_stuck || owner.stands_still => (unread, Some((unread, age_trend))),
+        let (trend, age_trend) = trends(reading, owner, context);
+        let (direction, trend) = match (turn, trend) {
+            _ if is_stuck || owner.stands_still => (unread, unread),
             (Turn::Passed(_), Direction::Falling) if !has_moved && age > 2 * stalled_for => {
-                (own_direction, Some((Direction::Unknown, age_trend)))
+                (own_direction, Direction::Unknown)
             }
-            (Turn::Overtaken { .. } | Turn::Stuck, _) | (Turn::Doubtful, Direction::Falling)
-                if age_trend != AgeTrend::Growing =>
-            {
-                (own_direction, Some((Direction::Unknown, age_trend)))
+            (Turn::Overtaken { .. } | Turn::Stuck, _) | (Turn::Doubtful, Direction::Falling) => {
+                (own_direction, Direction::Unknown)
             }
-            _ => (own_direction, Some((trend, age_trend))),
-        }
+            _ => (own_direction, trend),
+        };
+        (direction, Some((trend, age_trend)))
     } else {
         if reading.offset.is_some() {
-            reading.track.trouble.resolve(|it| {
-                it.backlog = Backlog { turn, in_turn_at, ..Backlog::NONE };
-                let peak = it.ages.as_mut().map(|ages| ages.caught_up(context.highest_usual, now));
-                reading.drained_from =
-                    peak.filter(|_| backlog.has_trend() && owner.trend != Some(Direction::Rising)).unwrap_or_default();
-                it.ages = it.ages.filter(|ages| !ages.is_forgettable());
-            });
+            reading
+                .track
+                .trouble
+                .resolve(|it| (it.backlog, it.ages) = (Backlog { turn, in_turn_at, ..Backlog::NONE }, None));
         }
         (if watched >= SHORTEST && reading.offset.is_some() { Direction::Flat } else { Direction::Unknown }, None)
     };
@@ -270,13 +289,8 @@ pub(super) fn conclude(
         let backlog = &mut reading.track.trouble.to_mut().backlog;
         (rates.slowest, rates.slowest_before) = backlog.compare_owners(&member.id, owner.busy_rate());
     }
-    // Until a group's rhythm is known, all its records in flight count as a backlog. Young ones leave nothing to keep.
-    if age <= AGE_MARGIN && owner.late_after.is_none() && !group.is_past {
-        reading
-            .track
-            .trouble
-            .resolve(|it| _ = it.ages.take_if(|ages| it.backlog == Backlog::NONE && ages.is_forgettable()));
-    }
+    // A backlog without a trend leaves nothing to keep.
+    reading.track.trouble.resolve(|_| ());
     let pace = rates.consumed.map_or(0.0, |rate| rate.per_second);
     reading.track.purge.observe(reading.poll.facts.start, reading.offset, pace);
     let is_safe = rates.in_flight || reading.track.purge.follows_commit() || group.is_past;
@@ -306,15 +320,15 @@ pub(super) fn conclude(
         new_owners: track.anomalies.handover.map_or(0, |handover| handover.owners),
         crash_loop: (!rates.in_flight).then(|| crash_loop(reading, owner, out_of_turn, context)).flatten(),
         // Runs that commit nothing are failed starts.
-        run_period: context.run_period.filter(|period| out_of_turn <= *period + *period / 2),
+        run_period: context.schedule.filter(|it| out_of_turn <= it.limit()).map(|it| it.peak),
         dormancy: None,
         group_committed: context.has_committed,
-        record_found: reading.poll.without_records == Some(0),
+        record_found: reading.poll.without_records == Some(0) && !(context.has_reached_end && reading.records() == 1),
         away: reading.time_lag.at_least().and_then(|time| track.away_within(time, now)),
         arrives: log.grew_before(ARRIVES, now),
         rewound: reading.rewound,
         skipped: track.anomalies.skip,
-        time_to_loss: reading.offset.filter(|_| !is_safe).and_then(|offset| log.time_to_loss(offset, pace)),
+        time_to_loss: if is_safe { None } else { time_to_loss(reading, pace) },
     };
     let open_transaction = if group.is_past { 0 } else { log.open_transaction(group.fresh) };
     PartitionEvidence {
@@ -330,69 +344,38 @@ pub(super) fn conclude(
         open_transaction,
         open_for: if open_transaction > 0 { log.open_for(now, group.fresh) } else { TimeLag::None },
         direction,
-        may_wait: false,
         rates,
         signs,
+        is_interpolated: reading.is_late_by_interpolation(context),
+        ..PartitionEvidence::default()
     }
 }
 
-/// The trends of a backlog and of its age.
-fn trends(
-    reading: &mut Reading<'_>,
-    owner: &ConsumerState<'_>,
-    (stalled_for, rhythm, written): (Duration, Duration, Option<Rate>),
-    context: &Context<'_>,
-) -> (Direction, AgeTrend) {
-    let (group, now) = (context.poll, context.poll.now);
-    let (age, lag, time_lag) = (reading.age.unwrap_or_default(), reading.records(), group.thresholds.time_lag);
-    let first_age = if reading.track.moved.is_some() { Age::default() } else { age };
-    let (pause, time) = (owner.late_after.unwrap_or_default() / 2, reading.time_lag);
+/// The trend of a backlog by its owner's rates, and whether its age is steady.
+fn trends(reading: &mut Reading<'_>, owner: &ConsumerState<'_>, context: &Context<'_>) -> (Direction, AgeTrend) {
+    let (age, pause) = (reading.age.unwrap_or_default(), owner.late_after.unwrap_or_default() / 2);
     let trouble = reading.track.trouble.to_mut();
-    let (ages, backlog) = (trouble.ages.get_or_insert(Ages::starting_at(first_age, now)), &mut trouble.backlog);
-    let trend = backlog.follow(owner, now);
-    if let Some(level) = ages.steady(age, pause, time_lag) {
-        // What an owner reads at a steady age may be its input, not its limit.
-        (backlog.growing, backlog.owners) = (None, [None; 2]);
-        return (Direction::Flat, AgeTrend::Steady(level));
-    }
-    // The owner's total also falls while it reads cheap records of another partition. So unless its input has fallen,
-    // this partition must gain, too.
-    if let Some((input, lag_before)) = backlog.growing {
-        let gains = reading.advance.is_some() && lag < lag_before;
-        let drains = trend == Direction::Falling && (gains || owner.input < INPUT_FELL * input);
-        let lag = if reading.advance.is_some() { lag } else { lag_before };
-        backlog.growing = (!drains && age.time > time_lag / 2).then_some((input, lag));
-    }
-    // One commit may fall into a burst. Only a later one shows that the backlog grows.
-    let is_confirmed = now.since(backlog.trend.1) >= GROWS_FOR.max(owner.standstill + SHORTEST);
-    let rises = trend == Direction::Rising && is_confirmed && owner.is_behind && backlog.is_first_in_line();
-    // Nothing but a fault explains a consumer that stands still behind records this old.
-    let hangs = owner.stands_still && age.time > LONGEST_CYCLE && stalled_for >= 2 * SHORTEST;
-    let is_bound = !matches!(time, TimeLag::Known { .. });
-    // Records that only wait for the next commit may have been read.
-    let old = time_lag.saturating_add(if context.commits_rarely { rhythm } else { AGE_MARGIN });
-    let is_old =
-        age.time > old || (is_bound && written.is_some_and(|it| lag as f64 > it.per_second * old.as_secs_f64()));
-    let is_before_history =
-        reading.offset.and_then(|it| reading.log.written(it)).is_some_and(|it| it.earliest.is_none());
-    let gets_older = if is_before_history {
-        // Only the rates show it. In the past, later moments will show the age itself, unless that is long.
-        owner.falls_behind_by(now.since(backlog.trend.1)) > AGE_MARGIN && (!group.is_past || age.time > LONGEST_CYCLE)
-    } else {
-        ages.passes_peaks(age, backlog.trend.1, now)
+    let trend = trouble.backlog.follow(owner, context.poll.now);
+    // The age of a backlog that was growing hardly falls at first when it drains.
+    let ages = trouble.ages.filter(|ages| !ages.has_grown || trend != Direction::Falling);
+    let Some(level) = ages.and_then(|ages| ages.steady(age, pause, context.limit)) else {
+        return (trend, AgeTrend::Unsettled);
     };
-    if hangs || (rises && is_old && gets_older) {
-        backlog.growing = Some((owner.input, backlog.growing.map_or(lag, |(_, lag)| lag)));
-    }
-    if backlog.growing.is_some() {
-        return (Direction::Rising, AgeTrend::Growing);
-    }
-    if trend == Direction::Falling {
-        ages.drains(age, context.highest_usual);
-    }
-    let limit = |peak: &Duration| peak.mul_f64(PEAK_SPREAD).min(context.highest_usual);
-    let usual = context.usual_peak.filter(|peak| age.time <= limit(peak) && !is_before_history && !owner.stands_still);
-    (trend, usual.filter(|_| !backlog.is_overtaken()).map_or(AgeTrend::Unsettled, AgeTrend::Usual))
+    // What an owner reads at a steady age may be its input, not its limit.
+    trouble.backlog.owners = [None; 2];
+    (Direction::Flat, AgeTrend::Steady(level))
+}
+
+/// How long until retention reaches a commit that moves by `pace` records a second: by the speed of the log start, or
+/// by the age of the oldest record once that has used up half of `retention.ms`.
+fn time_to_loss(reading: &Reading<'_>, pace: f64) -> Option<Duration> {
+    let offset = reading.offset.filter(|offset| reading.poll.facts.start <= Some(*offset))?;
+    let near = reading.poll.retention.zip(reading.time_lag.at_least()).filter(|(retention, age)| *age > *retention / 2);
+    let by_age = near.and_then(|(retention, age)| {
+        let ageing = Some(1.0 - pace * age.as_secs_f64() / reading.records() as f64).filter(|it| *it > 0.0)?;
+        Duration::try_from_secs_f64(retention.saturating_sub(age).as_secs_f64() / ageing).ok()
+    });
+    reading.log.time_to_loss(offset, pace).into_iter().chain(by_age).min()
 }
 
 /// How many owners in a row stopped at the commit, if that is a crash loop.

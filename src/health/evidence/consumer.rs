@@ -69,8 +69,6 @@ pub(super) struct ConsumerState<'a> {
     pub shrunk_at: Option<At>,
     /// It is a member that has more partitions than in the poll before.
     pub has_grown: bool,
-    /// Its last commit left a backlog.
-    pub is_behind: bool,
     /// When the next commit is late, with the time for the batch in hand.
     pub late_after: Option<Duration>,
     /// Set if it has advanced in this poll.
@@ -82,8 +80,6 @@ pub(super) struct ConsumerState<'a> {
     pub trend: Option<Direction>,
     /// Records wait, and it has not committed for longer than it usually takes.
     pub stands_still: bool,
-    /// Records per second that its partitions receive.
-    pub input: f64,
     /// The span of the input rates, if a burst in the estimate's window is over.
     after_burst: Option<Duration>,
     /// Its whole lag is no more than what it usually has between two commits.
@@ -211,14 +207,12 @@ impl Consumer {
             last_pause,
             shrunk_at: self.shrunk_at,
             has_grown: member.is_some() && (1..readings.len()).contains(&assigned_before),
-            is_behind: progress.is_behind(),
             late_after,
             frontier,
             moved_ago: readings.iter().filter_map(moved_ago).min().filter(|_| reader != Reader::Nobody),
             moved_alone_ago: readings.iter().filter(|reading| alone(reading)).filter_map(moved_ago).min(),
             trend,
             stands_still,
-            input: progress.input().unwrap_or(0.0),
             after_burst: after_burst.map(|_| span),
             keeps_up,
             processed,
@@ -307,13 +301,18 @@ impl Reading<'_> {
         self.poll.facts.share.is_none() && self.track.advances_alone() >= needed
     }
 
+    /// Whether its oldest record is older than all samples of its log.
+    pub(super) fn is_before_history(&self) -> bool {
+        self.offset.and_then(|offset| self.log.written(offset)).is_some_and(|it| it.earliest.is_none())
+    }
+
     /// Whether no commit cycle explains its lag.
     pub(super) fn outlasts_any_cycle(&self, now: At) -> bool {
         let Some(age) = self.age else { return false };
         let input = || self.log.produced_before(SHORTEST, now).map(|rate| rate.per_second);
-        let is_bound = self.offset.and_then(|offset| self.log.written(offset)).is_some_and(|it| it.earliest.is_none());
         age.time > LONGEST_CYCLE
-            || (is_bound && input().is_some_and(|input| self.records() as f64 > input * LONGEST_CYCLE.as_secs_f64()))
+            || (self.is_before_history()
+                && input().is_some_and(|input| self.records() as f64 > input * LONGEST_CYCLE.as_secs_f64()))
     }
 }
 
@@ -323,10 +322,9 @@ impl ConsumerState<'_> {
         self.progress.throughput().filter(|_| self.progress.is_saturated())
     }
 
-    /// How much older its oldest record gets in this time, at its present rates.
-    pub(super) fn falls_behind_by(&self, time: Duration) -> Duration {
-        let unread = 1.0 - self.progress.throughput().unwrap_or(0.0) / self.input.max(f64::EPSILON);
-        time.mul_f64(unread.clamp(0.0, 1.0))
+    /// By how many records its commits may be ahead of its work.
+    pub(super) fn commit_lead(&self) -> u64 {
+        self.progress.commit_lead() as u64
     }
 
     /// The rates of its partition with this index, and the trend of that partition's own lag. `in_flight` says what the

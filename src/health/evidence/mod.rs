@@ -4,16 +4,22 @@
 //! | file | subject |
 //! | --- | --- |
 //! | `track` | one partition: its lag, its commits, their rhythm, skipped records |
-//! | `ages` | how long its records wait: peaks, and a steady level |
+//! | `ages` | how long its records wait: a steady level |
 //! | `consumer` | one member's rates and trend, by the model in `progress` |
-//! | `backlog` | a partition beside its owner: in turn or passed over, growing or draining |
+//! | `backlog` | a partition beside its owner: in turn or passed over |
+//! | `lateness` | a member's backlog against the limit: growing or draining |
+//! | `usual` | the age that the group has come back from twice |
+//! | `usage` | dormant groups, and expired offsets |
 //! | `signs` | the values that the rules read |
 
 mod ages;
 mod backlog;
 mod consumer;
+mod lateness;
 mod signs;
 mod track;
+mod usage;
+mod usual;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -23,14 +29,15 @@ pub use signs::{AgeTrend, Away, Between, CommitSigns, Committed, Dormancy, Parti
 
 use super::freshness::Looks;
 use super::rebalances::Rebalance;
-use super::tuning::{
-    DORMANT_AFTER, LEAST_PATIENCE, LONG_CYCLE, OUTPUT_FELL_CLEARLY, RECONNECT, RHYTHM_MEMORY, SHORTEST, USUAL_PEAK,
-};
+use super::tuning::{OUTPUT_FELL_CLEARLY, RECONNECT, RHYTHM_MEMORY, SHORTEST};
 use super::{Direction, LogHistory, PartitionFacts, PartitionLag, Thresholds, TimeLag, membership};
-use crate::model::{At, Description, GroupKind, GroupState, Member, Name, Wall};
+use crate::model::{At, Description, GroupKind, Member, Name, Wall};
 use consumer::Consumer;
 pub(crate) use consumer::input_rate;
+pub(crate) use lateness::Recovery;
 use track::{Reading, Track};
+pub(crate) use usage::Usage;
+use usual::{Wait, WaitHistory, WaitKind};
 
 /// A poll of a group.
 #[allow(clippy::struct_excessive_bools)] // each is a fact of its own
@@ -57,6 +64,9 @@ pub(crate) struct GroupPoll<'a> {
     /// This is a moment before lagtop watched. Logs are known beyond it.
     pub is_past: bool,
     pub thresholds: Thresholds,
+    /// The user has named the group, and has set its `time_lag`.
+    pub is_named: bool,
+    pub has_own_limit: bool,
     pub keep: Duration,
 }
 
@@ -80,9 +90,11 @@ pub(crate) struct PartitionPoll<'a> {
     /// How many offsets after the commit have no committed record; `None` if lagtop has not read there.
     pub without_records: Option<u64>,
     pub is_compacted: bool,
+    /// `retention.ms`, if it deletes records.
+    pub retention: Option<Duration>,
 }
 
-/// What the polls so far show about a partition. The fields are those of the monitor's `PartitionView`.
+/// What the polls so far show about a partition. Most fields are those of the monitor's `PartitionView`.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct PartitionEvidence {
     pub lag: PartitionLag,
@@ -97,6 +109,9 @@ pub(crate) struct PartitionEvidence {
     pub may_wait: bool,
     pub rates: PartitionRates,
     pub signs: CommitSigns,
+    pub recovery: Recovery,
+    /// It seems late at a moment of the past, but no sample of its log shows that.
+    pub is_interpolated: bool,
 }
 
 /// How fast a consumer is, in records per second.
@@ -136,11 +151,11 @@ pub(crate) struct Tracker {
     slowed_from: Option<f64>,
     /// The longest pause after which commits catch up again and again.
     rhythm: Duration,
-    /// Whether polls saw commits stand still in its last long pause. Otherwise only the polls may have been that rare.
-    saw_pause: bool,
-    /// The highest age beyond `--time-lag` that a backlog has drained from without an incident, and when.
-    usual_peak: Option<(Duration, At)>,
+    waits: WaitHistory,
+    pub usage: Usage,
     has_committed: bool,
+    /// A member has committed the end of a log, so its commits are not one too low.
+    has_reached_end: bool,
     /// Since when polls lack a topic that it has tracks of.
     lacks_topic: Option<At>,
     looks: Looks,
@@ -169,13 +184,13 @@ struct Context<'a> {
     /// The newest timestamp of a commit, by the coordinator's clock. It is only compared with other such timestamps.
     newest_commit: Option<Wall>,
     rhythm: Duration,
-    /// Its commits are known to be rare.
-    commits_rarely: bool,
-    usual_peak: Option<Duration>,
-    /// No higher age counts as a usual peak.
-    highest_usual: Duration,
+    /// The wait that raises its limit, and the age from which its records are late.
+    usual: Option<Wait>,
+    limit: Duration,
+    has_reached_end: bool,
     has_committed: bool,
-    run_period: Option<Duration>,
+    /// The wait for its next run, if it is a job.
+    schedule: Option<Wait>,
     /// When the last rebalance ended.
     rebalanced_at: Option<At>,
 }
@@ -187,6 +202,7 @@ impl Tracker {
         let mut topics = std::mem::take(&mut self.topics);
         let mut evidence = vec![PartitionEvidence::default(); partitions.len()];
         let mut readings = read(&mut topics, partitions, &mut evidence, &context);
+        self.usage.resume(&mut readings, &context);
         let shared = *poll.kind == GroupKind::Share;
         let owner = |reading: &Reading<'_>| reading.poll.owner.filter(|_| !shared);
         readings.sort_by_cached_key(|reading| (owner(reading), reading.offset.is_none()));
@@ -208,22 +224,21 @@ impl Tracker {
                 evidence[reading.index] = backlog::conclude(reading, index, &state, &context);
                 has_backlog |= evidence[reading.index].signs.age_trend.is_some();
             }
+            lateness::follow_course(owned, &mut evidence, &state, &context);
+            if !poll.is_past {
+                lateness::follow_waits(owned, &evidence, &state, &mut self.waits, &context);
+            }
             self.cycle = member.and(consumer.progress.cycle()).or(self.cycle);
         }
         if let Some(pause) = confirmed_pause {
             let elapsed = context.seen.since(context.seen_before.unwrap_or(context.seen));
             self.rhythm = pause.max(self.rhythm.saturating_sub(elapsed.max(pause) / RHYTHM_MEMORY));
-            if pause >= LONG_CYCLE {
-                self.saw_pause = poll.is_past || pause > 2 * elapsed;
-            }
         }
-        let (time_lag, earlier) =
-            (poll.thresholds.time_lag, self.usual_peak.filter(|(_, at)| poll.now.since(*at) <= poll.keep));
-        let drained = readings.iter().map(|reading| reading.drained_from).max();
-        self.usual_peak = match drained.filter(|peak| (time_lag..=context.highest_usual).contains(peak)) {
-            Some(peak) => Some((earlier.map_or(peak, |(earlier, _)| earlier.max(peak)), poll.now)),
-            None => earlier,
-        };
+        let time_lag = poll.thresholds.time_lag;
+        let is_waiting = readings.iter().any(|reading| reading.track.trouble.wait.is_some());
+        self.waits.observe(is_waiting, readings.iter().any(|reading| reading.advance.is_some()), time_lag, poll.now);
+        let is_at_end = |it: &Reading<'_>| it.advance.and(it.poll.owner).is_some() && it.lag.records() == Some(0);
+        self.has_reached_end = self.has_reached_end || (!poll.is_past && readings.iter().any(is_at_end));
         self.has_unconfirmed = readings.iter().any(|reading| reading.track.may_be_past_end());
         self.skipped = readings.iter().fold(self.skipped, |sum, reading| sum.saturating_add(reading.skipped));
         let unmoved = readings.iter().map(|reading| reading.track.unmoved_for(poll.now)).min();
@@ -233,7 +248,8 @@ impl Tracker {
         if has_backlog {
             share_steady_levels(&mut evidence, partitions, time_lag);
         }
-        compare_partitions(&mut evidence, poll, last_commit_age);
+        let has_reader = evidence.iter().any(|it| it.signs.unheld || it.signs.run_period.is_some());
+        compare_partitions(&mut evidence, self.usage.observe(poll, has_reader, last_commit_age));
         GroupEvidence {
             partitions: evidence,
             members: self.speeds(&poll.description.members, poll),
@@ -252,7 +268,11 @@ impl Tracker {
         self.has_committed |= partitions.iter().any(|partition| partition.commit.is_some());
         let seen_before = self.seen;
         self.seen = poll.seen.or(self.seen);
-        let rare_commits = if self.saw_pause && self.rhythm >= LEAST_PATIENCE { self.rhythm } else { Duration::ZERO };
+        // The coordinator log shows the runs of a job before lagtop has watched any.
+        let period = poll.rebalances_now.and_then(|now| membership::run_period(poll.rebalances, now));
+        let waits = [self.waits.usual(), period.map(|peak| Wait { peak, kind: WaitKind::Absence })];
+        let learned = waits.into_iter().flatten().reduce(Wait::join);
+        let usual = learned.filter(|_| !poll.has_own_limit);
         Context {
             poll,
             seen: self.seen.unwrap_or(poll.now),
@@ -261,11 +281,11 @@ impl Tracker {
             stale_since,
             newest_commit: partitions.iter().filter_map(|partition| partition.commit?.recorded).max(),
             rhythm: self.rhythm,
-            commits_rarely: self.saw_pause && self.rhythm >= LONG_CYCLE,
-            usual_peak: self.usual_peak.map(|(peak, _)| peak),
-            highest_usual: poll.thresholds.time_lag.mul_f64(USUAL_PEAK).saturating_add(rare_commits),
+            usual,
+            has_reached_end: self.has_reached_end,
+            limit: usual.map_or(Duration::ZERO, Wait::limit).max(poll.thresholds.time_lag),
             has_committed: self.has_committed,
-            run_period: poll.rebalances_now.and_then(|now| membership::run_period(poll.rebalances, now)),
+            schedule: learned.filter(|wait| wait.kind == WaitKind::Absence),
             rebalanced_at: poll.since_rebalance().map(|ago| poll.now.minus(ago)),
         }
     }
@@ -276,7 +296,7 @@ impl Tracker {
         let lacks = poll.knows_commits && !self.topics.iter().all(|(topic, _)| is_polled(topic));
         self.lacks_topic = lacks.then(|| self.lacks_topic.unwrap_or(poll.now));
         if self.lacks_topic.is_some_and(|since| poll.now.since(since) >= SHORTEST) {
-            self.topics.retain(|(topic, _)| is_polled(topic));
+            self.expire_topics(|topic| !is_polled(topic));
         }
     }
 
@@ -295,10 +315,12 @@ impl Tracker {
         speeds.into_iter().map(Option::unwrap_or_default).collect()
     }
 
-    /// Keeps what a replay of the past cannot know from the tracker that it replaces: capacities, leaps, and
+    /// Keeps what a replay of the past cannot know from the tracker that it replaces: capacities, waits, leaps, and
     /// that the brokers were away just now, so that nobody could commit.
     pub(crate) fn inherit(&mut self, earlier: &Self, now: At) {
         self.has_committed |= earlier.has_committed;
+        self.has_reached_end = earlier.has_reached_end;
+        (self.waits, self.usage) = (earlier.waits.clone(), earlier.usage.clone());
         self.broker_outage = earlier.broker_outage.filter(|_| earlier.brokers_were_away(now));
         for (topic, tracks) in &mut self.topics {
             let before = position(&earlier.topics, topic, 0).map_or(&[][..], |index| &earlier.topics[index].1);
@@ -313,6 +335,11 @@ impl Tracker {
         for (id, consumer) in &earlier.members {
             entry(&mut self.members, id, 0, Consumer::default).progress.inherit_capacity(&consumer.progress);
         }
+    }
+
+    /// Whether it may be a job or a sink whose records wait this long: it has not committed on time for as long.
+    pub(crate) fn may_pause_for(&self, time: Duration) -> bool {
+        self.waits.may_pause_for(time)
     }
 
     /// Notes that the commits were the same at `seen`. Returns false, and notes nothing, if polls are missing.
@@ -438,17 +465,9 @@ fn share_steady_levels(evidence: &mut [PartitionEvidence], partitions: &[Partiti
 }
 
 /// Concludes what only all partitions together show.
-fn compare_partitions(evidence: &mut [PartitionEvidence], poll: &GroupPoll<'_>, last_commit_age: Duration) {
+fn compare_partitions(evidence: &mut [PartitionEvidence], dormancy: Option<Dormancy>) {
     // An owner that dies at one record also stops its other partitions, but those get other owners, too.
     let most_owners = evidence.iter().filter_map(|partition| partition.signs.crash_loop).max();
-    let in_use = evidence.iter().any(|partition| partition.signs.unheld || partition.signs.run_period.is_some());
-    let is_empty = poll.description.state == GroupState::Empty && poll.description.members.is_empty();
-    let unused_for = last_commit_age.min(poll.since_rebalance().unwrap_or(Duration::MAX));
-    let dormancy = match () {
-        () if in_use || !is_empty => None,
-        () if unused_for >= DORMANT_AFTER => Some(Dormancy::Unused(unused_for)),
-        () => membership::is_throwaway(poll.id).then_some(Dormancy::Throwaway),
-    };
     if most_owners.is_some() || dormancy.is_some() {
         for PartitionEvidence { signs, .. } in evidence {
             signs.crash_loop = signs.crash_loop.filter(|owners| Some(*owners) == most_owners);

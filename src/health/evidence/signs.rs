@@ -49,7 +49,8 @@ pub struct CommitSigns {
     pub dormancy: Option<Dormancy>,
     /// Whether the group was ever seen with a commit, in any partition.
     pub group_committed: bool,
-    /// Whether lagtop read at the commit and found a record.
+    /// Whether lagtop read at the commit and found a record. Not for the last record of a log, once the group has shown
+    /// that its commits are not one too low.
     pub record_found: bool,
     /// The outage within the time lag, if there was one.
     pub away: Option<Away>,
@@ -72,11 +73,11 @@ impl CommitSigns {
 /// How the age of a partition's oldest record develops.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AgeTrend {
-    /// It passed its earlier peaks while the backlog grew, and has neither drained nor settled since.
+    /// It rose while its owner's backlog grew, which has neither turned nor settled since.
     Growing,
     /// Commits have come this long after their records for a while.
     Steady(Duration),
-    /// It is not far beyond this peak, which the group has drained from before.
+    /// It is not far beyond this peak, which the group has come back from twice.
     Usual(Duration),
     Unsettled,
 }
@@ -86,7 +87,7 @@ pub enum AgeTrend {
 pub enum Dormancy {
     /// It has had no members or commits for this long.
     Unused(Duration),
-    /// Its id shows that a tool made it for one run.
+    /// Its id was generated for one run.
     Throwaway,
 }
 

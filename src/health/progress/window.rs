@@ -8,8 +8,8 @@ use std::time::Duration;
 use super::series::Sample;
 use crate::health::Direction;
 use crate::health::tuning::{
-    BURST, BURST_EDGE, CHANCE, CHANGE_OF_PACE, JITTER, LONGEST_WINDOW, MIN_BURSTS, MIN_COMMITS, MIN_PAUSES,
-    MIN_RATE_ERROR, RECENT_WINDOW, RECOVERY, SHORTEST,
+    BURST, BURST_EDGE, CHANCE, CHANGE_OF_PACE, FALLS_WITHIN, JITTER, LONGEST_WINDOW, MIN_BURSTS, MIN_COMMITS,
+    MIN_PAUSES, MIN_RATE_ERROR, RECENT_WINDOW, SHORTEST,
 };
 
 /// A range of samples, by index.
@@ -116,7 +116,7 @@ impl Window {
             .scatter(samples, |sample| sample.consumed - if bursts.is_some() { 0.0 } else { sample.written });
         let timing = throughput * (0.5 + newest.error / 2.0);
         // A long window is slow to show that a fall has ended.
-        let earlier = samples[output_span.first..].iter().rfind(|it| newest.at.since(it.at) >= RECOVERY.0);
+        let earlier = samples[output_span.first..].iter().rfind(|it| newest.at.since(it.at) >= FALLS_WITHIN);
         let has_stalled = bursts.or(stop_and_go).is_none()
             && earlier.is_some_and(|it| newest.consumed - it.consumed <= newest.written - it.written);
         let usual_pause = stop_and_go.and_then(|_| pauses.iter().map(|pause| step(pause - 1).length).max());

@@ -316,7 +316,7 @@ pub enum GroupEventKind {
         topic: Name,
         partition: i32,
     },
-    /// The verdict changed, and the new one has held for a while.
+    /// The verdict or its severity changed, and the new one has held for a while.
     Verdict {
         from: Verdict,
         to: Verdict,
@@ -372,8 +372,12 @@ impl fmt::Display for GroupEventKind {
             Self::StaticAway(who) => write!(f, "static member {who} left, may come back"),
             Self::StaticRestarted(Some(who)) => write!(f, "static member {who} restarted"),
             Self::StaticRestarted(None) => f.write_str("a static member restarted"),
-            Self::Verdict { from, to, reason, partition, .. } => {
-                write!(f, "{to}, was {from}: ")?;
+            Self::Verdict { from, to, severity, reason, partition } => {
+                match severity {
+                    _ if from == to => write!(f, "{to}, now {}: ", severity.name()),
+                    Severity::Critical => write!(f, "{to}, was {from}, now critical: "),
+                    _ => write!(f, "{to}, was {from}: "),
+                }?;
                 match partition {
                     Some((topic, number)) => write!(f, "{topic}-{number}: {reason}"),
                     None => write!(f, "{reason}"),

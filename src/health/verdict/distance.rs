@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::rules::{self, Rule, declare};
 use super::{Explains, Finding, PartitionSigns, Records, Severity, Verdict, number};
-use crate::health::tuning::{AGE_MARGIN, SHORTEST};
+use crate::health::tuning::{AGE_MARGIN, PEAK_SPREAD, SHORTEST};
 use crate::health::{AgeTrend, Away, Direction, PartitionLag, Thresholds, TimeLag};
 use crate::model::figures::{count, duration};
 use crate::model::millis;
@@ -21,19 +21,16 @@ declare! {
     WITHIN = "within", "OK",
         "behind by less than the thresholds";
     USUAL_PEAK = "usual_peak", "OK, note",
-        "older than `--time-lag`, but known to be within 1.5 times a peak that the group has drained from within `--keep`, \
-         and within 2.5 times `--time-lag` plus a rhythm of a minute or more";
-    CATCHING_UP = "catching_up", "CATCHING UP, note; [warn](#incidents) until a recovery is proven",
-        "past a threshold, and the backlog drains. A lag that only falls because of retention does not";
+        "older than `--time-lag`, but within 1.5 times [the usual wait](#the-limit)";
+    CATCHING_UP = "catching_up", "CATCHING UP; note, or warn for the group",
+        "late, and the lag falls. It is a warning until each late partition has lost a tenth, and while the rest takes \
+         longer than `--drain-within`";
     STEADILY_BEHIND = "steadily_behind", "LAGGING, warn",
         "older than `--time-lag`, and the age has been the same for as long as it took to get there (2 to 15 min)";
-    BEHIND = "behind", "LAGGING, warn; critical if `growing`",
-        "older than `--time-lag`. It is growing from when the age passes its earlier peaks while the backlog has \
-         risen for 45 s, until it drains or is steady. For that, it must pass `--time-lag` by 10 s, or by a \
-         rhythm of 25 s or more. If the age is only a lower bound, lag ÷ write rate counts, too, and the rates must \
-         show that it has grown by 10 s";
-    BEHIND_BY = "behind_by", "LAGGING, warn; critical if rising",
-        "more records than `--lag`, and not draining";
+    BEHIND = "behind", "LAGGING, warn; critical once it has grown",
+        "late. See [growing and draining](#growing-and-draining)";
+    BEHIND_BY = "behind_by", "the same",
+        "more records than `--lag`";
     NO_TREND = "no_trend", "UNKNOWN, warn; LAGGING in a group that was seen to be fine",
         "older than `--time-lag`, and there are too few commits to show whether it drains";
     WATCHED_SHORTLY = "watched_shortly", "UNKNOWN",
@@ -108,21 +105,22 @@ pub(super) fn find(signs: &PartitionSigns) -> Finding {
     let Thresholds { lag: most, time_lag: longest, .. } = signs.thresholds;
     let (lag, time, direction) = (signs.waiting(), signs.time_lag, signs.direction());
     let rising = direction == Direction::Rising;
-    let estimate = estimate(signs);
-    let severity = |growing: bool| if growing { Severity::Critical } else { Severity::Warn };
+    let has_grown = signs.commit.age_trend.map_or(rising, |trend| trend == AgeTrend::Growing);
+    let (growing, estimate) = (has_grown && rising, time.estimate(lag.count, signs.written));
+    let severity = if has_grown { Severity::Critical } else { Severity::Warn };
     // Retention alone also makes a lag fall, so the commit must move. A share group may finish records while its start
     // stays.
     let goes_on = signs.commit.moves || signs.commit.owner_moves || matches!(signs.lag, PartitionLag::Backlog(_));
-    let falling = direction == Direction::Falling && goes_on;
+    let falling = direction == Direction::Falling && goes_on && !has_grown;
     let catching_up = || Finding::new(Severity::Note, Verdict::CatchingUp, Distance::CatchingUp { time, estimate });
     if let Some(threshold) = most.map(u128::from).filter(|most| lag.count > *most) {
-        let reason = Distance::BehindBy { lag, threshold, growing: rising };
-        return if falling { catching_up() } else { Finding::new(severity(rising), Verdict::Lagging, reason) };
+        let reason = Distance::BehindBy { lag, threshold, growing };
+        return if falling { catching_up() } else { Finding::new(severity, Verdict::Lagging, reason) };
     }
     if let Some(threshold) = signs.in_flight {
         return Finding::new(Severity::Ok, Verdict::Ok, Distance::InFlight { lag, threshold: threshold.into() });
     }
-    if time.at_least().max(estimate).is_some_and(|known| known > longest) {
+    if signs.is_late() {
         // No consumer could commit during an outage. Only the time since then shows whether this one lags.
         let seen = |away: &Away| time.at_least().map(|time| time.saturating_sub(away.time)).max(estimate);
         let excused = signs.commit.away.filter(|away| seen(away) <= Some(longest));
@@ -137,10 +135,9 @@ pub(super) fn find(signs: &PartitionSigns) -> Finding {
             _ if falling => catching_up(),
             (_, Some(away)) => watched_shortly(away.since),
             _ if signs.commit.watched < SHORTEST || awaits_trend => no_trend(signs),
-            (age_trend, None) => {
-                let growing = rising && age_trend.is_none_or(|trend| trend == AgeTrend::Growing);
+            (_, None) => {
                 let reason = Distance::Behind { time, estimate, threshold: longest, growing };
-                Finding::new(severity(growing), Verdict::Lagging, reason)
+                Finding::new(severity, Verdict::Lagging, reason)
             }
         };
     }
@@ -150,14 +147,6 @@ pub(super) fn find(signs: &PartitionSigns) -> Finding {
         return Finding::new(Severity::Ok, Verdict::Ok, Distance::Within { time, estimate, threshold: longest });
     }
     watched_shortly(signs.commit.watched)
-}
-
-/// The lag divided by the write rate, if the time lag is not known exactly.
-fn estimate(signs: &PartitionSigns) -> Option<Duration> {
-    let known = matches!(signs.time_lag, TimeLag::Known { .. });
-    let writing = signs.written.filter(|rate| rate.per_second > 0.0 && !known)?;
-    let time = signs.waiting().count as f64 / writing.per_second;
-    Some(Duration::try_from_secs_f64(time).unwrap_or(Duration::MAX))
 }
 
 pub(super) fn no_trend(signs: &PartitionSigns) -> Finding {
@@ -274,7 +263,12 @@ impl fmt::Display for Distance {
             }
             Self::Steady { level, .. } => write!(f, "steadily {} behind", duration(rounded(level))),
             Self::UsualPeak { time, peak } => {
-                write!(f, "{}; it has caught up from {} before", behind(time, None), duration(rounded(peak)))
+                write!(
+                    f,
+                    "{}; up to {} is usual for this group",
+                    behind(time, None),
+                    duration(rounded(peak.mul_f64(PEAK_SPREAD)))
+                )
             }
             Self::NoTrend { time, .. } => write!(f, "{}; no trend yet", behind(time, None)),
             Self::WatchedShortly { watched } if watched < MOMENT => f.write_str("one sample; no trend yet"),

@@ -164,7 +164,22 @@ impl Judgement {
 
     /// Adds a remark. It turns the severity OK into a note, but does not change the verdict.
     pub fn note(&mut self, remark: Remark) {
-        self.reasons.push(Finding::new(Severity::Note, self.verdict, remark));
+        self.add_note(remark.into());
+    }
+
+    /// Gives it, and the findings that decide it, another severity and verdict.
+    pub(crate) fn amend(&mut self, severity: Severity, verdict: Verdict) {
+        let rank = self.rank();
+        let deciding = self
+            .reasons
+            .iter_mut()
+            .filter(|it| (it.severity, it.verdict) == rank && !matches!(it.reason, Reason::Remark(_)));
+        deciding.for_each(|it| (it.severity, it.verdict) = (severity, verdict));
+        (self.severity, self.verdict) = (severity, verdict);
+    }
+
+    pub(crate) fn add_note(&mut self, reason: Reason) {
+        self.reasons.push(Finding::new(Severity::Note, self.verdict, reason));
         if self.severity == Severity::Ok {
             self.severity = Severity::Note;
         }

@@ -49,7 +49,7 @@ fn findings(signs: &PartitionSigns) -> Vec<Finding> {
 /// the place of the symptom only if its severity follows from that, or is critical.
 fn add_symptom(signs: &PartitionSigns, findings: &mut Vec<Finding>) {
     let symptom = distance::find(signs);
-    if let Some(finding) = readers::between_runs(signs) {
+    if let Some(finding) = readers::between_runs(signs).filter(|_| symptom.severity > Severity::Warn) {
         return findings.extend([finding, symptom]);
     }
     let cause = silence::last_record(signs).or_else(|| silence::crash_loop(signs));

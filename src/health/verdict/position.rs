@@ -20,11 +20,11 @@ declare! {
     MAYBE_LOST = "maybe_lost", "OK, note",
         "exactly one offset expired: a transaction marker, a commit that is one too low, or one record";
     NEAR_LOSS = "near_loss", "LAGGING, critical",
-        "retention will delete unread records within 15 min at the current pace, after two steps of the log start. \
-         Not for a purge that follows the commit, as in the repartition topics of Kafka Streams";
+        "retention will delete unread records within 15 min at the current pace: by two steps of the log start, or \
+         by an age beyond half of `retention.ms`. Not for a purge that follows the commit, as in the repartition topics of Kafka Streams";
     SKIPPED = "skipped", "LAGGING, warn; OK, note for one record",
         "within the last 5 min, the commit leapt: off deleted records (`retention`), while the group had no members \
-         (`reset`), or over most of its backlog and 20 times faster than before (`leap`, which a sudden recovery \
+         or its offsets had expired (`reset`), or over most of its backlog and 20 times faster than before (`leap`, which a sudden recovery \
          looks like)";
     REWOUND = "rewound", "REWOUND, warn",
         "the commit moved back, and has not returned to where it was or to the end of the log";
@@ -133,6 +133,7 @@ impl fmt::Display for Position {
                 write!(f, "{}, {} ago", cause.describe(records.count), duration(ago))
             }
             Self::MaybeLost => f.write_str("one offset expired: a transaction marker, or at most one unread record"),
+            Self::NearLoss { time: Duration::ZERO } => f.write_str("retention can delete unread records at any moment"),
             Self::NearLoss { time } => write!(f, "retention deletes unread records in about {}", duration(time)),
             Self::Rewound { from, to, ago } => {
                 write!(f, "committed offset moved back from {from} to {to}, {} ago", duration(ago))

@@ -23,13 +23,12 @@ declare! {
         "no member subscribes to the topic, but it is not abandoned yet";
     STANDALONE = "standalone", "by the age",
         "no members, but the commit advanced twice (once if the group never had members)";
-    BETWEEN_RUNS = "between_runs", "by the age, at least note",
-        "no members, but the group came back twice after similar absences of 30 s or more, and its next run is at \
-         most half a period late. `--time-lag` is longer by 1.5 periods";
+    BETWEEN_RUNS = "between_runs", "OK, note",
+        "no members, but such an absence is [usual](#the-limit), and no record is late";
     DORMANT = "dormant", "STOPPED, note",
-        "no members or commits for 24 h; at once for generated ids (`console-consumer-`, `perf-consumer-`, \
-         `spark-kafka-source-`, `spark-kafka-relation-`, `anonymous.`, transient ksqlDB queries). Such groups are \
-         sorted last and counted apart";
+        "no members or commits for 24 h, if lagtop never saw it alive and you did not name it. At once for generated \
+         ids: `console-consumer-`, `perf-consumer-`, `spark-kafka-source-`, `spark-kafka-relation-`, `anonymous.`, \
+         transient ksqlDB queries, and an id with a UUID if a newer group differs only in that and reads its topics";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -162,7 +161,7 @@ impl fmt::Display for Readers {
             Self::NotSubscribed { lag: Records { count: 0, .. } } => f.write_str("no member subscribes to its topic"),
             Self::NotSubscribed { lag } => write!(f, "no member subscribes to its topic; backlog {lag}"),
             Self::BetweenRuns { period } => write!(f, "between runs; it runs about every {}", duration(*period)),
-            Self::Dormant { lag, unused_for: None } => write!(f, "dormant: left behind by a tool; backlog {lag}"),
+            Self::Dormant { lag, unused_for: None } => write!(f, "dormant: a generated id; backlog {lag}"),
             Self::Dormant { lag, unused_for: Some(time) } => {
                 write!(f, "dormant: no members or commits for {}; backlog {lag}", duration(*time))
             }

@@ -12,10 +12,10 @@ use crate::model::figures::duration;
 use crate::model::millis;
 
 declare! {
-    REBALANCING = "rebalancing", "REBALANCING; note, warn after 30 s, critical with lag after `--time-lag`",
+    REBALANCING = "rebalancing", "REBALANCING; note, warn after 30 s, critical with late records after `--time-lag`",
         "the group is rebalancing, or waits up to 10 s for the second round of a cooperative rebalance. In the first \
          30 s, a group that is OK stays OK";
-    STORM = "storm", "REBALANCING, warn",
+    STORM = "storm", "REBALANCING, warn; a note after a minute without a rebalance, if there is no backlog",
         "as many rebalances as `--storm` allows, within its time. A deployment counts as one. Second rounds do not \
          count, and neither do the runs of a job that leaves when it has read everything, and stays away for 30 s";
 }
@@ -30,7 +30,8 @@ pub enum Rebalancing {
 
 pub(super) fn find(signs: &PartitionSigns) -> Option<Finding> {
     let (lasting, at_least) = signs.rebalancing.filter(|(lasting, _)| *lasting > LONG_REBALANCE)?;
-    let severity = if lasting > signs.thresholds.time_lag { Severity::Critical } else { Severity::Warn };
+    let severity =
+        if lasting > signs.thresholds.time_lag && signs.is_late() { Severity::Critical } else { Severity::Warn };
     Some(Finding::new(severity, Verdict::Rebalancing, Rebalancing::Ongoing { lasting, at_least }))
 }
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::Records;
+use super::{Records, Severity};
 use crate::health::evidence::CommitSigns;
 use crate::health::{Direction, PartitionLag, Rate, Thresholds, TimeLag};
 use crate::model::At;
@@ -57,6 +57,22 @@ impl PartitionSigns {
     /// Records that the group has not read.
     pub(super) fn waiting(&self) -> Records {
         Records { count: self.lag.records().unwrap_or(0).into(), doubtful: self.doubtful.into() }
+    }
+
+    /// Whether its oldest record is older than `--time-lag`. If that is not known, lag ÷ write rate counts.
+    pub(super) fn is_late(&self) -> bool {
+        let estimate = self.time_lag.estimate(self.waiting().count, self.written);
+        self.time_lag.at_least().max(estimate) > Some(self.thresholds.time_lag)
+    }
+
+    /// The severity of a commit that has stood still for this long. Below the limits, it is never critical.
+    pub(super) fn severity_of_stop(&self, lasting: Duration) -> Severity {
+        let is_over_lag = self.thresholds.lag.is_some_and(|most| self.waiting().count > most.into());
+        if self.is_late() || is_over_lag || lasting > self.thresholds.time_lag {
+            Severity::Critical
+        } else {
+            Severity::Warn
+        }
     }
 
     /// The trend that decides: the owner's, since a single partition's lag rises and falls with its turns.

@@ -7,24 +7,25 @@ use serde_json::{Value, json};
 
 use super::rules::{self, Rule, declare};
 use super::{Explains, Finding, Owner, PartitionSigns, Severity, Verdict};
+use crate::health::TimeLag;
 use crate::health::tuning::COMMIT_GRACE;
 use crate::model::figures::duration;
 use crate::model::millis;
 
 declare! {
-    SILENT = "silent", "STOPPED, critical",
+    SILENT = "silent", "STOPPED; note, critical when late",
         "the commit is overdue, and its owner shows no sign of life";
-    STUCK = "stuck", "STALLED, critical",
+    STUCK = "stuck", "STALLED; warn, critical when late",
         "the commit is overdue, and its owner has passed it over";
-    REPEATS = "repeats", "STALLED, critical",
+    REPEATS = "repeats", "STALLED; warn, critical when late",
         "the commit is overdue, and the same offset is committed again and again (only `__consumer_offsets` shows \
          this). The consumer may be paused, fail at a record, or be unable to fetch";
-    CRASH_LOOP = "crash_loop", "STALLED, critical",
+    CRASH_LOOP = "crash_loop", "STALLED; warn, critical when late",
         "three owners in a row left or restarted at the same commit within 30 s or more, sooner than a slow poll \
          would evict them";
     LAST_RECORD = "last_record", "OK, note; STALLED, warn when overdue",
         "the lag is 1, and lagtop read a real record there (needs READ on the topic): the consumer is stuck there, or \
-         commits one too low";
+         commits one too low. Not once the group has committed the end of a log";
 }
 
 /// Why a commit counts as overdue. `silent` is how long it has been due, and `patience` is how long it may take.
@@ -54,7 +55,7 @@ pub(super) fn is_overdue(signs: &PartitionSigns) -> bool {
 
 pub(super) fn crash_loop(signs: &PartitionSigns) -> Option<Finding> {
     let reason = Silence::CrashLoop { silent: signs.commit.stalled_for, owners: signs.commit.crash_loop? };
-    Some(Finding::new(Severity::Critical, Verdict::Stalled, reason))
+    Some(Finding::new(signs.severity_of_stop(signs.commit.stalled_for), Verdict::Stalled, reason))
 }
 
 pub(super) fn last_record(signs: &PartitionSigns) -> Option<Finding> {
@@ -79,7 +80,14 @@ pub(super) fn find(signs: &PartitionSigns) -> Option<Finding> {
     } else {
         (Verdict::Stopped, Silence::Silent { silent, patience })
     };
-    Some(Finding::new(Severity::Critical, verdict, reason))
+    let severity = match signs.severity_of_stop(silent) {
+        // A sink looks like this.
+        Severity::Warn if verdict == Verdict::Stopped && matches!(signs.time_lag, TimeLag::Known { .. }) => {
+            Severity::Note
+        }
+        severity => severity,
+    };
+    Some(Finding::new(severity, verdict, reason))
 }
 
 impl Explains for Silence {

@@ -113,7 +113,11 @@ fn a_commit_that_is_overdue_stopped_or_is_stuck() {
     // Not while the group is rebalancing.
     let moving = |lasting| PartitionSigns { rebalancing: Some((secs(lasting), false)), ..overdue(61) };
     assert_eq!(of(&moving(60)), (Verdict::Rebalancing, Severity::Warn, "rebalancing"));
-    assert_eq!(of(&moving(61)), (Verdict::Rebalancing, Severity::Critical, "rebalancing"));
+    assert_eq!(of(&moving(61)).1, Severity::Warn, "its records are young");
+    assert_eq!(
+        of(&PartitionSigns { time_lag: known(61), ..moving(61) }),
+        (Verdict::Rebalancing, Severity::Critical, "rebalancing")
+    );
 }
 
 #[test]
@@ -368,9 +372,9 @@ fn rebalances_and_storms_are_the_groups() {
     assert_eq!(group(&long, &[caught_up]), (Verdict::Rebalancing, Severity::Warn, vec!["rebalancing", "caught_up"]));
     // The partitions are behind for long. The rebalance is listed once, with the highest severity.
     let rebalancing = Some((secs(90), false));
-    let behind = PartitionSigns { rebalancing, ..signs() };
+    let behind = PartitionSigns { rebalancing, time_lag: known(90), ..signs() };
     let told = group(&GroupSigns { rebalancing, ..three() }, &[behind, behind]);
-    assert_eq!(told, (Verdict::Rebalancing, Severity::Critical, vec!["rebalancing", "within"]));
+    assert_eq!(told, (Verdict::Rebalancing, Severity::Critical, vec!["rebalancing", "behind"]));
     let storm = GroupSigns { storm: Some((5, secs(300))), ..three() };
     assert_eq!(group(&storm, &[caught_up]).0, Verdict::Rebalancing);
 }

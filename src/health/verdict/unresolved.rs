@@ -7,16 +7,14 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::rules::{self, Rule, declare};
-use super::{
-    Distance, Explains, Finding, Judgement, Readers, Reason, Rebalancing, Severity, Unread, Verdict, distance,
-};
+use super::{Distance, Explains, Finding, Judgement, Reason, Severity, Unread, Verdict, distance};
 use crate::health::TimeLag;
 use crate::model::figures::duration;
 use crate::model::millis;
 
 declare! {
     UNRESOLVED = "unresolved", "as before; UNKNOWN while it is not read",
-        "there was trouble, and its end is not proven: see [Incidents](#incidents)";
+        "it was critical, and its backlog has not turned; or it was in trouble, and cannot be judged now";
 }
 
 /// The verdict and severity that stay, and since how long there is trouble.
@@ -29,18 +27,22 @@ pub struct Unresolved {
 }
 
 impl Judgement {
-    /// Whether it leaves open if earlier trouble is over.
-    pub(crate) fn is_inconclusive(&self) -> bool {
+    /// Whether its facts are missing.
+    pub(crate) fn is_unread(&self) -> bool {
+        let is_unread = |it: &Finding| {
+            matches!(it.reason, Reason::Unread(Unread::Stale { .. } | Unread::NotRead | Unread::NoLeader))
+        };
+        self.reasons.iter().any(is_unread)
+    }
+
+    /// Whether records are late, or not known to be on time. A steady or usual age counts only once the commit `has_moved`.
+    pub(crate) fn may_be_late(&self, has_moved: bool) -> bool {
         self.reasons.iter().any(|finding| match finding.reason {
-            Reason::Unread(Unread::Stale { .. } | Unread::NotRead | Unread::NoLeader)
-            | Reason::Rebalancing(Rebalancing::Ongoing { .. })
-            | Reason::Distance(
-                Distance::NoTrend { .. } | Distance::WatchedShortly { .. } | Distance::Behind { growing: false, .. },
-            ) => true,
+            Reason::Distance(Distance::CaughtUp | Distance::InFlight { .. }) => false,
             Reason::Distance(Distance::Within { time, .. }) => !matches!(time, TimeLag::Known { .. }),
-            Reason::Readers(Readers::NoMembers { .. } | Readers::NoOwner { .. } | Readers::NotSubscribed { .. }) => {
-                finding.severity == Severity::Warn
-            }
+            Reason::Distance(Distance::Steady { .. } | Distance::UsualPeak { .. }) => !has_moved,
+            Reason::Distance(_) => true,
+            Reason::Readers(_) => finding.severity <= Severity::Warn,
             _ => false,
         })
     }

@@ -40,7 +40,9 @@ fn compare(subject: &str, frames: impl Iterator<Item = Frame>) -> usize {
 #[test]
 fn fast_paths_agree_on_simulated_faults() {
     let seeds = std::env::var("LAGTOP_TEST_SEEDS").map_or(Fault::ALL.len() as u64, |seeds| seeds.parse().unwrap());
-    let rests = (0..seeds).zip(Fault::ALL.into_iter().cycle()).map(|(seed, fault)| {
+    // With seed 24, a tenth of the backlog arrives while the group rests.
+    let rests = (0..seeds).chain([24]).map(|seed| {
+        let fault = Fault::ALL[seed as usize % Fault::ALL.len()];
         let (mut workload, mut before) = (Workload::healthy(seed), Group::default());
         workload.faults.push(Episode { fault, from: 200, until: 800, partition: 0, overload: 2.0, member: 0 });
         workload.simulation.poll_seconds = 5;

@@ -186,11 +186,14 @@ fn is_same(watched: &GroupView, recalled: &GroupView, expected: Verdict) -> Resu
     prop_assert_eq!(verdict(recalled), verdict(watched), "{:?}", recalled.judgement);
     // A trend takes up to a minute to show.
     is_since(recalled, watched, 60_000)?;
-    let (Some((_, earlier)), Some((then, or_earlier))) = (recalled.standing.since(), watched.standing.since()) else {
+    let (Some((since, earlier)), Some((then, or_earlier))) = (recalled.standing.since(), watched.standing.since())
+    else {
         return Err(TestCaseError::fail("since when is not known"));
     };
     let age = then.0.unsigned_abs();
-    prop_assert!(earlier == or_earlier || age > 3_300_000, "{} {}", earlier, or_earlier);
+    // Trouble that began between two distant samples of the log has lasted at least since a sample shows it.
+    let is_lower_bound = earlier && since.0 >= then.0 - 60_000 - age as i64 / 8;
+    prop_assert!(earlier == or_earlier || is_lower_bound || age > 3_300_000, "{} {}", earlier, or_earlier);
     Ok(())
 }
 

@@ -9,6 +9,7 @@ mod figures;
 mod invariance;
 mod members;
 mod records;
+mod usage;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -43,6 +44,7 @@ struct Scene {
     starts: Vec<i64>,
     id: u128,
     compacted: Option<bool>,
+    retention_ms: Option<i64>,
     stable: Option<Vec<i64>>,
     read_committed: bool,
     /// The second of the coordinator's last answer, if it does not answer now.
@@ -82,6 +84,7 @@ impl Scene {
             starts: vec![0; count],
             id: 1,
             compacted: Some(false),
+            retention_ms: None,
             stable: None,
             read_committed: false,
             answered: None,
@@ -123,6 +126,7 @@ impl Scene {
             id: Some(Uuid::from_u128(self.id)),
             partitions: vec![Partition { leader: Some(1), ..Partition::default() }; self.ends.len()],
             compacted: self.compacted,
+            retention_ms: self.retention_ms,
             ..Topic::default()
         };
         let name = || Name::new("t");

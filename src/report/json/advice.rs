@@ -17,6 +17,8 @@ pub(super) struct AdviceRow {
     text: String,
     settings: Vec<SettingRow>,
     check_command: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    configuration: Option<String>,
     command: Option<String>,
     source: &'static str,
     /// The figures that it follows from, by name.
@@ -50,6 +52,7 @@ pub(super) fn row(advice: &Advice) -> AdviceRow {
         remedy: advice.remedy,
         text: advice.text().to_owned(),
         settings: advice.found.settings.iter().map(setting).collect(),
+        configuration: advice.configuration().map(str::to_owned),
         check_command: advice.check_command().map(str::to_owned),
         command: advice.command().map(str::to_owned),
         source: advice.source,

@@ -19,6 +19,8 @@ pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
         );
         entries.extend(advice.check_command().map(|command| Entry::new("  check first", command)));
         entries.extend(advice.command().map(|command| Entry::new("  command", command)));
+        let lines = advice.configuration().into_iter().flat_map(str::lines).enumerate();
+        entries.extend(lines.map(|(index, line)| Entry::new(if index == 0 { "  config.toml" } else { " " }, line)));
         entries.push(Entry::new("  source", advice.source));
     }
     for (rank, option) in group.options().iter().enumerate() {

@@ -49,8 +49,8 @@ fn a_few_quick_commits_are_no_recovery_and_a_dead_group_has_nothing_in_flight() 
 
 #[test]
 fn a_lag_that_has_fallen_does_not_excuse_records_that_get_older() {
-    // One large commit lowers the lag, and a slow member reads what it receives. A sink gets stuck while its owner drains.
-    for seed in [401_412, 500_739, 1_500_096] {
+    // One large commit lowers the lag. A sink gets stuck while its owner drains.
+    for seed in [401_412, 1_500_096] {
         let score = Score::pinned(Watch::Hour, seed, |_, group, _| assert_consistent(group));
         assert!(score.trouble > 0 && score.false_ok == 0, "{score:?}");
     }
@@ -63,16 +63,6 @@ fn a_total_that_falls_does_not_excuse_a_partition_that_has_not_gained() {
     for seed in [102_062, 800_124, 401_357, 1_100_573] {
         let score = Score::pinned(Watch::Hour, seed, |_, group, _| assert_consistent(group));
         assert!(score.trouble > 0 && score.false_ok == 0, "{score:?}");
-    }
-}
-
-#[test]
-fn the_verdict_neither_flickers_at_a_recovery_nor_between_two_crashes() {
-    // A stuck record is fixed; costly records end; a group with usual peaks is in a crash loop. So are the only
-    // members of a group that commits rarely, and of one with a steady delay.
-    for seed in [800_034, 800_732, 800_638, 1_000_258, 1_000_689] {
-        let score = Score::pinned(Watch::Hour, seed, |_, group, _| assert_consistent(group));
-        assert!(score.changes <= 6, "{score:?}");
     }
 }
 

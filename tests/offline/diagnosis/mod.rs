@@ -2,9 +2,11 @@
 
 #![allow(clippy::expect_used)]
 
+mod days;
 mod incidents;
 mod invariants;
 mod production;
+mod recovery;
 mod remedies;
 mod replay;
 mod simulator;

@@ -29,7 +29,7 @@ pub(super) fn output(command: &str, recording: &str, flags: &[&str]) -> String {
     run(lagtop(&[command, &path(&format!("production/{recording}")), "--utc"]).args(flags)).out
 }
 
-fn is_critical(group: &GroupView) -> bool {
+pub(super) fn is_critical(group: &GroupView) -> bool {
     group.judgement.severity == Severity::Critical
 }
 
@@ -66,10 +66,10 @@ fn a_first_look_finds_a_stuck_partition_beside_a_backlog() {
     let report = output("report", "stuck-first-advice", &["--format", "markdown", "--last", "1h"]);
     assert!(report.contains("STALLED for 11m"), "{report}");
     let status = output("check", "stuck-first-advice", &[]);
-    assert!(status.contains("incident open for 12m"), "{status}");
+    assert!(status.contains("incident open for at least 11m"), "{status}");
     let events = output("events", "stuck-first-advice", &[]);
     assert!(
-        events.contains("04:58:25 UTC  payment-service  verdict  LAGGING, was OK") && events.contains("stuck for 12m")
+        events.contains("04:59:08 UTC  payment-service  verdict  LAGGING, was OK") && events.contains("stuck for 12m")
     );
     at("stuck-first-advice/payment-service", END, |it| it.incident().is_some_and(|it| it.stuck[0].offset == 900));
 }
@@ -82,8 +82,9 @@ fn trouble_stays_until_it_is_over() {
     throughout("night/zcrash", "05:16:00", END, is_critical);
     // Its topic grew, so it rebalanced.
     throughout("real-names/prod.payments.ledger-reconciler.v2", "05:00:10", END, |it| is(it, Verdict::Stalled));
-    // Its owner sometimes works on a cheap partition.
-    throughout("costly", "05:19:00", "05:32:00", |group| is(group, Verdict::Lagging) && is_critical(group));
+    // Its owner sometimes works on a cheap partition, and loses a tenth of its backlog there.
+    throughout("costly", "05:19:00", "05:32:00", is_trouble);
+    throughout("costly", "05:25:20", "05:28:00", is_critical);
 }
 
 #[test]

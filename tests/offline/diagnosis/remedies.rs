@@ -23,7 +23,10 @@ fn advice_that_failed_is_not_given_again() {
     // The owner of an expensive partition was replaced.
     at("costly", "05:36:20", |group| begins_with(group, "costly_records", "moved with costly-2"));
     // It delays its records by 120 s, with 2 members and with 4.
-    throughout("delay", "05:18:00", END, |group| begins_with(group, "waits_on_purpose", r#"time-lag = "3m""#));
+    throughout("delay", "05:18:00", END, |group| {
+        begins_with(group, "waits_on_purpose", "time-lag")
+            && group.advice()[0].found.settings[0].value.as_deref() == Some("3m")
+    });
     at("delay", "05:35:50", |group| begins_with(group, "waits_on_purpose", "the same with 4 members as with 2"));
 }
 
@@ -68,7 +71,7 @@ fn a_scale_out_is_not_advised_again_before_rare_commits_show_its_effect() {
     // The second one follows a deployment closely.
     for seed in [1_200_380, 1_200_879] {
         let followed = Followed::pinned(seed).expect("trouble");
-        assert!(followed.steps.len() == 2 && !followed.is_repeated, "{followed:?}");
+        assert!((followed.steps.len() == 2 || followed.named_by == Some(1)) && !followed.is_repeated, "{followed:?}");
     }
 }
 

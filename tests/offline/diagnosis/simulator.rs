@@ -98,7 +98,7 @@ impl Simulation {
         Self::of(rng, capacities, members * each, input)
     }
 
-    fn of(mut rng: Rng, capacities: Vec<f64>, partitions: usize, input: f64) -> Self {
+    pub(crate) fn of(mut rng: Rng, capacities: Vec<f64>, partitions: usize, input: f64) -> Self {
         let mut simulation = Self {
             logs: vec![Log { commits: vec![(At(0), 0)], weight: 1.0, cost: 1.0, ..Log::default() }; partitions],
             consumers: Vec::new(),
@@ -157,6 +157,16 @@ impl Simulation {
             consumer.partitions = range(partitions, members, index).filter(|it| !self.logs[*it].unowned).collect();
         }
         self.rebalancing_until_ms = self.now_ms + self.rng.i64(500..4000);
+    }
+
+    /// Resets every commit to the start of its log, and restarts the consumers.
+    pub(crate) fn reset_to_earliest(&mut self) {
+        self.rebalance();
+        self.restarts += 1;
+        for log in &mut self.logs {
+            log.position = log.start;
+            log.commits.push((At(self.now_ms), log.start));
+        }
     }
 
     /// Writes the input of this many seconds at once.

@@ -8,14 +8,14 @@ use super::simulator::{CommitStyle, Simulation};
 use super::{describe, drain, rule};
 
 /// The cases of one workload. `LAGTOP_TEST_SEEDS` asks for more.
-fn cases(headroom: f64) -> impl Iterator<Item = Simulation> {
+pub(super) fn cases(headroom: f64) -> impl Iterator<Item = Simulation> {
     let seeds = std::env::var("LAGTOP_TEST_SEEDS").map_or(16, |seeds| seeds.parse().expect("a number"));
     (0..seeds).map(move |seed| Simulation::new(seed, headroom))
 }
 
 /// Watches for this many seconds, and checks every poll.
 #[track_caller]
-fn always(simulation: &mut Simulation, seconds: i64, holds: impl Fn(&GroupView) -> bool) {
+pub(super) fn always(simulation: &mut Simulation, seconds: i64, holds: impl Fn(&GroupView) -> bool) {
     let polls = simulation.watch(seconds);
     let wrong: Vec<usize> = (0..polls.len()).filter(|poll| !holds(&polls[*poll])).collect();
     assert!(wrong.is_empty(), "{}: polls {wrong:?}: {}", simulation.setup(), describe(&polls[wrong[0]]));
@@ -29,7 +29,7 @@ fn is_steady(group: &GroupView) -> bool {
     group.judgement.verdict == Verdict::Ok && group.direction == Direction::Flat
 }
 
-fn is_running(group: &GroupView) -> bool {
+pub(super) fn is_running(group: &GroupView) -> bool {
     !matches!(group.judgement.verdict, Verdict::Stalled | Verdict::Stopped)
 }
 
@@ -218,16 +218,4 @@ fn a_scheduled_job_is_stopped_only_when_it_misses_a_run() {
         simulation.watch(pause);
         always(&mut simulation, 0, |group| group.judgement.rank() == (Severity::Critical, Verdict::Stopped));
     }
-}
-
-#[test]
-fn a_service_that_died_is_critical_for_a_day() {
-    let mut simulation = Simulation::new(1, 2.0);
-    simulation.poll_seconds = 240;
-    simulation.watch(1200);
-    simulation.running = false;
-    simulation.watch(480);
-    always(&mut simulation, 23 * 3600, |group| group.judgement.severity == Severity::Critical);
-    simulation.watch(3600);
-    always(&mut simulation, 0, |group| group.is_dormant() && group.judgement.severity == Severity::Note);
 }

@@ -82,7 +82,11 @@ fn a_steady_age_gets_the_configuration_that_accepts_it() {
     scene.context.backlogs[0].may_wait = true;
     assert_eq!(scene.remedies(), ["waits_on_purpose"]);
     let text = scene.says("waits_on_purpose").unwrap();
-    assert!(text.contains(r#"match = "mail[[]eu[]]", time-lag = "3m". Otherwise one more member"#), "{text}");
+    assert!(text.contains("Add a member. If the delay is intended"), "{text}");
+    assert_eq!(
+        scene.advice()[0].configuration(),
+        Some("[[thresholds.group]]\nmatch = \"mail[[]eu[]]\"\ntime-lag = \"3m\"")
+    );
     scene.context.changes = vec![change((1, 2), 0, 1000.0, Some(1000.0))];
     assert!(scene.says("waits_on_purpose").unwrap().starts_with("The age is the same with 2 members as with 1"));
 }

@@ -5,12 +5,14 @@ mod pauses;
 mod skips;
 mod trouble;
 
+use std::ops::Range;
 use std::time::Duration;
 
 use self::trouble::{Anomalies, Handover, PastEnd, Sparse, Trouble};
 use super::ages::Age;
 use super::backlog::Backlog;
 use super::{Away, Committed, Context, PartitionPoll, Rewound};
+use crate::health::course::Course;
 use crate::health::progress::CommitTime;
 use crate::health::purge::{PurgeEvidence, is_repartition_topic};
 use crate::health::tuning::{CHECKPOINT_SHARE, MAX_CLOCK_LEAD, MAX_COMMIT_DELAY, SHORTEST, SKIP_SHOWN};
@@ -71,8 +73,6 @@ pub(super) struct Reading<'a> {
     pub rewound: Option<Rewound>,
     /// The records that the commit leapt over in this poll.
     pub skipped: u64,
-    /// The highest wait of a backlog that is gone since this poll.
-    pub drained_from: Duration,
 }
 
 /// A commit that moved forward.
@@ -92,6 +92,8 @@ impl Track {
     /// Notes that the log grew by `records` until `read_at`, and that the commit stood still.
     pub(super) fn add_to_lag(&mut self, records: u64, read_at: At) {
         self.last_lag = self.last_lag.map(|(lag, _)| (lag.saturating_add(records), read_at));
+        let lag = self.last_lag.map(|(lag, _)| lag);
+        self.trouble.resolve(|it| it.marks = it.marks.zip(lag).map(|(marks, lag)| marks.at_standstill(lag)));
     }
 
     /// Takes in a poll.
@@ -172,7 +174,6 @@ impl Track {
             unmoved_before,
             rewound,
             skipped: 0,
-            drained_from: Duration::ZERO,
             track: self,
         }
     }
@@ -225,7 +226,7 @@ impl Track {
             let trouble = self.trouble.to_mut();
             self.anomalies.to_mut().rewound = Some(Rewound { from, to: commit.offset, at: commit.seen });
             // The old lag says nothing about the trend from here on.
-            (trouble.backlog, trouble.ages, trouble.pace) = (Backlog::NONE, None, None);
+            (trouble.backlog, trouble.ages, trouble.pace, trouble.marks) = (Backlog::NONE, None, None, None);
             self.left = None;
             return None;
         }
@@ -318,6 +319,13 @@ impl Track {
         }
         (anomalies.away, trouble.pace) = (Some((now, away)), None);
         trouble.backlog.after_outage(false);
+        trouble.marks.take_if(|marks| marks.course == Course::Draining);
+    }
+
+    /// Its commit and the end of its log, if records waited when both were last known.
+    pub(super) fn unread(&self) -> Option<Range<i64>> {
+        let ((commit, _), (lag, _)) = self.commit.zip(self.last_lag)?;
+        (lag > 0).then(|| commit..commit.saturating_add_unsigned(lag))
     }
 
     /// Keeps the leap that an earlier track of the same partition saw.
@@ -382,6 +390,12 @@ fn commit_time(commit: Committed, stalled_for: Duration, context: &Context<'_>) 
 impl Reading<'_> {
     pub(super) fn records(&self) -> u64 {
         self.lag.records().unwrap_or(0)
+    }
+
+    /// How long the oldest record that its commit has just passed had waited, at least.
+    pub(super) fn waited(&self) -> Duration {
+        let advance = self.advance.filter(|advance| advance.time.commits <= 1);
+        advance.and_then(|it| Some(it.time.at.since(self.log.written(it.from)?.latest))).unwrap_or_default()
     }
 
     /// The part of its lag that arrived within `span` after its commit last moved.

@@ -42,7 +42,7 @@ impl Reading<'_> {
                     *ages = Some(Ages::starting_at(wait, group.now));
                 }
                 let ages = ages.get_or_insert(Ages::starting_at(Age::default(), group.now));
-                ages.record(wait, advance.pause, group.now, group.keep);
+                ages.record(wait, advance.pause, group.now);
             }
         }
         // Waiting for its turn is no pause of the consumer.

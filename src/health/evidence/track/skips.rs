@@ -1,5 +1,7 @@
 //! Commits that leap over records: after retention, by a reset, or by a seek.
 
+use std::ops::Range;
+
 use super::{Advance, Reading};
 use crate::health::PartitionLag;
 use crate::health::evidence::{Context, Skip, SkipCause};
@@ -40,12 +42,26 @@ impl Reading<'_> {
             self.track.trouble.to_mut().pace = pace;
         }
         if let Some(cause) = cause {
-            self.skipped = if cause == SkipCause::Reset { step } else { step.saturating_sub(read as u64) };
-            let anomalies = self.track.anomalies.to_mut();
-            let records = self.skipped.saturating_add(anomalies.skip.map_or(0, |earlier| earlier.records));
-            anomalies.skip = Some(Skip { records, cause, at: context.seen });
-            (self.advance, self.discontinuous) = (None, true);
+            let records = if cause == SkipCause::Reset { step } else { step.saturating_sub(read as u64) };
+            self.skip(records, cause, context);
         }
+    }
+
+    /// Compares the first commit after its offsets expired with what was `unread` then. A consumer that begins at the
+    /// start of a short log gets to the end before its first commit, too.
+    pub(in super::super) fn find_skip_after_expiry(&mut self, unread: &Range<i64>, context: &Context<'_>) {
+        let Some(offset) = self.offset.filter(|offset| *offset >= unread.end) else { return };
+        let start = self.poll.facts.start.unwrap_or(unread.start);
+        if offset.abs_diff(start) >= LEAP.1 {
+            self.skip(offset.abs_diff(unread.start), SkipCause::Reset, context);
+        }
+    }
+
+    fn skip(&mut self, records: u64, cause: SkipCause, context: &Context<'_>) {
+        (self.skipped, self.advance, self.discontinuous) = (records, None, true);
+        let anomalies = self.track.anomalies.to_mut();
+        let records = records.saturating_add(anomalies.skip.map_or(0, |earlier| earlier.records));
+        anomalies.skip = Some(Skip { records, cause, at: context.seen });
     }
 
     /// Whether a tool moved the commit: the group's members have left, and none was back in between.

@@ -4,8 +4,10 @@
 use std::ops::Deref;
 use std::time::Duration;
 
+use crate::health::course::Marks;
 use crate::health::evidence::ages::Ages;
 use crate::health::evidence::backlog::Backlog;
+use crate::health::evidence::usual::Wait;
 use crate::health::evidence::{Rewound, Skip};
 use crate::model::At;
 
@@ -20,11 +22,21 @@ pub(in super::super) struct Trouble {
     pub unassigned: Option<(At, u8)>,
     pub ages: Option<Ages>,
     pub backlog: Backlog,
+    pub marks: Option<Marks>,
+    /// Set from when it is late until its consumer has caught up, with the start of that time.
+    pub wait: Option<(Wait, At)>,
 }
 
 impl Empty for Trouble {
-    const EMPTY: &'static Self =
-        &Self { expired: false, pace: None, unassigned: None, ages: None, backlog: Backlog::NONE };
+    const EMPTY: &'static Self = &Self {
+        expired: false,
+        pace: None,
+        unassigned: None,
+        ages: None,
+        backlog: Backlog::NONE,
+        marks: None,
+        wait: None,
+    };
 }
 
 /// What has disturbed the sequence of its commits.

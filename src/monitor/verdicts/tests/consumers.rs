@@ -269,13 +269,11 @@ fn one_that_takes_its_partitions_in_turn_leaves_none_of_them() {
         behind.iter().map(|it| it.1).collect::<Vec<_>>()
     );
     let less = look(&mut scene, 5);
-    // Its oldest record gets older meanwhile, so it is a warning until the lag has halved.
-    let mut verdicts: Vec<_> = less[65..].iter().map(verdict).collect();
-    verdicts.dedup();
-    assert_eq!(verdicts, [(Verdict::CatchingUp, Severity::Warn), (Verdict::CatchingUp, Severity::Note)]);
-    let first_note = less.iter().find(|group| group.judgement.severity == Severity::Note).unwrap();
-    let share = first_note.totals.lag as f64 / less[0].totals.lag as f64;
-    assert!((0.3..=0.5).contains(&share), "{share}");
+    assert!(less[65..].iter().all(|group| verdict(group) == (Verdict::CatchingUp, Severity::Note)));
+    // Only its input has fallen, so it is critical until a quarter is gone.
+    let turned = less.iter().find(|group| group.judgement.severity != Severity::Critical).unwrap();
+    let share = turned.totals.lag as f64 / less[0].totals.lag as f64;
+    assert!((0.73..=0.77).contains(&share), "{share}");
     // A partition that is left out once its owner has time to spare is stuck.
     let group = scene.for_seconds(400, |scene, _| {
         scene.write(200);

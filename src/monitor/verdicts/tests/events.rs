@@ -14,7 +14,10 @@ fn another_verdict_is_told_once_it_holds() {
     scene.for_seconds(20, keep_up);
     let told = feed(&scene);
     assert_eq!(told.len(), 2, "two seconds of LAGGING in between are not: {told:?}");
-    assert!(told[0].1.starts_with("STOPPED, was OK: t-0: no commit for 1m0") && told[0].0 >= 160, "{told:?}");
+    assert!(
+        told[0].1.starts_with("STOPPED, was OK, now critical: t-0: no commit for 1m0") && told[0].0 >= 160,
+        "{told:?}"
+    );
     assert_eq!(told[1], (170, "OK, was STOPPED: t-0: caught up".to_owned()));
     // A rebalance has a line of its own, so the feed does not report it as a verdict, too.
     scene.state = GroupState::PreparingRebalance;
@@ -32,7 +35,12 @@ fn what_a_rebalance_leaves_is_told_where_it_was_the_first_that_held() {
     (scene.members, scene.state) = (Vec::new(), GroupState::Empty);
     scene.for_seconds(20, |scene, _| scene.write(10));
     let told = feed(&scene);
-    assert!(told.len() == 1 && told[0].1.starts_with("STOPPED, was REBALANCING: t-0: no consumers"), "{told:?}");
+    assert!(
+        told.len() == 2
+            && told[0].1.starts_with("REBALANCING, now warn")
+            && told[1].1.starts_with("STOPPED, was REBALANCING: t-0: no consumers"),
+        "{told:?}"
+    );
 }
 
 #[test]

@@ -21,6 +21,8 @@ pub(crate) enum CommitStyle {
     Batch(i64),
     /// All partitions every 5 s, but only between two polls of up to 500 records, as the Java client does.
     Poll,
+    /// The same with KIP-848, where a commit may include the batch that was just handed out.
+    Background,
     /// Each partition by itself, after so many records or seconds, as a sink to object storage does.
     Sink { records: i64, seconds: i64 },
 }
@@ -30,7 +32,7 @@ impl CommitStyle {
     pub(super) fn interval(self) -> i64 {
         match self {
             Self::All(seconds) | Self::Advanced(seconds) | Self::Batch(seconds) | Self::Sink { seconds, .. } => seconds,
-            Self::Poll => 5,
+            Self::Poll | Self::Background => 5,
         }
     }
 }
@@ -69,7 +71,7 @@ impl Simulation {
                 consumer.consume(&mut self.logs, (self.fetch_records, self.delay_seconds), self.style, self.now_ms);
             }
             let is_due = match self.style {
-                CommitStyle::Poll => false,
+                CommitStyle::Poll | CommitStyle::Background => false,
                 CommitStyle::Batch(_) if is_busy => false,
                 CommitStyle::Batch(_) if consumer.buffer.is_empty() => true,
                 CommitStyle::Sink { .. } => true,
@@ -97,7 +99,9 @@ impl Consumer {
                 self.buffer.extend(unread.map(|(index, log)| (index, due(log).min(log.position + fetch_records))));
             }
             if self.in_poll == 0 {
-                if matches!(style, CommitStyle::Poll) && now_ms - self.last_commit_ms >= 1000 * style.interval() {
+                if matches!(style, CommitStyle::Poll | CommitStyle::Background)
+                    && now_ms - self.last_commit_ms >= 1000 * style.interval()
+                {
                     self.commit(logs, style, now_ms);
                 }
                 self.in_poll =
@@ -127,14 +131,17 @@ impl Consumer {
             let log = &mut logs[*index];
             let (at, offset) = log.commit();
             let is_due = match style {
-                CommitStyle::All(_) | CommitStyle::Poll => true,
+                CommitStyle::All(_) | CommitStyle::Poll | CommitStyle::Background => true,
                 CommitStyle::Advanced(_) | CommitStyle::Batch(_) => offset < log.position,
                 CommitStyle::Sink { records, seconds } => {
                     log.position - offset >= records || (offset < log.position && now_ms - at.0 >= 1000 * seconds)
                 }
             };
             if is_due {
-                log.commits.push((At(now_ms), log.position));
+                let wins_race = matches!(style, CommitStyle::Background) && now_ms / TICK_MS % 2 == 0;
+                let in_hand = self.buffer.front().filter(|(first, _)| wins_race && first == index);
+                let reached = in_hand.map_or(log.position, |(_, until)| (log.position + 500).min(*until));
+                log.commits.push((At(now_ms), reached));
             }
         }
     }

@@ -2,16 +2,18 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use lagtop::frame::{Frame, Hello, Stamped};
+use lagtop::health::Rule;
 use lagtop::model::{
     At, Column, Commit, Commits, Description, Group, GroupKind, GroupPast, GroupState, Listing, Member, Name,
     Partition, Past, PastCommit, Presence, Progress, Snapshot, Topic, TopicOffsets, Wall,
 };
-use lagtop::monitor::Monitor;
 use lagtop::monitor::view::GroupView;
+use lagtop::monitor::{Monitor, Preferences};
 
-use super::{Log, Simulation, TICK_MS};
+use super::{CommitStyle, Log, Simulation, TICK_MS};
 
 pub(crate) const EPOCH: Wall = Wall(1_800_000_000_000);
 
@@ -59,6 +61,15 @@ impl Observer {
 }
 
 impl Simulation {
+    /// Watches from now on as with `--group g --time-lag`.
+    pub(crate) fn set_own_limit(&mut self, seconds: u64) {
+        let (groups, mut preferences) =
+            (globset::Glob::new("g").expect("a glob").compile_matcher(), Preferences::default());
+        let time_lag = Some(Duration::from_secs(seconds));
+        preferences.thresholds.rules.push(Rule { groups, time_lag, lag: None, abandoned_after: None, reset: None });
+        self.observer = Observer { monitor: Monitor::new(preferences), ..Observer::default() };
+    }
+
     /// Polls for this many seconds, and returns the group after each poll.
     pub(crate) fn watch(&mut self, seconds: i64) -> Vec<Arc<GroupView>> {
         let mut observer = std::mem::take(&mut self.observer);
@@ -137,7 +148,7 @@ impl Simulation {
             ..Description::default()
         };
         let group = Group {
-            kind: GroupKind::Classic,
+            kind: if matches!(self.style, CommitStyle::Background) { GroupKind::Consumer } else { GroupKind::Classic },
             description: Some(description),
             described_at: Some(at),
             commits: Some(Commits { topics: commits }),

@@ -107,14 +107,14 @@ pub(crate) struct Score {
     pub critical: usize,
     /// It was critical for as long as the alert waits.
     pub paged: bool,
+    /// The same for a simple rule: the age is above `--time-lag`.
+    pub paged_by_age: bool,
     /// The polls with trouble, and those of them that looked fine.
     pub trouble: usize,
     pub false_ok: usize,
     /// The polls with trouble that deserves a page, and those of them that were not critical.
     pub grave: usize,
     pub missed_page: usize,
-    /// After the first verdict that is not UNKNOWN.
-    pub changes: usize,
 }
 
 impl Score {
@@ -138,8 +138,8 @@ impl Score {
         observer.lacks_history = matches!(watch, Watch::FirstLook { has_history: false });
         let is_healthy = workload.faults.is_empty();
         let mut score = Self { seed, is_healthy, keeps_up: is_healthy, ..Self::default() };
-        let (mut verdict, mut calm_at, mut away_until) = (None, 0, seconds.start);
-        let mut rng = Rng::with_seed(seed);
+        let (mut calm_at, mut away_until) = (0, seconds.start);
+        let (mut rng, mut young_at) = (Rng::with_seed(seed), 0);
         while workload.simulation.seconds() < seconds.end {
             workload.run(workload.simulation.poll_seconds);
             truth.record(&workload);
@@ -154,7 +154,7 @@ impl Score {
                 }
             }
             if now < away_until {
-                calm_at = now;
+                (calm_at, young_at) = (now, now);
                 continue;
             }
             let group = observer.poll(&workload.simulation, workload.simulation.reads_log);
@@ -162,6 +162,9 @@ impl Score {
             let is_critical = group.judgement.severity == Severity::Critical;
             calm_at = if is_critical { calm_at } else { now };
             score.paged |= now - calm_at > ALERT_AFTER;
+            let is_old = group.time_lag.at_least().is_some_and(|age| age.as_secs() as i64 > TIME_LAG);
+            young_at = if is_old { young_at } else { now };
+            score.paged_by_age |= now - young_at > ALERT_AFTER;
             score.polls += 1;
             score.critical += usize::from(is_critical);
             score.trouble += usize::from(is_trouble);
@@ -169,10 +172,6 @@ impl Score {
             let is_grave = is_trouble && truth.is_behind(&workload, PAGE_AFTER);
             score.grave += usize::from(is_grave);
             score.missed_page += usize::from(is_grave && !is_critical);
-            score.changes += usize::from(verdict.is_some_and(|before| before != group.judgement.verdict));
-            if verdict.is_some() || group.judgement.verdict != Verdict::Unknown {
-                verdict = Some(group.judgement.verdict);
-            }
         }
         score
     }

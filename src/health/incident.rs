@@ -1,22 +1,14 @@
 //! Stage 3: incidents. One opens on evidence of trouble, and closes only on evidence of recovery. This stage reads the
 //! verdicts of the rules, and never an offset's history.
 
-mod damping;
-mod rises;
-#[cfg(test)]
-mod tests;
-
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::tuning::{MOSTLY_DRAINED, RECOVERY, USUAL_PEAK};
-use super::verdict::{Distance, Position, Silence, Unread, Unresolved};
+use super::evidence::{PartitionEvidence, Recovery};
+use super::tuning::COMPLETE;
+use super::verdict::{Distance, Position, Silence, Unresolved};
 use super::{Finding, Judgement, Reason, Severity, TimeLag, Verdict};
 use crate::model::{At, Name};
-pub(crate) use damping::GroupBacklog;
-use damping::{DRAINING, Damping};
-pub(crate) use rises::Overdue;
-use rises::Rises;
 
 /// The most incidents of a group, verdicts of an incident, and stuck offsets of an incident that are kept.
 const MAX_INCIDENTS: usize = 16;
@@ -78,8 +70,7 @@ pub(crate) struct Judged<'a> {
     pub topic: &'a Name,
     pub partition: i32,
     pub commit: Option<i64>,
-    pub lag: u64,
-    pub time_lag: TimeLag,
+    pub evidence: &'a PartitionEvidence,
     pub judgement: &'a Judgement,
 }
 
@@ -88,16 +79,10 @@ pub(crate) struct Judged<'a> {
 struct OpenPartition {
     topic: Name,
     partition: i32,
-    /// Its commit, its lag and the lower bound of its age when the rules last found trouble, or first found it behind.
+    /// Its commit when the rules last found trouble.
     commit: Option<i64>,
-    lag: u64,
-    age: Duration,
-    /// Its lowest lag since then, and when that was.
-    lowest: (u64, At),
     verdict: Verdict,
     severity: Severity,
-    /// It catches up by its own figures. It is kept in case that ends.
-    is_recovering: bool,
     since: At,
     /// The rules found that this commit is stuck.
     is_stuck: bool,
@@ -110,9 +95,9 @@ pub(crate) struct Incidents {
     partitions: Vec<OpenPartition>,
     /// Oldest first.
     list: Option<Arc<Vec<Incident>>>,
-    damping: Damping,
-    rises: Rises,
     was_fine: bool,
+    /// It has had another verdict than UNKNOWN.
+    was_judged: bool,
 }
 
 impl Incidents {
@@ -129,8 +114,6 @@ impl Incidents {
     ) -> Vec<(usize, Unresolved)> {
         let (before, mut carried) = (std::mem::take(&mut self.partitions), Vec::new());
         self.partitions.reserve_exact(before.len());
-        // In an incident, each partition must gain by itself. A backlog that was only ever seen to drain is none.
-        let is_in_trouble = !before.is_empty() || (self.was_fine && self.open().is_some());
         for (index, judged) in partitions.enumerate() {
             let found =
                 before.binary_search_by(|open| (&open.topic, open.partition).cmp(&(judged.topic, judged.partition)));
@@ -148,16 +131,9 @@ impl Incidents {
                         finding.reason,
                         Reason::Silence(Silence::Stuck { .. } | Silence::CrashLoop { .. })
                     ),
-                    ..OpenPartition::behind(&judged, now)
-                });
-            } else if judged.judgement.verdict == Verdict::CatchingUp && is_in_trouble {
-                let open = open.cloned().unwrap_or_else(|| OpenPartition::behind(&judged, now));
-                self.partitions.push(OpenPartition {
-                    verdict: Verdict::Lagging,
-                    severity: Severity::Warn,
-                    is_recovering: open.gains(&judged) && !open.has_relapsed(&judged, now),
-                    lowest: open.lowest.min((judged.lag, now)),
-                    ..open
+                    topic: judged.topic.clone(),
+                    partition: judged.partition,
+                    commit: judged.commit,
                 });
             }
         }
@@ -165,73 +141,34 @@ impl Incidents {
         carried
     }
 
-    /// The verdict on the group, from the one that its partitions lead to.
-    pub(crate) fn review_group(&mut self, mut judgement: Judgement, backlog: &GroupBacklog, now: At) -> Judgement {
-        self.hold_verdict(&mut judgement, backlog, now);
-        if judgement.rank() != DRAINING || !backlog.may_be_old() {
+    /// The verdict on the group, from the one that its partitions lead to. `time` is the age of its oldest record.
+    pub(crate) fn review_group(&self, mut judgement: Judgement, time: TimeLag, now: At) -> Judgement {
+        if judgement.verdict != Verdict::Unknown {
             return judgement;
         }
-        // The total may fall while a partition is stuck or falls behind. Only its own lag tells that from waiting its turn.
-        let (verdict, severity) = (Verdict::CatchingUp, Severity::Warn);
-        if let Some(since) = self.troubled().map(|open| open.since).min() {
-            judgement.carry(Unresolved { verdict, severity, lasting: now.since(since), time: backlog.oldest });
-        } else if backlog.has_unmoved {
-            judgement.severity = severity;
-            judgement.reasons.iter_mut().take(1).for_each(|lead| lead.severity = severity);
+        let worst = self.partitions.iter().map(|open| open.severity).min().filter(|it| *it < judgement.severity);
+        let has_no_trend =
+            matches!(judgement.lead().map(|it| it.reason), Some(Reason::Distance(Distance::NoTrend { .. })));
+        if let Some((severity, incident)) = worst.zip(self.open()) {
+            judgement.carry(Unresolved {
+                verdict: Verdict::Unknown,
+                severity,
+                lasting: now.since(incident.began),
+                time,
+            });
+        } else if has_no_trend && self.was_judged {
+            // A group that is late lags until something shows that it drains. Only a first look cannot tell.
+            judgement.amend(Severity::Warn, Verdict::Lagging);
         }
         judgement
     }
 
-    /// Keeps a verdict while evidence is missing, and until a milder one has held for long enough.
-    fn hold_verdict(&mut self, judgement: &mut Judgement, backlog: &GroupBacklog, now: At) {
-        let is_trendless =
-            |it: &Finding| matches!(it.reason, Reason::Distance(Distance::Behind { .. } | Distance::NoTrend { .. }));
-        let (awaits_trend, shown) = (judgement.reasons.iter().any(is_trendless), self.damping.shown());
-        // A group that was fine or draining is behind until something shows that it drains. Only a first look, or one
-        // after an outage, cannot tell.
-        let was_seen = self.was_fine || shown.is_some_and(|(_, verdict)| verdict == Verdict::CatchingUp);
-        if was_seen && backlog.is_overdue && awaits_trend && judgement.rank() == (Severity::Warn, Verdict::Unknown) {
-            rename(judgement, Verdict::Lagging);
-        }
-        // The rest of a backlog may pass the threshold just before it is gone.
-        let is_rest = self.was_fine && shown.is_none() && backlog.is_nearly_gone && !backlog.is_older(USUAL_PEAK);
-        if is_rest && judgement.rank() == DRAINING {
-            rename(judgement, Verdict::Ok);
-        }
-        let lasting = self.open().map_or(Duration::ZERO, |incident| now.since(incident.began));
-        let unresolved = |(severity, verdict)| Unresolved { verdict, severity, lasting, time: backlog.oldest };
-        self.rises.follow(backlog.overdue, now);
-        if judgement.verdict == Verdict::CatchingUp && backlog.is_older(USUAL_PEAK) && self.rises.go_on() {
-            judgement.carry(unresolved((Severity::Warn, Verdict::Lagging)));
-        }
-        let (new, worst) = (judgement.rank(), self.troubled().map(|open| open.severity).min());
-        let held = match (shown, new.1) {
-            (_, Verdict::Unknown) if judgement.is_inconclusive() && !awaits_trend => {
-                worst.filter(|worst| *worst < new.0).map(|worst| (worst, Verdict::Unknown))
-            }
-            // An owner's backlog passes from one of its partitions to the next.
-            (Some(shown @ (_, Verdict::Lagging)), Verdict::Lagging | Verdict::Unknown)
-                if awaits_trend && shown < new =>
-            {
-                self.damping.show(shown, now);
-                Some(shown)
-            }
-            _ => self.damping.hold(new, backlog, worst.is_none(), now),
-        };
-        if held == Some(DRAINING) {
-            (judgement.severity, judgement.verdict) = DRAINING;
-            let reason = Distance::CatchingUp { time: backlog.oldest, estimate: None };
-            judgement.reasons.insert(0, Finding::new(judgement.severity, judgement.verdict, reason));
-        } else if let Some(held) = held {
-            judgement.carry(unresolved(held));
-        }
+    /// Notes a moment without a verdict. The next incident may have begun in it.
+    pub(crate) fn lose_sight(&mut self) {
+        self.was_fine = false;
     }
 
-    fn troubled(&self) -> impl Iterator<Item = &OpenPartition> {
-        self.partitions.iter().filter(|open| !open.is_recovering)
-    }
-
-    fn open(&self) -> Option<&Incident> {
+    pub(crate) fn open(&self) -> Option<&Incident> {
         self.list.as_ref()?.last().filter(|incident| incident.ended.is_none())
     }
 
@@ -245,14 +182,20 @@ impl Incidents {
         }
         let or_earlier = !self.was_fine;
         self.was_fine |= is_fine;
+        self.was_judged |= span.verdict != Verdict::Unknown;
         if self.open().is_none() {
             if span.severity > Severity::Warn {
                 return;
             }
             let list = Arc::make_mut(self.list.get_or_insert_default());
-            list.drain(..(list.len() + 1).saturating_sub(MAX_INCIDENTS));
-            let (verdicts, stuck) = Default::default();
-            list.push(Incident { began: now, or_earlier, ended: None, severity: span.severity, verdicts, stuck });
+            // An age that swings around the limit is one incident.
+            if let Some(last) = list.last_mut().filter(|last| last.ended >= Some(now.minus(COMPLETE))) {
+                last.ended = None;
+            } else {
+                list.drain(..(list.len() + 1).saturating_sub(MAX_INCIDENTS));
+                let (verdicts, stuck) = Default::default();
+                list.push(Incident { began: now, or_earlier, ended: None, severity: span.severity, verdicts, stuck });
+            }
         }
         let Some(open) = self.open() else { return };
         let stuck = self.partitions.iter().filter(|partition| partition.is_stuck).filter_map(|partition| {
@@ -288,18 +231,6 @@ impl Incidents {
     }
 }
 
-/// Gives a judgement, and the findings that decide it, another verdict of the same severity.
-fn rename(judgement: &mut Judgement, verdict: Verdict) {
-    let rank = judgement.rank();
-    judgement.reasons.iter_mut().filter(|it| (it.severity, it.verdict) == rank).for_each(|it| it.verdict = verdict);
-    judgement.verdict = verdict;
-}
-
-/// Whether a lag differs from a higher one by more than a few quick commits explain.
-fn is_clearly_below(low: u64, high: u64) -> bool {
-    low as f64 <= (1.0 - RECOVERY.1) * high as f64
-}
-
 /// Whether a finding is trouble that lasts until the partition recovers. A leap of the commit is over when it is seen.
 fn is_trouble(finding: &Finding) -> bool {
     finding.severity <= Severity::Warn
@@ -312,56 +243,26 @@ fn is_trouble(finding: &Finding) -> bool {
 }
 
 impl OpenPartition {
-    /// A partition that is behind from now on.
-    fn behind(judged: &Judged<'_>, now: At) -> Self {
-        Self {
-            topic: judged.topic.clone(),
-            partition: judged.partition,
-            commit: judged.commit,
-            lag: judged.lag,
-            age: judged.time_lag.at_least().unwrap_or_default(),
-            lowest: (judged.lag, now),
-            verdict: Verdict::Lagging,
-            severity: Severity::Warn,
-            is_recovering: false,
-            since: now,
-            is_stuck: false,
-        }
-    }
-
-    /// Whether it catches up by its own lag and age, and not only by the trend of its owner. One large commit lowers the
-    /// lag alone, and so does an input that has fallen.
-    fn gains(&self, judged: &Judged<'_>) -> bool {
-        let has_fallen = is_clearly_below(judged.lag, self.lag) && judged.time_lag.is_at_most(self.age);
-        judged.commit != self.commit && (has_fallen || judged.lag as f64 <= MOSTLY_DRAINED * self.lag as f64)
-    }
-
-    fn has_relapsed(&self, judged: &Judged<'_>, now: At) -> bool {
-        is_clearly_below(self.lowest.0, judged.lag) && now.since(self.lowest.1) > RECOVERY.0
-    }
-
-    /// What stays of this trouble, if the new verdict is inconclusive and would say less.
+    /// What stays of this trouble, if the new verdict would say less. Nothing here depends on time.
     fn unresolved(&self, judged: &Judged<'_>, now: At) -> Option<Unresolved> {
-        let new = judged.judgement;
-        // That an age is usual or steady excuses new trouble, but ends none.
-        let is_usual =
-            |it: &Finding| matches!(it.reason, Reason::Distance(Distance::UsualPeak { .. } | Distance::Steady { .. }));
-        let is_only_excused = judged.commit == self.commit && new.reasons.iter().any(is_usual);
-        if self.is_recovering || new.severity < self.severity || !(new.is_inconclusive() || is_only_excused) {
-            return None;
-        }
-        let is_unread = |it: &Finding| {
-            matches!(it.reason, Reason::Unread(Unread::Stale { .. } | Unread::NotRead | Unread::NoLeader))
+        let (new, evidence, has_moved) = (judged.judgement, judged.evidence, judged.commit != self.commit);
+        // A stop ends with the owner's first commit, and a stuck record with its own.
+        let stands_still = self.verdict < Verdict::Lagging && !has_moved && (self.is_stuck || !evidence.signs.in_turn);
+        let has_recovered = match self.severity {
+            Severity::Critical => evidence.recovery != Recovery::None,
+            _ => new.verdict == Verdict::CatchingUp,
         };
         let verdict = match new.verdict {
-            _ if new.lead().is_some_and(is_unread) => Verdict::Unknown,
+            _ if new.severity < self.severity => return None,
+            _ if new.is_unread() => Verdict::Unknown,
+            _ if !new.may_be_late(has_moved) || (has_recovered && !stands_still) => return None,
             Verdict::Stalled | Verdict::Stopped | Verdict::Rewound => new.verdict,
             Verdict::Rebalancing if new.severity == self.severity => new.verdict,
-            Verdict::Lagging if judged.commit != self.commit => new.verdict,
-            _ => self.verdict,
+            _ if stands_still => self.verdict,
+            _ => Verdict::Lagging,
         };
         let unresolved =
-            Unresolved { verdict, severity: self.severity, lasting: now.since(self.since), time: judged.time_lag };
+            Unresolved { verdict, severity: self.severity, lasting: now.since(self.since), time: evidence.time_lag };
         ((self.severity, verdict) != new.rank()).then_some(unresolved)
     }
 }

@@ -1,0 +1,198 @@
+//! The partitions of one consumer against the limit. This feeds their backlog to [`course`](crate::health::course), and
+//! the waits that they come back from to [`usual`](super::usual).
+
+use std::time::Duration;
+
+use super::ages::Age;
+use super::consumer::{ConsumerState, Reader};
+use super::track::Reading;
+use super::usual::{Wait, WaitHistory, WaitKind};
+use super::{AgeTrend, Context, PartitionEvidence};
+use crate::health::course::{Course, Marks, Sample};
+use crate::health::tuning::{LONGEST_CYCLE, RATE_NOISE, SHORTEST};
+use crate::health::{Direction, TimeLag};
+use crate::model::At;
+
+/// How far a late partition has recovered.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Recovery {
+    #[default]
+    None,
+    /// A tenth of its owner's backlog is gone. It may wait for its turn, or be stuck.
+    OfOwner,
+    /// So is a tenth of its own, and the owner's rates clear the rest in this time.
+    Within(Duration),
+}
+
+/// The age of its oldest record. If only a lower bound is known, lag ÷ input counts, too.
+fn age(reading: &Reading<'_>, evidence: &PartitionEvidence) -> Duration {
+    reading
+        .time_lag
+        .at_least()
+        .max(reading.time_lag.estimate(reading.records().into(), evidence.rates.written))
+        .unwrap_or_default()
+}
+
+/// Sets the course of a consumer's backlog in the evidence of its partitions.
+pub(super) fn follow_course(
+    assigned: &mut [Reading<'_>],
+    evidence: &mut [PartitionEvidence],
+    owner: &ConsumerState<'_>,
+    context: &Context<'_>,
+) {
+    let is_unsettled = |it: &Reading<'_>| evidence[it.index].signs.age_trend == Some(AgeTrend::Unsettled);
+    if !assigned.iter().any(is_unsettled) {
+        for reading in assigned.iter_mut().filter(|it| it.offset.is_some()) {
+            reading.track.trouble.resolve(|it| it.marks = None);
+        }
+        return;
+    }
+    move_marks(assigned, evidence, owner, context);
+    let course = assigned.iter().filter_map(|it| it.offset.and(it.track.trouble.marks)).map(|marks| marks.course).min();
+    let drains_in = drain_time(assigned, evidence);
+    for reading in assigned {
+        let evidence = &mut evidence[reading.index];
+        let gains = reading.track.trouble.marks.is_some_and(|marks| marks.has_fallen_to(reading.records()));
+        if course == Some(Course::Draining) {
+            let signs = &mut evidence.signs;
+            let gains = gains && signs.silent <= 2 * signs.patience && signs.owner_trend == Some(Direction::Falling);
+            evidence.recovery = if gains { Recovery::Within(drains_in) } else { Recovery::OfOwner };
+            if signs.owner_trend == Some(Direction::Unknown) && !reading.track.trouble.backlog.is_overtaken() {
+                signs.owner_trend = Some(Direction::Falling);
+            }
+        }
+        if evidence.signs.age_trend != Some(AgeTrend::Unsettled) {
+            continue;
+        }
+        let (age, signs) = (age(reading, evidence), &mut evidence.signs);
+        // At a first look, nothing but a fault explains a consumer that stands still behind records this old.
+        let hangs = owner.stands_still
+            && !signs.has_moved
+            && reading.time_lag.at_least() > Some(LONGEST_CYCLE)
+            && signs.silent >= 2 * SHORTEST;
+        if let Some(usual) = context.usual.filter(|_| age <= context.limit && !is_over_lag(reading, context)) {
+            signs.age_trend = Some(AgeTrend::Usual(usual.peak));
+        } else if course == Some(Course::Growing) || hangs {
+            signs.age_trend = Some(AgeTrend::Growing);
+            reading.track.trouble.to_mut().ages.iter_mut().for_each(|ages| ages.has_grown = true);
+            signs.owner_trend = signs.owner_trend.filter(|it| *it == Direction::Falling).or(Some(Direction::Rising));
+        }
+    }
+}
+
+fn is_over_lag(reading: &Reading<'_>, context: &Context<'_>) -> bool {
+    context.poll.thresholds.lag.is_some_and(|most| reading.records() > most)
+}
+
+fn move_marks(
+    assigned: &mut [Reading<'_>],
+    evidence: &[PartitionEvidence],
+    owner: &ConsumerState<'_>,
+    context: &Context<'_>,
+) {
+    let committed = assigned.iter().filter_map(|it| Some(it.advance?.time.at)).max();
+    if committed.is_none() && !owner.stands_still {
+        return;
+    }
+    let (now, limit) = (context.poll.now, context.limit);
+    let at = committed.unwrap_or(now);
+    let parts = assigned.iter_mut().filter(|it| it.offset.is_some()).map(|reading| {
+        let records = reading.backlog_at(at, now);
+        (reading.track.trouble.marks.unwrap_or(Marks::at(records)), records, reading)
+    });
+    let parts: Vec<_> = parts.collect();
+    let Some(before) = parts.iter().map(|(marks, ..)| *marks).reduce(Marks::join) else { return };
+    let total = parts.iter().fold(0_u64, |sum, (_, records, _)| sum.saturating_add(*records));
+    let readings = || parts.iter().map(|(.., reading)| &**reading);
+    let unsteady = || readings().filter(|it| !matches!(evidence[it.index].signs.age_trend, Some(AgeTrend::Steady(_))));
+    // An age that swings around the limit keeps its marks.
+    let late_from = if before.was_late() { limit / 2 } else { limit };
+    let is_late =
+        |it: &Reading<'_>| age(it, &evidence[it.index]).max(it.waited()) > late_from || is_over_lag(it, context);
+    // A sink commits its partitions one by one, each up to its end. Their sum says nothing.
+    let is_behind =
+        |it: &Reading<'_>| it.track.moved.is_some() && (!it.has_caught_up(context) || is_over_lag(it, context));
+    let is_late = unsteady().any(is_late) && (before.was_late() || readings().any(is_behind));
+    // A lower bound grows with the time watched.
+    let ages = unsteady().filter_map(|it| {
+        let known = it.age?;
+        let time = if it.is_before_history() { age(it, &evidence[it.index]) } else { known.time };
+        Some(Age { time: time.saturating_sub(now.since(at)), ..known })
+    });
+    let input: Option<f64> = readings().map(|it| Some(evidence[it.index].rates.written?.per_second)).sum();
+    let oldest = readings().map(|it| age(it, &evidence[it.index])).max().unwrap_or_default();
+    let sample = Sample {
+        is_lull: input.is_some_and(|input| input * oldest.as_secs_f64() < (1.0 - RATE_NOISE) * total as f64),
+        records: total,
+        error: owner.commit_lead(),
+        age: ages.map(Age::range).reduce(|a, b| (a.0.max(b.0), a.1.max(b.1))).filter(|_| is_late),
+        within_limit: input.map(|input| (input * limit.as_secs_f64()) as u64),
+    };
+    let after = if committed.is_some() { before.at_commit(sample) } else { before.at_standstill(total) };
+    for (marks, records, reading) in parts {
+        reading.track.trouble.to_mut().marks = Some(marks.as_part(records, after, total));
+    }
+}
+
+/// When the consumer's backlog is gone at its present rates; the longest time if never, or if they are not known.
+fn drain_time(assigned: &[Reading<'_>], evidence: &[PartitionEvidence]) -> Duration {
+    let rates = assigned.iter().map(|it| &evidence[it.index].rates);
+    let gain: f64 = rates.filter_map(|it| Some(it.consumed?.per_second - it.written?.per_second)).sum();
+    Duration::try_from_secs_f64(assigned.iter().map(|it| it.records() as f64).sum::<f64>() / gain)
+        .unwrap_or(Duration::MAX)
+}
+
+/// Follows the waits of a consumer's partitions, and adds those that it has come back from to the history.
+pub(super) fn follow_waits(
+    assigned: &mut [Reading<'_>],
+    evidence: &[PartitionEvidence],
+    owner: &ConsumerState<'_>,
+    history: &mut WaitHistory,
+    context: &Context<'_>,
+) {
+    let (now, limit) = (context.poll.now, context.poll.thresholds.time_lag);
+    let is_young = |it: &Reading<'_>| it.time_lag.is_at_most(limit / 2) || it.control_record;
+    // A consumer that falls behind still reads each partition to its end in turn.
+    let is_back = assigned.iter().any(|it| it.track.trouble.wait.is_some())
+        && assigned.iter().all(|it| it.offset.is_none() || is_young(it) || it.has_caught_up(context));
+    for reading in assigned {
+        let signs = &evidence[reading.index].signs;
+        let age = reading.age.and(reading.offset).and(reading.time_lag.at_least());
+        if signs.away.is_some() || signs.rewound.is_some() || reading.skipped > 0 {
+            reading.track.trouble.resolve(|it| it.wait = None);
+        } else if is_back && (is_young(reading) || reading.advance.is_some()) {
+            reading.track.trouble.resolve(|it| {
+                it.wait.take().into_iter().for_each(|(wait, began)| history.came_back(wait, began, now));
+            });
+        } else if let Some(peak) = age.filter(|age| *age > limit) {
+            let kind = match owner.reader {
+                _ if signs.in_turn || signs.stalled_for <= peak / 2 => WaitKind::Backlog,
+                Reader::Nobody if reading.track.unassigned_for(now) > peak / 2 => WaitKind::Absence,
+                _ => WaitKind::Pause,
+            };
+            let (wait, _) = reading.track.trouble.to_mut().wait.get_or_insert((Wait { peak, kind }, now));
+            *wait = wait.join(Wait { peak, kind });
+        }
+    }
+}
+
+impl Reading<'_> {
+    /// Its lag without what was written after `at`.
+    fn backlog_at(&self, at: At, now: At) -> u64 {
+        let later = self.log.end_at(now).zip(self.log.end_at(at)).map_or(0, |(now, then)| now.saturating_sub(then));
+        self.records().saturating_sub(later.try_into().unwrap_or(0))
+    }
+
+    /// Whether its last commit left only young records.
+    fn has_caught_up(&self, context: &Context<'_>) -> bool {
+        self.track.had_caught_up(context.rhythm, context.poll.thresholds.time_lag)
+    }
+
+    /// Whether only a line between two distant samples of its log says that it is late.
+    pub(super) fn is_late_by_interpolation(&self, context: &Context<'_>) -> bool {
+        let (group, limit) = (context.poll, context.poll.thresholds.time_lag);
+        let written = self.offset.filter(|_| group.is_past).and_then(|offset| self.log.written(offset));
+        matches!(self.time_lag, TimeLag::Known { time, .. } if time > limit)
+            && written.is_some_and(|it| it.time_lag(group.now, group.fresh).at_least() <= Some(limit))
+    }
+}

@@ -1,0 +1,100 @@
+//! Backfills, replays, and the time after a fix: simulated, and recorded on Kafka 4.4. The conditions are model-labelled.
+
+use lagtop::health::{Direction, Verdict};
+
+use super::production::is_critical;
+use super::replay::{END, at, is, is_calm, path, throughout};
+use super::simulator::CommitStyle;
+use super::workloads::{always, cases, is_running};
+use crate::support::{lagtop, run};
+
+#[test]
+fn a_fixed_group_runs_from_its_first_commits_and_is_critical_until_a_tenth_is_gone() {
+    for (mut simulation, has_stopped) in cases(2.0).take(8).zip([true, false].into_iter().cycle()) {
+        simulation.watch(60);
+        simulation.running = !has_stopped;
+        simulation.consumers.iter_mut().for_each(|it| it.capacity /= 5.0);
+        let highest = simulation.watch(900).pop().expect("a poll").totals.lag;
+        (simulation.running, simulation.restarts) = (true, has_stopped.into());
+        simulation.consumers.iter_mut().for_each(|it| it.capacity *= 5.0);
+        always(&mut simulation, 20, is_critical);
+        always(&mut simulation, 300, |group| {
+            // Members differ in speed, and each has to lose a tenth.
+            let left = 100 * group.totals.lag / highest;
+            is_running(group) && ((85..95).contains(&left) || is_critical(group) == (left >= 95))
+        });
+    }
+}
+
+#[test]
+fn a_backfill_and_a_replay_that_gain_are_not_critical() {
+    for (mut simulation, is_background) in cases(4.0).take(8).zip([true, false].into_iter().cycle()) {
+        simulation.style = if is_background { CommitStyle::Background } else { simulation.style };
+        simulation.write(900.0);
+        always(&mut simulation, 400, |group| !is_critical(group));
+        simulation.reset_to_earliest();
+        always(&mut simulation, 300, |group| !is_critical(group));
+    }
+    throughout("recovery/backfill/backfill", "05:04:39", "05:09:59", |it| !is_critical(it));
+    throughout("recovery/replay/stock-projector", "05:21:18", "05:22:38", |it| {
+        !is_critical(it) && it.direction != Direction::Rising
+    });
+    throughout("recovery/bulk-2/search-indexer", "05:14:58", "05:17:18", |it| {
+        !is_critical(it) && !is(it, Verdict::Lagging)
+    });
+}
+
+#[test]
+fn commits_in_the_background_hide_no_overload() {
+    for mut simulation in cases(0.6).take(8) {
+        simulation.style = CommitStyle::Background;
+        simulation.watch(480);
+        always(&mut simulation, 600, is_critical);
+    }
+    throughout("recovery/sale/sale", "05:10:39", "05:15:19", is_critical);
+}
+
+#[test]
+fn real_groups_are_seen_to_recover() {
+    throughout("recovery/gone/gone", "05:11:09", "05:12:29", is_running);
+    throughout("recovery/restarted/fraud-features", "05:18:18", "05:18:58", is_running);
+    throughout("recovery/scaled-out/telegraf_iot", "05:23:58", "05:26:18", |it| {
+        is(it, Verdict::CatchingUp) || is(it, Verdict::Ok)
+    });
+    at("recovery/malformed/clickhouse-bids", "05:22:00", |it| {
+        is(it, Verdict::Ok) && it.rebalances.frequency.storm.is_some()
+    });
+    throughout("recovery/hung/hung", "05:02:39", "05:08:59", |it| is_critical(it) && !is_running(it));
+    throughout("recovery/warehouse/warehouse", "05:02:39", "05:20:39", is_calm);
+}
+
+#[test]
+fn an_interpolated_past_is_neither_an_excuse_nor_an_incident() {
+    throughout("recovery/first-orders/orders", "05:07:27", "05:07:47", |it| !is_calm(it));
+    at("recovery/first-orders/orders", END, |it| matches!(it.incidents(), [only] if only.began.0 > -420_000));
+}
+
+#[test]
+fn a_generated_id_with_a_successor_is_set_aside() {
+    let ran = run(&mut lagtop(&["check", &path("recovery/uuid-groups"), "--at", "05:22:00 UTC"]));
+    assert!(ran.code == Some(0) && ran.out.contains(" set aside"), "{ran:?}");
+}
+
+#[test]
+fn only_a_limit_for_named_groups_is_exact() {
+    let check = ["check", &path("recovery/warehouse"), "--at", "05:19:00 UTC"];
+    let code = |flags: &[&str]| run(lagtop(&check).args(flags)).code;
+    assert_eq!([code(&["--time-lag", "30s"]), code(&["-g", "warehouse"])], [Some(0); 2]);
+    assert_eq!(code(&["-g", "warehouse", "--time-lag", "30s"]), Some(1));
+}
+
+#[test]
+fn the_offered_configuration_accepts_the_wait() {
+    let recording = path("production/delay");
+    let snapshot = run(&mut lagtop(&["snapshot", &recording, "--format", "json"])).json();
+    let file = tempfile::NamedTempFile::new().expect("a file");
+    std::fs::write(&file, snapshot["groups"][0]["advice"][0]["configuration"].as_str().expect("lines"))
+        .expect("a file");
+    assert_eq!(run(&mut lagtop(&["check", &recording])).code, Some(1));
+    assert_eq!(run(lagtop(&["check", &recording, "--config"]).arg(file.path())).code, Some(0));
+}
