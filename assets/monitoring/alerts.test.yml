@@ -1,7 +1,7 @@
 # promtool test rules alerts.test.yml
 rule_files: [alerts.yml]
 tests:
-  - name: a critical group fires and resolves, and its name cannot run a command
+  - name: a critical group fires although its cause changes, and resolves; its name cannot run a command
     interval: 1m
     input_series:
       - series: lagtop_info{bootstrap="b:9092"}
@@ -10,6 +10,10 @@ tests:
         values: 1x5 stale
       - series: lagtop_group_severity{group="a'$(id)",severity="ok"}
         values: _x6 1x10
+      - series: lagtop_group_cause_info{group="a'$(id)",rule="behind",remedy="more_members"}
+        values: 1x1 stale
+      - series: lagtop_group_cause_info{group="a'$(id)",rule="stuck",remedy="stuck_record"}
+        values: _x2 1x3 stale
     alert_rule_test:
       - eval_time: 1m
         alertname: KafkaConsumerGroupCritical
@@ -19,7 +23,7 @@ tests:
         exp_alerts:
           - exp_labels: { bootstrap: "b:9092", group: "a'$(id)", severity: critical }
             exp_annotations:
-              summary: Consumer group a'$(id) is stopped, stalled or falling behind
+              summary: "Consumer group a'$(id) is critical: stuck; remedy: stuck_record"
               command: lagtop -b 'b:9092' --group='a*id*'
       - eval_time: 12m
         alertname: KafkaConsumerGroupCritical
@@ -43,7 +47,7 @@ tests:
         exp_alerts:
           - exp_labels: { bootstrap: "b:9092", group: g, severity: critical }
             exp_annotations:
-              summary: Consumer group g is stopped, stalled or falling behind
+              summary: Consumer group g is critical
               command: lagtop -b 'b:9092' --group='g'
       - { <<: *firing, eval_time: 7m }
       - { <<: *firing, eval_time: 10m }
@@ -62,6 +66,91 @@ tests:
       - eval_time: 2m
         alertname: KafkaConsumerGroupCritical
         exp_alerts: []
+
+  - name: a group that is deleted does not fire, but one that an outage hides does
+    interval: 15s
+    input_series:
+      - { series: 'lagtop_info{instance="up",bootstrap="b"}', values: 1x60 }
+      - { series: 'lagtop_info{instance="down",bootstrap="b"}', values: 1x60 }
+      - { series: 'lagtop_complete{instance="up"}', values: 1x60 }
+      - { series: 'lagtop_complete{instance="down"}', values: 1x9 0x50 }
+      - { series: 'lagtop_group_severity{instance="up",group="g",severity="critical"}', values: _x4 1x5 stale }
+      - { series: 'lagtop_group_severity{instance="down",group="g",severity="critical"}', values: _x4 1x5 stale }
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: KafkaConsumerGroupCritical
+        exp_alerts:
+          - exp_labels: { instance: down, bootstrap: b, group: g, severity: critical }
+            exp_annotations: { summary: Consumer group g is critical, command: lagtop -b 'b' --group='g' }
+
+  - name: a shared cause fires before its groups do, and folds only those
+    interval: 1m
+    input_series:
+      - { series: 'lagtop_info{bootstrap="b"}', values: 1x30 }
+      - { series: 'lagtop_shared_cause_groups{cause="no_leader",subject="broker 2"}', values: 2x30 }
+      - { series: 'lagtop_group_severity{group="a",severity="critical"}', values: 1x30 }
+      - { series: 'lagtop_group_severity{group="own",severity="critical"}', values: 1x30 }
+      - { series: 'lagtop_group_cause_info{group="a",rule="no_leader",shared_cause="no_leader"}', values: 1x30 }
+      - { series: 'lagtop_group_cause_info{group="own",rule="stuck"}', values: 1x30 }
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: KafkaSharedCause
+        exp_alerts:
+          - exp_labels: { bootstrap: b, severity: critical }
+            exp_annotations:
+              summary: "Consumer groups have a shared cause: no_leader, broker 2 (2 groups)"
+              command: lagtop -b 'b'
+      - eval_time: 1m
+        alertname: KafkaConsumerGroupFolded
+        exp_alerts: [exp_labels: { group: a, severity: none }]
+      - { eval_time: 9m, alertname: KafkaReplicasMissing, exp_alerts: [] }
+      - eval_time: 11m
+        alertname: KafkaReplicasMissing
+        exp_alerts:
+          - exp_labels: { bootstrap: b, severity: warning }
+            exp_annotations:
+              summary: A broker has been down, or partitions have lacked replicas, for 10 minutes
+              command: lagtop doctor -b 'b'
+
+  - name: lost and skipped records fire, and a transaction marker does not
+    interval: 1m
+    input_series:
+      - { series: 'lagtop_info{bootstrap="b"}', values: 1x30 }
+      - { series: 'lagtop_group_lost_records{group="lost"}', values: 0x3 500x20 }
+      - { series: 'lagtop_group_lost_records{group="marker"}', values: 0x3 1x20 }
+      - { series: 'lagtop_group_skipped_records_total{group="reset",cause="reset"}', values: 0x3 900x20 }
+      - { series: 'lagtop_group_skipped_records_total{group="marker",cause="retention"}', values: 0x3 1x20 }
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: KafkaConsumerGroupLostRecords
+        exp_alerts:
+          - exp_labels: { bootstrap: b, group: lost, severity: critical }
+            exp_annotations: { summary: Consumer group lost has lost or skipped records, command: lagtop -b 'b' --group='lost' }
+          - exp_labels: { bootstrap: b, group: reset, severity: critical }
+            exp_annotations: { summary: Consumer group reset has lost or skipped records, command: lagtop -b 'b' --group='reset' }
+
+  - name: an empty cluster answers at the same address
+    interval: 1m
+    input_series:
+      - { series: 'lagtop_info{bootstrap="b"}', values: 1x30 }
+      - { series: 'lagtop_cluster_info{cluster_id="old"}', values: 1x5 stale }
+      - { series: 'lagtop_cluster_info{cluster_id="new"}', values: _x6 1x20 }
+      - { series: lagtop_groups, values: 13x5 0x20 }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: KafkaClusterChanged, exp_alerts: [] }
+      - { eval_time: 5m, alertname: KafkaConsumerGroupsVanished, exp_alerts: [] }
+      - eval_time: 7m
+        alertname: KafkaClusterChanged
+        exp_alerts:
+          - exp_labels: { bootstrap: b, severity: critical }
+            exp_annotations: { summary: A cluster with another id answers at b, command: lagtop doctor -b 'b' }
+      - eval_time: 9m
+        alertname: KafkaConsumerGroupsVanished
+        exp_alerts:
+          - exp_labels: { bootstrap: b, severity: critical }
+            exp_annotations:
+              summary: All consumer groups have vanished, so no group alert can fire
+              command: lagtop doctor -b 'b'
 
   - name: a group that stays unknown fires, unless it reads no partitions
     interval: 1m

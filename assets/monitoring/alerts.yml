@@ -4,6 +4,8 @@
 #
 # A failed scrape, a restart of lagtop or an unknown verdict is no recovery. The recording rules bridge two minutes of that,
 # so that an alert's wait does not start over, and `keep_firing_for` (Prometheus 2.42 or later) holds a firing one longer.
+#
+# A new label would restart an alert, so the cause is only in its text.
 groups:
   - name: lagtop
     rules:
@@ -11,13 +13,64 @@ groups:
         expr: >-
           topk by (job, instance) (1, last_over_time(lagtop_info{bootstrap!=""}[10m]))
 
+      # A group that is missing from a complete scrape was deleted.
       - record: lagtop:group_severity
         expr: >-
           lagtop_group_severity{severity=~"warn|critical"}
           or (
             last_over_time(lagtop_group_severity{severity=~"warn|critical"}[2m])
-            unless ignoring (severity) lagtop_group_severity{severity!="unknown"}
+            and ignoring (severity) lagtop_group_severity{severity="unknown"}
           )
+          or (
+            last_over_time(lagtop_group_severity{severity=~"warn|critical"}[2m])
+            unless ignoring (severity) lagtop_group_severity
+            unless on (job, instance) (lagtop_info unless on (job, instance) lagtop_complete == 0)
+          )
+
+      - record: lagtop:group_cause
+        expr: >-
+          lagtop_group_cause_info
+          or (last_over_time(lagtop_group_cause_info[7m]) unless on (job, instance, group) lagtop_group_cause_info)
+
+      # The critical groups that have a shared cause.
+      - record: lagtop:group_shared_cause
+        expr: >-
+          lagtop:group_severity{severity="critical"}
+          and on (job, instance, group) last_over_time(lagtop_group_cause_info{shared_cause!=""}[2m])
+
+      - alert: KafkaSharedCause
+        expr: >-
+          count by (job, instance) (lagtop:group_shared_cause)
+          * on (job, instance) group_left (bootstrap) lagtop:info
+        for: 1m
+        keep_firing_for: 6m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            Consumer groups have a shared cause
+            {{- range printf "last_over_time(lagtop_shared_cause_groups{job=%q,instance=%q}[8m]) > 0" $labels.job $labels.instance | query -}}
+            : {{ .Labels.cause }}{{ with .Labels.subject }}, {{ . }}{{ end }} ({{ .Value }} groups){{ end }}
+          command: lagtop -b '{{ $labels.bootstrap }}'
+
+      # It pages nobody. alertmanager.yml folds the group's own alerts into the one above while this one fires.
+      - alert: KafkaConsumerGroupFolded
+        expr: lagtop:group_shared_cause
+        for: 1m
+        keep_firing_for: 6m
+        labels:
+          severity: none
+
+      - alert: KafkaReplicasMissing
+        expr: >-
+          max by (job, instance) (last_over_time(lagtop_shared_cause_groups{cause=~"broker_down|under_min_isr|no_leader|commits_fail"}[1m]))
+          * on (job, instance) group_left (bootstrap) lagtop:info
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: A broker has been down, or partitions have lacked replicas, for 10 minutes
+          command: &doctor lagtop doctor -b '{{ $labels.bootstrap }}'
 
       - alert: KafkaConsumerGroupCritical
         expr: >-
@@ -28,7 +81,10 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Consumer group {{ $labels.group }} is stopped, stalled or falling behind
+          summary: >-
+            Consumer group {{ $labels.group }} is critical
+            {{- with printf "lagtop:group_cause{job=%q,instance=%q,group=%q}" $labels.job $labels.instance $labels.group | query -}}
+            {{ with (first .).Labels }}: {{ .rule }}{{ with .remedy }}; remedy: {{ . }}{{ end }}{{ end }}{{ end }}
           command: &open >-
             lagtop -b '{{ $labels.bootstrap }}' --group='{{ reReplaceAll "[^A-Za-z0-9._-]+" "*" $labels.group }}'
 
@@ -55,6 +111,41 @@ groups:
         annotations:
           summary: Members of {{ $labels.group }} keep crashing or polling too slowly
           command: *open
+
+      # Records are lost while the commit is before the log start, and skipped when it leaps.
+      - alert: KafkaConsumerGroupLostRecords
+        expr: >-
+          (
+            sum without (cause) (increase(lagtop_group_skipped_records_total[10m])) >= 2
+            or max_over_time(lagtop_group_lost_records[10m]) >= 2
+          )
+          * on (job, instance) group_left (bootstrap) lagtop:info
+        labels:
+          severity: critical
+        annotations:
+          summary: Consumer group {{ $labels.group }} has lost or skipped records
+          command: *open
+
+      - alert: KafkaClusterChanged
+        expr: >-
+          (count by (job, instance) (last_over_time(lagtop_cluster_info[1h])) > 1)
+          * on (job, instance) group_left (bootstrap) lagtop:info
+        labels:
+          severity: critical
+        annotations:
+          summary: A cluster with another id answers at {{ $labels.bootstrap }}
+          command: *doctor
+
+      - alert: KafkaConsumerGroupsVanished
+        expr: >-
+          (last_over_time(lagtop_groups[2m]) == 0 and max_over_time(lagtop_groups[1d]) > 0)
+          * on (job, instance) group_left (bootstrap) lagtop:info
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: All consumer groups have vanished, so no group alert can fire
+          command: *doctor
 
       # Groups that only elect a leader, such as Kafka Connect's workers, never have a verdict.
       - alert: KafkaConsumerGroupUnknown
@@ -86,7 +177,7 @@ groups:
           severity: critical
         annotations:
           summary: lagtop cannot read the cluster, so no group alert can fire
-          command: &doctor lagtop doctor -b '{{ $labels.bootstrap }}'
+          command: *doctor
 
       - alert: LagtopIncompleteData
         expr: >-

@@ -8,6 +8,7 @@ use tokio::sync::mpsc;
 
 use super::counters::Counters;
 use super::metrics::{Extras, Scrape};
+use super::remedies::Remedies;
 use super::server::{self, Endpoint, MAX_CONNECTIONS, Page};
 use super::watcher::{SourceEnded, Watcher};
 use crate::clock::Clock;
@@ -15,6 +16,8 @@ use crate::model::pattern::Pattern;
 
 /// Scrapes within this time share one body, so that neither CPU nor memory grows with the number of scrapers.
 const CACHE_TTL: Duration = Duration::from_secs(2);
+/// How many groups get new advice in one scrape.
+const ADVICE_PER_SCRAPE: usize = 20;
 
 /// Serves metrics until the source ends. Each of the `topics` should match one that a group reads.
 pub(crate) async fn run(
@@ -49,6 +52,7 @@ struct Exporter {
     extras: Extras,
     topics: Vec<Pattern>,
     counters: Counters,
+    remedies: Remedies,
     /// Whether every group was asked for once.
     has_started: bool,
     cached: Option<(Clock, Page)>,
@@ -83,7 +87,9 @@ impl Exporter {
         self.cached.take_if(|(age, _)| age.elapsed() >= CACHE_TTL);
         let (_, page) = self.cached.get_or_insert_with(|| {
             let reading = watcher.reading();
+            self.remedies.refresh(&reading.view, ADVICE_PER_SCRAPE);
             let scrape = Scrape {
+                remedies: self.remedies.clone(),
                 has_all_topics: reading.topic_gap(&self.topics).is_none(),
                 reading,
                 counts: self.counters.groups.clone(),

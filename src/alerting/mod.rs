@@ -10,6 +10,7 @@ pub(crate) mod events;
 pub(crate) mod exporter;
 pub(crate) mod metrics;
 pub(crate) mod reading;
+mod remedies;
 mod server;
 #[cfg(test)]
 mod tests;

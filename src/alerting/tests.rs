@@ -44,9 +44,16 @@ fn status_and_metrics(reading: Reading) -> (Status, String) {
     let extras = Extras { partitions: true, kafka_exporter: true };
     (
         status,
-        Scrape { reading, has_all_topics: true, counts: BTreeMap::new(), collector_restarts: None, extras }
-            .render()
-            .unwrap(),
+        Scrape {
+            reading,
+            has_all_topics: true,
+            counts: BTreeMap::new(),
+            remedies: super::remedies::Remedies::default(),
+            collector_restarts: None,
+            extras,
+        }
+        .render()
+        .unwrap(),
     )
 }
 

@@ -25,7 +25,7 @@ pub(crate) struct Watcher {
 
 impl Watcher {
     pub(crate) fn new(source: Source, preferences: &Preferences) -> Self {
-        let monitor = Monitor::new(Preferences { advice: false, ..preferences.clone() });
+        let monitor = Monitor::new(preferences.clone());
         Self { source, monitor, availability: Availability::default(), since_last_view: Clock::start(), collectors: 0 }
     }
 

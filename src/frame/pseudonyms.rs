@@ -15,8 +15,8 @@ use uuid::Uuid;
 use super::{Frame, Gap, Hello, Note};
 use crate::model::{
     Broker, Cluster, Departure, Description, Event, EventMember, FetchQuota, Generation, Group, GroupKind, GroupPast,
-    Member, MemberLog, Missing, Name, PartitionsById, Past, Problem, Scope, Snapshot, Tasks, Topic, TopicSet, Unnamed,
-    What,
+    Member, MemberLog, Missing, Name, PartitionsById, Past, Problem, ReplicaProblem, Scope, Snapshot, Tasks, Topic,
+    TopicSet, Unnamed, What,
 };
 
 /// The letters of a code, without those that look alike.
@@ -249,7 +249,9 @@ impl Pseudonyms {
                 Scope::Topic(topic) | Scope::Partition(topic, _) => self.name("topic", topic),
             }
             self.text(cause);
-            if let Missing::Other(text) = missing {
+            if ReplicaProblem::of(missing).is_none()
+                && let Missing::Other(text) = missing
+            {
                 *text = self.words(text);
             }
             if let Some(remedy) = remedy {

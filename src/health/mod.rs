@@ -22,6 +22,7 @@ pub mod rate;
 pub mod rebalances;
 pub mod reset;
 pub mod samples;
+pub(crate) mod shared_cause;
 #[cfg(test)]
 mod tests;
 pub mod thresholds;

@@ -100,6 +100,32 @@ missing! {
     ShareOffsetsOfPartitions "share group offsets of some partitions"
 }
 
+/// Replicas that are missing. They are problems in frames, so that older versions show them, too.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ReplicaProblem {
+    /// For a topic: partitions have fewer in-sync replicas than `min.insync.replicas`.
+    UnderMinIsr,
+    /// For a broker: its replicas of `__consumer_offsets` are not in sync.
+    OutOfSync,
+}
+
+impl ReplicaProblem {
+    fn text(self) -> &'static str {
+        match self {
+            Self::UnderMinIsr => "minimum of in-sync replicas",
+            Self::OutOfSync => "in-sync replicas of __consumer_offsets",
+        }
+    }
+
+    pub(crate) fn missing(self) -> Missing {
+        self.text().into()
+    }
+
+    pub(crate) fn of(missing: &Missing) -> Option<Self> {
+        [Self::UnderMinIsr, Self::OutOfSync].into_iter().find(|it| it.text() == missing.text())
+    }
+}
+
 impl Ord for Missing {
     fn cmp(&self, other: &Self) -> Ordering {
         self.text().cmp(other.text())
@@ -170,6 +196,7 @@ impl fmt::Display for Problem {
         match self.missing {
             Missing::Topic => write!(f, "cannot describe {}: {}", self.scope, self.cause)?,
             Missing::TimelyAnswers => write!(f, "{}", self.cause)?,
+            _ if ReplicaProblem::of(&self.missing).is_some() => write!(f, "{}: {}", self.scope, self.cause)?,
             _ => write!(f, "{}: no {}: {}", self.scope, self.missing(), self.cause)?,
         }
         match self.remedy() {

@@ -7,6 +7,9 @@ use uuid::Uuid;
 
 use crate::model::At;
 
+/// Where coordinators store groups and their commits.
+pub(crate) const OFFSETS_TOPIC: &str = "__consumer_offsets";
+
 /// A topic id as Kafka prints it: base64 for URLs, without padding.
 pub fn print_id(id: Uuid) -> String {
     URL_SAFE_NO_PAD.encode(id.as_bytes())

@@ -15,6 +15,7 @@ use crate::health::advice::{
     SMALL_TOPICS, Situation, advise_in,
 };
 use crate::health::rebalances::MemberIdentity;
+use crate::health::shared_cause::SharedCause;
 use crate::health::{Direction, Drain, NoDrain, Severity, Verdict};
 use crate::model::{At, FetchQuota, MemberLog, Name, Topic, Wall};
 
@@ -32,6 +33,8 @@ pub(super) fn is_new_cluster(view: &View) -> bool {
 pub struct LazyAdvice {
     /// `None` if no advice is given.
     basis: Option<AdviceBasis>,
+    /// It is known also if no advice is given.
+    shared_cause: Option<Arc<SharedCause>>,
     made: OnceLock<Vec<Advice>>,
     options: OnceLock<Vec<PlanOption>>,
     /// The view with the recommended plan, if that is not its own.
@@ -100,6 +103,17 @@ fn bootstrap(view: &View) -> Option<Name> {
 }
 
 impl GroupView {
+    /// What it suffers from together with other groups, or what the cluster does to it.
+    pub(crate) fn shared_cause(&self) -> Option<&Arc<SharedCause>> {
+        self.lazy_advice.shared_cause.as_ref()
+    }
+
+    /// Forgets the advice that was made without it.
+    pub(super) fn set_shared_cause(&mut self, shared_cause: Option<Arc<SharedCause>>) {
+        self.lazy_advice = LazyAdvice { basis: self.lazy_advice.basis.take(), shared_cause, ..LazyAdvice::default() };
+        self.packed.iter_mut().for_each(|packed| packed.forget_unpacked());
+    }
+
     /// The client library of its members or, while it has none, of the last ones.
     pub(crate) fn client(&self) -> Client {
         let last =
@@ -255,6 +269,7 @@ fn context(group: &GroupView, basis: &AdviceBasis) -> Context {
             group.partitions.iter().position(is_it)
         }),
         may_pause: basis.may_pause && !was_prompt,
+        shared_cause: group.shared_cause().cloned(),
         changes: group.changes.clone(),
         lag_rise: group.lag_rise.clone(),
         fetch_quotas: Arc::clone(&basis.fetch_quotas),

@@ -147,7 +147,7 @@ impl View {
                 held(&group, member).for_each(|partition| draft.partition(partition));
             }
         }
-        drafts.finish(|host| host.raw().strip_prefix('/').map_or_else(|| host.clone(), Name::new))
+        drafts.finish(|host| super::symptoms::host(&host).unwrap_or_default())
     }
 
     fn by_broker(&self) -> Vec<Slice> {
@@ -155,6 +155,21 @@ impl View {
         for id in self.cluster.nodes.keys() {
             drafts.of(*id);
         }
+        let missing = self.missing_brokers();
+        for id in &missing {
+            drafts.of(*id).slice.worst = (Severity::Critical, Verdict::Unknown);
+        }
+        // A partition without a leader waits for a broker that is down.
+        let awaited = |it: &PartitionView| {
+            let topic = self.observed.topics.get(&it.topic)?.as_ref()?;
+            topic
+                .partitions
+                .get(usize::try_from(it.partition).ok()?)?
+                .replicas
+                .iter()
+                .copied()
+                .find(|id| missing.contains(id))
+        };
         for (place, group) in self.groups.iter().map(GroupView::to_unpacked).enumerate() {
             if let Some(coordinator) = group.coordinator {
                 let draft = drafts.of(coordinator);
@@ -162,7 +177,7 @@ impl View {
                 draft.slice.coordinates += 1;
             }
             for partition in &group.partitions {
-                let Some(leader) = partition.leader else { continue };
+                let Some(leader) = partition.leader.or_else(|| awaited(partition)) else { continue };
                 let draft = drafts.of(leader);
                 draft.group(place, &group);
                 draft.partition(partition);

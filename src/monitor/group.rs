@@ -16,7 +16,7 @@ use super::{forecasts, hidden, keeping_up, progress, verdicts};
 use crate::health::evidence::Speed;
 use crate::health::idle::AssignmentState;
 use crate::health::{IdleReason, LagTotals, Reset, Verdict};
-use crate::model::{Evidence, FlatGroup, GroupKind, GroupState, Name, Problem, Scope, Snapshot};
+use crate::model::{Evidence, FlatGroup, GroupKind, GroupState, Name, Problem, ReplicaProblem, Scope, Snapshot};
 
 /// How much of a view is wanted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -224,6 +224,8 @@ fn totals<'a>(partitions: impl IntoIterator<Item = &'a PartitionView>) -> LagTot
 
 fn problems(id: &Name, partitions: &[PartitionView], facts: &Snapshot) -> Vec<Problem> {
     let concerns = |problem: &&Problem| match &problem.scope {
+        // They hide nothing about the group.
+        _ if ReplicaProblem::of(&problem.missing).is_some() => false,
         Scope::Group(group) => group == id,
         Scope::Topic(topic) | Scope::Partition(topic, _) => {
             partitions.binary_search_by(|it| it.topic.cmp(topic)).is_ok()

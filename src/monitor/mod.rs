@@ -28,8 +28,10 @@ mod progress;
 mod rebalances;
 mod refresh;
 mod rest;
+mod shared_causes;
 mod standing;
 mod succession;
+mod symptoms;
 mod timestamps;
 mod verdicts;
 pub mod view;
@@ -64,6 +66,7 @@ pub struct Monitor {
     unwatched: BTreeSet<Name>,
     memory: HashMap<Name, Box<GroupMemory>>,
     expired: succession::ExpiredGroups,
+    shared_causes: shared_causes::SharedCauses,
     logs: logs::Logs,
     /// What is known of the past and not taken in yet. It waits for the snapshot that it belongs to.
     past: Past,
@@ -330,10 +333,15 @@ impl Monitor {
             reviews: &mut self.reviews,
             ends_poll,
             expired: &mut self.expired,
+            shared_causes: &mut self.shared_causes,
             history,
             events: Vec::new(),
         };
         view.groups = refresh.run(previous, memory, (touched, &new_metadata), on_group);
+        // A single look has no interval, and may end with any snapshot.
+        if ends_poll || view.progress.interval_ms == 0 {
+            self.shared_causes.search(view).into_iter().for_each(|event| self.history.add_of_cluster(event));
+        }
         if ends_poll {
             self.history.tidy(|name| self.groups.contains_key(name));
         }

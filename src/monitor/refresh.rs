@@ -18,6 +18,7 @@ use super::partitions::PolledPartitions;
 use super::plan::ReviewBudget;
 use super::rebalances::{self, Polls};
 use super::rest::{self, Rest, TopicCache};
+use super::shared_causes::SharedCauses;
 use super::succession::ExpiredGroups;
 use super::view::{GroupView, View};
 use super::{lag_rise, past};
@@ -45,6 +46,7 @@ pub(super) struct Refresh<'a> {
     /// The snapshot ends a poll. Otherwise it only has news from the coordinator log.
     pub ends_poll: bool,
     pub expired: &'a mut ExpiredGroups,
+    pub shared_causes: &'a mut SharedCauses,
     pub history: &'a mut History,
     /// The events that the verdicts of this pass have caused.
     pub events: Vec<GroupEvent>,
@@ -181,6 +183,7 @@ impl Refresh<'_> {
             view.changes = lag_rise::changes(&memory.flow, &view, judged_at.membership.count, started, now);
             self.events.extend(memory.events.look(&view, group.layout(facts).subscribed.as_ref(), now, started));
         }
+        self.shared_causes.observe(&mut view, now, started);
         memory.rest = packing.and_then(|_| Rest::of(&view, &context));
         if let Some(metadata) = packing.cloned() {
             let (layout, group) = (Arc::clone(group.layout(facts)), Arc::clone(&group.described));

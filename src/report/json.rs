@@ -13,6 +13,7 @@ mod partition;
 pub mod plans;
 mod probe;
 mod rebalances;
+pub(crate) mod shared_cause;
 mod stream;
 
 use std::collections::BTreeMap;
@@ -45,6 +46,8 @@ pub struct Snapshot {
     groups_total: Option<usize>,
     /// How far lagtop has read the coordinator log; `null` if it does not read it.
     log: Option<Log>,
+    /// The gravest first.
+    shared_causes: Vec<shared_cause::SharedCauseRow>,
     groups: Rows<Arc<GroupView>, Group>,
     /// Groups that disappeared while lagtop watched.
     gone: Rows<VanishedGroup, GoneRow>,
@@ -280,6 +283,7 @@ fn document(outcome: &Outcome, form: Form) -> Snapshot {
         },
         groups_total: view.listing.map(|listing| listing.total),
         log: view.log.as_ref().map(|log| log_row(log, view.now)),
+        shared_causes: shared_cause::rows(view),
         groups: Rows {
             items: view.groups.clone(),
             view: view.clone(),

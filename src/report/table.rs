@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::Outcome;
 use super::document::{self, Document, Item, Part, Title};
-use crate::health::advice::Advice;
+use crate::health::advice::{Advice, SHARED_CAUSE};
 use crate::health::{Severity, Verdict};
 use crate::look::theme::Theme;
 use crate::look::{Charset, Look, text};
@@ -19,6 +19,7 @@ use crate::table::printed::Printed;
 use crate::table::slices::{SliceRow, Slices, topics_of};
 use crate::table::sorting::Sort;
 use crate::wording::selection::{NO_READERS, may_read_selected_topics};
+use crate::wording::shared_cause;
 
 /// What a snapshot for people lists.
 #[derive(Debug, Clone, Copy, Default)]
@@ -78,7 +79,8 @@ impl<'a> Snapshot<'a> {
             width.map_or_else(|| words.to_owned(), |width| text::wrap(words, width.saturating_sub(2)).join("\n  "))
                 + "\n"
         };
-        let mut out = paragraph(&self.head_line(), width);
+        let mut out: String = self.shared_causes().map(|cause| paragraph(&cause, width)).collect();
+        out.push_str(&paragraph(&self.head_line(), width));
         out.extend(self.nothing().map(|words| paragraph(words, width)));
         out.push_str(&self.table(groups).text(width));
         if groups.len() < self.groups.len() {
@@ -112,8 +114,8 @@ impl<'a> Snapshot<'a> {
     }
 
     pub(super) fn document(&self) -> Document {
-        let mut parts =
-            vec![self.nothing().map_or_else(|| part(&self.table(&self.groups)), |it| Part::Text(it.to_owned()))];
+        let mut parts: Vec<Part> = self.shared_causes().map(Part::Text).collect();
+        parts.push(self.nothing().map_or_else(|| part(&self.table(&self.groups)), |it| Part::Text(it.to_owned())));
         for (group, tables) in self.details() {
             parts.push(Part::Heading(2, group.id.to_string()));
             parts.extend(tables.map(|table| part(&table)));
@@ -147,7 +149,7 @@ impl<'a> Snapshot<'a> {
             let topics = topics_of(group);
             let tables = [
                 Printed::of::<Members>(members, view, look),
-                Printed::of::<Slices>(topics.iter().map(|slice| SliceRow { slice, breakdown: None }), view, look),
+                Printed::of::<Slices>(topics.iter().map(SliceRow::of_group), view, look),
                 Printed::of::<Partitions>(PartitionRow::all(group), view, look),
             ];
             (&**group, tables.into_iter().filter(|table| !table.columns.is_empty()))
@@ -164,10 +166,15 @@ impl<'a> Snapshot<'a> {
         }
     }
 
-    /// What would help the groups in trouble.
+    fn shared_causes(&self) -> impl Iterator<Item = String> {
+        shared_cause::lines(&self.outcome.view.shared_causes()).into_iter().map(|line| format!("shared cause: {line}"))
+    }
+
+    /// What would help the groups in trouble. A shared cause stands once, at the top.
     fn advice(&self) -> impl Iterator<Item = (&GroupView, &Advice)> {
         let troubled = self.groups.iter().filter(|group| group.judgement.severity <= Severity::Warn);
-        troubled.flat_map(|group| group.advice().iter().map(move |advice| (&***group, advice)))
+        let all = troubled.flat_map(|group| group.advice().iter().map(move |advice| (&***group, advice)));
+        all.filter(|(_, advice)| !advice.is(&SHARED_CAUSE))
     }
 
     fn head_line(&self) -> String {

@@ -6,7 +6,7 @@ use super::Priority::{Essential, Fixed, Name as RowName, Optional};
 use super::cell::when;
 use super::sorting::SortKey;
 use super::{Cell, Column, Context, Table};
-use crate::health::rebalances::{CauseKind, GroupEvent, GroupEventKind, Rebalance};
+use crate::health::rebalances::{CauseKind, GroupEventKind, Rebalance};
 use crate::look::theme::Role;
 use crate::model::Name;
 use crate::wording::event::{self, Event};
@@ -49,6 +49,7 @@ impl<'a> EventRow<'a> {
             Event::Rebalance(_, rebalance) if rebalance.causes.iter().any(|cause| is_loss(&cause.kind)) => Role::Warn,
             Event::Rebalance(..) => Role::Text,
             Event::Other(other) => match other.what {
+                _ if other.what.shared_cause().is_some_and(|(_, has_ended)| !has_ended) => Role::Critical,
                 GroupEventKind::Verdict { severity, to: verdict, .. } => ShownVerdict { severity, verdict }.role(),
                 GroupEventKind::Rebalance(_) | GroupEventKind::Created | GroupEventKind::StaticRestarted(_) => {
                     Role::Text
@@ -75,8 +76,7 @@ impl Table for Events {
     const COLUMNS: &'static [E] = &[
         E::new("time", "TIME", Fixed, time).titled(time_title).down('t', by_time),
         E::new("group", "GROUP", RowName, |it, cx| {
-            let is_of_cluster =
-                matches!(it.event, Event::Other(GroupEvent { what: GroupEventKind::OtherCluster { .. }, .. }));
+            let is_of_cluster = matches!(it.event, Event::Other(event) if event.what.is_of_cluster());
             when(!is_of_cluster, || cx.name(it.event.group()))
         })
         .up('g', |it| SortKey::text(it.event.group())),

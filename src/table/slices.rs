@@ -22,7 +22,21 @@ pub struct Slices;
 pub struct SliceRow<'a> {
     pub(crate) slice: &'a Slice,
     /// `None` for a topic of one group.
-    pub(crate) breakdown: Option<Breakdown>,
+    breakdown: Option<Breakdown>,
+    /// It is a broker that is not in the cluster.
+    is_down: bool,
+}
+
+impl<'a> SliceRow<'a> {
+    pub(crate) fn of_group(slice: &'a Slice) -> Self {
+        Self { slice, breakdown: None, is_down: false }
+    }
+
+    pub(crate) fn in_view(slice: &'a Slice, breakdown: Breakdown, view: &View) -> Self {
+        let broker = slice.name.raw().parse().ok().filter(|_| breakdown == Breakdown::Brokers);
+        let is_down = broker.is_some_and(|id| !view.cluster.nodes.is_empty() && !view.cluster.nodes.contains_key(&id));
+        Self { slice, breakdown: Some(breakdown), is_down }
+    }
 }
 
 /// The topics of a group that has several, the largest lag first.
@@ -50,12 +64,18 @@ impl Table for Slices {
         })
         .titled(|_, cx| cx.verdict_title(WITH_WORD))
         .down('v', |it| SortKey::verdict(it.slice.worst).then(it.slice.totals.behind())),
-        C::new("name", "TOPIC", RowName, |it, cx| cx.name(&it.slice.name))
-            .titled(|it, _| noun(it.breakdown.unwrap_or(Breakdown::Topics)).to_uppercase().into())
-            .up('o', |it| match it.slice.name.raw().parse::<i32>() {
-                Ok(id) => SortKey::number(Some(id)),
-                Err(_) => SortKey::text(&it.slice.name),
-            }),
+        C::new("name", "TOPIC", RowName, |it, cx| {
+            if it.is_down {
+                cx.paint(Role::Critical, format!("{} down", it.slice.name))
+            } else {
+                cx.name(&it.slice.name)
+            }
+        })
+        .titled(|it, _| noun(it.breakdown.unwrap_or(Breakdown::Topics)).to_uppercase().into())
+        .up('o', |it| match it.slice.name.raw().parse::<i32>() {
+            Ok(id) => SortKey::number(Some(id)),
+            Err(_) => SortKey::text(&it.slice.name),
+        }),
         C::new("groups", "GROUPS", Optional(0), |it, cx| when(it.breakdown.is_some(), || groups(it.slice, cx)))
             .down('g', |it| SortKey::count(it.slice.groups.len()))
             .shrinks_to(8),

@@ -22,7 +22,7 @@ use crate::tui::state::narration::Narration;
 use crate::tui::state::travel::Travel;
 use crate::tui::update::{Action, update};
 use crate::wording::group_summary::summary;
-use crate::wording::verdict;
+use crate::wording::{shared_cause, verdict};
 
 /// A screen to draw, and how to draw it.
 #[derive(Debug, Clone)]
@@ -188,9 +188,13 @@ pub fn markdown(buffer: &Buffer) -> String {
     fenced(&plain(buffer))
 }
 
-/// The same for an incident channel. It begins with the time, the cluster, and the summary of the group on screen.
+/// The same for an incident channel. It begins with shared causes, the time, the cluster, and the summary of the group
+/// on screen.
 pub(super) fn for_channel(state: &State, buffer: &Buffer) -> String {
     let (look, mut head) = (&state.look, String::new());
+    for cause in shared_cause::lines(&state.shared_causes).iter().filter(|_| state.is_fresh()) {
+        let _ = writeln!(head, "shared cause: {}", look.text(cause));
+    }
     let time = state.wall().map(|wall| look.zone.moment(wall));
     let profile = state.profile.as_ref().map(|(name, _)| name.to_string());
     let place =

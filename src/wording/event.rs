@@ -156,6 +156,7 @@ pub(crate) fn kind_of(event: &Event<'_>) -> &'static str {
 /// The kind of the event, in a word or two.
 pub(crate) fn kind(what: &GroupEventKind) -> &'static str {
     match what {
+        _ if what.shared_cause().is_some() => "shared cause",
         GroupEventKind::Rebalance(_) => "rebalance",
         GroupEventKind::Created => "created",
         GroupEventKind::Deleted => "deleted",

@@ -233,7 +233,9 @@ fn main_reason(group: &GroupView, lead: &Finding, look: &Look) -> String {
     let reason = reason_with_member(group, &lead.reason, look).unwrap_or_else(|| lead.reason.to_string());
     let hanging = group.members.iter().filter(|member| member.judgement.verdict == Verdict::Stopped).count();
     match lead.reason {
-        Reason::Silence(Silence::Silent { .. }) if hanging > 0 => {
+        Reason::Silence(Silence::Silent { .. })
+            if hanging > 0 && !group.shared_cause().is_some_and(|cause| cause.clears_consumers()) =>
+        {
             let hang = if hanging == 1 { "hangs" } else { "hang" };
             format!(
                 "{hanging} of {} {hang}: {}",

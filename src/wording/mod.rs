@@ -12,5 +12,6 @@ pub(crate) mod plan;
 pub(crate) mod plan_effect;
 pub(crate) mod rebalance;
 pub(crate) mod selection;
+pub(crate) mod shared_cause;
 pub(crate) mod time;
 pub(crate) mod verdict;

@@ -30,7 +30,14 @@ struct End {
     holds: fn(&Value) -> bool,
 }
 
-const ENDS: [End; 10] = [
+const ENDS: [End; 11] = [
+    End {
+        scene: "broker",
+        group: "billing",
+        screen: "events",
+        shows: &["shared cause", "over: broker 2 leads"],
+        holds: |group| group["incidents"][0]["severity"] == "critical" && group["severity"] != "critical",
+    },
     End {
         scene: "skew",
         group: "billing",
@@ -160,7 +167,7 @@ fn look() -> Look {
 }
 
 /// The words of a picture, row by row.
-fn words(svg: &str) -> String {
+pub(crate) fn words(svg: &str) -> String {
     let texts = svg.split("</text>").filter_map(|line| line.rsplit_once('>'));
     let words = texts.flat_map(|(_, text)| text.split_whitespace()).collect::<Vec<_>>().join(" ");
     words.replace("&gt;", ">").replace("&lt;", "<").replace("&amp;", "&")
@@ -222,7 +229,7 @@ fn the_tour_shows_every_highlight_within_two_minutes() {
         }
     }
     assert!(missing.iter().all(Vec::is_empty), "{missing:?}");
-    assert_eq!(HIGHLIGHTS.len(), Scenario::all().count(), "each scene, and the end");
+    assert_eq!(HIGHLIGHTS.len(), Scenario::all().count() - 1, "each scene but that of the broker, and the end");
 }
 
 #[test]

@@ -21,5 +21,6 @@ mod released;
 #[path = "../../examples/replay_diff/difference.rs"]
 mod replay_diff;
 mod reviews;
+mod shared_causes;
 #[path = "../support/mod.rs"]
 mod support;

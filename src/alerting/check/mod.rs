@@ -88,6 +88,9 @@ impl Check {
         if dormant > 0 {
             outcome.text = format!("{}; {} set aside", outcome.text, plural(dormant, "dormant group"));
         }
+        if let Some(cause) = reading.view.shared_causes().first() {
+            outcome.text = format!("shared cause: {cause}. {}", outcome.text);
+        }
         let is_open = !reading.has_all_groups() || judged.iter().any(|(outcome, _)| outcome.is_pending);
         outcome.is_pending = !reading.view.progress.all_seen || (is_open && outcome.status != Status::Critical);
         let counts = [Status::Ok, Status::Warning, Status::Critical, Status::Unknown]

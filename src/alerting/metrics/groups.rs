@@ -12,7 +12,7 @@ use crate::monitor::view::PartitionView;
 type GroupGauge = (&'static str, &'static str, fn(&GroupReading<'_>) -> Option<f64>);
 
 #[allow(clippy::redundant_closure_for_method_calls, reason = "a method path is not generic over the lifetime")]
-const GAUGES: [GroupGauge; 14] = [
+const GAUGES: [GroupGauge; 15] = [
     ("lagtop_group_lag_records", "Lag, or the backlog of a share group.", |group| group.lag.records.exact()),
     ("lagtop_group_lag_lower_bound_records", "Lag of the partitions that are known.", |group| {
         group.lag.records.at_least()
@@ -23,6 +23,10 @@ const GAUGES: [GroupGauge; 14] = [
     }),
     ("lagtop_group_lag_age_seconds", "Time since the oldest part of the lag was read.", |group| {
         group.lag.age.map(|age| age.as_secs_f64())
+    }),
+    ("lagtop_group_lost_records", "Unread records that retention has deleted, until the commit moves on.", |group| {
+        let lost = group.view.totals.lost;
+        (group.is_complete || lost > 0).then_some(lost as f64)
     }),
     ("lagtop_group_complete", "Whether members and all offsets are current.", |group| Some(group.is_complete.into())),
     ("lagtop_group_unknown_partitions", "Partitions whose lag is unknown or stale.", |group| {

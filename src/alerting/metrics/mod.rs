@@ -13,11 +13,12 @@ use prometheus_client::registry::Registry;
 
 use super::counters::{CAUSES, Counters, GroupCounts};
 use super::reading::{GroupReading, Reading};
-use crate::health::SkipCause;
+use super::remedies::{self, Remedies};
+use crate::health::{Severity, SkipCause};
 use crate::metadata::has_hash;
 use crate::model::Name;
 use crate::monitor::view::View;
-use family::Families;
+use family::{Families, LabelValue};
 
 /// Series beyond the default ones.
 #[derive(Debug, Clone, Copy, Default)]
@@ -33,6 +34,7 @@ pub(super) struct Scrape {
     /// Whether each pattern of `--topic` matches.
     pub has_all_topics: bool,
     pub counts: BTreeMap<Name, GroupCounts>,
+    pub remedies: Remedies,
     /// `None` if there is no exporter that counts them.
     pub collector_restarts: Option<u64>,
     pub extras: Extras,
@@ -42,8 +44,9 @@ pub(super) struct Scrape {
 pub(crate) fn render_once(view: View, extras: Extras) -> Result<String, fmt::Error> {
     let mut counters = Counters::default();
     counters.observe(&view);
-    Scrape { reading: view.into(), has_all_topics: true, counts: counters.groups, collector_restarts: None, extras }
-        .render()
+    let (counts, mut remedies) = (counters.groups, Remedies::default());
+    remedies.refresh(&view, usize::MAX);
+    Scrape { reading: view.into(), has_all_topics: true, counts, remedies, collector_restarts: None, extras }.render()
 }
 
 impl Scrape {
@@ -58,6 +61,8 @@ impl Scrape {
         let (reading, view) = (&self.reading, &self.reading.view);
         let labels = [("bootstrap", (&view.cluster.name).into()), ("version", env!("CARGO_PKG_VERSION").into())];
         out.gauge("lagtop_info", "The bootstrap servers, and the version of lagtop.", [(labels, Some(1.0))])?;
+        let id = view.cluster.id.iter().map(|id| ([("cluster_id", id.into())], Some(1.0)));
+        out.gauge("lagtop_cluster_info", "The id of the cluster that answered last.", id)?;
         out.scalar("lagtop_up", "Whether the cluster is being read.", Some(is_up.into()))?;
         let incomplete = view.groups.len() - groups.iter().filter(|group| group.is_complete).count();
         let is_complete = is_up && reading.has_all_groups() && self.has_all_topics && incomplete == 0;
@@ -87,6 +92,28 @@ impl Scrape {
         )?;
         let restarts = self.collector_restarts.map(|restarts| ([], restarts));
         out.counter("lagtop_collector_restarts", "Restarts of the collector process.", restarts)
+    }
+
+    fn write_causes(&self, out: &mut Families<'_>, is_up: bool, groups: &[GroupReading<'_>]) -> fmt::Result {
+        let causes = if is_up { self.reading.view.shared_causes() } else { Vec::new() };
+        let shared = causes.iter().map(|cause| {
+            let subject =
+                Some(cause.subject()).filter(|it| !it.is_empty()).map(|it| it.to_string()).unwrap_or_default();
+            ([("cause", cause.name().into()), ("subject", LabelValue::Text(subject.into()))], Some(cause.groups as f64))
+        });
+        out.gauge(
+            "lagtop_shared_cause_groups",
+            "Groups that suffer from a shared cause, by its cause and subject.",
+            shared,
+        )?;
+        let troubled = groups.iter().map(|group| group.view).filter(|it| it.judgement.severity <= Severity::Warn);
+        let explained = troubled.map(|group| {
+            let (rule, shared) = remedies::causes(group);
+            let [rule, remedy, shared] = [rule, self.remedies.of(&group.id), shared].map(|it| it.unwrap_or("").into());
+            ([("group", (&group.id).into()), ("rule", rule), ("remedy", remedy), ("shared_cause", shared)], Some(1.0))
+        });
+        let help = "Why a group is at warn or critical. Only a critical one has a remedy.";
+        out.gauge("lagtop_group_cause_info", help, explained)
     }
 
     fn write_counters(&self, out: &mut Families<'_>) -> fmt::Result {
@@ -121,6 +148,7 @@ impl Collector for Scrape {
         let is_up = reading.outage().is_none();
         let groups: Vec<_> = reading.view.groups.iter().filter(|_| is_up).map(|group| reading.group(group)).collect();
         self.write_health(out, is_up, &groups)?;
+        self.write_causes(out, is_up, &groups)?;
         self.write_counters(out)?;
         groups::write(out, reading, &groups)?;
         if self.extras.partitions {

@@ -13,7 +13,7 @@ use crate::cli::logging::say;
 use crate::cli::recordings::open;
 use crate::cli::settings::Settings;
 use crate::cli::sources;
-use crate::health::rebalances::{GroupEvent, GroupEventKind};
+use crate::health::rebalances::GroupEvent;
 use crate::model::Zone;
 use crate::model::name::safe;
 use crate::playback::Player;
@@ -57,9 +57,7 @@ fn of_recording(format: EventFormat, settings: &Settings) -> anyhow::Result<()> 
     }
     let mut player = Player::new(tape, settings.preferences.clone());
     let (mut cursor, mut has_match) = (EventCursor::with_history(), false);
-    let is_selected = |event: &&GroupEvent| {
-        selection.group(event.group.raw()) || matches!(event.what, GroupEventKind::OtherCluster { .. })
-    };
+    let is_selected = |event: &&GroupEvent| selection.group(event.group.raw()) || event.what.is_of_cluster();
     for view in std::iter::successors(Some(player.view()), |_| player.forward().then(|| player.view())) {
         has_match = has_match || view.groups.iter().any(|group| selection.group(group.id.raw()));
         cursor.advance(&view).iter().filter(is_selected).try_for_each(|event| print(event, format, &settings.zone))?;
@@ -70,6 +68,7 @@ fn of_recording(format: EventFormat, settings: &Settings) -> anyhow::Result<()> 
 
 fn print(event: &GroupEvent, format: EventFormat, zone: &Zone) -> io::Result<()> {
     let GroupEvent { group, wall, what, .. } = event;
+    let group = if what.is_of_cluster() { "(cluster)".to_owned() } else { group.to_string() };
     let line = match format {
         EventFormat::Text => format!("{}  {group}  {}  {}", zone.moment(*wall), what.name(), safe(&what.to_string())),
         EventFormat::Json => event_line::text(event)?,

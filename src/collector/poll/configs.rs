@@ -14,7 +14,7 @@ use super::state::{ClusterState, TopicConfigs};
 use crate::collector::causes::Cause;
 use crate::kafka::{CallError, Resource, ResourceConfigs};
 use crate::model::figures::and_more;
-use crate::model::{FetchQuota, GroupDefaults, GroupKind, Missing, Name, Scope};
+use crate::model::{FetchQuota, GroupDefaults, GroupKind, Missing, Name, OFFSETS_TOPIC, Scope};
 
 /// Resources per call. librdkafka's DescribeConfigs takes quadratic time.
 const CHUNK: usize = 250;
@@ -23,6 +23,7 @@ const CLEANUP: &str = "cleanup.policy";
 const RETENTION_MS: &str = "retention.ms";
 const RETENTION_BYTES: &str = "retention.bytes";
 const SEGMENT_BYTES: &str = "segment.bytes";
+const MIN_ISR: &str = "min.insync.replicas";
 const REMOTE: &str = "remote.storage.enable";
 const REDPANDA_REMOTE: &str = "redpanda.remote.read";
 const CONSUMER_SESSION: &str = "group.consumer.session.timeout.ms";
@@ -31,7 +32,7 @@ const STREAMS_SESSION: &str = "group.streams.session.timeout.ms";
 const CLASSIC_LEAST: &str = "group.min.session.timeout.ms";
 
 /// What lagtop asks for about a topic, and about a broker.
-const OF_TOPIC: &[&str] = &[CLEANUP, RETENTION_MS, RETENTION_BYTES, SEGMENT_BYTES, REMOTE, REDPANDA_REMOTE];
+const OF_TOPIC: &[&str] = &[CLEANUP, RETENTION_MS, RETENTION_BYTES, SEGMENT_BYTES, MIN_ISR, REMOTE, REDPANDA_REMOTE];
 const OF_BROKER: &[&str] = &[CONSUMER_SESSION, SHARE_SESSION, STREAMS_SESSION, CLASSIC_LEAST];
 
 /// DescribeConfigs.
@@ -72,12 +73,17 @@ impl Configs {
         if rests || calls.is_in_flight(&Call::Configs) || brokers.is_empty() {
             return;
         }
-        let topics = state.topics_of_interest().filter(|topic| state.partitions.contains_key(*topic)).cloned();
+        // While replicas are missing, `min.insync.replicas` matters, and an operator may change it.
+        let topics = state.partitions.iter().filter_map(|(topic, partitions)| {
+            let lacks_replicas = partitions.iter().any(|it| it.isr.len() < it.replicas.len());
+            let every = if lacks_replicas { schedule::CONFIGS_DEGRADED } else { schedule::CONFIGS };
+            let is_wanted = state.is_of_interest(topic) || (lacks_replicas && topic.raw() == OFFSETS_TOPIC);
+            is_wanted.then(|| (Resource::Topic(topic.clone()), OF_TOPIC, every))
+        });
         let groups = state.groups.iter().filter(|(name, group)| has_own(&group.kind) && !name.is_empty());
-        let topics = topics.map(|topic| (Resource::Topic(topic), OF_TOPIC));
-        let all = topics.chain(groups.map(|(group, _)| (Resource::Group(group.clone()), &[][..])));
-        let due: Vec<(Resource, &[&str])> =
-            all.filter(|(resource, _)| is_due(self.asked.get(resource), schedule::CONFIGS)).collect();
+        let groups = groups.map(|(group, _)| (Resource::Group(group.clone()), &[][..], schedule::CONFIGS));
+        let due = topics.chain(groups).filter(|(resource, _, every)| is_due(self.asked.get(resource), *every));
+        let due: Vec<(Resource, &[&str])> = due.map(|(resource, keys, _)| (resource, keys)).collect();
         if due.is_empty() && !is_due(self.broker_asked.as_ref(), schedule::CONFIGS) {
             return;
         }
@@ -163,6 +169,7 @@ impl Configs {
                     retention_ms: number(RETENTION_MS),
                     retention_bytes: number(RETENTION_BYTES),
                     segment_bytes: number(SEGMENT_BYTES),
+                    min_insync_replicas: values.get(MIN_ISR).and_then(|value| value.raw().parse().ok()),
                     remote: [REMOTE, REDPANDA_REMOTE]
                         .iter()
                         .filter_map(|key| values.get(*key))

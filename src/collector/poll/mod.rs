@@ -17,6 +17,7 @@ mod metadata;
 mod offsets;
 mod past;
 mod probe;
+mod replicas;
 mod schedule;
 mod slowness;
 mod standstill;
@@ -221,6 +222,7 @@ impl Poller {
         self.wait(|call| matches!(call, Call::Offsets(..) | Call::Configs | Call::Quotas | Call::TopicNames)).await;
         let Configs { topics, defaults, fetch_quotas, .. } = &self.configs;
         self.metadata.publish(topics, (*defaults, fetch_quotas.clone()), &mut self.state);
+        replicas::publish(topics, &mut self.state);
         self.offsets.publish(&mut self.state);
         merge::publish_share_lags(&mut self.state);
     }

@@ -18,6 +18,8 @@ pub(super) const METADATA: Duration = seconds(5);
 pub(super) const TOPIC_NAMES: Duration = seconds(5);
 /// DescribeConfigs.
 pub(super) const CONFIGS: Duration = seconds(600);
+/// The same for a topic that lacks replicas. Brokers log each denial, so it is no shorter than `DENIED`.
+pub(super) const CONFIGS_DEGRADED: Duration = DENIED;
 /// DescribeClientQuotas.
 pub(super) const QUOTAS: Duration = seconds(120);
 /// DescribeConfigs after it failed.
@@ -52,7 +54,7 @@ mod tests {
             ("ListGroups", &[LISTING, LISTING_SMALL, LISTING_NAMED]),
             ("Metadata of the brokers and the groups' topics", &[METADATA]),
             ("Metadata of all topics", &[TOPIC_NAMES]),
-            ("DescribeConfigs of one broker, of topics and of groups", &[CONFIGS, CONFIGS_FAILED]),
+            ("DescribeConfigs of one broker, of topics and of groups", &[CONFIGS, CONFIGS_FAILED, CONFIGS_DEGRADED]),
             ("DescribeClientQuotas", &[QUOTAS]),
             ("the same with librdkafka", &[COVERED_GROUP]),
             ("ListOffsets earliest", &[LOG_STARTS]),

@@ -64,6 +64,7 @@ pub(super) struct TopicConfigs {
     pub retention_ms: Option<i64>,
     pub retention_bytes: Option<i64>,
     pub segment_bytes: Option<i64>,
+    pub min_insync_replicas: Option<usize>,
     /// Whether old segments are in remote storage (KIP-405).
     pub remote: bool,
 }

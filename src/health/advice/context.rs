@@ -13,6 +13,7 @@ use crate::assign::client::Client;
 use crate::health::changes::Change;
 use crate::health::lag_rise::LagRise;
 use crate::health::rebalances::MemberIdentity;
+use crate::health::shared_cause::SharedCause;
 use crate::health::tuning::{LEAST_PATIENCE, LONGEST_CYCLE};
 use crate::health::verdict::rules;
 use crate::health::{Drain, Verdict};
@@ -52,6 +53,7 @@ pub(crate) struct Context {
     pub may_pause: bool,
     /// The index of a partition whose commit is still the one that the incident proved to be stuck.
     pub stuck: Option<usize>,
+    pub shared_cause: Option<Arc<SharedCause>>,
     /// Oldest first.
     pub changes: Vec<Change>,
     pub lag_rise: Option<LagRise>,

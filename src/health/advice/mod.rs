@@ -12,6 +12,7 @@ mod frameworks;
 mod members;
 mod offsets;
 mod partitions;
+mod shared;
 mod situation;
 mod slowness;
 mod stopped;
@@ -36,6 +37,7 @@ use departures::{RESTARTS, SESSION_TIMEOUT, SLOW_POLL};
 use members::{SHARED_GROUP_ID, SURPLUS_MEMBERS};
 use offsets::{COMMITS_NOTHING, FIRST_COMMIT, LEFT_BEHIND, NOT_SUBSCRIBED, PAST_END, SKIPPED_RECORDS, STUCK_RECORD};
 use partitions::{HOT_PARTITION, NO_LEADER, OPEN_TRANSACTION, RETENTION};
+pub(crate) use shared::SHARED_CAUSE;
 pub use situation::{Limit, Member, Needed, Partition, Plan, Planner, Retention, Situation};
 use slowness::{COSTLY_RECORDS, SLOW_MEMBER};
 use stopped::{FETCH_QUOTA, NO_CONSUMERS, SILENT_MEMBERS};
@@ -50,7 +52,7 @@ pub struct Remedy {
     /// The KIP or the page of Kafka's documentation that says so.
     pub source: &'static str,
     evidence: Evidence,
-    /// The reasons for a verdict that it addresses. Under any other, it is secondary.
+    /// The reasons for a verdict that it addresses. Under any other, it is secondary. If there are none, it answers all.
     answers: &'static [&'static Rule],
     find: fn(&Case<'_>) -> Option<Found>,
     /// When it is given, how to follow it, and its figures and settings, in Markdown.
@@ -98,8 +100,9 @@ const CAPACITY: &[Remedy] = &[
 /// Remedies that make departures cheaper, and do not end them.
 const CHURN: &[Remedy] = &[SESSION_TIMEOUT, RESTARTS, EAGER_PROTOCOL];
 
-/// Every remedy: first what loses records, then causes before their symptoms. A remedy can silence later ones.
+/// Every remedy: a shared cause, what loses records, then causes before their symptoms. A remedy can silence later ones.
 pub const REMEDIES: &[Remedy] = &[
+    SHARED_CAUSE,
     NO_LEADER,
     RETENTION,
     SKIPPED_RECORDS,
@@ -205,7 +208,7 @@ pub(crate) fn advise_in(situation: &Situation<'_>, context: &Context) -> Vec<Adv
             continue;
         }
         let Some(mut found) = (remedy.find)(&case) else { continue };
-        found.secondary |= reason.is_some_and(|reason| !remedy.answers.contains(&reason));
+        found.secondary |= reason.is_some_and(|reason| !remedy.answers.is_empty() && !remedy.answers.contains(&reason));
         given.push(Advice { remedy: remedy.name, source: remedy.source, found: framework.renaming(found) });
     }
     // While a cause may still show, only housekeeping needs something to come before it.

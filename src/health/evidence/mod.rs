@@ -151,6 +151,8 @@ pub(crate) struct Tracker {
     slowed_from: Option<f64>,
     /// The longest pause after which commits catch up again and again.
     rhythm: Duration,
+    /// Polls were that far apart, so the pause may have been any shorter one.
+    is_rhythm_of_polls: bool,
     waits: WaitHistory,
     pub usage: Usage,
     has_committed: bool,
@@ -232,7 +234,9 @@ impl Tracker {
         }
         if let Some(pause) = confirmed_pause {
             let elapsed = context.seen.since(context.seen_before.unwrap_or(context.seen));
-            self.rhythm = pause.max(self.rhythm.saturating_sub(elapsed.max(pause) / RHYTHM_MEMORY));
+            let remembered = self.rhythm.saturating_sub(elapsed.max(pause) / RHYTHM_MEMORY);
+            self.rhythm = if self.is_rhythm_of_polls { pause } else { pause.max(remembered) };
+            self.is_rhythm_of_polls = self.rhythm <= elapsed && !poll.is_past;
         }
         let time_lag = poll.thresholds.time_lag;
         let is_waiting = readings.iter().any(|reading| reading.track.trouble.wait.is_some());

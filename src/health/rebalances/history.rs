@@ -274,7 +274,12 @@ impl History {
     /// Notes that lagtop reads another cluster from here on.
     pub fn other_cluster(&mut self, wall: Wall, from: Name, to: Name) {
         let what = GroupEventKind::OtherCluster { from, to };
-        self.publish(vec![GroupEvent { group: Name::default(), wall, log: None, what }]);
+        self.add_of_cluster(GroupEvent { group: Name::default(), wall, log: None, what });
+    }
+
+    /// Adds an event that belongs to no group.
+    pub(crate) fn add_of_cluster(&mut self, event: GroupEvent) {
+        self.publish(vec![event]);
     }
 
     /// Forgets the oldest deleted groups, except those in `there`.

@@ -177,10 +177,15 @@ impl GroupView {
         self.packed.as_ref().map_or(self.partitions.len(), |packed| packed.rows.len())
     }
 
+    /// The leader of each partition that has one.
+    pub(super) fn partition_leaders(&self) -> impl Iterator<Item = i32> {
+        let packed = self.packed.iter().flat_map(|packed| packed.sources.layout.partitions()).map(|(_, it)| it.leader);
+        self.partitions.iter().map(|row| row.leader).chain(packed).flatten()
+    }
+
     /// The ids of the brokers that lead its partitions.
     pub(crate) fn leaders(&self) -> Vec<i32> {
-        let packed = self.packed.iter().flat_map(|packed| packed.sources.layout.partitions()).map(|(_, it)| it.leader);
-        let mut leaders: Vec<i32> = self.partitions.iter().map(|row| row.leader).chain(packed).flatten().collect();
+        let mut leaders: Vec<i32> = self.partition_leaders().collect();
         leaders.sort_unstable();
         leaders.dedup();
         leaders

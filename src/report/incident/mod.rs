@@ -2,6 +2,7 @@
 //! screens, and written in the same words.
 
 mod assignment;
+mod causes;
 mod chart;
 mod curve;
 mod group;
@@ -21,6 +22,7 @@ use crate::model::{At, Name, Wall};
 use crate::monitor::Monitor;
 use crate::monitor::view::{GroupView, View};
 use crate::playback::{Span, Timeline};
+use causes::CauseSpan;
 use chart::Range;
 use curve::Curve;
 use trouble::Trouble;
@@ -46,8 +48,10 @@ pub struct Incident {
     timeline: Timeline,
     /// The groups that were in trouble or that were asked for, the worst first.
     stories: Vec<Story>,
-    /// How many of the groups at the end were in trouble.
+    /// How many groups there were at any time, and how many of them were in trouble.
+    seen: usize,
     troubled: usize,
+    causes: Vec<CauseSpan>,
     look: Look,
 }
 
@@ -195,9 +199,11 @@ pub(crate) fn review_among(
     let mut timeline = Timeline::default();
     let (mut first, mut last) = (None, View::default());
     let mut all: BTreeMap<Name, Story> = BTreeMap::new();
+    let mut causes = Vec::new();
     play(&mut |monitor, leap| {
         let mut view = monitor.view();
         view.groups.retain(|group| is_included(&group.id));
+        causes::follow(&mut causes, &view, last.now);
         timeline.look(&view, leap);
         for group in &view.groups {
             let story = all.entry(group.id.clone()).or_insert_with(|| Story::new(view.now, group));
@@ -217,8 +223,7 @@ pub(crate) fn review_among(
         Some(selected) => selected(&story.id),
         None => severity(story) <= Severity::Warn,
     };
-    let at_the_end = last.groups.iter().filter_map(|group| all.get(&group.id));
-    let troubled = at_the_end.filter(|story| severity(story) <= Severity::Warn).count();
+    let (seen, troubled) = (all.len(), all.values().filter(|story| severity(story) <= Severity::Warn).count());
     let mut stories: Vec<Story> = all.into_values().filter(wanted).collect();
     let from = match scope.from {
         Some(from) if from < first.now => {
@@ -240,7 +245,7 @@ pub(crate) fn review_among(
     for story in stories.iter_mut().take(summary::SECTIONS) {
         story.worst = story.trouble.typical(&story.worst).clone();
     }
-    Incident { from, first, last, timeline, stories, troubled, look: scope.look }
+    Incident { from, first, last, timeline, stories, seen, troubled, causes, look: scope.look }
 }
 
 impl Incident {

@@ -32,12 +32,13 @@ impl Incident {
         let mut about = vec![
             format!("{} to {}", zone.moment(from), zone.time(to, Some(from))),
             duration(to.since(from)),
-            plural(last.groups.len(), "group"),
+            plural(self.seen, "group"),
         ];
         about.extend(last.cluster.brokers().map(|brokers| plural(brokers, "broker")));
         about.extend(last.cluster.simulated.then(|| "SIMULATED, without Kafka".to_owned()));
         about.push(format!("lagtop {}", env!("CARGO_PKG_VERSION")));
-        let mut parts = vec![Part::Text(about.join(" · ")), Part::Text(self.lead())];
+        let mut parts = self.shared_causes();
+        parts.extend([Part::Text(about.join(" · ")), Part::Text(self.lead())]);
         if !self.stories.is_empty() {
             let shown = self.stories.iter().take(SENTENCES);
             parts.extend(shown.flat_map(|story| [Part::Heading(3, story.id.to_string()), self.opening(story)]));
@@ -57,11 +58,10 @@ impl Incident {
     }
 
     fn lead(&self) -> String {
-        let groups = &self.last.groups;
         match self.troubled {
             0 => "No group was in trouble.".to_owned(),
-            1 => format!("1 of {} was in trouble.", plural(groups.len(), "group")),
-            troubled => format!("{troubled} of {} groups were in trouble.", groups.len()),
+            1 => format!("1 of {} was in trouble.", plural(self.seen, "group")),
+            troubled => format!("{troubled} of {} groups were in trouble.", self.seen),
         }
     }
 
@@ -173,7 +173,7 @@ impl Incident {
     fn events(&self) -> Vec<Part> {
         let time = self.wall(self.from)..=self.wall(self.last.now);
         let concerns = |event: &&Arc<GroupEvent>| {
-            let of_cluster = matches!(event.what, GroupEventKind::OtherCluster { .. });
+            let of_cluster = event.what.is_of_cluster();
             let of_story = || self.stories.iter().any(|story| story.id == event.group);
             time.contains(&event.wall) && (of_cluster || of_story())
         };
@@ -189,7 +189,7 @@ impl Incident {
             };
             vec![
                 self.look.zone.time(event.wall, Some(self.wall(self.last.now))).into(),
-                event.group.to_string().into(),
+                if event.what.is_of_cluster() { String::new() } else { event.group.to_string() }.into(),
                 Cell::Word(event::kind(&event.what).to_owned(), severity),
                 match (&event.what, self.stories.iter().find(|story| story.id == event.group)) {
                     (GroupEventKind::Rebalance(rebalance), Some(story)) => group::causes(self, story, rebalance).into(),

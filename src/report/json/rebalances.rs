@@ -465,7 +465,10 @@ pub(super) fn figures(what: &GroupEventKind) -> Map<String, Value> {
         GroupEventKind::StaticAway(gone) => json!({ "who": who(gone) }),
         GroupEventKind::StaticRestarted(back) => json!({ "who": back.as_deref().map(who) }),
         GroupEventKind::TopicLeft { topic } => json!({ "topic": topic }),
-        GroupEventKind::Metadata { subject, .. } => json!({ "subject": subject }),
+        GroupEventKind::Metadata { subject, .. } => match what.shared_cause() {
+            Some((cause, ended)) => json!({ "cause": cause, "ended": ended }),
+            None => json!({ "subject": subject }),
+        },
         GroupEventKind::OtherCluster { from, to } => json!({ "from": from, "to": to }),
         GroupEventKind::Rebalance(_) | GroupEventKind::Created | GroupEventKind::Deleted => Value::Null,
     };

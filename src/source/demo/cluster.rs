@@ -13,6 +13,8 @@ pub(super) struct Cluster {
     pub topics: Vec<Topic>,
     /// Counts the changes that may change a topic hash.
     pub version: u64,
+    /// The broker that answers no fetch.
+    pub hung: Option<i32>,
 }
 
 pub(super) struct Broker {
@@ -25,7 +27,7 @@ impl Cluster {
     pub(super) fn new(random: &mut Random) -> Self {
         let brokers = (1..).zip(RACKS).map(|(id, rack)| (id, Broker { rack, is_up: true })).collect();
         let topics = TOPICS.iter().enumerate().map(|(place, role)| Topic::new(role, place, random)).collect();
-        Self { brokers, topics, version: 1 }
+        Self { brokers, topics, version: 1, hung: None }
     }
 
     pub(super) fn is_up(&self, broker: i32) -> bool {

@@ -311,7 +311,7 @@ impl Group {
             // Skip what retention has deleted.
             mark.position = mark.position.max(log.start);
             let left = log.readable(self.role.reads_committed) - mark.position;
-            if left > 0 {
+            if left > 0 && cluster.hung.is_none_or(|broker| log.leader != Some(broker)) {
                 waiting.push((left, *tp));
             }
         }

@@ -131,6 +131,7 @@ impl Simulation {
                 }
             }
             Happening::AddPartitions(topic, count) => cluster.add_partitions(topic, count),
+            Happening::ServesFetches(id, serves) => cluster.hung = (!serves).then_some(id),
             Happening::StopBroker(id) => {
                 cluster.stop(id);
                 log.set_leaders(cluster);

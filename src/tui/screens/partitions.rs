@@ -29,7 +29,7 @@ pub(super) fn table<'a>(state: &'a State, group: &'a GroupView) -> Listed<'a, Pa
 pub(super) fn topics<'a>(state: &'a State, group: &GroupView) -> Listed<'a, Slices> {
     let is_fresh = state.is_fresh_group(group);
     let rows = state.topics.iter().take(usize::from(state.size.1));
-    let mut table = Listed::new(state, rows.map(|slice| (SliceRow { slice, breakdown: None }, is_fresh, false)));
+    let mut table = Listed::new(state, rows.map(|slice| (SliceRow::of_group(slice), is_fresh, false)));
     table.subject = group.id.to_string();
     table
 }

@@ -28,7 +28,9 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, breakdown
         let nothing = if list.filter.is_empty() { format!("No {what}s yet.") } else { list.filter.nothing(what) };
         return canvas.paragraph(places.table, &nothing, Style::new());
     }
-    if let Some((sentence, is_concentrated)) = concentration(breakdown, slices).filter(|_| state.is_fresh()) {
+    if let Some((sentence, is_concentrated)) =
+        concentration(breakdown, slices, &state.shared_causes).filter(|_| state.is_fresh())
+    {
         let style = if is_concentrated { state.look.style(Role::Warn) } else { Style::new() };
         let place = Rect { y: places.tally.y + 1, height: places.tally.height.saturating_sub(1), ..places.tally };
         canvas.paragraph(place, &sentence, style.add_modifier(Modifier::BOLD));
@@ -42,7 +44,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, breakdown
 
 pub(super) fn table(state: &State, breakdown: Breakdown) -> Listed<'_, Slices> {
     let (slices, list) = &state.slices;
-    let row = |index: usize| Some(SliceRow { slice: slices.get(index)?, breakdown: Some(breakdown) });
+    let row = |index: usize| Some(SliceRow::in_view(slices.get(index)?, breakdown, &state.view));
     let rows = list.visible().filter_map(|(_, index, selected)| Some((row(index)?, state.is_fresh(), selected)));
     let mut table = Listed::new(state, rows).of_list(Focus::Slices, state.slice_sort, state.table());
     table.field = Some(field_of(breakdown));

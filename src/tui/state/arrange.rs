@@ -16,6 +16,7 @@ impl State {
         let earlier = std::mem::replace(&mut self.view, view);
         self.outdate_slices(&earlier);
         self.tally = self.index.tally();
+        self.shared_causes = self.view.shared_causes();
         self.newest = self.index.observed_at().max(self.view.listed_at());
     }
 
@@ -59,8 +60,8 @@ impl State {
                 let (all, list) = &mut self.slices;
                 hold_slices = holds(list.holds(now));
                 let rows = all.iter().enumerate().filter(|(_, slice)| list.filter.accepts(&(*breakdown, *slice)));
-                let breakdown = Some(*breakdown);
-                let rows = rows.map(|(index, slice)| ((slice.name.clone(), index), SliceRow { slice, breakdown }));
+                let rows =
+                    rows.map(|(index, it)| ((it.name.clone(), index), SliceRow::in_view(it, *breakdown, &self.view)));
                 list.replace(self.slice_sort.sorted(rows), hold_slices);
             }
             Some(Screen::Rebalances(_)) => {

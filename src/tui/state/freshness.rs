@@ -7,6 +7,7 @@ use crate::model::{At, Missing, Name, Problem, Scope, Wall};
 use crate::monitor::view::{Feed, GroupView, Switched};
 use crate::tui::state::State;
 use crate::wording::figures::duration;
+use crate::wording::shared_cause::headline;
 
 /// Data of a group counts as old only after this time, however short the poll interval is.
 const IN_TURN: Duration = Duration::from_secs(30);
@@ -126,11 +127,13 @@ impl State {
         if matches!(self.freshness(), Freshness::Stale(None)) {
             return Some(format!("STALE no data{}.", tried(self.age())));
         }
-        if let Some(slow) = self.view.problems.iter().find(|problem| problem.missing == Missing::TimelyAnswers) {
-            return Some(format!("DELAYED {}.", slow.cause));
+        if let Some(switched) = self.view.switched.as_ref().filter(|switched| self.since(switched.at) < SWITCHED) {
+            let (age, Switched { from, to, .. }) = (duration(self.since(switched.at)), switched);
+            return Some(format!("ANOTHER CLUSTER has answered for {age}: {to}, not {from}. Old data was discarded."));
         }
-        let switched = self.view.switched.as_ref().filter(|switched| self.since(switched.at) < SWITCHED)?;
-        let (age, Switched { from, to, .. }) = (duration(self.since(switched.at)), switched);
-        Some(format!("ANOTHER CLUSTER has answered for {age}: {to}, not {from}. Old data was discarded."))
+        let slow = self.view.problems.iter().find(|problem| problem.missing == Missing::TimelyAnswers);
+        let delayed = slow.map(|slow| format!("DELAYED {}.", slow.cause));
+        let shared = headline(&self.shared_causes).map(|cause| format!("SHARED CAUSE {cause}"));
+        [shared, delayed].into_iter().flatten().reduce(|first, second| format!("{first} {second}"))
     }
 }

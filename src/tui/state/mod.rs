@@ -24,10 +24,12 @@ pub(super) mod what_if;
 pub(super) mod widths;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::Duration;
 
 use ratatui::style::Color;
 
+use crate::health::shared_cause::SharedCause;
 use crate::journal::Logged;
 use crate::look::Look;
 use crate::model::{At, Missing, Name, Scope};
@@ -121,6 +123,8 @@ pub struct State {
     pub view: View,
     /// The totals of all groups in the view.
     pub tally: Tally,
+    /// Those of the last whole view. Groups of the next one arrive ahead of it.
+    pub(in crate::tui) shared_causes: Vec<Arc<SharedCause>>,
     /// The newest view while the screen is paused.
     pub(in crate::tui) waiting: Option<View>,
     pub paused: bool,
@@ -219,6 +223,7 @@ impl State {
         Self {
             view: View::default(),
             tally: Tally::default(),
+            shared_causes: Vec::new(),
             waiting: None,
             paused: false,
             look,
@@ -301,7 +306,7 @@ impl State {
 
     /// Remembers that the user has looked at the metadata on screen.
     pub(in crate::tui) fn see_metadata(&mut self) {
-        let groups: Vec<&std::sync::Arc<GroupView>> = match &self.page {
+        let groups: Vec<&Arc<GroupView>> = match &self.page {
             Some(Page::Metadata(Some(id))) => self.view.group(id).into_iter().collect(),
             Some(Page::Metadata(None)) => self.view.groups.iter().collect(),
             _ => return,

@@ -7,6 +7,7 @@ use serde::Serialize;
 use crate::kafka::{Address, BrokerMap, Certificate, Reached, Step};
 use crate::model::Problem;
 use crate::model::name::safe;
+use crate::report::json::shared_cause::SharedCauseRow;
 
 #[derive(Debug, Default, Serialize)]
 pub(super) struct Checkup {
@@ -28,6 +29,8 @@ pub(super) struct Checkup {
     /// Whether the cluster lists its groups, with the user's own login.
     pub answer: Option<Finding>,
     pub brokers: Vec<BrokerLine>,
+    /// What Metadata shows to be wrong with the cluster.
+    pub shared_causes: Vec<SharedCauseRow>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub slow: Vec<SlowLine>,
     pub log: Option<LogLine>,
@@ -169,11 +172,11 @@ fn line(mark: &str, name: &str, found: &str, remedy: Option<&str>) -> String {
 }
 
 impl Checkup {
-    /// Whether everything answers. Missing ACLs do not count.
+    /// Whether everything answers, and no replicas are lost. Missing ACLs do not count.
     pub(super) fn is_well(&self) -> bool {
         let servers = self.servers.iter().any(Server::is_reached);
         let brokers = self.brokers.iter().all(|broker| broker.problem.is_none());
-        servers && brokers && self.answer.as_ref().is_some_and(|answer| answer.ok)
+        servers && brokers && self.shared_causes.is_empty() && self.answer.as_ref().is_some_and(|answer| answer.ok)
     }
 
     pub(super) fn text(&self) -> String {
@@ -206,6 +209,9 @@ impl Checkup {
                 Some(problem) => ("FAILED", format!("it advertises {}: {problem}", broker.address)),
             };
             text += &line(mark, &format!("broker {}", broker.broker), &found, broker.remedy.as_deref());
+        }
+        for cause in &self.shared_causes {
+            text += &line("FAILED", "replicas", &cause.text, Some(&cause.action));
         }
         for slow in &self.slow {
             text += &line("slow", "answers", &slow.found, slow.remedy.as_deref());

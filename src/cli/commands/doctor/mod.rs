@@ -13,10 +13,12 @@ use crate::cli::connection::Connection;
 use crate::cli::error::UsageError;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
-use crate::frame::{Frame, Order, order};
+use crate::frame::{Frame, Order, Stamped, order};
 use crate::kafka::{Address, Properties, library_version, reach, server_address};
 use crate::model::figures::plural;
 use crate::model::{Missing, Name, Problem, Snapshot};
+use crate::monitor::Monitor;
+use crate::report::json::shared_cause::{self, SharedCauseRow};
 use crate::report::{Format, print_text};
 use crate::source::{Input, Source, live};
 use checkup::{BrokerLine, Checkup, Finding, LogLine, Server, SlowLine};
@@ -41,6 +43,7 @@ pub(in crate::cli) fn run(args: &Doctor, settings: &Settings) -> anyhow::Result<
             sources::block_on(async { observe(live::start(launch), args.timeout, begun).await })?;
         add_facts(&mut checkup, &facts, log_took, failure);
         checkup.brokers = brokers(&facts, &properties);
+        checkup.shared_causes = shared_causes(facts);
     }
     let text = match args.format {
         Format::Table => checkup.text(),
@@ -149,6 +152,14 @@ fn add_facts(checkup: &mut Checkup, facts: &Snapshot, log_took: Option<Duration>
     let slow = problems.iter().filter(|problem| problem.missing == Missing::TimelyAnswers);
     checkup.slow = slow.map(|problem| SlowLine::of(problem)).collect();
     checkup.features = features::all(facts);
+}
+
+/// A single snapshot shows no other shared cause than lost replicas.
+fn shared_causes(facts: Snapshot) -> Vec<SharedCauseRow> {
+    let at = facts.offsets.values().filter_map(|offsets| Some(offsets.end.as_ref()?.at)).max().unwrap_or_default();
+    let mut monitor = Monitor::default();
+    monitor.fold(Frame::Full(Stamped { at, body: facts }));
+    shared_cause::rows(&monitor.view())
 }
 
 /// Tries the address that each broker advertises, all at the same time.

@@ -1,9 +1,10 @@
 //! The scenes of the demo. Each file has one: what happens and when, with a sentence about it. A scene says nothing about
 //! figures or screens. Those follow from the simulated cluster.
 //!
-//! To add a scene, write its file and add it to [`SCENES`]. It then is in the list of scenarios and in the tour.
+//! To add a scene, write its file and add it to [`SCENES`]. It then is in the list of scenarios.
 
 mod access;
+mod broker;
 mod crash;
 mod idle;
 mod migration;
@@ -21,8 +22,9 @@ use std::time::Duration;
 use super::Time;
 use crate::model::name::safe;
 
-/// The scenes in the order of the tour.
-const SCENES: [&Scene; 10] = [
+/// The first of them make the tour, in this order. The fault of a broker would spoil all others.
+const TOURED: usize = 10;
+const SCENES: [&Scene; 11] = [
     &skew::SCENE,
     &idle::SCENE,
     &storm::SCENE,
@@ -33,11 +35,12 @@ const SCENES: [&Scene; 10] = [
     &retention::SCENE,
     &transaction::SCENE,
     &access::SCENE,
+    &broker::SCENE,
 ];
 
 /// The name of the scenario that plays all scenes.
 const TOUR: &str = "tour";
-const ABOUT_TOUR: &str = "All scenes in a row, each at its most telling moment";
+const ABOUT_TOUR: &str = "Ten scenes in a row, each at its most telling moment";
 /// How long the tour shows the first scene and each of the others, in seconds.
 const FIRST: Time = 18;
 const EACH: Time = 11;
@@ -102,6 +105,8 @@ pub(super) enum Happening {
     /// Every topic gets as much as in its busiest hour, or as much as usual again.
     Peak(bool),
     StopBroker(i32),
+    /// A broker answers the fetches of consumers, or does not.
+    ServesFetches(i32, bool),
     /// A broker starts in this rack.
     StartBroker(i32, &'static str),
 }
@@ -152,14 +157,16 @@ impl Scenario {
     pub fn lasts(self) -> Duration {
         seconds(match self.scene {
             Some(scene) => SCENES[scene].lasts,
-            None => slot(SCENES.len()),
+            None => slot(TOURED),
         })
     }
 
     /// The scenes, with the second at which each begins.
     fn scenes(self) -> impl Iterator<Item = (Time, &'static Scene)> {
-        let played =
-            SCENES.into_iter().enumerate().filter(move |(place, _)| self.scene.is_none_or(|one| one == *place));
+        let played = SCENES
+            .into_iter()
+            .enumerate()
+            .filter(move |(place, _)| self.scene.map_or(*place < TOURED, |one| one == *place));
         // The tour comes to each scene at its moment. By then, the scene has been going on for a while.
         played.map(move |(place, scene)| (if self.scene.is_none() { slot(place) - scene.moment.0 } else { 0 }, scene))
     }
@@ -180,8 +187,8 @@ impl Scenario {
             let steps = SCENES[scene].steps.iter();
             return steps.filter_map(|step| Some((step.at * 1000, step.says?))).collect();
         }
-        let moments = SCENES.iter().enumerate().map(|(place, scene)| (slot(place) * 1000, scene.moment.1));
-        moments.chain([(slot(SCENES.len()) * 1000, END_OF_TOUR)]).collect()
+        let moments = SCENES[..TOURED].iter().enumerate().map(|(place, scene)| (slot(place) * 1000, scene.moment.1));
+        moments.chain([(slot(TOURED) * 1000, END_OF_TOUR)]).collect()
     }
 }
 

@@ -1,0 +1,46 @@
+//! A cause that the group shares with others, or that is the cluster's.
+
+use super::{Case, Evidence, Found, NO_CONSUMERS, NO_LEADER, PAST_END, REMEDIES, RETENTION, Remedy, SKIPPED_RECORDS};
+use crate::health::shared_cause::Fault;
+use crate::model::Name;
+use crate::model::figures::capital;
+
+pub(crate) const SHARED_CAUSE: Remedy = Remedy {
+    name: "shared_cause",
+    source: "Kafka documentation, Operations",
+    evidence: Evidence::Facts,
+    answers: &[],
+    find: shared_cause,
+    #[cfg(test)]
+    docs: "The group has a [shared cause](shared-causes.md). That answers any verdict. If brokers are at fault or most \
+           groups have stopped, no change to the consumers is advised. Figures: `shared_cause`, `subject`, `groups`.",
+};
+
+/// What still needs doing if the consumers are fine.
+const BESIDE: [&Remedy; 4] = [&NO_LEADER, &RETENTION, &SKIPPED_RECORDS, &PAST_END];
+
+fn shared_cause(case: &Case<'_>) -> Option<Found> {
+    let cause = case.context.shared_cause.as_ref()?;
+    let subject = Some(cause.subject()).filter(|it| !it.is_empty());
+    let mut found = Found::because(capital(&cause.to_string()), cause.action());
+    if cause.clears_consumers() {
+        // Consumers that all stopped may just not be running.
+        let may_be_down = |remedy: &Remedy| remedy.name == NO_CONSUMERS.name && !cause.is_of_brokers();
+        let stays = |remedy: &Remedy| may_be_down(remedy) || BESIDE.iter().any(|it| it.name == remedy.name);
+        found.silences.extend(REMEDIES.iter().filter(|it| !stays(it)).map(|it| it.name));
+    }
+    let found = match &cause.fault {
+        Fault::Replicas(fault) => {
+            let filter = match fault.under_min_isr[..] {
+                [] if fault.leaderless > 0 => "--unavailable-partitions",
+                [] => "--under-replicated-partitions",
+                _ => "--under-min-isr-partitions",
+            };
+            found.checked_by(case.command("kafka-topics.sh", &["--describe", filter]))
+        }
+        Fault::InputJump { topic } | Fault::SameOffset { topic, .. } => found.naming([topic]),
+        _ => found,
+    };
+    let found = found.figure("shared_cause", &Name::new(cause.name())).figure("groups", cause.groups);
+    Some(found.figures([("subject", subject.as_ref())]))
+}

@@ -1,0 +1,206 @@
+//! Runs the search for shared causes after a poll, gives each group its cause, and reports when one begins and ends.
+//!
+//! A view has no field for the causes. Its groups carry theirs, and it shows what Metadata says about the replicas.
+
+use std::cell::OnceCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use super::view::{GroupView, View};
+use super::{advice, symptoms};
+use crate::health::rebalances::{GroupEvent, GroupEventKind};
+use crate::health::shared_cause::{self, Axis, Commits, Fault, Peers, Place, ReplicaFault, SharedCause, Symptoms};
+use crate::health::tuning::EVENT_AFTER;
+use crate::health::{Severity, Verdict};
+use crate::model::{At, Name, ReplicaProblem, Scope, Wall};
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct SharedCauses {
+    symptoms: BTreeMap<Name, Symptoms>,
+    /// The cause of each group that has one.
+    of_groups: BTreeMap<Name, Arc<SharedCause>>,
+    known: Vec<Known>,
+}
+
+/// A cause that holds, or did a moment ago.
+#[derive(Debug, Clone)]
+struct Known {
+    cause: Arc<SharedCause>,
+    first_seen: At,
+    /// The first search that did not find it any more.
+    missing_since: Option<At>,
+    /// Its name in the last event.
+    reported: Option<&'static str>,
+}
+
+impl SharedCauses {
+    /// Takes in a group that was just judged, and gives it the cause that it had at the last search. Symptoms stay while
+    /// it cannot be read.
+    pub(super) fn observe(&mut self, group: &mut GroupView, now: At, started: Option<Wall>) {
+        match symptoms::of(group, now, started) {
+            Some(mut symptoms) => {
+                let has_stopped = |it: &Symptoms| it.commits == Commits::StandStill;
+                let before =
+                    self.symptoms.get(&group.id).filter(|before| has_stopped(before) && has_stopped(&symptoms));
+                symptoms.has_members |= before.is_some_and(|before| before.has_members);
+                self.symptoms.insert(group.id.clone(), symptoms);
+            }
+            None if group.judgement.verdict == Verdict::Unknown && group.judgement.severity <= Severity::Warn => {}
+            None => {
+                self.symptoms.remove(&group.id);
+                return;
+            }
+        }
+        group.set_shared_cause(self.of_groups.get(&group.id).cloned());
+    }
+
+    /// Searches, and updates the groups of the view. Returns the events.
+    pub(super) fn search(&mut self, view: &mut View) -> Vec<GroupEvent> {
+        let index = |view: &View, id: &Name| view.groups.binary_search_by(|group| group.id.cmp(id)).ok();
+        self.symptoms.retain(|id, _| index(view, id).is_some());
+        let (ids, symptoms): (Vec<&Name>, Vec<&Symptoms>) = self.symptoms.iter().unzip();
+        let peers = WellGroups { view, unwell: &self.symptoms, groups: OnceCell::new(), places: Default::default() };
+        let found = shared_cause::find(view.replica_fault(), &symptoms, &peers, view.now);
+        let before = std::mem::take(&mut self.of_groups);
+        for known in &mut self.known {
+            known.missing_since.get_or_insert(view.now);
+        }
+        for (cause, groups) in found {
+            let cause = remember(&mut self.known, cause, view.now);
+            self.of_groups.extend(groups.into_iter().map(|group| (ids[group].clone(), Arc::clone(&cause))));
+        }
+        for id in before.keys().chain(self.of_groups.keys()) {
+            let cause = self.of_groups.get(id);
+            if let Some(index) = index(view, id).filter(|index| view.groups[*index].shared_cause() != cause) {
+                Arc::make_mut(&mut view.groups[index]).set_shared_cause(cause.cloned());
+            }
+        }
+        self.events(view)
+    }
+
+    /// A cause is an event once it has held for a moment, when it gets another name, and when it has been gone as long.
+    fn events(&mut self, view: &View) -> Vec<GroupEvent> {
+        let mut events = Vec::new();
+        let mut report = |at: At, cause: &SharedCause, has_ended| {
+            let what = GroupEventKind::of_shared_cause(cause.name(), &cause.to_string(), has_ended);
+            events.extend(view.wall(at).map(|wall| GroupEvent { group: Name::default(), wall, log: None, what }));
+        };
+        self.known.retain_mut(|Known { cause, first_seen, missing_since, reported }| {
+            let has_held = |since: &At| view.now.since(*since) >= EVENT_AFTER;
+            let ended = missing_since.filter(has_held);
+            if let Some(at) = ended.filter(|_| reported.is_some()) {
+                report(at, cause, true);
+            } else if missing_since.is_none() && has_held(first_seen) && *reported != Some(cause.name()) {
+                report(if reported.is_some() { view.now } else { *first_seen }, cause, false);
+                *reported = Some(cause.name());
+            }
+            ended.is_none()
+        });
+        events
+    }
+}
+
+/// Notes that a cause holds now. It keeps its beginning, which each poll estimates a little differently.
+fn remember(known: &mut Vec<Known>, mut cause: SharedCause, now: At) -> Arc<SharedCause> {
+    if let Some(known) = known.iter_mut().find(|known| cause.continues(&known.cause)) {
+        cause.began = known.cause.began.or(cause.began);
+        (known.cause, known.missing_since) = (Arc::new(cause), None);
+        return Arc::clone(&known.cause);
+    }
+    let cause = Arc::new(cause);
+    known.push(Known { cause: Arc::clone(&cause), first_seen: now, missing_since: None, reported: None });
+    cause
+}
+
+struct WellGroups<'a> {
+    view: &'a View,
+    unwell: &'a BTreeMap<Name, Symptoms>,
+    groups: OnceCell<Vec<&'a GroupView>>,
+    /// By [`Axis`].
+    places: [OnceCell<BTreeMap<Place, usize>>; 3],
+}
+
+impl<'a> WellGroups<'a> {
+    fn all(&self) -> &[&'a GroupView] {
+        let consumes = |it: &&GroupView| symptoms::is_read(it.rates.consumed, it.time_lag);
+        let groups = self.view.groups.iter().map(Arc::as_ref).filter(consumes);
+        self.groups.get_or_init(|| groups.filter(|it| !self.unwell.contains_key(&it.id)).collect())
+    }
+}
+
+impl Peers for WellGroups<'_> {
+    fn groups(&self) -> usize {
+        self.all().len()
+    }
+
+    fn places(&self, axis: Axis) -> &BTreeMap<Place, usize> {
+        self.places[axis as usize].get_or_init(|| {
+            let mut places = BTreeMap::new();
+            let mut count = |place: Place| *places.entry(place).or_default() += 1;
+            for group in self.all() {
+                match axis {
+                    Axis::Leader => group.partition_leaders().map(Place::Broker).for_each(&mut count),
+                    Axis::Coordinator => group.coordinator.into_iter().map(Place::Broker).for_each(&mut count),
+                    Axis::Host => {
+                        let hosts = group.member_summaries().filter_map(|member| symptoms::host(member.host));
+                        hosts.map(Place::Host).for_each(&mut count);
+                    }
+                }
+            }
+            places
+        })
+    }
+}
+
+impl View {
+    /// What several groups suffer from, and what is wrong with the cluster. The gravest comes first.
+    pub(crate) fn shared_causes(&self) -> Vec<Arc<SharedCause>> {
+        let mut causes: Vec<Arc<SharedCause>> = Vec::new();
+        for cause in self.groups.iter().filter_map(|group| group.shared_cause()) {
+            if !causes.iter().any(|known| Arc::ptr_eq(known, cause) || cause.continues(known)) {
+                causes.push(Arc::clone(cause));
+            }
+        }
+        let has_replicas = causes.iter().any(|cause| matches!(cause.fault, Fault::Replicas(_)));
+        let replicas = (!has_replicas).then(|| self.replica_fault()).filter(ReplicaFault::is_fault);
+        let switched = self.switched.as_ref().filter(|_| advice::is_new_cluster(self));
+        let another = switched.map(|it| Fault::AnotherCluster { from: it.from.clone(), to: it.to.clone() });
+        causes.extend(
+            replicas.map(Fault::Replicas).into_iter().chain(another).map(SharedCause::of_cluster).map(Arc::new),
+        );
+        causes.sort_by_key(|cause| (cause.groups == 0, !cause.is_of_brokers(), std::cmp::Reverse(cause.groups)));
+        causes
+    }
+
+    /// The brokers that have replicas of the groups' topics or of `__consumer_offsets`, and are not in the cluster.
+    pub(crate) fn missing_brokers(&self) -> BTreeSet<i32> {
+        // The rack of a broker that is down is never certain.
+        let replicas = self.topics.values().flat_map(|it| it.last_seen.iter().chain(&it.unknown).chain(&it.inferred));
+        let is_down = |id: &i32| !self.cluster.nodes.is_empty() && !self.cluster.nodes.contains_key(id);
+        replicas.copied().chain(self.out_of_sync()).filter(is_down).collect()
+    }
+
+    fn out_of_sync(&self) -> impl Iterator<Item = i32> {
+        self.replica_problems(ReplicaProblem::OutOfSync).filter_map(|scope| match scope {
+            Scope::Broker(id) => Some(*id),
+            _ => None,
+        })
+    }
+
+    fn replica_problems(&self, kind: ReplicaProblem) -> impl Iterator<Item = &Scope> {
+        self.problems.iter().filter(move |it| ReplicaProblem::of(&it.missing) == Some(kind)).map(|it| &it.scope)
+    }
+
+    fn replica_fault(&self) -> ReplicaFault {
+        let topics = self.replica_problems(ReplicaProblem::UnderMinIsr).filter_map(|scope| match scope {
+            Scope::Topic(topic) => Some(topic.clone()),
+            _ => None,
+        });
+        ReplicaFault {
+            down: self.missing_brokers().into_iter().collect(),
+            out_of_sync: self.out_of_sync().filter(|id| self.cluster.nodes.contains_key(id)).collect(),
+            under_min_isr: topics.collect(),
+            ..ReplicaFault::default()
+        }
+    }
+}

@@ -1,0 +1,33 @@
+//! Shared causes as JSON.
+
+use serde::Serialize;
+
+use crate::health::shared_cause::SharedCause;
+use crate::model::{Name, rfc3339};
+use crate::monitor::view::View;
+
+#[derive(Debug, Serialize)]
+pub(crate) struct SharedCauseRow {
+    cause: &'static str,
+    subject: Option<Name>,
+    pub text: String,
+    pub action: String,
+    began: Option<String>,
+    /// The selected groups that suffer from it.
+    groups: Vec<Name>,
+}
+
+pub(crate) fn rows(view: &View) -> Vec<SharedCauseRow> {
+    let row = |cause: &SharedCause| {
+        let groups = view.groups.iter().filter(|group| group.shared_cause().is_some_and(|it| it.continues(cause)));
+        SharedCauseRow {
+            cause: cause.name(),
+            subject: Some(cause.subject()).filter(|subject| !subject.is_empty()),
+            text: cause.to_string(),
+            action: cause.action(),
+            began: cause.began.and_then(|at| rfc3339(view.wall(at)?)),
+            groups: groups.map(|group| group.id.clone()).collect(),
+        }
+    };
+    view.shared_causes().iter().map(|cause| row(cause)).collect()
+}

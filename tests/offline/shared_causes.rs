@@ -1,0 +1,96 @@
+//! Faults of the cluster in every output. Thirteen healthy Java groups were recorded on three brokers of Kafka 4.4:
+//!
+//! | UTC | what was done |
+//! | --- | --- |
+//! | 04:57:48 to 05:01:08 | broker 2 answers no Fetch of six groups |
+//! | 05:01:53 to 05:04:44 | a rolling restart |
+//! | 05:05:14 to 05:09:57 | broker 3 is killed; it has the only replica of `single-2` |
+//! | 05:06:20 | `__consumer_offsets` is under `min.insync.replicas`. The recording lacks that setting |
+//! | 05:11:35 | an empty cluster answers |
+#![allow(clippy::unwrap_used)]
+
+use serde_json::Value;
+
+use crate::support::{Ran, lagtop, run};
+
+fn on_faults(command: &str, flags: &[&str]) -> Ran {
+    run(lagtop(&[command, concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/cluster-faults.lagtop"), "--utc"])
+        .args(flags))
+}
+
+#[test]
+fn each_fault_is_named_and_no_consumer_is_blamed() {
+    for (at, cause, subject, count) in [
+        ("04:59:30", "leader", "broker 2", 6),
+        ("05:06:04", "no_leader", "broker 3", 3),
+        ("05:07:55", "commits_fail", "broker 3", 13),
+        ("05:09:40", "commits_fail", "broker 3", 13),
+    ] {
+        let snapshot = on_faults("snapshot", &["--at", at, "--format", "json"]).json();
+        let [found] = &snapshot["shared_causes"].as_array().unwrap()[..] else {
+            panic!("{at}: {}", snapshot["shared_causes"])
+        };
+        let groups = found["groups"].as_array().unwrap();
+        assert_eq!((&found["cause"], &found["subject"], groups.len()), (&cause.into(), &subject.into(), count), "{at}");
+        for group in snapshot["groups"].as_array().unwrap().iter().filter(|it| groups.contains(&it["group"])) {
+            let remedies: Vec<&Value> = group["advice"].as_array().unwrap().iter().map(|it| &it["remedy"]).collect();
+            assert!(remedies == ["shared_cause"] || remedies == ["shared_cause", "no_leader"], "{at}: {remedies:?}");
+            assert_eq!(group["severity"], "critical");
+        }
+    }
+}
+
+#[test]
+fn it_comes_first_in_every_output() {
+    let at = ["--at", "04:59:30"];
+    let snapshot = on_faults("snapshot", &at).out;
+    assert!(snapshot.starts_with("shared cause: broker 2 leads the 4 partitions in which 6 groups"), "{snapshot}");
+    assert_eq!(snapshot.matches("Check broker 2").count(), 1, "{snapshot}");
+    let check = on_faults("check", &at);
+    assert!(check.code == Some(2) && check.out.starts_with("LAGTOP CRITICAL - shared cause: broker 2"), "{check:?}");
+    let metrics = on_faults("snapshot", &[&at[..], &["--format", "prometheus"]].concat()).out;
+    for series in [
+        r#"lagtop_shared_cause_groups{cause="leader",subject="broker 2"} 6"#,
+        r#"lagtop_group_cause_info{group="mail",rule="stuck",remedy="shared_cause",shared_cause="leader"} 1"#,
+    ] {
+        assert!(metrics.contains(series), "{series}: {metrics}");
+    }
+    let brokers = on_faults("snapshot", &["--at", "05:06:04", "--format", "svg", "--screen", "brokers"]).out;
+    let brokers = crate::demo::words(&brokers);
+    assert!(["SHARED CAUSE Broker 3 is down", "UNKNOWN 3 down"].iter().all(|it| brokers.contains(it)), "{brokers}");
+}
+
+#[test]
+fn events_and_the_report_have_its_start_and_its_end() {
+    let lines = on_faults("events", &["--format", "json"]).out;
+    let events = lines.lines().map(|line| serde_json::from_str::<Value>(line).unwrap());
+    let shared: Vec<_> = events
+        .filter(|it| it["event"] == "shared_cause")
+        .map(|it| format!("{} {}", it["cause"], it["ended"]))
+        .collect();
+    assert_eq!(shared[..2], [r#""leader" false"#, r#""leader" true"#]);
+    assert_eq!(shared.iter().filter(|it| it.starts_with(r#""commits_fail""#)).count(), 1, "{shared:?}");
+    let report = on_faults("report", &["--format", "markdown"]).out;
+    let first = report.lines().filter(|line| !line.is_empty()).nth(1).unwrap();
+    assert!(first.contains("Shared cause, 04:57") && first.contains("Broker 2 leads"), "{report}");
+    assert!(
+        report.contains("Another cluster answers") && report.contains("13 of 13 groups were in trouble"),
+        "{report}"
+    );
+}
+
+#[test]
+fn independent_faults_have_none() {
+    // In the first of them, brokers were also restarted and killed, and two groups fail at one record.
+    for (recording, true_causes) in [("night", &["no_leader", "same_offset"][..]), ("real-names", &[])] {
+        let path = format!("{}/tests/data/production/{recording}.lagtop", env!("CARGO_MANIFEST_DIR"));
+        let lines = run(&mut lagtop(&["events", &path, "--format", "json"])).out;
+        assert!(lines.contains("now critical"), "{recording}");
+        for event in lines.lines().map(|line| serde_json::from_str::<Value>(line).unwrap()) {
+            assert!(
+                event["event"] != "shared_cause" || true_causes.contains(&event["cause"].as_str().unwrap()),
+                "{event}"
+            );
+        }
+    }
+}
