@@ -11,6 +11,7 @@ use std::num::NonZero;
 
 use diagnosis::simulator::follow::Followed;
 use diagnosis::simulator::score::{Score, Watch};
+use diagnosis::simulator::workload::Fault;
 
 /// A condition with its name.
 type Named<T> = (&'static str, fn(&T) -> bool);
@@ -77,8 +78,9 @@ fn verdicts(watch: Watch, first: u64, count: u64) {
 fn advice(first: u64, count: u64) {
     heading("Advice", first, count);
     let followed: Vec<Followed> = for_seeds(first, count, Followed::of).into_iter().flatten().collect();
-    let checks: [Named<Followed>; 4] = [
-        ("the first advice names the cause", |it| it.named_by == Some(1)),
+    let checks: [Named<Followed>; 5] = [
+        ("the cause that is named first is right", |it| it.is_first_right),
+        ("the first advice names the cause, as one of two", |it| it.named_by == Some(1)),
         ("the first or the second does", |it| it.named_by.is_some()),
         ("advice is harmful", |it| it.is_harmful),
         ("advice that failed is repeated", |it| it.is_repeated),
@@ -86,6 +88,12 @@ fn advice(first: u64, count: u64) {
     for (check, holds) in checks {
         row(check, followed.iter().filter(|it| holds(it)).count(), followed.len());
     }
+    let first_cause = |name: &str, is_meant: &dyn Fn(Fault) -> bool| {
+        let meant = || followed.iter().filter(|it| is_meant(it.fault));
+        row(&format!("first cause: {name}"), meant().filter(|it| it.is_first_right).count(), meant().count());
+    };
+    first_cause("slow groups", &|fault| fault >= Fault::Overload);
+    Fault::ALL.into_iter().for_each(|kind| first_cause(&format!("{kind:?}"), &|fault| fault == kind));
     println!();
     for fault in followed.iter().filter(|it| it.named_by.is_none() || it.is_harmful || it.is_repeated) {
         println!("- {fault:?}");

@@ -25,7 +25,7 @@ import org.apache.kafka.common.config.ConfigException;
  * Follows the plan in the settings that {@code lagtop plan --format properties} prints.
  *
  * <p>A plan is a list of sets of partitions. Each set goes to the member that it names, or else to the member that owns
- * most of it. What the plan does not cover is spread by count.
+ * most of it. What the plan does not cover is dealt in turn.
  */
 public final class PlannedAssignor implements ConsumerPartitionAssignor, Configurable {
     /** This member's name in the plan, if that is neither its {@code group.instance.id} nor its {@code client.id}. */
@@ -52,6 +52,7 @@ public final class PlannedAssignor implements ConsumerPartitionAssignor, Configu
         final Set<TopicPartition> owned;
         final List<TopicPartition> target = new ArrayList<>();
         PlannedSet set;
+        int unplanned;
 
         Member(String id, Subscription subscription) {
             ByteBuffer given = subscription.userData();
@@ -132,9 +133,14 @@ public final class PlannedAssignor implements ConsumerPartitionAssignor, Configu
                 }
             }
         }
+        // The sets are about equally busy, so a small one has the busiest partitions, and comes last.
+        Comparator<Member> turn = Comparator.comparing((Member member) -> member.set != null)
+            .thenComparingInt(member -> member.unplanned).thenComparingInt(member -> -member.target.size());
         for (TopicPartition partition : left) {
-            members.stream().filter(member -> member.topics.contains(partition.topic()))
-                .min(Comparator.comparingInt(member -> member.target.size())).orElseThrow().target.add(partition);
+            Member taker = members.stream().filter(member -> member.topics.contains(partition.topic()))
+                .min(turn.thenComparing(member -> !member.owned.contains(partition))).orElseThrow();
+            taker.target.add(partition);
+            taker.unplanned++;
         }
         members.forEach(member -> fill(member, member.set == null ? Math.max(1, share) : 1, members));
 

@@ -195,7 +195,7 @@ impl Client {
         }
     }
 
-    /// The setting that selects an assignor, and its value; `None` if the library lacks it. An unknown client gets
+    /// The setting that selects an assignor, and its name for it; `None` if the library lacks it. An unknown client gets
     /// Java's value: see [`Self::knows_value`].
     pub(crate) fn setting(self, assignor: Assignor) -> Option<(&'static str, &'static str)> {
         use Assignor::{CooperativeSticky, LagBalanced, LagBased, Range, RoundRobin, ServerRange, Sticky, Uniform};
@@ -227,16 +227,6 @@ impl Client {
     /// Whether the value of [`Self::setting`] is sure to be accepted. Libraries spell client-side assignors differently.
     pub(crate) fn knows_value(self, assignor: Assignor) -> bool {
         self != Self::Unknown || assignor.protocols() != [Protocol::Classic]
-    }
-
-    /// The setting for people to copy; `None` if the library lacks the assignor.
-    pub(crate) fn instruction(self, assignor: Assignor) -> Option<String> {
-        let (name, value) = self.setting(assignor)?;
-        Some(match Self::Librdkafka.setting(assignor) {
-            _ if self.knows_value(assignor) => format!("{name}={value}"),
-            Some((_, other)) => format!("{name}={value} (Java) or {other} (librdkafka)"),
-            None => format!("{name}={value} (Java only)"),
-        })
     }
 
     /// Whether its assignor of this name is known to give other results than Java's, which lagtop reproduces.

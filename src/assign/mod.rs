@@ -28,6 +28,7 @@ pub mod roundrobin;
 pub mod server_range;
 pub mod share_simple;
 pub mod sticky;
+pub(crate) mod switch;
 pub mod uniform;
 pub mod uniform_heterogeneous;
 pub mod what_if;

@@ -130,26 +130,24 @@ pub(crate) const ONE_CHANGE: Duration = seconds(90);
 pub(crate) const CHANGE_LEAD: Duration = seconds(900);
 /// The longest time over which the throughput before a change is measured.
 pub(crate) const BEFORE_CHANGE: Duration = seconds(600);
-/// How long before and after a change a rise of the lag may seem to begin, if that change caused it.
-pub(crate) const COINCIDENT: (Duration, Duration) = (seconds(60), seconds(120));
 /// A lag of fewer records says too little about capacity.
 pub(crate) const SMALLEST_BACKLOG: u128 = 50;
 /// The smallest growth of the members whose effect stands out from the noise of the rates, and the share of that growth
 /// that the throughput must follow.
 pub(crate) const MEASURABLE_GROWTH: f64 = 1.0 / 3.0;
 pub(crate) const SCALES: f64 = 1.0 / 3.0;
-/// Output has fallen if it is below this share of what it was.
-pub(crate) const OUTPUT_FELL: f64 = 0.9;
-/// The same where nothing else shows that the figure before was a limit, or that the one now is.
-pub(crate) const OUTPUT_FELL_CLEARLY: f64 = OUTPUT_FELL * OUTPUT_FELL;
-/// Input has risen if it is this many times the most that a member has kept up with.
-pub(crate) const INPUT_ROSE: f64 = 1.1;
+/// Output has fallen beyond the noise of its rate if it is below this share of what it was.
+pub(crate) const OUTPUT_FELL_CLEARLY: f64 = 0.81;
+/// A group's input or output has risen if it is this many times what it was.
+pub(crate) const RATE_ROSE: f64 = 1.1;
+/// A member is slow below this share of its peers' speed, or of its own before.
+pub(crate) const SLOWER: f64 = 0.65;
+/// A hot partition receives this many times the mean of the group's other partitions.
+pub(crate) const HOT: f64 = 1.5;
+/// It also has at least this share of the lag.
+pub(crate) const HOT_LAG_SHARE: f64 = 0.2;
 /// A member seems to have stopped, not slowed down, if it has been silent for this share of its backlog's age.
 pub(crate) const MOSTLY_SILENT: f64 = 0.8;
-/// A former owner was as slow if it read at most this many times as much.
-pub(crate) const AS_SLOW: f64 = 1.5;
-/// The owners of a topic are slow below this share of what another member keeps up with.
-pub(crate) const SLOW_OWNER: f64 = 0.5;
 
 // The model of progress
 

@@ -10,10 +10,12 @@ use super::preferences::Preferences;
 use super::view::{GroupView, PartitionView, View};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
+use crate::assign::switch::Setup;
 use crate::health::advice::{
-    Advice, Backlog, Context, Figure, Limit, Member, Needed, Partition, Plan, Planner, Retention, SKEWED_LAG,
-    SMALL_TOPICS, Situation, advise_in,
+    Advice, Backlog, Context, DRAINING, Figure, Limit, Member, Needed, Partition, Plan, Planner, Retention, SKEWED_LAG,
+    SMALL_TOPICS, Situation, advise_in, plan_command,
 };
+use crate::health::evidence::Tracker;
 use crate::health::rebalances::MemberIdentity;
 use crate::health::shared_cause::SharedCause;
 use crate::health::{Direction, Drain, NoDrain, Severity, Verdict};
@@ -50,6 +52,8 @@ struct AdviceBasis {
     drain_within: Duration,
     /// See [`Context::may_pause`].
     may_pause: bool,
+    /// The partitions with a [`Backlog::costly_speed`].
+    costly: Box<[(Name, i32, f64)]>,
     bootstrap: Option<Name>,
     fetch_quotas: Arc<[FetchQuota]>,
     /// What the group's topics keep, sorted by name.
@@ -67,7 +71,7 @@ impl LazyAdvice {
     /// The advice for a group that was just judged.
     pub(super) fn of(
         group: &GroupView,
-        may_pause: bool,
+        tracker: &Tracker,
         topics: &BTreeMap<Name, Topic>,
         view: &View,
         preferences: &Preferences,
@@ -82,7 +86,12 @@ impl LazyAdvice {
         let basis = AdviceBasis {
             now: view.wall(view.now).unwrap_or_default(),
             at: view.now,
-            may_pause,
+            may_pause: tracker.may_pause_for(group.thresholds.time_lag)
+                && !preferences.thresholds.has_own_limit(&group.id),
+            costly: tracker
+                .costly_partitions()
+                .map(|(topic, partition, speed)| (topic.clone(), partition, speed))
+                .collect(),
             bootstrap: bootstrap(view),
             fetch_quotas: Arc::clone(&view.cluster.fetch_quotas),
             drain_within: preferences.drain_within,
@@ -123,6 +132,18 @@ impl GroupView {
         Client::of_group(current.chain(former), self.assignor.as_ref())
     }
 
+    /// What a switch of its assignor starts from.
+    pub(crate) fn setup(&self) -> Setup {
+        let setup = self.basis.as_ref().map(|basis| basis.setup()).unwrap_or_default();
+        Setup { client: self.client(), ..setup }
+    }
+
+    /// How to make a change, if it takes a setting.
+    pub(crate) fn instruction(&self, change: &Change) -> Option<String> {
+        let bootstrap = self.lazy_advice.basis.as_ref().and_then(|basis| basis.bootstrap.as_ref());
+        change.instruction(self.setup(), |more_members| plan_command(bootstrap, &self.id, more_members))
+    }
+
     /// The changes that would drain its lag sooner, the recommended one first.
     pub(crate) fn options(&self) -> &[PlanOption] {
         if self.advice().iter().any(Advice::rules_out_scaling) { &[] } else { self.simulated_options() }
@@ -145,7 +166,7 @@ impl GroupView {
 
     /// The other assignment that the first piece of advice is about or, while it catches up, that would speed it up.
     fn recommended_plan(&self) -> Option<Question> {
-        let Some(first) = self.advice().first() else {
+        let Some(first) = self.advice().first().filter(|it| !it.is(&DRAINING)) else {
             let best = self.options().first().filter(|_| self.judgement.verdict == Verdict::CatchingUp)?;
             return best.change.reassignment();
         };
@@ -257,10 +278,14 @@ fn context(group: &GroupView, basis: &AdviceBasis) -> Context {
         rebalance_timeout: shortest(|log| log.rebalance_timeout_ms).map(Duration::from_millis),
         session_timeout: session.map(Duration::from_millis),
         slow_member: group.basis.as_ref().and_then(|basis| basis.slow_member(&group.capacity_errors())),
+        scaled: group.scaling_options().find_map(|option| match option.change {
+            Change::Members(members) => Some((members, option.drain.drain)),
+            _ => None,
+        }),
         drain_without_slow: without.map_or(Drain::Unknown, |option| option.drain.drain),
         subscriptions: group.members.iter().map(|member| member.subscription.clone()).collect(),
         kept_up_with: group.members.iter().map(|member| member.kept_up_with).collect(),
-        backlogs: group.partitions.iter().map(|partition| backlog(partition, was_prompt)).collect(),
+        backlogs: group.partitions.iter().map(|partition| backlog(partition, was_prompt, basis)).collect(),
         time_lag: group.thresholds.time_lag,
         stuck: group.incident().into_iter().flat_map(|incident| &incident.stuck).find_map(|stuck| {
             let is_it = |it: &PartitionView| {
@@ -277,8 +302,11 @@ fn context(group: &GroupView, basis: &AdviceBasis) -> Context {
     }
 }
 
-fn backlog(partition: &PartitionView, was_prompt: bool) -> Backlog {
+fn backlog(partition: &PartitionView, was_prompt: bool, basis: &AdviceBasis) -> Backlog {
+    let costly =
+        basis.costly.iter().find(|(topic, number, _)| (topic, *number) == (&partition.topic, partition.partition));
     Backlog {
+        costly_speed: costly.map(|(.., speed)| *speed),
         exists: partition.signs.owner_trend.is_some(),
         age: partition.time_lag.at_least().unwrap_or_default(),
         may_wait: partition.may_wait && !was_prompt,

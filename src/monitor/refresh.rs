@@ -174,9 +174,7 @@ impl Refresh<'_> {
         memory.plan.hold(&mut view, now, preferences.drain_within, || is_shown || self.reviews.take(now));
         let is_healthy_job = view.runs_on_schedule() && view.judgement.verdict == Verdict::Ok;
         if preferences.advice && !advice::is_new_cluster(self.view) && !is_healthy_job {
-            let may_pause =
-                memory.tracker.may_pause_for(view.thresholds.time_lag) && !preferences.thresholds.has_own_limit(id);
-            view.lazy_advice = LazyAdvice::of(&view, may_pause, &facts.topics, self.view, preferences);
+            view.lazy_advice = LazyAdvice::of(&view, &memory.tracker, &facts.topics, self.view, preferences);
         }
         if let Some(started) = started {
             view.lag_rise = lag_rise::explain(&memory.flow, &view, started);

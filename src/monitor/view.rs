@@ -236,14 +236,14 @@ impl GroupView {
     }
 
     /// Whether the plan is worth its moves: the lag drains clearly sooner or, without drain times, the most loaded
-    /// member has clearly less of it. No assignment cures a consumer that hangs or is stuck.
+    /// member has clearly less of it. No assignment cures a consumer that hangs or is stuck, nor what the advice rules out.
     pub fn would_gain(&self) -> bool {
         let drain = self.drain_at_present_rates();
         let is_blocked = matches!(self.judgement.rank(), (Severity::Critical, Verdict::Stopped | Verdict::Stalled));
         let plan = (drain != Drain::Done && !is_blocked).then(|| self.plan()).flatten().filter(|plan| plan.moves > 0);
         plan.zip(self.metrics.as_ref()).is_some_and(|(plan, now)| {
             super::plan::is_worthwhile((drain, now.largest_lag), (plan.drains.group.drain, plan.metrics.largest_lag))
-        })
+        }) && !self.advice().iter().any(crate::health::advice::Advice::rules_out_plans)
     }
 
     /// How many records less a member has under the plan. Negative if it has more; `None` without a plan.

@@ -48,13 +48,34 @@ pub(crate) fn last_change(group: &GroupView, now: Option<Wall>, look: &Look) -> 
 /// The answer to a what-if question, or else the most urgent advice.
 pub(crate) fn next_step(group: &GroupView, look: &Look) -> Option<NextStep> {
     let (all, more) = (split(group).0, group.advice().len());
-    let diagnosis = all.first();
-    let (cause, action) = diagnosis.and_then(|advice| advice.brief(|name| look.name(name, PART))).unzip();
+    let (cause, action) = all.first().map(|advice| advice.brief(|name| look.name(name, PART))).unzip();
+    let cause = cause.flatten();
     if let Some(plan) = group.plan().filter(|_| group.is_plan_requested()) {
         return Some(NextStep { cause, action: of_plan(group, plan, look), more });
     }
-    let first = all.first()?;
-    Some(NextStep { cause, action: action.unwrap_or_else(|| sentence(first, look)), more: more - 1 })
+    Some(NextStep { cause, action: action?, more: more - 1 })
+}
+
+/// The commands and settings of the first piece of advice, with their labels. Each can be pasted as it is.
+pub(crate) fn commands(group: &GroupView) -> Vec<(&'static str, String)> {
+    let Some(first) = group.advice().first() else { return Vec::new() };
+    let commands = [("check first", first.check_command()), ("command", first.command())];
+    let lines = first.configuration().into_iter().flat_map(str::lines).map(|line| ("config.toml", Some(line)));
+    let given = commands.into_iter().chain(lines).filter_map(|(label, text)| Some((label, text?.to_owned())));
+    let mut all: Vec<_> = given.collect();
+    if all.is_empty() {
+        let settings = first.found.settings.iter().filter_map(|it| Some(format!("{}={}", it.name, it.value.as_ref()?)));
+        all.extend(settings.map(|setting| ("set", setting)));
+    }
+    all
+}
+
+/// The same for the clipboard. A pasted line runs at once, so a command that must wait for a check is a comment.
+pub(crate) fn pasted_commands(group: &GroupView) -> Option<String> {
+    let commands = commands(group);
+    let is_checked = commands.iter().any(|(label, _)| *label == "check first");
+    let line = |(label, text)| if is_checked && label == "command" { format!("# {text}") } else { text };
+    commands.into_iter().map(line).reduce(|lines, next| format!("{lines}\n{next}"))
 }
 
 /// One piece of advice.

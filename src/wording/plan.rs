@@ -41,13 +41,13 @@ pub(crate) fn way(group: &GroupView, plan: &PlanView, room: usize) -> String {
         return String::new();
     }
     let client = group.client();
-    let mut words = match client.setting(plan.assignor) {
+    let mut words = match group.setup().instruction(plan.assignor) {
         _ if plan.fit == Fit::NotThisProtocol => String::new(),
         _ if plan.moves == 0 && !plan.assignor.is_built_in() => "No moves needed.".to_owned(),
         None => format!("Not available for {}.", client.name()),
-        Some(_) if plan.assignor == Assignor::LagBalanced => "To apply it: lagtop plan --format properties.".to_owned(),
-        Some((property, value)) if client.knows_value(plan.assignor) || !plan.assignor.is_built_in() => {
-            format!("Set {property}={value}.")
+        Some(_) if plan.assignor == Assignor::LagBalanced => "To apply it: d has the command.".to_owned(),
+        Some(_) if client.knows_value(plan.assignor) || !plan.assignor.is_built_in() => {
+            "To apply it: d has the setting.".to_owned()
         }
         Some(_) => format!("Select the client's {} assignor.", plan.assignor),
     };

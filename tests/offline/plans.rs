@@ -77,7 +77,7 @@ fn on_a_real_group_the_plan_and_the_advice_hold_still() {
     plans.dedup();
     remedies.dedup();
     assert!(polls > 200 && plans.len() <= 4, "{} plans in {polls} polls", plans.len());
-    assert_eq!(remedies, [Some("Apply the lag-balanced plan".to_owned())]);
+    assert_eq!(remedies, [Some("Apply the lag-balanced plan with lagtop's Java assignor".to_owned())]);
 }
 
 #[test]
@@ -136,4 +136,30 @@ fn the_right_half_shows_what_is_recommended_and_who_receives_the_backlog() {
     ] {
         assert!(text.contains(words), "{words} in {text}");
     }
+}
+
+#[test]
+fn more_members_can_be_worse_under_range() {
+    let printed = plan(include_str!("../data/plans/too-many.json"), &["--format", "json"]).json();
+    let scaled = printed["options"].as_array().expect("options").iter().find(|it| it["change"] == "members");
+    assert_eq!(scaled.expect("more members")["members"], 10, "{printed:#}");
+}
+
+#[test]
+fn settings_for_connect_have_its_prefix() {
+    let printed = plan(include_str!("../data/plans/connect.plan.json"), &["--format", "properties"]).out;
+    let mut settings = printed.lines().filter(|line| !line.starts_with('#'));
+    assert!(settings.clone().count() > 1 && settings.all(|it| it.starts_with("consumer.override.")), "{printed}");
+}
+
+#[test]
+fn the_command_for_a_plan_runs_as_printed() {
+    let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/plans/pzipf.lagtop");
+    let snapshot = run(&mut lagtop(&["snapshot", recording, "--at", "05:24:00", "--utc", "--format", "json"])).json();
+    let command = snapshot["groups"][0]["advice"][0]["command"].as_str().expect("a command");
+    let words: Vec<&str> = command.split(' ').collect();
+    assert_eq!(words[..3], ["lagtop", "plan", "-b"]);
+    // The recording stands for the cluster.
+    let printed = run(lagtop(&["plan", recording, "--at", "05:24:00", "--utc"]).args(&words[4..]));
+    assert!(printed.out.contains("lagtop.plan.1.partitions="), "{printed:?}");
 }

@@ -78,7 +78,7 @@ fn it_begins_with_cause_impact_and_remedy_and_draws_rates_under_the_lag() {
         "Impact:",
         "STALLED for",
         "Remedy:",
-        "Check the",
+        "Search the",
         "<h2>Groups",
         "Lag of pill-exit",
         "Input and output of",

@@ -1,11 +1,11 @@
 //! Other assignors: for skewed lag, for frequent rebalances, and for several small topics.
 
 use super::absences::HOUR;
-use super::capacity::unless_slowed;
-use super::partitions::unless_hot;
-use super::{Case, Evidence, Found, Remedy, Setting, TOO_SLOW};
+use super::diagnosis::Cause;
+use super::{Case, Evidence, Found, Remedy, Setting, TOO_SLOW, plan_command};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
+use crate::assign::switch::Setup;
 use crate::health::verdict::rules;
 use crate::health::{Drain, IdleReason, Severity};
 use crate::model::figures::{count, plural};
@@ -19,25 +19,26 @@ const FREQUENT: usize = 5;
 fn switching(case: &Case<'_>, found: Found, to: Assignor) -> Found {
     let client = case.context.client;
     let found = found.figure("assignor", &Name::new(to.kafka_name()));
-    let Some((name, value)) = client.setting(to) else { return found };
+    let topics = case.partitions.chunk_by(|a, b| a.topic == b.topic).count();
+    // The framework renames the setting later.
+    let setup = Setup { client, assignor: case.assignor(), is_connect: false, topics };
+    let Some(((name, _), value)) = client.setting(to).zip(setup.value(to)) else { return found };
     let setting = if client.knows_value(to) { Setting::is(name, &value) } else { Setting::named(name) };
-    let found = found.setting(setting.now(case.assignor));
-    match (client, to) {
+    let found = setup.cautions(to).fold(found.setting(setting.now(case.assignor)), Found::adding);
+    let found = match (client, to) {
         (Client::Java, Assignor::LagBalanced) => found,
         (_, Assignor::LagBalanced) => match &case.context.without_java {
-            Some(other) => found.adding(&format!("It needs Java. Other clients: {other}.")),
-            None => found.adding("It needs Java."),
+            Some(other) => found.adding(&format!("Clients other than Java: {other}.")),
+            None => found,
         },
-        _ if case.assignor() == Some(Assignor::CooperativeSticky) => {
-            found.adding("Stop all members first; rebalances will then pause all of them.")
-        }
-        (Client::Librdkafka, Assignor::CooperativeSticky) => {
-            found.adding("Stop all members first: librdkafka cannot mix it with other assignors.")
-        }
         (Client::Sarama, Assignor::CooperativeSticky) => found.adding("Older versions of sarama lack it."),
         (Client::Unknown, Assignor::CooperativeSticky) => found.adding("Not every client has it."),
         _ => found,
+    };
+    if value.contains(',') && to != Assignor::LagBalanced {
+        return found.adding("Keep the current assignor in the list until the last member has restarted.");
     }
+    found
 }
 
 pub(crate) const SKEWED_LAG: Remedy = Remedy {
@@ -47,7 +48,7 @@ pub(crate) const SKEWED_LAG: Remedy = Remedy {
     answers: TOO_SLOW,
     find: skewed_lag,
     #[cfg(test)]
-    docs: "The group is in trouble, and the recommended [option](#options) is another assignor or a plan, perhaps \
+    docs: "Members receive more than they read, and the recommended [option](#options) is another assignor or a plan, perhaps \
            with more members. Not while the effect of the last new members is unknown. \
            Figures: `assignor`, `moves`, `more_members`, `largest_lag`, `planned_largest_lag`, \
            `nearest_largest_lag` (under the best built-in assignor). Settings: `partition.assignment.strategy`, \
@@ -57,7 +58,7 @@ pub(crate) const SKEWED_LAG: Remedy = Remedy {
 fn skewed_lag(case: &Case<'_>) -> Option<Found> {
     let plan = case.plan.as_ref().filter(|plan| plan.gains && case.judgement.severity <= Severity::Warn)?;
     // An assignment that is being handed over only looks skewed.
-    if case.rebalances.ongoing.is_some() || case.has_unmeasured_scale_out() {
+    if case.cause()? != Cause::Overload || case.rebalances.ongoing.is_some() || case.has_unmeasured_scale_out() {
         return None;
     }
     let (now, then) = plan.largest;
@@ -68,20 +69,17 @@ fn skewed_lag(case: &Case<'_>) -> Option<Found> {
     };
     let (adds, moves) = (case.context.plan_adds, plural(plan.moves, "move"));
     let more = if adds > 0 { format!(" and add {}", plural(adds, "member")) } else { String::new() };
-    let text = if plan.assignor == Assignor::LagBalanced {
-        let flag = if adds > 0 { format!(" --members +{adds}") } else { String::new() };
-        format!(
-            "Apply the lag-balanced plan{more}: {effect}, {moves}. `lagtop plan{flag} --format properties` prints it."
-        )
+    let found = if plan.assignor == Assignor::LagBalanced {
+        Found::new(format!("Apply the lag-balanced plan with lagtop's Java assignor{more}: {effect}, {moves}."))
+            .command(plan_command(case.context.bootstrap.as_ref(), &case.context.group, adds))
     } else {
-        format!("Switch to the {} assignor{more}: {effect}, {moves}.", plan.assignor.kafka_name())
+        Found::new(format!("Switch to the {} assignor{more}: {effect}, {moves}.", plan.assignor.kafka_name()))
     };
-    let mut found = Found::new(text).figure("moves", plan.moves).figure("more_members", adds);
+    let mut found = found.figure("moves", plan.moves).figure("more_members", adds);
     if case.context.plan_is_approximate {
         found = found.adding("This is approximate: the client assigns differently than Java.");
     }
     let found = switching(case, found.figure("largest_lag", now).figure("planned_largest_lag", then), plan.assignor);
-    let found = unless_hot(case, unless_slowed(case, found));
     Some(match case.planner.nearest() {
         Some((.., lag)) => found.figure("nearest_largest_lag", lag),
         None => found,
@@ -122,12 +120,12 @@ fn eager_protocol(case: &Case<'_>) -> Option<Found> {
     let found = match cost.and_then(|cost| Some((cost.paused, cost.by(Assignor::CooperativeSticky)?))) {
         Some((paused, cooperative)) if paused <= cooperative => return None,
         Some((paused, cooperative)) => Found::new(format!(
-            "With the cooperative-sticky assignor, {cooperative} partitions would have paused in the last hour, not {paused}."
+            "Switch to the cooperative-sticky assignor: {cooperative} partitions would have paused in the last hour, not {paused}."
         ))
         .figure("paused", paused)
         .figure("cooperative_paused", cooperative),
         None => Found::new(format!(
-            "The cooperative-sticky assignor would pause only the partitions that move, not all {members} members."
+            "Switch to the cooperative-sticky assignor: it pauses only the partitions that move, not all {members} members."
         )),
     };
     let found = found.figure("rebalances", rebalances).figure("members", members);
@@ -166,11 +164,11 @@ fn small_topics(case: &Case<'_>) -> Option<Found> {
     let members = plural(idle, "member");
     let found = match better {
         Some(better) => {
-            let text = format!("The {better} assignor would also use the {members} that range leaves out.");
+            let text = format!("Switch to the {better} assignor, to use the {members} that range leaves out.");
             switching(case, Found::new(text), better)
         }
         None => Found::new(format!(
-            "kafka-go's balancers deal each topic by itself and leave {members} idle. Use one group per topic."
+            "Use one group per topic: kafka-go's balancers deal each topic by itself and leave {members} idle."
         )),
     };
     Some(found.figure("idle", idle).figure("members", case.members.len()).figure("partitions", case.partitions.len()))

@@ -1,12 +1,14 @@
 //! What remedies know besides the [`Situation`]: the client, the members' current settings, and the names that a
 //! command needs.
 
+use std::cell::OnceCell;
 use std::collections::BTreeSet;
 use std::ops::Deref;
 use std::sync::Arc;
 use std::time::Duration;
 
 use super::absences::Absence;
+use super::diagnosis::{Account, Cause};
 use super::frameworks::Framework;
 use super::{Found, Partition, Setting, Situation, longer_than};
 use crate::assign::client::Client;
@@ -38,6 +40,8 @@ pub(crate) struct Context {
     pub plan_adds: usize,
     /// The best change that needs no Java class, with its effect.
     pub without_java: Option<String>,
+    /// The option that only adds members: their number in all, and its drain time.
+    pub scaled: Option<(usize, Drain)>,
     pub slow_member: Option<SlowMember>,
     /// The drain time if the slow member stopped.
     pub drain_without_slow: Drain,
@@ -78,6 +82,8 @@ pub(crate) struct Backlog {
     /// The lowest throughput of its owner during this backlog, and of the owner before, in records per second.
     pub slowest: Option<f32>,
     pub slowest_before: Option<f32>,
+    /// How fast its owner reads its records, if they cost more than that owner's others.
+    pub costly_speed: Option<f64>,
 }
 
 impl Backlog {
@@ -109,6 +115,7 @@ pub(super) struct Case<'a> {
     pub framework: &'static Framework,
     /// Oldest first.
     pub absences: Vec<Absence<'a>>,
+    pub cause: OnceCell<Option<Cause>>,
 }
 
 impl<'a> Deref for Case<'a> {
@@ -120,6 +127,11 @@ impl<'a> Deref for Case<'a> {
 }
 
 impl Case<'_> {
+    /// Why the group is too slow.
+    pub(super) fn cause(&self) -> Option<Cause> {
+        *self.cause.get_or_init(|| Account::of(self).cause())
+    }
+
     /// The partitions with their backlogs.
     pub(super) fn backlogs(&self) -> impl Iterator<Item = (&super::Partition<'_>, &Backlog)> + Clone {
         self.partitions.iter().zip(&self.context.backlogs)
@@ -138,22 +150,10 @@ impl Case<'_> {
         self.owners(|_, backlog| backlog.is_unusual(self.context.time_lag))
     }
 
-    /// The member that falls behind while the others keep up.
-    pub(super) fn alone_behind(&self) -> Option<usize> {
-        let behind = self.falling_behind();
-        behind.first().copied().filter(|_| behind.len() == 1 && self.only_owner().is_none())
-    }
-
     /// The member that has all assigned partitions.
     pub(super) fn only_owner(&self) -> Option<usize> {
         let owners = self.owners(|_, _| true);
         owners.first().copied().filter(|_| owners.len() == 1)
-    }
-
-    /// The input that a member has kept up with before, if it now reads less than this share of it.
-    pub(super) fn former_rate(&self, member: usize, share: f64) -> Option<f64> {
-        let (now, before) = (self.members.get(member)?.capacity?, (*self.context.kept_up_with.get(member)?)?);
-        (now < share * before).then_some(before)
     }
 
     pub(super) fn is_behind(&self) -> bool {
@@ -186,14 +186,9 @@ impl Case<'_> {
 
     /// Whether members were just added, and no commits show yet what they read. All capacities are from before.
     pub(super) fn has_unmeasured_scale_out(&self) -> bool {
-        let is_unmeasured = |it: &Change| it.members.1 > it.members.0 && it.after.is_none();
+        let is_unmeasured = |it: &Change| self.owners_added(it).is_some() && it.after.is_none();
         let last = self.context.changes.last().filter(|it| self.now.since(it.ended) < LONGEST_CYCLE);
         last.is_some_and(is_unmeasured) || self.scale_out().is_some_and(is_unmeasured)
-    }
-
-    /// Whether a single member was replaced during the open incident, and the group reads no more since.
-    pub(super) fn has_replaced_in_vain(&self) -> bool {
-        self.tried().any(|change| change.replaced == 1 && !change.has_helped())
     }
 
     /// A member by its name, with its host unless the name says it.
@@ -261,9 +256,7 @@ impl Case<'_> {
     /// A command line for one of Apache's tools, quoted for a POSIX shell. `None` without a broker's address, and if a
     /// name has characters that cannot be printed as they are.
     pub(super) fn command(&self, tool: &str, arguments: &[&str]) -> Option<String> {
-        let head = [tool, "--bootstrap-server", self.context.bootstrap.as_ref()?.raw()];
-        let line = shlex::try_join(head.iter().chain(arguments).copied()).ok()?;
-        (crate::model::name::safe(&line) == line).then_some(line)
+        command_line(&[&[tool, "--bootstrap-server", self.context.bootstrap.as_ref()?.raw()], arguments].concat())
     }
 
     /// A `kafka-consumer-groups.sh` command for this group.
@@ -271,4 +264,19 @@ impl Case<'_> {
         let arguments = [&["--group", self.context.group.raw()], arguments].concat();
         self.command("kafka-consumer-groups.sh", &arguments).filter(|_| self.kind.is_consumer())
     }
+}
+
+/// `None` if a word has characters that cannot be printed as they are.
+fn command_line(words: &[&str]) -> Option<String> {
+    shlex::try_join(words.iter().copied()).ok().filter(|line| crate::model::name::safe(line) == *line)
+}
+
+/// The command that prints a group's lag-balanced plan as consumer settings.
+pub(crate) fn plan_command(bootstrap: Option<&Name>, group: &Name, more_members: usize) -> Option<String> {
+    let (group, more) = (group.raw(), format!("+{more_members}"));
+    let mut words = vec!["lagtop", "plan"];
+    words.extend(bootstrap.into_iter().flat_map(|address| ["-b", address.raw()]));
+    words.extend(["-g", group]);
+    words.extend(["--members", &more].into_iter().filter(|_| more_members > 0));
+    command_line(&[&words[..], &["--format", "properties"]].concat())
 }

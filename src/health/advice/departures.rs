@@ -21,6 +21,8 @@ const BRIDGED: Duration = RETURN_WINDOW;
 const LONGEST_SESSION: Duration = Duration::from_secs(60);
 /// A series of evictions goes on for at least this long after the last one.
 const SHORTEST_CALM: Duration = Duration::from_secs(90);
+/// A client that loses its session this often in an hour keeps crashing.
+const CRASHES: usize = 3;
 
 fn names(gone: &DepartedMember) -> [&Name; 2] {
     [&gone.who.client_id, &gone.who.host]
@@ -61,7 +63,8 @@ pub(crate) const SLOW_POLL: Remedy = Remedy {
     #[cfg(test)]
     docs: "Members exceeded their poll interval in the last hour. While that goes on, it silences advice on \
            records, commits and capacity. It is not given for one departure that also fits a crash, or after a \
-           series has paused for three times its longest gap. A KIP-848 group gets time for two batches. Figures: \
+           series has paused for three times its longest gap. A KIP-848 group gets time for two batches. If all \
+           members went at once, they were blocked, and no setting is advised. Figures: \
            `removed`, `longest_ms`, `limit_ms`. Settings: `max.poll.interval.ms`, `max.poll.records`.",
 };
 
@@ -86,7 +89,18 @@ fn slow_poll(case: &Case<'_>) -> Option<Found> {
     let (name, who) =
         (dialect.poll_interval, format!("{}{}", member_name(case, gone), and_more(distinct(&removed) - 1)));
     let less = dialect.poll_records.map_or_else(|| "do less work per poll".to_owned(), |name| format!("lower {name}"));
-    let found = if let Some(limit) = limit {
+    // Batches do not grow too large for all members at the same moment.
+    let is_outage = distinct(&removed) > 1
+        && removed.iter().all(|it| it.left.since(removed[0].left) <= SHORTEST_CALM)
+        && case
+            .rebalances
+            .list
+            .iter()
+            .any(|it| it.emptied && removed.iter().any(|gone| gone.rebalance.began == it.began));
+    let found = if is_outage {
+        let why = format!("All members were blocked at once for up to {}, and were evicted", duration(busy));
+        Found::because(why, "Check what they waited for: a database or an API").figure("longest_ms", busy)
+    } else if let Some(limit) = limit {
         let (to, now, took) = (duration(value), duration(limit), duration(busy));
         Found::new(format!(
             "Raise {name} to {to} (now {now}), or {less}: {who} probably took up to {took} between two polls."
@@ -111,7 +125,7 @@ fn slow_poll(case: &Case<'_>) -> Option<Found> {
         .setting(Setting::named(name))
     };
     let mut found = found.naming(names(gone)).figure("removed", removed.len()).silencing(CHURN);
-    found.settings.extend(dialect.poll_records.map(Setting::named));
+    found.settings.extend(dialect.poll_records.filter(|_| !is_outage).map(Setting::named));
     Some(if removed.len() > 1 && calm <= SHORTEST_CALM.max(3 * busy) {
         // An evicted member cannot commit, so its partitions look stuck and its rates mean nothing.
         found.silencing(CAPACITY).silencing(&[
@@ -155,7 +169,8 @@ pub(crate) const SESSION_TIMEOUT: Remedy = Remedy {
     find: session_timeout,
     #[cfg(test)]
     docs: "Members lost their session in the last hour, and were back within 5 min. Until a session ends, its \
-           partitions are not read. Figures: `expired`, `longest_ms`, `session_ms`. Settings: `session.timeout.ms` \
+           partitions are not read. A client that lost it three times keeps crashing, and gets no setting. \
+           Figures: `expired`, `longest_ms`, `session_ms`. Settings: `session.timeout.ms` \
            and `group.instance.id`, and for librdkafka `max.poll.interval.ms`. Other protocols have \
            `consumer.session.timeout.ms`, `share.session.timeout.ms` or `streams.session.timeout.ms`, which need \
            more than 1 min in `group.consumer.max.session.timeout.ms`, `group.share.max.session.timeout.ms` or \
@@ -166,26 +181,29 @@ fn session_timeout(case: &Case<'_>) -> Option<Found> {
     let mut expired = bridgeable(case, DepartureCause::Crashed);
     expired.retain(|(gone, _)| !was_raised(gone.why.session_timeout, case.context.session_timeout));
     let (gone, absence) = expired.iter().copied().max_by_key(|(_, absence)| *absence)?;
+    let losses = |gone: &DepartedMember| expired.iter().filter(|(other, _)| names(other) == names(gone)).count();
+    let is_named = |gone: &&DepartedMember| !Client::is_default_id(gone.who.client_id.raw());
+    if let Some(gone) = expired.iter().map(|(gone, _)| *gone).filter(is_named).find(|gone| losses(gone) >= CRASHES) {
+        let who = member_name(case, gone);
+        let why = format!("{who} lost its session {} times in the last hour", losses(gone));
+        let found = Found::because(why, format!("Check the log of {who} for crashes, memory limits or long pauses"));
+        return Some(found.naming(names(gone)).figure("expired", expired.len()));
+    }
     let (session, (name, _)) = (gone.why.session_timeout?, session_setting(case)?);
     let (value, client) = (longer_than(absence), case.context.client);
     // Share and streams groups have no static members.
     let dynamic = gone.who.instance_id.is_none() && case.kind.is_consumer();
-    let instance_id = client.dialect().instance_id.filter(|_| dynamic);
+    let instance_id = client.dialect().instance_id.filter(|_| dynamic && !case.framework.hides_failures);
     let caveat = match instance_id {
-        Some(instance_id) => format!(" A restarted member also needs a {instance_id}."),
-        None if client == Client::KafkaJs => " kafkajs sends no heartbeat while a handler runs.".to_owned(),
-        None if dynamic => " This does not help a member that restarted.".to_owned(),
-        None => String::new(),
+        Some(instance_id) => Some(format!("A restarted member also needs a {instance_id} of its own.")),
+        None if client == Client::KafkaJs => Some("kafkajs sends no heartbeat while a handler runs.".to_owned()),
+        None => dynamic.then(|| "This does not help a member that restarted.".to_owned()),
     };
-    let text = format!(
-        "With {name} at {} (now {}), {}{} would have stayed in the group: back after {}.{caveat}",
-        duration(value),
-        duration(session),
-        member_name(case, gone),
-        and_more(expired.len() - 1),
-        duration(absence),
-    );
-    let found = Found::new(text).naming(names(gone)).figure("expired", expired.len());
+    let (who, more) = (member_name(case, gone), and_more(expired.len() - 1));
+    let (to, now, back) = (duration(value), duration(session), duration(absence));
+    let found = Found::new(format!("Raise {name} to {to} (now {now}): {who}{more} came back after {back}."));
+    let found = caveat.iter().fold(found, |found, caveat| found.adding(caveat));
+    let found = found.naming(names(gone)).figure("expired", expired.len());
     let mut found =
         longer_session(case, found.figure("longest_ms", absence).figure("session_ms", session), gone, value)?;
     found.settings.extend(instance_id.map(Setting::named));
@@ -254,8 +272,11 @@ fn restarts(case: &Case<'_>) -> Option<Found> {
     let (value, (name, _)) = (longer_than(absence), session_setting(case)?);
     // The session timeout that they have may be long enough.
     let longer = gone.why.session_timeout.is_none_or(|session| session < value) && !value.is_zero();
-    let and = if longer { format!(" and {name} of at least {}", duration(value)) } else { String::new() };
-    let text = format!("With a {instance_id}{and}, {} restarts would have caused no rebalance.", restarted.len());
+    let and = if longer { format!(", and {name} of at least {}", duration(value)) } else { String::new() };
+    let text = format!(
+        "Give each member a {instance_id} of its own{and}: {} restarts would have caused no rebalance.",
+        restarted.len()
+    );
     let found = Found::new(text).figure("restarts", restarted.len()).figure("longest_ms", absence);
     let found = found.setting(Setting::named(instance_id));
     if longer { longer_session(case, found, gone, value) } else { Some(found) }

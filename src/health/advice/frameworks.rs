@@ -21,7 +21,8 @@ pub(super) struct Framework {
     status: Option<(&'static str, &'static str)>,
     /// Why it is behind on purpose.
     pub waits: Option<&'static str>,
-    /// A member that fails leaves the group as if it were shut down.
+    /// A member that fails leaves the group as if it were shut down. All members share one configuration, so none can
+    /// have an instance id.
     pub hides_failures: bool,
     /// A member without partitions may keep a standby of another's state. Only the streams protocol shows that.
     pub has_standbys: bool,
@@ -48,7 +49,7 @@ static FRAMEWORKS: &[Framework] = &[
         pattern: "^client connector-consumer-|^group connect-",
         member_count: Some("tasks.max"),
         settings: prefixed!("consumer.override.": "max.poll.interval.ms", "max.poll.records", "session.timeout.ms",
-            "partition.assignment.strategy", "auto.offset.reset", "group.instance.id"),
+            "partition.assignment.strategy", "auto.offset.reset"),
         status: Some(("connect-", "the connector's status (GET /connectors/NAME/status)")),
         hides_failures: true,
         ..PLAIN
@@ -61,11 +62,7 @@ static FRAMEWORKS: &[Framework] = &[
         ..PLAIN
     },
     // Spring for Apache Kafka
-    Framework {
-        pattern: r"^topic .*(-retry(-[0-9]+)?|-dlt|\.DLT)$",
-        waits: Some("A retry or dead-letter topic waits on purpose"),
-        ..PLAIN
-    },
+    Framework { pattern: "^topic .*-retry(-[0-9]+)?$", waits: Some("A retry topic waits on purpose"), ..PLAIN },
     // A target group of MirrorMaker 2
     Framework {
         pattern: "^standalone$",
@@ -104,7 +101,7 @@ impl Framework {
         for setting in &mut found.settings {
             let Some((usual, own)) = self.settings.iter().find(|(usual, _)| *usual == setting.name) else { continue };
             setting.name = own;
-            for text in found.brief.iter_mut().map(|(_, action)| action).chain([&mut found.text]) {
+            for text in [&mut found.action, &mut found.text] {
                 *text = text.replace(usual, own);
             }
         }

@@ -1,5 +1,6 @@
 //! Members that should not be in the group: too many, or those of another application.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use super::{CONSUMER_GROUPS, Case, Evidence, Found, Remedy, Setting};
@@ -8,7 +9,7 @@ use crate::health::rebalances::GroupEventKind;
 use crate::health::tuning::LEAST_PATIENCE;
 use crate::health::verdict::rules;
 use crate::model::GroupKind;
-use crate::model::figures::{duration, plural};
+use crate::model::figures::{capital, duration, plural};
 
 /// Commits that move back this often within this time have two writers.
 const TWO_WRITERS: (usize, Duration) = (3, Duration::from_secs(600));
@@ -37,10 +38,16 @@ fn surplus_members(case: &Case<'_>) -> Option<Found> {
         _ => None,
     })?;
     let surplus = members.checked_sub(most).filter(|surplus| *surplus > 0)?;
-    let (are, them) = if surplus == 1 { ("is", "it") } else { ("are", "them") };
-    let fewer =
-        case.framework.member_count.map_or_else(|| format!("stop {them}"), |setting| format!("lower {setting}"));
-    let text = format!("{surplus} of {members} members {are} surplus: {fewer}, or add {}.", plural(surplus, thing));
+    let are = if surplus == 1 { "is" } else { "are" };
+    let fewer = case
+        .framework
+        .member_count
+        .map_or_else(|| format!("stop {}", plural(surplus, "member")), |setting| format!("lower {setting}"));
+    let text = format!(
+        "{}, or add {}: {surplus} of {members} members {are} surplus.",
+        capital(&fewer),
+        plural(surplus, thing)
+    );
     let found = Found::new(text).figure("surplus", surplus).figure("members", members).figure("most", most);
     Some(found.setting(Setting::at_least("partitions", &members).now(Some(most))))
 }
@@ -52,17 +59,25 @@ pub(crate) const SHARED_GROUP_ID: Remedy = Remedy {
     answers: &[&rules::NO_OWNER, &rules::NOT_SUBSCRIBED, &rules::REWOUND, &rules::STORM],
     find: shared_group_id,
     #[cfg(test)]
-    docs: "Two members subscribe to no common topic, or commits moved back three times in 10 min, away from any \
+    docs: "Two members subscribe to no common topic, and run on different hosts or leave partitions without an owner: one \
+           application may have a listener for each topic. Or commits moved back three times in 10 min, away from any \
            rebalance. Figures: `topic`, `other_topic`, `rewinds`.",
 };
 
 fn shared_group_id(case: &Case<'_>) -> Option<Found> {
-    let action = "Give each application its own group id".to_owned();
+    let action = "Give each application its own group id";
     let mut subscriptions = case.context.subscriptions.iter().flatten().filter(|_| case.kind.is_consumer());
     let first = subscriptions.find(|topics| !topics.is_empty());
     let other =
         first.and_then(|first| subscriptions.find(|it| !it.is_empty() && !it.iter().any(|it| first.contains(it))));
-    if let Some((first, other)) = first.zip(other) {
+    let hosts = |topics| {
+        let members = case.context.subscriptions.iter().zip(&case.context.identities);
+        members.filter(|(own, _)| own.as_ref() == Some(topics)).map(|(_, who)| &who.host).collect::<BTreeSet<_>>()
+    };
+    let leaves_partitions = case.finding(&rules::NO_OWNER).is_some();
+    if let Some((first, other)) =
+        first.zip(other).filter(|(a, b)| leaves_partitions || hosts(*a).is_disjoint(&hosts(*b)))
+    {
         let (topic, other) = (&first[0], &other[0]);
         let why = format!("Some members subscribe to {topic}, others to {other}: probably two applications");
         return Some(
@@ -77,7 +92,8 @@ fn shared_group_id(case: &Case<'_>) -> Option<Found> {
     let events = case.rebalances.side.iter().filter(|it| case.now.since(it.wall) <= TWO_WRITERS.1);
     let rewinds = events.filter(|it| matches!(it.what, GroupEventKind::CommitsBack { .. }) && is_calm(it.wall)).count();
     let why = format!("Commits moved back {rewinds} times in {}: probably two writers", duration(TWO_WRITERS.1));
-    let action = format!("{action}. If there is only one, it commits out of order");
     let is_trouble = case.finding(&rules::REWOUND).is_some();
-    (rewinds >= TWO_WRITERS.0 && is_trouble).then(|| Found::because(why, action).figure("rewinds", rewinds))
+    (rewinds >= TWO_WRITERS.0 && is_trouble).then(|| {
+        Found::because(why, action).adding("If there is only one, it commits out of order.").figure("rewinds", rewinds)
+    })
 }

@@ -2,12 +2,14 @@
 //!
 //! [`REMEDIES`] is the table. The other files have one family of remedies each: the rules that a remedy answers, when it
 //! is given, what it says, and its section of the manual. To add one, declare it there and name it in the table.
+//! Why a group is too slow is decided once, in `diagnosis`.
 
 mod absences;
 mod assignment;
 mod capacity;
 mod context;
 mod departures;
+mod diagnosis;
 mod frameworks;
 mod members;
 mod offsets;
@@ -19,7 +21,9 @@ mod stopped;
 #[cfg(test)]
 mod tests;
 mod unexplained;
+mod waiting;
 
+use std::cell::OnceCell;
 use std::time::Duration;
 
 use crate::assign::client::Client;
@@ -30,19 +34,20 @@ use crate::model::{Name, millis};
 use assignment::EAGER_PROTOCOL;
 pub(crate) use assignment::{SKEWED_LAG, SMALL_TOPICS};
 pub(crate) use capacity::MORE_MEMBERS;
-use capacity::{AWAIT_EFFECT, SHARED_LIMIT, SLOW_DEPLOYMENT, WAITS_ON_PURPOSE};
 use context::Case;
-pub(crate) use context::{Backlog, Context, SlowMember};
+pub(crate) use context::{Backlog, Context, SlowMember, plan_command};
 use departures::{RESTARTS, SESSION_TIMEOUT, SLOW_POLL};
 use members::{SHARED_GROUP_ID, SURPLUS_MEMBERS};
 use offsets::{COMMITS_NOTHING, FIRST_COMMIT, LEFT_BEHIND, NOT_SUBSCRIBED, PAST_END, SKIPPED_RECORDS, STUCK_RECORD};
 use partitions::{HOT_PARTITION, NO_LEADER, OPEN_TRANSACTION, RETENTION};
 pub(crate) use shared::SHARED_CAUSE;
 pub use situation::{Limit, Member, Needed, Partition, Plan, Planner, Retention, Situation};
-use slowness::{COSTLY_RECORDS, SLOW_MEMBER};
+use slowness::{COSTLY_RECORDS, SHARED_LIMIT, SLOW_DEPLOYMENT, SLOW_MEMBER};
 use stopped::{FETCH_QUOTA, NO_CONSUMERS, SILENT_MEMBERS};
 use unexplained::WHERE_TO_LOOK;
 pub(crate) use unexplained::place_to_look;
+pub(crate) use waiting::DRAINING;
+use waiting::{AWAIT_EFFECT, HANDOVER, WAITS_ON_PURPOSE};
 
 /// A kind of advice.
 #[derive(Debug)]
@@ -88,6 +93,7 @@ const TOO_SLOW: &[&Rule] = &[
 /// Remedies that assume that members work at full speed.
 const CAPACITY: &[Remedy] = &[
     WAITS_ON_PURPOSE,
+    DRAINING,
     AWAIT_EFFECT,
     SLOW_DEPLOYMENT,
     SHARED_LIMIT,
@@ -107,6 +113,7 @@ pub const REMEDIES: &[Remedy] = &[
     RETENTION,
     SKIPPED_RECORDS,
     SLOW_POLL,
+    HANDOVER,
     FETCH_QUOTA,
     STUCK_RECORD,
     PAST_END,
@@ -116,6 +123,7 @@ pub const REMEDIES: &[Remedy] = &[
     NO_CONSUMERS,
     LEFT_BEHIND,
     WAITS_ON_PURPOSE,
+    DRAINING,
     AWAIT_EFFECT,
     SLOW_DEPLOYMENT,
     SHARED_LIMIT,
@@ -152,8 +160,9 @@ pub struct Advice {
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Found {
     text: String,
-    /// The cause and the action apart, for the summary of a group.
-    brief: Option<(String, String)>,
+    /// The parts of the text that are Why and Do in the summary of a group. The action is one sentence.
+    why: Option<String>,
+    action: String,
     /// The names in the text. A screen may shorten them.
     names: Vec<Name>,
     pub figures: Vec<(&'static str, Figure)>,
@@ -198,7 +207,8 @@ pub fn advise(situation: &Situation<'_>) -> Vec<Advice> {
 /// its verdict is primary.
 pub(crate) fn advise_in(situation: &Situation<'_>, context: &Context) -> Vec<Advice> {
     let framework = frameworks::of(situation, context);
-    let case = Case { situation, context, framework, absences: absences::of(situation, context.client) };
+    let absences = absences::of(situation, context.client);
+    let case = Case { situation, context, framework, absences, cause: OnceCell::new() };
     let (watched, judgement) = (situation.is_watched(), situation.judgement);
     let needs_answer = judgement.severity <= Severity::Warn || judgement.verdict == Verdict::CatchingUp;
     let (reason, mut given) = (situation.reason().filter(|_| needs_answer), Vec::<Advice>::new());
@@ -222,7 +232,7 @@ pub(crate) fn advise_in(situation: &Situation<'_>, context: &Context) -> Vec<Adv
 }
 
 impl Advice {
-    /// A command of Apache's tools that carries the advice out, quoted for a POSIX shell. lagtop never runs it.
+    /// A command that carries the advice out, quoted for a POSIX shell. lagtop never runs it.
     pub fn command(&self) -> Option<&str> {
         self.found.command.as_deref()
     }
@@ -243,7 +253,12 @@ impl Advice {
 
     /// Whether it names a cause that no change of members or assignor cures.
     pub(crate) fn rules_out_scaling(&self) -> bool {
-        !self.is(&SLOW_MEMBER) && self.found.silences.contains(&MORE_MEMBERS.name)
+        self.found.silences.contains(&MORE_MEMBERS.name)
+    }
+
+    /// Whether its cause is the one of the backlog, and stays under any other assignment.
+    pub(crate) fn rules_out_plans(&self) -> bool {
+        [HOT_PARTITION, SHARED_LIMIT, COSTLY_RECORDS, SLOW_DEPLOYMENT].iter().any(|remedy| self.is(remedy))
     }
 
     /// The advice in a sentence or two.
@@ -256,10 +271,10 @@ impl Advice {
         self.found.shorten(&self.found.text, &short)
     }
 
-    /// The cause of the group's trouble and the action that removes it, if the advice names both.
-    pub(crate) fn brief(&self, short: impl Fn(&Name) -> String) -> Option<(String, String)> {
-        let (cause, action) = self.found.brief.as_ref()?;
-        Some((self.found.shorten(cause, &short), self.found.shorten(action, &short)))
+    /// The cause of the group's trouble, if the advice names it, and the action that removes it.
+    pub(crate) fn brief(&self, short: impl Fn(&Name) -> String) -> (Option<String>, String) {
+        let shorten = |text: &String| self.found.shorten(text, &short);
+        (self.found.why.as_ref().map(shorten), shorten(&self.found.action))
     }
 
     /// Whether it is about something other than what is wrong now.
@@ -273,22 +288,26 @@ impl Found {
         self.names.iter().fold(text.to_owned(), |text, name| text.replace(&*name.safe(), &short(name)))
     }
 
-    fn brief(self, cause: String, action: String) -> Self {
-        Self { brief: Some((cause, action)), ..self }
+    /// Sets Why and Do, where they are not whole sentences of the text.
+    fn brief(self, why: String, action: String) -> Self {
+        Self { why: Some(why), action, ..self }
     }
 
-    fn new(text: String) -> Self {
-        Self { text, ..Self::default() }
+    /// A finding that is told as its action.
+    fn new(action: impl Into<String>) -> Self {
+        let action = action.into();
+        Self { text: action.clone(), action, ..Self::default() }
     }
 
-    /// Appends a sentence.
+    /// Appends a sentence for the details page.
     fn adding(self, sentence: &str) -> Self {
         Self { text: format!("{} {sentence}", self.text), ..self }
     }
 
     /// A finding that is told as its cause and its action.
-    fn because(cause: String, action: String) -> Self {
-        Self::new(format!("{cause}. {action}.")).brief(cause, action)
+    fn because(why: String, action: impl Into<String>) -> Self {
+        let action = action.into();
+        Self::new(format!("{why}. {action}.")).brief(why, action)
     }
 
     /// Names the other cause that fits the offsets. The text says how to tell them apart.

@@ -85,9 +85,13 @@ fn stuck_record(case: &Case<'_>) -> Option<Found> {
     let next = offset.saturating_add(1).to_string();
     let found = found
         .adding(&format!("Only if the log blames that record, stop the group and skip it with a reset to {next}."));
-    let who = if crashes.is_some() { capital(&who) } else { who };
-    let action = format!("Check {log}. Only if it blames that record, stop the group and reset to {next}");
-    let found = found.brief(format!("{who} offset {offset} of {name}"), action);
+    let (who, found, otherwise) = if crashes.is_some() {
+        (capital(&who), found, "")
+    } else {
+        (who, found.adding("If it shows no error, restart that member."), "; if it shows no error, restart the member")
+    };
+    let found =
+        found.brief(format!("{who} offset {offset} of {name}"), format!("Search {log} for offset {offset}{otherwise}"));
     Some(found.command(reset_command(case, partition, &["--to-offset", &next])))
 }
 
@@ -124,7 +128,8 @@ fn left_behind(case: &Case<'_>) -> Option<Found> {
     let is_suspect = backlog.exists && has_time && lead.min(backlog.silent) > time_lag;
     let name = (is_suspect && is_trouble).then(|| partition.name())?;
     let why = format!("{name} has not moved for {}, while its owner keeps up elsewhere", duration(backlog.silent));
-    let action = format!("Look for offset {offset} in {}: a record is stuck, or they are slow", case.log("its log"));
+    let action =
+        format!("Search {} for offset {offset}: a record is stuck, or the records are slow", case.log("its log"));
     let found = Found::because(why, action).either(&STUCK_RECORD, &COSTLY_RECORDS).naming([&partition.topic]);
     Some(found.figure("topic", &partition.topic).figure("partition", partition.number).figure("offset", offset))
 }
@@ -150,7 +155,7 @@ fn past_end(case: &Case<'_>) -> Option<Found> {
     let held = held(partition)?;
     let name = partition.name();
     let text = match held {
-        0 => format!("Reset the offset of {name}. Its log is empty, so nothing is lost."),
+        0 => format!("Reset the offset of {name}: its log is empty, so nothing is lost."),
         held => format!(
             "Reset the offset of {name}: --to-earliest reads {} records again, --to-latest skips them.",
             count(held)
@@ -216,7 +221,7 @@ fn first_commit(case: &Case<'_>) -> Option<Found> {
     let records: u128 = waiting.iter().filter_map(|partition| held(partition)).sum();
     let reset = case.context.client.dialect().offset_reset;
     let text = format!(
-        "{reset} decides where the consumer of {}{} starts: latest skips {} records, earliest reads them.",
+        "Check {reset}: {}{} has no commit, so latest skips {} records, and earliest reads them.",
         first.name(),
         and_more(waiting.len() - 1),
         count(records),
@@ -238,12 +243,10 @@ pub(crate) const NOT_SUBSCRIBED: Remedy = Remedy {
 
 fn not_subscribed(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) = case.finding(&rules::ABANDONED)?;
-    let text = format!(
-        "If the group no longer needs {}, delete its offsets there. The group then forgets its progress.",
-        partition.topic
-    );
+    let text = format!("Delete its offsets in {}, if the group no longer needs that topic.", partition.topic);
     let command = case.group_command(&["--delete-offsets", "--topic", partition.topic.raw()]);
-    Some(Found::new(text).naming([&partition.topic]).figure("partitions", finding.count).command(command))
+    let found = Found::new(text).adding("The group then forgets its progress.");
+    Some(found.naming([&partition.topic]).figure("partitions", finding.count).command(command))
 }
 
 pub(crate) const SKIPPED_RECORDS: Remedy = Remedy {
@@ -262,13 +265,14 @@ fn skipped_records(case: &Case<'_>) -> Option<Found> {
     let Reason::Position(Position::Skipped { records, cause, .. }) = finding.reason else { return None };
     let again = "If they matter, stop the group and reset its offsets to before them.";
     let found = match cause {
-        SkipCause::Retention => Found::new(
-            "Tell the owners of the data: only its producers can send it again. Raise retention.ms.".to_owned(),
-        )
-        .setting(Setting::named("retention.ms"))
-        .setting(Setting::named(case.context.client.dialect().offset_reset)),
-        SkipCause::Reset => Found::new(format!("Find out who skipped these records. {again}")),
-        SkipCause::Leap => Found::new(format!("Check {} for a seek or dropped records. {again}", case.log("its log"))),
+        SkipCause::Retention => Found::new("Tell the owners of the data: only its producers can send it again.")
+            .adding("Raise retention.ms.")
+            .setting(Setting::named("retention.ms"))
+            .setting(Setting::named(case.context.client.dialect().offset_reset)),
+        SkipCause::Reset => Found::new("Find out who skipped these records.").adding(again),
+        SkipCause::Leap => {
+            Found::new(format!("Check {} for a seek or dropped records.", case.log("its log"))).adding(again)
+        }
     };
     Some(found.figure("topic", &partition.topic).figure("partition", partition.number).figure("records", records.count))
 }

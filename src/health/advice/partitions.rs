@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use super::capacity::unless_slowed;
+use super::diagnosis::Cause;
 use super::{
     CAPACITY, CONSUMER_GROUPS, Case, Evidence, Found, Limit, Partition, Remedy, Retention, SILENT_MEMBERS, Setting,
     TOO_SLOW, longer_than, rate,
@@ -12,12 +12,6 @@ use crate::health::verdict::rules;
 use crate::health::{Drain, Severity};
 use crate::model::figures::{count, duration};
 
-/// A hot partition receives this many times the mean of the group's other partitions.
-const HOT: f64 = 1.5;
-/// It also has at least this share of the lag.
-const HOT_LAG_SHARE: f64 = 0.2;
-/// The share of a member's capacity from which a daily peak makes a partition hot.
-const NEARLY_HOT: f64 = 0.7;
 /// The default of the broker's `transaction.max.timeout.ms`. A transaction that is open for longer hangs.
 const LONGEST_TRANSACTION: Duration = Duration::from_secs(900);
 
@@ -28,17 +22,14 @@ pub(crate) const NO_LEADER: Remedy = Remedy {
     answers: &[&rules::NO_LEADER],
     find: no_leader,
     #[cfg(test)]
-    docs: "A partition has no leader. Figures: `partitions`. Settings: `unclean.leader.election.enable`.",
+    docs: "A partition has no leader. Figures: `partitions`.",
 };
 
 fn no_leader(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) = case.finding(&rules::NO_LEADER)?;
-    let name = partition.name();
-    let text = format!(
-        "Bring back a broker with an in-sync replica of {name}. An unclean leader election would lose records."
-    );
-    let found = Found::new(text).naming([&partition.topic]).figure("partitions", finding.count);
-    Some(found.setting(Setting::is("unclean.leader.election.enable", &true)))
+    let found = Found::new(format!("Bring back a broker with an in-sync replica of {}.", partition.name()));
+    let found = found.adding("An unclean leader election would lose records.");
+    Some(found.naming([&partition.topic]).figure("partitions", finding.count))
 }
 
 pub(crate) const HOT_PARTITION: Remedy = Remedy {
@@ -48,68 +39,21 @@ pub(crate) const HOT_PARTITION: Remedy = Remedy {
     answers: TOO_SLOW,
     find: hot_partition,
     #[cfg(test)]
-    docs: "One partition has at least a fifth of the lag, and receives more than its consumer's capacity and 1.5 \
+    docs: "One partition has at least a fifth of the lag, and receives more than any member reads and 1.5 \
            times the mean of the others. No assignment and no number of members helps. Figures: `topic`, \
            `partition`, `share_of_lag`, `written`, `capacity`, `spread_over` (the partitions that its keys need).",
 };
 
 fn hot_partition(case: &Case<'_>) -> Option<Found> {
-    let totals = case.totals;
-    if case.judgement.severity > Severity::Warn || totals.lag == 0 || totals.at_least() || totals.at_most() {
-        return None;
-    }
-    // If the consumer could keep up with a partition alone, another assignment may help.
-    let overloaded = case.partitions.iter().filter_map(|partition| {
-        let (written, capacity) = (partition.written?, case.members.get(partition.owner?)?.capacity?);
-        (written > capacity && capacity > 0.0).then_some((partition, written, capacity))
-    });
-    let (hot, written, capacity) = overloaded.max_by_key(|(partition, ..)| partition.lag.readable())?;
-    let share = hot.lag.readable()? as f64 / totals.lag as f64;
-    if share < HOT_LAG_SHARE || !stands_out(case)(written) {
-        return None;
-    }
-    let spread = (written / (capacity * super::USABLE_CAPACITY)).ceil() as usize;
-    let name = hot.name();
-    let text = format!(
-        "No assignment helps: {name} has {:.0} % of the lag and receives {}; its consumer reads {}. Spread its keys \
-         over {spread} partitions.",
-        share * 100.0,
-        rate(written),
-        rate(capacity),
-    );
-    let why = format!("Hot partition: {name} receives {}; its consumer reads {}", rate(written), rate(capacity));
-    let action = format!("Spread its keys over {spread} partitions. No assignment helps");
-    let found =
-        unless_slowed(case, Found::new(text).brief(why, action)).naming([&hot.topic]).figure("topic", &hot.topic);
+    let Cause::HotPartition { partition, input, speed } = case.cause()? else { return None };
+    let hot = &case.partitions[partition];
+    let share = hot.lag.readable()? as f64 / case.totals.lag as f64;
+    let spread = (input / (speed * super::USABLE_CAPACITY)).ceil() as usize;
+    let why = format!("Hot partition: {} receives {}, and a member reads {}", hot.name(), rate(input), rate(speed));
+    let action = format!("Spread its keys over {spread} partitions: no assignment helps");
+    let found = Found::because(why, action).naming([&hot.topic]).figure("topic", &hot.topic);
     let found = found.figure("partition", hot.number).figure("share_of_lag", share).silencing(CAPACITY);
-    Some(found.figure("written", written).figure("capacity", capacity).figure("spread_over", spread))
-}
-
-/// The test whether a partition with some input receives much more than the others.
-fn stands_out(case: &Case<'_>) -> impl Fn(f64) -> bool + use<> {
-    let total: f64 = case.partitions.iter().filter_map(|partition| partition.written).sum();
-    let others = case.partitions.len().saturating_sub(1) as f64;
-    move |written| written * others > HOT * (total - written)
-}
-
-/// Adds the limit of any other assignment: a partition that takes most of a member by itself.
-pub(super) fn unless_hot(case: &Case<'_>, found: Found) -> Found {
-    let stands_out = stands_out(case);
-    let loads = case.partitions.iter().filter_map(|partition| {
-        let (written, capacity) = (partition.written?, case.members.get(partition.owner?)?.capacity?);
-        (capacity > 0.0 && stands_out(written)).then(|| (partition, written / capacity))
-    });
-    match loads.max_by(|a, b| a.1.total_cmp(&b.1)).filter(|(_, load)| *load > NEARLY_HOT) {
-        Some((hot, load)) => {
-            let limit = format!(
-                "{} alone takes {:.0} % of a member: if that grows, spread its keys.",
-                hot.name(),
-                100.0 * load
-            );
-            found.adding(&limit).naming([&hot.topic]).or_else(&HOT_PARTITION)
-        }
-        None => found,
-    }
+    Some(found.figure("written", input).figure("capacity", speed).figure("spread_over", spread))
 }
 
 pub(crate) const RETENTION: Remedy = Remedy {
@@ -138,23 +82,23 @@ fn retention(case: &Case<'_>) -> Option<Found> {
         let left = partition.commit.zip(partition.start).map_or(0, |(commit, start)| commit.saturating_sub(start));
         consumed + left.max(0) as f64 / time.as_secs_f64().max(1.0)
     });
-    let text = match (time, needed) {
-        (Some(time), Some(needed)) => {
-            let first = if limits.is_empty() {
-                "No retention limit is set, so a program deletes records (DeleteRecords). Stop it".to_owned()
-            } else {
-                format!("Raise {raised}")
-            };
-            let (needed, consumed, time) = (rate(needed), rate(consumed), duration(time));
-            format!("{first}, or read {name} at {needed} (now {consumed}): unread records are deleted in about {time}.")
-        }
-        _ if limits.is_empty() => format!(
-            "No retention limit is set now, so only a program can delete more records of {name} (DeleteRecords). \
-             Deleted records cannot be recovered."
-        ),
-        _ => format!("Raise {raised} before {name} loses more records. Deleted records cannot be recovered."),
+    let step = if limits.is_empty() {
+        "Stop the program that calls DeleteRecords".to_owned()
+    } else {
+        format!("Raise {raised}")
     };
-    let found = Found::new(text).naming([&partition.topic]).figure("topic", &partition.topic);
+    let found = match time.zip(needed) {
+        Some((time, needed)) => Found::new(format!("{step}: unread records are deleted in about {}.", duration(time)))
+            .adding(&format!("Or read {name} at {} (now {}).", rate(needed), rate(consumed))),
+        None => Found::new(format!("{step} before {name} loses more records."))
+            .adding("Deleted records cannot be recovered."),
+    };
+    let found = if limits.is_empty() {
+        found.adding("No retention limit is set, so only a program can delete them.")
+    } else {
+        found
+    };
+    let found = found.naming([&partition.topic]).figure("topic", &partition.topic);
     let found = found.figure("partition", partition.number).figure("consumed", consumed);
     let found = time.into_iter().fold(found, |found, time| found.figure("time_to_loss_ms", time));
     let found = needed.into_iter().fold(found, |found, needed| found.figure("needed", needed));
@@ -240,9 +184,10 @@ fn open_transaction(case: &Case<'_>) -> Option<Found> {
     };
     let command = case.command("kafka-transactions.sh", &arguments);
     // No name is shortened and no full stop follows, so that the command can be copied.
-    let text = command.as_ref().map_or_else(|| format!("{text}."), |command| format!("{text}: {command}"));
+    let action = format!("{text}.");
+    let text = command.as_ref().map_or_else(|| action.clone(), |command| format!("{text}: {command}"));
     let blocks = partition.commit.is_none_or(|commit| commit <= offset) && finding.severity <= Severity::Warn;
-    let found = Found { secondary: !blocks, ..Found::new(text) };
+    let found = Found { secondary: !blocks, text, ..Found::new(action) };
     let found = if blocks { found.silencing(CAPACITY).silencing(&[SILENT_MEMBERS]) } else { found };
     let found = found.command(command).figure("topic", &partition.topic);
     let found = found.figure("partition", partition.number).figure("open_ms", open_for);

@@ -1,78 +1,82 @@
-//! Some members are much slower than the others: because of their hosts, or because of the records that they get.
+//! Members that got slower: all of them, since a deployment, one of them, or at some records.
 
-use std::collections::BTreeSet;
-
-use super::capacity::{fall_of_output, has_slowed, lacks_capacity, rise_of_input};
-use super::{
-    CAPACITY, CONSUMER_GROUPS, Case, Evidence, Found, HOT_PARTITION, MORE_MEMBERS, Remedy, SHARED_LIMIT, SKEWED_LAG,
-    SlowMember, TOO_SLOW, rate,
-};
+use super::diagnosis::{Cause, Reference, Shift};
+use super::{CAPACITY, CONSUMER_GROUPS, Case, Evidence, Found, MORE_MEMBERS, Remedy, TOO_SLOW, rate};
 use crate::health::Drain;
-use crate::health::changes::Change;
-use crate::health::tuning::{AS_SLOW, OUTPUT_FELL, OUTPUT_FELL_CLEARLY, SLOW_OWNER};
-use crate::health::verdict::rules;
-use crate::model::Name;
-use crate::model::figures::and_more;
+use crate::health::tuning::RATE_ROSE;
+use crate::model::figures::{and_more, duration};
 
-/// A member that is slow for some reason.
-struct Suspect {
-    member: usize,
-    capacity: f64,
-    /// What shows that it is slow.
-    reads: String,
+fn fell(Shift { before, now }: Shift) -> String {
+    format!("fell from {} to {}", rate(before), rate(now))
 }
 
-/// The member that is slower than its peers or, where they do not show their speed, the only one behind since the output
-/// fell.
-fn suspect(case: &Case<'_>) -> Option<Suspect> {
-    // A slow member commits seldom, so the trend of its backlog may be unknown.
-    let is_behind = case.is_behind() || case.finding(&rules::NO_TREND).is_some();
-    let explains = |slow: &SlowMember| {
-        let owned = case.partitions.iter().filter(|it| it.owner == Some(slow.member));
-        let is_overloaded = owned.filter_map(|it| it.written).sum::<f64>() > slow.peer_rate && slow.peer_measured;
-        // One member does not explain why the others have slowed down, nor an input that no other could handle.
-        (slow.peers_keep_up || case.falling_behind().len() == 1 || !has_slowed(case))
-            && (!is_overloaded || case.former_rate(slow.member, OUTPUT_FELL).is_some())
+fn with_output(found: Found, output: Option<Shift>) -> Found {
+    found.figures([("output_before", output.map(|it| it.before)), ("output", output.map(|it| it.now))])
+}
+
+pub(crate) const SLOW_DEPLOYMENT: Remedy = Remedy {
+    name: "slow_deployment",
+    source: CONSUMER_GROUPS,
+    evidence: Evidence::Rates,
+    answers: TOO_SLOW,
+    find: slow_deployment,
+    #[cfg(test)]
+    docs: "All members were replaced within 15 min before the incident, or during it with a clear fall of the \
+           throughput. Not if they have been faster since, or if the throughput rose with the input. A rollback is \
+           only advised if the throughput fell. Figures: `ago_ms`, `output_before`, `output`.",
+};
+
+fn slow_deployment(case: &Case<'_>) -> Option<Found> {
+    let Cause::Deployment { change, output } = case.cause()? else { return None };
+    let ago = case.now.since(case.context.changes[change].ended);
+    let found = match output {
+        Some(output) => Found::because(
+            format!("Throughput {} with the deployment {} ago", fell(output), duration(ago)),
+            "Roll back the deployment",
+        )
+        .adding(&format!("If the old version is as slow, check the database or API behind it, or {}.", case.quota()))
+        .or_else(&SHARED_LIMIT),
+        None => Found::because(
+            format!("It fell behind after the deployment {} ago", duration(ago)),
+            "Compare its time per record with the old version's, and roll back if it rose",
+        )
+        .adding("If it is the same, add members.")
+        .or_else(&MORE_MEMBERS),
     };
-    if let Some(slow) = case.context.slow_member.filter(|slow| is_behind && explains(slow)) {
-        let least = if slow.peer_measured { "" } else { "at least " };
-        let reads = format!("reads {}, the others {least}{}", rate(slow.capacity), rate(slow.peer_rate));
-        return Some(Suspect { member: slow.member, capacity: slow.capacity, reads });
-    }
-    let member = case.alone_behind().or_else(|| case.only_owner()).filter(|_| lacks_capacity(case))?;
-    let capacity = case.members.get(member)?.capacity?;
-    // Without others that keep up, only a clear fall counts.
-    let has_peers = case.only_owner().is_none();
-    if let Some(before) = case.former_rate(member, if has_peers { OUTPUT_FELL } else { OUTPUT_FELL_CLEARLY }) {
-        let reads = format!("reads {}, and has kept up with {} before", rate(capacity), rate(before));
-        return Some(Suspect { member, capacity, reads });
-    }
-    if !has_peers {
-        return None;
-    }
-    let others = case.context.kept_up_with.iter().enumerate().filter(|(other, _)| *other != member);
-    if let Some(best) = others.filter_map(|(_, it)| *it).reduce(f64::max).filter(|best| capacity < SLOW_OWNER * best) {
-        let reads = format!("reads {}, and another has kept up with {}", rate(capacity), rate(best));
-        return Some(Suspect { member, capacity, reads });
-    }
-    let is_new = case.context.kept_up_with.get(member)?.is_none();
-    let (before, during, _) = fall_of_output(case).filter(|(.., change)| change.is_none() && is_new)?;
-    let fall = before.output - during.output;
-    // More input would explain it as well.
-    let is_slower = capacity < OUTPUT_FELL * (capacity + fall) && during.input - before.input < fall / 2.0;
-    let reads = format!("reads {}, and the group's output fell by {}", rate(capacity), rate(fall));
-    is_slower.then_some(Suspect { member, capacity, reads })
+    Some(with_output(found.figure("ago_ms", ago), output).silencing(CAPACITY))
 }
 
-/// A topic whose several owners are all behind, while the other members keep up. Returns it with those owners.
-fn topic_behind<'a>(case: &'a Case<'_>) -> Option<(&'a Name, BTreeSet<usize>)> {
-    let behind = case.owners(|_, backlog| backlog.exists && backlog.age > case.context.time_lag);
-    if behind.len() < 2 || behind.len() == case.owners(|_, _| true).len() {
-        return None;
-    }
-    let mut topics = case.partitions.chunk_by(|a, b| a.topic == b.topic);
-    let topic = topics.find(|same| same.iter().filter_map(|it| it.owner).collect::<BTreeSet<_>>() == behind)?;
-    Some((&topic[0].topic, behind))
+pub(crate) const SHARED_LIMIT: Remedy = Remedy {
+    name: "shared_limit",
+    source: CONSUMER_GROUPS,
+    evidence: Evidence::Rates,
+    answers: TOO_SLOW,
+    find: shared_limit,
+    #[cfg(test)]
+    docs: "Several members got slower together, or a new member is as slow as the one that it replaced. Or the members \
+           grew by a third or more, each got slower, and the total followed by less than a third of that growth. \
+           Figures: `members_before`, `members`, `output_before`, `output`.",
+};
+
+fn shared_limit(case: &Case<'_>) -> Option<Found> {
+    let action = format!("Check the database or API behind the group, or {}", case.quota());
+    let (found, output) = match case.cause()? {
+        Cause::DoesNotScale { members: (from, to), output } => {
+            let more = if output.now > RATE_ROSE * output.before { "little more" } else { "no more" };
+            let why = format!("{to} members read {more} than {from} did ({})", rate(output.now));
+            let found = Found::because(why, action).figure("members_before", from).figure("members", to);
+            (found.adding("If those are fine, its records cost more.").or_else(&COSTLY_RECORDS), Some(output))
+        }
+        Cause::SlowerForAll { output } => {
+            let why = match output {
+                Some(output) => format!("Throughput {}, and no single member explains it", fell(output)),
+                None => "A new member is as slow as the one that it replaced".to_owned(),
+            };
+            (Found::because(why, action).adding("If those are fine, add members.").or_else(&MORE_MEMBERS), output)
+        }
+        _ => return None,
+    };
+    Some(with_output(found, output).checked_by(case.quota_command()).silencing(CAPACITY))
 }
 
 pub(crate) const COSTLY_RECORDS: Remedy = Remedy {
@@ -82,55 +86,32 @@ pub(crate) const COSTLY_RECORDS: Remedy = Remedy {
     answers: TOO_SLOW,
     find: costly_records,
     #[cfg(test)]
-    docs: "A member is slow, and the former owner of its oldest backlog was as slow. Or the owners of one topic are \
-           all behind, and have read less than half of what another member keeps up with. Silences other advice on \
-           capacity. Figures: `topic`, `partition`, `capacity`.",
+    docs: "A member is slow, and the time between its commits shows that one partition's records take twice as long as \
+           its others, or the former owner of that partition was as slow. Or the owners of one topic are all behind \
+           and slow, and the other members keep up. Figures: `topic`, `partition`, `capacity`.",
 };
 
 fn costly_records(case: &Case<'_>) -> Option<Found> {
-    let of_partition = || {
-        let Suspect { member, capacity, .. } = suspect(case)?;
-        // The pace of a group's only member swings with the partition that it reads.
-        let is_successor = case.only_owner().is_some() && case.tried().any(|change| change.replaced > 0);
-        let as_slow = (AS_SLOW * capacity).max(case.context.slow_member.map_or(0.0, |it| SLOW_OWNER * it.peer_rate));
-        let moved = case.backlogs().filter(|(partition, backlog)| {
-            partition.owner == Some(member)
-                && backlog.slowest_before.is_some_and(|it| is_successor || f64::from(it) <= as_slow)
-        });
-        let (partition, _) = moved.max_by_key(|(_, backlog)| backlog.age)?;
-        let why = format!("The slowness moved with {}: its records cost more ({})", partition.name(), rate(capacity));
-        let action = "Find what makes them slow, or spread their keys";
-        // Only a faster member shows that it is not slow for all.
-        let found = match case.context.slow_member {
-            Some(_) => Found::because(why, action.to_owned()),
-            None => Found::because(why, format!("{action}. Or a database or API has become slow for all records"))
-                .or_else(&SHARED_LIMIT),
-        };
-        Some((found.figure("partition", partition.number).silencing(CAPACITY), &partition.topic, capacity))
-    };
-    let of_topic = || {
-        let (topic, owners) = topic_behind(case).filter(|_| case.is_behind())?;
-        let slowest = case.backlogs().filter(|(it, _)| it.topic == *topic).filter_map(|(_, backlog)| backlog.slowest);
-        let capacity = f64::from(slowest.reduce(f32::max)?);
-        let mut read = vec![0.0; case.members.len()];
-        for partition in &case.partitions {
-            if let Some(sum) =
-                partition.owner.filter(|owner| !owners.contains(owner)).and_then(|owner| read.get_mut(owner))
-            {
-                *sum += partition.consumed.unwrap_or(0.0);
-            }
+    let (found, partition, speed) = match case.cause()? {
+        Cause::CostlyPartition { partition, speed } => {
+            let partition = &case.partitions[partition];
+            let why =
+                format!("Records of {} cost more than others: they are read at {}", partition.name(), rate(speed));
+            let found = Found::because(why, "Find what makes those records slow, or spread their keys");
+            let found = found.adding("If they cost as much as ever, replace their consumer.").or_else(&SLOW_MEMBER);
+            (found.figure("partition", partition.number), partition, speed)
         }
-        let others = read.into_iter().reduce(f64::max).filter(|others| capacity < SLOW_OWNER * others)?;
-        let why = format!(
-            "Records of {topic} cost more: its owners slow to {}, others read {}",
-            rate(capacity),
-            rate(others)
-        );
-        let action = "Give that topic consumers of its own, or find what makes its records slow".to_owned();
-        Some((Found::because(why, action).silencing(CAPACITY), topic, capacity))
+        Cause::CostlyTopic { partition, speed, others } => {
+            let partition = &case.partitions[partition];
+            let (topic, own, others) = (&partition.topic, rate(speed), rate(others));
+            let why = format!("Records of {topic} cost more: its owners slow to {own}, others read {others}");
+            let action = "Give that topic consumers of its own, or find what makes its records slow";
+            (Found::because(why, action), partition, speed)
+        }
+        _ => return None,
     };
-    let (found, topic, capacity) = of_topic().or_else(of_partition)?;
-    Some(found.naming([topic]).figure("topic", topic).figure("capacity", capacity))
+    let found = found.naming([&partition.topic]).figure("topic", &partition.topic);
+    Some(found.figure("capacity", speed).silencing(CAPACITY))
 }
 
 pub(crate) const SLOW_MEMBER: Remedy = Remedy {
@@ -140,65 +121,42 @@ pub(crate) const SLOW_MEMBER: Remedy = Remedy {
     answers: TOO_SLOW,
     find: slow_member,
     #[cfg(test)]
-    docs: "A member with a backlog has at most 65 % of the median capacity of those that read the same topics, or 80 % \
-           of what they keep up with, beyond the errors of both figures. Or it alone of several is behind, and reads \
-           less than before, or half of what another has kept up with. A group's only member counts if it reads a \
-           fifth less than before, and more members would not keep up either. Not for a member that has just replaced \
-           another. Look at its host first. Stop it without a replacement only if the others have capacity to spare. \
-           Figures: `member`, `client_id`, `host`, `capacity`, `peer_rate`, `drain_without_ms`.",
+    docs: "One member is slow beside its peers or its own past, or it alone is behind since the throughput fell. Not \
+           for a member that has just replaced another. Look at its host first. Stop it without a replacement only if \
+           the others have capacity to spare. Figures: `member`, `client_id`, `host`, `capacity`, `peer_rate`, \
+           `drain_without_ms`.",
 };
 
 fn slow_member(case: &Case<'_>) -> Option<Found> {
-    let Suspect { member, capacity, reads } = suspect(case).filter(|_| topic_behind(case).is_none())?;
-    let (who, label, slow) = (case.context.identities.get(member)?, case.label(Some(member)), case.context.slow_member);
-    // A second member tells a slow host from a slow database, and may cure both.
-    if case.members.len() == 1 && case.planner.needed(case.drain_within).is_some_and(|it| it.to_fall.is_some()) {
-        return None;
-    }
-    // Another replacement only helps if it is of another member, and the rest can handle their input.
-    let is_spent = |change: &Change| {
-        let rebalances = case.rebalances.list.iter().filter(|it| (change.began..=change.ended).contains(&it.began));
-        let mut joined = rebalances.flat_map(|it| &it.joined.list);
-        change.replaced == 1 && (slow.is_none_or(|it| !it.peers_keep_up) || joined.any(|new| new.id == who.id))
+    let Cause::SlowMember { member, speed, reference } = case.cause()? else { return None };
+    let (label, peers) = (case.label(Some(member)), if let Reference::Peers(it) = reference { Some(it) } else { None });
+    let beside = match reference {
+        Reference::Peers(it) if it.peer_measured => format!("the others {}", rate(it.peer_rate)),
+        Reference::Peers(it) => format!("the others at least {}", rate(it.peer_rate)),
+        Reference::Past(before) => format!("and has kept up with {} before", rate(before)),
+        Reference::Output(output) => format!("and the group's throughput {}", fell(output)),
     };
-    if case.tried().any(is_spent) {
-        return None;
-    }
-    let action = format!("Check or replace {}{}", case.located(member), and_more(slow.map_or(0, |it| it.also_slow)));
+    let why = format!("{label} reads {}, {beside}", rate(speed));
+    let who = format!("{}{}", case.located(member), and_more(peers.map_or(0, |it| it.also_slow)));
     // Only members that keep up show that the cause is not in what all of them call.
-    let (test, other) =
-        match (case.only_owner(), rise_of_input(case).filter(|_| case.former_rate(member, OUTPUT_FELL).is_none())) {
-            (_, Some((before, now))) => (
-                format!(
-                    "But the input rose from {} to {}: if it was always as slow, add members",
-                    rate(before),
-                    rate(now)
-                ),
-                &MORE_MEMBERS,
-            ),
-            (Some(_), None) => (
-                format!("If the next one is as slow, check the database or API behind it, or {}", case.quota()),
-                &SHARED_LIMIT,
-            ),
-            (None, None) => ("If the next owner is as slow, the records cost more".to_owned(), &COSTLY_RECORDS),
-        };
-    let mut found = Found::new(format!("{action}: it {reads}. {test}."))
-        .brief(format!("{label} {reads}"), format!("{action}. {test}"))
+    let found = if case.only_owner().is_some() {
+        Found::because(why, format!("Check {who}, and the database or API behind it"))
+            .adding(&format!("If its replacement is as slow, the cause is behind it, or {}.", case.quota()))
+            .or_else(&SHARED_LIMIT)
+    } else {
+        Found::because(why, format!("Check or replace {who}"))
+            .adding("If its replacement is as slow, the cause is in the records.")
+            .or_else(&COSTLY_RECORDS)
+    };
+    let (id, host) = (case.context.identities.get(member), case.host(member));
+    let found = found
         .naming([&label])
-        .or_else(other)
-        .figure("member", &who.id)
-        .figure("client_id", &who.client_id)
-        .figure("host", &case.host(member)?)
-        .figures([("capacity", Some(capacity)), ("peer_rate", slow.map(|it| it.peer_rate))]);
-    if let drain @ Drain::In(time) = case.context.drain_without_slow
-        && !matches!(case.drain, Drain::In(now) if now <= time)
-    {
-        found = found.adding(&format!("Without it, the lag drains in {drain}.")).figure("drain_without_ms", time);
-    }
-    Some(match slow {
-        Some(slow) if slow.peers_keep_up => found.silencing(CAPACITY),
-        Some(_) => found.silencing(&[SKEWED_LAG]),
-        None if case.only_owner().is_some() => found.silencing(&[HOT_PARTITION]),
-        None => found,
+        .figures([("member", id.map(|it| &it.id)), ("client_id", id.map(|it| &it.client_id)), ("host", host.as_ref())])
+        .figures([("capacity", Some(speed)), ("peer_rate", peers.map(|it| it.peer_rate))]);
+    Some(match case.context.drain_without_slow {
+        drain @ Drain::In(time) if !matches!(case.drain, Drain::In(now) if now <= time) => {
+            found.adding(&format!("Without it, the lag drains in {drain}.")).figure("drain_without_ms", time)
+        }
+        _ => found,
     })
 }

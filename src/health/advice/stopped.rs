@@ -1,5 +1,7 @@
 //! Consumption that has stopped in more than one partition: members that hang, are held back, or are gone.
 
+use std::time::Duration;
+
 use super::{
     Backlog, CAPACITY, CHURN, CONSUMER_GROUPS, COSTLY_RECORDS, Case, Evidence, Found, Partition, Remedy, SHARED_LIMIT,
     STUCK_RECORD,
@@ -7,7 +9,7 @@ use super::{
 use crate::health::Severity;
 use crate::health::tuning::OVERTAKEN_BY;
 use crate::health::verdict::rules;
-use crate::model::figures::and_more;
+use crate::model::figures::{and_more, duration};
 
 /// Single records do not stop at least this many partitions, and one in so many, at once.
 const MANY: usize = 3;
@@ -41,12 +43,13 @@ fn fetch_quota(case: &Case<'_>) -> Option<Found> {
         return None;
     }
     let why = format!("{waiting} of {all} partitions wait while the others go on");
-    let quota = case.quota();
-    let action = format!(
-        "Suspect {quota}. If the consumers are not throttled, look in their logs for offset {offset} of {}",
-        first.name()
-    );
-    let found = Found::because(why, action).or_else(&STUCK_RECORD).naming([&first.topic]).figure("partitions", waiting);
+    let otherwise =
+        format!("If the consumers are not throttled, search their logs for offset {offset} of {}.", first.name());
+    let found = Found::because(why, format!("Check whether {} throttles the consumers", case.quota()))
+        .adding(&otherwise)
+        .or_else(&STUCK_RECORD)
+        .naming([&first.topic])
+        .figure("partitions", waiting);
     let found = found.figure("topic", &first.topic).figure("partition", first.number).figure("offset", offset);
     Some(found.checked_by(case.quota_command()).silencing(&[STUCK_RECORD]).silencing(CAPACITY).silencing(CHURN))
 }
@@ -59,7 +62,8 @@ pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
     find: silent_members,
     #[cfg(test)]
     docs: "Members are in the group, and commit nothing although records wait. One member hangs, or waits at a record. \
-           If several do, they probably wait for the same thing. A restart is advised once, and not in the first minute \
+           If several do, they probably wait for the same thing, or fail at a record if they keep rejoining. \
+           A restart is advised once, and not in the first minute \
            of a new owner. Figures: `cause`, `members`, `member`, `host`. Settings: `time-lag`, if it may be a sink.",
 };
 
@@ -67,7 +71,13 @@ fn silent_members(case: &Case<'_>) -> Option<Found> {
     let worst = case.silent_partition().filter(|_| case.judgement.severity <= Severity::Warn)?;
     let (member, silent) = (worst.owner?, case.owners(|partition, _| partition.has(&rules::SILENT)).len().max(1));
     let (label, who) = (case.label(Some(member)), format!("{}{}", case.located(member), and_more(silent - 1)));
-    let found = if silent > 1 {
+    let storm = case.rebalances.frequency.storm.zip(worst.commit).filter(|_| silent > 1);
+    let found = if let Some((rebalances, offset)) = storm {
+        let why = format!("{rebalances} rebalances have not moved the commits of {silent} members");
+        let place = case.log("their logs");
+        let action = format!("Search {place} for a record that fails, from offset {offset} of {} on", worst.name());
+        Found::because(why, action).naming([&worst.topic]).either(&STUCK_RECORD, &SHARED_LIMIT)
+    } else if silent > 1 {
         let all = if silent == case.owners(|_, _| true).len() { "all " } else { "" };
         let text = format!("Check what {all}{silent} members wait for: a database, an API, or the brokers.");
         let place = case.log(&format!("the logs of {who}"));
@@ -79,8 +89,8 @@ fn silent_members(case: &Case<'_>) -> Option<Found> {
         Found::because(why, action).naming([&label]).either(&STUCK_RECORD, &COSTLY_RECORDS)
     } else {
         let place = case.log(&format!("the log or a thread dump of {who}"));
-        let text = format!("Check {place}, then restart it. If the next owner stops there too, a record is stuck.");
-        Found::new(text).naming([&label]).or_else(&STUCK_RECORD)
+        let found = Found::new(format!("Check {place}, then restart it."));
+        found.adding("If the next owner stops there too, a record is stuck.").naming([&label]).or_else(&STUCK_RECORD)
     };
     let id = case.context.identities.get(member).map(|who| &who.id);
     let found = found.figure("members", silent).figures([("member", id), ("host", case.host(member).as_ref())]);
@@ -107,18 +117,31 @@ fn no_consumers(case: &Case<'_>) -> Option<Found> {
         .iter()
         .find_map(|rule| case.finding(rule).filter(|(finding, _)| finding.severity <= Severity::Warn))?;
     let (rule, topic) = (finding.reason.declaration(), &partition.topic);
-    let text = if *rule == rules::NO_OWNER {
-        let name = format!("{}{}", partition.name(), and_more(finding.count - 1));
-        format!(
-            "Restart a member, so that {name} is assigned. If it is not, check the assignor and who may read {topic}."
-        )
+    let found = if *rule == rules::NO_OWNER {
+        Found::new(format!(
+            "Restart a member, so that {}{} is assigned.",
+            partition.name(),
+            and_more(finding.count - 1)
+        ))
+        .adding(&format!("If it is not, check the assignor and who may read {topic}."))
     } else if *rule == rules::NOT_SUBSCRIBED {
-        format!("Find the application that read {topic}, and check whether it should be running.")
+        Found::new(format!("Find the application that read {topic}, and check whether it should be running."))
     } else if case.framework.hides_failures {
-        format!("Check {}: a failed task leaves the group like a stopped one.", case.log("its log"))
+        Found::new(format!("Check {}: a failed task leaves the group like a stopped one.", case.log("its log")))
+    } else if let Some(blocked) = silence_before_leaving(case) {
+        let why = format!("Its members committed nothing for {} before they left", duration(blocked));
+        Found::because(why, "Check what they wait for, such as a database: they may still run, blocked and evicted")
     } else {
-        "Check whether its consumers should be running.".to_owned()
+        Found::new("Check whether its consumers should be running.")
     };
-    let found = Found::new(text).naming([topic]).figure("partitions", finding.count).figure("topic", topic);
+    let found = found.naming([topic]).figure("partitions", finding.count).figure("topic", topic);
     Some(if *rule == rules::NO_MEMBERS { case.unless_by_design(found, "job") } else { found })
+}
+
+/// How long records had waited without any commit when the last members left, if that was too long. A member that is shut
+/// down commits last.
+fn silence_before_leaving(case: &Case<'_>) -> Option<Duration> {
+    let left = case.rebalances.list.first().filter(|it| it.emptied)?;
+    let silent = case.backlogs().filter(|(_, it)| it.exists).map(|(_, it)| it.silent.min(it.age)).min()?;
+    silent.checked_sub(case.now.since(left.began)).filter(|before| *before > 2 * case.context.time_lag)
 }

@@ -129,7 +129,11 @@ impl Scene {
             plan: self.plan.clone(),
             planner: self,
         };
-        advise_in(&situation, &self.context)
+        let all = advise_in(&situation, &self.context);
+        for (_, action) in all.iter().map(|advice| advice.brief(ToString::to_string)) {
+            assert!(!action.contains(". ") && action.len() <= 2 * 74, "not one sentence of two lines: {action}");
+        }
+        all
     }
 
     fn remedies(&self) -> Vec<&'static str> {

@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::track::Reading;
 use super::{Context, PartitionRates, Speed};
 use crate::assign::client::Client;
-use crate::health::progress::{CommitTime, ConsumerProgress, Offsets};
+use crate::health::progress::{CommitTime, ConsumerProgress, CostFit, Offsets};
 use crate::health::tuning::{
     COMMIT_GRACE, FIRST_PATIENCE, INPUT_WINDOW, LEAST_PATIENCE, LONGEST_CYCLE, MAX_UNCOMMITTED, SHORTEST,
 };
@@ -28,6 +28,8 @@ pub(super) struct Consumer {
     pub progress: ConsumerProgress,
     /// The partitions that the estimate covers.
     covered: Vec<Covered>,
+    /// What the records of each of them cost. Empty unless it works on a backlog in several.
+    costs: Vec<CostFit>,
     /// How many partitions it has, and when it last gave some up.
     assigned: usize,
     shrunk_at: Option<At>,
@@ -89,8 +91,12 @@ pub(super) struct ConsumerState<'a> {
 }
 
 impl Consumer {
-    pub(super) fn new(cycle: Option<Duration>, kept_up_with: Option<f64>) -> Self {
-        Self { progress: ConsumerProgress::with_cycle(cycle), kept_up_with, ..Self::default() }
+    pub(super) fn new(cycle: Option<Duration>, kept_up_with: Option<f64>, fastest: f64) -> Self {
+        Self { progress: ConsumerProgress::with_cycle(cycle), kept_up_with, fastest, ..Self::default() }
+    }
+
+    pub(super) fn fastest(&self) -> f64 {
+        self.fastest
     }
 
     pub(super) fn speed(&self, now: At) -> Speed {
@@ -219,6 +225,29 @@ impl Consumer {
         }
     }
 
+    /// Adds the step from its last commit to this one. Without a step, or without a backlog, it starts over.
+    fn fit_costs(&mut self, readings: &[Reading<'_>], commit: Option<CommitTime>) {
+        let Some(commit) = commit.filter(|_| self.progress.is_behind() && readings.len() > 1) else {
+            self.costs = Vec::new();
+            return;
+        };
+        let read = readings
+            .iter()
+            .zip(&self.covered)
+            .map(|(it, before)| it.offset.map_or(0.0, |offset| offset.saturating_sub(before.offsets.commit) as f64));
+        let (all, seconds) = (read.clone().sum::<f64>(), self.progress.since_commit(commit.at).as_secs_f64());
+        self.costs.resize(readings.len(), CostFit::default());
+        self.costs.iter_mut().zip(read).for_each(|(fit, own)| fit.add(own, all - own, seconds));
+    }
+
+    /// Its partitions whose records cost more than its others, and how fast it reads them.
+    pub(super) fn costly_partitions(&self) -> impl Iterator<Item = (&Name, i32, f64)> {
+        self.covered
+            .iter()
+            .zip(&self.costs)
+            .filter_map(|(it, fit)| Some((&it.topic, it.partition, fit.costly_speed()?)))
+    }
+
     /// Adds the offsets to the model.
     fn sample(&mut self, readings: &[Reading<'_>], reader: Reader, seen: At) {
         let continues = |(reading, covered): (&Reading<'_>, &Covered)| {
@@ -243,6 +272,7 @@ impl Consumer {
             self.covered = covered.collect();
         }
         let at = time.map_or(seen, |time| time.at);
+        self.fit_costs(readings, time.filter(|time| continues && time.commits <= 1 && reader != Reader::Group));
         let (mut commits, mut complete) = (0, true);
         for (reading, covered) in readings.iter().zip(&mut self.covered) {
             if reading.advance.is_some() || covered.pending == 0 {

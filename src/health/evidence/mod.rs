@@ -149,6 +149,8 @@ pub(crate) struct Tracker {
     cycle: Option<Duration>,
     /// What its only member had kept up with before it became slower. That holds for a member that replaces it.
     slowed_from: Option<f64>,
+    /// The most records per second that any member has read. A new one may be as fast.
+    fastest: f64,
     /// The longest pause after which commits catch up again and again.
     rhythm: Duration,
     /// Polls were that far apart, so the pause may have been any shorter one.
@@ -215,7 +217,7 @@ impl Tracker {
         for owned in readings.chunk_by_mut(|a, b| owner(a) == owner(b)) {
             let member = owner(&owned[0]).and_then(|index| poll.description.members.get(index));
             let kept_up_with = self.slowed_from.filter(|_| poll.description.members.len() == 1);
-            let new = || Consumer::new(self.cycle, kept_up_with);
+            let new = || Consumer::new(self.cycle, kept_up_with, self.fastest);
             let consumer = match member.zip(owner(&owned[0])) {
                 Some((member, index)) => entry(&mut self.members, &member.id, index, new),
                 None => self.unassigned.get_or_insert_with(|| Box::new(new())),
@@ -231,6 +233,7 @@ impl Tracker {
                 lateness::follow_waits(owned, &evidence, &state, &mut self.waits, &context);
             }
             self.cycle = member.and(consumer.progress.cycle()).or(self.cycle);
+            self.fastest = self.fastest.max(consumer.fastest());
         }
         if let Some(pause) = confirmed_pause {
             let elapsed = context.seen.since(context.seen_before.unwrap_or(context.seen));
@@ -344,6 +347,11 @@ impl Tracker {
     /// Whether it may be a job or a sink whose records wait this long: it has not committed on time for as long.
     pub(crate) fn may_pause_for(&self, time: Duration) -> bool {
         self.waits.may_pause_for(time)
+    }
+
+    /// The partitions whose records cost their owner more than its others.
+    pub(crate) fn costly_partitions(&self) -> impl Iterator<Item = (&Name, i32, f64)> {
+        self.members.iter().flat_map(|(_, consumer)| consumer.costly_partitions())
     }
 
     /// Notes that the commits were the same at `seen`. Returns false, and notes nothing, if polls are missing.

@@ -6,6 +6,7 @@
 //!
 //! `series` keeps the samples, `window` chooses which of them count, and this file draws the conclusions.
 
+mod cost;
 mod series;
 mod window;
 
@@ -18,6 +19,7 @@ use super::tuning::{
 use super::{Direction, Rate};
 use crate::assign::client::CommitBatch;
 use crate::model::At;
+pub(crate) use cost::CostFit;
 use series::Series;
 pub(crate) use series::{CommitTime, Offsets};
 use window::Window;

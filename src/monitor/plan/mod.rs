@@ -22,6 +22,7 @@ mod what_if;
 use std::time::Duration;
 
 use crate::assign::client::Client;
+use crate::assign::switch::Setup;
 use crate::assign::what_if::WhatIfError;
 use crate::assign::{AssignError, Assignor, GroupInput, Protocol, TopicPartition};
 use crate::health::{Forecast, NoDrain, Outlook, Pace};
@@ -113,6 +114,12 @@ impl Basis {
     /// The client library, as far as the member ids reveal it.
     pub(crate) fn client(&self) -> Client {
         Client::of_group(self.input.members.iter().map(|member| &member.id), self.assignor.as_ref())
+    }
+
+    /// What a switch of the assignor starts from.
+    pub(crate) fn setup(&self) -> Setup {
+        let is_connect = self.input.members.first().is_some_and(|member| Setup::is_connect_task(&member.id));
+        Setup { client: self.client(), assignor: self.own_assignor(), is_connect, topics: self.input.topics.len() }
     }
 
     /// Whether consumers have stopped or are stuck, which no assignment cures.

@@ -9,6 +9,9 @@ use crate::assign::{Assignor, TopicPartition};
 use crate::health::Drain;
 use crate::health::advice::{Needed, USABLE_CAPACITY};
 
+/// So many numbers of members are tried one by one, since more members can be worse under range.
+const TRIED_IN_TURN: usize = 16;
+
 impl Basis {
     /// The numbers of members that would be enough, if the group's own assignor deals them their partitions. `None` if
     /// the rates or the capacities of its members are not known.
@@ -34,6 +37,16 @@ impl Basis {
         let read = |topic: &u32| self.input.members.iter().any(|member| member.topics.contains(topic));
         let topics = (0..self.input.topics.len() as u32).filter(read);
         topics.map(|topic| self.input.topics[topic as usize].count() as usize).sum()
+    }
+
+    /// No more members than this get partitions from an assignor. Range deals each topic by itself.
+    fn most_owners(&self, assignor: Assignor) -> usize {
+        let members = &self.input.members;
+        let is_range = matches!(assignor, Assignor::Range | Assignor::ServerRange);
+        if !is_range || members.windows(2).any(|pair| pair[0].topics != pair[1].topics) {
+            return self.readable_partitions();
+        }
+        self.input.topics.iter().map(|topic| topic.count() as usize).max().unwrap_or(0)
     }
 
     /// The assignor that stands for the group's own if only the number of members changes. `None` if the group follows
@@ -100,7 +113,7 @@ impl Solver<'_> {
         self.first_enough(assignor, self.least_members(within)?.max(*members.start())..=*members.end(), in_time)
     }
 
-    /// The smallest number of members with a drain time that is `enough`. More members are never worse, so it looks
+    /// The smallest number of members with a drain time that is `enough`. After [`TRIED_IN_TURN`], it looks
     /// further and further ahead, and then between the last two numbers.
     fn first_enough(
         &self,
@@ -113,7 +126,12 @@ impl Solver<'_> {
         let is_enough =
             |members: usize| least_peak_input(&inputs, members) <= fastest && drain(members).is_some_and(&enough);
         let (least, most) = members.into_inner();
-        let (mut under, mut step) = (least.saturating_sub(1).max(self.basis.input.members.len()), 1);
+        let most = most.min(self.basis.most_owners(assignor));
+        let first = least.max(self.basis.input.members.len() + 1);
+        let (mut under, mut step) = (most.min(first.saturating_add(TRIED_IN_TURN)), 1);
+        if let Some(members) = (first..=under).find(|members| is_enough(*members)) {
+            return Some(members);
+        }
         while under < most {
             let next = (under + step).min(most);
             if !is_enough(next) {

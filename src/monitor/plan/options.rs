@@ -8,6 +8,7 @@ use super::solver::Solver;
 use super::{Basis, CapacityErrors, Held, Question};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
+use crate::assign::switch::Setup;
 use crate::health::advice::{SlowMember, USABLE_CAPACITY};
 use crate::health::{Drain, MemberForecast};
 use crate::model::Name;
@@ -135,21 +136,20 @@ impl Change {
         }
     }
 
-    /// How to make the change, if it takes a setting.
-    pub(crate) fn instruction(&self, client: Client) -> Option<String> {
+    /// How to make the change, if it takes a setting. `plan_command` prints the plan with so many more members.
+    pub(crate) fn instruction(&self, setup: Setup, plan_command: impl Fn(usize) -> Option<String>) -> Option<String> {
         let Self::Assignor(assignor, more_members) = *self else { return None };
-        let setting = client.instruction(assignor)?;
-        Some(match assignor {
+        let setting = setup.instruction(assignor)?;
+        let setting = match assignor {
             Assignor::LagBalanced => {
-                let more = if more_members > 0 { format!(" --members +{more_members}") } else { String::new() };
-                let only = if client == Client::Java { "" } else { " (Java only)" };
-                format!(
-                    "what `lagtop plan{more} --format properties` prints, for lagtop's examples/planned-assignor{only}"
-                )
+                let only = if setup.client == Client::Java { "" } else { " (Java only)" };
+                format!("what `{}` prints, for lagtop's examples/planned-assignor{only}", plan_command(more_members)?)
             }
             Assignor::LagBased => format!("{setting}, from lagtop's examples/lag-based-assignor"),
             _ => setting,
-        })
+        };
+        let cautions: Vec<&str> = setup.cautions(assignor).collect();
+        Some(if cautions.is_empty() { setting } else { format!("{setting} ({})", cautions.join(" ")) })
     }
 }
 

@@ -5,12 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{Basis, rounded};
 use crate::assign::MemberInput;
 use crate::health::advice::SlowMember;
+use crate::health::tuning::SLOWER;
 use crate::model::Name;
 use crate::monitor::view::{GroupView, MemberView};
 
-/// A member is slow below this share of its peers' measured capacity.
-const SLOW: f64 = 0.65;
-/// The same for peers that keep up. Their throughput is a lower bound, so the real difference is larger.
+/// [`SLOWER`] for peers that keep up. Their throughput is a lower bound, so the real difference is larger.
 const SLOW_BESIDE_BOUND: f64 = 0.8;
 /// With the errors of both speeds against it, it must still be below this share.
 const SLOW_WITH_ERROR: f64 = 0.9;
@@ -91,7 +90,7 @@ fn slowest(mut peers: Vec<Speed>) -> Option<SlowMember> {
     // A peer with little input says nothing about how fast members can be.
     peers.retain(|peer| peer.measured || peer.rate > slow.rate);
     let median = peers.get(peers.len() / 2)?;
-    let limit = median.rate * if median.measured { SLOW } else { SLOW_BESIDE_BOUND };
+    let limit = median.rate * if median.measured { SLOWER } else { SLOW_BESIDE_BOUND };
     let is_proven = slow.rate + slow.error < SLOW_WITH_ERROR * (median.rate - median.error);
     (slow.rate <= limit && is_proven).then(|| SlowMember {
         member: slow.member,

@@ -3,6 +3,7 @@
 use serde::Serialize;
 
 use crate::assign::metrics::Metrics;
+use crate::assign::switch::Setup;
 use crate::health::{AHEAD, Drain, MemberForecast, Outlook, Rate};
 use crate::model::{Name, millis};
 use crate::monitor::view::{DrainView, Fit, MemberChange, PlanView, Rates, Way};
@@ -119,8 +120,8 @@ struct Point {
 /// An assignor that Kafka ships and that gives the plan, or comes close to it.
 #[derive(Debug, Serialize)]
 pub struct WayRow {
-    property: &'static str,
-    value: &'static str,
+    property: String,
+    value: String,
     assignor: &'static str,
     exact: bool,
     same: bool,
@@ -220,6 +221,13 @@ pub fn plan(plan: &PlanView) -> Plan {
 }
 
 pub fn way(way: &Way) -> WayRow {
+    way_from(way, Setup::default())
+}
+
+/// The same with the setting that a running group can be restarted with.
+pub(crate) fn way_from(way: &Way, setup: Setup) -> WayRow {
     let Way { property, value, assignor, exact, same, largest_lag, moves } = *way;
+    let listed = setup.assignor.and_then(|_| setup.value(assignor));
+    let (property, value) = (format!("{}{property}", setup.prefix()), listed.unwrap_or_else(|| value.to_owned()));
     WayRow { property, value, assignor: assignor.name(), exact, same, largest_lag, moves }
 }

@@ -102,7 +102,7 @@ pub(super) fn plan<'a>(report: &'a PlanReport<'a>) -> Report<'a> {
             .into_iter()
             .map(|Moved { topic, id, from, to }| Move { topic, partition: id.partition, from, to })
             .collect(),
-        way: report.way.as_ref().map(plans::way),
+        way: report.way.as_ref().map(|way| plans::way_from(way, basis.setup())),
         options: report.options.iter().map(|option| option_row(option, basis)).collect(),
         by_itself: report.by_itself.as_ref().map(GroupRow::of),
         input: Input::of(report.saved).with_details(&report.members),
@@ -115,9 +115,9 @@ struct OptionRow<'a> {
     assignor: Option<&'static str>,
     members: Option<usize>,
     member: Option<&'a Name>,
-    property: Option<&'static str>,
+    property: Option<String>,
     /// `null` if it depends on a client library that is not known.
-    value: Option<&'static str>,
+    value: Option<String>,
     drains: DrainRow,
     largest_lag: u128,
     moves: usize,
@@ -125,20 +125,21 @@ struct OptionRow<'a> {
 }
 
 fn option_row<'a>(option: &'a PlanOption, basis: &Basis) -> OptionRow<'a> {
-    let (client, now) = (basis.client(), basis.input.members.len());
+    let (setup, now) = (basis.setup(), basis.input.members.len());
     let (assignor, members, member) = match &option.change {
         Change::Assignor(assignor, more) => (Some(*assignor), (*more > 0).then_some(now + more), None),
         Change::Members(members) => (None, Some(*members), None),
         Change::Without(member) | Change::Replace(member) => (None, None, Some(member)),
     };
-    let (property, value) = assignor.and_then(|assignor| client.setting(assignor)).unzip();
+    let property =
+        assignor.and_then(|it| setup.client.setting(it)).map(|(name, _)| format!("{}{name}", setup.prefix()));
     OptionRow {
         change: option.change.name(),
         assignor: assignor.map(crate::assign::Assignor::name),
         members,
         member,
         property,
-        value: value.filter(|_| assignor.is_some_and(|assignor| client.knows_value(assignor))),
+        value: assignor.filter(|it| setup.client.knows_value(*it)).and_then(|it| setup.value(it)),
         drains: plans::drain(option.drain),
         largest_lag: option.largest_lag,
         moves: option.moves,

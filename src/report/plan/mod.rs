@@ -9,6 +9,7 @@ mod properties;
 mod text;
 
 use crate::assign::{Assignor, Protocol, TopicPartition};
+use crate::health::advice::plan_command;
 use crate::metadata::edit::{Count, Edit};
 use crate::metadata::what_if::{Foreseen, foresee};
 use crate::model::{Name, name};
@@ -107,9 +108,13 @@ impl<'a> PlanReport<'a> {
         })
     }
 
+    fn instruction(&self, change: &Change) -> Option<String> {
+        change.instruction(self.saved.basis.setup(), |more_members| plan_command(None, &self.saved.group, more_members))
+    }
+
     /// A change with its effect and its setting.
     fn option(&self, option: &PlanOption) -> String {
-        let setting = option.change.instruction(self.saved.basis.client()).map(|setting| format!("; set {setting}"));
+        let setting = self.instruction(&option.change).map(|setting| format!("; set {setting}"));
         let mut change = option.change.clone();
         if let Change::Without(member) | Change::Replace(member) = &mut change {
             *member = self.members.names.name(member).clone();

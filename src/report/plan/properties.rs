@@ -28,22 +28,21 @@ pub(super) fn print(report: &PlanReport<'_>) -> String {
         comments.push("The members differ in speed, and their ids do not tell them apart after a restart.".to_owned());
         comments.push("Set lagtop.member on each one to its name below.".to_owned());
     }
-    if basis.own_assignor() == Some(Assignor::Range) && basis.input.topics.len() > 1 {
-        comments.push("Do not use this if the application joins topics by partition number.".to_owned());
-    }
+    let (setup, prefix) = (basis.setup(), basis.setup().prefix());
+    comments.extend(setup.cautions(Assignor::LagBalanced).map(str::to_owned));
     // Writing to a string cannot fail.
     let mut out = String::new();
     for comment in comments {
         let _ = writeln!(out, "# {}", escaped(&safe(&comment)));
     }
-    let _ = writeln!(out, "partition.assignment.strategy={PLANNED_CLASS}{}", fallback(report));
+    let _ = writeln!(out, "{prefix}partition.assignment.strategy={PLANNED_CLASS}{}", fallback(report));
     for (number, (set, name)) in (1..).zip(sets(report).iter().zip(names).filter(|(set, _)| !set.is_empty())) {
         if let Some((name, _)) = name {
-            let _ = writeln!(out, "lagtop.plan.{number}.member={}", escaped(name.raw()));
+            let _ = writeln!(out, "{prefix}lagtop.plan.{number}.member={}", escaped(name.raw()));
         }
         let topic = |tp: &TopicPartition| escaped(basis.input.topics[tp.topic as usize].name.raw());
         let partitions: Vec<String> = set.iter().map(|tp| format!("{}-{}", topic(tp), tp.partition)).collect();
-        let _ = writeln!(out, "lagtop.plan.{number}.partitions={}", partitions.join(","));
+        let _ = writeln!(out, "{prefix}lagtop.plan.{number}.partitions={}", partitions.join(","));
     }
     out
 }

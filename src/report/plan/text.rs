@@ -260,7 +260,7 @@ fn how(report: &PlanReport<'_>) -> String {
     if let Some(obstacle) = report.obstacle().filter(|_| is_planned) {
         return obstacle;
     }
-    match Change::Assignor(plan.assignor, 0).instruction(client) {
+    match report.instruction(&Change::Assignor(plan.assignor, 0)) {
         _ if plan.fit == Fit::NotThisProtocol => plan.fit.words().to_owned(),
         Some(_) if is_planned => {
             let only = if client == Client::Java { "" } else { " (Java only)" };

@@ -218,8 +218,8 @@ pub(super) static BINDINGS: &[Binding] = &[
     )
     .hint("what if", &[Metadata]),
     bind(Command::Palette, "palette", &[Char(':')], "find any command by its name").hint("command", LISTS),
-    bind(Command::Copy, "copy", &[Char('y')], "copy the selected name, or all marked names (OSC 52)")
-        .only(LISTS)
+    bind(Command::Copy, "copy", &[Char('y')], "copy the selected or marked names; in d, the commands")
+        .only(&[Groups, Slices, Group, Problems, Rebalances, Events, Page])
         .hint("copy", &[Groups]),
     bind(Command::Save(SavedAs::Clipboard), "copy-screen", &[Char('Y')], "copy the summary and the screen, for a chat"),
     bind(Command::Save(SavedAs::Text), "save", &[Char('w')], "save the screen as a text file, for a ticket"),

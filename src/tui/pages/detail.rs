@@ -75,7 +75,8 @@ fn of_group(state: &State, group: &GroupView, look: &Look) -> Vec<Entry> {
         Evidence::Log => "the coordinator log",
     };
     let coordinator = group.coordinator.map_or_else(|| "unknown".to_owned(), |id| format!("broker {id}"));
-    let mut entries = vec![Entry::title("Group"), Entry::new("id", group.id.to_string())];
+    let mut entries = if state.is_fresh_group(group) { detail_advice::first_step(group, look) } else { Vec::new() };
+    entries.extend([Entry::title("Group"), Entry::new("id", group.id.to_string())]);
     let summary = group_summary::summary(group, state.is_fresh_group(group), state.wall(), look);
     entries.extend(summary.fields().map(|(label, text)| Entry::new(label.to_lowercase(), text)));
     entries.extend(detail_verdict::of_judgement(group, &group.judgement, state.is_fresh_group(group), look));
@@ -166,7 +167,7 @@ fn of_plan(group: &GroupView, plan: &PlanView) -> Vec<Entry> {
     }
     entries.push(Entry::new("availability", plan.fit.words()));
     let change = Change::Assignor(plan.assignor, plan.question.members.max(0).unsigned_abs() as usize);
-    let setting = change.instruction(group.client()).filter(|_| plan.fit != Fit::NotThisProtocol);
+    let setting = group.instruction(&change).filter(|_| plan.fit != Fit::NotThisProtocol);
     entries.extend(setting.map(|setting| Entry::new("set", setting)));
     entries.extend(plan.notes.iter().map(|note| Entry::new("note", note.clone())));
     entries.extend(of_assumptions(plan));

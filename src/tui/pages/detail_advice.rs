@@ -6,6 +6,16 @@ use crate::monitor::view::GroupView;
 use crate::tui::pages::Entry;
 use crate::wording::advice;
 
+/// The start of a group's page.
+pub(super) fn first_step(group: &GroupView, look: &Look) -> Vec<Entry> {
+    let commands = advice::commands(group);
+    let Some(first) = group.advice().first().filter(|_| !commands.is_empty()) else { return Vec::new() };
+    let mut entries = vec![Entry::title("Next step (y copies it)")];
+    entries.extend(commands.into_iter().map(|(label, text)| Entry::new(label, text)));
+    entries.push(Entry::new("because", advice::sentence(first, look)));
+    entries
+}
+
 /// What would help the group.
 pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
     let mut entries = Vec::new();
@@ -28,7 +38,7 @@ pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
             entries.push(Entry::title("What this group can do, the recommended change first"));
         }
         entries.push(Entry::new(format!("option {}", rank + 1), format!("{}: {}", option.change, option.effect())));
-        entries.extend(option.change.instruction(group.client()).map(|setting| Entry::new("  set", setting)));
+        entries.extend(group.instruction(&option.change).map(|setting| Entry::new("  set", setting)));
     }
     entries
 }

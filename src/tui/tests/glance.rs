@@ -121,3 +121,13 @@ fn selected_topics_hide_only_groups_that_are_known_not_to_read_them() {
     let text = bench.text();
     assert!(!text.contains("audit") && text.contains("billing") && text.contains("secret-sauce"), "{text}");
 }
+
+#[test]
+fn the_details_begin_with_the_setting_of_the_next_step_and_y_copies_it() {
+    let mut bench = Bench::with(fixtures::coordinator_log::view(), (80, 24));
+    bench.open("billing");
+    bench.key(Key::Esc);
+    bench.press("d");
+    assert!(bench.find("max.poll.interval.ms=420000").1 < 5, "{}", bench.text());
+    assert_eq!(bench.press("y"), [Effect::Copy("max.poll.interval.ms=420000".to_owned())]);
+}

@@ -16,6 +16,7 @@ use crate::tui::update::go::{
     show_metadata,
 };
 use crate::tui::update::{Effect, adopt, arrange, travel};
+use crate::wording::advice::pasted_commands;
 use crate::wording::figures::{self, plural};
 
 /// Runs the action of a palette line.
@@ -238,6 +239,12 @@ fn mark(state: &mut State) {
 }
 
 fn copy(state: &mut State, effects: &mut Vec<Effect>) {
+    let shown = if let Some(Page::Group(id)) = &state.page { state.view.group(id) } else { None };
+    if let Some(commands) = shown.filter(|it| state.is_fresh_group(it)).and_then(|it| pasted_commands(it)) {
+        state.say("copied the next step".to_owned());
+        effects.push(Effect::Copy(commands));
+        return;
+    }
     let name: Option<Name> = match state.focused() {
         Focus::Groups if !state.marked.is_empty() => {
             let names: Vec<String> = state.marked.iter().map(ToString::to_string).collect();

@@ -123,8 +123,7 @@ fn a_burst_in_a_long_batch_is_no_overload() {
     for client in ["aio", "ck", "go", "js", "kp"] {
         let name = format!("five-clients-off/burst-{client}");
         throughout(&name, "0", END, |group| {
-            group.judgement.severity != Severity::Critical
-                && group.advice().iter().all(|it| it.text().contains("Watch the next commits"))
+            group.judgement.severity != Severity::Critical && group.advice().iter().all(|it| it.remedy == "draining")
         });
         throughout(&name, "19:33:25", "19:36:00", |group| is(group, Verdict::CatchingUp));
     }

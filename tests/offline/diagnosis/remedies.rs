@@ -3,7 +3,7 @@
 use lagtop::monitor::view::GroupView;
 
 use super::production::{at, output, throughout};
-use super::replay::{END, advises};
+use super::replay::{self, END, advises};
 use super::simulator::follow::Followed;
 use super::simulator::workload::Fault;
 
@@ -21,7 +21,7 @@ fn advice_that_failed_is_not_given_again() {
     let report = output("report", "cap", &["--format", "markdown"]);
     assert!(report.contains("(3 → 12 members): 15/s → 15/s"), "{report}");
     // The owner of an expensive partition was replaced.
-    at("costly", "05:36:20", |group| begins_with(group, "costly_records", "moved with costly-2"));
+    at("costly", "05:36:20", |group| begins_with(group, "costly_records", "Records of costly-2 cost more"));
     // It delays its records by 120 s, with 2 members and with 4.
     throughout("delay", "05:18:00", END, |group| {
         begins_with(group, "waits_on_purpose", "time-lag")
@@ -60,6 +60,36 @@ fn the_first_advice_answers_the_verdict() {
 }
 
 #[test]
+fn common_situations_get_their_own_advice() {
+    let cases = [
+        // The input rose, and the output with it. Then partitions and members were doubled.
+        ("maxed/maxed", "05:04:39", "05:08:59", "more_members", "Add partitions"),
+        ("maxed/maxed", "05:13:39", "05:14:39", "draining", "Wait"),
+        ("clicks-off/clicks", "05:07:39", "05:08:39", "skewed_lag", ""),
+        ("one-partition/ingest-consumer", "05:21:40", "05:23:20", "hot_partition", "ingest-transactions-0"),
+        ("gone/gone", "05:12:49", "05:13:49", "draining", "had no members"),
+        ("replay/stock-projector", "05:18:18", "05:19:00", "draining", "moved back"),
+        // KIP-848 members that need 100 s for a batch hand over to three new ones.
+        ("sale/sale", "05:16:09", "05:18:09", "handover", "Wait"),
+        ("sale/sale", "05:21:09", "05:21:29", "handover", "Wait"),
+        // All members were blocked by their output, and evicted.
+        ("output-down/logstash", "05:16:00", "05:19:40", "no_consumers", "blocked"),
+        ("output-down/logstash", "05:21:50", "05:22:00", "slow_poll", "blocked at once"),
+        // A release dropped one listener of an application that has one for each topic.
+        ("listeners/order-service", "05:13:30", "05:20:30", "no_consumers", "legacy-carts"),
+        ("oom/pdf-worker", "05:24:50", "05:25:00", "session_timeout", "crashes"),
+        ("fetch-stops/notifier", "05:14:50", "05:15:00", "stuck_record", "restart"),
+    ];
+    for (name, from, until, remedy, words) in cases {
+        replay::throughout(&format!("recovery/{name}"), from, until, |group| begins_with(group, remedy, words));
+    }
+    // Members fail at a record, and join again every few seconds.
+    replay::at("recovery/malformed/clickhouse-bids", "05:16:00", |it| {
+        begins_with(it, "silent_members", "a record that fails")
+    });
+}
+
+#[test]
 fn members_of_equal_speed_are_not_slow() {
     throughout("ramp", "05:22:00", "05:29:20", |group| !advises(group, "slow_member"));
     // The two owners of an expensive topic are behind.
@@ -78,7 +108,7 @@ fn a_scale_out_is_not_advised_again_before_rare_commits_show_its_effect() {
 #[test]
 fn following_the_advice_finds_the_cause() {
     let all: Vec<Followed> = (0..6).filter_map(Followed::of).collect();
-    for Followed { seed, fault, steps, named_by, is_harmful, is_repeated } in &all {
+    for Followed { seed, fault, steps, named_by, is_harmful, is_repeated, .. } in &all {
         // Causes that only rates show are scored by `cargo bench --bench simulation`.
         let has_stopped = *fault < Fault::Overload;
         assert!(!is_harmful && !is_repeated && (*named_by == Some(1) || !has_stopped), "{seed}: {fault:?} {steps:?}");

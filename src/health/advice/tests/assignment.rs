@@ -16,19 +16,20 @@ fn a_skewed_lag_needs_another_assignment() {
     });
     scene.nearest = Some(("partition.assignment.strategy", "Sticky", Assignor::Sticky, 59_000));
     let said = scene.says("skewed_lag").unwrap();
-    let expected = "Switch to the roundrobin assignor: drains in 2m40s (now never), 2 moves.";
-    assert_eq!(said, expected);
+    assert!(said.starts_with("Switch to the roundrobin assignor: drains in 2m40s (now never), 2 moves."), "{said}");
     assert_eq!(
         scene.value("partition.assignment.strategy").as_deref(),
-        Some("org.apache.kafka.clients.consumer.RoundRobinAssignor")
+        Some("org.apache.kafka.clients.consumer.RoundRobinAssignor,org.apache.kafka.clients.consumer.RangeAssignor")
     );
     scene.plan.iter_mut().for_each(|plan| plan.assignor = Assignor::LagBalanced);
     scene.context.plan_adds = 1;
-    let expected = "Apply the lag-balanced plan and add 1 member: drains in 2m40s (now never), 2 moves. `lagtop plan \
-                    --members +1 --format properties` prints it.";
+    let expected = "Apply the lag-balanced plan with lagtop's Java assignor and add 1 member: drains in 2m40s (now never), \
+                    2 moves.";
     assert_eq!(scene.says("skewed_lag").unwrap(), expected);
+    let command = "lagtop plan -b b:9092 -g 'my group' --members +1 --format properties";
+    assert_eq!(scene.advice()[0].command(), Some(command));
     (scene.context.client, scene.context.without_java) = (Client::Unknown, Some("12 members".into()));
-    assert!(scene.says("skewed_lag").unwrap().ends_with("It needs Java. Other clients: 12 members."));
+    assert!(scene.says("skewed_lag").unwrap().ends_with("Clients other than Java: 12 members."));
     scene.judgement.severity = Severity::Note;
     assert_eq!(scene.says("skewed_lag"), None, "moving partitions of a group that is fine helps nobody");
 }
@@ -38,10 +39,7 @@ fn frequent_rebalances_need_another_protocol() {
     let mut scene = Scene::new();
     scene.rebalances.frequency.per_hour = 8;
     let said = scene.says("eager_protocol").unwrap();
-    assert!(
-        said == "The cooperative-sticky assignor would pause only the partitions that move, not all 2 members.",
-        "{said}"
-    );
+    assert!(said.contains("it pauses only the partitions that move, not all 2 members."), "{said}");
     let cost = HourlyCost { moved: 20, paused: 48, would_move: Some([20, 30, 8, 9, 8]), ..HourlyCost::default() };
     scene.rebalances.cost = Some(cost);
     assert!(scene.says("eager_protocol").unwrap().contains("9 partitions would have paused in the last hour, not 48"));
@@ -59,7 +57,10 @@ fn several_small_topics_need_an_assignor_over_all() {
     let mut scene = Scene::new();
     scene.members[1].idle = Some(IdleReason::LeftOut);
     let said = scene.says("small_topics").unwrap();
-    assert!(said == "The cooperative-sticky assignor would also use the 1 member that range leaves out.", "{said}");
+    assert!(
+        said.starts_with("Switch to the cooperative-sticky assignor, to use the 1 member that range leaves out."),
+        "{said}"
+    );
     (scene.kind, scene.assignor) = (GroupKind::Consumer, Some("range".into()));
     assert!(scene.says("small_topics").is_some());
     assert_eq!(scene.value("group.remote.assignor").as_deref(), Some("uniform"));
@@ -75,7 +76,7 @@ fn an_assignor_is_named_as_the_client_spells_it_and_only_if_it_has_it() {
     assert_eq!(scene.value("partition.assignment.strategy").as_deref(), Some("cooperative-sticky"));
     assert!(scene.says("eager_protocol").unwrap().contains("Stop all members first"));
     scene.context.client = Client::FranzGo;
-    assert_eq!(scene.value("kgo.Balancers").as_deref(), Some("kgo.CooperativeStickyBalancer()"));
+    assert_eq!(scene.value("kgo.Balancers").as_deref(), Some("kgo.CooperativeStickyBalancer(),kgo.RangeBalancer()"));
     scene.context.client = Client::Unknown;
     assert_eq!((scene.remedies(), scene.value("partition.assignment.strategy")), (vec!["eager_protocol"], None));
     for client in [Client::KafkaGo, Client::KafkaJs, Client::Aiokafka, Client::KafkaPython { major: 2 }] {

@@ -37,7 +37,7 @@ fn output_fell(began: i64) -> LagRise {
 #[test]
 fn a_scale_out_is_tried_awaited_and_judged() {
     let mut scene = overloaded();
-    assert!(scene.says("more_members").unwrap().contains("Try 4 first"));
+    assert!(scene.says("more_members").unwrap().starts_with("Scale from 2 to 4 members first"));
     scene.context.changes = vec![change((1, 2), 0, 1000.0, None)];
     assert_eq!(scene.remedies(), ["await_effect"]);
     scene.context.changes[0].after = Some(1020.0);
@@ -48,27 +48,48 @@ fn a_scale_out_is_tried_awaited_and_judged() {
         bytes_per_second,
     };
     scene.context.fetch_quotas = [quota(None, 5_000_000), quota(Some("pay"), 2000)].into();
-    assert!(scene.says("shared_limit").unwrap().ends_with("or the default fetch quota of 5MB/s."));
+    assert!(scene.says("shared_limit").unwrap().contains("or the default fetch quota of 5MB/s."));
     scene.context.identities = vec![MemberIdentity { client_id: "pay".into(), ..MemberIdentity::default() }];
-    assert!(scene.says("shared_limit").unwrap().ends_with("or pay's fetch quota of 2kB/s."));
+    assert!(scene.says("shared_limit").unwrap().contains("or pay's fetch quota of 2kB/s."));
     scene.context.changes[0].before = Some(500.0);
-    assert_eq!(scene.says("more_members").unwrap(), "8 members would clear the lag within 30m (now 2).");
+    assert_eq!(scene.says("more_members").unwrap(), "Scale from 2 to 8 members, to clear the lag within 30m.");
 }
 
 #[test]
-fn a_fall_of_the_output_is_blamed_on_a_deployment_only_at_its_time() {
+fn a_deployment_is_blamed_until_its_members_have_been_faster_or_were_rolled_back() {
     let mut scene = overloaded();
-    scene.context.changes = vec![Change { is_in_open_incident: false, ..change((2, 2), 2, 2000.0, Some(1000.0)) }];
+    let deployed = change((2, 2), 2, 2000.0, Some(1000.0));
+    scene.context.changes = vec![Change { is_in_open_incident: false, precedes_open_incident: true, ..deployed }];
     scene.context.lag_rise = Some(output_fell(NOW - 190_000));
     assert_eq!(scene.remedies(), ["slow_deployment"]);
-    assert!(scene.says("slow_deployment").unwrap().contains("with the deployment 3m ago. Roll it back"));
-    scene.context.lag_rise = Some(output_fell(NOW - 900_000));
-    scene.needed = Some(Needed { to_fall: Some(3), in_time: Some(3), most: 12 });
-    assert_eq!(scene.remedies(), ["more_members"]);
-    assert!(scene.says("more_members").unwrap().contains("But its output fell"));
-    // The rollback has not helped.
-    scene.context.lag_rise = Some(output_fell(NOW - 190_000));
+    assert!(scene.says("slow_deployment").unwrap().contains("with the deployment 3m ago. Roll back"));
+    scene.context.kept_up_with = vec![Some(1000.0); 2];
+    assert_eq!(causes(&scene), ["shared_limit", "more_members"]);
+    scene.context.kept_up_with = Vec::new();
     scene.context.changes.push(Change { began: Wall(NOW - 70_000), ..change((2, 2), 2, 1000.0, Some(1000.0)) });
+    assert_eq!(scene.remedies(), ["shared_limit"]);
+}
+
+#[test]
+fn the_cause_follows_from_whose_speed_fell() {
+    let mut scene = overloaded();
+    let mut causes_with = |kept_up_with: [f64; 2]| {
+        scene.context.kept_up_with = kept_up_with.map(Some).into();
+        causes(&scene)
+    };
+    assert_eq!(causes_with([570.0, 570.0])[0], "more_members", "so small a fall may be an error of either figure");
+    assert_eq!(causes_with([900.0, 900.0]), ["shared_limit", "more_members"]);
+    scene.context.backlogs[0] = Backlog::default();
+    assert_eq!(causes(&scene), ["slow_member", "costly_records"]);
+    assert!(scene.says("slow_member").unwrap().starts_with("b reads 500/s, and has kept up with 900/s before."));
+    scene.context.backlogs[1].costly_speed = Some(20.0);
+    assert!(scene.says("costly_records").unwrap().starts_with("Records of t-1 cost more than others"));
+    (scene.context.backlogs[1].costly_speed, scene.context.backlogs[1].slowest_before) = (None, Some(520.0));
+    assert_eq!(scene.remedies(), ["costly_records"], "its former owner was as slow");
+    // The group reads more than ever.
+    let (before, during) = (Flow { input: 50.0, output: 50.0 }, Flow { input: 200.0, output: 100.0 });
+    scene.context.lag_rise =
+        Some(LagRise { cause: RiseCause::InputUp, before: Some(before), during, ..output_fell(NOW) });
     assert_eq!(scene.remedies(), ["more_members"]);
 }
 
@@ -80,9 +101,11 @@ fn a_steady_age_gets_the_configuration_that_accepts_it() {
     scene.finds(Verdict::Lagging, Severity::Warn, steady, 0);
     assert_eq!(scene.remedies(), ["more_members"], "other partitions of the topic are read at once");
     scene.context.backlogs[0].may_wait = true;
+    assert_eq!(scene.remedies(), ["more_members"], "it is slightly too slow");
+    scene.drain = Drain::Unknown;
     assert_eq!(scene.remedies(), ["waits_on_purpose"]);
     let text = scene.says("waits_on_purpose").unwrap();
-    assert!(text.contains("Add a member. If the delay is intended"), "{text}");
+    assert!(text.contains("Add a member or, if the delay is intended"), "{text}");
     assert_eq!(
         scene.advice()[0].configuration(),
         Some("[[thresholds.group]]\nmatch = \"mail[[]eu[]]\"\ntime-lag = \"3m\"")
@@ -116,54 +139,29 @@ fn trouble_that_is_carried_is_not_answered_by_a_remark() {
         scene.finds(verdict, severity, Remark::Idle { members: 1, of: 3 }, 0);
         assert_eq!(scene.remedies(), [first, "surplus_members"]);
     }
-    assert_eq!(causes(&scene), ["costly_records", "silent_members"]);
 }
 
 #[test]
-fn a_backlog_that_drains_gets_no_cause_while_its_verdict_is_held() {
+fn a_group_that_drains_in_time_is_told_to_wait() {
     let mut scene = overloaded();
-    scene.context.kept_up_with = vec![None; 2];
-    let (verdict, severity, time) = (Verdict::Lagging, Severity::Warn, TimeLag::Unknown);
-    scene.finds(verdict, severity, Unresolved { verdict, severity, lasting: seconds(200), time }, 0);
-    let catching_up = Distance::CatchingUp { time, estimate: None };
-    scene.judgement.reasons.push(Finding::new(Severity::Note, Verdict::CatchingUp, catching_up));
+    scene.context.lag_rise = Some(output_fell(NOW - 190_000));
+    scene.plan = Some(Plan { drain: Drain::In(seconds(30)), gains: true, ..Plan::default() });
     scene.drain = Drain::In(seconds(60));
-    scene.context.fetch_quotas = [crate::model::FetchQuota { client_id: None, bytes_per_second: 1024 }].into();
-    let text = scene.says("where_to_look").unwrap();
-    assert_eq!(text, "Its backlog has begun to drain. Watch the next commits before you change anything.");
-    // Another partition is still behind.
-    scene.finds(verdict, severity, Distance::Steady { level: seconds(300), threshold: seconds(60) }, 1);
-    assert_eq!(causes(&scene), ["more_members", "shared_limit"]);
+    assert_eq!(scene.remedies(), ["draining"]);
+    let text = scene.says("draining").unwrap();
+    assert_eq!(text, "Throughput fell from 2k/s to 1k/s for 3m. Wait: the backlog drains in 1m.");
 }
 
 #[test]
 fn a_scale_out_is_not_advised_again_until_it_has_helped() {
     let mut scene = overloaded();
-    scene.context.kept_up_with = vec![None; 2];
-    scene.finds(
-        Verdict::Lagging,
-        Severity::Critical,
-        Distance::Steady { level: seconds(300), threshold: seconds(60) },
-        0,
-    );
     let long_ago = Wall(NOW - 400_000);
     scene.context.changes = vec![Change { ended: long_ago, ..change((1, 2), 0, 1000.0, None) }];
-    assert_eq!(causes(&scene), ["shared_limit", "costly_records"]);
     assert_eq!(scene.remedies(), ["where_to_look"], "its effect is still not measured");
-    scene.context.changes = vec![change((4, 5), 0, 1000.0, Some(990.0))];
-    assert_eq!(scene.remedies(), ["where_to_look"], "the step is too small to prove a shared limit");
-    assert!(scene.says("where_to_look").unwrap().starts_with("The last members got no partitions."));
-    // The last members got no partitions.
+    scene.context.changes = vec![change((2, 5), 0, 1000.0, None)];
+    assert_eq!(scene.remedies(), ["more_members"], "members without partitions are no change");
     scene.context.changes = vec![change((1, 2), 0, 1000.0, Some(1000.0)), change((2, 5), 0, 1000.0, Some(1000.0))];
     assert_eq!(scene.remedies(), ["shared_limit"]);
-}
-
-#[test]
-fn a_replacement_that_changed_nothing_points_to_what_all_members_call() {
-    let mut scene = overloaded();
-    scene.context.changes = vec![change((2, 2), 1, 1000.0, Some(1000.0))];
-    assert_eq!(causes(&scene), ["more_members", "shared_limit"]);
-    assert!(scene.says("more_members").unwrap().contains("But a new member changed nothing: first check the database"));
 }
 
 #[test]
@@ -224,53 +222,20 @@ fn causes(scene: &Scene) -> [String; 2] {
 }
 
 #[test]
-fn a_member_is_not_blamed_for_an_input_that_nobody_has_handled() {
-    let mut scene = overloaded();
-    (scene.drain, scene.needed) = (Drain::Unknown, None);
-    scene.members.iter_mut().for_each(|member| member.capacity = None);
-    let no_trend = Distance::NoTrend { time: TimeLag::Unknown, threshold: seconds(60), watched: seconds(90) };
-    scene.finds(Verdict::Lagging, Severity::Warn, no_trend, 1);
-    (scene.context.backlogs[0], scene.context.kept_up_with) = (Backlog::default(), vec![None; 2]);
-    assert_eq!(causes(&scene), ["slow_member", "costly_records"], "both have the same input");
-    scene.partitions[1].written = Some(200.0);
-    assert_eq!(causes(&scene), ["hot_partition", "slow_member"]);
-    scene.partitions.push(Partition { number: 2, ..scene.partitions[1].clone() });
-    scene.context.backlogs.push(scene.context.backlogs[1]);
-    assert_eq!(causes(&scene), ["skewed_lag", "slow_member"]);
-    assert!(scene.says("where_to_look").unwrap().starts_with("b receives 400/s, the others at most 100/s. Even out"));
-    for kept_up_with in [[Some(400.0), None], [None, Some(400.0)]] {
-        scene.context.kept_up_with = kept_up_with.into();
-        assert_eq!(causes(&scene), ["slow_member", "costly_records"], "{kept_up_with:?}");
-    }
-}
-
-#[test]
-fn without_a_capacity_the_two_causes_follow_from_who_is_behind() {
+fn without_capacities_the_advice_has_no_number() {
     let mut scene = overloaded();
     (scene.drain, scene.needed) = (Drain::Unknown, None);
     scene.members.iter_mut().for_each(|member| member.capacity = None);
     let no_trend = Distance::NoTrend { time: TimeLag::Unknown, threshold: seconds(60), watched: seconds(90) };
     scene.finds(Verdict::Lagging, Severity::Warn, no_trend, 0);
-    scene.context.kept_up_with = vec![Some(100.0); 2];
-    assert_eq!(causes(&scene), ["shared_limit", "costly_records"]);
-    scene.context.kept_up_with = vec![Some(50.0); 2];
-    assert_eq!(causes(&scene), ["more_members", "shared_limit"]);
+    assert_eq!(scene.remedies(), ["where_to_look"], "nothing shows a cause");
+    scene.partitions.iter_mut().for_each(|partition| partition.written = Some(200.0));
+    assert!(scene.says("more_members").unwrap().starts_with("Add partitions and members"));
+    scene.partitions.push(Partition { number: 2, owner: Some(0), ..scene.partitions[1].clone() });
+    assert!(scene.says("more_members").unwrap().starts_with("Add a member"));
+
+    scene.partitions.pop();
     scene.context.backlogs[0] = Backlog::default();
-    assert_eq!(causes(&scene), ["hot_partition", "more_members"]);
-    scene.context.kept_up_with = vec![Some(100.0); 2];
-    assert_eq!(causes(&scene), ["slow_member", "costly_records"]);
-    scene.context.changes = vec![Change { precedes_open_incident: true, ..change((2, 2), 2, 200.0, Some(200.0)) }];
-    assert_eq!(causes(&scene), ["slow_member", "costly_records"], "this version has kept up");
-    let (before, during) = (Flow { input: 100.0, output: 100.0 }, Flow { input: 200.0, output: 100.0 });
-    scene.context.lag_rise =
-        Some(LagRise { cause: RiseCause::InputUp, before: Some(before), during, ..output_fell(NOW) });
-    assert_eq!(causes(&scene), ["hot_partition", "more_members"], "the rise of the lag shows more input");
-    (scene.context.lag_rise, scene.context.kept_up_with) = (None, vec![None; 2]);
-    assert_eq!(causes(&scene), ["slow_deployment", "more_members"]);
-    scene.context.lag_rise = Some(output_fell(NOW - 190_000));
-    assert_eq!(causes(&scene), ["slow_deployment", "costly_records"]);
-    scene.context.changes = vec![change((2, 2), 1, 200.0, Some(200.0))];
-    assert_eq!(causes(&scene), ["costly_records", "shared_limit"]);
     scene.context.backlogs[1].silent = seconds(290);
     assert_eq!(causes(&scene), ["silent_members", "stuck_record"]);
     assert!(scene.says("where_to_look").unwrap().starts_with("b has committed nothing for 4m50s."));
@@ -284,29 +249,4 @@ fn without_a_capacity_the_two_causes_follow_from_who_is_behind() {
         (causes(&scene), scene.advice()[0].command()),
         (["stuck_record", "costly_records"].map(String::from), None)
     );
-}
-
-#[test]
-fn a_member_that_has_kept_up_with_more_is_slow_and_its_version_is_not_to_blame() {
-    let mut scene = overloaded();
-    scene.context.identities = vec![MemberIdentity::default(); 2];
-    scene.context.changes = vec![Change { is_in_open_incident: false, ..change((2, 2), 2, 2000.0, Some(1000.0)) }];
-    scene.context.lag_rise = Some(output_fell(NOW - 190_000));
-    scene.context.backlogs[0] = Backlog::default();
-    scene.context.kept_up_with = vec![Some(900.0); 2];
-    assert_eq!(scene.remedies()[0], "slow_member");
-    assert!(scene.says("slow_member").unwrap().contains("it reads 500/s, and has kept up with 900/s before"));
-    scene.partitions[0].owner = Some(1);
-    assert_eq!(causes(&scene), ["slow_member", "shared_limit"], "no other member rules out what it calls");
-    let idle = scene.members.pop();
-    scene.partitions.iter_mut().for_each(|partition| partition.owner = Some(0));
-    assert_eq!(causes(&scene), ["more_members", "shared_limit"], "a second member tells, and may cure");
-    scene.members.extend(idle);
-    scene.partitions.iter_mut().for_each(|partition| partition.owner = Some(1));
-    scene.context.changes = vec![change((1, 1), 1, 500.0, Some(500.0))];
-    assert_eq!(scene.remedies(), ["more_members"], "the one before was replaced while it kept up");
-    scene.context.backlogs[1].slowest_before = Some(900.0);
-    assert_eq!(causes(&scene), ["costly_records", "shared_limit"], "another one is as slow");
-    (scene.context.changes, scene.context.kept_up_with) = (Vec::new(), vec![Some(570.0); 2]);
-    assert_eq!(scene.remedies(), ["more_members"], "so small a fall may be an error of either figure");
 }

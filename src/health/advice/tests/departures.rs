@@ -47,12 +47,11 @@ fn a_short_absence_needs_a_longer_session() {
     let mut scene = Scene::new();
     scene.went("pay-1", DepartureCause::Crashed, &crashed(7));
     let said = scene.says("session_timeout").unwrap();
-    assert!(
-        said.starts_with("With session.timeout.ms at 1m30s (now 45s), pay-1 would have stayed in the group"),
-        "{said}"
-    );
-    assert!(said.ends_with("back after 52s. A restarted member also needs a group.instance.id."), "{said}");
-    scene.kind = GroupKind::Consumer;
+    assert!(said.starts_with("Raise session.timeout.ms to 1m30s (now 45s): pay-1 came back"), "{said}");
+    assert!(said.ends_with("back after 52s. A restarted member also needs a group.instance.id of its own."), "{said}");
+    scene.context.group = "connect-pay".into();
+    assert!(!scene.advice()[0].text().contains("instance"), "all tasks would get the same id");
+    (scene.context.group, scene.kind) = ("pay".into(), GroupKind::Consumer);
     assert!(scene.says("session_timeout").unwrap().contains("First raise the brokers'"));
     assert_eq!(scene.value("consumer.session.timeout.ms").as_deref(), Some("90000"));
     assert_eq!(scene.value("group.consumer.max.session.timeout.ms").as_deref(), Some("90000"), "the default is 1m");
@@ -76,7 +75,10 @@ fn restarts_need_static_members() {
     assert_eq!(scene.says("restarts"), None, "once");
     scene.went("pay-2", DepartureCause::Left, &left(45));
     let said = scene.says("restarts").unwrap();
-    assert!(said.starts_with("With a group.instance.id and session.timeout.ms of at least 50s, 2 restarts"), "{said}");
+    assert!(
+        said.contains("group.instance.id of its own, and session.timeout.ms of at least 50s: 2 restarts"),
+        "{said}"
+    );
     let mut scene = Scene::new();
     scene.went("pay-1", DepartureCause::Left, &left(60));
     scene.went("pay-2", DepartureCause::Left, &left(60));

@@ -22,9 +22,9 @@ fn connect_has_its_own_settings_and_status() {
 }
 
 #[test]
-fn retry_and_dead_letter_topics_get_no_advice_on_capacity() {
+fn retry_topics_wait_and_dead_letter_topics_do_not() {
     for (topic, waits) in
-        [("a-retry", true), ("a-retry-160000", true), ("a-dlt", true), ("a.DLT", true), ("a-retry-log", false)]
+        [("a-retry", true), ("a-retry-160000", true), ("a-dlt", false), ("a.DLT", false), ("a-retry-log", false)]
     {
         let mut scene = Scene::new();
         let behind =
@@ -45,6 +45,8 @@ fn two_applications_share_a_group_id() {
     assert_eq!(scene.advice(), []);
     scene.context.subscriptions[1] = topics(&["b"]);
     assert!(scene.says("shared_group_id").unwrap().starts_with("Some members subscribe to a, others to b"));
+    scene.context.identities = vec![MemberIdentity::default(); 2];
+    assert_eq!(scene.advice(), [], "one host has a listener for each topic");
 
     let mut scene = Scene::new();
     scene.finds(Verdict::Rewound, Severity::Warn, Position::Rewound { from: 9, to: 1, ago: seconds(1) }, 0);

@@ -8,7 +8,7 @@ fn members_without_a_partition_of_their_own_are_counted() {
     let idle = IdleReason::MoreMembersThanPartitions { members: 3, partitions: 2 };
     scene.members[2].idle = Some(idle);
     let said = scene.says("surplus_members").unwrap();
-    assert!(said == "1 of 3 members is surplus: stop it, or add 1 partition.", "{said}");
+    assert!(said == "Stop 1 member, or add 1 partition: 1 of 3 members is surplus.", "{said}");
     assert_eq!(scene.value("partitions").as_deref(), Some("3"));
     scene.members[2].idle_assumed = true;
     assert_eq!(scene.says("surplus_members"), None, "others may subscribe to something else");
@@ -23,11 +23,13 @@ fn a_lag_that_grows_needs_more_members() {
     scene.needed = Some(Needed { to_fall: Some(3), in_time: Some(5), most: 6 });
     let said = scene.says("more_members").unwrap();
     assert!(
-        said.starts_with("3 members would shrink the lag, 5 would clear it within 30m (now 2). Try 4 first"),
+        said.starts_with(
+            "Scale from 2 to 4 members first; if the throughput rises too, 5 would clear the lag within 30m."
+        ),
         "{said}"
     );
     scene.needed = Some(Needed { to_fall: Some(6), in_time: None, most: 6 });
-    assert!(scene.says("more_members").unwrap().contains("With only 6 partitions, no number of members clears it"));
+    assert!(scene.says("more_members").unwrap().contains("6 would shrink the lag"));
     scene.needed = Some(Needed { to_fall: None, in_time: None, most: 6 });
     assert!(scene.says("more_members").unwrap().starts_with("Add partitions and members, or speed up"));
     // Another assignment is enough.
@@ -38,7 +40,9 @@ fn a_lag_that_grows_needs_more_members() {
     assert_eq!(scene.says("more_members"), None, "it is gone in time");
     scene.drain = Drain::In(seconds(7200));
     scene.needed = Some(Needed { to_fall: Some(3), in_time: Some(4), most: 6 });
-    assert_eq!(scene.says("more_members").unwrap(), "4 members would clear the lag within 30m (now 2).");
+    assert_eq!(scene.says("more_members").unwrap(), "Scale from 2 to 4 members, to clear the lag within 30m.");
+    scene.context.scaled = Some((4, Drain::In(seconds(2880))));
+    assert!(scene.says("more_members").unwrap().ends_with("to clear the lag in 48m."), "as the option says");
     scene.partitions[0].lag = PartitionLag::Known(6);
     assert_eq!(scene.says("more_members"), None, "a retry topic that is read with a delay");
 }
@@ -54,9 +58,7 @@ fn a_slow_member_is_named_instead_of_asking_for_more() {
     scene.context.slow_member = Some(slow);
     assert_eq!(
         scene.says("slow_member").unwrap(),
-        "Check or replace a on 10.0.0.7: it reads 4/s, the others at least 8/s. If the next owner is as slow, the records cost more."
+        "a reads 4/s, the others at least 8/s. Check or replace a on 10.0.0.7. If its replacement is as slow, the cause is in the records."
     );
     assert_eq!(scene.remedies(), ["slow_member"]);
-    scene.context.slow_member = Some(SlowMember { peers_keep_up: false, ..slow });
-    assert_eq!(scene.remedies(), ["slow_member", "more_members"]);
 }

@@ -8,7 +8,7 @@ fn a_record_that_nobody_gets_past_is_named() {
     scene.finds(Verdict::Stalled, Severity::Critical, Silence::Repeats { silent, patience }, 1);
     let said = scene.says("stuck_record").unwrap();
     assert!(said.starts_with("Check the consumer's log: b does not get past offset 1000 of t-1."), "{said}");
-    assert!(said.ends_with("stop the group and skip it with a reset to 1001."), "{said}");
+    assert!(said.ends_with("skip it with a reset to 1001. If it shows no error, restart that member."), "{said}");
     let read =
         "kafka-console-consumer.sh --bootstrap-server b:9092 --topic t --partition 1 --offset 1000 --max-messages 1";
     assert_eq!(scene.advice()[0].check_command(), Some(read));
@@ -55,7 +55,7 @@ fn where_a_consumer_begins_is_said_before_it_does() {
     scene.partitions[1].lag = PartitionLag::NoCommit { held: Some(44) };
     (scene.partitions[1].start, scene.partitions[1].end) = (Some(0), Some(44));
     let said = scene.says("first_commit").unwrap();
-    assert!(said.contains("of t-1 starts: latest skips 44 records, earliest reads them"), "{said}");
+    assert!(said.contains("t-1 has no commit, so latest skips 44 records, and earliest reads them"), "{said}");
     scene.partitions[1].lag = PartitionLag::NoCommit { held: Some(0) };
     assert_eq!(scene.says("first_commit"), None);
 }

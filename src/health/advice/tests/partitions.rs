@@ -10,8 +10,11 @@ fn no_assignment_helps_a_hot_partition() {
     scene.partitions[1].lag = PartitionLag::Known(4000);
     scene.partitions[0].written = Some(1200.0);
     let said = scene.says("hot_partition").unwrap();
-    assert!(said.starts_with("No assignment helps: t-0 has 96 % of the lag and receives 1.2k/s"), "{said}");
+    assert!(said.starts_with("Hot partition: t-0 receives 1.2k/s, and a member reads 500/s"), "{said}");
     assert!(said.contains("Spread its keys over 3 partitions"), "{said}");
+    scene.members[1].capacity = Some(1500.0);
+    assert_eq!(scene.says("hot_partition"), None, "another member could read it");
+    scene.members[1].capacity = Some(500.0);
     // Alone it could be read, so another assignment may help.
     scene.partitions[0].written = Some(400.0);
     assert_eq!(scene.says("hot_partition"), None);
@@ -29,9 +32,10 @@ fn records_that_are_about_to_be_lost_need_a_faster_reader_or_a_longer_retention(
         Retention { time: Limit::At(6 * 3_600_000), size: Limit::Unlimited, segment: Limit::Unknown };
     scene.partitions[1].start = Some(1000 - 600);
     let said = scene.says("retention").unwrap();
-    assert!(said.starts_with("Raise retention.ms to 9h (now 6h), or read t-1 at 101/s (now 100/s)"), "{said}");
+    assert!(said.starts_with("Raise retention.ms to 9h (now 6h): unread records are deleted in about 10m."), "{said}");
+    assert!(said.ends_with("Or read t-1 at 101/s (now 100/s)."), "{said}");
     scene.drain = Drain::Never;
-    assert!(scene.says("retention").unwrap().starts_with("Raise retention.ms (now 6h), or read"));
+    assert!(scene.says("retention").unwrap().starts_with("Raise retention.ms (now 6h): "));
     assert_eq!(scene.value("retention.ms"), None, "no retention is long enough");
     scene.judgement.reasons.clear();
     scene.finds(Verdict::Lagging, Severity::Critical, Position::Lost { records: 7.into() }, 1);
@@ -56,16 +60,16 @@ fn the_setting_that_deletes_the_records_is_the_one_to_raise() {
         (scene.says("retention").unwrap(), scene.value("retention.ms"), scene.value("retention.bytes"))
     };
     let (said, ms, bytes) = with(-1, 9_000_000_000);
-    assert!(said.starts_with("Raise retention.bytes to 18GB (now 9GB), or read t-1 at "), "{said}");
+    assert!(said.starts_with("Raise retention.bytes to 18GB (now 9GB): "), "{said}");
     assert_eq!((ms, bytes.as_deref()), (None, Some("18000000000")));
     let (said, ms, bytes) = with(6 * 3_600_000, 9_000_000_000);
-    assert!(said.starts_with("Raise retention.ms to 9h (now 6h) and retention.bytes to 18GB (now 9GB), or"), "{said}");
+    assert!(said.starts_with("Raise retention.ms to 9h (now 6h) and retention.bytes to 18GB (now 9GB): "), "{said}");
     assert!(ms.is_some() && bytes.is_some());
     let (said, ms, bytes) = with(-1, -1);
-    assert!(said.starts_with("No retention limit is set, so a program deletes records"), "{said}");
+    assert!(said.starts_with("Stop the program that calls DeleteRecords"), "{said}");
     assert_eq!((ms, bytes), (None, None));
     scene.partitions[1].retention = Retention::default();
-    assert!(scene.says("retention").unwrap().starts_with("Raise retention.ms and retention.bytes, or read"));
+    assert!(scene.says("retention").unwrap().starts_with("Raise retention.ms and retention.bytes: "));
 }
 
 #[test]

@@ -22,7 +22,7 @@ fn a_growing_lag_needs_as_many_members_as_its_assignor_can_use() {
     assert_eq!(verdict(&group), (Verdict::Lagging, Severity::Critical));
     // With four members each has one partition, which gets 100 records a second.
     assert_eq!(remedies(group.advice()), ["more_members"], "{:#?}", group.advice());
-    assert_eq!(group.advice()[0].text(), "4 members would clear the lag within 30m (now 2).");
+    assert_eq!(group.advice()[0].text(), "Scale from 2 to 4 members, to clear the lag in 6m.");
     let first = scene().for_seconds(30, |scene, _| falls_behind(scene));
     assert_eq!(remedies(first.advice()), [""; 0], "30 s of data");
 

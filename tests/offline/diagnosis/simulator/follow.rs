@@ -20,6 +20,8 @@ pub(crate) struct Followed {
     pub steps: Vec<&'static str>,
     /// The number of steps until one named the true cause, alone or as one of two.
     pub named_by: Option<usize>,
+    /// The first step named the true cause first.
+    pub is_first_right: bool,
     /// It offered to skip or delete although nothing was stuck, or to stop members that were needed.
     pub is_harmful: bool,
     /// A step that had failed was advised again.
@@ -60,9 +62,11 @@ fn true_causes(workload: &Workload, fault: Fault) -> &'static [&'static str] {
 fn act(workload: &mut Workload, advice: &Advice, group: &GroupView) -> bool {
     let members = workload.simulation.consumers.len();
     let goal = match advice.remedy {
-        "more_members" => ["first_step", "in_time", "to_fall"].into_iter().find_map(|it| count(advice, it)),
+        "more_members" => ["first_step", "in_time", "to_fall"]
+            .into_iter()
+            .find_map(|it| count(advice, it))
+            .or_else(|| advice.text().starts_with("Add a member").then_some(members + 1)),
         "waits_on_purpose" => Some(members + 1),
-        "where_to_look" if name(advice, "cause") == Some("more_members") => Some(members + 1),
         "skewed_lag" => count(advice, "more_members").map(|more| members + more),
         _ => None,
     };
@@ -89,8 +93,15 @@ impl Followed {
     fn of_workload(mut workload: Workload, seed: u64) -> Option<Self> {
         let mut observer = Observer::default();
         let (fault, from) = (workload.faults[0].fault, workload.faults[0].from);
-        let mut followed =
-            Self { seed, fault, steps: Vec::new(), named_by: None, is_harmful: false, is_repeated: false };
+        let mut followed = Self {
+            seed,
+            fault,
+            steps: Vec::new(),
+            named_by: None,
+            is_first_right: false,
+            is_harmful: false,
+            is_repeated: false,
+        };
         let (mut next_look, mut failed) = (0, None);
         while workload.simulation.seconds() < LENGTH && followed.steps.len() < 2 && followed.named_by.is_none() {
             workload.run(workload.simulation.poll_seconds);
@@ -110,8 +121,10 @@ impl Followed {
                 followed.named_by = Some(followed.steps.len());
             }
             let step = named[0].unwrap_or(advice.remedy).to_owned();
+            followed.is_first_right |= followed.steps.len() == 1 && causes.contains(&step.as_str());
+            let changes_offsets = advice.command().is_some_and(|command| command.starts_with("kafka-"));
             followed.is_harmful |=
-                (advice.command().is_some() && !causes.contains(&advice.remedy)) || advice.remedy == "surplus_members";
+                (changes_offsets && !causes.contains(&advice.remedy)) || advice.remedy == "surplus_members";
             followed.is_repeated |= failed.as_ref() == Some(&step);
             if followed.named_by.is_none() {
                 failed = act(&mut workload, advice, &group).then_some(step);

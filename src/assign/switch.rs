@@ -1,0 +1,105 @@
+//! What to set so that a running group gets another assignor. A classic member can only join if it shares an assignor with
+//! all the others, so a restarted member must still list the current one.
+
+use super::client::Client;
+use super::{Assignor, Protocol};
+use crate::model::Name;
+
+/// What Kafka Connect puts before a consumer's setting.
+const CONNECT_PREFIX: &str = "consumer.override.";
+
+/// A group as it runs now.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Setup {
+    pub client: Client,
+    /// `None` if lagtop does not know it.
+    pub assignor: Option<Assignor>,
+    pub is_connect: bool,
+    pub topics: usize,
+}
+
+impl Setup {
+    pub(crate) fn is_connect_task(client_id: &Name) -> bool {
+        client_id.raw().starts_with("connector-consumer-")
+    }
+
+    /// What comes before the name of each consumer setting.
+    pub(crate) fn prefix(self) -> &'static str {
+        if self.is_connect { CONNECT_PREFIX } else { "" }
+    }
+
+    /// The value that selects an assignor once the last member was restarted; `None` if the client lacks it.
+    pub(crate) fn value(self, to: Assignor) -> Option<String> {
+        let (_, new) = self.client.setting(to)?;
+        let is_listed = |from: &Assignor| {
+            *from != to && !self.needs_stop(to) && [*from, to].iter().all(|it| it.protocols() == [Protocol::Classic])
+        };
+        let old = self.assignor.filter(is_listed).and_then(|from| self.client.setting(from));
+        Some(match (old, new.strip_suffix(']')) {
+            (None, _) => new.to_owned(),
+            (Some((_, old)), Some(list)) => format!("{list},{}", old.trim_start_matches('[')),
+            (Some((_, old)), None) => format!("{new},{old}"),
+        })
+    }
+
+    /// librdkafka refuses a list with both a cooperative and an eager assignor.
+    fn needs_stop(self, to: Assignor) -> bool {
+        let is_cooperative = |it| it == Assignor::CooperativeSticky;
+        self.client == Client::Librdkafka
+            && self.assignor.is_some_and(|from| is_cooperative(from) != is_cooperative(to))
+    }
+
+    /// The setting for people to copy; `None` if the client lacks the assignor.
+    pub(crate) fn instruction(self, to: Assignor) -> Option<String> {
+        let setting = format!("{}{}={}", self.prefix(), self.client.setting(to)?.0, self.value(to)?);
+        Some(match (Self { client: Client::Librdkafka, ..self }).value(to) {
+            _ if self.client.knows_value(to) => setting,
+            Some(other) => format!("{setting} (Java) or {other} (librdkafka)"),
+            None => format!("{setting} (Java only)"),
+        })
+    }
+
+    /// What the switch needs or breaks, in sentences.
+    pub(crate) fn cautions(self, to: Assignor) -> impl Iterator<Item = &'static str> {
+        let is_range = |it| matches!(it, Assignor::Range | Assignor::ServerRange);
+        let breaks_joins = self.assignor.is_some_and(is_range) && !is_range(to) && self.topics > 1;
+        let may_need_stop =
+            self.client == Client::Unknown && Self { client: Client::Librdkafka, ..self }.needs_stop(to);
+        let cautions = [
+            (breaks_joins, "Do not switch if the application joins topics by partition number, which needs range."),
+            (self.needs_stop(to), "Stop all members first: librdkafka cannot list both assignors."),
+            (may_need_stop, "With librdkafka, stop all members first."),
+            (
+                self.assignor == Some(Assignor::LagBalanced) && to == Assignor::LagBalanced,
+                "Static members restart without a rebalance: keep the last one down until its session has timed out.",
+            ),
+        ];
+        cautions.into_iter().filter_map(|(holds, caution)| holds.then_some(caution))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_restarted_member_still_lists_the_current_assignor() {
+        let java = "org.apache.kafka.clients.consumer";
+        let cases = [
+            (Client::Java, Assignor::RoundRobin, format!("{java}.RoundRobinAssignor,{java}.RangeAssignor")),
+            (Client::Java, Assignor::Range, format!("{java}.RangeAssignor")),
+            (Client::Java, Assignor::Uniform, "uniform".to_owned()),
+            (Client::Librdkafka, Assignor::RoundRobin, "roundrobin,range".to_owned()),
+            (Client::Librdkafka, Assignor::CooperativeSticky, "cooperative-sticky".to_owned()),
+            (Client::Aiokafka, Assignor::RoundRobin, "[RoundRobinPartitionAssignor,RangePartitionAssignor]".to_owned()),
+        ];
+        for (client, to, value) in cases {
+            let setup = Setup { client, assignor: Some(Assignor::Range), is_connect: false, topics: 1 };
+            assert_eq!(setup.value(to), Some(value));
+            assert_eq!(setup.cautions(to).count(), usize::from(to == Assignor::CooperativeSticky));
+        }
+        let connect = Setup { client: Client::Java, assignor: Some(Assignor::Range), is_connect: true, topics: 2 };
+        assert!(connect.instruction(Assignor::RoundRobin).unwrap().starts_with("consumer.override.partition."));
+        assert!(connect.cautions(Assignor::RoundRobin).any(|it| it.contains("joins topics")));
+    }
+}
