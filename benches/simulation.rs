@@ -93,7 +93,9 @@ fn advice(first: u64, count: u64) {
         row(&format!("first cause: {name}"), meant().filter(|it| it.is_first_right).count(), meant().count());
     };
     first_cause("slow groups", &|fault| fault >= Fault::Overload);
-    Fault::ALL.into_iter().for_each(|kind| first_cause(&format!("{kind:?}"), &|fault| fault == kind));
+    for kind in Fault::ALL {
+        first_cause(&format!("{kind:?}"), &|fault| fault == kind);
+    }
     println!();
     for fault in followed.iter().filter(|it| it.named_by.is_none() || it.is_harmful || it.is_repeated) {
         println!("- {fault:?}");

@@ -72,7 +72,7 @@ fn is_affected(partition: &PartitionView) -> bool {
         && verdict != Verdict::Rewound
         && partition.time_lag.at_least() >= Some(OVERTAKEN_BY);
     let waits = is_late || (stands_still(partition) && partition.signs.run_period.is_none());
-    matches!(partition.lag, PartitionLag::NoLeader { .. }) || (waits && partition.leader.is_some())
+    matches!(partition.lag, PartitionLag::NoLeader) || (waits && partition.leader.is_some())
 }
 
 /// If its commit has not moved since lagtop began to watch, the age of its oldest record shows when it stopped.

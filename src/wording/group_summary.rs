@@ -201,7 +201,8 @@ fn what(group: &GroupView, fresh: bool, look: &Look) -> String {
 pub(crate) fn reason(group: &GroupView, look: &Look) -> Option<String> {
     let reason = needs(&group.kind).map(str::to_owned);
     let reason = reason.or_else(|| overall_lag(group, verdict::bound(&group.totals, look)));
-    reason.or_else(|| group.judgement.lead().map(|lead| main_reason(group, lead, look)))
+    let loss = group.judgement.loss_beside_lead().map(|loss| format!("{}; ", loss.reason)).unwrap_or_default();
+    reason.or_else(|| group.judgement.lead().map(|lead| loss + &main_reason(group, lead, look)))
 }
 
 /// The lag of a whole group that is OK. Its first finding is about one partition, which may hold little of that lag.
@@ -260,7 +261,8 @@ fn others(group: &GroupView, lead: Option<&Finding>, past: bool, look: &Look) ->
     };
     let mut others: Vec<&Finding> = Vec::new();
     for finding in &group.judgement.reasons {
-        let said = lead.iter().chain(&others).any(|other| is_same(other, finding));
+        let said =
+            lead.iter().chain(&group.judgement.loss_beside_lead()).chain(&others).any(|other| is_same(other, finding));
         if finding.severity < Severity::Ok && !said && !told(&finding.reason) {
             others.push(finding);
         }

@@ -270,3 +270,12 @@ fn collect_writes_the_frames_of_the_demo() {
     drop(out);
     assert!(collector.wait().expect("an end").success());
 }
+
+#[test]
+fn loss_leads_the_reason_and_the_advice() {
+    let said = |name: &str| run(&mut command(&[name, "--demo", "--scenario", "retention@10s", "-g", "reports"])).out;
+    let (check, snapshot) = (said("check"), said("snapshot"));
+    assert!(check.contains(", retention deletes unread records in about"), "{check}");
+    let advice = snapshot.lines().find(|line| line.starts_with("advice"));
+    assert!(advice.is_some_and(|line| line.contains("Raise retention.bytes")), "{snapshot}");
+}

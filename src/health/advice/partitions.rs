@@ -60,10 +60,11 @@ pub(crate) const RETENTION: Remedy = Remedy {
     name: "retention",
     source: "Kafka documentation, Topic Configs",
     evidence: Evidence::Rates,
-    answers: &[&rules::NEAR_LOSS, &rules::LOST],
+    answers: &[],
     find: retention,
     #[cfg(test)]
-    docs: "Retention reaches unread records within 15 min, or has deleted some. Figures: `topic`, `partition`, \
+    docs: "Retention reaches unread records within 15 min, or has deleted some. That comes first, whatever the \
+           verdict. Figures: `topic`, `partition`, \
            `consumed`, `needed` (the records per second that would save them), `time_to_loss_ms`. Settings: \
            `retention.ms` and `retention.bytes`, if they have a limit, with values that keep everything until the \
            lag is gone.",

@@ -20,16 +20,16 @@ pub(crate) const SHARED_CAUSE: Remedy = Remedy {
 const BESIDE: [&Remedy; 4] = [&NO_LEADER, &RETENTION, &SKIPPED_RECORDS, &PAST_END];
 
 fn shared_cause(case: &Case<'_>) -> Option<Found> {
-    let cause = case.context.shared_cause.as_ref()?;
-    let subject = Some(cause.subject()).filter(|it| !it.is_empty());
-    let mut found = Found::because(capital(&cause.to_string()), cause.action());
-    if cause.clears_consumers() {
+    let shared = case.context.shared_cause.as_ref()?;
+    let subject = Some(shared.subject()).filter(|it| !it.is_empty());
+    let mut found = Found::because(capital(&shared.to_string()), shared.action());
+    if shared.clears_consumers() {
         // Consumers that all stopped may just not be running.
-        let may_be_down = |remedy: &Remedy| remedy.name == NO_CONSUMERS.name && !cause.is_of_brokers();
+        let may_be_down = |remedy: &Remedy| remedy.name == NO_CONSUMERS.name && !shared.is_of_brokers();
         let stays = |remedy: &Remedy| may_be_down(remedy) || BESIDE.iter().any(|it| it.name == remedy.name);
         found.silences.extend(REMEDIES.iter().filter(|it| !stays(it)).map(|it| it.name));
     }
-    let found = match &cause.fault {
+    let found = match &shared.fault {
         Fault::Replicas(fault) => {
             let filter = match fault.under_min_isr[..] {
                 [] if fault.leaderless > 0 => "--unavailable-partitions",
@@ -41,6 +41,6 @@ fn shared_cause(case: &Case<'_>) -> Option<Found> {
         Fault::InputJump { topic } | Fault::SameOffset { topic, .. } => found.naming([topic]),
         _ => found,
     };
-    let found = found.figure("shared_cause", &Name::new(cause.name())).figure("groups", cause.groups);
+    let found = found.figure("shared_cause", &Name::new(shared.name())).figure("groups", shared.groups);
     Some(found.figures([("subject", subject.as_ref())]))
 }

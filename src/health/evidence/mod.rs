@@ -139,6 +139,7 @@ pub(crate) struct GroupEvidence {
 
 /// What is remembered about the offsets of a group.
 #[derive(Debug, Clone, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
 pub(crate) struct Tracker {
     /// Sorted by topic; index = partition number.
     topics: Vec<(Name, Vec<Track>)>,

@@ -141,6 +141,10 @@ pub struct Finding {
 }
 
 impl Finding {
+    fn is_loss(&self) -> bool {
+        matches!(self.reason, Reason::Position(Position::Lost { .. } | Position::NearLoss { .. }))
+    }
+
     pub(crate) fn new(severity: Severity, verdict: Verdict, reason: impl Into<Reason>) -> Self {
         Self { verdict, severity, reason: reason.into(), partition: None, count: 1 }
     }
@@ -155,6 +159,11 @@ impl Judgement {
     /// The finding that decided the verdict.
     pub fn lead(&self) -> Option<&Finding> {
         self.reasons.first()
+    }
+
+    /// Records that were deleted unread or are about to be, unless that is the lead. It is told first.
+    pub(crate) fn loss_beside_lead(&self) -> Option<&Finding> {
+        self.reasons.iter().find(|finding| finding.is_loss()).filter(|_| !self.lead().is_some_and(Finding::is_loss))
     }
 
     /// The verdict UNKNOWN, for a single reason.
@@ -187,7 +196,7 @@ impl Judgement {
 
     /// The judgement that follows from these findings. The most severe one decides.
     pub(super) fn of(mut reasons: Vec<Finding>, completeness: f64) -> Self {
-        reasons.sort_by_key(|finding| (finding.severity, finding.verdict));
+        reasons.sort_by_key(|finding| (finding.severity, finding.verdict, !finding.is_loss()));
         let first = reasons.first().map(|finding| (finding.severity, finding.verdict));
         let (severity, verdict) = first.unwrap_or_default();
         Self { verdict, severity, completeness, reasons }

@@ -97,6 +97,7 @@ impl Watch {
 
 /// How one workload went.
 #[derive(Debug, Clone, Copy, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a column of the score")]
 pub(crate) struct Score {
     pub seed: u64,
     /// It has no fault.
