@@ -47,7 +47,9 @@ fn a_service_that_is_down_each_night_pages_each_night() {
 fn a_job_is_excused_after_two_runs_but_not_beyond_its_own_limit() {
     for own_limit in [None, Some(300)] {
         let mut simulation = small_group(30.0);
-        own_limit.into_iter().for_each(|limit| simulation.set_own_limit(limit));
+        if let Some(limit) = own_limit {
+            simulation.set_own_limit(limit);
+        }
         for run in 0..4 {
             start(&mut simulation);
             simulation.watch(180);

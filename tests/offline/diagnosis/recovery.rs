@@ -98,3 +98,10 @@ fn the_offered_configuration_accepts_the_wait() {
     assert_eq!(run(&mut lagtop(&["check", &recording])).code, Some(1));
     assert_eq!(run(lagtop(&["check", &recording, "--config"]).arg(file.path())).code, Some(0));
 }
+
+/// In this simulated group, a new member reads one partition at its full speed.
+#[test]
+fn a_new_member_that_is_as_fast_as_the_old_ones_has_not_skipped() {
+    let events = run(&mut lagtop(&["events", &path("recovery/false-skip")])).out;
+    assert!(events.contains("rebalance") && !events.contains("skipped"), "{events}");
+}
