@@ -67,8 +67,10 @@ impl WaitHistory {
         if wait.kind > WaitKind::Backlog && !self.may_pause_for(wait.peak) {
             return;
         }
-        if let Some((last, _)) = self.waits.last_mut().filter(|(_, ended)| began <= *ended) {
-            *last = last.join(wait);
+        let overlapping = self.waits.partition_point(|(_, ended)| *ended < began);
+        if let Some(&(_, first_ended)) = self.waits.get(overlapping) {
+            let joined = self.waits.drain(overlapping..).fold(wait, |all, (other, _)| all.join(other));
+            self.waits.push((joined, first_ended));
             return;
         }
         for index in (0..self.waits.len()).rev() {
@@ -126,5 +128,15 @@ mod tests {
             })[1]
         };
         assert_eq!([5, 1000].map(after_two_nights), [Some(420), None]);
+    }
+
+    #[test]
+    fn one_outage_counts_once_although_short_waits_end_between_its_partitions() {
+        let mut history = WaitHistory::default();
+        for (began, ended) in [(0, 900), (920, 1000), (0, 1100)] {
+            let wait = Wait { peak: Duration::from_secs(ended - began), kind: WaitKind::Backlog };
+            history.came_back(wait, At(1000 * began.cast_signed()), At(1000 * ended.cast_signed()));
+        }
+        assert_eq!(history.usual(), None);
     }
 }

@@ -9,7 +9,7 @@ use crate::assign::{Assignor, TopicPartition};
 use crate::health::Drain;
 use crate::health::advice::{Needed, USABLE_CAPACITY};
 
-/// So many numbers of members are tried one by one, since more members can be worse under range.
+/// Under range, more members can be worse. So this many numbers of members are tried one by one.
 const TRIED_IN_TURN: usize = 16;
 
 impl Basis {
@@ -42,8 +42,7 @@ impl Basis {
     /// No more members than this get partitions from an assignor. Range deals each topic by itself.
     fn most_owners(&self, assignor: Assignor) -> usize {
         let members = &self.input.members;
-        let is_range = matches!(assignor, Assignor::Range | Assignor::ServerRange);
-        if !is_range || members.windows(2).any(|pair| pair[0].topics != pair[1].topics) {
+        if !is_range(assignor) || members.windows(2).any(|pair| pair[0].topics != pair[1].topics) {
             return self.readable_partitions();
         }
         self.input.topics.iter().map(|topic| topic.count() as usize).max().unwrap_or(0)
@@ -128,7 +127,8 @@ impl Solver<'_> {
         let (least, most) = members.into_inner();
         let most = most.min(self.basis.most_owners(assignor));
         let first = least.max(self.basis.input.members.len() + 1);
-        let (mut under, mut step) = (most.min(first.saturating_add(TRIED_IN_TURN)), 1);
+        let (mut under, mut step) =
+            (most.min(first.saturating_add(if is_range(assignor) { TRIED_IN_TURN } else { 0 })), 1);
         if let Some(members) = (first..=under).find(|members| is_enough(*members)) {
             return Some(members);
         }
@@ -147,6 +147,10 @@ impl Solver<'_> {
         }
         None
     }
+}
+
+fn is_range(assignor: Assignor) -> bool {
+    matches!(assignor, Assignor::Range | Assignor::ServerRange)
 }
 
 /// Under any assignment, some member gets at least this input. By the pigeonhole principle, one has k + 1 of the
