@@ -146,7 +146,8 @@ impl Frames {
     pub(crate) fn until_shown(&self, what: &str, shows: impl Fn(&View) -> Result<(), String>) -> At {
         wait_until(what, DEADLINE, || {
             let view = self.view();
-            shows(&view).map(|()| view.now)
+            let notes = || lock(&self.folded).told.notes.clone();
+            shows(&view).map(|()| view.now).map_err(|seen| format!("{seen}; {:?}; {:?}", view.problems, notes()))
         })
     }
 

@@ -8,7 +8,7 @@ use lagtop::monitor::view::{PartitionView, View};
 use serde_json::json;
 
 use super::{WRITTEN, now_ms, write};
-use crate::support::{Cluster, ClusterSpec, Frames};
+use crate::support::{Cluster, ClusterSpec, DEADLINE, Frames, wait_until};
 
 /// How long ago the group stopped.
 const STOPPED: i64 = 900;
@@ -28,7 +28,6 @@ fn a_broker_that_is_down_hides_only_the_past_of_its_own_logs() {
     for partition in 0..3 {
         write(&kafka, ("t", partition), begin, 0..3600 * WRITTEN);
     }
-    kafka.alter_offsets("g", &[("t", 0, stopped), ("t", 1, stopped), ("t", 2, stopped)]);
     let knows = |partition: &PartitionView| match partition.time_lag {
         TimeLag::Known { time, .. } => {
             let since = Duration::from_millis((now_ms() - begin - 1000 * (3600 - STOPPED)) as u64);
@@ -38,6 +37,9 @@ fn a_broker_that_is_down_hides_only_the_past_of_its_own_logs() {
     };
     kafka.kill_broker(3);
     let frames = Frames::collect(&kafka.bootstrap(), &["-g", "g"]);
+    // A coordinator that takes over may hide the last commits of the killed one until it has written itself.
+    let commits = json!({"group": "g", "offsets": [("t", 0, stopped), ("t", 1, stopped), ("t", 2, stopped)]});
+    wait_until("a coordinator that takes the commits", DEADLINE, || kafka.try_call("alter_offsets", commits.clone()));
     frames.until_shown("the past of two logs, and that the third cannot be read", |view| {
         shows(view, 0, knows)?;
         shows(view, 1, knows)?;
