@@ -19,6 +19,9 @@ const COMMITTERS: usize = 16;
 const REBALANCES_PER_SECOND: usize = 40;
 /// The records in each partition of a shape with a backlog at the start: one a minute.
 const BACKLOG: i64 = 60;
+/// The records that each partition gets in an interval, by Zipf's law, and those that a member can read.
+const ZIPF_INPUT: [i64; PARTITIONS] = [12, 7, 6, 5, 4, 3, 3, 3, 3, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 1];
+const ZIPF_CAPACITY: i64 = 15;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Fleet {
@@ -26,10 +29,14 @@ pub(crate) enum Fleet {
     Healthy(usize),
     /// The same groups are an hour behind, read half of their input, and rebalance in turn.
     Storm(usize),
+    /// A storm with uneven partitions, which a better assignment would just drain.
+    Zipf(usize),
     /// They never had members, and committed an hour ago.
     Dormant(usize),
     /// One KIP-848 group of 500 members reads all topics, and keeps up.
     Large,
+    /// That group is an hour behind, and reads half of its input.
+    Overloaded,
 }
 
 /// Sets a flag when dropped, so that a panic also stops the threads.
@@ -46,12 +53,14 @@ fn group(number: usize) -> String {
 }
 
 impl Fleet {
-    /// Reads `1000`, `storm-1000`, `dormant-5000` or `large`.
+    /// Reads `1000`, `storm-1000`, `zipf-1000`, `dormant-5000`, `large` or `overloaded`.
     pub(crate) fn parse(text: &str) -> Option<Self> {
         match text.split_once('-') {
             Some(("storm", groups)) => groups.parse().ok().map(Self::Storm),
+            Some(("zipf", groups)) => groups.parse().ok().map(Self::Zipf),
             Some(("dormant", groups)) => groups.parse().ok().map(Self::Dormant),
             _ if text == "large" => Some(Self::Large),
+            _ if text == "overloaded" => Some(Self::Overloaded),
             _ => text.parse().ok().map(Self::Healthy),
         }
     }
@@ -59,10 +68,30 @@ impl Fleet {
     /// The members of each group.
     pub(crate) fn members(self) -> usize {
         match self {
-            Self::Healthy(_) | Self::Storm(_) => MEMBERS,
+            Self::Healthy(_) | Self::Storm(_) | Self::Zipf(_) => MEMBERS,
             Self::Dormant(_) => 0,
-            Self::Large => LARGE_MEMBERS,
+            Self::Large | Self::Overloaded => LARGE_MEMBERS,
         }
+    }
+
+    /// The records that a partition gets in an interval. No partition gets more than the one before it.
+    fn input(self, partition: usize) -> i64 {
+        match self {
+            Self::Zipf(_) => ZIPF_INPUT[partition],
+            Self::Storm(_) | Self::Overloaded => 2,
+            Self::Healthy(_) | Self::Dormant(_) | Self::Large => 1,
+        }
+    }
+
+    /// Where a partition is committed after so many intervals.
+    fn offset(self, partition: usize, rounds: i64) -> i64 {
+        if !matches!(self, Self::Zipf(_)) {
+            return rounds;
+        }
+        let share = PARTITIONS / MEMBERS;
+        let of_owner: i64 = ZIPF_INPUT[partition / share * share..][..share].iter().sum();
+        let written = rounds * self.input(partition);
+        (written * ZIPF_CAPACITY / of_owner).min(BACKLOG + written)
     }
 
     /// Runs `measure` beside the groups, and a producer that writes to every partition.
@@ -80,7 +109,7 @@ impl Fleet {
                 thread::sleep(INTERVAL.saturating_sub(began.elapsed()));
             }
         };
-        let is_storm = matches!(self, Self::Storm(_));
+        let is_storm = matches!(self, Self::Storm(_) | Self::Zipf(_));
         let commit = &|first: usize| {
             let mut members = FakeMembers::connect(&kafka.bootstrap(), MEMBERS);
             let mut groups = self.form(&mut members, first, &topics);
@@ -95,7 +124,8 @@ impl Fleet {
             repeat(&mut || {
                 let began = Instant::now();
                 for group in &mut groups {
-                    assert!(members.commit(group, rounds.load(Relaxed)), "a commit was refused");
+                    let offset = |partition| self.offset(partition as usize, rounds.load(Relaxed));
+                    assert!(members.commit_each(group, offset), "a commit was refused");
                 }
                 for (step, turn) in (0..rebalances).zip(&mut turns) {
                     thread::sleep((INTERVAL * step as u32 / rebalances as u32).saturating_sub(began.elapsed()));
@@ -110,7 +140,9 @@ impl Fleet {
             }
             scope.spawn(|| {
                 repeat(&mut || {
-                    (0..=usize::from(is_storm)).for_each(|_| kafka.produce_each(&topics, PARTITIONS));
+                    for record in 0..self.input(0) {
+                        kafka.produce_each(&topics, (0..PARTITIONS).filter(|it| self.input(*it) > record).count());
+                    }
                     rounds.fetch_add(1, Relaxed);
                 });
             });
@@ -123,17 +155,19 @@ impl Fleet {
     fn form(self, members: &mut FakeMembers, first: usize, topics: &[String]) -> Vec<FakeGroup> {
         let partitions = PARTITIONS as i32;
         match self {
-            Self::Healthy(groups) | Self::Storm(groups) => {
+            Self::Healthy(groups) | Self::Storm(groups) | Self::Zipf(groups) => {
                 let form = |number: usize| members.form(&group(number), &topics[number % TOPICS], partitions);
                 (first..groups).step_by(COMMITTERS).map(form).collect()
             }
-            Self::Large if first == 0 => vec![members.form_kip848(&group(0), LARGE_MEMBERS, topics, partitions)],
-            Self::Large | Self::Dormant(_) => Vec::new(),
+            Self::Large | Self::Overloaded if first == 0 => {
+                vec![members.form_kip848(&group(0), LARGE_MEMBERS, topics, partitions)]
+            }
+            Self::Large | Self::Overloaded | Self::Dormant(_) => Vec::new(),
         }
     }
 
     fn write_past(self, kafka: &Cluster, topics: &[String]) {
-        if !matches!(self, Self::Storm(_) | Self::Dormant(_)) {
+        if matches!(self, Self::Healthy(_) | Self::Large) {
             return;
         }
         let ago = |minutes: i64| {

@@ -54,8 +54,8 @@ struct Arguments {
     /// Also run Apache's ConsumerGroupCommand.
     #[arg(long)]
     apache: bool,
-    /// Workloads: N, storm-N, dormant-N or large with faked members, a or b with real consumers, keys, past, quiet,
-    /// training.
+    /// Workloads: N, storm-N, zipf-N, dormant-N, large or overloaded with faked members, a or b with real consumers,
+    /// keys, past, quiet, training.
     #[arg(long, default_value = "100", value_delimiter = ',')]
     workload: Vec<String>,
     /// How long the programs watch, in seconds.
@@ -120,7 +120,7 @@ fn measure_fleet(fleet: Fleet, arguments: &Arguments) {
             return drop(std::io::stdin().lines().next());
         }
         side_by_side::measure(&kafka.bootstrap(), arguments);
-        side_by_side::first_verdicts(&kafka.bootstrap(), &proxy, arguments);
+        side_by_side::first_verdicts(&kafka, &proxy, arguments);
         if arguments.rounds == 0 {
             return;
         }

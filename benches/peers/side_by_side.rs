@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use super::support::Proxy;
+use super::support::{Cluster, Proxy, run};
 use super::watcher::{self, Watcher};
 use super::{Arguments, INTERVAL, latency, process};
 
@@ -64,12 +64,27 @@ pub(crate) fn measure(bootstrap: &str, arguments: &Arguments) {
 }
 
 /// Prints how long the verdicts of all groups take with the default flags, and what a start downloads.
-pub(crate) fn first_verdicts(bootstrap: &str, proxy: &Proxy, arguments: &Arguments) {
+pub(crate) fn first_verdicts(kafka: &Cluster, proxy: &Proxy, arguments: &Arguments) {
     const TIMEOUT: Duration = Duration::from_secs(40);
-    println!("\n| first verdicts | `check`, s | no UNKNOWN on the dashboard, s | MB in its first 15 s |");
-    println!("| --- | --- | --- | --- |");
+    let (bootstrap, broker) = (&kafka.bootstrap(), kafka.broker_pid(1));
+    println!(
+        "\n| first verdicts | `snapshot`, s | its UNKNOWN groups | `check`, s | its CPU on the broker, ms \
+         | no UNKNOWN on the dashboard, s | MB in its first 15 s |"
+    );
+    println!("{}|", "| --- ".repeat(7));
     for binary in arguments.binaries() {
+        let began = Instant::now();
+        let snapshot = run(&mut watcher::command(&binary, &["snapshot", "-b", bootstrap])).out;
+        let unknown = snapshot.lines().filter(|line| line.contains("UNKNOWN") && line.contains("group-")).count();
+        let snapshot = began.elapsed().as_secs_f64();
+        // The workload repeats with each interval, so the next one shows what the broker does anyway.
+        let (before, began) = (process::cpu_ms(broker), Instant::now());
         let check = process::run(&mut watcher::command(&binary, &["check", "-b", bootstrap])).seconds;
+        let window = INTERVAL * (check / INTERVAL.as_secs_f64()).ceil() as u32;
+        std::thread::sleep(window.saturating_sub(began.elapsed()));
+        let after = process::cpu_ms(broker);
+        std::thread::sleep(window);
+        let on_broker = (after - before) - (process::cpu_ms(broker) - after);
         let began = Instant::now();
         let dashboard = Watcher::dashboard(&binary, bootstrap, &[]);
         while began.elapsed() < TIMEOUT && matches!(&dashboard, Watcher::Dashboard(it) if it.text().contains("UNKNOWN"))
@@ -82,7 +97,8 @@ pub(crate) fn first_verdicts(bootstrap: &str, proxy: &Proxy, arguments: &Argumen
         let collector = Watcher::collector(&binary, &proxy.address(), &[]);
         watcher::watch(&[&collector], 3 * INTERVAL, INTERVAL);
         let megabytes = (proxy.response_bytes() - before) as f64 / 1e6;
-        println!("| {} | {check:.1} | {judged} | {megabytes:.0} |", name(&binary));
+        let name = name(&binary);
+        println!("| {name} | {snapshot:.1} | {unknown} | {check:.1} | {on_broker:.0} | {judged} | {megabytes:.0} |");
     }
 }
 

@@ -210,9 +210,18 @@ impl FakeMembers {
     }
 
     /// Commits the same offset in every partition. Returns whether the coordinator accepted it.
-    pub(crate) fn commit(&mut self, FakeGroup { commit, .. }: &mut FakeGroup, offset: i64) -> bool {
+    pub(crate) fn commit(&mut self, group: &mut FakeGroup, offset: i64) -> bool {
+        self.commit_each(group, |_| offset)
+    }
+
+    /// The same with an offset for each partition number.
+    pub(crate) fn commit_each(
+        &mut self,
+        FakeGroup { commit, .. }: &mut FakeGroup,
+        offset: impl Fn(i32) -> i64,
+    ) -> bool {
         let rows = commit.topics.iter_mut().flat_map(|topic| &mut topic.partitions);
-        rows.for_each(|partition| partition.committed_offset = offset);
+        rows.for_each(|partition| partition.committed_offset = offset(partition.partition_index));
         self.0[0].call(commit).topics.iter().flat_map(|topic| &topic.partitions).all(|row| row.error_code == 0)
     }
 }
