@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
-use super::advice::rate;
 use super::lag_rise::FlowHistory;
 use super::rebalances::{CauseKind, Summary};
 use super::tuning::{BEFORE_CHANGE, CHANGE_LEAD, COMPLETE, MAX_DEPLOYMENTS, ONE_CHANGE, RATE_NOISE};
 use super::{Incident, Severity};
 use crate::model::figures::plural;
+use crate::model::figures::rate;
 use crate::model::{At, Name, Wall};
 
 const MAX_CHANGES: usize = 16;

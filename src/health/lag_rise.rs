@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use super::advice::rate;
 use super::rebalances::{GroupEventKind, MemberIdentity, Summary};
 use crate::model::calendar::Zone;
+use crate::model::figures::rate;
 use crate::model::figures::{count, duration};
 use crate::model::{At, Name, Wall};
 

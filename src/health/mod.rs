@@ -1,7 +1,6 @@
 //! The health of a group, computed from facts and time, without I/O. A verdict takes three stages, and each only reads
 //! the values of the one before: [`evidence`], the rules in [`verdict`], and [`incident`]. [`tuning`] has their numbers.
 
-pub mod advice;
 pub(crate) mod changes;
 mod compat;
 mod course;
@@ -24,7 +23,7 @@ pub mod reset;
 pub mod samples;
 pub(crate) mod shared_cause;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 pub mod thresholds;
 pub mod time_lag;
 pub mod trend;
@@ -32,6 +31,7 @@ pub(crate) mod tuning;
 pub mod verdict;
 
 pub use changes::Change;
+pub use compat::advice;
 pub use compat::partition_history::{self, PartitionHistory};
 pub use evidence::{AgeTrend, Away, Between, Committed, Dormancy, Rewound, Skip, SkipCause};
 pub use forecast::{Drain, Forecast, MemberForecast, NoDrain, Pace};

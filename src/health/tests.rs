@@ -1,7 +1,7 @@
 //! What the tests of the generated pages share.
 
 /// Compares the generated part of a page under docs/ with `text`. With `UPDATE_DOCS=1`, this rewrites that part.
-pub(super) fn assert_generated(page: &str, text: &str) {
+pub(crate) fn assert_generated(page: &str, text: &str) {
     let path = format!("{}/docs/{page}", env!("CARGO_MANIFEST_DIR"));
     let (begin, end) = ("<!-- generated: UPDATE_DOCS=1 cargo test --lib the_manual -->\n", "<!-- end -->");
     let old = std::fs::read_to_string(&path).unwrap();

@@ -69,6 +69,14 @@ pub fn capital(word: &str) -> String {
     chars.next().map_or_else(String::new, |first| first.to_uppercase().chain(chars).collect())
 }
 
+/// Records per second, such as `5.9k/s`.
+pub(crate) fn rate(per_second: f64) -> String {
+    if (0.05..2.95).contains(&per_second) {
+        return format!("{per_second:.1}/s");
+    }
+    format!("{}/s", count(per_second.max(0.0).round() as u64))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

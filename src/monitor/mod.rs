@@ -1,7 +1,7 @@
 //! The monitor: folds frames into a [`View`]. It is pure. All times come from the frames, so a replay gives the same
 //! view.
 
-mod advice;
+pub(crate) mod advice;
 mod breakdown;
 mod context;
 mod delta;

@@ -243,7 +243,7 @@ impl GroupView {
         let plan = (drain != Drain::Done && !is_blocked).then(|| self.plan()).flatten().filter(|plan| plan.moves > 0);
         plan.zip(self.metrics.as_ref()).is_some_and(|(plan, now)| {
             super::plan::is_worthwhile((drain, now.largest_lag), (plan.drains.group.drain, plan.metrics.largest_lag))
-        }) && !self.advice().iter().any(crate::health::advice::Advice::rules_out_plans)
+        }) && !self.advice().iter().any(crate::monitor::advice::Advice::rules_out_plans)
     }
 
     /// How many records less a member has under the plan. Negative if it has more; `None` without a plan.

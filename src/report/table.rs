@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use super::Outcome;
 use super::document::{self, Document, Item, Part, Title};
-use crate::health::advice::{Advice, SHARED_CAUSE};
 use crate::health::{Severity, Verdict};
 use crate::look::theme::Theme;
 use crate::look::{Charset, Look, text};
 use crate::model::Zone;
 use crate::model::figures::plural;
+use crate::monitor::advice::{Advice, SHARED_CAUSE};
 use crate::monitor::view::{GroupView, NO_GROUPS, View};
 use crate::table::groups::{GroupRow, Groups};
 use crate::table::members::{MemberRow, Members};

@@ -1,10 +1,10 @@
 //! What would help a group, in sentences.
 
 use crate::assign::Assignor;
-use crate::health::advice::Advice;
 use crate::health::{Change, Drain};
 use crate::look::Look;
 use crate::model::Wall;
+use crate::monitor::advice::Advice;
 use crate::monitor::view::{GroupView, PlanView};
 use crate::wording::figures::{capital, count, plural};
 use crate::wording::plan_effect::drain_times;

@@ -3,12 +3,12 @@
 
 use std::fmt::Write as _;
 
-use crate::health::advice::{MORE_MEMBERS, place_to_look};
 use crate::health::verdict::COMPLETE;
 use crate::health::verdict::{Distance, Remark, Silence, Unused};
 use crate::health::{Drain, Finding, Reason, Severity, Verdict};
 use crate::look::Look;
 use crate::model::{Problem, Wall};
+use crate::monitor::advice::{MORE_MEMBERS, place_to_look};
 use crate::monitor::view::GroupView;
 use crate::wording::advice;
 use crate::wording::figures::{and_more, capital, count, duration, plural, rate};

@@ -115,6 +115,10 @@ fn rooms_use_what_their_arrows_name() {
         if place.ends_with("/tests") || place.contains("/tests/") || place == "lib" || place == "main" {
             continue;
         }
+        // What has moved leaves a re-export.
+        if place == "health/compat/advice" {
+            continue;
+        }
         let inside = |room: &str| place == room || place.starts_with(&format!("{room}/"));
         let room = rooms.iter().filter(|room| inside(&room.place)).max_by_key(|room| room.place.len());
         let Room { place: room, may_use, .. } = room.unwrap_or_else(|| panic!("{place} belongs to no room"));

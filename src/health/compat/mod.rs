@@ -1,5 +1,6 @@
 //! Released items that the program no longer uses. They keep working for programs that were written against them.
 
+pub mod advice;
 pub mod partition_history;
 
 use std::time::Duration;

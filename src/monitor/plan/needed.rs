@@ -7,7 +7,7 @@ use super::solver::Solver;
 use super::{Basis, Question};
 use crate::assign::{Assignor, TopicPartition};
 use crate::health::Drain;
-use crate::health::advice::{Needed, USABLE_CAPACITY};
+use crate::monitor::advice::{Needed, USABLE_CAPACITY};
 
 /// Under range, more members can be worse. So this many numbers of members are tried one by one.
 const TRIED_IN_TURN: usize = 16;

@@ -9,10 +9,10 @@ use super::{Basis, CapacityErrors, Held, Question};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::switch::Setup;
-use crate::health::advice::{SlowMember, USABLE_CAPACITY};
 use crate::health::{Drain, MemberForecast};
 use crate::model::Name;
 use crate::model::figures::plural;
+use crate::monitor::advice::{SlowMember, USABLE_CAPACITY};
 
 /// A change must cut the drain time, or else the largest member lag, to this share. Less is within the forecast's error.
 const WORTHWHILE: f64 = 0.85;

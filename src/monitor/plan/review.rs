@@ -12,7 +12,7 @@ use crate::assign::client::Client;
 use crate::assign::metrics::Metrics;
 use crate::assign::{Assignment, Assignor, TopicPartition};
 use crate::health::Drain;
-use crate::health::advice::{Needed, USABLE_CAPACITY};
+use crate::monitor::advice::{Needed, USABLE_CAPACITY};
 
 /// The assignors to try. The classic sticky ones are missing: a switch restarts the members, and their result depends on
 /// the order of the restarts.

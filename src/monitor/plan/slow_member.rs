@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Basis, rounded};
 use crate::assign::MemberInput;
-use crate::health::advice::SlowMember;
 use crate::health::tuning::SLOWER;
 use crate::model::Name;
+use crate::monitor::advice::SlowMember;
 use crate::monitor::view::{GroupView, MemberView};
 
 /// [`SLOWER`] for peers that keep up. Their throughput is a lower bound, so the real difference is larger.

@@ -4,10 +4,10 @@ use serde::Serialize;
 use serde_json::{Map, Value, json};
 
 use crate::health::Change;
-use crate::health::advice::{Advice, Figure, Setting};
 use crate::health::lag_rise::LagRise;
 use crate::model::calendar::rfc3339;
 use crate::model::{Name, millis};
+use crate::monitor::advice::{Advice, Figure, Setting};
 use crate::monitor::plan::rounded;
 
 #[derive(Debug, Serialize)]

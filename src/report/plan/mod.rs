@@ -9,10 +9,10 @@ mod properties;
 mod text;
 
 use crate::assign::{Assignor, Protocol, TopicPartition};
-use crate::health::advice::plan_command;
 use crate::metadata::edit::{Count, Edit};
 use crate::metadata::what_if::{Foreseen, foresee};
 use crate::model::{Name, name};
+use crate::monitor::advice::plan_command;
 use crate::monitor::plan::{Answer, Answered, Change, PlanOption, Question, QuestionError, Terms};
 use crate::monitor::view::{PlanView, Way};
 

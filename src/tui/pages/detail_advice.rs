@@ -1,7 +1,7 @@
 //! Details of advice: each piece with the settings that it is about, and its source.
 
-use crate::health::advice::Setting;
 use crate::look::Look;
+use crate::monitor::advice::Setting;
 use crate::monitor::view::GroupView;
 use crate::tui::pages::Entry;
 use crate::wording::advice;

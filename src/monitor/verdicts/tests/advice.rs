@@ -1,8 +1,8 @@
 //! Advice that follows from minutes of polls.
 
 use super::*;
-use crate::health::advice::Advice;
 use crate::model::Cluster;
+use crate::monitor::advice::Advice;
 
 fn remedies(advice: &[Advice]) -> Vec<&str> {
     advice.iter().map(|advice| advice.remedy).collect()

@@ -2,7 +2,7 @@
 //!
 //! [`REMEDIES`] is the table. The other files have one family of remedies each: the rules that a remedy answers, when it
 //! is given, what it says, and its section of the manual. To add one, declare it there and name it in the table.
-//! Why a group is too slow is decided once, in `diagnosis`.
+//! Why a group is too slow is decided once, in `diagnosis`. `lazy` hands a group's view to all of this.
 
 mod absences;
 mod assignment;
@@ -11,6 +11,7 @@ mod context;
 mod departures;
 mod diagnosis;
 mod frameworks;
+mod lazy;
 mod members;
 mod offsets;
 mod partitions;
@@ -29,6 +30,7 @@ use std::time::Duration;
 use crate::assign::client::Client;
 use crate::health::verdict::rules::{self, Rule};
 use crate::health::{Severity, Verdict};
+use crate::model::figures::rate;
 use crate::model::{Name, millis};
 
 use assignment::EAGER_PROTOCOL;
@@ -37,6 +39,8 @@ pub(crate) use capacity::MORE_MEMBERS;
 use context::Case;
 pub(crate) use context::{Backlog, Context, SlowMember, plan_command};
 use departures::{RESTARTS, SESSION_TIMEOUT, SLOW_POLL};
+pub use lazy::LazyAdvice;
+pub(super) use lazy::is_new_cluster;
 use members::{SHARED_GROUP_ID, SURPLUS_MEMBERS};
 use offsets::{COMMITS_NOTHING, FIRST_COMMIT, LEFT_BEHIND, NOT_SUBSCRIBED, PAST_END, SKIPPED_RECORDS, STUCK_RECORD};
 use partitions::{HOT_PARTITION, NO_LEADER, OPEN_TRANSACTION, RETENTION};
@@ -70,7 +74,7 @@ pub struct Remedy {
 enum Evidence {
     /// Members, assignments, or past rebalances. One look is enough.
     Facts,
-    /// Lags or rates. They mean little until every partition was watched for [`super::verdict::COMPLETE`].
+    /// Lags or rates. They mean little until every partition was watched for [`crate::health::verdict::COMPLETE`].
     Rates,
 }
 
@@ -440,12 +444,4 @@ fn longer_than(observed: Duration) -> Duration {
         _ => 3600,
     };
     Duration::from_secs(seconds.div_ceil(step) * step)
-}
-
-/// Records per second, such as `5.9k/s`.
-pub(crate) fn rate(per_second: f64) -> String {
-    if (0.05..2.95).contains(&per_second) {
-        return format!("{per_second:.1}/s");
-    }
-    format!("{}/s", crate::model::figures::count(per_second.max(0.0).round() as u64))
 }

@@ -1,32 +1,32 @@
-//! From a group's view to the advice for it. `health/advice` decides what is given. Like a plan, advice is made when a
+//! From a group's view to the advice for it. Like a plan, advice is made when a
 //! screen or a report first asks for it: how many members are enough takes several plans to find out.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use super::plan::{Change, PlanOption, Question, Terms, recommending};
-use super::preferences::Preferences;
-use super::view::{GroupView, PartitionView, View};
-use crate::assign::Assignor;
-use crate::assign::client::Client;
-use crate::assign::switch::Setup;
-use crate::health::advice::{
+use super::{
     Advice, Backlog, Context, DRAINING, Figure, Limit, Member, Needed, Partition, Plan, Planner, Retention, SKEWED_LAG,
     SMALL_TOPICS, Situation, advise_in, plan_command,
 };
+use crate::assign::Assignor;
+use crate::assign::client::Client;
+use crate::assign::switch::Setup;
 use crate::health::evidence::Tracker;
 use crate::health::rebalances::MemberIdentity;
 use crate::health::shared_cause::SharedCause;
 use crate::health::{Direction, Drain, NoDrain, Severity, Verdict};
 use crate::model::{At, FetchQuota, MemberLog, Name, Topic, Wall};
+use crate::monitor::plan::{Change, PlanOption, Question, Terms, recommending};
+use crate::monitor::preferences::Preferences;
+use crate::monitor::view::{GroupView, PartitionView, View};
 
 /// How long after a switch to another cluster no advice is given. Offsets that came from the old cluster, and consumers
 /// that have not followed yet, look like faults.
 const SETTLES: Duration = Duration::from_secs(600);
 
 /// Whether another cluster answers since a short time.
-pub(super) fn is_new_cluster(view: &View) -> bool {
+pub(in crate::monitor) fn is_new_cluster(view: &View) -> bool {
     view.switched.as_ref().is_some_and(|switched| view.now.since(switched.at) < SETTLES)
 }
 
@@ -69,7 +69,7 @@ impl PartialEq for LazyAdvice {
 
 impl LazyAdvice {
     /// The advice for a group that was just judged.
-    pub(super) fn of(
+    pub(in crate::monitor) fn of(
         group: &GroupView,
         tracker: &Tracker,
         topics: &BTreeMap<Name, Topic>,
@@ -118,7 +118,7 @@ impl GroupView {
     }
 
     /// Forgets the advice that was made without it.
-    pub(super) fn set_shared_cause(&mut self, shared_cause: Option<Arc<SharedCause>>) {
+    pub(in crate::monitor) fn set_shared_cause(&mut self, shared_cause: Option<Arc<SharedCause>>) {
         self.lazy_advice = LazyAdvice { basis: self.lazy_advice.basis.take(), shared_cause, ..LazyAdvice::default() };
         self.packed.iter_mut().for_each(|packed| packed.forget_unpacked());
     }
