@@ -124,8 +124,9 @@ public final class PlannedAssignor implements ConsumerPartitionAssignor, Configu
             .sorted(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition))
             .collect(Collectors.toCollection(LinkedHashSet::new));
         int share = left.size() / Math.max(1, members.size());
+        Set<TopicPartition> owned = members.stream().flatMap(member -> member.owned.stream()).collect(Collectors.toSet());
 
-        matchSets(members);
+        matchSets(members, owned);
         for (Member member : members) {
             for (TopicPartition partition : member.set == null ? List.<TopicPartition>of() : member.set.partitions) {
                 if (member.topics.contains(partition.topic()) && left.remove(partition)) {
@@ -145,7 +146,6 @@ public final class PlannedAssignor implements ConsumerPartitionAssignor, Configu
         members.forEach(member -> fill(member, member.set == null ? Math.max(1, share) : 1, members));
 
         // A partition that changes hands waits for the next rebalance, which its owner starts when it has let go.
-        Set<TopicPartition> owned = members.stream().flatMap(member -> member.owned.stream()).collect(Collectors.toSet());
         Map<String, Assignment> assignments = new HashMap<>();
         for (Member member : members) {
             member.target.removeIf(partition -> owned.contains(partition) && !member.owned.contains(partition));
@@ -155,7 +155,7 @@ public final class PlannedAssignor implements ConsumerPartitionAssignor, Configu
     }
 
     /** Gives the sets to members: by name, then by what they own, and then to any that subscribes. */
-    private void matchSets(List<Member> members) {
+    private void matchSets(List<Member> members, Set<TopicPartition> owned) {
         Set<PlannedSet> open = new LinkedHashSet<>(plan);
         Map<String, List<Member>> byName = members.stream().collect(Collectors.groupingBy(member -> member.name));
         for (PlannedSet set : plan) {
@@ -168,7 +168,9 @@ public final class PlannedAssignor implements ConsumerPartitionAssignor, Configu
         for (PlannedSet set : open) {
             members.stream().filter(member -> member.claim(set) > 0).forEach(member -> claims.add(Map.entry(member, set)));
         }
-        claims.sort(Comparator.comparingInt(claim -> -claim.getKey().claim(claim.getValue())));
+        // Of two equal claims, the one that takes less from others wins.
+        Comparator<Map.Entry<Member, PlannedSet>> strongest = Comparator.comparingInt(it -> -it.getKey().claim(it.getValue()));
+        claims.sort(strongest.thenComparingLong(it -> it.getValue().partitions.stream().filter(owned::contains).count()));
         for (Map.Entry<Member, PlannedSet> claim : claims) {
             if (claim.getKey().set == null && open.remove(claim.getValue())) {
                 claim.getKey().set = claim.getValue();

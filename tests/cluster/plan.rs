@@ -272,6 +272,8 @@ fn the_planned_assignor_gives_a_set_to_its_member_or_to_who_owns_most_of_it() {
     assert_eq!(json!(named), json!({"a": [1, 2], "b": [3, 4, 5], "fast": [0]}));
     let one_missing = planned_rounds(6, &json!({"a": [1, 2], "fast": [0]})).pop().unwrap();
     assert_eq!(json!(one_missing), json!({"a": [1, 2, 3, 5], "fast": [0, 4]}), "the hot partition's owner comes last");
+    let settled = json!({"a": [1, 3], "b": [0, 2]});
+    assert_eq!(json!(planned_rounds(4, &settled)), json!([settled]), "two equal claims move nothing");
 }
 
 #[test]
