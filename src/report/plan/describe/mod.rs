@@ -70,6 +70,10 @@ struct PartitionRow {
 /// The groups in a paste. A table without a GROUP column belongs to the group that the text above it names, in a command
 /// or in rpk's summary. Failing that, it is called `table-1`, `table-2` and so on.
 pub(crate) fn read(text: &str) -> Result<BTreeMap<Name, DescribedGroup>, DescribeError> {
+    // Splitting that many lines into cells would take long, only to refuse them.
+    if text.lines().nth(MOST_PARTITIONS + MOST_MEMBERS).is_some() {
+        return Err(DescribeError::TooLarge);
+    }
     let mut groups: BTreeMap<Name, DescribedGroup> = BTreeMap::new();
     let (mut named, mut tables) = (None, 0);
     for item in table::read(text)? {

@@ -127,3 +127,8 @@ fn of_two_looks_at_a_group_the_last_one_counts() {
     let later = WHOLE.replace("d95bafc8", "00000000");
     assert_eq!(input(&format!("{WHOLE}\n{later}")), input(&later));
 }
+
+#[test]
+fn too_many_lines_are_refused_unread() {
+    assert_eq!(read(&"x\n".repeat(1_100_001)).unwrap_err(), DescribeError::TooLarge);
+}
