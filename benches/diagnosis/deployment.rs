@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Mutex;
+use std::time::Duration;
 
 use lagtop::assign::Assignor;
 use lagtop::health::Drain;
@@ -16,6 +17,9 @@ use crate::planned::Printed;
 use crate::support::{Cluster, DEADLINE, wait_until};
 use crate::worker::{Worker, WorkerSpec};
 use crate::workloads::{Truth, Workload};
+
+/// Long enough for a rebalance. A new member may get no partition, so nothing shows when it has joined.
+const BETWEEN_RESTARTS: Duration = Duration::from_secs(7);
 
 /// What the operator did.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -116,37 +120,46 @@ impl<'a> Deployment<'a> {
         spec
     }
 
-    /// Gives the members the printed settings. Each one restarts when the one before it has partitions again.
-    fn apply_plan(&mut self, recording: &Path) -> Treatment {
-        // One at a time, so that each plan is fresh when its restart begins.
-        static PLANNING: Mutex<()> = Mutex::new(());
-        let printed = PLANNING.lock().map(|_turn| Printed::of(recording, self.workload.name)).unwrap();
-        let began_ms = now_ms();
-        self.spec.config.extend(printed.settings.clone());
+    /// A rolling restart with new settings. `settle` waits for each new member.
+    fn restart_in_turn(&mut self, settings: impl IntoIterator<Item = (String, String)>, settle: impl Fn(&Worker)) {
+        self.spec.config.extend(settings);
         for number in 0..self.workers.len() {
             let old = self.workers.remove(number);
             self.outcome.late_seconds.extend(old.state().late_seconds);
             old.stop();
             let new = Worker::start(self.kafka, self.spec_of(number));
+            settle(&new);
+            self.workers.insert(number, new);
+        }
+    }
+
+    /// Gives the members the printed plan. Each one restarts when the one before it has partitions again.
+    fn apply_plan(&mut self, recording: &Path) -> Treatment {
+        // One at a time, so that each plan is fresh when its restart begins.
+        static PLANNING: Mutex<()> = Mutex::new(());
+        let printed = PLANNING.lock().map(|_turn| Printed::of(recording, self.workload.name)).unwrap();
+        let began_ms = now_ms();
+        self.restart_in_turn(printed.settings.clone(), |new| {
             wait_until("a restarted member to read", DEADLINE, || {
                 Some(()).filter(|()| new.state().last_partition >= 0).ok_or("no record yet".to_owned())
             });
-            self.workers.insert(number, new);
-        }
+        });
         let (at_ms, action) = (now_ms(), format!("the printed plan, {} moves", printed.moves));
         Treatment { at_ms, action, what_if: None, plan: Some((printed, at_ms - began_ms)) }
     }
 
     /// Follows the first piece of advice, if there is one that can be followed.
     pub(crate) fn treat(&mut self, group: &GroupView, recording: &Path) {
-        let (at_ms, advice) = (now_ms(), group.advice().first());
-        if self.workload.follows_plan() || advice.is_some_and(|advice| advice.text().contains("--format properties")) {
+        let advice = group.advice().first();
+        if self.workload.follows_plan()
+            || advice.is_some_and(|advice| advice.command().is_some_and(|it| it.contains("--format properties")))
+        {
             self.outcome.treatment = Some(self.apply_plan(recording));
             return;
         }
         let Some((action, question)) = advice.and_then(|advice| self.follow(advice, group)) else { return };
         let what_if = question.map(|question| (question.assignor.to_string(), question.members));
-        self.outcome.treatment = Some(Treatment { at_ms, action, what_if, plan: None });
+        self.outcome.treatment = Some(Treatment { at_ms: now_ms(), action, what_if, plan: None });
     }
 
     /// Returns what was done, and the what-if question that describes it.
@@ -191,8 +204,10 @@ impl<'a> Deployment<'a> {
                 let setting = advice.found.settings.first()?;
                 let value = setting.value.clone().or((setting.name == "group.instance.id").then(|| "ID".to_owned()))?;
                 let action = format!("{}={}", setting.name, value.rsplit('.').next()?);
-                self.scale_to(0);
-                self.spec.config.insert(setting.name.to_owned(), value);
+                if advice.text().contains("Stop all members first") {
+                    self.scale_to(0);
+                }
+                self.restart_in_turn([(setting.name.to_owned(), value)], |_| std::thread::sleep(BETWEEN_RESTARTS));
                 self.scale_to(members);
                 (action, name("assignor").and_then(|name| name.raw().parse::<Assignor>().ok()).map(Question::of))
             }
