@@ -55,6 +55,11 @@ pub enum AssignError {
 }
 
 impl Assignor {
+    /// Whether it deals each topic by itself, in ranges.
+    pub(crate) fn is_range(self) -> bool {
+        matches!(self, Self::Range | Self::ServerRange)
+    }
+
     /// All assignors, in the order on screen.
     pub const ALL: [Self; 9] = [
         Self::LagBalanced,

@@ -6,7 +6,7 @@ use super::{Assignor, Protocol};
 use crate::model::Name;
 
 /// What Kafka Connect puts before a consumer's setting.
-const CONNECT_PREFIX: &str = "consumer.override.";
+pub(crate) const CONNECT_PREFIX: &str = "consumer.override.";
 
 /// A group as it runs now.
 #[derive(Debug, Clone, Copy, Default)]
@@ -61,8 +61,7 @@ impl Setup {
 
     /// What the switch needs or breaks, in sentences.
     pub(crate) fn cautions(self, to: Assignor) -> impl Iterator<Item = &'static str> {
-        let is_range = |it| matches!(it, Assignor::Range | Assignor::ServerRange);
-        let breaks_joins = self.assignor.is_some_and(is_range) && !is_range(to) && self.topics > 1;
+        let breaks_joins = self.assignor.is_some_and(Assignor::is_range) && !to.is_range() && self.topics > 1;
         let may_need_stop =
             self.client == Client::Unknown && Self { client: Client::Librdkafka, ..self }.needs_stop(to);
         let cautions = [

@@ -3,7 +3,7 @@
 //! Each function returns a new [`GroupInput`] for an assignor. The remaining members and topics keep their order.
 //! Members that leave become [`FormerMember`]s, so that [`super::moves`] counts their partitions as forced moves.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use super::assignment::Assignment;
 use super::input::{FormerMember, GroupInput, MemberInput};
@@ -30,14 +30,9 @@ pub fn with_more_members(group: &GroupInput, count: usize) -> GroupInput {
     let mut changed = group.clone();
     let Some(like) = typical(group) else { return changed };
     let model = MemberInput { topics: group.members[like].topics.clone(), ..MemberInput::default() };
-    let mut number = 0;
-    while changed.members.len() < group.members.len() + count {
-        number += 1;
-        let id = Name::new(format!("new-{number}"));
-        if group.members.iter().all(|member| member.id != id) {
-            changed.members.push(MemberInput { id, ..model.clone() });
-        }
-    }
+    let taken: HashSet<&str> = group.members.iter().map(|member| member.id.raw()).collect();
+    let ids = (1_usize..).map(|number| format!("new-{number}")).filter(|id| !taken.contains(id.as_str()));
+    changed.members.extend(ids.take(count).map(|id| MemberInput { id: Name::new(id), ..model.clone() }));
     changed
 }
 

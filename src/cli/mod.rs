@@ -36,3 +36,6 @@ pub use error::UsageError;
 pub use harden::harden;
 #[cfg(target_os = "linux")]
 pub use hide::hide_secrets;
+
+#[cfg(test)]
+pub(crate) use config::assert_is_configuration;

@@ -3,7 +3,7 @@
 use super::events::Reported;
 use super::lag_curve::LagCurve;
 use super::pairing::LatePartitions;
-use super::plan::PlanMemory;
+use super::plan::HeldFigures;
 use super::rest::Rest;
 use super::standing::VerdictSince;
 use crate::health::evidence::Tracker;
@@ -24,6 +24,6 @@ pub(super) struct GroupMemory {
     pub lived_since: Option<At>,
     pub standing: VerdictSince,
     pub events: Reported,
-    pub plan: PlanMemory,
+    pub plan: Option<HeldFigures>,
     pub rest: Option<Box<Rest>>,
 }

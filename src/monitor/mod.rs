@@ -20,6 +20,7 @@ mod memory;
 pub mod metadata;
 mod packed;
 mod pairing;
+mod parallel;
 mod partitions;
 mod past;
 pub mod plan;
@@ -83,7 +84,6 @@ pub struct Monitor {
     packing: Option<Arc<Snapshot>>,
     /// The groups that a screen shows, sorted.
     on_screen: Vec<Name>,
-    reviews: plan::ReviewBudget,
     view: View,
 }
 
@@ -98,7 +98,7 @@ impl Monitor {
         Self { packing: Some(Arc::new(metadata_of(&self.facts))), ..self }
     }
 
-    /// Sets the groups that a screen shows, sorted. They never [`rest`], and the reviews of their plans are never put off.
+    /// Sets the groups that a screen shows, sorted. They never [`rest`].
     pub(crate) fn set_on_screen(&mut self, groups: &[Name]) {
         groups.clone_into(&mut self.on_screen);
     }
@@ -252,6 +252,12 @@ impl Monitor {
         }
     }
 
+    /// Whether groups that it has not seen could change the view of its own: as their successors, or by sharing a cause.
+    pub(crate) fn may_depend_on_other_groups(&self) -> bool {
+        self.shared_causes.may_be_shared()
+            || self.groups.iter().any(|(id, group)| succession::may_have_successor(id, group))
+    }
+
     /// Whether some commit is past the end of its log. Only another poll shows if that lasts.
     pub fn unconfirmed_past_end(&self) -> bool {
         self.memory.values().any(|memory| memory.tracker.has_unconfirmed)
@@ -330,7 +336,6 @@ impl Monitor {
             packing: self.packing.as_ref(),
             on_screen: &self.on_screen,
             topic_cache: BTreeMap::new(),
-            reviews: &mut self.reviews,
             ends_poll,
             expired: &mut self.expired,
             shared_causes: &mut self.shared_causes,

@@ -3,11 +3,8 @@
 //! it holds are those of a dashboard that has watched all the time.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::num::NonZero;
 use std::ops::Bound::Excluded;
-use std::panic::resume_unwind;
 use std::sync::Arc;
-use std::thread;
 use std::time::Duration;
 
 use super::context::{BuildContext, Since};
@@ -16,6 +13,7 @@ use super::group::{self, Detail};
 use super::group_facts::GroupFacts;
 use super::memory::GroupMemory;
 use super::pairing::LatePartitions;
+use super::parallel::{self, MANY_GROUPS};
 use super::partitions::PolledPartitions;
 use super::view::{PartitionView, RebalanceView};
 use crate::health::Between;
@@ -31,10 +29,6 @@ use crate::model::{
 const LEAST: Duration = Duration::from_secs(30);
 /// A group that commits less often than this gets a moment for each commit.
 const STEADY: Duration = Duration::from_secs(60);
-/// With more groups than this, the time in which one has done nothing is replayed in a few long steps.
-const MANY_GROUPS: usize = 200;
-/// lagtop may share its machine with what it watches.
-const MAX_THREADS: usize = 4;
 
 /// The topics of these partitions whose past is not known, and why.
 pub(super) fn unknown(all: &BTreeMap<Name, NoPast>, partitions: &[PartitionView]) -> Vec<(Name, NoPast)> {
@@ -62,15 +56,7 @@ pub(super) fn run_all(backfills: &mut [(Backfill<'_>, Box<GroupMemory>)]) -> Vec
     let run = |part: &mut [(Backfill<'_>, Box<GroupMemory>)]| -> Vec<GroupEvent> {
         part.iter_mut().flat_map(|(backfill, memory)| backfill.run(memory)).collect()
     };
-    if backfills.len() <= MANY_GROUPS {
-        return run(backfills);
-    }
-    let threads = thread::available_parallelism().map_or(1, NonZero::get).min(MAX_THREADS);
-    let size = backfills.len().div_ceil(threads);
-    thread::scope(|scope| {
-        let parts: Vec<_> = backfills.chunks_mut(size).map(|part| scope.spawn(move || run(part))).collect();
-        parts.into_iter().flat_map(|part| part.join().unwrap_or_else(|panic| resume_unwind(panic))).collect()
-    })
+    parallel::in_parts(backfills, run).concat()
 }
 
 impl Backfill<'_> {
@@ -168,6 +154,7 @@ impl Backfill<'_> {
         times.retain(|at| *at > begin);
         times.push(begin);
         times.reverse();
+        // With many groups, the time in which one has done nothing is replayed in a few long steps.
         if self.group_count > MANY_GROUPS {
             let commits = self.trails().filter_map(|(.., trail)| Some(trail.last()?.at));
             thin_standstill(&mut times, commits.chain(happened).fold(begin, At::max), self.context.now);

@@ -15,7 +15,7 @@ use super::memory::GroupMemory;
 use super::metadata::MetadataWatch;
 use super::packed::{self, Sources};
 use super::partitions::PolledPartitions;
-use super::plan::ReviewBudget;
+use super::plan::HeldFigures;
 use super::rebalances::{self, Polls};
 use super::rest::{self, Rest, TopicCache};
 use super::shared_causes::SharedCauses;
@@ -42,7 +42,6 @@ pub(super) struct Refresh<'a> {
     pub packing: Option<&'a Arc<Snapshot>>,
     pub on_screen: &'a [Name],
     pub topic_cache: TopicCache,
-    pub reviews: &'a mut ReviewBudget,
     /// The snapshot ends a poll. Otherwise it only has news from the coordinator log.
     pub ends_poll: bool,
     pub expired: &'a mut ExpiredGroups,
@@ -170,8 +169,7 @@ impl Refresh<'_> {
         if let Some(pace) = rebalances::pace(&view, now) {
             self.history.pace(id, pace);
         }
-        let is_shown = self.is_shown(id);
-        memory.plan.hold(&mut view, now, preferences.drain_within, || is_shown || self.reviews.take(now));
+        memory.plan = HeldFigures::after(memory.plan.take(), &mut view, now, preferences.drain_within);
         let is_healthy_job = view.runs_on_schedule() && view.judgement.verdict == Verdict::Ok;
         if preferences.advice && !advice::is_new_cluster(self.view) && !is_healthy_job {
             view.lazy_advice = LazyAdvice::of(&view, &memory.tracker, &facts.topics, self.view, preferences);

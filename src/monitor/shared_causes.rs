@@ -54,6 +54,10 @@ impl SharedCauses {
         group.set_shared_cause(self.of_groups.get(&group.id).cloned());
     }
 
+    pub(super) fn may_be_shared(&self) -> bool {
+        self.symptoms.values().any(Symptoms::may_be_shared)
+    }
+
     /// Searches, and updates the groups of the view. Returns the events.
     pub(super) fn search(&mut self, view: &mut View) -> Vec<GroupEvent> {
         let index = |view: &View, id: &Name| view.groups.binary_search_by(|group| group.id.cmp(id)).ok();

@@ -29,6 +29,10 @@ impl ExpiredGroups {
     }
 }
 
+pub(super) fn may_have_successor(id: &Name, group: &GroupFacts) -> bool {
+    group.state() == GroupState::Empty && around_uuid(id).is_some()
+}
+
 impl Monitor {
     /// Marks each of these groups that is empty, if one whose id differs only in its UUID has taken over its topics.
     pub(super) fn find_successors(&mut self, touched: &BTreeSet<Name>) {

@@ -204,6 +204,12 @@ fn connection(document: &Document<'_>, section: &DeTable<'_>) -> Result<Connecti
 }
 
 #[cfg(test)]
+pub(crate) fn assert_is_configuration(text: &str) {
+    let read = Config::read(&Document { text, path: String::new(), environment: &|_| None }, None);
+    assert!(read.is_ok(), "{text}: {:?}", read.err());
+}
+
+#[cfg(test)]
 mod tests {
     use super::*;
 

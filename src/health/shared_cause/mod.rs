@@ -127,6 +127,11 @@ impl fmt::Display for ReplicaFault {
 }
 
 impl SharedCause {
+    /// What follows its description. Above groups in trouble, a fault of the cluster would pass for their cause.
+    pub(crate) fn reach(&self) -> &'static str {
+        if self.groups == 0 { ", which explains no group's lag" } else { "" }
+    }
+
     /// A fault that no group suffers from.
     pub(crate) fn of_cluster(fault: Fault) -> Self {
         Self { fault, groups: 0, began: None }

@@ -201,7 +201,7 @@ impl Case<'_> {
     }
 
     pub(super) fn host(&self, member: usize) -> Option<Name> {
-        Some(Name::new(self.context.identities.get(member)?.host.raw().trim_start_matches('/')))
+        crate::monitor::symptoms::host(&self.context.identities.get(member)?.host)
     }
 
     /// The fetch quota that its members have, or may have.

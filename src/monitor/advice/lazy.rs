@@ -17,6 +17,7 @@ use crate::health::rebalances::MemberIdentity;
 use crate::health::shared_cause::SharedCause;
 use crate::health::{Direction, Drain, NoDrain, Severity, Verdict};
 use crate::model::{At, FetchQuota, MemberLog, Name, Topic, Wall};
+use crate::monitor::parallel;
 use crate::monitor::plan::{Change, PlanOption, Question, Terms, recommending};
 use crate::monitor::preferences::Preferences;
 use crate::monitor::view::{GroupView, PartitionView, View};
@@ -154,8 +155,7 @@ impl GroupView {
             let (Some(basis), Some(advice)) = (&self.basis, &self.lazy_advice.basis) else { return Vec::new() };
             let (terms, errors) =
                 (Terms { client: self.client(), within: advice.drain_within }, self.capacity_errors());
-            self.held()
-                .map_or_else(|| basis.options(&basis.review(terms, None), &errors), |it| basis.options(it, &errors))
+            self.held().map_or_else(|| basis.options(&basis.review(terms), &errors), |it| basis.options(it, &errors))
         })
     }
 
@@ -200,6 +200,14 @@ impl GroupView {
     pub fn advice(&self) -> &[Advice] {
         let LazyAdvice { basis, made, .. } = &self.lazy_advice;
         made.get_or_init(|| basis.as_ref().map(|basis| make(self, basis)).unwrap_or_default())
+    }
+}
+
+impl View {
+    /// Makes the plans and the advice of the groups in trouble, for an output that shows them all.
+    pub(crate) fn prepare(&self) {
+        let mut troubled: Vec<_> = self.groups.iter().filter(|it| it.judgement.severity <= Severity::Warn).collect();
+        parallel::in_parts(&mut troubled, |part| part.iter().for_each(|group| _ = (group.plan(), group.advice())));
     }
 }
 

@@ -28,6 +28,7 @@ use std::cell::OnceCell;
 use std::time::Duration;
 
 use crate::assign::client::Client;
+use crate::assign::switch::CONNECT_PREFIX;
 use crate::health::verdict::rules::{self, Rule};
 use crate::health::{Severity, Verdict};
 use crate::model::figures::rate;
@@ -385,7 +386,7 @@ impl Setting {
 
     /// Whether its current value can be seen from outside.
     pub fn is_seen(&self) -> bool {
-        let name = self.name.trim_start_matches("consumer.override.");
+        let name = self.name.trim_start_matches(CONNECT_PREFIX);
         let mut dialects = Client::DIALECTS.into_iter().map(Client::dialect);
         !dialects.any(|names| [names.poll_records, names.auto_commit, Some(names.offset_reset)].contains(&Some(name)))
     }

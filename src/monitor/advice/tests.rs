@@ -11,6 +11,8 @@ mod partitions;
 use std::sync::Arc;
 use std::time::Duration;
 
+use clap::Parser;
+
 use super::*;
 use crate::assign::Assignor;
 use crate::health::rebalances::{
@@ -133,6 +135,7 @@ impl Scene {
         for (_, action) in all.iter().map(|advice| advice.brief(ToString::to_string)) {
             assert!(!action.contains(". ") && action.len() <= 2 * 74, "not one sentence of two lines: {action}");
         }
+        all.iter().for_each(assert_parses);
         all
     }
 
@@ -159,6 +162,17 @@ impl Scene {
         let all = self.advice().into_iter().flat_map(|advice| advice.found.settings);
         all.into_iter().find(|known| known.name == setting)?.value
     }
+}
+
+/// lagtop accepts the commands and the configuration that it prints.
+fn assert_parses(advice: &Advice) {
+    let quoted = advice.text().split('`').skip(1).step_by(2);
+    let commands = quoted.chain(advice.command()).chain(advice.check_command());
+    for command in commands.filter(|command| command.starts_with("lagtop ")) {
+        let parsed = crate::cli::args::Args::try_parse_from(shlex::split(command).unwrap());
+        assert!(parsed.is_ok(), "{command}: {parsed:?}");
+    }
+    advice.configuration().into_iter().for_each(crate::cli::assert_is_configuration);
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 
 use super::answer::Answer;
 use super::view::{PlanView, Way};
-use super::{Basis, Held, Question, Terms};
+use super::{Basis, Held, HeldFigures, Question};
 use crate::assign::Assignor;
 use crate::monitor::view::{GroupView, PartitionView};
 
@@ -14,9 +14,8 @@ use crate::monitor::view::{GroupView, PartitionView};
 pub struct LazyPlan {
     question: Question,
     origin: Origin,
-    /// What the monitor's last review chose.
-    reviewed: Option<(Arc<Held>, Terms)>,
-    /// The same, or what a new review chooses if the newest figures do not bear that out.
+    figures: Option<HeldFigures>,
+    /// What follows from them.
     held: OnceLock<Option<Arc<Held>>>,
     made: OnceLock<Option<Box<Placed>>>,
     way: OnceLock<Option<Box<Way>>>,
@@ -65,12 +64,12 @@ impl LazyPlan {
     /// The same group's plan for another question, with its answer.
     pub(super) fn answered(&self, answer: Answer, partitions: &[PartitionView], origin: Origin) -> Self {
         let (question, made) = (answer.plan.question.clone(), Some(Placed::new(answer, partitions)).into());
-        Self { question, origin, reviewed: self.reviewed.clone(), held: self.held.clone(), made, way: OnceLock::new() }
+        Self { question, origin, figures: self.figures.clone(), held: self.held.clone(), made, way: OnceLock::new() }
     }
 
-    pub(super) fn hold(&mut self, held: Arc<Held>, terms: Terms) {
+    pub(super) fn hold(&mut self, figures: HeldFigures) {
         self.forget();
-        self.reviewed = Some((held, terms));
+        self.figures = Some(figures);
     }
 
     /// Forgets the plan, because the group's basis has changed.
@@ -79,11 +78,7 @@ impl LazyPlan {
     }
 
     fn held(&self, basis: &Basis) -> Option<&Held> {
-        let checked = || {
-            let (held, terms) = self.reviewed.as_ref()?;
-            Some(if basis.bears_out(held, *terms) { Arc::clone(held) } else { basis.review(*terms, Some(held)).into() })
-        };
-        self.held.get_or_init(checked).as_deref()
+        self.held.get_or_init(|| Some(self.figures.as_ref()?.review(basis))).as_deref()
     }
 
     fn make(&self, basis: Option<&Basis>, partitions: &[PartitionView]) -> Option<Box<Placed>> {

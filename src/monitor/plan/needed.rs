@@ -42,7 +42,7 @@ impl Basis {
     /// No more members than this get partitions from an assignor. Range deals each topic by itself.
     fn most_owners(&self, assignor: Assignor) -> usize {
         let members = &self.input.members;
-        if !is_range(assignor) || members.windows(2).any(|pair| pair[0].topics != pair[1].topics) {
+        if !assignor.is_range() || members.windows(2).any(|pair| pair[0].topics != pair[1].topics) {
             return self.readable_partitions();
         }
         self.input.topics.iter().map(|topic| topic.count() as usize).max().unwrap_or(0)
@@ -128,7 +128,7 @@ impl Solver<'_> {
         let most = most.min(self.basis.most_owners(assignor));
         let first = least.max(self.basis.input.members.len() + 1);
         let (mut under, mut step) =
-            (most.min(first.saturating_add(if is_range(assignor) { TRIED_IN_TURN } else { 0 })), 1);
+            (most.min(first.saturating_add(if assignor.is_range() { TRIED_IN_TURN } else { 0 })), 1);
         if let Some(members) = (first..=under).find(|members| is_enough(*members)) {
             return Some(members);
         }
@@ -147,10 +147,6 @@ impl Solver<'_> {
         }
         None
     }
-}
-
-fn is_range(assignor: Assignor) -> bool {
-    matches!(assignor, Assignor::Range | Assignor::ServerRange)
 }
 
 /// Under any assignment, some member gets at least this input. By the pigeonhole principle, one has k + 1 of the

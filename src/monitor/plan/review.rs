@@ -1,12 +1,11 @@
-//! The search for what to recommend: assignor and member count together, the cheapest change first. What an earlier
-//! review chose stays until something else is clearly better.
+//! The search for what to recommend: assignor and member count together, the cheapest change first.
 
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
 use super::options::is_worthwhile;
-use super::solver::{Solved, Solver};
+use super::solver::Solver;
 use super::{Basis, Question};
 use crate::assign::client::Client;
 use crate::assign::metrics::Metrics;
@@ -18,15 +17,6 @@ use crate::monitor::advice::{Needed, USABLE_CAPACITY};
 /// the order of the restarts.
 const CANDIDATES: [Assignor; 5] =
     [Assignor::RoundRobin, Assignor::Range, Assignor::ServerRange, Assignor::Uniform, Assignor::LagBalanced];
-/// A plan is clearly worse than another if its lag lasts, or grows, this many times as long or as fast. Noise in the
-/// rates explains less.
-const CLEARLY_WORSE: f64 = 1.5;
-/// A shorter wait is not worth another plan.
-const NOTICEABLE: Duration = Duration::from_secs(30);
-/// A cheaper change replaces the recommended one if it needs at most this share of the time allowed.
-const CLEARLY_IN_TIME: f64 = 0.8;
-/// It must do so in this many reviews in a row, which span more than the window of a rate.
-const CHALLENGES: u8 = 4;
 
 /// An assignor, and how many members to add.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -40,10 +30,9 @@ pub(crate) struct Choice {
 pub(crate) struct Held {
     /// The lag-balanced plans, with the number of members that each adds.
     plans: Vec<(usize, Vec<Vec<TopicPartition>>)>,
-    /// The review found a clearly better plan. The next one takes it, if it finds one, too.
-    pub(super) is_doubted: bool,
-    /// How many reviews in a row found a cheaper change than the recommended one.
-    pub(super) challenges: u8,
+    /// The recommended change drains the lag in time.
+    #[serde(default)]
+    is_in_time: bool,
     /// What would help, the recommendation first.
     pub(super) choices: Vec<Choice>,
     /// How many members the group's own assignor needs.
@@ -98,7 +87,6 @@ enum Effect {
 struct Candidate {
     choice: Choice,
     effect: Effect,
-    drain: Drain,
     /// In tenths of a member.
     cost: usize,
 }
@@ -111,25 +99,15 @@ struct Review<'a> {
 }
 
 impl Basis {
-    /// Chooses the plan and the recommendation. `earlier` must be for the same members and assignment.
-    pub(crate) fn review(&self, terms: Terms, earlier: Option<&Held>) -> Held {
+    /// Chooses the plan and the recommendation.
+    pub(crate) fn review(&self, terms: Terms) -> Held {
         let review = Review::of(self, terms);
         let mut held = Held::default();
         if review.now.0 == Drain::Done || self.is_blocked() || self.current().is_empty() {
             return held;
         }
-        let (fresh, kept) = (Solver::new(self, None), Solver::new(self, earlier));
-        let mut candidates: Vec<Candidate> = Vec::new();
-        if let Ok(best) = fresh.solve(&Choice::BALANCED.question()) {
-            let incumbent = earlier.and_then(|earlier| Some((earlier, kept.solve(&Choice::BALANCED.question()).ok()?)));
-            let incumbent = incumbent.filter(|(earlier, plan)| {
-                held.is_doubted = is_clearly_worse(&fresh, plan, &best);
-                let has_failed = plan.drain() == Drain::Never && best.drain() != Drain::Never;
-                !(has_failed || held.is_doubted && earlier.is_doubted)
-            });
-            held.is_doubted &= incumbent.is_some();
-            held.plans.push((0, incumbent.map_or(best, |(_, plan)| plan).assignment.members));
-        }
+        let (fresh, mut candidates) = (Solver::new(self, None), Vec::<Candidate>::new());
+        held.plans.extend(fresh.solve(&Choice::BALANCED.question()).ok().map(|best| (0, best.assignment.members)));
         held.needed = self.needed(terms.within);
         let solver = Solver::new(self, Some(&held));
         let own = held.needed.and_then(|needed| needed.in_time.or(needed.to_fall)).zip(self.scaled_assignor());
@@ -149,18 +127,24 @@ impl Basis {
             candidates.extend(review.rate(&Solver::new(self, Some(&with_plan)), choice));
         }
         held.plans.extend(plans);
+        if let Some(unswitched) = review.without_switch(&fresh, &candidates) {
+            let members = self.input.members.len() + unswitched.choice.more_members;
+            let at_most = |count: Option<usize>| Some(count.map_or(members, |count| count.min(members)));
+            held.needed = held.needed.map(|it| Needed { to_fall: at_most(it.to_fall), in_time: Some(members), ..it });
+            candidates.retain(|other| other.choice.assignor != unswitched.choice.assignor);
+            candidates.push(unswitched);
+        }
         candidates.sort_by_key(|candidate| (candidate.effect, candidate.cost));
         held.choices = candidates.iter().map(|candidate| candidate.choice).collect();
-        if let Some(earlier) = earlier {
-            review.keep_recommendation(earlier, candidates.first(), &mut held);
-        }
+        held.is_in_time = candidates.first().is_some_and(|first| first.effect == Effect::InTime);
         held
     }
 
-    /// Whether what a review recommended still does what it was chosen for, or comes close.
+    /// Whether what a review recommended still does what it was chosen for.
     pub(super) fn bears_out(&self, held: &Held, terms: Terms) -> bool {
         let (review, solver) = (Review::of(self, terms), Solver::new(self, Some(held)));
-        held.choices.first().is_none_or(|choice| review.rate(&solver, *choice).is_some())
+        let holds = |now: Candidate| now.effect == Effect::InTime || !held.is_in_time;
+        held.choices.first().is_none_or(|choice| review.rate(&solver, *choice).is_some_and(holds))
     }
 }
 
@@ -197,7 +181,7 @@ impl<'a> Review<'a> {
             Drain::In(_) => Effect::Late,
             _ => Effect::Evener(largest_lag),
         };
-        let candidate = Candidate { choice, effect, drain, cost: self.cost(choice) };
+        let candidate = Candidate { choice, effect, cost: self.cost(choice) };
         is_worthwhile(self.now, (drain, largest_lag)).then_some(candidate)
     }
 
@@ -217,45 +201,12 @@ impl<'a> Review<'a> {
         Some((choice(members), cautious.solve(&choice(members).question()).ok()?.assignment))
     }
 
-    /// Puts the earlier recommendation first, unless it has failed or `best` is clearly better.
-    fn keep_recommendation(&self, earlier: &Held, best: Option<&Candidate>, held: &mut Held) {
-        let Some(&choice) = earlier.choices.first() else { return };
-        let adds_members = choice.more_members > 0;
-        // Added members may lose half of their headroom.
-        let share = if adds_members { f64::midpoint(USABLE_CAPACITY, 1.0) } else { 1.0 };
-        let solver = Solver::new(self.basis, Some(if adds_members { earlier } else { held })).with_capacity(share);
-        let Some(kept) = self.rate(&solver, choice) else { return };
-        let clearly_in_time = self.terms.within.mul_f64(CLEARLY_IN_TIME);
-        let is_cheaper = |best: &Candidate| {
-            let is_quick = matches!(best.drain, Drain::In(time) if time <= clearly_in_time);
-            is_quick && kept.cost.saturating_sub(best.cost) > if adds_members { kept.cost / 10 } else { 0 }
-        };
-        let challenges = if best.is_some_and(is_cheaper) { earlier.challenges.saturating_add(1) } else { 0 };
-        if challenges >= CHALLENGES || best.is_some_and(|best| best.effect < kept.effect) {
-            return;
-        }
-        if self.basis.scaled_assignor() == Some(choice.assignor) {
-            let falls = |members| solver.drain(&self.basis.question_for(choice.assignor, members)?);
-            let to_fall = earlier.needed.and_then(|needed| needed.to_fall);
-            let members = self.basis.input.members.len() + choice.more_members;
-            let to_fall = to_fall.filter(|count| matches!(falls(*count), Some(Drain::In(_)))).or(Some(members));
-            held.needed = earlier.needed.map(|needed| Needed { to_fall, ..needed });
-        }
-        if choice.assignor == Assignor::LagBalanced && adds_members {
-            held.plans.retain(|(more, _)| *more == 0);
-            held.plans.extend(earlier.plans.iter().filter(|(more, _)| *more == choice.more_members).cloned());
-        }
-        held.choices.retain(|other| other.assignor != choice.assignor || (other.more_members > 0) != adds_members);
-        held.choices.insert(0, choice);
-        held.challenges = challenges;
-    }
-}
-
-fn is_clearly_worse(solver: &Solver<'_>, plan: &Solved<'_>, best: &Solved<'_>) -> bool {
-    match (plan.drain(), best.drain()) {
-        (Drain::In(time), Drain::In(best)) => time > best.mul_f64(CLEARLY_WORSE) + NOTICEABLE,
-        (Drain::In(_), _) => false,
-        (_, Drain::In(_)) => true,
-        _ => solver.growth(plan) > CLEARLY_WORSE * solver.growth(best),
+    /// The members of the best change without its switch of the assignor, if they keep half of their headroom. Noise in the
+    /// rates alone can favour another assignment by that much.
+    fn without_switch(&self, solver: &Solver<'_>, candidates: &[Candidate]) -> Option<Candidate> {
+        let best = candidates.iter().min_by_key(|it| (it.effect, it.cost))?.choice;
+        let assignor = self.basis.scaled_assignor().filter(|own| *own != best.assignor && best.more_members > 0)?;
+        let tolerant = solver.with_capacity(f64::midpoint(USABLE_CAPACITY, 1.0));
+        self.rate(&tolerant, Choice { assignor, ..best }).filter(|it| it.effect == Effect::InTime)
     }
 }

@@ -187,11 +187,6 @@ impl<'a> Solver<'a> {
         let input = |held: &Vec<_>| held.iter().filter_map(|tp| self.pace.written(*tp)).sum();
         solved.assignment.members.iter().map(input).zip(self.pace.capacities(&solved.asked)).collect()
     }
-
-    /// The records per second that members get beyond their capacity under a plan.
-    pub(super) fn growth(&self, solved: &Solved<'_>) -> f64 {
-        self.loads(solved).into_iter().filter_map(|(input, capacity)| Some((input - capacity?).max(0.0))).sum()
-    }
 }
 
 /// The frontier of a plan that does not balance lag: where the group is without moves, and the plan.

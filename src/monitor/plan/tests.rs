@@ -253,7 +253,7 @@ fn a_plan_says_what_pauses_on_the_way() {
 }
 
 fn changes(basis: &Basis, client: Client) -> Vec<Change> {
-    let options = basis.options(&basis.review(terms(client), None), &CapacityErrors::new());
+    let options = basis.options(&basis.review(terms(client)), &CapacityErrors::new());
     options.into_iter().map(|option| option.change).collect()
 }
 

@@ -4,7 +4,8 @@ use std::collections::HashMap;
 use std::fmt::Write;
 
 use super::PlanReport;
-use crate::assign::client::{PLANNED_CLASS, without_uuid};
+use crate::assign::client::{Client, PLANNED_CLASS, without_uuid};
+use crate::assign::switch::Setup;
 use crate::assign::{Assignor, TopicPartition};
 use crate::model::Name;
 use crate::model::figures::plural;
@@ -35,7 +36,7 @@ pub(super) fn print(report: &PlanReport<'_>) -> String {
     for comment in comments {
         let _ = writeln!(out, "# {}", escaped(&safe(&comment)));
     }
-    let _ = writeln!(out, "{prefix}partition.assignment.strategy={PLANNED_CLASS}{}", fallback(report));
+    let _ = writeln!(out, "{prefix}partition.assignment.strategy={}", strategy(report));
     for (number, (set, name)) in (1..).zip(sets(report).iter().zip(names).filter(|(set, _)| !set.is_empty())) {
         if let Some((name, _)) = name {
             let _ = writeln!(out, "{prefix}lagtop.plan.{number}.member={}", escaped(name.raw()));
@@ -47,16 +48,13 @@ pub(super) fn print(report: &PlanReport<'_>) -> String {
     out
 }
 
-/// The current assignor, which restarted members need until the last one has the new class.
-fn fallback(report: &PlanReport<'_>) -> String {
-    let basis = &report.saved.basis;
-    match basis.own_assignor() {
-        Some(Assignor::LagBalanced) => String::new(),
-        own => own.and_then(|own| basis.client().setting(own)).map_or_else(
-            || ",org.apache.kafka.clients.consumer.RangeAssignor,org.apache.kafka.clients.consumer.CooperativeStickyAssignor".to_owned(),
-            |(_, class)| format!(",{class}"),
-        ),
-    }
+/// The new class, and the current assignor, which restarted members need until the last one has that class.
+fn strategy(report: &PlanReport<'_>) -> String {
+    let setup = Setup { client: Client::Java, ..report.saved.basis.setup() };
+    setup.value(Assignor::LagBalanced).filter(|_| setup.assignor.is_some()).unwrap_or_else(|| {
+        let java = "org.apache.kafka.clients.consumer";
+        format!("{PLANNED_CLASS},{java}.RangeAssignor,{java}.CooperativeStickyAssignor")
+    })
 }
 
 /// The partitions of each member of the plan, the busiest first.

@@ -1,5 +1,7 @@
 use super::by_rates::group;
 use super::*;
+use crate::model::At;
+use crate::monitor::view::GroupView;
 
 /// Three busy partitions on the first of four members, and nine quiet ones.
 fn skewed(busy: [f64; 3], quiet: f64) -> Basis {
@@ -27,27 +29,36 @@ fn a_group_that_follows_a_plan_needs_a_new_one_for_more_members() {
     assert!(!changes(&basis, Client::Java).contains(&Change::Members(3)));
 }
 
-/// How often the plan and the recommendation change in 60 reviews, with rates that are off by up to 8 %.
-fn changes_under_noise(basis: &Basis, client: Client, holds: bool) -> [usize; 2] {
-    let mut noise = (1..).map(|step: u32| 1.0 + 0.08 * f64::from(step * step).sin());
-    let (mut held, mut changes): (Option<Held>, _) = (None, [0, 0]);
-    for _ in 0..60 {
-        let mut measured = basis.clone();
-        measured.pace.written.iter_mut().flatten().flatten().for_each(|rate| *rate *= noise.next().unwrap());
-        let next = measured.review(terms(client), held.as_ref().filter(|_| holds));
-        if let Some(held) = &held {
-            changes[0] += usize::from(held.assignment(&Question::default()) != next.assignment(&Question::default()));
-            changes[1] += usize::from(held.choices.first() != next.choices.first());
-        }
-        held = Some(next);
-    }
-    changes
+/// The plan and the recommendation after each of these polls, which are 15 s apart.
+fn held(polls: impl Iterator<Item = Basis>) -> Vec<Held> {
+    let mut figures = None;
+    let after = |(poll, basis): (i64, Basis)| {
+        let metrics = Some(basis.now().metrics);
+        let mut group = GroupView { metrics, basis: Some(basis.into()), ..GroupView::default() };
+        figures = HeldFigures::after(figures.take(), &mut group, At(15_000 * poll), terms(Client::Java).within);
+        group.held().unwrap().clone()
+    };
+    (0..).zip(polls).map(after).collect()
+}
+
+/// How often the plan and the recommendation change.
+fn changes_of(reviews: &[Held]) -> [usize; 2] {
+    let count = |differs: fn(&[Held]) -> bool| reviews.windows(2).filter(|pair| differs(pair)).count();
+    [
+        count(|pair| pair[0].assignment(&Question::default()) != pair[1].assignment(&Question::default())),
+        count(|pair| pair[0].choices.first() != pair[1].choices.first()),
+    ]
 }
 
 #[test]
-fn noise_changes_neither_the_plan_nor_the_recommendation() {
-    let basis = skewed([60.0, 38.0, 27.0], 12.5);
-    let [fresh, held] = [false, true].map(|holds| changes_under_noise(&basis, Client::Java, holds));
+fn noise_changes_the_plan_and_the_recommendation_once_in_five_minutes_at_most() {
+    let mut noise = (1..).map(|step: u32| 1.0 + 0.08 * f64::from(step * step).sin());
+    let mut polls = vec![skewed([60.0, 38.0, 27.0], 12.5); 60];
+    for basis in &mut polls {
+        basis.pace.written.iter_mut().flatten().flatten().for_each(|rate| *rate *= noise.next().unwrap());
+    }
+    let fresh = changes_of(&polls.iter().map(|basis| basis.review(terms(Client::Java))).collect::<Vec<_>>());
+    let held = changes_of(&held(polls.into_iter()));
     assert!(
         fresh.iter().all(|changes| *changes > 15) && held.iter().all(|changes| *changes <= 2),
         "{fresh:?} {held:?}"
@@ -55,21 +66,15 @@ fn noise_changes_neither_the_plan_nor_the_recommendation() {
 }
 
 #[test]
-fn a_plan_is_replaced_at_once_if_it_fails_and_at_the_second_look_if_it_is_slow() {
+fn a_plan_is_replaced_when_a_partition_gets_busy() {
     let basis = skewed([60.0, 38.0, 27.0], 5.0);
-    let review = |basis: &Basis, earlier: Option<&Held>| basis.review(terms(Client::Java), earlier);
-    let plan = |held: &Held| held.assignment(&Question::default()).unwrap();
-    let first = review(&basis, None);
-    // A partition beside the second busiest one gets busy, too.
-    let beside = plan(&first).members.iter().find(|held| held.contains(&tp(0, 1))).unwrap().last().unwrap().partition;
+    let plan = basis.review(terms(Client::Java)).assignment(&Question::default()).unwrap();
+    let beside = plan.members.iter().find(|held| held.contains(&tp(0, 1))).unwrap().last().unwrap().partition;
     assert!(beside > 2);
-    let with_input = |input| {
+    let new_plans = [10.0, 40.0].map(|input| {
         let mut changed = basis.clone();
         changed.pace.written[0][beside as usize] = Some(input);
-        changed
-    };
-    assert_ne!(plan(&review(&with_input(70.0), Some(&first))), plan(&first));
-    let doubted = review(&with_input(40.0), Some(&first));
-    assert_eq!(plan(&doubted), plan(&first));
-    assert_ne!(plan(&review(&with_input(40.0), Some(&doubted))), plan(&first));
+        changes_of(&held([basis.clone(), changed].into_iter()))[0]
+    });
+    assert_eq!(new_plans, [0, 1]);
 }
