@@ -27,4 +27,13 @@ impl Rate {
         };
         rates.into_iter().flatten().reduce(add)
     }
+
+    /// Marks a sum as a lower bound if it lacks parts. No window covers all of them then, so it has none.
+    pub(crate) fn lacking_parts(self, lacks_parts: bool) -> Self {
+        Self { window: if lacks_parts { Duration::ZERO } else { self.window }, ..self }
+    }
+
+    pub(crate) fn is_lower_bound(self) -> bool {
+        self.window.is_zero()
+    }
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::progress::may_be_busy;
 use super::view::{GroupView, MemberView, PartitionView, Rates, View};
 use crate::health::{Judgement, LagTotals, Rate, Severity, TimeLag, Verdict};
 use crate::model::Name;
@@ -50,6 +51,9 @@ struct Draft {
     times: Vec<TimeLag>,
     /// The partitions of each topic in order, with the rate at which records are written to each.
     written: BTreeMap<Name, Vec<(i32, Option<Rate>)>>,
+    /// The partitions that may be busy, and of which a group does not know the input.
+    unmeasured: Vec<(Name, i32)>,
+    lacks_output: bool,
 }
 
 impl Draft {
@@ -72,6 +76,10 @@ impl Draft {
             self.times.extend(partition.lag.records().map(|_| partition.time_lag));
             self.slice.rates.consumed = Rate::sum([self.slice.rates.consumed, partition.rates.consumed]);
             let (number, rate) = (partition.partition, partition.rates.written);
+            if may_be_busy(partition) {
+                self.lacks_output |= partition.rates.consumed.is_none();
+                self.unmeasured.extend(rate.is_none().then(|| (topic.clone(), number)));
+            }
             if written.last().is_none_or(|(last, _)| *last < number) {
                 written.push((number, rate));
                 continue;
@@ -89,13 +97,18 @@ impl Draft {
     }
 
     fn finish(self, name: Name) -> Slice {
+        let lacks_input = self.unmeasured.iter().any(|(topic, number)| {
+            let written = &self.written[topic];
+            written.binary_search_by_key(number, |(known, _)| *known).is_ok_and(|index| written[index].1.is_none())
+        });
+        let written = Rate::sum(self.written.values().flatten().map(|(_, rate)| *rate));
         Slice {
             name,
             partitions: self.written.values().map(Vec::len).sum(),
             time_lag: TimeLag::longest(self.times),
             rates: Rates {
-                written: Rate::sum(self.written.values().flatten().map(|(_, rate)| *rate)),
-                ..self.slice.rates
+                written: written.map(|sum| sum.lacking_parts(lacks_input)),
+                consumed: self.slice.rates.consumed.map(|sum| sum.lacking_parts(self.lacks_output)),
             },
             ..self.slice
         }
@@ -291,5 +304,18 @@ mod tests {
         let slices = view.by(Breakdown::Brokers);
         let told: Vec<_> = slices.iter().map(|slice| (slice.name.raw(), slice.coordinates, slice.partitions)).collect();
         assert_eq!(told, [("1", 0, 1), ("2", 0, 1), ("3", 2, 0), ("4", 0, 0)]);
+    }
+
+    #[test]
+    fn a_sum_that_lacks_a_rate_is_a_lower_bound() {
+        let mut view = view();
+        let sums = |view: &View| {
+            let Rates { written, consumed } = view.by(Breakdown::Topics)[0].rates;
+            [written, consumed].map(|sum| sum.map(|sum| (sum.per_second, sum.is_lower_bound())))
+        };
+        assert_eq!(sums(&view), [Some((10.0, false)), Some((8.0, false))]);
+        let unmeasured = &mut Arc::make_mut(&mut view.groups[1]).partitions[0];
+        (unmeasured.rates, unmeasured.time_lag) = (PartitionRates::default(), TimeLag::Unknown);
+        assert_eq!(sums(&view), [Some((10.0, false)), Some((4.0, true))], "the other group knows the input");
     }
 }

@@ -82,15 +82,18 @@ pub(super) fn time_lag<'a>(partitions: impl Iterator<Item = &'a PartitionView>) 
 /// The sum of the rates of these partitions. A sum over only some of those with records is no rate.
 pub(super) fn rates<'a>(partitions: impl IntoIterator<Item = &'a PartitionView, IntoIter: Clone>) -> Rates {
     let partitions = partitions.into_iter();
-    let is_unread = |it: &PartitionView| matches!(it.lag, PartitionLag::Unknown | PartitionLag::Stale { .. });
-    let is_quiet =
-        |it: &PartitionView| it.time_lag == TimeLag::None && it.rates.written.is_none_or(|it| it.per_second <= 0.0);
     let sum = |of: fn(&PartitionView) -> Option<Rate>| {
-        let is_missing =
-            |it: &PartitionView| of(it).is_none() && (is_unread(it) || (it.lag.records().is_some() && !is_quiet(it)));
+        let is_missing = |it: &PartitionView| of(it).is_none() && may_be_busy(it);
         Rate::sum(partitions.clone().map(of)).filter(|_| !partitions.clone().any(is_missing))
     };
     Rates { written: sum(|partition| partition.rates.written), consumed: sum(|partition| partition.rates.consumed) }
+}
+
+/// Whether a sum of rates is too low without that of this partition.
+pub(super) fn may_be_busy(partition: &PartitionView) -> bool {
+    let is_quiet = partition.time_lag == TimeLag::None && partition.rates.written.is_none_or(|it| it.per_second <= 0.0);
+    matches!(partition.lag, PartitionLag::Unknown | PartitionLag::Stale { .. })
+        || (partition.lag.records().is_some() && !is_quiet)
 }
 
 /// How long the group's rebalances usually take: the median of the exact times or, if there are none, of all.

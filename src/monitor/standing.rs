@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use crate::health::{Rate, Severity, Verdict};
-use crate::model::{At, Name};
+use crate::model::At;
 
 use super::view::{GroupView, Rates};
 
@@ -73,7 +73,7 @@ pub struct Tally {
     pub lag: Option<u128>,
     /// The sum is a lower bound: it lacks groups, or partitions of them.
     pub at_least: bool,
-    /// Records written to the topics, each counted once, and records consumed by all groups.
+    /// The input and the output of all groups. Both count a record once for each group that reads it.
     pub rates: Rates,
     /// The number of dormant groups. They count in no other figure.
     pub dormant: usize,
@@ -86,9 +86,9 @@ pub struct TallyPart {
     lag: Option<u128>,
     at_least: bool,
     dormant: bool,
-    /// The write rate of each of its topics.
-    written: Vec<(Name, Rate)>,
-    consumed: Option<Rate>,
+    /// Both rates or none, so that their sums can be compared.
+    rates: Option<(Rate, Rate)>,
+    lacks_rates: bool,
 }
 
 impl TallyPart {
@@ -99,10 +99,10 @@ impl TallyPart {
             return Self { rank, dormant, ..Self::default() };
         }
         let lag = group.totals.has_known().then_some(group.totals.lag);
-        let topics = group.topic_summaries();
-        let written = topics.iter().filter_map(|topic| Some((topic.name.clone(), topic.written?)));
-        let (at_least, consumed) = (group.totals.at_least(), group.rates.consumed);
-        Self { rank, lag, at_least, dormant, written: written.collect(), consumed }
+        let (at_least, rates) = (group.totals.at_least(), group.rates.written.zip(group.rates.consumed));
+        let lacks_rates =
+            rates.is_none() && (at_least || lag > Some(0) || group.rates.written.is_some_and(|it| it.per_second > 0.0));
+        Self { rank, lag, at_least, dormant, rates, lacks_rates }
     }
 
     /// Whether someone has to act on the group.
@@ -114,8 +114,8 @@ impl TallyPart {
 impl<'a> FromIterator<&'a TallyPart> for Tally {
     fn from_iter<I: IntoIterator<Item = &'a TallyPart>>(parts: I) -> Self {
         let mut tally = Self::default();
-        let mut topics: foldhash::HashMap<&Name, Rate> = foldhash::HashMap::default();
-        for TallyPart { rank: (severity, verdict), lag, at_least, dormant, written, consumed } in parts {
+        let mut lacks_parts = false;
+        for TallyPart { rank: (severity, verdict), lag, at_least, dormant, rates, lacks_rates } in parts {
             if *dormant {
                 tally.dormant += 1;
                 continue;
@@ -127,17 +127,14 @@ impl<'a> FromIterator<&'a TallyPart> for Tally {
                 *tally.lag.get_or_insert(0) += lag;
             }
             tally.at_least |= at_least;
-            for (topic, rate) in written {
-                // The shortest window is the most current.
-                let known = topics.entry(topic).or_insert(*rate);
-                if rate.window < known.window {
-                    *known = *rate;
-                }
-            }
-            tally.rates.consumed = Rate::sum([tally.rates.consumed, *consumed]);
+            let (written, consumed) = rates.unzip();
+            tally.rates.written = Rate::sum([tally.rates.written, written]);
+            tally.rates.consumed = Rate::sum([tally.rates.consumed, consumed]);
+            lacks_parts |= lacks_rates;
         }
-        // A sum of floats depends on its order.
-        tally.rates.written = Rate::sum(BTreeMap::from_iter(topics).into_values().map(Some));
+        let [written, consumed] =
+            [tally.rates.written, tally.rates.consumed].map(|sum| Some(sum?.lacking_parts(lacks_parts)));
+        tally.rates = Rates { written, consumed };
         tally
     }
 }
@@ -172,5 +169,20 @@ mod tests {
         assert_eq!(since(&[(1, stalled), (60, stopped), (64, stalled)]), Some(1));
         assert_eq!(since(&[(1, stalled), (60, stopped), (71, stalled)]), Some(71), "it was another one for too long");
         assert_eq!(since(&[(1, stalled), (60, stopped), (64, stalled), (66, stopped)]), Some(66));
+    }
+
+    #[test]
+    fn input_and_output_are_sums_over_the_same_groups() {
+        let rate = |per_second| Rate { per_second, window: Duration::from_secs(10) };
+        let part = |consumed: Option<f64>| {
+            let rates = Rates { written: Some(rate(10.0)), consumed: consumed.map(rate) };
+            TallyPart::of(&GroupView { rates, ..GroupView::default() })
+        };
+        let sums = |parts: &[TallyPart]| {
+            let Rates { written, consumed } = parts.iter().collect::<Tally>().rates;
+            [written, consumed].map(|sum| sum.map(|sum| (sum.per_second, sum.is_lower_bound())))
+        };
+        assert_eq!(sums(&[part(Some(8.0)), part(Some(7.0))]), [Some((20.0, false)), Some((15.0, false))]);
+        assert_eq!(sums(&[part(Some(8.0)), part(None)]), [Some((10.0, true)), Some((8.0, true))]);
     }
 }

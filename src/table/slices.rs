@@ -12,7 +12,7 @@ use crate::look::text;
 use crate::look::theme::Role;
 use crate::monitor::view::{Breakdown, GroupView, Slice, View};
 use crate::wording::breakdown::noun;
-use crate::wording::figures::rate;
+use crate::wording::figures::rate_sum;
 use crate::wording::verdict::ShownVerdict;
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -95,10 +95,10 @@ impl Table for Slices {
         })
         .down('b', |it| SortKey::time(it.slice.time_lag))
         .figures(7),
-        C::new("in", "IN/s", Optional(5), |it, _| rate(it.slice.rates.written).into())
+        C::new("in", "IN/s", Optional(5), |it, cx| rate_sum(it.slice.rates.written, cx.look).into())
             .down('i', |it| SortKey::rate(it.slice.rates.written))
             .figures(5),
-        C::new("out", "OUT/s", Optional(6), |it, _| rate(it.slice.rates.consumed).into())
+        C::new("out", "OUT/s", Optional(6), |it, cx| rate_sum(it.slice.rates.consumed, cx.look).into())
             .down('u', |it| SortKey::rate(it.slice.rates.consumed))
             .figures(5),
         C::new("members", "MEMBERS", Optional(2), |it, cx| {

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use crate::health::forecast::NoDrain;
 use crate::health::{Drain, MemberForecast, Outlook, Rate};
+use crate::look::Look;
 pub(crate) use crate::model::figures::{and_more, byte_size, capital, count, duration, plural};
 
 /// Records per second: `0.4`, `12`, `1.4k`.
@@ -13,6 +14,12 @@ pub(crate) fn rate(rate: Option<Rate>) -> String {
         Some(rate) if rate.per_second > 0.0 && rate.per_second < 9.95 => format!("{:.1}", rate.per_second),
         Some(rate) => count(rate.per_second.max(0.0).round() as u64),
     }
+}
+
+/// A sum of rates, which may be a lower bound.
+pub(crate) fn rate_sum(sum: Option<Rate>, look: &Look) -> String {
+    let sign = if sum.is_some_and(Rate::is_lower_bound) { look.glyphs().at_least } else { "" };
+    format!("{sign}{}", rate(sum))
 }
 
 /// A drain time in a few cells, or `?` if it is not known.

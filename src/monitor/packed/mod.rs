@@ -14,8 +14,8 @@ use super::layout::Layout;
 use super::rest::RowUpdate;
 use super::verdicts::JudgedAt;
 use super::view::{GroupView, PartitionView};
+use crate::health::Reset;
 use crate::health::evidence::Speed;
-use crate::health::{Rate, Reset};
 use crate::model::{At, FlatGroup, Name, Snapshot, TopicSet};
 use row::PackedRow;
 
@@ -62,7 +62,6 @@ pub(crate) struct MemberSummary<'a> {
 pub(crate) struct TopicSummary {
     pub name: Name,
     pub partitions: usize,
-    pub written: Option<Rate>,
 }
 
 impl PackedRows {
@@ -97,9 +96,6 @@ impl GroupView {
     /// Updates the rows of a packed group at rest.
     pub(super) fn update_rows(&mut self, mut update: RowUpdate) {
         let Some(packed) = &mut self.packed else { return };
-        for (summary, logs) in packed.topics.iter_mut().zip(&update.topics) {
-            summary.written = logs.written_in_all;
-        }
         packed.ends_read_at = update.topics.iter().map(|logs| logs.read_at).max();
         update.elapsed += packed.update.as_ref().map(|earlier| earlier.elapsed).unwrap_or_default();
         packed.update = Some(update);
@@ -122,7 +118,7 @@ impl GroupView {
     }
 
     /// The same without keeping them, for a pass over all groups.
-    pub(super) fn to_unpacked(self: &Arc<Self>) -> Arc<Self> {
+    pub(crate) fn to_unpacked(self: &Arc<Self>) -> Arc<Self> {
         let mut group = Arc::clone(self);
         if group.packed.is_some() {
             Arc::make_mut(&mut group).unpack();
@@ -165,11 +161,10 @@ impl GroupView {
         if let Some(packed) = &self.packed {
             return Cow::Borrowed(&packed.topics);
         }
-        let summaries = self.partitions.chunk_by(|a, b| a.topic == b.topic).map(|rows| TopicSummary {
-            name: rows[0].topic.clone(),
-            partitions: rows.len(),
-            written: Rate::sum(rows.iter().map(|row| row.rates.written)),
-        });
+        let summaries = self
+            .partitions
+            .chunk_by(|a, b| a.topic == b.topic)
+            .map(|rows| TopicSummary { name: rows[0].topic.clone(), partitions: rows.len() });
         summaries.collect()
     }
 

@@ -8,7 +8,7 @@ use crate::look::theme::Role;
 use crate::tui::canvas::Canvas;
 use crate::tui::keymap::Command;
 use crate::tui::state::State;
-use crate::wording::figures::{count, plural, rate};
+use crate::wording::figures::{count, plural, rate_sum};
 use crate::wording::verdict::ShownVerdict;
 
 /// The width that is reserved for the verdicts.
@@ -73,7 +73,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     let rates = rates
         .into_iter()
         .filter(|(_, known)| known.is_some())
-        .map(|(word, known)| (word, format!("{}/s", rate(known))));
+        .map(|(word, known)| (word, format!("{}/s", rate_sum(known, look))));
     for (word, figure) in lag.map(|lag| ("lag", lag)).into_iter().chain(rates) {
         if x + (word.len() + 1 + text::width(&figure)) as u16 > right {
             break;

@@ -195,10 +195,12 @@ fn closed_console_consumers_are_dormant() {
 }
 
 #[test]
-fn the_header_counts_a_topic_once() {
+fn the_header_counts_input_like_output() {
     let moments = replay(frames("checkpoints", None));
     let newest = moments.iter().rev().take(5);
     let parts: Vec<TallyPart> = newest.map(|(_, group)| TallyPart::of(group)).collect();
-    let written = parts.iter().collect::<Tally>().rates.written.expect("a rate").per_second;
-    assert!((9.0..11.0).contains(&written), "five groups read one topic of 10 records a second: {written}");
+    let rates = parts.iter().collect::<Tally>().rates;
+    for rate in [rates.written, rates.consumed].map(|rate| rate.expect("a rate").per_second) {
+        assert!((45.0..55.0).contains(&rate), "five groups read one topic of 10 records a second: {rates:?}");
+    }
 }
