@@ -2,11 +2,14 @@
 //! docs/benchmarks.md has its figures.
 //!
 //! The cluster has 100 groups of 5 members with 20 partitions each. Every member commits every 5 s, lagtop polls every 2 s.
-//! An argument is the number of hours to record; without one it is a day.
+//! A number is the hours to record; without one it is a day. Other arguments are paths of lagtop binaries, whose commands are
+//! then timed on the recording.
 #![allow(clippy::print_stdout, clippy::expect_used)]
 
 use std::collections::BTreeMap;
 use std::io::Write;
+use std::path::Path;
+use std::process::Command;
 use std::time::{Duration, Instant};
 
 use lagtop::frame::{FORMAT, Frame, Hello, Stamped};
@@ -28,7 +31,7 @@ const STARTED: Wall = Wall(1_700_000_000_000);
 
 fn main() {
     let hours = std::env::args().skip(1).find_map(|argument| argument.parse().ok()).unwrap_or(24u64);
-    let mut file = tempfile::tempfile().expect("a file");
+    let mut file = tempfile::NamedTempFile::new().expect("a file");
     let polls = hours * 3_600_000 / INTERVAL_MS;
     let (mut load, mut encoder, mut length) = (Load::new(), Encoder::default(), 0);
     let mut encoding = Duration::ZERO;
@@ -46,7 +49,7 @@ fn main() {
     println!("{a_day:.0} MB a day, {} bytes and {:.1?} a poll", length as u64 / polls, encoding / polls as u32);
 
     let began = Instant::now();
-    let tape = Tape::of(blocks(file).expect("a recording").expect("blocks"));
+    let tape = Tape::of(blocks(file.reopen().expect("the file")).expect("a recording").expect("blocks"));
     let mut player = Player::new(tape, Preferences::default());
     println!("open: {:.0?}", began.elapsed());
     let mut times: Vec<Duration> = (0..50u64)
@@ -60,6 +63,15 @@ fn main() {
         .collect();
     times.sort_unstable();
     println!("go to another time: {:.0?} half of the time, {:.0?} at most", times[25], times[49]);
+
+    for binary in std::env::args().skip(1).filter(|argument| Path::new(argument).is_file()) {
+        for command in ["snapshot", "snapshot -g group-1", "check", "report -g group-1"] {
+            let began = Instant::now();
+            let ran = Command::new(&binary).args(command.split(' ')).arg(file.path()).output().expect("a lagtop");
+            assert!(!ran.stdout.is_empty(), "{ran:?}");
+            println!("{binary} {command}: {:.1?}", began.elapsed());
+        }
+    }
 }
 
 /// Producers and consumers whose rates differ and vary.

@@ -16,8 +16,9 @@ use crate::frame::Pseudonyms;
 use crate::model::name::safe;
 use crate::model::{At, Name, Wall, Zone};
 use crate::monitor::view::View;
-use crate::playback::Player;
+use crate::playback::{Found, Query};
 use crate::recording::{Block, Loaded, Recorder, Tape, Target, Verify, anonymize, group_ids, load, load_stream};
+use crate::report::progress;
 
 /// A view that is this much older than the requested moment gets a warning.
 const MAX_VIEW_AGE: Duration = Duration::from_secs(30);
@@ -91,26 +92,24 @@ pub(super) fn moment(tape: &Tape, text: &str, zone: &Zone) -> Result<At, UsageEr
     Ok(tape.started().when(wall))
 }
 
-/// The selected groups at each of the `times` (`--at`), or at the end if there is none, and the player that found them.
-pub(super) fn views_at(
+/// The selected groups at each of the `times` (`--at`), or at the end if there is none, and the tape that they are on. In a
+/// gap, a reading is later than its view.
+pub(super) fn readings_at(
     settings: &Settings,
     times: &[String],
     mut pseudonyms: Option<&mut Pseudonyms>,
-) -> Result<(Vec<View>, Player), UsageError> {
+) -> Result<(Vec<Reading>, Tape), UsageError> {
     let (selection, zone) = (settings.watch.selection()?, &settings.zone);
     let (tape, damage) = open(settings, Some(&selection), pseudonyms.as_deref_mut(), Verify::Fully)?;
     for warning in &damage {
         say(warning);
     }
-    let (first_block, ends) = (tape.range().0, tape.ends());
-    let started = tape.started();
+    let (started, ends) = (tape.started(), tape.ends());
     let time = |at: At| zone.moment(started.at(at));
     let mut moments = times.iter().map(|text| moment(&tape, text, zone)).collect::<Result<Vec<At>, _>>()?;
-    let mut player = Player::new(tape, settings.preferences.clone());
-    player.be_patient();
     // Every time that lagtop prints must lead back here. The first view can be stamped before its block, and messages and
     // screens leave out the milliseconds.
-    let first = started.at(first_block.min(player.at()));
+    let first = started.at(tape.first_view().unwrap_or(ends).min(tape.range().0));
     let begins = started.when(Wall(first.0 - first.0.rem_euclid(1000)));
     if let Some(outside) = moments.iter().find(|at| !(begins..=ends).contains(at)) {
         let text = format!("--at {}: the recording is from {} to {}", time(*outside), time(begins), time(ends));
@@ -119,28 +118,29 @@ pub(super) fn views_at(
     if moments.is_empty() {
         moments.push(ends);
     }
-    let selected = selects(&selection, pseudonyms.as_deref());
-    let mut views: Vec<View> = Vec::new();
-    for at in moments {
-        player.seek(at);
-        let mut view = player.view();
-        if at.since(view.now) > MAX_VIEW_AGE {
-            say(&format!("nothing was recorded at {}. This is from {}.", time(at), time(view.now)));
+    let is_selected = &selects(&selection, pseudonyms.as_deref());
+    let last = moments.iter().copied().max().unwrap_or(ends);
+    let progress = &|at| progress::of_recording(at, (begins, last));
+    let query = Query { tape: &tape, preferences: &settings.preferences, moments: &moments, is_selected, progress };
+    let Found { views, others } = query.run();
+    let reading = |(mut view, now): (View, At)| {
+        if now.since(view.now) > MAX_VIEW_AGE {
+            say(&format!("nothing was recorded at {}. This is from {}.", time(now), time(view.now)));
         }
         if pseudonyms.is_none() {
-            let near_miss = selection.near_miss(view.groups.iter().map(|group| group.id.raw()), view.now);
+            let ids = view.groups.iter().map(|group| &group.id).chain(&others);
+            let near_miss = selection.near_miss(ids.map(Name::raw), view.now);
             Arc::make_mut(&mut view.problems).extend(near_miss);
         }
-        view.groups.retain(|group| selected(&group.id));
-        views.push(view);
-    }
-    Ok((views, player))
+        Reading { view, now }
+    };
+    Ok((views.into_iter().zip(moments).map(reading).collect(), tape))
 }
 
-/// The selected groups at one time of a recording. In a gap, the reading is later than its view.
+/// The selected groups at one time of a recording.
 pub(super) fn reading_at(settings: &Settings, time: Option<&String>) -> Result<Reading, UsageError> {
-    let (mut views, player) = views_at(settings, time.map(std::slice::from_ref).unwrap_or_default(), None)?;
-    Ok(Reading { view: views.pop().unwrap_or_default(), now: player.goal() })
+    let (mut readings, _) = readings_at(settings, time.map(std::slice::from_ref).unwrap_or_default(), None)?;
+    Ok(readings.pop().unwrap_or_else(|| View::default().into()))
 }
 
 /// Whether a group is selected. The user selects by names, also where pseudonyms have replaced them.

@@ -27,7 +27,10 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
         log_to_file(&settings.log)?
     };
     let Some(command) = &args.command else { return commands::dashboard::run(&args.dashboard, settings, journal) };
-    let is_report = matches!(command, Command::Hash(_) | Command::Plan(_) | Command::Report(_) | Command::Snapshot(_));
+    let is_report = matches!(
+        command,
+        Command::Check(_) | Command::Hash(_) | Command::Plan(_) | Command::Report(_) | Command::Snapshot(_)
+    );
     // A live source shows nothing until its collector runs: ssh may ask for a password first.
     let _progress = is_report.then(|| progress::start((!settings.files.is_empty()).then_some("reading the recording")));
     match command {

@@ -69,6 +69,17 @@ impl Cursor {
         true
     }
 
+    /// Takes in all frames up to a moment, or up to the first view. `adjust` sees each of them before the monitor does.
+    pub(super) fn play_until(&mut self, tape: &Tape, at: At, adjust: &mut dyn FnMut(&mut Frame)) {
+        loop {
+            let is_later = self.peek(tape).is_some_and(|frame| frame.is_shown() && frame.at() > Some(at));
+            let Some(mut frame) = (!is_later || !self.seen).then(|| self.take()).flatten() else { return };
+            self.seen |= frame.is_shown();
+            adjust(&mut frame);
+            self.monitor.fold(frame);
+        }
+    }
+
     /// Goes to a moment, and shows the monitor everything new at once.
     pub(super) fn leap(&mut self, tape: &Tape, at: At) {
         let mut news: Option<Frame> = None;

@@ -7,6 +7,7 @@
 mod cursor;
 mod deck;
 mod live;
+mod moments;
 #[cfg(test)]
 mod tests;
 mod through;
@@ -22,6 +23,7 @@ use crate::recording::Tape;
 use cursor::Cursor;
 
 pub use deck::{Answer, Control, Deck, Moment, Place, Speed};
+pub(crate) use moments::{Found, Query};
 pub use through::play_through;
 pub use timeline::{Mark, MarkKind, Span, Timeline};
 
@@ -137,11 +139,6 @@ impl Player {
     /// The time of the moment.
     pub fn at(&self) -> At {
         self.shown.views.get(self.place).map_or_else(At::default, |view| view.now)
-    }
-
-    /// The time that was asked for. It is later than [`Self::at`] if nothing was recorded then.
-    pub(crate) fn goal(&self) -> At {
-        self.goal
     }
 
     /// Whether the view knows everything that happened before. If not, [`Self::improve`] is on the way to one that does.

@@ -32,6 +32,8 @@ pub struct Block {
     pub(super) number: u32,
     /// The checksum of the block before it, unless an older lagtop wrote it.
     pub(super) previous: Option<u64>,
+    /// The time of its last frame, if it was read to there.
+    pub(super) until: Option<Wall>,
     data: Data,
 }
 
@@ -49,7 +51,7 @@ impl Block {
     }
 
     fn of(head: &Head, data: Data) -> Self {
-        Self { started: head.started, at: head.at, number: head.number, previous: head.previous, data }
+        Self { started: head.started, at: head.at, number: head.number, previous: head.previous, until: None, data }
     }
 
     /// Whether its writer began this block right after `other`.
@@ -97,6 +99,7 @@ impl Block {
     pub(super) fn extend(&mut self, more: &[u8]) {
         if let Data::Memory(bytes) = &mut self.data {
             Arc::make_mut(bytes).extend_from_slice(more);
+            self.until = None;
         }
     }
 

@@ -15,7 +15,7 @@ use super::index::split;
 use super::{Block, Encoder, Head, RecordingError, SIGNATURE_BYTES, Stream, Tape, blocks, is_recording};
 use crate::frame::{Frame, FrameError, Pseudonyms};
 use crate::model::figures::duration;
-use crate::model::{Name, Wall, Zone};
+use crate::model::{At, Name, Wall, Zone};
 
 /// How much [`Verify::Quickly`] decodes.
 const QUICK_DECODE_BYTES: u64 = 1 << 20;
@@ -165,16 +165,19 @@ fn for_each_frame<E>(tape: &Tape, mut visit: impl FnMut(Frame) -> Result<(), E>)
 struct TapeWriter {
     encoder: Encoder,
     tape: Tape,
+    until: Option<At>,
 }
 
 impl TapeWriter {
     fn push(&mut self, frame: &Frame) -> io::Result<()> {
+        self.until = self.until.max(frame.at());
         self.encoder.push(frame)?.iter().for_each(|piece| self.tape.append(piece, None));
         Ok(())
     }
 
     fn finish(mut self) -> io::Result<Tape> {
         self.encoder.finish()?.iter().for_each(|piece| self.tape.append(piece, None));
+        self.tape.end_at(self.until.map(|at| self.tape.started().at(at)));
         Ok(self.tape)
     }
 }
@@ -212,7 +215,10 @@ fn verify(blocks: &[Block], start_is_intact: bool, depth: Verify) -> Result<Load
             loaded.losses.push(Loss { after: last_frame, before: Some(begins), cause });
         }
         (pending, last_frame) = (extent.fault, extent.until);
-        loaded.blocks.push(block.clone());
+        let mut block = block.clone();
+        // Of the others, it may only be known when the next one begins.
+        block.until = extent.until.filter(|_| index + 1 == blocks.len());
+        loaded.blocks.push(block);
     }
     if loaded.blocks.is_empty() {
         return Err(if pending == Some(LossCause::CutOff) { RecordingError::Cut } else { RecordingError::Damaged });

@@ -6,6 +6,7 @@ use std::ops::Range;
 use std::time::Duration;
 
 use super::{Block, Piece};
+use crate::frame::Frame;
 use crate::model::{At, Wall};
 
 /// How much a dashboard keeps.
@@ -88,13 +89,29 @@ impl Tape {
         (time(self.blocks.front()), time(self.blocks.back()))
     }
 
-    /// When the last frame was written. Reads the last block.
+    /// When the last frame was written. May read the last block.
     pub fn ends(&self) -> At {
         let (_, begins) = self.range();
-        let Some(Ok(stream)) = self.blocks.back().map(|block| block.open(None)) else { return begins };
-        let mut stream = stream.on_clock_of(self.started);
-        let frames = std::iter::from_fn(|| stream.next_frame().ok().flatten());
-        frames.filter_map(|frame| frame.at()).fold(begins, At::max)
+        match self.blocks.back() {
+            Some(Block { until: Some(until), .. }) => self.started.when(*until).max(begins),
+            last => self.frames(last).filter_map(|frame| frame.at()).fold(begins, At::max),
+        }
+    }
+
+    /// When the first snapshot was written.
+    pub(crate) fn first_view(&self) -> Option<At> {
+        self.frames(self.blocks.front()).find(Frame::is_shown)?.at()
+    }
+
+    /// The frames of a block, as far as they can be read.
+    fn frames(&self, block: Option<&Block>) -> impl Iterator<Item = Frame> + use<> {
+        let mut stream = block.and_then(|block| Some(block.open(None).ok()?.on_clock_of(self.started)));
+        std::iter::from_fn(move || stream.as_mut()?.next_frame().ok().flatten())
+    }
+
+    /// Notes the time of the last frame, so that [`Self::ends`] need not read it.
+    pub(super) fn end_at(&mut self, until: Option<Wall>) {
+        self.blocks.back_mut().into_iter().for_each(|last| last.until = until);
     }
 
     /// The numbers of the blocks that are there.

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use rustix::termios::{tcgetpgrp, tcgetwinsize};
 
+use crate::model::At;
 use crate::model::figures::plural;
 use crate::monitor::view::View;
 
@@ -95,8 +96,14 @@ pub(crate) fn finish() {
     line().take().iter_mut().for_each(Line::erase);
 }
 
+/// Says how far a recording has been played between two times.
+pub(crate) fn of_recording(at: At, (from, to): (At, At)) {
+    let share = at.since(from).div_duration_f64(to.since(from).max(REDRAW_INTERVAL));
+    set(|| format!("reading the recording, {:.0} %", 100.0 * share.min(1.0)));
+}
+
 /// How far a cluster has been read.
-pub(super) fn reading(view: &View) -> String {
+pub(crate) fn reading(view: &View) -> String {
     if view.listing.is_none() {
         return "connecting".to_owned();
     }

@@ -94,3 +94,16 @@ fn independent_faults_have_none() {
         }
     }
 }
+
+#[test]
+fn a_selected_group_is_the_same_as_among_all() {
+    let groups = |flags: &[&str]| {
+        let snapshot = on_faults("snapshot", &[&["--at", "04:59:30", "--format", "json"], flags].concat()).json();
+        snapshot["groups"].as_array().unwrap().clone()
+    };
+    let all = groups(&[]);
+    for severity in ["critical", "ok"] {
+        let group = all.iter().find(|group| group["severity"] == severity).unwrap();
+        assert_eq!(groups(&["-g", group["group"].as_str().unwrap()]), std::slice::from_ref(group));
+    }
+}

@@ -15,7 +15,7 @@ use crate::health::{Reason, Severity, TimeLag, Verdict};
 use crate::model::figures::{duration, plural};
 use crate::model::pattern::Pattern;
 use crate::model::{At, GroupState};
-use crate::monitor::view::{GroupView, PartitionView};
+use crate::monitor::view::{GroupView, PartitionView, View};
 pub(crate) use limits::{Limit, Measure};
 pub(crate) use outcome::{Outcome, Status};
 
@@ -36,8 +36,13 @@ pub(crate) struct Check {
 }
 
 impl Check {
-    /// Watches until the result is decided, or for `timeout`.
-    pub(crate) async fn watch(&self, watcher: &mut Watcher, timeout: Duration) -> Result<Outcome, SourceEnded> {
+    /// Watches until the result is decided, or for `timeout`. `progress` sees each view.
+    pub(crate) async fn watch(
+        &self,
+        watcher: &mut Watcher,
+        timeout: Duration,
+        progress: fn(&View),
+    ) -> Result<Outcome, SourceEnded> {
         let deadline = Instant::now() + timeout;
         let mut ready_since = None;
         while Instant::now() < deadline
@@ -45,6 +50,7 @@ impl Check {
         {
             advanced?;
             let reading = watcher.reading();
+            progress(&reading.view);
             let outcome = self.evaluate(&reading);
             ready_since = (outcome.status == Status::Ok).then(|| ready_since.unwrap_or(reading.now));
             let has_held = ready_since.is_some_and(|since| reading.now.since(since) >= GATE_HOLD);
@@ -89,7 +95,7 @@ impl Check {
             outcome.text = format!("{}; {} set aside", outcome.text, plural(dormant, "dormant group"));
         }
         if let Some(cause) = reading.view.shared_causes().first() {
-            outcome.text = format!("shared cause: {cause}. {}", outcome.text);
+            outcome.text = format!("shared cause: {cause}{}. {}", cause.reach(), outcome.text);
         }
         let is_open = !reading.has_all_groups() || judged.iter().any(|(outcome, _)| outcome.is_pending);
         outcome.is_pending = !reading.view.progress.all_seen || (is_open && outcome.status != Status::Critical);
@@ -130,7 +136,7 @@ impl Check {
 
 fn by_severity(group: &GroupReading<'_>, now: At) -> Outcome {
     let (view, judgement) = (group.view, &group.view.judgement);
-    let is_undecided = judgement.verdict == Verdict::Unknown;
+    let is_undecided = judgement.verdict == Verdict::Unknown || judgement.awaits_trend();
     let status = match judgement.severity {
         Severity::Critical => Status::Critical,
         _ if !group.is_complete => Status::Unknown,

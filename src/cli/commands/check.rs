@@ -10,7 +10,8 @@ use crate::cli::recordings::reading_at;
 use crate::cli::settings::Settings;
 use crate::cli::sources;
 use crate::collector::matchers;
-use crate::report::print_text;
+use crate::monitor::view::View;
+use crate::report::{print_text, progress};
 
 pub(in crate::cli) fn run(args: &args::Check, settings: &Settings) -> anyhow::Result<ExitCode> {
     let check = Check {
@@ -21,11 +22,18 @@ pub(in crate::cli) fn run(args: &args::Check, settings: &Settings) -> anyhow::Re
     };
     let outcome = if settings.files.is_empty() {
         let timeout = args.wait.unwrap_or(args.timeout);
-        sources::watch(settings, async |watcher| Ok(check.watch(watcher, timeout).await?))?.context("interrupted")?
+        sources::watch(settings, async |watcher| Ok(check.watch(watcher, timeout, show_progress).await?))?
+            .context("interrupted")?
     } else {
         check.evaluate(&reading_at(settings, args.at.as_ref())?)
     };
     Ok(print(&outcome))
+}
+
+fn show_progress(view: &View) {
+    progress::set(|| {
+        if view.progress.all_seen { "waiting for the next commits".to_owned() } else { progress::reading(view) }
+    });
 }
 
 /// Prints an error as a status line.

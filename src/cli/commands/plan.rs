@@ -13,7 +13,7 @@ use crate::cli::error::UsageError;
 use crate::cli::input::read_input;
 use crate::cli::logging::say;
 use crate::cli::named;
-use crate::cli::recordings::views_at;
+use crate::cli::recordings::reading_at;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
 use crate::health::Drain;
@@ -94,8 +94,7 @@ fn read(
 fn observed(args: &Plan, settings: &Settings) -> anyhow::Result<(Saved, MemberDetails)> {
     let name = args.group.as_deref().unwrap_or_default();
     if !settings.files.is_empty() {
-        let (mut views, _) = views_at(settings, args.at.as_slice(), None)?;
-        return saved(&Outcome::of_past(views.pop().unwrap_or_default()), name);
+        return saved(&Outcome::of_past(reading_at(settings, args.at.as_ref())?.view), name);
     }
     let start = sources::prepare(settings, Polling::default())?;
     let outcome = sources::block_on(async {

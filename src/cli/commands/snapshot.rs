@@ -8,12 +8,12 @@ use crate::alerting::metrics::render_once;
 use crate::cli::args::{Snapshot, SnapshotFormat};
 use crate::cli::error::UsageError;
 use crate::cli::logging::say;
-use crate::cli::recordings::views_at;
+use crate::cli::recordings::readings_at;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
 use crate::monitor::Monitor;
 use crate::monitor::view::View;
-use crate::playback::Timeline;
+use crate::playback::{Player, Timeline};
 use crate::report::table::Contents;
 use crate::report::{self, Outcome, Shape, Stay};
 use crate::tui::{self, picture};
@@ -53,10 +53,12 @@ fn of_recording(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode
         return Err(UsageError::Other("only --format svg takes several moments (--at)".into()).into());
     }
     let mut pseudonyms = settings.anonymize.pseudonyms()?;
-    let (views, mut player) = views_at(settings, &args.at, pseudonyms.as_mut())?;
+    let (readings, tape) = readings_at(settings, &args.at, pseudonyms.as_mut())?;
+    let views: Vec<View> = readings.into_iter().map(|reading| reading.view).collect();
     let outcome = Outcome::of_past(views.last().cloned().unwrap_or_default());
     let screen = args.shown(pseudonyms.as_ref());
     print(&outcome, args, settings, || {
+        let mut player = Player::new(tape, settings.preferences.clone());
         while player.improve().is_some() {}
         draw(views, screen, Some(Arc::new(player.timeline().clone())), args, settings)
     })

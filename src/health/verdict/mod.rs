@@ -151,6 +151,11 @@ impl Finding {
 }
 
 impl Judgement {
+    /// Whether records are late, and the next commits will show if that is critical or passes.
+    pub(crate) fn awaits_trend(&self) -> bool {
+        matches!(self.lead().map(|lead| lead.reason), Some(Reason::Distance(Distance::NoTrend { .. })))
+    }
+
     /// The order of judgements. The most severe comes first.
     pub fn rank(&self) -> (Severity, Verdict) {
         (self.severity, self.verdict)
