@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use super::evidence::{PartitionEvidence, Recovery};
 use super::tuning::COMPLETE;
-use super::verdict::{Distance, Position, Silence, Unresolved};
+use super::verdict::{Position, Silence, Unresolved};
 use super::{Finding, Judgement, Reason, Severity, TimeLag, Verdict};
 use crate::model::{At, Name};
 
@@ -96,8 +96,6 @@ pub(crate) struct Incidents {
     /// Oldest first.
     list: Option<Arc<Vec<Incident>>>,
     was_fine: bool,
-    /// It has had another verdict than UNKNOWN.
-    was_judged: bool,
 }
 
 impl Incidents {
@@ -147,8 +145,6 @@ impl Incidents {
             return judgement;
         }
         let worst = self.partitions.iter().map(|open| open.severity).min().filter(|it| *it < judgement.severity);
-        let has_no_trend =
-            matches!(judgement.lead().map(|it| it.reason), Some(Reason::Distance(Distance::NoTrend { .. })));
         if let Some((severity, incident)) = worst.zip(self.open()) {
             judgement.carry(Unresolved {
                 verdict: Verdict::Unknown,
@@ -156,8 +152,8 @@ impl Incidents {
                 lasting: now.since(incident.began),
                 time,
             });
-        } else if has_no_trend && self.was_judged {
-            // A group that is late lags until something shows that it drains. Only a first look cannot tell.
+        } else if judgement.awaits_trend() {
+            // A group that is late lags until something shows that it drains.
             judgement.amend(Severity::Warn, Verdict::Lagging);
         }
         judgement
@@ -182,7 +178,6 @@ impl Incidents {
         }
         let or_earlier = !self.was_fine;
         self.was_fine |= is_fine;
-        self.was_judged |= span.verdict != Verdict::Unknown;
         if self.open().is_none() {
             if span.severity > Severity::Warn {
                 return;

@@ -68,6 +68,7 @@ impl Reported {
         // A rebalance has a line of its own. An unknown state is no news, unless it changes the severity.
         let news = match verdict {
             Verdict::Rebalancing if self.verdict.is_none() => true,
+            _ if self.verdict.is_none() && judgement.awaits_trend() => false,
             Verdict::Unknown if judgement.lead().is_some_and(|it| matches!(it.reason, Reason::Unresolved(_))) => false,
             Verdict::Rebalancing | Verdict::Unknown => {
                 severity <= Severity::Warn

@@ -49,7 +49,9 @@ pub(super) fn follow_course(
     }
     move_marks(assigned, evidence, owner, context);
     let course = assigned.iter().filter_map(|it| it.offset.and(it.track.trouble.marks)).map(|marks| marks.course).min();
-    let drains_in = drain_time(assigned, evidence);
+    let gain = gain(assigned, evidence);
+    let records: f64 = assigned.iter().map(|it| it.records() as f64).sum();
+    let drains_in = gain.and_then(|gain| Duration::try_from_secs_f64(records / gain).ok()).unwrap_or(Duration::MAX);
     for reading in assigned {
         let evidence = &mut evidence[reading.index];
         let gains = reading.track.trouble.marks.is_some_and(|marks| marks.has_fallen_to(reading.records()));
@@ -75,7 +77,11 @@ pub(super) fn follow_course(
         } else if course == Some(Course::Growing) || hangs {
             signs.age_trend = Some(AgeTrend::Growing);
             reading.track.trouble.to_mut().ages.iter_mut().for_each(|ages| ages.has_grown = true);
-            signs.owner_trend = signs.owner_trend.filter(|it| *it == Direction::Falling).or(Some(Direction::Rising));
+            let has_stopped_growing = |it: &Direction| match it {
+                Direction::Flat => gain >= Some(0.0) && !hangs,
+                _ => *it == Direction::Falling,
+            };
+            signs.owner_trend = signs.owner_trend.filter(has_stopped_growing).or(Some(Direction::Rising));
         }
     }
 }
@@ -134,12 +140,10 @@ fn move_marks(
     }
 }
 
-/// When the consumer's backlog is gone at its present rates; the longest time if never, or if they are not known.
-fn drain_time(assigned: &[Reading<'_>], evidence: &[PartitionEvidence]) -> Duration {
+/// The records per second that the consumer reads beyond its input; `None` without rates.
+fn gain(assigned: &[Reading<'_>], evidence: &[PartitionEvidence]) -> Option<f64> {
     let rates = assigned.iter().map(|it| &evidence[it.index].rates);
-    let gain: f64 = rates.filter_map(|it| Some(it.consumed?.per_second - it.written?.per_second)).sum();
-    Duration::try_from_secs_f64(assigned.iter().map(|it| it.records() as f64).sum::<f64>() / gain)
-        .unwrap_or(Duration::MAX)
+    rates.filter_map(|it| Some(it.consumed?.per_second - it.written?.per_second)).reduce(|sum, gain| sum + gain)
 }
 
 /// Follows the waits of a consumer's partitions, and adds those that it has come back from to the history.

@@ -31,7 +31,7 @@ declare! {
         "late. See [growing and draining](#growing-and-draining)";
     BEHIND_BY = "behind_by", "the same",
         "more records than `--lag`";
-    NO_TREND = "no_trend", "UNKNOWN, warn; LAGGING in a group that was seen to be fine",
+    NO_TREND = "no_trend", "LAGGING for the group, UNKNOWN for the partition; warn",
         "older than `--time-lag`, and there are too few commits to show whether it drains";
     WATCHED_SHORTLY = "watched_shortly", "UNKNOWN",
         "records wait and their age is not known yet, or they are only old because of an outage. Also a group that \

@@ -106,7 +106,7 @@ fn one_that_commits_rarely_has_not_stopped() {
     });
     assert_eq!(worst, Verdict::Ok, "its rhythm is known by then");
     let early = Scene::new(&[&[0]]).for_seconds(250, |scene, _| scene.write(10));
-    assert_eq!(verdict(&early), (Verdict::Unknown, Severity::Warn), "before, it is behind, and not stopped");
+    assert_eq!(verdict(&early), (Verdict::Lagging, Severity::Warn), "before, it is behind, and not stopped");
     // When it really stops, twice its usual pause is too long.
     let group = scene.for_seconds(1400, |scene, _| scene.write(10));
     assert_eq!(verdict(&group), (Verdict::Stopped, Severity::Critical));
