@@ -54,7 +54,7 @@ async fn a_subscription_without_a_commit_gets_the_age_of_its_oldest_record() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn groups_that_keep_up_are_ok_after_one_round_of_searches_and_only_the_others_get_their_past() {
+async fn groups_that_keep_up_are_ok_after_a_short_search_and_only_the_others_get_their_past() {
     let readers = [("well", Pace::Behind(3)), ("late", Pace::Behind(20)), ("hung", Pace::Stopped(900))];
     let readers = readers.map(|(id, pace)| Reader { has_member: true, ..Reader::new(id, 1, id, pace) });
     let mut cluster = Scripted::new(readers.into(), |_, _, _| Fate::default());
@@ -67,7 +67,7 @@ async fn groups_that_keep_up_are_ok_after_one_round_of_searches_and_only_the_oth
     assert!(first.group(&"hung".into()).unwrap().time_lag.at_least() > Some(seconds(800)));
     let searches = cluster.searches.lock().unwrap();
     let asked = |topic: &str| searches.iter().flatten().filter(|log| **log == (topic.into(), 0)).count();
-    assert!(asked("well") == 4 && asked("late") >= 10, "{}, {}", asked("well"), asked("late"));
+    assert!(asked("well") == 4 && (7..10).contains(&asked("late")), "{}, {}", asked("well"), asked("late"));
     let replayed: BTreeSet<&str> = pasts(&seen).flat_map(|past| past.groups.keys()).map(Name::raw).collect();
     assert_eq!(replayed, ["hung", "late"].into());
 }
@@ -87,7 +87,7 @@ async fn a_group_without_a_commit_in_the_whole_history_is_stopped_at_once() {
 
 #[tokio::test(start_paused = true)]
 async fn one_full_snapshot_follows_a_large_past_and_none_a_small_one() {
-    for (partitions, is_large) in [(3, false), (3000, true)] {
+    for (partitions, is_large) in [(3, false), (3500, true)] {
         let fate = |_, _, _| Fate { after: Duration::from_millis(50), ..Fate::default() };
         let mut cluster = Scripted::new(vec![Reader::new("g", 1, "t", Pace::Stopped(900))], fate);
         cluster.partitions = partitions;
