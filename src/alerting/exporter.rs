@@ -8,16 +8,14 @@ use tokio::sync::mpsc;
 
 use super::counters::Counters;
 use super::metrics::{Extras, Scrape};
-use super::remedies::Remedies;
 use super::server::{self, Endpoint, MAX_CONNECTIONS, Page};
+use super::suggestions::Suggestions;
 use super::watcher::{SourceEnded, Watcher};
 use crate::clock::Clock;
 use crate::model::pattern::Pattern;
 
 /// Scrapes within this time share one body, so that neither CPU nor memory grows with the number of scrapers.
 const CACHE_TTL: Duration = Duration::from_secs(2);
-/// How many groups get new advice in one scrape.
-const ADVICE_PER_SCRAPE: usize = 20;
 
 /// Serves metrics until the source ends. Each of the `topics` should match one that a group reads.
 pub(crate) async fn run(
@@ -52,7 +50,8 @@ struct Exporter {
     extras: Extras,
     topics: Vec<Pattern>,
     counters: Counters,
-    remedies: Remedies,
+    suggestions: Suggestions,
+    polls: u64,
     /// Whether every group was asked for once.
     has_started: bool,
     cached: Option<(Clock, Page)>,
@@ -62,6 +61,9 @@ impl Exporter {
     fn observe(&mut self, watcher: &Watcher, availability_changed: bool, announce: fn(&str)) {
         let reading = watcher.reading();
         self.counters.observe(&reading.view);
+        if std::mem::replace(&mut self.polls, reading.view.progress.polls) != self.polls {
+            self.suggestions.refresh(&reading.view);
+        }
         let starts = reading.view.progress.all_seen && !self.has_started;
         if let Some(gap) = starts.then(|| reading.topic_gap(&self.topics)).flatten() {
             announce(&gap);
@@ -87,9 +89,8 @@ impl Exporter {
         self.cached.take_if(|(age, _)| age.elapsed() >= CACHE_TTL);
         let (_, page) = self.cached.get_or_insert_with(|| {
             let reading = watcher.reading();
-            self.remedies.refresh(&reading.view, ADVICE_PER_SCRAPE);
             let scrape = Scrape {
-                remedies: self.remedies.clone(),
+                suggestions: self.suggestions.clone(),
                 has_all_topics: reading.topic_gap(&self.topics).is_none(),
                 reading,
                 counts: self.counters.groups.clone(),

@@ -10,8 +10,8 @@ pub(crate) mod events;
 pub(crate) mod exporter;
 pub(crate) mod metrics;
 pub(crate) mod reading;
-mod remedies;
 mod server;
+mod suggestions;
 #[cfg(test)]
 mod tests;
 pub(crate) mod watcher;

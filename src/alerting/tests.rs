@@ -48,7 +48,7 @@ fn status_and_metrics(reading: Reading) -> (Status, String) {
             reading,
             has_all_topics: true,
             counts: BTreeMap::new(),
-            remedies: super::remedies::Remedies::default(),
+            suggestions: super::suggestions::Suggestions::default(),
             collector_restarts: None,
             extras,
         }

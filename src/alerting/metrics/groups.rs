@@ -4,7 +4,6 @@ use std::fmt;
 
 use super::family::{Families, LabelValue, Labels};
 use crate::alerting::reading::{GroupReading, Lag, Reading};
-use crate::health::Verdict;
 use crate::model::{Evidence, Name};
 use crate::monitor::view::PartitionView;
 
@@ -12,7 +11,7 @@ use crate::monitor::view::PartitionView;
 type GroupGauge = (&'static str, &'static str, fn(&GroupReading<'_>) -> Option<f64>);
 
 #[allow(clippy::redundant_closure_for_method_calls, reason = "a method path is not generic over the lifetime")]
-const GAUGES: [GroupGauge; 15] = [
+const GAUGES: [GroupGauge; 14] = [
     ("lagtop_group_lag_records", "Lag, or the backlog of a share group.", |group| group.lag.records.exact()),
     ("lagtop_group_lag_lower_bound_records", "Lag of the partitions that are known.", |group| {
         group.lag.records.at_least()
@@ -42,17 +41,10 @@ const GAUGES: [GroupGauge; 15] = [
     ("lagtop_group_skew_ratio", "Largest member lag divided by the mean.", |group| {
         group.view.skew().filter(|_| group.is_complete)
     }),
-    ("lagtop_group_plan_gain_records", "How much the plan lowers the largest member lag.", plan_gain),
 ];
 
 pub(super) fn members(group: &GroupReading<'_>) -> Option<f64> {
     group.is_described.then_some(group.view.member_summaries().count() as f64)
-}
-
-/// Plans cost CPU, and only help a group that is behind.
-fn plan_gain(group: &GroupReading<'_>) -> Option<f64> {
-    let is_behind = matches!(group.view.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp);
-    (group.is_complete && is_behind).then(|| group.view.gain())?.map(|records| records as f64)
 }
 
 /// A label, its help, and its value. The series of the current value is 1.

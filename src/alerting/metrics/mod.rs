@@ -13,7 +13,7 @@ use prometheus_client::registry::Registry;
 
 use super::counters::{CAUSES, Counters, GroupCounts};
 use super::reading::{GroupReading, Reading};
-use super::remedies::{self, Remedies};
+use super::suggestions::{self, Suggestions};
 use crate::health::{Severity, SkipCause};
 use crate::metadata::has_hash;
 use crate::model::Name;
@@ -34,7 +34,7 @@ pub(super) struct Scrape {
     /// Whether each pattern of `--topic` matches.
     pub has_all_topics: bool,
     pub counts: BTreeMap<Name, GroupCounts>,
-    pub remedies: Remedies,
+    pub suggestions: Suggestions,
     /// `None` if there is no exporter that counts them.
     pub collector_restarts: Option<u64>,
     pub extras: Extras,
@@ -44,9 +44,9 @@ pub(super) struct Scrape {
 pub(crate) fn render_once(view: View, extras: Extras) -> Result<String, fmt::Error> {
     let mut counters = Counters::default();
     counters.observe(&view);
-    let (counts, mut remedies) = (counters.groups, Remedies::default());
-    remedies.refresh(&view, usize::MAX);
-    Scrape { reading: view.into(), has_all_topics: true, counts, remedies, collector_restarts: None, extras }.render()
+    let (counts, suggestions) = (counters.groups, Suggestions::of_all(&view));
+    Scrape { reading: view.into(), has_all_topics: true, counts, suggestions, collector_restarts: None, extras }
+        .render()
 }
 
 impl Scrape {
@@ -108,8 +108,9 @@ impl Scrape {
         )?;
         let troubled = groups.iter().map(|group| group.view).filter(|it| it.judgement.severity <= Severity::Warn);
         let explained = troubled.map(|group| {
-            let (rule, shared) = remedies::causes(group);
-            let [rule, remedy, shared] = [rule, self.remedies.of(&group.id), shared].map(|it| it.unwrap_or("").into());
+            let (rule, shared) = suggestions::causes(group);
+            let remedy = self.suggestions.of(group).and_then(|it| it.remedy);
+            let [rule, remedy, shared] = [rule, remedy, shared].map(|it| it.unwrap_or("").into());
             ([("group", (&group.id).into()), ("rule", rule), ("remedy", remedy), ("shared_cause", shared)], Some(1.0))
         });
         let help = "Why a group is at warn or critical. Only a critical one has a remedy.";
@@ -151,6 +152,10 @@ impl Collector for Scrape {
         self.write_causes(out, is_up, &groups)?;
         self.write_counters(out)?;
         groups::write(out, reading, &groups)?;
+        let gains = groups.iter().filter(|group| group.is_complete).map(|GroupReading { view, .. }| {
+            ([("group", (&view.id).into())], self.suggestions.of(view).and_then(|it| Some(it.gain? as f64)))
+        });
+        out.gauge("lagtop_group_plan_gain_records", "How much the plan lowers the largest member lag.", gains)?;
         if self.extras.partitions {
             groups::write_partitions(out, reading, &groups)?;
         }
