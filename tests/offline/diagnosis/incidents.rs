@@ -40,6 +40,8 @@ fn only_a_partition_that_is_stuck_is_stalled() {
         is(group, Verdict::Stalled) && blamed.is_some_and(|index| group.partitions[index].commit == Some(150))
     };
     throughout("pill-exit", "00:27:10", "00:34:00", blames_offset_150);
+    // Each owner commits its other partitions as it exits. That is no reset.
+    at("pill-exit", END, |group| group.skipped == 0);
     throughout("pill-retry", "00:33:50", "00:53:00", blames_offset_150);
     at("pill-retry", END, |group| blames_offset_150(group) && advises(group, "stuck_record"));
 }
@@ -200,7 +202,7 @@ fn the_header_counts_input_like_output() {
     let newest = moments.iter().rev().take(5);
     let parts: Vec<TallyPart> = newest.map(|(_, group)| TallyPart::of(group)).collect();
     let rates = parts.iter().collect::<Tally>().rates;
-    for rate in [rates.written, rates.consumed].map(|rate| rate.expect("a rate").per_second) {
-        assert!((45.0..55.0).contains(&rate), "five groups read one topic of 10 records a second: {rates:?}");
-    }
+    // Five groups read one topic of 10 records a second. One has stopped, and one reads half.
+    let rates = [rates.written, rates.consumed].map(|rate| rate.expect("a rate").per_second.round() as u64);
+    assert_eq!(rates, [50, 35]);
 }

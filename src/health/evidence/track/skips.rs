@@ -77,6 +77,7 @@ impl Reading<'_> {
             && !group.description.simple
             && had_stopped
             && sees_every_run
-            && group.since_rebalance().is_none_or(|ago| ago > unseen)
+            // The last commit of a member may arrive a poll later than the news that it has left.
+            && group.since_rebalance().is_none_or(|ago| ago > unseen + unseen.min(SHORTEST_RUN))
     }
 }
