@@ -78,7 +78,7 @@ fn retention(case: &Case<'_>) -> Option<Found> {
     let limits = limits(partition, case.drain);
     let raised: Vec<&str> = limits.iter().map(|(words, _)| words.as_str()).collect();
     let raised = raised.join(" and ");
-    let time = near.and(partition.time_to_loss);
+    let time = near.and(partition.time_to_loss).filter(|time| time.as_secs() > 0);
     let needed = time.map(|time| {
         let left = partition.commit.zip(partition.start).map_or(0, |(commit, start)| commit.saturating_sub(start));
         consumed + left.max(0) as f64 / time.as_secs_f64().max(1.0)
