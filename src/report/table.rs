@@ -63,22 +63,48 @@ impl<'a> Snapshot<'a> {
     /// The text for a terminal with these columns and rows. Without one, every group is one line with all columns.
     pub(super) fn text(&self, terminal: Option<(usize, usize)>) -> String {
         let width = terminal.map(|(width, _)| width);
-        let whole = self.listing(&self.groups, width);
-        let listed: Vec<_> = self.groups.iter().copied().filter(|group| !is_fine(group)).collect();
-        let folded = self.groups.len() - listed.len();
-        let scrolls = terminal.is_some_and(|(_, height)| whole.lines().count() >= height);
-        if scrolls && !listed.is_empty() && folded > 1 && !self.contents.partitions {
-            self.listing(&listed, width)
-        } else {
-            whole
+        let all_advice = self.all_advice(width);
+        let fits = |text: &str| terminal.is_none_or(|(_, height)| text.lines().count() < height);
+        let whole = self.listing(&self.groups, width, &all_advice);
+        let Some((_, height)) = terminal.filter(|_| !fits(&whole) && !self.contents.partitions) else { return whole };
+        let troubled: Vec<_> = self.groups.iter().copied().filter(|group| !is_fine(group)).collect();
+        let folds = !troubled.is_empty() && self.groups.len() - troubled.len() > 1;
+        let listed = if folds { &troubled } else { &self.groups };
+        let folded = self.listing(listed, width, &all_advice);
+        if fits(&folded) {
+            return folded;
         }
+        // A line is for the prompt.
+        let room = height.saturating_sub(self.listing(listed, width, "").lines().count() + 1);
+        self.listing(listed, width, &self.first_steps(width, room))
     }
 
-    fn listing(&self, groups: &[&Arc<GroupView>], width: Option<usize>) -> String {
-        let paragraph = |words: &str, width: Option<usize>| {
-            width.map_or_else(|| words.to_owned(), |width| text::wrap(words, width.saturating_sub(2)).join("\n  "))
-                + "\n"
+    /// Each piece of advice in full.
+    fn all_advice(&self, width: Option<usize>) -> String {
+        let line = |(group, advice): (&GroupView, &Advice)| {
+            // A command stays on one line, so that it can be copied.
+            let has_command = advice.command().is_some_and(|command| advice.text().contains(command));
+            paragraph(&format!("advice for {}: {}", group.id, advice.text()), width.filter(|_| !has_command))
         };
+        self.advice().map(line).collect()
+    }
+
+    /// The first step for as many of the worst groups as fit into `room` lines, and where the rest is.
+    fn first_steps(&self, width: Option<usize>, room: usize) -> String {
+        let mut all: Vec<_> = self.advice().collect();
+        all.dedup_by_key(|(group, _)| &group.id);
+        let mut out = String::new();
+        for (group, advice) in &all {
+            let step = paragraph(&format!("advice for {}: {}", group.id, advice.brief(ToString::to_string).1), width);
+            if out.lines().count() + step.lines().count() >= room {
+                break;
+            }
+            out += &step;
+        }
+        out + if all.is_empty() { "" } else { "For all advice in full, add | less\n" }
+    }
+
+    fn listing(&self, groups: &[&Arc<GroupView>], width: Option<usize>, advice: &str) -> String {
         let mut out: String = self.shared_causes().map(|cause| paragraph(&cause, width)).collect();
         out.push_str(&paragraph(&self.head_line(), width));
         out.extend(self.nothing().map(|words| paragraph(words, width)));
@@ -101,13 +127,7 @@ impl<'a> Snapshot<'a> {
             }
             out.extend(tables.map(|table| format!("\n{}", table.text(width))));
         }
-        let mut closing = String::new();
-        for (group, advice) in self.advice() {
-            // A command stays on one line, so that it can be copied.
-            let has_command = advice.command().is_some_and(|command| advice.text().contains(command));
-            closing +=
-                &paragraph(&format!("advice for {}: {}", group.id, advice.text()), width.filter(|_| !has_command));
-        }
+        let mut closing = advice.to_owned();
         closing
             .extend(self.outcome.view.problems.iter().map(|problem| paragraph(&format!("problem: {problem}"), width)));
         out + if self.contents.partitions && !closing.is_empty() { "\n" } else { "" } + &closing
@@ -191,6 +211,10 @@ impl<'a> Snapshot<'a> {
         ];
         parts.into_iter().flatten().collect::<Vec<_>>().join("  ")
     }
+}
+
+fn paragraph(words: &str, width: Option<usize>) -> String {
+    width.map_or_else(|| words.to_owned(), |width| text::wrap(words, width.saturating_sub(2)).join("\n  ")) + "\n"
 }
 
 /// Whether there is nothing to say about a group.
