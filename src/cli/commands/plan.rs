@@ -68,6 +68,12 @@ fn read(
         if !unknown.is_empty() {
             say(&format!("--input {name}: unknown keys are ignored: {}", shortened(unknown)));
         }
+        if saved.basis.protocol.is_none() {
+            let kind = Name::new(&saved.kind);
+            say(&format!(
+                "--input {name}: no change can be recommended for the type \"{kind}\"; write classic or consumer"
+            ));
+        }
         if !selection.group(saved.group.raw()) {
             say(&format!("--input {name} has only group {}; --group is ignored", saved.group));
         }

@@ -330,7 +330,8 @@ impl Saved {
             let owned = known.owned(&row.member, &row.owned)?;
             group.departed.push(FormerMember { id: row.member, owned });
         }
-        let protocol = match input.r#type.as_str() {
+        let kind = input.r#type.trim().to_lowercase();
+        let protocol = match kind.as_str() {
             "classic" => Some(Protocol::Classic),
             "consumer" => Some(Protocol::Consumer),
             "share" => Some(Protocol::Share),
@@ -342,7 +343,7 @@ impl Saved {
         let metadata = metadata.and_then(|(observation, readers)| Some((observation, readers.into_iter().next()?)));
         Ok(Self {
             group: input.group,
-            kind: input.r#type,
+            kind,
             taken_at: input.taken_at,
             simulated: input.simulated,
             basis: Basis { protocol, assignor, input: group, pace, uncommitted, reset, assumptions },
