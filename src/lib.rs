@@ -58,7 +58,7 @@
 // | `source::demo` | frames of a simulated cluster | assign, collector, frame, kafka, metadata, model, source |
 // | `monitor` | folds frames into a view (pure) | assign, frame, health, metadata, model |
 // | `look` | themes, characters, text that fits | model, text_file |
-// | `wording` | the sentences of screens and reports (pure) | assign, health, look, model, monitor |
+// | `wording` | the sentences of screens and reports (pure) | assign, health, look, metadata, model, monitor |
 // | `table` | the columns of screens and reports (pure) | health, look, model, monitor, wording |
 // | `tui` | screens | assign, clock, frame, health, journal, look, model, monitor, playback, recording, source, table, wording |
 // | `report` | table, JSON, reviews | assign, frame, health, look, metadata, model, monitor, playback, source, table, wording |

@@ -14,17 +14,22 @@ pub(crate) fn abbreviate(names: &[&str], room: usize, ellipsis: &str) -> Vec<Str
     let distinct: Vec<&str> = names.iter().copied().collect::<BTreeSet<_>>().into_iter().collect();
     let prefix = shared_prefix(&distinct, room.saturating_sub(width(ellipsis)), room);
     let suffix = shared_suffix(&distinct);
-    // The name from the byte `start` on.
-    let from = |name: &str, start: usize| {
+    // The name from the byte `start` on. Its first letters stay if they are what tells it from another.
+    let from = |name: &str, start: usize, keeps_start: bool| {
         let lead = if start > 0 { ellipsis } else { "" };
-        let (rest, room) = (&name[start..], room.saturating_sub(width(lead)));
-        let kept = rest.strip_suffix(suffix).filter(|kept| width(rest) > room && !kept.is_empty());
-        let rest = kept.map_or_else(|| rest.to_owned(), |kept| format!("{kept}{ellipsis}"));
-        format!("{lead}{}", shorten(&rest, room, ellipsis))
+        let whole = format!("{lead}{}", &name[start..]);
+        let without_suffix = whole.strip_suffix(suffix).filter(|it| !suffix.is_empty() && *it != lead);
+        let tails = name[start..].match_indices(SEPARATORS).map(|(end, _)| &name[start + end + 1..]);
+        let tails =
+            tails.filter(|tail| !keeps_start && 2 * width(tail) >= room).map(|tail| format!("{ellipsis}{tail}"));
+        let mut forms =
+            [whole.clone()].into_iter().chain(without_suffix.map(|kept| format!("{kept}{ellipsis}"))).chain(tails);
+        let cut = || shorten(if keeps_start { &whole } else { name }, room, ellipsis).into_owned();
+        forms.find(|form| width(form) <= room).unwrap_or_else(cut)
     };
     let mut starts: Vec<usize> =
         distinct.iter().map(|it| if it.starts_with(prefix) { prefix.len() } else { 0 }).collect();
-    let mut short: Vec<String> = distinct.iter().zip(&starts).map(|(name, start)| from(name, *start)).collect();
+    let mut short: Vec<String> = distinct.iter().zip(&starts).map(|(name, start)| from(name, *start, false)).collect();
     for _ in 0..ROUNDS {
         for alike in alike(&short) {
             // The names are sorted, so the first and the last differ earliest.
@@ -32,7 +37,7 @@ pub(crate) fn abbreviate(names: &[&str], room: usize, ellipsis: &str) -> Vec<Str
             let segment = shared.rfind(SEPARATORS).map_or(0, |end| end + 1);
             let start = if starts[alike[0]] == segment { shared.len() } else { segment };
             for index in alike {
-                (starts[index], short[index]) = (start, from(distinct[index], start));
+                (starts[index], short[index]) = (start, from(distinct[index], start, true));
             }
         }
     }
@@ -111,6 +116,13 @@ mod tests {
     fn names_that_would_look_alike_begin_where_they_differ() {
         let names = ["prod.notifications.email-sender.v1", "prod.notifications.sms-sender.v1", "a", "b", "c"];
         assert_eq!(abbreviate(&names, 19, "…")[..2], ["…email-sender.v1", "…sms-sender.v1"]);
+    }
+
+    #[test]
+    fn a_name_is_cut_once() {
+        let names =
+            ["prod.notifications.email-sender.v1", "prod.payments.ledger-writer.v2", "withoutanyseparatorwhatsoever"];
+        assert_eq!(abbreviate(&names, 20, "…"), ["…email-sender.v1", "…ledger-writer.v2", "withoutan…whatsoever"]);
     }
 
     proptest! {

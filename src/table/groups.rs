@@ -39,7 +39,7 @@ pub struct GroupRow<'a> {
 
 impl<'a> GroupRow<'a> {
     pub(crate) fn of(group: &'a GroupView) -> Self {
-        Self { group, is_marked: false, has_metadata_news: group.metadata.newest().is_some(), gone_for: None }
+        Self { group, is_marked: false, has_metadata_news: group.metadata_news().is_some(), gone_for: None }
     }
 }
 
@@ -209,6 +209,8 @@ fn drains(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
         };
     };
     let role = match drains.group.drain {
+        Drain::Never if group.is_falling_behind() => return cx.paint(Role::Accent, "grows"),
+        Drain::Never if is_quiet(group) => return cx.muted("-"),
         Drain::Done => return cx.muted("-"),
         Drain::Unknown | Drain::None(_) if is_quiet(group) => return cx.muted("?"),
         Drain::In(_) => return drain(drains.group).into(),
@@ -230,15 +232,15 @@ fn rebalances(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     if group.rebalances.frequency.per_hour == 0 { cx.muted(count) } else { count.into() }
 }
 
-/// The highlights: idle members, too many rebalances, and a metadata change (`META` without a group hash).
+/// The highlights: idle members, too many rebalances, and a change of a topic hash.
 fn notes(GroupRow { group, has_metadata_news, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     let loud = |role, word| cx.paint(role, word).styled(Style::new().add_modifier(Modifier::BOLD));
     // Idle members are a warning while partitions wait elsewhere.
     let idle = if group.judgement.severity <= Severity::Warn { Role::Warn } else { Role::Accent };
     Cell::words([
         (group.idle > 0).then(|| cx.paint(idle, format!("{} idle", group.idle))),
-        group.rebalances.frequency.storm.map(|_| loud(Role::Warn, "STORM")),
-        has_metadata_news.then(|| loud(Role::Accent, if group.stored_hash.is_some() { "HASH" } else { "META" })),
+        rebalance::storm(group, cx.look).map(|storm| loud(Role::Warn, storm)),
+        has_metadata_news.then(|| loud(Role::Accent, "HASH".to_owned())),
     ])
 }
 

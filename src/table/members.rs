@@ -1,5 +1,5 @@
 //! The table of a group's members: the current assignment on the left and, if it is worth showing, the plan on the right.
-//! Both have the same scale for lag.
+//! The bars of both have the same scale. They show loads if the rates are known, and otherwise lags.
 
 use super::Priority::{Essential, Fixed, Name as RowName, Optional};
 use super::cell::{or_dash, when};
@@ -7,17 +7,18 @@ use super::partitions::backlog;
 use super::sorting::SortKey;
 use super::{Cell, Column, Context, Medium, Table};
 use crate::health::Drain;
-use crate::look::bar::bar;
-use crate::look::text;
+use crate::look::bar::{bar, gauge};
 use crate::look::theme::Role;
+use crate::look::{Charset, text};
 use crate::model::GroupKind;
+use crate::monitor::plan::MemberLoad;
 use crate::monitor::view::{GroupView, MemberChange, MemberView, PlannedMember};
 use crate::wording::figures::drain;
 use crate::wording::plan_effect::{is_bystander, shown_plan};
 use crate::wording::{member, verdict};
 
-/// The greatest and the least width of a bar.
-const BAR: (usize, usize) = (48, 9);
+/// The greatest and the least width of a bar. It has room for the plan's name.
+const BAR: (usize, usize) = (48, "lag-balanced".len());
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Members;
@@ -94,9 +95,25 @@ impl<'a> MemberRow<'a> {
         })
     }
 
+    fn load(self) -> Option<MemberLoad> {
+        self.group.loads().of(self.index)
+    }
+
+    fn planned_load(self) -> Option<MemberLoad> {
+        self.planned().and(self.group.planned_loads())?.of(self.index)
+    }
+
     /// A bar is never empty, so that its column stays while there is no lag.
-    fn bar(self, lag: u128, role: Role, cx: &Context<'_>) -> Cell {
-        cx.paint(role, format!("{:1}", bar(lag, member::largest(self.group), cx.room as u16, cx.look.glyphs())))
+    fn bar(self, load: Option<MemberLoad>, lag: u128, role: Role, cx: &Context<'_>) -> Cell {
+        let (width, glyphs) = (cx.room as u16, cx.look.glyphs());
+        let Some(load) = load else {
+            return cx.paint(role, format!("{:1}", bar(lag, member::largest(self.group), width, glyphs)));
+        };
+        let planned = self.planned().and_then(|_| self.group.planned_loads());
+        let highest = [Some(self.group.loads()), planned].into_iter().filter_map(|loads| loads?.highest());
+        let (below, above) = gauge(load.ratio, highest.fold(0.0, |most, (_, it)| it.ratio.max(most)), width, glyphs);
+        let mark = if cx.look.charset == Charset::Ascii { ":" } else { "¦" };
+        cx.paint(role, below).then(cx.muted(mark)).then(cx.paint(Role::Critical, above))
     }
 }
 
@@ -116,7 +133,8 @@ impl Table for Members {
             let is_idle = it.is_new() || it.member.idle.is_some();
             cx.paint(if is_idle { Role::Accent } else { Role::Text }, cx.name(&it.member.name()))
         })
-        .up('m', |it| SortKey::text(&it.member.name())),
+        .up('m', |it| SortKey::text(&it.member.name()))
+        .shrinks_to(16),
         C::new("host", "HOST", Optional(6), |it, cx| {
             when(!it.is_new() && (cx.is_print || !member::is_named_by_host(it.member)), || {
                 cx.name(&member::host(it.member))
@@ -139,7 +157,11 @@ impl Table for Members {
         })
         .down('b', |it| SortKey::time(it.member.time_lag))
         .figures(7),
-        C::new("bar", "NOW", Optional(2), |it, cx| it.now(|| current_bar(it, cx)))
+        C::new("load", "LOAD", Essential(5), |it, cx| load(it.load(), cx))
+            .down(' ', |it| SortKey::figure(it.load().map(|load| load.ratio)))
+            .figures(5)
+            .only(Medium::Screen),
+        C::new("bar", "NOW", Essential(4), |it, cx| it.now(|| current_bar(it, cx)))
             .titled(|it, cx| {
                 let named = it.group.assignor.iter().map(|assignor| format!("NOW {}", cx.look.full(assignor)));
                 text::first_fitting(named.chain(["NOW".to_owned()]), cx.room).into()
@@ -151,15 +173,19 @@ impl Table for Members {
             when(it.planned().is_some(), || cx.paint(Role::Border, cx.look.glyphs().vertical))
         })
         .only(Medium::Screen),
-        C::new("planned-bar", "", Optional(3), |it, cx| {
+        C::new("planned-bar", "", Essential(3), |it, cx| {
             it.then(|plan| match plan.partitions {
                 0 => cx.paint(Role::Accent, "IDLE"),
-                _ => it.bar(plan.lag, Role::Chart, cx),
+                _ => it.bar(it.planned_load(), plan.lag, Role::Chart, cx),
             })
         })
         .width(BAR.0)
         .shrinks_to(BAR.1)
         .only(Medium::Screen),
+        C::new("planned-load", "LOAD", Essential(6), |it, cx| load(it.planned_load(), cx))
+            .down(' ', |it| SortKey::figure(it.planned_load().map(|load| load.ratio)))
+            .figures(5)
+            .only(Medium::Screen),
         C::new("planned-lag", "LAG", Essential(2), |it, cx| match it.planned() {
             Some(plan) if plan.presence == MemberChange::Leaves => cx.paint(Role::Warn, "LEAVES"),
             _ => it.then(|plan| cx.count(plan.lag)),
@@ -171,7 +197,7 @@ impl Table for Members {
             .down('t', |it| SortKey::number(it.planned().map(|plan| plan.partitions)))
             .figures(3)
             .only(Medium::Screen),
-        C::new("moves", "MOVES", Essential(3), moves)
+        C::new("moves", "MOVES", Essential(7), moves)
             .down('o', |it| SortKey::number(it.group.member_gain(it.index)))
             .only(Medium::Screen),
         C::new("drains", "DRAINS", Optional(1), |it, cx| it.then(|plan| drains(it.member, plan, cx)))
@@ -184,7 +210,7 @@ impl Table for Members {
         })
         .shrinks_to(16),
         C::new("id", "MEMBER ID", Optional(8), |it, cx| cx.name(&it.member.id)).only(Medium::Print),
-        C::new("remark", "NOTE", Essential(4), |it, cx| cx.text(&it.remark().map(|it| it.0).unwrap_or_default()))
+        C::new("remark", "NOTE", Essential(8), |it, cx| cx.text(&it.remark().map(|it| it.0).unwrap_or_default()))
             .sentences(0)
             .only(Medium::Print),
     ];
@@ -204,7 +230,13 @@ fn current_bar(row: MemberRow<'_>, cx: &Context<'_>) -> Cell {
     if row.member.is_quiet() {
         return cx.paint(Role::Accent, text::first_fitting(["no writes".to_owned()], cx.room));
     }
-    row.bar(row.lag(), if verdict::is_quiet(row.group) { Role::Muted } else { Role::Chart }, cx)
+    row.bar(row.load(), row.lag(), if verdict::is_quiet(row.group) { Role::Muted } else { Role::Chart }, cx)
+}
+
+fn load(load: Option<MemberLoad>, cx: &Context<'_>) -> Cell {
+    load.map_or_else(Cell::default, |load| {
+        cx.paint(if load.ratio > 1.0 { Role::Warn } else { Role::Text }, load.to_string())
+    })
 }
 
 /// The number of partitions that the plan gives to a member and takes from it.

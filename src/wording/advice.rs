@@ -1,14 +1,14 @@
 //! What would help a group, in sentences.
 
-use crate::assign::Assignor;
 use crate::health::{Change, Drain};
 use crate::look::Look;
 use crate::model::Wall;
 use crate::monitor::advice::Advice;
+use crate::monitor::plan::Loads;
 use crate::monitor::view::{GroupView, PlanView};
 use crate::wording::figures::{capital, count, plural};
-use crate::wording::plan_effect::drain_times;
-use crate::wording::verdict;
+use crate::wording::plan_effect::{drain_times, is_blocked};
+use crate::wording::{plan, verdict};
 
 /// The greatest width of a name.
 const PART: usize = 40;
@@ -50,7 +50,7 @@ pub(crate) fn next_step(group: &GroupView, look: &Look) -> Option<NextStep> {
     let (all, more) = (split(group).0, group.advice().len());
     let (cause, action) = all.first().map(|advice| advice.brief(|name| look.name(name, PART))).unzip();
     let cause = cause.flatten();
-    if let Some(plan) = group.plan().filter(|_| group.is_plan_requested()) {
+    if let Some(plan) = group.plan().filter(|_| group.is_plan_requested() && !(is_blocked(group) && action.is_some())) {
         return Some(NextStep { cause, action: of_plan(group, plan, look), more });
     }
     Some(NextStep { cause, action: action?, more: more - 1 })
@@ -85,25 +85,42 @@ pub(crate) fn sentence(advice: &Advice, look: &Look) -> String {
 
 /// What the plan would change, or that it would not help.
 fn of_plan(group: &GroupView, plan: &PlanView, look: &Look) -> String {
-    let assignor = plan.assignor;
+    let (before, after) = drain_times(group, plan);
+    let (subject, moves) = (subject(group, plan), plural(plan.moves, "partition"));
     if !group.would_gain() {
-        return match assignor {
-            _ if plan.question.max_moves.is_some() => {
-                format!("{} would not help.", capital(&plural(plan.moves, "move")))
-            }
-            Assignor::LagBalanced | Assignor::LagBased => "Balancing by lag would not help.".to_owned(),
-            other => format!("Assigning by {other} would not help."),
+        return match (before.drain, after.drain) {
+            (Drain::Never, Drain::Never) => format!("{subject} would not help: the lag still grows."),
+            (_, Drain::Never) => format!("{subject} would make the lag grow."),
+            (Drain::In(_) | Drain::Never, _) if !verdict::is_quiet(group) => format!("{subject} would not help."),
+            _ => format!("{subject} would move {moves}."),
         };
     }
     let (bound, to) = (verdict::bound(&group.totals, look), look.glyphs().to);
-    let now = group.metrics.as_ref().map_or(0, |metrics| metrics.largest_lag);
-    let (now, then) = (count(now), count(plan.metrics.largest_lag));
-    let (before, after) = drain_times(group, plan);
+    let loads = group.loads().highest().zip(group.planned_loads().and_then(Loads::highest));
+    // Without input, only the backlog is at stake.
+    let loads = loads.filter(|((_, now), _)| now.ratio >= 0.01);
+    let effect = if let Some(((_, now), (_, then))) = loads {
+        format!("highest load {now} {to} {then}")
+    } else {
+        let now = group.metrics.as_ref().map_or(0, |metrics| metrics.largest_lag);
+        format!("largest member lag {bound}{} {to} {bound}{}", count(now), count(plan.metrics.largest_lag))
+    };
     let drains = match (before.drain, after.drain) {
         (_, Drain::Unknown | Drain::None(_) | Drain::Done) | (Drain::Unknown | Drain::None(_), _) => String::new(),
         _ => format!(", drain time {before} {to} {after}"),
     };
-    let moves = plural(plan.moves, "partition");
-    let would = if plan.if_used { format!("If it used {assignor}, it") } else { capital(assignor.name()) };
-    format!("{would} would move {moves}: largest member lag {bound}{now} {to} {bound}{then}{drains}.")
+    format!("{subject} would move {moves}: {effect}{drains}.")
+}
+
+/// The change that a plan is about, such as `1 more member` or `Roundrobin with 1 more member`.
+fn subject(group: &GroupView, plan: &PlanView) -> String {
+    let is_own = group.basis.as_ref().and_then(|basis| basis.own_assignor()) == Some(plan.assignor);
+    let assignor = capital(plan.assignor.name());
+    match (plan::members(&plan.question), plan.question.max_moves) {
+        (None, Some(most)) => format!("{assignor} with at most {}", plural(most as usize, "move")),
+        (Some(members), _) if is_own => members,
+        (Some(members), _) => format!("{assignor} with {members}"),
+        (None, _) if plan.if_used => format!("If it used {}, it", plan.assignor),
+        (None, _) => assignor,
+    }
 }

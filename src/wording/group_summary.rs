@@ -45,6 +45,7 @@ impl Summary {
     }
 }
 
+pub(crate) const NO_CAUSE: &str = "No cause found";
 /// A member with this many times the mean lag explains the lag of its group.
 const SKEWED: f64 = 1.5;
 
@@ -66,7 +67,9 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
     facts.extend(problem.take_if(|_| verdict == Verdict::Unknown));
     facts.extend(rebalances.take_if(|_| is_rebalancing || (verdict == Verdict::Stopped && group.members.is_empty())));
     let lacks_capacity = || group.advice().first().is_some_and(|advice| advice.is(&MORE_MEMBERS));
-    facts.extend(largest.take_if(|_| group.would_gain() && !lacks_capacity()));
+    if group.would_gain() {
+        facts.extend(uneven_load(group, look).or_else(|| largest.take_if(|_| !lacks_capacity())));
+    }
     facts.extend(group.lag_rise.as_ref().map(|rise| rise.describe(&look.zone, now)));
     if facts.is_empty() && !is_quiet {
         facts.extend(flow(group));
@@ -85,7 +88,7 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
     let mut facts = facts.iter().map(|fact| without_stop(fact));
     let why = match (fresh, explains) {
         (true, true) => facts.next(),
-        (true, false) if !is_quiet && group.judgement.severity <= Severity::Warn => Some("No cause found".to_owned()),
+        (true, false) if !is_quiet && group.judgement.severity <= Severity::Warn => Some(NO_CAUSE.to_owned()),
         _ => None,
     };
     let action = step.as_ref().map(|step| without_stop(&step.action)).or_else(|| first_aid(group)).filter(|_| fresh);
@@ -308,6 +311,15 @@ fn placed(group: &GroupView, finding: &Finding, reason: &str, look: &Look) -> St
 pub(crate) fn partition(group: &GroupView, finding: &Finding, look: &Look) -> Option<String> {
     let partition = group.partitions.get(finding.partition?)?;
     Some(format!("{}-{}", look.name(&partition.topic, PART), partition.partition))
+}
+
+/// That a member receives more than it can read, if the plan for the same members overloads none.
+fn uneven_load(group: &GroupView, look: &Look) -> Option<String> {
+    group.plan().filter(|plan| plan.question.members == 0 && !group.is_plan_requested())?;
+    let ((member, now), (_, planned)) = (group.loads().highest()?, group.planned_loads()?.highest()?);
+    let name = look.name(&member::label_at(group, Some(member))?, PART);
+    (now.ratio > 1.0 && planned.ratio < 1.0)
+        .then(|| format!("Uneven load: {name} is at {now}; balanced, the highest is {planned}"))
 }
 
 /// The member with much more lag than the others.

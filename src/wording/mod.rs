@@ -8,6 +8,7 @@ pub(crate) mod event;
 pub(crate) mod figures;
 pub(crate) mod group_summary;
 pub(crate) mod member;
+pub(crate) mod metadata;
 pub(crate) mod plan;
 pub(crate) mod plan_effect;
 pub(crate) mod rebalance;

@@ -11,16 +11,17 @@ use crate::wording::plan_effect::shown_plan;
 /// The what-if question, such as `sticky, 2 more members`.
 pub(crate) fn question(question: &Question) -> String {
     let mut words = vec![question.assignor.to_string()];
-    let by = question.members.unsigned_abs() as usize;
-    match question.members {
-        0 => {}
-        1.. => words.push(plural(by, "more member")),
-        _ => words.push(plural(by, "fewer member")),
-    }
+    words.extend(members(question));
     if let Some(moves) = question.max_moves {
         words.push(format!("at most {}", plural(moves as usize, "move")));
     }
     words.join(", ")
+}
+
+/// Such as `2 more members`.
+pub(crate) fn members(question: &Question) -> Option<String> {
+    let by = question.members.unsigned_abs() as usize;
+    (by > 0).then(|| plural(by, if question.members > 0 { "more member" } else { "fewer member" }))
 }
 
 /// The name of a plan for a title, such as `roundrobin +1`.
@@ -43,6 +44,7 @@ pub(crate) fn way(group: &GroupView, plan: &PlanView, room: usize) -> String {
     let client = group.client();
     let mut words = match group.setup().instruction(plan.assignor) {
         _ if plan.fit == Fit::NotThisProtocol => String::new(),
+        _ if plan.assignor.is_built_in() && group.setup().assignor == Some(plan.assignor) => String::new(),
         _ if plan.moves == 0 && !plan.assignor.is_built_in() => "No moves needed.".to_owned(),
         None => format!("Not available for {}.", client.name()),
         Some(_) if plan.assignor == Assignor::LagBalanced => "To apply it: d has the command.".to_owned(),

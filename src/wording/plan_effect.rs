@@ -9,8 +9,14 @@ use crate::wording::figures::{count, plural};
 /// The effect of a plan: a shorter time until the lag is gone or, failing that, a smaller largest lag of a member.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum PlanEffect {
-    Gain { moves: usize, now: String, then: String },
+    Gain {
+        moves: usize,
+        now: String,
+        then: String,
+    },
     Nothing,
+    /// The rates are not known.
+    Unknown,
 }
 
 /// The plan, if its moves are worth showing: they would help, are recommended, or were asked for.
@@ -18,11 +24,11 @@ pub(crate) fn shown_plan(group: &GroupView) -> Option<&PlanView> {
     group.plan().filter(|_| group.shows_plan())
 }
 
-/// The effect of the group's plan, or `None` without a plan.
+/// The effect of the group's plan, or `None` without a plan, and where balancing is beside the point.
 pub(crate) fn plan_effect(group: &GroupView, look: &Look) -> Option<PlanEffect> {
     let (plan, metrics) = (group.plan()?, group.metrics.as_ref()?);
     if !group.would_gain() {
-        return Some(PlanEffect::Nothing);
+        return without_gain(group);
     }
     let (now, then) = drain_times(group, plan);
     let sooner = match (now.drain, then.drain) {
@@ -66,19 +72,29 @@ pub(crate) fn is_blocked(group: &GroupView) -> bool {
     matches!(group.judgement.verdict, Verdict::Stalled | Verdict::Stopped)
 }
 
-/// Why no plan is shown, the longest wording first.
-pub(crate) fn no_gain(group: &GroupView) -> [&'static str; 2] {
-    if group.drain_at_present_rates() == Drain::Unknown && !is_blocked(group) {
-        ["No plan until the rates are known", "No rates yet"]
-    } else {
-        ["Balancing by lag would not help", "By lag: no gain"]
+/// What to say of a plan that does not help. Only a group that reads and is behind has the question.
+fn without_gain(group: &GroupView) -> Option<PlanEffect> {
+    match group.drain_at_present_rates() {
+        _ if !matches!(group.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp) => None,
+        Drain::Unknown | Drain::None(_) => Some(PlanEffect::Unknown),
+        Drain::Done | Drain::In(_) | Drain::Never => Some(PlanEffect::Nothing),
     }
+}
+
+/// Why no plan is shown, the longest wording first.
+pub(crate) fn no_gain(group: &GroupView) -> Option<[&'static str; 2]> {
+    Some(match group.plan().and(without_gain(group))? {
+        PlanEffect::Unknown => ["No plan until the rates are known", "No rates yet"],
+        _ => ["Balancing by lag would not help", "By lag: no gain"],
+    })
 }
 
 impl PlanEffect {
     /// The longest wording that fits. Figures are never cut off.
     pub(crate) fn words(&self, width: usize, look: &Look) -> String {
-        let Self::Gain { moves, now, then } = self else { return "no gain".to_owned() };
+        let Self::Gain { moves, now, then } = self else {
+            return if *self == Self::Unknown { "?" } else { "no gain" }.to_owned();
+        };
         let (moves, to) = (plural(*moves, "move"), look.glyphs().to);
         let forms = [format!("{now} {to} {then}, {moves}"), format!("{now} {to} {then}"), format!("{to} {then}")];
         forms.into_iter().find(|form| text::width(form) <= width).unwrap_or(moves)
@@ -90,10 +106,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_stalled_group_does_not_wait_for_rates() {
-        let mut group = GroupView::default();
-        assert_eq!(no_gain(&group)[1], "No rates yet");
-        group.judgement.verdict = Verdict::Stalled;
-        assert_eq!(no_gain(&group)[1], "By lag: no gain");
+    fn only_a_group_that_reads_and_is_behind_is_told_what_balancing_does_not_do() {
+        let effects = [Verdict::Ok, Verdict::Stalled, Verdict::Stopped, Verdict::Lagging].map(|verdict| {
+            let mut group = GroupView::default();
+            group.judgement.verdict = verdict;
+            without_gain(&group)
+        });
+        assert_eq!(effects, [None, None, None, Some(PlanEffect::Unknown)]);
     }
 }

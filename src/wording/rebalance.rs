@@ -84,6 +84,14 @@ pub(crate) fn per_hour(group: &GroupView, look: &Look) -> String {
     format!("{}{}", at_least(known.lower_bound, look), known.frequency.per_hour)
 }
 
+/// Such as `STORM 9/5m`, with the figure of [`counts`] unless `--storm` has another time.
+pub(crate) fn storm(group: &GroupView, look: &Look) -> Option<String> {
+    let (known, window) = (&group.rebalances, group.storm.window);
+    let count = known.frequency.storm?;
+    let count = if window.as_secs() == 300 { known.frequency.per_5min.max(count) } else { count };
+    Some(format!("STORM {}{count}/{}", at_least(known.lower_bound, look), duration(window)))
+}
+
 /// How far back the group's history goes, and where it comes from.
 pub(crate) fn since(known: &RebalanceView, now: Option<Wall>, zone: &Zone) -> String {
     let Some(since) = known.since else { return "no history yet".to_owned() };

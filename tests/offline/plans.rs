@@ -128,8 +128,8 @@ fn the_right_half_shows_what_is_recommended_and_who_receives_the_backlog() {
     let text = texts.flat_map(|(_, text)| text.split_whitespace()).collect::<Vec<_>>().join(" ");
     for words in [
         "Switch to the roundrobin assignor",
-        "roundrobin LAG",
-        " more, no backlog",
+        "THEN roundrobin LOAD LAG",
+        " more, all OK",
         "#b5f5",
         "#dd6d",
         "69 moves, drains in",
@@ -162,4 +162,25 @@ fn the_command_for_a_plan_runs_as_printed() {
     // The recording stands for the cluster.
     let printed = run(lagtop(&["plan", recording, "--at", "05:24:00", "--utc"]).args(&words[4..]));
     assert!(printed.out.contains("lagtop.plan.1.partitions="), "{printed:?}");
+}
+
+#[test]
+fn more_members_are_told_with_and_without_the_plan() {
+    let text = plan(NEVER_DRAINS, &["--members", "+1"]).out;
+    assert!(
+        text.contains("With lag-balanced") && text.contains("With 1 more member alone, still under range"),
+        "{text}"
+    );
+}
+
+#[test]
+fn the_type_may_have_capitals_and_an_unknown_one_is_named() {
+    let mut input: Value = serde_json::from_str(NEVER_DRAINS).unwrap();
+    let mut with_type = |kind| {
+        input["type"] = json!(kind);
+        plan(&input.to_string(), &[])
+    };
+    let [usual, capitals, unknown] = ["classic", "CLASSIC", "clasic"].map(&mut with_type);
+    assert_eq!((capitals.out, capitals.err), (usual.out, usual.err));
+    assert!(unknown.err.contains("write classic or consumer"), "{unknown:?}");
 }

@@ -40,6 +40,12 @@ fn more_members(case: &Case<'_>) -> Option<Found> {
         ),
         None => Found::new("Add a member: more records arrive than are read.").adding(IF_SHARED).or_else(&SHARED_LIMIT),
     };
+    let found = match case.context.balanced_drain {
+        drain @ Drain::In(_) if case.drain == Drain::Never && !is_late(case, drain) => found.adding(&format!(
+            "The load is uneven: balanced, its present members would clear the lag in {drain}, but no assignor of this group does that."
+        )),
+        _ => found,
+    };
     let found = found.figure("members", case.members.len());
     Some(match case.framework.member_count {
         Some(setting) => found.adding(&format!("Members are added with {setting}.")).setting(Setting::named(setting)),

@@ -62,6 +62,8 @@ pub(crate) struct Context {
     pub changes: Vec<Change>,
     pub lag_rise: Option<LagRise>,
     pub fetch_quotas: Arc<[FetchQuota]>,
+    /// The drain time of the present members under the lag-balanced plan, whether or not they can follow it.
+    pub balanced_drain: Drain,
 }
 
 /// The unread records of a partition.

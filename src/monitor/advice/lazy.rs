@@ -194,6 +194,8 @@ impl GroupView {
         self.plan();
         self.options();
         self.as_recommended().plan();
+        self.loads();
+        self.as_recommended().loads();
     }
 
     /// What would help, the root cause first.
@@ -273,6 +275,7 @@ fn context(group: &GroupView, basis: &AdviceBasis) -> Context {
         host: member.host.clone(),
     });
     let without = group.simulated_options().iter().find(|option| matches!(option.change, Change::Without(_)));
+    let balanced = group.held().and_then(|_| group.plan()).filter(|plan| plan.question == Question::default());
     // A consumer that was fine under traffic until its lag rose does not wait on purpose.
     let was_prompt = group.lag_rise.as_ref().zip(group.incident()).is_some_and(|(rise, incident)| {
         let opened = basis.now.minus(basis.at.since(incident.began));
@@ -303,6 +306,7 @@ fn context(group: &GroupView, basis: &AdviceBasis) -> Context {
         }),
         may_pause: basis.may_pause && !was_prompt,
         shared_cause: group.shared_cause().cloned(),
+        balanced_drain: balanced.map_or(Drain::Unknown, |plan| plan.drains.group.drain),
         changes: group.changes.clone(),
         lag_rise: group.lag_rise.clone(),
         fetch_quotas: Arc::clone(&basis.fetch_quotas),

@@ -8,6 +8,7 @@
 
 mod explain;
 mod group;
+mod news;
 mod topics;
 pub mod view;
 mod what_if;

@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 
+use super::load::MemberLoad;
 use super::pauses::Pauses;
 use super::solver::{Solved, Solver};
 use super::view::{DrainView, Fit, MemberChange, PlanView, PlannedMember};
@@ -19,6 +20,8 @@ pub struct Answer {
     pub plan: PlanView,
     /// The owners by topic of the basis and partition number, as indexes into [`PlanView::members`].
     owners: Vec<Vec<Option<u32>>>,
+    /// In the order of [`PlanView::members`].
+    pub(super) loads: Vec<Option<MemberLoad>>,
 }
 
 impl Answer {
@@ -75,6 +78,7 @@ impl Basis {
         let solver = Solver::new(self, held);
         let result = solver.solve(question)?;
         let (remarks, cost_assumption) = (solver.remarks(&result), solver.cost_assumption(&result));
+        let asked_loads = self.member_loads(solver.pace_for(&result), &result.asked, &result.assignment);
         let Solved { asked, assignment, frontier, moves, forecast, .. } = result;
         let metrics = Metrics::of(&asked, &assignment);
         let members = self.members(&asked, &metrics, &forecast, &moves);
@@ -87,6 +91,12 @@ impl Basis {
             let owner = place(member).map(|place| place as u32);
             for tp in held {
                 owners[tp.topic as usize][tp.partition as usize] = owner;
+            }
+        }
+        let mut loads = vec![None; members.len()];
+        for (member, load) in asked_loads.into_iter().enumerate() {
+            if let Some(place) = place(member) {
+                loads[place] = Some(load);
             }
         }
         let rebalance = self.pace.rebalance.filter(|_| moves.count() > 0);
@@ -118,7 +128,7 @@ impl Basis {
             drains,
             frontier,
         };
-        Ok(Answer { plan, owners })
+        Ok(Answer { plan, owners, loads })
     }
 
     /// Whether the group could use an assignor.

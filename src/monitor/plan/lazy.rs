@@ -4,6 +4,7 @@
 use std::sync::{Arc, OnceLock};
 
 use super::answer::Answer;
+use super::load::Loads;
 use super::view::{PlanView, Way};
 use super::{Basis, Held, HeldFigures, Question};
 use crate::assign::Assignor;
@@ -19,6 +20,8 @@ pub struct LazyPlan {
     held: OnceLock<Option<Arc<Held>>>,
     made: OnceLock<Option<Box<Placed>>>,
     way: OnceLock<Option<Box<Way>>>,
+    /// Those of the current assignment.
+    loads: OnceLock<Box<Loads>>,
 }
 
 /// Why a view has the plan that it has.
@@ -36,6 +39,7 @@ struct Placed {
     plan: PlanView,
     /// By place in [`GroupView::partitions`].
     owners: Vec<Option<usize>>,
+    loads: Loads,
 }
 
 impl Placed {
@@ -44,7 +48,7 @@ impl Placed {
         let topics = partitions.chunk_by(|a, b| a.topic == b.topic).enumerate();
         let owners = topics.flat_map(|(topic, same)| same.iter().map(move |partition| (topic, partition.partition)));
         let owners = owners.map(|(topic, partition)| answer.owner(topic, partition)).collect();
-        Box::new(Self { plan: answer.plan, owners })
+        Box::new(Self { plan: answer.plan, owners, loads: answer.loads.into_iter().collect() })
     }
 }
 
@@ -64,7 +68,7 @@ impl LazyPlan {
     /// The same group's plan for another question, with its answer.
     pub(super) fn answered(&self, answer: Answer, partitions: &[PartitionView], origin: Origin) -> Self {
         let (question, made) = (answer.plan.question.clone(), Some(Placed::new(answer, partitions)).into());
-        Self { question, origin, figures: self.figures.clone(), held: self.held.clone(), made, way: OnceLock::new() }
+        Self { question, origin, figures: self.figures.clone(), held: self.held.clone(), made, ..Self::default() }
     }
 
     pub(super) fn hold(&mut self, figures: HeldFigures) {
@@ -74,7 +78,7 @@ impl LazyPlan {
 
     /// Forgets the plan, because the group's basis has changed.
     pub(in crate::monitor) fn forget(&mut self) {
-        (self.held, self.made, self.way) = Default::default();
+        (self.held, self.made, self.way, self.loads) = Default::default();
     }
 
     fn held(&self, basis: &Basis) -> Option<&Held> {
@@ -91,7 +95,11 @@ impl LazyPlan {
 impl From<PlanView> for LazyPlan {
     fn from(plan: PlanView) -> Self {
         let question = plan.question.clone();
-        Self { question, made: Some(Box::new(Placed { plan, owners: Vec::new() })).into(), ..Self::default() }
+        Self {
+            question,
+            made: Some(Box::new(Placed { plan, owners: Vec::new(), loads: Loads::default() })).into(),
+            ..Self::default()
+        }
     }
 }
 
@@ -116,6 +124,16 @@ impl GroupView {
     /// or without topics), for groups that assign no partitions, and if it is not known who owns what.
     pub fn plan(&self) -> Option<&PlanView> {
         self.placed().map(|placed| &placed.plan)
+    }
+
+    /// The loads of its members now.
+    pub(crate) fn loads(&self) -> &Loads {
+        self.lazy_plan.loads.get_or_init(|| Box::new(self.any_basis().map(|basis| basis.loads()).unwrap_or_default()))
+    }
+
+    /// The same under the plan, by index into [`PlanView::members`].
+    pub(crate) fn planned_loads(&self) -> Option<&Loads> {
+        self.placed().map(|placed| &placed.loads)
     }
 
     /// The plans and the recommendation that hold for a group with a backlog and known rates.

@@ -48,7 +48,7 @@ impl Basis {
     }
 
     /// Whether the write rate of every partition that a member could get is known.
-    fn knows_input(&self) -> bool {
+    pub(super) fn knows_input(&self) -> bool {
         let is_read = |topic: u32| self.input.members.iter().any(|member| member.topics.contains(&topic));
         (0..).zip(&self.pace.written).all(|(topic, rates)| rates.iter().all(Option::is_some) || !is_read(topic))
     }
@@ -122,11 +122,18 @@ impl<'a> Solver<'a> {
 
     fn judge(&self, asked: Cow<'a, GroupInput>, assignment: Assignment) -> Solved<'a> {
         let moves = Moves::between(&asked, &assignment);
-        // Each member's own figures say best how it does with the partitions that it has.
-        let is_unchanged = matches!(asked, Cow::Borrowed(_)) && moves == Moves::default();
-        let pace = if is_unchanged { &self.basis.pace } else { &self.pace };
-        let forecast = pace.forecast(&asked, &assignment, moves.count());
-        Solved { asked, assignment, frontier: Vec::new(), moves, forecast, is_by_rate: false }
+        let (frontier, forecast) = Default::default();
+        let solved = Solved { asked, assignment, frontier, moves, forecast, is_by_rate: false };
+        Solved {
+            forecast: self.pace_for(&solved).forecast(&solved.asked, &solved.assignment, solved.moves.count()),
+            ..solved
+        }
+    }
+
+    /// Each member's own figures say best how it does with the partitions that it has.
+    pub(super) fn pace_for(&self, solved: &Solved<'_>) -> &Pace {
+        let is_unchanged = matches!(solved.asked, Cow::Borrowed(_)) && solved.moves == Moves::default();
+        if is_unchanged { &self.basis.pace } else { &self.pace }
     }
 
     fn by_lag(&self, asked: Cow<'a, GroupInput>, max_moves: Option<u32>) -> Solved<'a> {

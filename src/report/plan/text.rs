@@ -13,7 +13,7 @@ use crate::metadata::what_if::Foreseen;
 use crate::model::Name;
 use crate::model::figures::duration;
 use crate::model::name::safe;
-use crate::monitor::plan::Change;
+use crate::monitor::plan::{Change, Question};
 use crate::monitor::view::{DrainView, Fit, MemberChange, PlannedMember};
 use crate::report::document::escape_markdown;
 use crate::report::grid::Column::{self, Figures, Text};
@@ -137,6 +137,14 @@ fn head(page: &mut Page, report: &PlanReport<'_>) {
     let moves = if plan.moves == 1 { "1 move".to_owned() } else { format!("{} moves", plan.moves) };
     let sentence = format!("Drains now: {now}. With {}: {then}, {moves}.", plan.assignor);
     page.line(&sentence);
+    let own = basis.own_assignor().filter(|own| *own != plan.assignor && plan.question.members != 0);
+    let unswitched =
+        own.and_then(|assignor| basis.answer(&Question { assignor, max_moves: None, ..plan.question.clone() }).ok());
+    if let Some((alone, members)) =
+        unswitched.map(|answer| answer.plan).zip(crate::wording::plan::members(&plan.question))
+    {
+        page.line(&format!("With {members} alone, still under {}: {}.", alone.assignor, alone.drains.group));
+    }
     page.line("");
 }
 

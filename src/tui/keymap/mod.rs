@@ -194,12 +194,22 @@ pub(super) static BINDINGS: &[Binding] = &[
     bind(Command::NextPane, "next-pane", &[Tab, BackTab], "switch between members and partitions")
         .only(&[Group])
         .hint("pane", &[Group]),
-    bind(Command::Ask(Change::Assignor), "next-assignor", &[Char('a')], "what if: try the next assignor")
-        .only(&[Group])
-        .hint("assignor", &[Group]),
-    bind(Command::Ask(Change::More), "more-members", &[Char('+'), Char('=')], "what if: add a member")
-        .only(&[Group])
-        .hint("- members", &[Group]),
+    bind(
+        Command::Ask(Change::Assignor),
+        "next-assignor",
+        &[Char('a')],
+        "what if: lag-balanced, then each other assignor",
+    )
+    .only(&[Group])
+    .hint("assignor", &[Group]),
+    bind(
+        Command::Ask(Change::More),
+        "more-members",
+        &[Char('+'), Char('=')],
+        "what if: add a member, with the same assignor",
+    )
+    .only(&[Group])
+    .hint("- members", &[Group]),
     bind(Command::Ask(Change::Fewer), "fewer-members", &[Char('-')], "what if: remove the least loaded member")
         .only(&[Group]),
     bind(Command::Ask(Change::Moves), "fewer-moves", &[Char('x')], "what if: lag-balanced with fewer moves")

@@ -15,6 +15,7 @@ use crate::monitor::view::{
 use crate::tui::canvas::Canvas;
 use crate::tui::state::State;
 use crate::wording::figures::{duration, plural};
+use crate::wording::metadata::last_change;
 
 /// The least width at which ids and hashes are shown in full.
 const WIDE: usize = 110;
@@ -78,6 +79,9 @@ impl Lines<'_> {
         let (words, role) = verdict(self.state, group);
         let name = look.name(&group.id, self.width.saturating_sub(12).max(20));
         self.title(&format!("{name}  {}  (m: all groups)", group.kind));
+        let last = last_change(group, self.state.wall(), look);
+        let last = last.unwrap_or_else(|| "No change of a topic is known to have rebalanced this group".to_owned());
+        self.wrapped(&format!("{last}."), Style::new().add_modifier(Modifier::BOLD), 0);
         self.wrapped(&words, self.style(role), 0);
         if !metadata.topics.is_empty() {
             self.topics(metadata);
@@ -97,15 +101,27 @@ impl Lines<'_> {
         }
         let offset = self.state.look.zone.offset(self.state.wall().unwrap_or_default());
         self.title(&format!("Changes ({offset})"));
-        if metadata.changes.is_empty() {
-            self.wrapped("none since start", self.style(Role::Muted), 1);
-        }
         let widths = self.widths(metadata.changes.iter().map(|outcome| &*outcome.change));
         for outcome in &metadata.changes {
             let became = became(self.state, outcome.consequence, &outcome.change);
             self.change(&outcome.change, widths, &became);
         }
+        self.earlier(std::iter::once(group), metadata.changes.is_empty());
         self.examples(group);
+    }
+
+    /// The changes that only the rebalances of these groups show, or that there are none at all.
+    fn earlier<'a>(&mut self, groups: impl Iterator<Item = &'a GroupView>, is_all: bool) {
+        let mut changes: Vec<_> = groups
+            .flat_map(|group| group.unwatched_metadata_changes().map(|(it, cause)| (it.began, &group.id, cause)))
+            .collect();
+        changes.sort_by_key(|(began, ..)| std::cmp::Reverse(*began));
+        for (began, group, cause) in changes.iter().take(GroupMetadata::KEPT) {
+            self.wrapped(&format!("{} {cause}; {group} rebalanced", self.time(*began)), Style::new(), 1);
+        }
+        if changes.is_empty() && is_all {
+            self.wrapped("none since start", self.style(Role::Muted), 1);
+        }
     }
 
     /// What common changes would do to the group, as the what-if question takes them.
@@ -203,9 +219,6 @@ impl Lines<'_> {
     fn all(&mut self) {
         self.title("Changes of topics, racks and subscriptions, all groups (m: back)");
         let feed = &self.state.view.metadata_feed;
-        if feed.is_empty() {
-            self.wrapped("none since start", self.style(Role::Muted), 1);
-        }
         let widths = self.widths(feed.iter().map(|line| &*line.change));
         for line in feed.iter() {
             let mut parts: Vec<String> = Vec::new();
@@ -227,6 +240,7 @@ impl Lines<'_> {
             let readers = if parts.is_empty() { "no subscribers".to_owned() } else { parts.join("; ") };
             self.change(&line.change, widths, &readers);
         }
+        self.earlier(self.state.view.groups.iter().map(AsRef::as_ref), feed.is_empty());
     }
 
     /// The widths of the columns for times and subjects.
@@ -370,14 +384,8 @@ pub(crate) fn became(state: &State, consequence: Consequence, change: &MetadataC
 
 /// The newest change under a group that the user has not looked at yet, in words.
 pub(crate) fn news(state: &State, group: &GroupView) -> Option<String> {
-    if !state.has_metadata_news(group) {
-        return None;
-    }
-    let outcome = group.metadata.changes.iter().find(|outcome| outcome.consequence != Consequence::None)?;
-    let change = &outcome.change;
-    let became = became(state, outcome.consequence, change);
-    let subject = state.look.name(&change.what.subject(), 40);
-    Some(format!("CHANGED {subject}: {}, {became} (m)", change.what))
+    let change = state.has_metadata_news(group).then(|| last_change(group, state.wall(), &state.look))??;
+    Some(format!("{change} (m)"))
 }
 
 /// The replicas by rack, or why they are unknown.

@@ -90,10 +90,11 @@ const LEGEND: &[(&str, &str)] = &[
     ("DRAINS", "time until the lag is gone; ~ assumes a capacity; never: more arrives than it can consume"),
     ("REBAL/h", "rebalances in the last hour"),
     ("SKEW", "largest member lag divided by the mean; 1.0 is even"),
+    ("LOAD", "a member's input divided by its capacity; above the mark of 100 %, its lag grows"),
     ("BY LAG", "what balancing by lag would do to the drain time, or else to the largest member's lag"),
     ("idle", "members without partitions"),
-    ("STORM", "too many rebalances in a short time (--storm)"),
-    ("HASH META M", "a metadata change made the group rebalance, or will; m shows it"),
+    ("STORM 9/5m", "too many rebalances in a short time (--storm)"),
+    ("HASH M", "the hash of a topic changed (KIP-1101), which rebalances the group; m says why"),
 ];
 
 /// The terms of a filter.

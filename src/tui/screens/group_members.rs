@@ -3,9 +3,10 @@
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 
+use crate::health::Verdict;
 use crate::look::text;
 use crate::look::theme::Role;
-use crate::monitor::view::GroupView;
+use crate::monitor::view::{GroupView, MemberView};
 use crate::table::fit::Placed;
 use crate::table::members::{MemberRow, Members};
 use crate::table::{Context, Table};
@@ -13,7 +14,7 @@ use crate::tui::canvas::Canvas;
 use crate::tui::state::{Focus, State};
 use crate::tui::widgets::table::Listed;
 use crate::wording::plan;
-use crate::wording::plan_effect::{bystanders, is_bystander, shown_plan};
+use crate::wording::plan_effect::shown_plan;
 
 pub(super) fn table<'a>(state: &'a State, group: &'a GroupView) -> Listed<'a, Members> {
     let is_fresh = state.is_fresh_group(group);
@@ -65,12 +66,13 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
         (width > 0).then_some(area.x + (placed.x + indent) as u16)
     });
     let free: Vec<u16> = titles.filter(|title| *title >= x).map(|title| title - x).collect();
-    let has_room = free.first().is_some_and(|free| usize::from(*free) > name.len() + 5);
-    let name = if has_room { format!("THEN {name}") } else { name };
+    let room = free.first().map_or(usize::MAX, |free| usize::from(free.saturating_sub(1)));
+    let names = [format!("THEN {name}"), name, plan.assignor.to_string()];
+    let name = names.iter().find(|name| name.len() <= room).unwrap_or(&names[2]);
     let covered = free.into_iter().find(|free| usize::from(*free) >= name.len());
     let place = Rect { x, width: covered.unwrap_or(area.right().saturating_sub(x)), height: 1, ..area };
     canvas.clear(place);
-    canvas.put(x, area.y, place.width, &name, Style::new().add_modifier(Modifier::BOLD));
+    canvas.put(x, area.y, place.width, name, Style::new().add_modifier(Modifier::BOLD));
     canvas.put(line, area.y, 1, canvas.look.glyphs().vertical, canvas.look.style(Role::Border));
     Some(line)
 }
@@ -78,14 +80,19 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
 /// Counts the members that do not fit.
 fn more(table: &Listed<'_, Members>, state: &State, group: &GroupView) -> String {
     let rows = || table.rows.iter().map(|shown| shown.row);
-    let involved = rows().filter(|row| !is_bystander(group, row.index)).count();
     let idle = group.idle.saturating_sub(rows().filter(|row| row.member.idle.is_some()).count());
     let about = match idle {
         1.. if state.members.filter.is_empty() => format!(", {idle} idle"),
-        _ if shown_plan(group).is_some() && involved + bystanders(group) == group.members.len() => {
-            ", no backlog".to_owned()
+        _ if count_fine(group.members.iter())
+            == group.members.len() - table.rows.len() + count_fine(rows().map(|row| row.member)) =>
+        {
+            ", all OK".to_owned()
         }
         _ => String::new(),
     };
     format!("+{} more{about}", state.members.len() - table.rows.len())
+}
+
+fn count_fine<'a>(members: impl Iterator<Item = &'a MemberView>) -> usize {
+    members.filter(|member| member.judgement.verdict == Verdict::Ok).count()
 }

@@ -8,6 +8,7 @@ use crate::assign::metrics::Metrics;
 use crate::health::Drain;
 use crate::look::text;
 use crate::look::theme::Role;
+use crate::monitor::plan::Loads;
 use crate::monitor::view::{DrainView, GroupView};
 use crate::tui::canvas::Canvas;
 use crate::wording::figures::{count, drain_range, plural};
@@ -20,36 +21,41 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, group: &GroupView, line:
     let look = canvas.look;
     let (bold, muted) = (Style::new().add_modifier(Modifier::BOLD), look.style(Role::Muted));
     let bound = verdict::bound(&group.totals, look);
-    let largest = |metrics: &Metrics| format!("largest lag {bound}{}", count(metrics.largest_lag));
+    let figures = |outcome: Option<String>, loads: Option<&Loads>, metrics: &Metrics| -> Vec<String> {
+        let load = loads.and_then(Loads::highest).map(|(_, load)| format!("highest load {load}"));
+        [outcome, load, Some(format!("largest lag {bound}{}", count(metrics.largest_lag)))]
+            .into_iter()
+            .flatten()
+            .collect()
+    };
     let drains = group.drains.unwrap_or_default();
-    let now = group.drain_range.map_or_else(|| outcome(&drains), |range| format!("drains in {}", drain_range(range)));
+    let now = match group.drain_range {
+        Some(range) => Some(format!("drains in {}", drain_range(range))),
+        None if group.is_falling_behind() => Some("falls behind".to_owned()),
+        None => outcome(&drains).filter(|_| !verdict::is_quiet(group)),
+    };
     let room = line.map_or(area.width, |line| line.saturating_sub(area.x + 1));
     let style = if verdict::is_quiet(group) { muted } else { bold };
-    let end = canvas.put(area.x, area.y, room, &fitting(&[now, largest(current)], room), style);
+    let end = canvas.put(area.x, area.y, room, &fitting(&figures(now, Some(group.loads()), current), room), style);
     let shown = shown_plan(group);
     if let Some((plan, line)) = shown.zip(line) {
         canvas.put(line, area.y, 1, look.glyphs().vertical, look.style(Role::Border));
         let moves = if plan.moves == 0 { "no moves needed".to_owned() } else { plural(plan.moves, "move") };
         let room = area.right().saturating_sub(line + 2);
-        canvas.put(
-            line + 2,
-            area.y,
-            room,
-            &fitting(&[moves, outcome(&plan.drains), largest(&plan.metrics)], room),
-            bold,
-        );
-    } else if shown.is_none() && group.plan().is_some() {
+        let figures = [vec![moves], figures(outcome(&plan.drains), group.planned_loads(), &plan.metrics)].concat();
+        canvas.put(line + 2, area.y, room, &fitting(&figures, room), bold);
+    } else if let Some(wordings) = no_gain(group).filter(|_| shown.is_none()) {
         let room = area.right().saturating_sub(end);
-        let words = text::first_fitting(no_gain(group).map(|words| format!(". {words}.")), usize::from(room));
+        let words = text::first_fitting(wordings.map(|words| format!(". {words}.")), usize::from(room));
         canvas.put(end, area.y, room, &words, muted);
     }
     let width = usize::from(area.width);
     let name = |index| member::label_at(group, Some(index)).map_or_else(String::new, |name| look.name(&name, 40));
-    let lead = if drains.group.drain == Drain::Never { "Never drains" } else { "No drain time" };
-    let is_moot = drains.group.drain == Drain::Unknown && is_blocked(group);
+    let lead = if drains.group.drain == Drain::Never { "" } else { "No drain time: " };
+    let is_moot = verdict::is_quiet(group) || (drains.group.drain == Drain::Unknown && is_blocked(group));
     let lines = [
         (group.plan().map(|plan| plan::way(group, plan, width)), Style::new()),
-        (drains.why(name).filter(|_| !is_moot).map(|why| format!("{lead}: {why}.")), muted),
+        (drains.why(name).filter(|_| !is_moot).map(|why| format!("{lead}{why}.")), muted),
         (
             shown
                 .and_then(|plan| plan.drains.why(name).filter(|why| Some(why) != drains.why(name).as_ref()))
@@ -67,14 +73,15 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, group: &GroupView, line:
     }
 }
 
-fn outcome(drains: &DrainView) -> String {
-    match drains.group.drain {
-        Drain::Done => "no backlog".to_owned(),
+/// `None` if nothing is left to drain. A group in trouble may still have a lag then, such as one without an owner.
+fn outcome(drains: &DrainView) -> Option<String> {
+    Some(match drains.group.drain {
+        Drain::Done => return None,
         Drain::In(_) => format!("drains in {}", drains.group),
         Drain::Never if drains.group.assumed => "probably never drains".to_owned(),
         Drain::Never => "never drains".to_owned(),
         Drain::None(_) | Drain::Unknown => "drain time unknown".to_owned(),
-    }
+    })
 }
 
 /// As many figures as fit. None is cut.

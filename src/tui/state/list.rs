@@ -173,8 +173,9 @@ impl<K: Ord + Clone> List<K> {
         self.moved_at = None;
     }
 
-    /// Sets the number of rows that fit on screen.
+    /// Sets the number of rows that fit on screen. New room shows the rows above first, which are worse.
     pub fn fit(&mut self, height: usize) {
+        self.top = self.top.saturating_sub(height.saturating_sub(self.height));
         self.height = height.max(1);
         self.scroll();
     }

@@ -301,7 +301,7 @@ impl State {
 
     /// Whether the group's metadata changed in a way that matters, and the user has not looked at the change yet.
     pub fn has_metadata_news(&self, group: &GroupView) -> bool {
-        group.metadata.newest() > self.seen_metadata.get(&group.id).copied()
+        group.metadata_news() > self.seen_metadata.get(&group.id).copied()
     }
 
     /// Remembers that the user has looked at the metadata on screen.
@@ -311,8 +311,7 @@ impl State {
             Some(Page::Metadata(None)) => self.view.groups.iter().collect(),
             _ => return,
         };
-        let seen: Vec<_> =
-            groups.iter().filter_map(|group| Some((group.id.clone(), group.metadata.newest()?))).collect();
+        let seen: Vec<_> = groups.iter().filter_map(|group| Some((group.id.clone(), group.metadata_news()?))).collect();
         self.seen_metadata.extend(seen);
     }
 

@@ -1,6 +1,7 @@
 //! The palette: every command by its name, and the values of commands that take one. Each line shows its key, so that
 //! users learn it.
 
+use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -163,8 +164,21 @@ fn with_values(state: &State, place: Place, wanted: &[String]) -> Vec<(u32, Entr
         let entry = of_topic(topic);
         offer(entry.words, &|| entry.help.clone(), &|| entry.run.clone());
     }
-    for (form, help) in FORMS.into_iter().filter(|_| wanted.first().is_some_and(|word| word == "what-if")) {
-        offer(format!("what-if {form}"), &|| help.to_owned(), &|| Run::WhatIf(form.to_owned()));
+    if wanted.first().is_some_and(|word| word == "what-if") {
+        // Until the user types a part of a name, the forms must stay in the list.
+        let of_group =
+            state.shown_group().into_iter().flat_map(|group| group.metadata.topics.iter().map(|topic| &topic.name));
+        let mut listed = BTreeSet::new();
+        let topics = of_group.chain(state.view.topics.keys()).filter(|topic| listed.insert(*topic));
+        for topic in topics.take(if wanted.len() > 1 { usize::MAX } else { 1 }) {
+            let edit = format!("partitions:{topic}=+1");
+            offer(format!("what-if {edit}"), &|| "which groups would rebalance".to_owned(), &|| {
+                Run::WhatIf(edit.clone())
+            });
+        }
+        for (form, help) in FORMS {
+            offer(format!("what-if {form}"), &|| help.to_owned(), &|| Run::WhatIf(form.to_owned()));
+        }
     }
     found
 }

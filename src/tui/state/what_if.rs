@@ -9,6 +9,7 @@ use crate::monitor::{Question, QuestionError, what_if};
 use crate::tui::keymap::Change;
 use crate::tui::state::breakdown::Summing;
 use crate::tui::state::{Screen, State};
+use crate::wording::plan_effect::shown_plan;
 
 /// A question about the open group, and the view that answers it.
 #[derive(Debug)]
@@ -17,6 +18,8 @@ pub(crate) struct Asked {
     /// The newest answer. Until the next one is made, it may be to an earlier question or from an earlier poll.
     view: Option<GroupView>,
     is_due: bool,
+    /// The user chose the assignor. Otherwise it is the group's own, which stays when members come and go.
+    is_assignor_chosen: bool,
 }
 
 /// A question about a group, and its answer.
@@ -78,18 +81,19 @@ impl State {
         let shown = self.question().cloned();
         let is_open = self.asked_group().is_some_and(|group| group.id == id);
         let Some(asked) = self.asked.as_mut().filter(|asked| is_open && asked.question == question) else { return };
+        let is_chosen = asked.is_assignor_chosen;
         let moves_nothing = |view: &GroupView| view.plan().is_some_and(|plan| plan.moves == plan.forced);
         match (answer, shown) {
             (Ok(view), shown)
                 if question.max_moves.is_some() && shown.as_ref() != Some(&question) && moves_nothing(&view) =>
             {
                 self.say("no plan with fewer moves helps");
-                self.pose(Question { max_moves: None, ..question });
+                self.pose(Question { max_moves: None, ..question }, is_chosen);
             }
             (Ok(view), _) => asked.view = Some(view),
             (Err(error), Some(shown)) if shown != question => {
                 self.say(error.to_string());
-                self.pose(shown);
+                self.pose(shown, is_chosen);
             }
             (Err(error), shown) => {
                 self.asked = None;
@@ -100,11 +104,12 @@ impl State {
     }
 
     /// Asks a question, unless the screen answers it without being asked.
-    fn pose(&mut self, question: Question) {
-        let usual = self.asked_group().and_then(|group| group.as_recommended().plan());
-        let is_usual = usual.is_some_and(|plan| plan.question == question);
+    fn pose(&mut self, question: Question, is_assignor_chosen: bool) {
+        let usual = self.asked_group().and_then(|group| shown_plan(group.as_recommended()));
+        let is_usual =
+            usual.is_some_and(|plan| plan.question == question) || (!is_assignor_chosen && question.is_plain());
         let view = self.asked.take().and_then(|asked| asked.view);
-        self.asked = (!is_usual).then_some(Asked { question, view, is_due: true });
+        self.asked = (!is_usual).then_some(Asked { question, view, is_due: true, is_assignor_chosen });
         self.ask_again();
     }
 
@@ -116,10 +121,20 @@ impl State {
             return;
         };
         let mut question = self.asked.as_ref().map_or(&plan.question, |asked| &asked.question).clone();
+        let was_chosen = self.asked.as_ref().is_some_and(|asked| asked.is_assignor_chosen);
+        let changes_members = matches!(change, Change::More | Change::Fewer);
+        if changes_members && self.asked.is_none() {
+            question =
+                Question::of(group.basis.as_ref().and_then(|basis| basis.own_assignor()).unwrap_or(plan.assignor));
+        }
+        let shows_balanced = shown_plan(group).is_some_and(|_| question.assignor == Assignor::LagBalanced);
         match change {
             Change::Nothing => {
                 self.asked = None;
                 return self.arrange(true);
+            }
+            Change::Assignor | Change::Moves if !was_chosen && !shows_balanced => {
+                question.assignor = Assignor::LagBalanced;
             }
             Change::Assignor => {
                 question.assignor = next_assignor(group, question.assignor);
@@ -137,7 +152,7 @@ impl State {
             }
             Change::Moves => question = Question { assignor: Assignor::LagBalanced, ..question },
         }
-        self.pose(question);
+        self.pose(question, was_chosen || !changes_members);
         self.arrange(true);
     }
 }

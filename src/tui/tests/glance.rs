@@ -38,10 +38,10 @@ fn a_healthy_group_has_no_arrow_and_a_dim_sparkline() {
 fn moves_that_would_not_help_are_shown_only_on_request() {
     let mut bench = Bench::new((120, 40));
     let text = bench.open("audit").text();
-    assert!(text.contains("would not help") && !text.contains("MOVES") && !text.contains("THEN"), "{text}");
+    assert!(["would not help", "no backlog", "MOVES", "THEN"].iter().all(|words| !text.contains(words)), "{text}");
     assert!(!bench.lines().iter().any(|line| line.contains("MEMBER") && line.contains('│')), "{text}");
-    bench.press("+");
-    assert!(bench.text().contains("THEN lag-balanced +1"), "{}", bench.text());
+    bench.press("a");
+    assert!(bench.text().contains("THEN lag-balanced"), "{}", bench.text());
 }
 
 #[test]

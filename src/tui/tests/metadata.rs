@@ -32,9 +32,13 @@ fn a_change_is_tried_before_it_is_made() {
     let mut bench = Bench::with(incident::metadata_view(), (120, 40));
     bench.press("i");
     assert!(bench.text().contains("what-if unregister:BROKER"), "{}", bench.text());
-    bench.go("part\n");
-    assert!(bench.text().contains(":what-if partitions:"), "a form was chosen: {}", bench.text());
-    bench.go("none=+1\n");
+    bench.go("unreg\n");
+    assert!(bench.text().contains(":what-if unregister:"), "a form was chosen: {}", bench.text());
+    bench.key(Key::Esc);
+    bench.go("ipaym\t");
+    assert!(bench.text().contains(":what-if partitions:payments=+1"), "a real topic: {}", bench.text());
+    bench.key(Key::Esc);
+    bench.go("ipartitions:none=+1\n");
     assert!(bench.text().contains("no topic none"), "{}", bench.text());
     bench.go("irack:x=1\n");
     assert!(bench.text().contains("write rack:BROKER=RACK"), "{}", bench.text());

@@ -184,7 +184,9 @@ fn what_if() {
     bench.press(&"-".repeat(8));
     assert!(bench.text().contains("cannot remove 8 of"), "{}", bench.text());
     bench.press("++++++++");
-    assert!(bench.text().contains("What if: lag-balanced, 1 more member"), "{}", bench.text());
+    assert!(bench.text().contains("What if: range, 1 more member"), "the group's own: {}", bench.text());
+    bench.press("a+");
+    assert!(bench.text().contains("What if: lag-balanced, 2 more members"), "a chosen one: {}", bench.text());
     // Leaving the group resets the question.
     bench.key(Key::Esc);
     bench.open("orders-enrich");

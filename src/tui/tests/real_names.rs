@@ -46,7 +46,7 @@ fn names_come_before_optional_columns_and_never_look_alike() {
 #[test]
 fn the_three_highlights_show_at_80_columns() {
     let table = bench((80, 24)).lines()[3..9].join("\n");
-    assert!(table.contains("3 idle") && table.contains("STORM HASH"), "{table}");
+    assert!(table.contains("3 idle") && table.contains("STORM ≥6/5m HASH"), "{table}");
 }
 
 #[test]
@@ -90,4 +90,23 @@ fn the_help_begins_with_the_main_keys_and_all_verdicts() {
     let mut bench = bench((80, 24));
     bench.press("?");
     assert!(bench.lines()[1].contains("Main keys") && bench.lines()[21].starts_with("UNKNOWN"), "{}", bench.text());
+}
+
+#[test]
+fn no_worse_group_stays_above_the_edge_after_a_filter() {
+    let mut bench = bench((80, 24));
+    let names = |bench: &Bench| bench.screen()[3..9].join("\n");
+    let all = names(&bench);
+    bench.go("/fraud\n");
+    bench.key(Key::Esc);
+    assert_eq!(names(&bench).replace('▌', " "), all.replace('▌', " "));
+}
+
+#[test]
+fn both_halves_have_their_titles_and_loads_at_80_columns() {
+    let mut bench = bench((80, 24));
+    bench.open(LARGE).press("a");
+    let titles = bench.lines().into_iter().find(|line| line.contains("MEMBER")).unwrap();
+    let (now, then) = titles.split_once('│').unwrap();
+    assert!(now.contains("NOW") && now.contains("LOAD") && then.contains("LOAD"), "{}", bench.text());
 }
