@@ -58,6 +58,13 @@ pub struct VerdictSpan {
     pub severity: Severity,
 }
 
+impl VerdictSpan {
+    /// Whether the group is known to be well, and has caught up.
+    pub(crate) fn ends_incident(self) -> bool {
+        self.severity > Severity::Warn && !matches!(self.verdict, Verdict::Unknown | Verdict::CatchingUp)
+    }
+}
+
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StuckOffset {
     pub topic: Name,
@@ -171,7 +178,7 @@ impl Incidents {
     /// Adds the final verdict to the open incident, opens one, or closes it. Forgets those that ended `keep` ago.
     pub(crate) fn record(&mut self, judgement: &Judgement, now: At, keep: Duration) {
         let span = VerdictSpan { at: now, verdict: judgement.verdict, severity: judgement.severity };
-        let is_fine = span.severity > Severity::Warn && !matches!(span.verdict, Verdict::Unknown | Verdict::CatchingUp);
+        let is_fine = span.ends_incident();
         let is_expired = |incident: &Incident| incident.ended.is_some_and(|ended| now.since(ended) > keep);
         if self.list.as_ref().is_some_and(|list| list.first().is_some_and(is_expired)) {
             self.list = self.list.take().map(|list| Arc::new(list[1..].to_vec())).filter(|list| !list.is_empty());

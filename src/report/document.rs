@@ -109,6 +109,31 @@ pub fn escape_markdown(text: &str) -> String {
     escaped
 }
 
+/// How many words a reader sees in these parts, in either format and with everything unfolded.
+pub(crate) fn words(parts: &[Part]) -> usize {
+    // Markdown has a sign before each heading, item and cell.
+    let count = |text: &str| text.split_whitespace().count() + 1;
+    let of_figure = |figure: &Figure| {
+        let labels = figure.svg.split("<text").skip(1).filter_map(|label| label.split(['>', '<']).nth(1));
+        labels.map(|label| count(label) - 1).sum::<usize>().max(count(&figure.words))
+    };
+    let of_cell = |cell: &Cell| match cell {
+        Cell::Text(text) | Cell::Word(text, _) | Cell::Link(text, _) => count(text),
+        Cell::Figure(figure) => of_figure(figure),
+    };
+    let of_part = |part: &Part| match part {
+        Part::Heading(_, text) | Part::Section(_, text) | Part::Text(text) => count(text),
+        Part::List(items) => items.iter().map(|item| item.about.as_deref().map_or(0, count) + count(&item.text)).sum(),
+        Part::Table(Table { head, rows }) => {
+            let head = head.iter().map(|title| count(title.words()) + 2);
+            head.chain(rows.iter().flatten().map(of_cell)).sum::<usize>() + rows.len()
+        }
+        Part::Figure(figure) => of_figure(figure),
+        Part::Folded(what, parts) => count(what) + words(parts),
+    };
+    parts.iter().map(of_part).sum()
+}
+
 impl Document {
     /// A page without scripts. It loads nothing, and follows the reader's choice of light or dark.
     pub fn html(&self) -> String {

@@ -73,7 +73,7 @@ fn no_output_has_a_name() {
     // The same key gives the same names.
     let group = |args: &[&str]| {
         let text = print(&[args, &["--group", "billing", "--format", "markdown"]].concat());
-        text.lines().find_map(|line| line.strip_prefix("### ")).map(str::to_owned)
+        text.lines().find_map(|line| line.strip_prefix("## ")).map(str::to_owned)
     };
     let once = group(&["report", &plain, "--anonymize=k"]);
     assert!(once.as_ref().is_some_and(|name| name.starts_with("group")), "{once:?}");

@@ -19,7 +19,7 @@ fn an_incident_is_one_page() {
     let file = path.display().to_string();
     record_demo(&file, &[]);
     let page = report(&file, &[]);
-    for part in ["<h1>Consumer groups of demo</h1>", "billing", "would have moved", "BY LAG", "idle: ", "<svg"] {
+    for part in ["<h1>Consumer groups of demo</h1>", "billing", "would have moved", "Assignments of", "<svg"] {
         assert!(page.contains(part), "{part}: {page}");
     }
     // It runs nothing and loads nothing.
@@ -27,7 +27,7 @@ fn an_incident_is_one_page() {
         assert!(!page.contains(part), "{part}: {page}");
     }
     let text = report(&file, &["--group", "audit", "--format", "markdown"]);
-    assert!(text.contains("### audit\n\n- **Impact:** No trouble.") && !text.contains("### billing"), "{text}");
+    assert!(text.contains("## audit\n\n- **Impact:** No trouble") && !text.contains("billing"), "{text}");
     let last = report(&file, &["--last", "10m", "--format", "markdown"]);
     assert!(last.contains("· 10m ·"), "{last}");
     // From a pipe, it is the same.
@@ -55,7 +55,7 @@ fn a_cluster_tells_what_happened_lately() {
         "{hour:?}"
     );
     let short = live(&["--last", "5m", "--group", "audit"]);
-    assert!(short.out.contains("· 5m ·") && short.out.contains("**Impact:** No trouble."), "{short:?}");
+    assert!(short.out.contains("· 5m ·") && short.out.contains("**Impact:** No trouble"), "{short:?}");
     let unknown = live(&["--group", "nobody"]);
     assert!(unknown.code == Some(1) && unknown.err.contains("no group of the cluster matches"), "{unknown:?}");
     let nobody = run(&mut command(&["report", "-b", "127.0.0.1:1", "--timeout", "1s"]));
@@ -73,20 +73,18 @@ fn it_begins_with_cause_impact_and_remedy_and_draws_rates_under_the_lag() {
     let page = report(&incident("pill-exit"), &[]);
     let mut rest = page.as_str();
     for part in [
+        "<th>CAUSE",
+        "stopped at the same offset",
         "Cause:",
         "offset 150 of tick-1",
         "Impact:",
         "STALLED for",
         "Remedy:",
         "Search the",
-        "<h2>Groups",
         "Lag of pill-exit",
         "Input and output of",
         "curve input\" d=\"M",
         "h.5",
-        "What:",
-        "Why:",
-        "Do:",
     ] {
         assert!(rest.contains(part), "{part}: {rest}");
         rest = rest.split_once(part).map_or("", |(_, after)| after);
@@ -98,4 +96,39 @@ fn the_cause_is_not_taken_from_the_peak_after_the_fix() {
     // The slow member was stopped, and the lag peaked six seconds later on a healthy one.
     let text = report(&incident("slow-drop"), &["--format", "markdown"]);
     assert!(text.contains("**Cause:** c1 reads 4/s") && text.contains("**Remedy:** Check or replace c1"), "{text}");
+}
+
+#[test]
+fn many_groups_in_trouble_take_at_most_3000_words() {
+    let night = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/production/night.lagtop");
+    let text = run(&mut command(&["report", night, "--utc", "--format", "markdown"])).out;
+    assert!((1500..=3000).contains(&text.split_whitespace().count()), "{text}");
+    assert!(text.contains("Not listed: ") && text.contains("more groups. For any of them, add --group"), "{text}");
+    assert_eq!(text.matches("stop at offset 50 of evil-0\n").count(), 1, "{text}");
+}
+
+#[test]
+fn the_table_says_what_ended_an_incident_and_what_it_lost() {
+    for (recording, row) in [("skipped-loss", "| 23.3k | still open |"), ("reset-forward", "| 27.7k |")] {
+        let file = format!("{}/tests/data/production/{recording}.lagtop", env!("CARGO_MANIFEST_DIR"));
+        let text = run(&mut command(&["report", &file, "--format", "markdown"])).out;
+        assert!(
+            text.lines().skip_while(|line| !line.starts_with("| ---")).nth(1).is_some_and(|it| it.contains(row)),
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn a_section_has_the_recommended_assignment_beside_the_current_one() {
+    let ran = run(&mut command(&["report", "--demo", "--scenario=skew@end", "--observe=0s", "-g", "billing"]));
+    assert!(ran.out.contains("BY LAG THEN"), "{ran:?}");
+}
+
+#[test]
+fn an_incident_ends_with_the_change_that_helped_or_with_its_group() {
+    for (name, ending) in [("slow-drop", "members |"), ("pill-exit", "| 0 | still open |")] {
+        let text = report(&incident(name), &["--format", "markdown"]);
+        assert!(text.lines().any(|row| row.starts_with(&format!("| {name} |")) && row.ends_with(ending)), "{text}");
+    }
 }

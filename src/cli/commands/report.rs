@@ -15,7 +15,7 @@ use crate::model::{At, Name};
 use crate::monitor::Monitor;
 use crate::playback::play_through;
 use crate::recording::{Encoder, Tape, Verify};
-use crate::report::{self, Stay, incident, print_text};
+use crate::report::{self, Stay, incident, print_text, progress};
 use crate::source::Input;
 use crate::tui::{Charset, Look, Theme};
 
@@ -52,7 +52,14 @@ pub(in crate::cli) fn run(args: &Report, settings: &Settings) -> anyhow::Result<
     let look = Look { theme: Theme::mono(), charset: Charset::Unicode, zone };
     let scope = incident::Scope { from, selected, look };
     let time = (from.unwrap_or_default(), to.unwrap_or(At(i64::MAX)));
-    let incident = incident::review_among(|look| play_through(&tape, preferences, time, look), scope, &is_included);
+    let played = (tape.range().0, time.1.min(tape.ends()));
+    let play = |look: &mut dyn FnMut(&Monitor, Duration)| {
+        play_through(&tape, preferences, time, |monitor, leap| {
+            progress::of_recording(monitor.now(), played);
+            look(monitor, leap);
+        });
+    };
+    let incident = incident::review_among(play, scope, &is_included);
     if incident.is_too_late() || to.is_some_and(|to| to < tape.range().0) {
         anyhow::bail!("nothing was recorded between --from and --to");
     }

@@ -1,32 +1,34 @@
 //! Who had which partitions of a group at the beginning, at the worst moment and at the end, and who would have had
 //! them under the plan.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 use std::time::Duration;
 
-use super::summary::ROWS;
-use super::{Incident, Moment, Story};
+use super::Incident;
+use super::story::{Moment, Story};
 use crate::model::Name;
-use crate::model::figures::{and_more, count};
+use crate::model::figures::{and_more, count, plural};
 use crate::monitor::view::GroupView;
-use crate::report::document::{Cell, Table, Title};
+use crate::report::document::{Cell, Part, Table, Title};
 use crate::wording::member;
 use crate::wording::plan_effect::shown_plan;
 
 /// The most partitions that are listed for a member.
-const LISTED: usize = 12;
+const LISTED: usize = 6;
+const MAX_MEMBERS: usize = 8;
 /// An assignment that stays the same for less than this is listed once.
 const LATER: Duration = Duration::from_secs(60);
 
 /// The assignments side by side; `None` if the group had no members.
-pub(super) fn table(incident: &Incident, story: &Story) -> Option<Table> {
-    let mut moments = vec![&story.first, &story.worst, &story.last];
-    moments.retain(|moment| moment.at == story.worst.at || differs(moment, &story.worst));
+pub(super) fn folded(incident: &Incident, story: &Story) -> Option<Part> {
+    let worst = story.typical();
+    let mut moments = vec![&story.first, worst, &story.last];
+    moments.retain(|moment| moment.at == worst.at || differs(moment, worst));
     moments.dedup_by_key(|moment| moment.at);
     // A name depends on who else is in the group. A member keeps one row all the same.
-    let names: BTreeMap<&Name, Name> =
-        story.worst.group.members.iter().map(|member| (&member.id, member.name())).collect();
+    let names: BTreeMap<&Name, Name> = worst.group.members.iter().map(|member| (&member.id, member.name())).collect();
     let places = |moment: &&Moment| -> BTreeMap<Name, usize> {
         let members = moment.group.members.iter().enumerate();
         members
@@ -38,9 +40,9 @@ pub(super) fn table(incident: &Incident, story: &Story) -> Option<Table> {
     if labels.is_empty() {
         return None;
     }
-    let recommended = story.worst.group.as_recommended();
+    let recommended = worst.group.as_recommended();
     let planned = Planned::of(recommended);
-    let is_planned = |moment: &Moment| planned.is_some() && moment.at == story.worst.at;
+    let is_planned = |moment: &Moment| planned.is_some() && moment.at == worst.at;
     let mut head = vec![Title::Text("MEMBER".to_owned())];
     for moment in moments.iter().copied() {
         let time = incident.time(moment.at);
@@ -61,7 +63,15 @@ pub(super) fn table(incident: &Incident, story: &Story) -> Option<Table> {
         }
         cells
     };
-    Some(Table { head, rows: labels.into_iter().take(ROWS).map(row).collect() })
+    // Those with the most lag are listed.
+    let lags: BTreeMap<Name, u128> = worst.group.members.iter().map(|it| (it.name(), it.totals.lag)).collect();
+    let mut listed: Vec<&Name> = labels.iter().copied().collect();
+    listed.sort_by_key(|label| Reverse(lags.get(*label)));
+    listed.truncate(MAX_MEMBERS);
+    listed.sort();
+    let part = if labels.len() > MAX_MEMBERS { format!("{MAX_MEMBERS} of ") } else { String::new() };
+    let table = Table { head, rows: listed.into_iter().map(row).collect() };
+    Some(Part::Folded(format!("Assignments of {part}{}", plural(labels.len(), "member")), vec![Part::Table(table)]))
 }
 
 /// Whether another moment shows more than the worst one: other owners, or a lag of another time.

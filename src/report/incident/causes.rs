@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::Incident;
 use super::summary::labelled;
-use crate::health::shared_cause::SharedCause;
+use crate::health::shared_cause::{Fault, SharedCause};
 use crate::model::At;
 use crate::model::figures::{capital, plural};
 use crate::monitor::view::View;
@@ -22,10 +22,12 @@ pub(super) struct CauseSpan {
 /// Takes in the view after the one at `before`.
 pub(super) fn follow(spans: &mut Vec<CauseSpan>, view: &View, before: At) {
     for cause in view.shared_causes() {
-        match spans.iter_mut().rfind(|span| span.until >= before && cause.continues(&span.cause)) {
+        // Its groups may have been in trouble before a broker failed.
+        let from = cause.began.filter(|_| !matches!(cause.fault, Fault::Replicas(_))).unwrap_or(view.now);
+        match spans.iter_mut().rfind(|span| span.until >= before.min(from) && cause.continues(&span.cause)) {
             Some(span) if cause.groups > span.cause.groups => (span.cause, span.until) = (cause, view.now),
             Some(span) => span.until = view.now,
-            None => spans.push(CauseSpan { from: cause.began.unwrap_or(view.now), until: view.now, cause }),
+            None => spans.push(CauseSpan { from, until: view.now, cause }),
         }
     }
 }

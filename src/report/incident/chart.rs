@@ -38,9 +38,8 @@ pub(super) const RATE_SCALE: u64 = 100;
 /// The room for labels to the left and above.
 const LEFT: f64 = 56.0;
 const TOP: f64 = 32.0;
-/// The heights of a band of verdicts, below a chart and in a table.
+/// The height of the band of verdicts.
 const BAND: f64 = 15.0;
-const SMALL_BAND: f64 = 10.0;
 /// The width of a letter, and the least distance between two marks with letters.
 const LETTER: f64 = 7.5;
 const APART: f64 = 11.0;
@@ -92,7 +91,7 @@ pub(super) fn lag(
         let _ = writeln!(out, "<path class=\"curve\" d=\"M{line}h.5\"/>");
     }
     draw_marks(&mut out, marks, range);
-    let _ = writeln!(out, "<g transform=\"translate(0 {})\">{}</g>", HEIGHT + 2.0, bars(spans, (WIDTH, BAND), range));
+    let _ = writeln!(out, "<g transform=\"translate(0 {})\">{}</g>", HEIGHT + 2.0, bars(spans, range));
     axis(&mut out, HEIGHT + BAND + 17.0, range);
     let legend = "lag in records · R rebalance · M metadata change · below: the verdict";
     let _ = writeln!(out, "<text x=\"0\" y=\"{}\">{legend}</text>\n</g></svg>", HEIGHT + BAND + 36.0);
@@ -177,16 +176,8 @@ fn draw_marks(out: &mut String, marks: &[Mark], range: Range<'_>) {
     }
 }
 
-/// The verdicts over time as a band for a table.
-pub(super) fn band(spans: &[Span], range: Range<'_>) -> String {
-    const WIDTH: f64 = 260.0;
-    let bars = bars(spans, (WIDTH, SMALL_BAND), range);
-    format!(
-        "<svg viewBox=\"0 0 {WIDTH} {SMALL_BAND}\" width=\"{WIDTH}\" height=\"{SMALL_BAND}\" role=\"img\">{bars}</svg>"
-    )
-}
-
-fn bars(spans: &[Span], (width, height): (f64, f64), range: Range<'_>) -> String {
+fn bars(spans: &[Span], range: Range<'_>) -> String {
+    let (width, height) = (WIDTH, BAND);
     let mut out = String::new();
     for (place, span) in spans.iter().enumerate() {
         let until = spans.get(place + 1).map_or(range.to, |next| next.at);
@@ -205,7 +196,7 @@ fn bars(spans: &[Span], (width, height): (f64, f64), range: Range<'_>) -> String
              <title>{} {word}</title></rect>",
             range.time(span.at)
         );
-        let fits = height >= BAND && span.severity <= Severity::Warn && wide > LETTER * word.len() as f64 + 6.0;
+        let fits = span.severity <= Severity::Warn && wide > LETTER * word.len() as f64 + 6.0;
         if fits {
             let _ = write!(out, "<text class=\"verdict\" x=\"{:.1}\" y=\"{:.1}\">{word}</text>", x + 4.0, height - 2.6);
         }

@@ -1,6 +1,7 @@
 //! A lag over time, in bounded memory.
 
 use std::cmp::Reverse;
+use std::ops::RangeBounds;
 
 use crate::model::At;
 
@@ -51,8 +52,12 @@ impl Curve {
 
     /// When the lag was highest first, and how high.
     pub(super) fn peak(&self) -> Option<(At, u64)> {
+        self.peak_within(..)
+    }
+
+    pub(super) fn peak_within(&self, time: impl RangeBounds<At>) -> Option<(At, u64)> {
         let known = self.points.iter().filter_map(|(at, lag)| Some((*at, (*lag)?)));
-        known.max_by_key(|(at, lag)| (*lag, Reverse(*at)))
+        known.filter(|(at, _)| time.contains(at)).max_by_key(|(at, lag)| (*lag, Reverse(*at)))
     }
 }
 

@@ -1,32 +1,131 @@
-//! One group of an incident: its lag over time, what was wrong at the worst moment, its assignments, and its
-//! rebalances.
+//! The section of one group: the cause, the impact and the remedy of its worst incident, its lag and rates over time,
+//! its assignments, and its rebalances.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
 
 use super::chart::{self, Mark};
-use super::summary::{ROWS, folded, labelled};
-use super::{Incident, Story, assignment};
-use crate::health::rebalances::{GroupEventKind, Rebalance};
-use crate::model::figures::{capital, count};
-use crate::report::document::{Figure, Item, Part, Table, Title};
-use crate::wording::{cause, cost, rebalance};
+use super::episode::{End, Episode};
+use super::story::{Moment, Story};
+use super::summary::labelled;
+use super::{Incident, assignment, rebalances};
+use crate::health::lag_rise::{LagRise, RiseCause};
+use crate::health::rebalances::GroupEventKind;
+use crate::health::{Severity, Verdict};
+use crate::model::figures::{count, duration, plural};
+use crate::report::document::{Figure, Item, Part};
+use crate::wording::advice;
+use crate::wording::group_summary::{self, NO_CAUSE, Summary};
+
+const MAX_CHANGES: usize = 3;
 
 pub(super) fn parts(incident: &Incident, story: &Story) -> Vec<Part> {
+    let items = match story.episodes.worst() {
+        Some(episode) => incident.account(story, episode),
+        None => vec![labelled("Impact", "No trouble")],
+    };
+    let mut parts = vec![Part::List(items), lag(incident, story)];
+    parts.extend(rates(incident, story));
+    parts.extend(assignment::folded(incident, story));
+    parts.push(rebalances::folded(incident, story));
+    parts
+}
+
+impl Incident {
+    fn summary(&self, moment: &Moment) -> Summary {
+        group_summary::summary(&moment.group, true, Some(self.wall(moment.at)), &self.look)
+    }
+
+    /// What explains an episode, the most telling first. There is at least one sentence.
+    pub(super) fn causes_of(&self, episode: &Episode) -> Vec<String> {
+        let Some(moment) = episode.typical() else { return vec!["Over before lagtop watched".to_owned()] };
+        if episode.is_usual && !episode.is_serious() {
+            return vec!["A wait that later proved usual for this group".to_owned()];
+        }
+        if let Some(reset) = episode.mere_reset() {
+            return vec![format!("On {}", reset.what)];
+        }
+        let Summary { what, why, .. } = self.summary(moment);
+        let describe = |rise: &LagRise, now| rise.describe(&self.look.zone, Some(self.wall(now)));
+        // The episode knows the whole rise, and the moment only its beginning.
+        let begun = moment.group.lag_rise.as_ref().map(|rise| describe(rise, moment.at)).unwrap_or_default();
+        let why = why.filter(|why| why != NO_CAUSE && !begun.starts_with(why.as_str()));
+        let rise = episode.rise.as_ref().filter(|rise| why.is_none() || rise.cause != RiseCause::Deficit);
+        let rise = rise.map(|rise| describe(rise, self.last.now).trim_end_matches('.').to_owned());
+        // That a group is behind is the impact, and no cause.
+        let is_explained = moment.group.judgement.verdict == Verdict::Lagging && (why.is_some() || rise.is_some());
+        let what = (!is_explained).then_some(what);
+        let all = if moment.group.shared_cause().is_some() { [why, what, rise] } else { [what, why, rise] };
+        all.into_iter().flatten().take(2).collect()
+    }
+
+    fn account(&self, story: &Story, episode: &Episode) -> Vec<Item> {
+        let mut items = vec![
+            labelled("Cause", &self.causes_of(episode).join(". ")),
+            labelled("Impact", &self.impact(story, episode)),
+        ];
+        let remedy = episode.typical().map(|moment| self.summary(moment).action);
+        items.extend(remedy.map(|action| labelled("Remedy", action.as_deref().unwrap_or("No advice"))));
+        let changes = episode.last.iter().flat_map(|last| &last.group.changes);
+        let changes: Vec<_> = changes.filter(|change| change.ended >= self.wall(self.lead_up(episode))).collect();
+        let latest = &changes[changes.len().saturating_sub(MAX_CHANGES)..];
+        let now = Some(self.wall(self.last.now));
+        items.extend(latest.iter().map(|change| labelled("Changed", &advice::change(change, now, &self.look))));
+        let others = story.episodes.count();
+        let others = others.serious + others.lesser - 1;
+        let is_open = story.episodes.list().iter().skip(1).any(|other| other.end.is_none());
+        let open = if is_open { ", one still open" } else { "" };
+        items.extend((others > 0).then(|| labelled("Also", &(plural(others, "lesser incident") + open))));
+        items
+    }
+
+    /// What an episode did to its group, in a few sentences.
+    fn impact(&self, story: &Story, episode: &Episode) -> String {
+        let troubles = self.troubles(story, episode);
+        let troubles = troubles.iter().map(|(verdict, time)| format!("{verdict} for {}", duration(*time)));
+        let began = if episode.or_earlier || episode.began <= self.from {
+            "from the beginning".to_owned()
+        } else {
+            format!("from {}", self.time(episode.began))
+        };
+        let end = match episode.end {
+            None => format!("{} at the end", story.last.group.judgement.verdict),
+            Some(End::Recovered | End::Vanished) => {
+                format!("Over at {}: {}", self.time(episode.until()), self.ending(story, episode))
+            }
+        };
+        let mut says = vec![troubles.chain([began]).collect::<Vec<_>>().join(", ")];
+        let peak = story.lag.peak_within(episode.began..=episode.until()).filter(|(_, most)| *most > 0);
+        says.extend(peak.map(|(at, most)| format!("Its lag peaked at {} at {}", count(most), self.time(at))));
+        let now = Some(self.wall(self.last.now));
+        says.extend(
+            episode.skips.first().map(|skip| format!("At {}, {}", self.look.zone.time(skip.wall, now), skip.what)),
+        );
+        let is_all_told = episode.lost() == 0 || episode.skips.len() == 1;
+        says.extend((!is_all_told).then(|| format!("{} records were lost in all", count(episode.lost()))));
+        says.extend(rebalances::sentence(self, story, episode));
+        says.push(end);
+        says.join(". ")
+    }
+
+    /// How long an episode had each verdict that means trouble, the worst first.
+    fn troubles(&self, story: &Story, episode: &Episode) -> BTreeMap<Verdict, Duration> {
+        let mut troubles: BTreeMap<Verdict, Duration> = BTreeMap::new();
+        for (place, span) in story.spans.iter().enumerate().filter(|(_, span)| span.severity <= Severity::Warn) {
+            let until = story.spans.get(place + 1).map_or(episode.until(), |next| next.at.min(episode.until()));
+            if until > episode.began && span.at <= until {
+                *troubles.entry(span.verdict).or_default() += self.known(span.at.max(episode.began), until);
+            }
+        }
+        troubles
+    }
+}
+
+fn lag(incident: &Incident, story: &Story) -> Part {
     let title = format!("Lag of {} over time", story.id);
     let svg = chart::lag(&title, &story.lag.points, &story.spans, &marks(incident, story), incident.range());
-    let mut parts = vec![Part::Figure(Figure { svg, words: incident.impact(story) })];
-    parts.extend(rates(incident, story));
-    let moment = &story.worst;
-    let summary = incident.summary(moment);
-    let mut items: Vec<Item> = summary.fields().map(|(label, text)| labelled(label, text)).collect();
-    let advice = moment.group.advice();
-    let further = advice.iter().skip(advice.len().saturating_sub(summary.more_advice));
-    items.extend(further.map(|advice| labelled("Also", advice.text())));
-    let heading = format!("At {}: {}", incident.time(moment.at), moment.group.judgement.verdict);
-    parts.extend([Part::Heading(3, heading), Part::List(items)]);
-    if let Some(table) = assignment::table(incident, story) {
-        parts.extend([Part::Heading(3, "Assignments".to_owned()), folded("member", table)]);
-    }
-    parts.extend(rebalances(incident, story));
-    parts
+    let lag = story.last.group.totals.behind().map_or_else(|| "unknown".to_owned(), count);
+    Part::Figure(Figure { svg, words: format!("Lag at {}: {lag}.", incident.time(story.last.at)) })
 }
 
 /// The input and output rates over time, if any were measured.
@@ -42,54 +141,16 @@ fn rates(incident: &Incident, story: &Story) -> Option<Part> {
     (!words.is_empty()).then_some(Part::Figure(Figure { svg, words }))
 }
 
-pub(super) fn causes(incident: &Incident, story: &Story, rebalance: &Rebalance) -> String {
-    cause::fitted(&story.worst.group, &rebalance.causes, &rebalance.beside, usize::MAX, &incident.look)
-}
-
 /// When the group rebalanced, and when its metadata changed.
 fn marks(incident: &Incident, story: &Story) -> Vec<Mark> {
     let started = incident.last.started.unwrap_or_default();
     let side = story.last.group.rebalances.side.iter().rev();
     let changes = side.filter(|event| matches!(event.what, GroupEventKind::Metadata { .. }));
     let changes = changes.map(|event| Mark { at: started.when(event.wall), letter: 'M', text: event.what.to_string() });
-    let rebalances = incident.rebalances(story).into_iter().map(|rebalance| Mark {
+    let rebalances = story.rebalances().into_iter().map(|rebalance| Mark {
         at: started.when(rebalance.began),
         letter: 'R',
-        text: causes(incident, story, rebalance),
+        text: rebalances::causes(incident, story, rebalance),
     });
     rebalances.chain(changes).filter(|mark| mark.at >= incident.from && mark.at <= incident.last.now).collect()
-}
-
-/// Each rebalance with its causes and its cost.
-fn rebalances(incident: &Incident, story: &Story) -> Vec<Part> {
-    let (group, look) = (&story.last.group, &incident.look);
-    let all = incident.rebalances(story);
-    let now = incident.wall(incident.last.now);
-    let known = format!("{}.", capital(&rebalance::since(&group.rebalances, Some(now), &look.zone)));
-    let mut parts = vec![Part::Heading(3, "Rebalances".to_owned())];
-    if all.is_empty() {
-        parts.push(Part::Text(format!("None. {known}")));
-        return parts;
-    }
-    let row = |rebalance: &&Rebalance| {
-        vec![
-            look.zone.time(rebalance.began, Some(now)).into(),
-            rebalance::took(rebalance.took, look).into(),
-            rebalance::epochs(rebalance.from, rebalance.to, look).into(),
-            rebalance::moved(rebalance).into(),
-            causes(incident, story, rebalance).into(),
-            cost::notes(rebalance).join("; ").into(),
-        ]
-    };
-    let head = vec![
-        Title::Text("TIME".to_owned()),
-        Title::Figures("TOOK".to_owned()),
-        Title::Figures(rebalance::epochs_title(&group.kind).to_owned()),
-        Title::Figures("MOVED".to_owned()),
-        Title::Text("WHY".to_owned()),
-        Title::Text("COST".to_owned()),
-    ];
-    let table = Table { head, rows: all.iter().take(ROWS).map(row).collect() };
-    parts.extend([Part::Text(known), folded("rebalance", table)]);
-    parts
 }

@@ -1,16 +1,18 @@
 //! Finds the moment that explains a group's trouble. The highest lag does not: it often comes just after the fix, when
 //! the cause is gone.
 
-use super::Moment;
+use super::story::Moment;
 use crate::health::Severity;
 
 /// Each sample keeps a view of the group, and its advice takes several plans to compute.
 const MAX_SAMPLES: usize = 16;
 
-/// Evenly spaced moments at which a group was in trouble.
+/// Evenly spaced moments at which a group had the worst severity of its trouble.
 #[derive(Default)]
 pub(super) struct Trouble {
     samples: Vec<Moment>,
+    /// The heaviest of all such moments.
+    worst: Option<Moment>,
     seen: u64,
     /// How often every second sample was dropped.
     halvings: u32,
@@ -18,8 +20,16 @@ pub(super) struct Trouble {
 
 impl Trouble {
     pub(super) fn sample(&mut self, moment: &Moment) {
-        if moment.group.judgement.severity > Severity::Warn {
+        let severity = moment.group.judgement.severity;
+        let so_far = self.worst.as_ref().map_or(Severity::Warn, |worst| worst.group.judgement.severity);
+        if severity > so_far {
             return;
+        }
+        if severity < so_far {
+            *self = Self::default();
+        }
+        if self.worst.as_ref().is_none_or(|worst| moment.weight() > worst.weight()) {
+            self.worst = Some(moment.clone());
         }
         if self.seen.is_multiple_of(1 << self.halvings) {
             self.samples.push(moment.clone());
@@ -31,15 +41,19 @@ impl Trouble {
         }
     }
 
+    /// Lets go of all moments but the typical one.
+    pub(super) fn settle(&mut self) {
+        *self = Self { worst: self.typical().cloned(), ..Self::default() };
+    }
+
     /// The worst moment among those with the most frequent first advice and number of members.
-    /// `worst` is the worst of all.
-    pub(super) fn typical<'a>(&'a self, worst: &'a Moment) -> &'a Moment {
+    pub(super) fn typical(&self) -> Option<&Moment> {
         let remedy = |moment: &Moment| moment.group.advice().first().map(|advice| advice.remedy);
-        let advised = || self.samples.iter().chain([worst]).filter(|moment| remedy(moment).is_some());
+        let advised = || self.samples.iter().chain(&self.worst).filter(|moment| remedy(moment).is_some());
         let frequency = |moment: &Moment| {
             let same = || advised().filter(|other| remedy(other) == remedy(moment));
             (same().count(), same().filter(|other| other.group.members.len() == moment.group.members.len()).count())
         };
-        advised().max_by_key(|moment| (frequency(moment), moment.weight())).unwrap_or(worst)
+        advised().max_by_key(|moment| (frequency(moment), moment.weight())).or(self.worst.as_ref())
     }
 }

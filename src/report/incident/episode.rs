@@ -1,0 +1,340 @@
+//! The incidents of one group over any length of time. A view forgets them after a while, so the review follows them
+//! itself, and keeps the worst.
+
+use std::cmp::Reverse;
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::story::Moment;
+use super::trouble::Trouble;
+use crate::health::SkipCause;
+use crate::health::lag_rise::{LagRise, RiseCause};
+use crate::health::rebalances::{GroupEvent, GroupEventKind};
+use crate::health::tuning::{PEAK_SPREAD, SKIP_SHOWN};
+use crate::health::{Incident, Severity, Verdict, VerdictSpan};
+use crate::model::{At, Wall};
+
+/// The most episodes that a review lists.
+pub(super) const MAX_LISTED: usize = 25;
+/// The `for` and the `keep_firing_for` of the shipped alert. An episode is what would be one page.
+pub(super) const PAGES_AFTER: Duration = Duration::from_secs(120);
+const REOPENS_WITHIN: Duration = Duration::from_secs(300);
+
+/// The time from a warning or worse until the group has caught up.
+pub(super) struct Episode {
+    pub began: At,
+    /// It was already open when the history begins.
+    pub or_earlier: bool,
+    /// `None` while it is open.
+    pub end: Option<End>,
+    /// Its worst verdict.
+    pub worst: (Severity, Verdict),
+    /// Until when it had that severity.
+    pub turned: At,
+    latest: VerdictSpan,
+    /// How long it was critical.
+    critical: Duration,
+    /// The age of its oldest record when it began, and the highest since.
+    ages: Option<(Duration, Duration)>,
+    /// It was a job's or a sink's wait, before lagtop had learned the rhythm.
+    pub is_usual: bool,
+    /// The most unread records that retention had deleted at once.
+    expired: u128,
+    /// Its offset resets and leaps, oldest first.
+    pub skips: Vec<Arc<GroupEvent>>,
+    /// The largest rise of its lag, as it was last explained.
+    pub rise: Option<LagRise>,
+    /// Moments of its worst severity.
+    trouble: Trouble,
+    /// `None` if it was over before lagtop watched.
+    pub last: Option<Moment>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum End {
+    Recovered,
+    /// The cluster no longer lists the group.
+    Vanished,
+}
+
+impl Episode {
+    /// When it ended, or was last seen.
+    pub(super) fn until(&self) -> At {
+        self.latest.at
+    }
+
+    /// The records that retention deleted unread, or that a reset skipped.
+    pub(super) fn lost(&self) -> u128 {
+        self.expired.max(self.skipped(SkipCause::Retention)) + self.skipped(SkipCause::Reset)
+    }
+
+    pub(super) fn skipped(&self, by: SkipCause) -> u128 {
+        let records = |event: &Arc<GroupEvent>| match event.what {
+            GroupEventKind::Skipped { cause, records, .. } if cause == by => u128::from(records),
+            _ => 0,
+        };
+        self.skips.iter().map(records).sum()
+    }
+
+    /// The reset of a group that had no worse trouble.
+    pub(super) fn mere_reset(&self) -> Option<&GroupEvent> {
+        let first = self.skips.first().filter(|_| self.worst.0 > Severity::Critical)?;
+        is_reset(first).then_some(first)
+    }
+
+    /// Whether a reset came just before its end. The warning of a skip lasts a while.
+    pub(super) fn ended_by_reset(&self, started: Wall) -> bool {
+        let since = started.at(self.until().minus(SKIP_SHOWN + PAGES_AFTER));
+        self.mere_reset().is_none() && self.skips.last().is_some_and(|last| is_reset(last) && last.wall >= since)
+    }
+
+    /// Whether it lost records, would have paged, or still might.
+    pub(super) fn is_serious(&self) -> bool {
+        let is_cut_off = self.latest.severity == Severity::Critical;
+        self.lost() > 0 || (!self.is_usual && (self.critical >= PAGES_AFTER || is_cut_off))
+    }
+
+    /// The worst comes first.
+    pub(super) fn rank(&self) -> Reverse<([bool; 3], Duration, Duration)> {
+        Reverse((
+            [self.lost() > 0, self.is_serious(), self.end.is_none()],
+            self.critical,
+            self.until().since(self.began),
+        ))
+    }
+
+    /// The moment that explains it, if lagtop has watched any.
+    pub(super) fn typical(&self) -> Option<&Moment> {
+        self.trouble.typical()
+    }
+
+    fn judge(&mut self, span: VerdictSpan) {
+        if self.latest.severity == Severity::Critical && self.end.is_none() {
+            self.critical += span.at.since(self.latest.at);
+        }
+        self.is_usual = false;
+        self.worst = self.worst.min((span.severity, span.verdict));
+        if self.worst.0 == self.latest.severity.min(span.severity) {
+            self.turned = span.at;
+        }
+        self.latest = span;
+        self.end = span.ends_incident().then_some(End::Recovered);
+    }
+
+    fn watch(&mut self, moment: &Moment, started: Wall) {
+        let group = &moment.group;
+        self.trouble.sample(moment);
+        if let Some(age) = group.time_lag.at_least() {
+            let (first, highest) = self.ages.unwrap_or((age, age));
+            self.ages = Some((first, highest.max(age)));
+        }
+        self.expired = self.expired.max(group.totals.lost);
+        let known = self.skips.last().map(|event| event.wall);
+        // A skip is seen a little after the commit that made it.
+        let since = started.at(self.began.minus(PAGES_AFTER));
+        let news = group.rebalances.side.iter().take_while(|event| event.wall >= since && Some(event.wall) > known);
+        let skips: Vec<_> = news.filter(|event| matches!(event.what, GroupEventKind::Skipped { .. })).collect();
+        self.skips.extend(skips.into_iter().rev().cloned());
+        if let Some(rise) = &group.lag_rise
+            && self
+                .rise
+                .as_ref()
+                .is_none_or(|known| rise.records >= known.records || rise.began < known.began.plus(known.lasted))
+            && (rise.cause != RiseCause::Deficit || self.rise.as_ref().is_none_or(|known| known.cause == rise.cause))
+        {
+            self.rise = Some(rise.clone());
+        }
+        self.last = Some(moment.clone());
+    }
+}
+
+fn is_reset(event: &GroupEvent) -> bool {
+    matches!(event.what, GroupEventKind::Skipped { cause: SkipCause::Reset, .. })
+}
+
+/// How many episodes were serious, and how many were not.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(super) struct Count {
+    pub serious: usize,
+    pub lesser: usize,
+}
+
+pub(super) struct Episodes {
+    /// The wall clock at time 0.
+    started: Wall,
+    /// The newest. It is open, or may reopen.
+    current: Option<Episode>,
+    /// The worst of the others, the worst first.
+    settled: Vec<Episode>,
+    /// Those that were not kept.
+    dropped: Count,
+}
+
+impl Episodes {
+    pub(super) fn new(started: Wall) -> Self {
+        Self { started, current: None, settled: Vec::new(), dropped: Count::default() }
+    }
+
+    /// Takes in incidents that were not watched. They replace what is known of their time.
+    pub(super) fn recall(&mut self, incidents: &[Incident]) {
+        let Some(first) = incidents.first() else { return };
+        self.retain(|episode| episode.until() < first.began);
+        for incident in incidents {
+            incident.verdicts.iter().for_each(|span| _ = self.judge(*span, incident.or_earlier));
+        }
+    }
+
+    pub(super) fn look(&mut self, moment: &Moment) {
+        let (judgement, started) = (&moment.group.judgement, self.started);
+        let span = VerdictSpan { at: moment.at, verdict: judgement.verdict, severity: judgement.severity };
+        let is_ok = judgement.verdict == Verdict::Ok && !moment.group.is_dormant();
+        if let Some(episode) = self.judge(span, moment.group.incident().is_some_and(|open| open.or_earlier)) {
+            episode.watch(moment, started);
+        } else if let Some(age) = moment.group.time_lag.at_least().filter(|_| is_ok) {
+            self.tolerate(age);
+        }
+    }
+
+    /// Takes in an age that was judged OK. If an earlier stop began at a lower one, the limit has been raised since.
+    fn tolerate(&mut self, age: Duration) {
+        let stops = self.settled.iter_mut().chain(&mut self.current).filter(|it| it.worst.1 == Verdict::Stopped);
+        for stop in stops {
+            stop.is_usual |=
+                stop.ages.is_some_and(|(first, highest)| first < age && highest <= age.mul_f64(PEAK_SPREAD));
+        }
+    }
+
+    /// Ends the open episode of a group that is gone.
+    pub(super) fn vanish(&mut self) {
+        self.current.iter_mut().for_each(|episode| _ = episode.end.get_or_insert(End::Vanished));
+    }
+
+    /// Ends the review, which begins at `from`.
+    pub(super) fn finish(&mut self, from: At) {
+        self.shelve();
+        self.retain(|episode| episode.until() >= from);
+    }
+
+    /// The worst first. Complete after [`Self::finish`].
+    pub(super) fn list(&self) -> &[Episode] {
+        &self.settled
+    }
+
+    pub(super) fn worst(&self) -> Option<&Episode> {
+        self.settled.first()
+    }
+
+    pub(super) fn count(&self) -> Count {
+        self.settled.iter().fold(self.dropped, Count::with)
+    }
+
+    /// Returns the episode that the verdict belongs to.
+    fn judge(&mut self, span: VerdictSpan, or_earlier: bool) -> Option<&mut Episode> {
+        let is_trouble = span.severity <= Severity::Warn;
+        let continues = |episode: &Episode| {
+            episode.end.is_none() || (is_trouble && span.at.since(episode.until()) <= REOPENS_WITHIN)
+        };
+        if !self.current.as_ref().is_some_and(continues) {
+            if !is_trouble {
+                return None;
+            }
+            if let Some(kept) = self.shelve() {
+                kept.trouble.settle();
+            }
+        }
+        let episode = self.current.get_or_insert_with(|| Episode {
+            began: span.at,
+            or_earlier,
+            end: None,
+            worst: (span.severity, span.verdict),
+            turned: span.at,
+            latest: span,
+            critical: Duration::ZERO,
+            ages: None,
+            is_usual: false,
+            expired: 0,
+            skips: Vec::new(),
+            rise: None,
+            trouble: Trouble::default(),
+            last: None,
+        });
+        episode.judge(span);
+        Some(episode)
+    }
+
+    /// Moves the newest episode to the others. Returns it if it is among the worst.
+    fn shelve(&mut self) -> Option<&mut Episode> {
+        let episode = self.current.take()?;
+        self.settled.sort_by_cached_key(Episode::rank);
+        let place = self.settled.partition_point(|other| other.rank() <= episode.rank());
+        self.settled.insert(place, episode);
+        self.dropped = self.settled.drain(self.settled.len().min(MAX_LISTED)..).fold(self.dropped, |n, it| n.with(&it));
+        self.settled.get_mut(place)
+    }
+
+    fn retain(&mut self, keeps: impl Fn(&Episode) -> bool) {
+        self.current.take_if(|episode| !keeps(episode));
+        self.settled.retain(keeps);
+    }
+}
+
+impl Count {
+    fn with(self, episode: &Episode) -> Self {
+        let serious = usize::from(episode.is_serious());
+        Self { serious: self.serious + serious, lesser: self.lesser + 1 - serious }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const OK: (Severity, Verdict) = (Severity::Ok, Verdict::Ok);
+    const LATE: (Severity, Verdict) = (Severity::Warn, Verdict::Lagging);
+    const STOPPED: (Severity, Verdict) = (Severity::Critical, Verdict::Stopped);
+    const DRAINS: (Severity, Verdict) = (Severity::Note, Verdict::CatchingUp);
+
+    /// The verdicts by minute.
+    fn episodes(verdicts: impl IntoIterator<Item = (i64, (Severity, Verdict))>) -> Episodes {
+        let mut episodes = Episodes::new(Wall(0));
+        for (minute, (severity, verdict)) in verdicts {
+            episodes.judge(VerdictSpan { at: At(minute * 60_000), verdict, severity }, false);
+        }
+        episodes.finish(At(0));
+        episodes
+    }
+
+    fn minutes(episodes: &Episodes) -> Vec<(i64, i64)> {
+        episodes.list().iter().map(|it| (it.began.0 / 60_000, it.until().0 / 60_000)).collect()
+    }
+
+    #[test]
+    fn an_episode_lasts_until_the_group_has_caught_up_for_five_minutes() {
+        let all = episodes([(1, STOPPED), (9, DRAINS), (20, OK), (24, LATE), (30, OK), (31, OK), (36, LATE), (90, OK)]);
+        assert_eq!((minutes(&all), all.count()), (vec![(1, 30), (36, 90)], Count { serious: 1, lesser: 1 }));
+    }
+
+    #[test]
+    fn a_short_stop_is_only_serious_if_its_end_was_not_seen() {
+        let serious = |last| episodes([(1, STOPPED), (2, last)]).count().serious;
+        assert_eq!([OK, STOPPED].map(serious), [0, 1]);
+    }
+
+    #[test]
+    fn a_stop_is_excused_only_by_a_limit_that_was_raised_to_cover_it() {
+        let serious = |ages: (u64, u64), tolerated| {
+            let mut all = episodes([(1, STOPPED), (60, OK)]);
+            all.settled[0].ages = Some((Duration::from_mins(ages.0), Duration::from_mins(ages.1)));
+            all.tolerate(Duration::from_mins(tolerated));
+            all.count().serious
+        };
+        assert_eq!([serious((1, 60), 55), serious((1, 60), 30), serious((50, 60), 49)], [0, 1, 1]);
+    }
+
+    #[test]
+    fn the_worst_are_kept_and_all_are_counted() {
+        let all = episodes((0..100).flat_map(|n| [(200 * n, STOPPED), (200 * n + 100 - n, OK)]));
+        assert_eq!((all.list().len(), all.count()), (MAX_LISTED, Count { serious: 99, lesser: 1 }));
+        assert_eq!(minutes(&all)[..2], [(0, 100), (200, 299)]);
+    }
+}

@@ -1,0 +1,99 @@
+//! The rebalances of a group in a review: counted in a sentence, and listed with their causes and costs.
+
+use super::Incident;
+use super::episode::Episode;
+use super::story::Story;
+use crate::health::rebalances::{CauseKind, DepartureCause, Rebalance};
+use crate::model::At;
+use crate::model::figures::{and_more, capital, plural};
+use crate::report::document::{Part, Table, Title};
+use crate::wording::{cause, cost, rebalance};
+
+const MAX_LISTED: usize = 5;
+
+/// Those that began between two times, oldest first.
+fn between<'a>(incident: &Incident, story: &'a Story, from: At, to: At) -> Vec<&'a Rebalance> {
+    let time = incident.wall(from)..=incident.wall(to);
+    story.rebalances().into_iter().filter(|rebalance| time.contains(&rebalance.began)).collect()
+}
+
+pub(super) fn causes(incident: &Incident, story: &Story, rebalance: &Rebalance) -> String {
+    cause::fitted(&story.typical().group, &rebalance.causes, &rebalance.beside, usize::MAX, &incident.look)
+}
+
+/// Counts those of an episode, if it had any.
+pub(super) fn sentence(incident: &Incident, story: &Story, episode: &Episode) -> Option<String> {
+    let least = if story.last.group.rebalances.lower_bound { "At least " } else { "" };
+    match between(incident, story, incident.lead_up(episode), episode.until()).as_slice() {
+        [] => None,
+        [only] => Some(format!("One rebalance: {}", causes(incident, story, only))),
+        all => Some(format!("{least}{} rebalances: {}", all.len(), kinds(all))),
+    }
+}
+
+/// The rebalances from the start of the worst episode on, and earlier ones if there is room.
+pub(super) fn folded(incident: &Incident, story: &Story) -> Part {
+    let (group, look, now) = (&story.last.group, &incident.look, incident.wall(incident.last.now));
+    let all = between(incident, story, incident.from, incident.last.now);
+    let known = format!("{}.", capital(&rebalance::since(&group.rebalances, Some(now), &look.zone)));
+    if all.is_empty() {
+        return Part::Text(format!("No rebalances. {known}"));
+    }
+    let began = story.episodes.worst().map_or(now, |episode| incident.wall(incident.lead_up(episode)));
+    let first = all.partition_point(|rebalance| rebalance.began < began).min(all.len().saturating_sub(MAX_LISTED));
+    let row = |rebalance: &&Rebalance| {
+        vec![
+            look.zone.time(rebalance.began, Some(now)).into(),
+            rebalance::took(rebalance.took, look).into(),
+            rebalance::epochs(rebalance.from, rebalance.to, look).into(),
+            rebalance::moved(rebalance).into(),
+            causes(incident, story, rebalance).into(),
+            cost::notes(rebalance).join("; ").into(),
+        ]
+    };
+    let head = vec![
+        Title::Text("TIME".to_owned()),
+        Title::Figures("TOOK".to_owned()),
+        Title::Figures(rebalance::epochs_title(&group.kind).to_owned()),
+        Title::Figures("MOVED".to_owned()),
+        Title::Text("WHY".to_owned()),
+        Title::Text("COST".to_owned()),
+    ];
+    let table = Table { head, rows: all[first..].iter().take(MAX_LISTED).map(row).collect() };
+    let part = if all.len() > MAX_LISTED { format!("{MAX_LISTED} of ") } else { String::new() };
+    Part::Folded(part + &plural(all.len(), "rebalance"), vec![Part::Text(known), Part::Table(table)])
+}
+
+/// How often each kind of cause began a rebalance, the most frequent first.
+fn kinds(rebalances: &[&Rebalance]) -> String {
+    let mut kinds: Vec<(usize, &str)> = Vec::new();
+    for kind in rebalances.iter().filter_map(|rebalance| rebalance.causes.first()).map(|cause| kind(&cause.kind)) {
+        match kinds.iter_mut().find(|(_, known)| *known == kind) {
+            Some((count, _)) => *count += 1,
+            None => kinds.push((1, kind)),
+        }
+    }
+    kinds.sort_by_key(|(count, _)| std::cmp::Reverse(*count));
+    let more = and_more(kinds.len().saturating_sub(4));
+    let kinds: Vec<String> = kinds.iter().take(4).map(|(count, kind)| format!("{count} {kind}")).collect();
+    kinds.join(", ") + &more
+}
+
+fn kind(cause: &CauseKind) -> &'static str {
+    match cause {
+        CauseKind::Joined { .. } => "because members joined",
+        CauseKind::Left { why, .. } => match why.verdict {
+            DepartureCause::Left => "because members left",
+            DepartureCause::Crashed => "after crashes",
+            DepartureCause::SlowPoll => "after slow polls",
+            DepartureCause::CrashedOrSlowPoll => "after crashes or slow polls",
+            DepartureCause::CannotTell => "because members left for an unknown reason",
+        },
+        CauseKind::StaticAway(_) | CauseKind::StaticBack(_) | CauseKind::StaticExpired(_) => "around static members",
+        CauseKind::Subscription { .. } => "after changed subscriptions",
+        CauseKind::Metadata { .. } | CauseKind::Partitions { .. } => "after metadata changes",
+        CauseKind::Assignor { .. } => "after a change of the assignor",
+        CauseKind::SecondRound => "second rounds",
+        CauseKind::Untold => "without a known cause",
+    }
+}

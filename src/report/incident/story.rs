@@ -1,0 +1,151 @@
+//! What happened to one group, gathered from one view after the other.
+
+use std::cmp::Reverse;
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::chart;
+use super::curve::Curve;
+use super::episode::Episodes;
+use crate::health::Severity;
+use crate::health::rebalances::Rebalance;
+use crate::model::{At, Name, Wall};
+use crate::monitor::Monitor;
+use crate::monitor::view::GroupView;
+use crate::playback::Span;
+
+/// While owners change, the view has no output rate. Then the chart shows how far commits moved within this time.
+const COMMIT_RATE_SPAN: Duration = Duration::from_secs(20);
+
+pub(super) struct Story {
+    pub id: Name,
+    pub lag: Curve,
+    /// Records written and committed per second, times [`chart::RATE_SCALE`].
+    pub input: Curve,
+    pub output: Curve,
+    pub episodes: Episodes,
+    /// The end of the last [`COMMIT_RATE_SPAN`], and the commit rate within it.
+    commit_rate: (Moment, Option<f64>),
+    /// Its verdicts, oldest first.
+    pub spans: Vec<Span>,
+    /// Since when its past is known from before the first view.
+    lived_since: Option<At>,
+    /// When that became known, and the verdicts of its incidents until then.
+    past: Option<(At, Vec<Span>)>,
+    pub first: Moment,
+    pub last: Moment,
+}
+
+/// A group at a time.
+#[derive(Clone)]
+pub(super) struct Moment {
+    pub at: At,
+    pub group: Arc<GroupView>,
+}
+
+impl Moment {
+    /// Records committed per second; `None` if a commit is stale or moved back, or if the partitions changed.
+    fn commit_rate_since(&self, earlier: &Self) -> Option<f64> {
+        let pairs = earlier.group.partitions.iter().zip(&self.group.partitions);
+        let steps = pairs.filter(|(before, _)| before.commit.is_some()).map(|(before, now)| {
+            let is_same = (&before.topic, before.partition) == (&now.topic, now.partition);
+            before.raw().and(now.raw()).filter(|_| is_same)?;
+            now.commit?.checked_sub(before.commit?).filter(|step| *step >= 0).map(|step| step as f64)
+        });
+        let records = steps.reduce(|sum, step| Some(sum? + step?))??;
+        let skipped = self.group.skipped.checked_sub(earlier.group.skipped)?;
+        Some((records - skipped as f64).max(0.0) / self.at.since(earlier.at).as_secs_f64())
+    }
+
+    /// How much it shows of what was wrong. During a rebalance, there is no assignment to show.
+    pub(super) fn weight(&self) -> (bool, Reverse<Severity>, Option<u128>) {
+        (self.group.metrics.is_some(), Reverse(self.group.judgement.severity), self.group.totals.behind())
+    }
+}
+
+impl Story {
+    pub(super) fn new(at: At, group: &Arc<GroupView>, started: Wall) -> Self {
+        let moment = Moment { at, group: Arc::clone(group) };
+        let mut episodes = Episodes::new(started);
+        episodes.recall(group.incidents());
+        Self {
+            id: group.id.clone(),
+            lag: Curve::default(),
+            input: Curve::default(),
+            output: Curve::default(),
+            episodes,
+            commit_rate: (moment.clone(), None),
+            spans: Vec::new(),
+            lived_since: None,
+            past: None,
+            first: moment.clone(),
+            last: moment,
+        }
+    }
+
+    pub(super) fn look(&mut self, monitor: &Monitor, at: At, group: &Arc<GroupView>) {
+        let scaled = |per_second: f64| (per_second.max(0.0) * chart::RATE_SCALE as f64).round() as i64;
+        self.last = Moment { at, group: Arc::clone(group) };
+        // At first, the members are not known yet.
+        if self.first.group.described_at.is_none() {
+            self.first = self.last.clone();
+        }
+        if group.lived_since != self.lived_since {
+            self.lived_since = group.lived_since;
+            self.lag.begin_with(monitor.lags(&self.id));
+            let flows = monitor.flows(&self.id);
+            self.input.begin_with(flows.iter().map(|(at, flow)| (*at, scaled(flow.input))));
+            self.output.begin_with(flows.iter().map(|(at, flow)| (*at, scaled(flow.output))));
+            if self.past.is_none() {
+                let verdicts = group.incidents().iter().flat_map(|incident| &incident.verdicts);
+                let spans = verdicts.map(|it| Span { at: it.at, verdict: it.verdict, severity: it.severity });
+                self.past = Some((at, spans.collect()));
+                self.episodes.recall(group.incidents());
+            }
+        }
+        let lag = group.totals.behind().map(|lag| u64::try_from(lag).unwrap_or(u64::MAX));
+        self.lag.push(at, lag);
+        self.input.push(at, group.rates.written.map(|rate| scaled(rate.per_second).unsigned_abs()));
+        if at.since(self.commit_rate.0.at) >= COMMIT_RATE_SPAN {
+            self.commit_rate = (self.last.clone(), self.last.commit_rate_since(&self.commit_rate.0));
+        }
+        let output = group.rates.consumed.map(|rate| rate.per_second).or(self.commit_rate.1);
+        self.output.push(at, output.map(|rate| scaled(rate).unsigned_abs()));
+        self.episodes.look(&self.last);
+    }
+
+    /// Takes the verdicts that were seen. What the past has shown counts more than what was seen before it was known.
+    pub(super) fn judge(&mut self, seen: &[Span]) {
+        let (known_at, past) = self.past.take().filter(|(_, past)| !past.is_empty()).unzip();
+        let past = past.unwrap_or_default();
+        let earlier = seen.partition_point(|span| Some(span.at) < past.first().map(|first| first.at));
+        let later = seen.partition_point(|span| Some(span.at) <= known_at);
+        self.spans = [&seen[..earlier], &past, &seen[later..]].concat();
+    }
+
+    /// When the first thing is known that happened at `from` or later.
+    pub(super) fn begins(&self, from: At, started: Wall) -> Option<At> {
+        let rebalances = self.last.group.rebalances.list.iter().map(|rebalance| started.when(rebalance.began));
+        let verdicts = self.spans.iter().map(|span| span.at.max(from));
+        let all = self.lag.points.iter().map(|(at, _)| *at).chain(rebalances).chain(verdicts);
+        all.filter(|at| *at >= from).min()
+    }
+
+    /// The moment that explains its worst episode, or else the last one.
+    pub(super) fn typical(&self) -> &Moment {
+        self.episodes.worst().and_then(|episode| episode.typical()).unwrap_or(&self.last)
+    }
+
+    /// Its latest rebalances and those of its worst episode, oldest first. A view only has the latest.
+    pub(super) fn rebalances(&self) -> Vec<&Rebalance> {
+        let ending = self.episodes.worst().and_then(|episode| episode.last.as_ref());
+        let mut all: Vec<&Rebalance> = Vec::new();
+        for moment in [&self.last].into_iter().chain(ending).chain([self.typical()]) {
+            let oldest = all.last().map(|rebalance| rebalance.began);
+            let list = moment.group.rebalances.list.iter().map(|rebalance| &**rebalance);
+            all.extend(list.filter(|rebalance| oldest.is_none_or(|oldest| rebalance.began < oldest)));
+        }
+        all.reverse();
+        all
+    }
+}
