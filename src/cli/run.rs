@@ -16,6 +16,7 @@ use crate::report::progress;
 /// Runs the command that was typed.
 pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
     super::signals::survive_file_size_limit()?;
+    super::signals::stay_mortal()?;
     let settings = &Settings::of(&mut args);
     for warning in &settings.provenance.warnings {
         say(warning);

@@ -133,6 +133,7 @@ pub(super) fn watch<T>(
 
 /// Completes at the first Ctrl-C.
 pub(super) async fn interrupted() {
+    super::signals::handles_interrupt();
     if let Err(error) = tokio::signal::ctrl_c().await {
         tracing::warn!("Ctrl-C ends the program without a report: {error}");
         std::future::pending::<()>().await;

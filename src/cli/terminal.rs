@@ -47,6 +47,7 @@ pub(super) fn finish(
     options: tui::Options,
 ) -> anyhow::Result<ExitCode> {
     let replay = options.replay;
+    super::signals::handles_shutdown();
     let exit = runtime.block_on(tui::run(source, deck, monitor.packing(), options));
     runtime.shutdown_timeout(Duration::from_secs(1));
     let (exit, view) = exit?;

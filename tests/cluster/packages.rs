@@ -1,11 +1,13 @@
-//! The packages that `.ci/release` builds, each unpacked in a root that has nothing else.
+//! The packages that `.ci/release` builds, and the files of its image, each in a root that has nothing else.
 
 use std::fs;
 use std::path::Path;
-use std::process::Command;
+use std::process::{Command, Stdio};
+
+use rustix::process::{Pid, Signal, kill_process};
 
 use crate::connecting::secured;
-use crate::support::{group, run};
+use crate::support::{DEADLINE, Running, group, run, wait_until};
 
 #[test]
 #[ignore = "needs the packages of .ci/release, and root for chroot"]
@@ -45,5 +47,41 @@ fn the_static_binary_runs_the_demo_and_reads_a_tls_broker_by_name() {
             "--coordinator-log=require",
         ]);
         assert!(report["complete"] == true && group(&report, "secured.g")["lag"] == 0, "{report:#}");
+    }
+}
+
+#[test]
+#[ignore = "needs the image's files from .ci/release, and root for namespaces"]
+fn the_image_runs_as_process_1_without_a_home_on_a_read_only_file_system() {
+    // The test's authority stands in for the public ones.
+    let script = "mount --bind \"$0\" \"$0\" && mount -o remount,bind,ro \"$0\" \
+        && mount --bind \"$1\" \"$0/etc/ssl/certs/ca-certificates.crt\" && root=$0 && shift \
+        && exec env -i \"$(command -v chroot)\" --userspec 65532:65532 \"$root\" /usr/bin/lagtop \"$@\"";
+    let contained = |args: &[&str]| {
+        let mut command = Command::new("unshare");
+        command.args(["--mount", "--pid", "--kill-child", "sh", "-c", script]);
+        command.arg(concat!(env!("CARGO_TARGET_TMPDIR"), "/../image")).arg(secured().authority()).args(args);
+        command
+    };
+    let bootstrap = secured().bootstrap_of("SSL");
+    let ran = run(&mut contained(&["snapshot", "--format=json", "-b", &bootstrap, "-Xsecurity.protocol=ssl"]));
+    assert!(ran.code == Some(0) && ran.json()["complete"] == true, "{ran:?}");
+
+    // The exporter ends by itself. The other command has no handler, and waits for its input.
+    let exporter = ["exporter", "--demo", "--listen=127.0.0.1:0"];
+    for (args, code) in [(&exporter[..], 0), (&["plan", "--input", "-"], 143)] {
+        let mut running = Running::start(contained(args).stdin(Stdio::piped()));
+        let children = format!("/proc/{0}/task/{0}/children", running.id());
+        let pid = wait_until("process 1 to catch SIGTERM", DEADLINE, || {
+            let pid: i32 = fs::read_to_string(&children).unwrap().trim().parse().map_err(|_| "no child")?;
+            let status = fs::read_to_string(format!("/proc/{pid}/status")).unwrap();
+            let field = |name| status.lines().find_map(|line| line.strip_prefix(name)).unwrap().trim();
+            let catches = u64::from_str_radix(field("SigCgt:"), 16).unwrap() & (1 << (Signal::TERM.as_raw() - 1)) != 0;
+            let has_started = code != 0 || field("Threads:").parse::<u32>().unwrap() > 3;
+            (field("Name:") == "lagtop" && catches && has_started).then_some(pid).ok_or("it starts")
+        });
+        kill_process(Pid::from_raw(pid).unwrap(), Signal::TERM).unwrap();
+        let status = wait_until("it to end", DEADLINE, || running.try_wait().unwrap().ok_or("it runs"));
+        assert_eq!(status.code(), Some(code), "{args:?}");
     }
 }
