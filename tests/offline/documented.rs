@@ -50,6 +50,20 @@ fn the_examples_match_the_schema_until_they_are_spoiled() {
 }
 
 #[test]
+fn the_sample_of_a_snapshot_has_the_figures_that_its_command_prints() {
+    fn assert_within(part: &Value, whole: &Value) {
+        match part {
+            Value::Object(fields) => fields.iter().for_each(|(name, field)| assert_within(field, &whole[name])),
+            Value::Array(items) => items.iter().enumerate().for_each(|(place, it)| assert_within(it, &whole[place])),
+            _ => assert_eq!(part, whole),
+        }
+    }
+    let printed = output("snapshot --demo --scenario skew@end -g billing --format json");
+    let printed: Value = serde_json::from_str(&printed).unwrap();
+    assert_within(&example(include_str!("../../docs/snapshot-json.md"))["groups"], &printed["groups"]);
+}
+
+#[test]
 fn the_page_of_the_metrics_is_up_to_date() {
     const UPDATE: &str = "UPDATE_DOCS=1 cargo test --test offline the_page_of_the_metrics";
     let text = output(

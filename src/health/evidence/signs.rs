@@ -1,4 +1,32 @@
 //! The values that the tracker returns for a partition.
+//!
+//! # Terms
+//!
+//! docs/health-rules.md has them in short.
+//!
+//! - **age, time lag**: the time since the log end passed the commit. It is a lower bound (`≥`) if the record is older
+//!   than the history or was written in an outage. Without a commit, records count from when lagtop first saw the
+//!   partition, or from the log start if it has no owner. Lag ÷ write rate is no age: "behind by about 9m".
+//! - **patience**: when a commit is overdue: six pauses, between 1 and 5 min, and at least two. It is 5 min while no
+//!   rhythm is known, 15 s more before the first commit, and 11 min after the first commit of a standalone consumer. It
+//!   also covers a long batch, and two of the longest in this backlog up to 11 min, and starts over for the first new
+//!   owner.
+//! - **long batch**: what waited after the last commit, at the member's throughput: for Java, kafka-python and unknown
+//!   clients at most 500 records and 5 min, for kafkajs one partition's records and 11 min.
+//! - **passed over**: the owner has read records that arrived after the partition stopped, from two fetches. A
+//!   rebalance starts that count over, but only for 11 min. This holds until the commit moves.
+//! - **rates**: measured per member from commit to commit, so the sawtooth of the lag is not in them. The window is
+//!   about 30 s, and up to 3 min with a steady backlog. It starts over after a pause, an outage, a rewind, a leap or a
+//!   new assignment, and covers whole periods of recurring bursts.
+//! - **trend**: input − throughput, if that exceeds its error. It serves forecasts. A fall ends when the lag has not
+//!   fallen in 90 s, a commit takes longer than those that showed it, or the owner gets more partitions. A group has
+//!   the trend of the member that is worst off.
+//! - **capacity**: the throughput in the latest window that the member spent on a backlog. It expires after 30 min, or
+//!   when the member exceeds it. A member that keeps up, or may wait on purpose, has only a lower bound. Commits of
+//!   Java's KIP-848 client may be a batch ahead, so lagtop takes their median pace.
+//! - **drain range**: the drain time at both ends of the trend's error: at least 5 %, and 40 % for a capacity that is
+//!   not measured now. The time is withheld beyond 50 %, if the trend contradicts it, and while a partition without a
+//!   commit waits its turn.
 
 use std::time::Duration;
 

@@ -35,7 +35,7 @@ declare! {
         "older than `--time-lag`, and there are too few commits to show whether it drains";
     WATCHED_SHORTLY = "watched_shortly", "UNKNOWN",
         "records wait and their age is not known yet, or they are only old because of an outage. Also a group that \
-         never had members, until the patience is over: only commits show whether its consumer lives";
+         never had members, until a commit is overdue: only commits show whether its consumer lives";
 }
 
 /// A shorter time counts as a single sample.
