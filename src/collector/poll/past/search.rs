@@ -135,7 +135,7 @@ impl Search {
         let mut above = TimedRecord { offset: self.end, time: self.now };
         for (asked, record) in &self.found {
             match record {
-                Some(record) if record.offset == commit => return None,
+                Some(record) if record.offset == commit => return self.ahead(record.time),
                 Some(record) if record.offset < commit => below = Some(*record),
                 _ if *asked < high => (high, above) = (*asked, record.unwrap_or(TimedRecord { time: *asked, ..above })),
                 _ => {}
@@ -146,7 +146,7 @@ impl Search {
         let low = below.time;
         let (younger, older) = (self.now.since(high), self.now.since(low));
         if older <= younger + CLOSE.max(younger / SHARE) {
-            return None;
+            return self.ahead(high);
         }
         let [younger, older] = [younger, older].map(|age| age.as_secs_f64() + EVEN);
         let age = Duration::from_secs_f64(((younger * older).sqrt() - EVEN).max(0.0));
@@ -156,6 +156,14 @@ impl Search {
         let beside = if guess.since(low) > margin * 3 / 2 { guess.minus(margin) } else { guess.plus(margin) };
         let beside = (round < GUESSES).then_some(beside);
         beside.into_iter().chain([self.now.minus(age)]).find(|time| *time > low && *time < high)
+    }
+
+    /// A time after that of a commit's record, unless one is known. The group reads on, and between samples that are more than
+    /// a quarter of their age apart, its age would only be a lower bound.
+    fn ahead(&self, written: Wall) -> Option<Wall> {
+        let age = self.now.since(written);
+        let is_covered = self.found.range(written.plus(age / 10)..=written.plus(age / 5)).next().is_some();
+        (!is_covered && age > AGES[0] && age <= AGES[AGES.len() - 1]).then(|| written.plus(age / 6))
     }
 
     /// The record with the newest timestamp, if so many follow it that timestamps may be out of order. Old brokers
@@ -287,11 +295,13 @@ mod tests {
     }
 
     #[test]
-    fn a_steady_log_takes_two_guesses() {
+    fn a_steady_log_takes_two_guesses_and_a_look_ahead() {
         let log = Log((0..36_000).rev().map(|tenth| 100 * tenth).collect());
         for commit in [1000, 20_000, 30_001, 35_000] {
             let (search, rounds) = log.search(&[commit, commit + 1]);
-            assert!(rounds <= GUESSES && search.found.len() <= AGES.len() + GUESSES, "{commit}: {search:?}");
+            assert!(rounds <= GUESSES + 1 && search.found.len() <= AGES.len() + GUESSES + 1, "{commit}: {search:?}");
+            let (younger, older) = passed(&search, commit + (36_000 - commit) / 11);
+            assert!(older - younger <= older / 4, "the age stays known while the group reads on: {younger} to {older}");
         }
     }
 
