@@ -227,7 +227,7 @@ fn group_signs(group: &GroupView, quiet: &[usize], at: JudgedAt) -> GroupSigns {
         largest,
         owned,
         rebalancing,
-        storm: group.rebalances.frequency.storm.map(|count| (count, group.storm.window)),
+        storm: group.storm_count().map(|count| (count, group.storm.window)),
         undecodable,
         problems: group.problems.len(),
         hidden: group.hidden,

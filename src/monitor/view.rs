@@ -10,6 +10,7 @@ use super::plan::{Basis, LazyPlan};
 use crate::assign::Assignor;
 use crate::assign::metrics::Metrics;
 use crate::health::member_name::NameParts;
+use crate::health::rebalances::FIVE_MINUTES;
 use crate::health::rebalances::{GroupEvent, MemberIdentity, Storm};
 use crate::health::{Direction, Drain, Incident, Judgement, LagTotals, Reason, Severity, Thresholds, TimeLag, Verdict};
 use crate::metadata::changes::Observation;
@@ -282,6 +283,14 @@ impl GroupView {
     /// The short name of a current or former member.
     pub(crate) fn name_of(&self, who: &MemberIdentity) -> Name {
         NameParts::of(who).name_among(self.members.iter().map(MemberView::name_parts))
+    }
+
+    /// All rebalances in the time of its storm, also the second rounds and deployments that do not make one.
+    pub(crate) fn storm_count(&self) -> Option<usize> {
+        let frequency = &self.rebalances.frequency;
+        frequency
+            .storm
+            .map(|count| if self.storm.window == FIVE_MINUTES { count.max(frequency.per_5min) } else { count })
     }
 
     /// Whether it is a job whose members come and go by design.

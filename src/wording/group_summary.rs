@@ -176,7 +176,7 @@ fn idle(group: &GroupView) -> Option<String> {
 /// The main thing about a group. The verdict itself is already in the title above.
 fn what(group: &GroupView, fresh: bool, look: &Look) -> String {
     let verdict = group.judgement.verdict;
-    let storm = group.rebalances.frequency.storm;
+    let storm = group.storm_count();
     let storm = storm.map(|count| format!("{} in {}", plural(count, "rebalance"), duration(group.storm.window)));
     let reason = reason(group, look);
     let reason = match (storm, reason) {
@@ -315,7 +315,9 @@ pub(crate) fn partition(group: &GroupView, finding: &Finding, look: &Look) -> Op
 
 /// That a member receives more than it can read, if the plan for the same members overloads none.
 fn uneven_load(group: &GroupView, look: &Look) -> Option<String> {
-    group.plan().filter(|plan| plan.question.members == 0 && !group.is_plan_requested())?;
+    // Advice waits for as much data, and would point elsewhere until then.
+    let is_settled = group.judgement.completeness >= 1.0;
+    group.plan().filter(|plan| is_settled && plan.question.members == 0 && !group.is_plan_requested())?;
     let ((member, now), (_, planned)) = (group.loads().highest()?, group.planned_loads()?.highest()?);
     let name = look.name(&member::label_at(group, Some(member))?, PART);
     (now.ratio > 1.0 && planned.ratio < 1.0)

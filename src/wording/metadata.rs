@@ -1,6 +1,6 @@
 //! The last metadata change of a group, in one sentence.
 
-use crate::health::rebalances::CauseKind;
+use crate::health::rebalances::{Cause, CauseKind};
 use crate::look::Look;
 use crate::metadata::changes::{Change, TopicChange};
 use crate::model::{Name, Wall};
@@ -30,7 +30,15 @@ pub(crate) fn last_change(group: &GroupView, now: Option<Wall>, look: &Look) -> 
         }
         other => format!("{} changed{when} ({other})", look.name(&other.subject(), PART)),
     };
-    let has_rejoined = group.rebalances.list.first().is_some_and(|last| Some(last.ended) >= change.wall);
+    // Clients may see a change before lagtop does.
+    let is_this = |cause: &Cause| match (&cause.kind, &change.what) {
+        (CauseKind::Partitions { topic, from, to }, Noticed::Metadata(Change::Topic { topic: grown, change })) => {
+            topic == grown && *change == TopicChange::Partitions { from: *from, to: *to }
+        }
+        _ => false,
+    };
+    let last = group.rebalances.list.first();
+    let has_rejoined = last.is_some_and(|last| Some(last.ended) >= change.wall || last.causes.iter().any(is_this));
     let effect = match outcome.consequence {
         Consequence::Bumped { .. } => REBALANCED,
         Consequence::Rejoins if has_rejoined => REBALANCED,
@@ -41,4 +49,29 @@ pub(crate) fn last_change(group: &GroupView, now: Option<Wall>, look: &Look) -> 
         Consequence::Undone | Consequence::None => "which was undone before this group rebalanced",
     };
     Some(format!("{what}, {effect}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::look::Charset;
+    use crate::look::theme::Theme;
+    use crate::model::Zone;
+    use crate::monitor::{Monitor, Preferences};
+    use crate::recording::Stream;
+
+    #[test]
+    fn who_starts_after_a_change_learns_it_from_the_rebalance() {
+        let file = std::fs::File::open(concat!(env!("CARGO_MANIFEST_DIR"), "/assets/incident.lagtop")).unwrap();
+        let (mut stream, mut monitor) = (Stream::open(file).unwrap(), Monitor::new(Preferences::default()));
+        while let Some(frame) = stream.next_frame().unwrap() {
+            monitor.fold(frame);
+        }
+        let watched = monitor.view().group(&"billing".into()).cloned().unwrap();
+        let late = GroupView { metadata: GroupView::default().metadata, ..(*watched).clone() };
+        let look = Look { theme: Theme::mono(), charset: Charset::Unicode, zone: Zone::default() };
+        let told = last_change(&late, None, &look).unwrap();
+        assert!(told.starts_with("payments grew from 6 to 8 partitions at ") && told.ends_with(REBALANCED), "{told}");
+        assert_eq!(late.metadata_news(), Some(0));
+    }
 }

@@ -84,12 +84,10 @@ pub(crate) fn per_hour(group: &GroupView, look: &Look) -> String {
     format!("{}{}", at_least(known.lower_bound, look), known.frequency.per_hour)
 }
 
-/// Such as `STORM 9/5m`, with the figure of [`counts`] unless `--storm` has another time.
+/// Such as `STORM 9/5m`.
 pub(crate) fn storm(group: &GroupView, look: &Look) -> Option<String> {
-    let (known, window) = (&group.rebalances, group.storm.window);
-    let count = known.frequency.storm?;
-    let count = if window.as_secs() == 300 { known.frequency.per_5min.max(count) } else { count };
-    Some(format!("STORM {}{count}/{}", at_least(known.lower_bound, look), duration(window)))
+    let bound = at_least(group.rebalances.lower_bound, look);
+    Some(format!("STORM {bound}{}/{}", group.storm_count()?, duration(group.storm.window)))
 }
 
 /// How far back the group's history goes, and where it comes from.

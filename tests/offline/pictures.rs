@@ -36,3 +36,9 @@ fn the_first_picture_shows_idle_members_a_storm_and_a_hash_change() {
         assert!(shown.contains(&word), "{word}: {shown:?}");
     }
 }
+
+#[test]
+fn a_grown_topic_is_told_with_the_rebalance_that_came_before_lagtop_noticed_it() {
+    let shown = words(include_str!("../../assets/incident-dark.svg")).join(" ");
+    assert!(shown.contains("payments grew from partitions") && shown.contains("and rebalanced this group"), "{shown}");
+}

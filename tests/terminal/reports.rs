@@ -15,6 +15,14 @@ fn the_table_fits_a_terminal_and_keeps_its_columns_in_a_pipe() {
 }
 
 #[test]
+fn advice_leaves_the_table_on_a_small_terminal() {
+    let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/production/real-names.lagtop");
+    let mut terminal = Terminal::start(&["snapshot", recording], (80, 24), &[]);
+    let text = terminal.shows("For all advice in full");
+    assert!(terminal.ended() == 0 && text.contains("STALLED      prod.payments.ledger-reconciler"), "{text}");
+}
+
+#[test]
 fn a_slow_command_shows_progress_and_erases_it() {
     // It accepts connections and never answers.
     let silent = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");

@@ -11,7 +11,7 @@ use std::time::Duration;
 use super::rebalance::Rebalance;
 use crate::model::Wall;
 
-const FIVE_MINUTES: Duration = Duration::from_secs(300);
+pub(crate) const FIVE_MINUTES: Duration = Duration::from_secs(300);
 pub(super) const HOUR: Duration = Duration::from_secs(3600);
 /// The number of slots in the strip. Each is a minute long, and the last one is the newest.
 pub const SLOTS: usize = 60;

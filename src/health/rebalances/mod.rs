@@ -38,6 +38,7 @@ mod tests;
 
 pub use cause::{Cause, CauseKind, Certainty, DepartureCause, DepartureEvidence};
 pub use cost::{COMPARED, Compared, Cost, HourlyCost, Pace};
+pub(crate) use frequency::FIVE_MINUTES;
 pub use frequency::{Frequency, SLOTS, Storm};
 pub use group::ReadAt;
 pub use history::{Asked, History, Reach, Summary};

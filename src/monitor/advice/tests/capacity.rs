@@ -56,6 +56,16 @@ fn a_scale_out_is_tried_awaited_and_judged() {
 }
 
 #[test]
+fn a_group_that_cannot_apply_the_plan_is_told_that_its_load_is_uneven() {
+    let mut scene = overloaded();
+    let is_told = [Drain::Never, Drain::In(seconds(120))].map(|drain| {
+        scene.context.balanced_drain = drain;
+        scene.advice()[0].text().contains("The load is uneven")
+    });
+    assert_eq!(is_told, [false, true]);
+}
+
+#[test]
 fn a_deployment_is_blamed_until_its_members_have_been_faster_or_were_rolled_back() {
     let mut scene = overloaded();
     let deployed = change((2, 2), 2, 2000.0, Some(1000.0));
