@@ -324,8 +324,8 @@ mod tests {
     fn a_stop_is_excused_only_by_a_limit_that_was_raised_to_cover_it() {
         let serious = |ages: (u64, u64), tolerated| {
             let mut all = episodes([(1, STOPPED), (60, OK)]);
-            all.settled[0].ages = Some((Duration::from_mins(ages.0), Duration::from_mins(ages.1)));
-            all.tolerate(Duration::from_mins(tolerated));
+            all.settled[0].ages = Some((Duration::from_secs(ages.0), Duration::from_secs(ages.1)));
+            all.tolerate(Duration::from_secs(tolerated));
             all.count().serious
         };
         assert_eq!([serious((1, 60), 55), serious((1, 60), 30), serious((50, 60), 49)], [0, 1, 1]);
