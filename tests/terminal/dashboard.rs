@@ -16,7 +16,7 @@ fn groups_appear_keys_work_and_q_restores() {
     terminal.wait("only billing", |text| !text.contains("checkout") && text.contains("billing"));
     terminal.press("\r");
     terminal.shows("│ lag-bal");
-    terminal.shows("largest lag");
+    terminal.shows("highest load");
     terminal.press("\t\r");
     terminal.shows("owner now");
     terminal.press("qq\x1b");

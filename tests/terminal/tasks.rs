@@ -29,7 +29,7 @@ const TASKS: [Task; 29] = [
     task("which offsets does it have", &["Enter", "Tab"], &["COMMIT", "END"]),
     task("who is idle", &[], &["1 idle"]),
     task("members now and then", &["Enter"], &["NOW range", "lag-balanced"]),
-    task("two more members", &["Enter", "+", "+"], &["What if: lag-balanced, 2 more members"]),
+    task("two more members", &["Enter", "+", "+"], &["What if: range, 2 more members"]),
     task("another assignor", &["Enter", "a"], &["What if:"]),
     task("rebalances and their causes", &["e"], &["WHY", "joined"]),
     task("metadata changes", &["m"], &["Changes"]),
