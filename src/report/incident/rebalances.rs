@@ -9,7 +9,8 @@ use crate::model::figures::{and_more, capital, plural};
 use crate::report::document::{Part, Table, Title};
 use crate::wording::{cause, cost, rebalance};
 
-const MAX_LISTED: usize = 5;
+/// The most that are listed beside other groups, and in the review of a single one.
+const MAX_LISTED: (usize, usize) = (5, 12);
 
 /// Those that began between two times, oldest first.
 fn between<'a>(incident: &Incident, story: &'a Story, from: At, to: At) -> Vec<&'a Rebalance> {
@@ -39,8 +40,9 @@ pub(super) fn folded(incident: &Incident, story: &Story) -> Part {
     if all.is_empty() {
         return Part::Text(format!("No rebalances. {known}"));
     }
+    let most = if incident.stories.len() > 1 { MAX_LISTED.0 } else { MAX_LISTED.1 };
     let began = story.episodes.worst().map_or(now, |episode| incident.wall(incident.lead_up(episode)));
-    let first = all.partition_point(|rebalance| rebalance.began < began).min(all.len().saturating_sub(MAX_LISTED));
+    let first = all.partition_point(|rebalance| rebalance.began < began).min(all.len().saturating_sub(most));
     let row = |rebalance: &&Rebalance| {
         vec![
             look.zone.time(rebalance.began, Some(now)).into(),
@@ -59,8 +61,8 @@ pub(super) fn folded(incident: &Incident, story: &Story) -> Part {
         Title::Text("WHY".to_owned()),
         Title::Text("COST".to_owned()),
     ];
-    let table = Table { head, rows: all[first..].iter().take(MAX_LISTED).map(row).collect() };
-    let part = if all.len() > MAX_LISTED { format!("{MAX_LISTED} of ") } else { String::new() };
+    let table = Table { head, rows: all[first..].iter().take(most).map(row).collect() };
+    let part = if all.len() > most { format!("{most} of ") } else { String::new() };
     Part::Folded(part + &plural(all.len(), "rebalance"), vec![Part::Text(known), Part::Table(table)])
 }
 
