@@ -33,7 +33,7 @@ fn a_group_now_beside_then_on_a_real_cluster() {
 
     terminal.press("\r");
     let text = terminal.wait("its members", |text| {
-        text.contains("Esc back") && text.contains("NOW") && text.contains("No plan until the rates")
+        text.contains("Esc back") && text.contains("NOW") && text.contains("largest lag 500")
     });
     assert!(text.contains("2 of 8 members") || text.contains("8 members, only 6"), "{text}");
     assert!(text.lines().any(|line| line.contains("d.pay-0 ") && line.contains(" 500 ")), "{text}");
