@@ -20,9 +20,8 @@ pub(super) async fn search(client: &dyn ClusterClient, leader: i32, mut logs: Se
     let first = logs.iter().map(|(log, search)| (log.clone(), search.first())).collect();
     ask(client, leader, &mut logs, first).await?;
     let mut is_down = false;
-    for round in 0..ROUNDS {
-        let next: BTreeMap<Log, Vec<Timed>> =
-            logs.iter().map(|(log, search)| (log.clone(), search.next(round))).collect();
+    for _ in 0..ROUNDS {
+        let next: BTreeMap<Log, Vec<Timed>> = logs.iter().map(|(log, search)| (log.clone(), search.next())).collect();
         // If the leader goes down meanwhile, the ages of the commits stay less exact.
         let is_over = (is_down || began.elapsed() > SEARCH_TIMEOUT) && logs.values().all(Search::is_answered);
         if is_over || next.values().all(Vec::is_empty) {

@@ -11,10 +11,9 @@ const fn minutes(count: u64) -> Duration {
     Duration::from_secs(60 * count)
 }
 
-/// How many times in a row the age of a commit is narrowed down, at most. The first rounds look just before and just after
-/// where a steady producer would have put its record. The others halve what is left.
-pub(super) const ROUNDS: usize = GUESSES + 6;
-const GUESSES: usize = 2;
+/// How many times in a row the age of a commit is narrowed down, at most. Guessing the time would take fewer, but the samples
+/// that halving leaves also date the earlier and the later commits.
+pub(super) const ROUNDS: usize = 6;
 /// How long ago each log's end is asked for.
 const AGES: [Duration; 5] = [minutes(1), minutes(2), minutes(5), minutes(15), minutes(60)];
 /// The same for a log whose readers may keep up. Their records wait for one or two default commit intervals.
@@ -106,7 +105,7 @@ impl Search {
 
     /// What to ask for next, to find out when the records at the commits were written. Nothing is left if that is known
     /// well enough.
-    pub(super) fn next(&self, round: usize) -> Vec<Timed> {
+    pub(super) fn next(&self) -> Vec<Timed> {
         if !self.is_answered() {
             return self.unanswered().chain((!self.knows_newest).then_some(Timed::Newest)).collect();
         }
@@ -116,54 +115,31 @@ impl Search {
         if self.flaw().is_some() || self.just_before.is_some() {
             return Vec::new();
         }
-        let mut times: Vec<Wall> = self.commits.iter().filter_map(|commit| self.narrow(*commit, round)).collect();
+        let mut times: Vec<Wall> = self.commits.iter().filter_map(|commit| self.halve(*commit)).collect();
         times.sort_unstable();
-        // Groups that are about equally far behind share a guess.
-        times
-            .dedup_by(|later, kept| later == kept || (round < GUESSES && later.since(*kept) < self.margin(*later) / 2));
+        times.dedup();
         times.into_iter().map(Timed::Since).collect()
     }
 
-    /// How far beside a guess to look. An answer on each side is then close enough.
-    fn margin(&self, guess: Wall) -> Duration {
-        CLOSE.max(self.now.since(guess) / SHARE).mul_f64(0.4)
-    }
-
     /// A time between the last at which the log had not passed `commit` and the first at which it had.
-    fn narrow(&self, commit: i64, round: usize) -> Option<Wall> {
-        let (mut below, mut high) = (None, self.now);
-        let mut above = TimedRecord { offset: self.end, time: self.now };
+    fn halve(&self, commit: i64) -> Option<Wall> {
+        let (mut low, mut high) = (None, self.now);
         for (asked, record) in &self.found {
             match record {
-                Some(record) if record.offset == commit => return self.ahead(record.time),
-                Some(record) if record.offset < commit => below = Some(*record),
-                _ if *asked < high => (high, above) = (*asked, record.unwrap_or(TimedRecord { time: *asked, ..above })),
-                _ => {}
+                Some(record) if record.offset == commit => return None,
+                Some(record) if record.offset < commit => low = low.max(Some(record.time)),
+                _ => high = high.min(*asked),
             }
         }
         // If there is no such time, the record is older than the search reaches.
-        let below = below.filter(|it| it.time < high && self.now.since(it.time) <= AGES[AGES.len() - 1])?;
-        let low = below.time;
+        let low = low.filter(|low| *low < high && self.now.since(*low) <= AGES[AGES.len() - 1])?;
         let (younger, older) = (self.now.since(high), self.now.since(low));
         if older <= younger + CLOSE.max(younger / SHARE) {
-            return self.ahead(high);
+            return None;
         }
         let [younger, older] = [younger, older].map(|age| age.as_secs_f64() + EVEN);
         let age = Duration::from_secs_f64(((younger * older).sqrt() - EVEN).max(0.0));
-        let part = commit.abs_diff(below.offset) as f64 / above.offset.abs_diff(below.offset).max(1) as f64;
-        let guess = low.plus(above.time.since(low).mul_f64(part.min(1.0)));
-        let margin = self.margin(guess);
-        let beside = if guess.since(low) > margin * 3 / 2 { guess.minus(margin) } else { guess.plus(margin) };
-        let beside = (round < GUESSES).then_some(beside);
-        beside.into_iter().chain([self.now.minus(age)]).find(|time| *time > low && *time < high)
-    }
-
-    /// A time after that of a commit's record, unless one is known. The group reads on, and between samples that are more than
-    /// a quarter of their age apart, its age would only be a lower bound.
-    fn ahead(&self, written: Wall) -> Option<Wall> {
-        let age = self.now.since(written);
-        let is_covered = self.found.range(written.plus(age / 10)..=written.plus(age / 5)).next().is_some();
-        (!is_covered && age > AGES[0] && age <= AGES[AGES.len() - 1]).then(|| written.plus(age / 6))
+        Some(self.now.minus(age)).filter(|time| *time > low && *time < high)
     }
 
     /// The record with the newest timestamp, if so many follow it that timestamps may be out of order. Old brokers
@@ -259,7 +235,7 @@ mod tests {
             search.first().into_iter().for_each(|timed| search.take(timed, self.find(timed)));
             let mut rounds = 0;
             while rounds < ROUNDS {
-                let next = search.next(rounds);
+                let next = search.next();
                 if next.is_empty() {
                     break;
                 }
@@ -295,24 +271,13 @@ mod tests {
     }
 
     #[test]
-    fn a_steady_log_takes_two_guesses_and_a_look_ahead() {
-        let log = Log((0..36_000).rev().map(|tenth| 100 * tenth).collect());
-        for commit in [1000, 20_000, 30_001, 35_000] {
-            let (search, rounds) = log.search(&[commit, commit + 1]);
-            assert!(rounds <= GUESSES + 1 && search.found.len() <= AGES.len() + GUESSES + 1, "{commit}: {search:?}");
-            let (younger, older) = passed(&search, commit + (36_000 - commit) / 11);
-            assert!(older - younger <= older / 4, "the age stays known while the group reads on: {younger} to {older}");
-        }
-    }
-
-    #[test]
     fn one_answer_shows_that_no_reader_keeps_up() {
         let log = Log((0..100).rev().map(|second| 1000 * second).collect());
         let questions = [80, 95].map(|commit| {
             let mut search = Search::new(NOW, (0, 100), vec![10, commit], true).only_just_before(NOW);
             let [first] = search.first()[..] else { panic!("{search:?}") };
             search.take(first, log.find(first));
-            1 + search.next(0).len()
+            1 + search.next().len()
         });
         assert_eq!(questions, [1, 4]);
     }
@@ -341,9 +306,9 @@ mod tests {
         let mut search = Search::new(NOW, (0, 3_600), vec![3_000], true);
         let hour = Timed::Since(NOW.minus(minutes(60)));
         search.first().into_iter().filter(|timed| *timed != hour).for_each(|timed| search.take(timed, log.find(timed)));
-        assert_eq!((search.is_answered(), search.next(0)), (false, vec![hour]));
+        assert_eq!((search.is_answered(), search.next()), (false, vec![hour]));
         search.take(hour, log.find(hour));
-        assert!(search.is_answered() && !search.next(0).contains(&hour));
+        assert!(search.is_answered() && !search.next().contains(&hour));
     }
 
     #[test]
@@ -355,9 +320,9 @@ mod tests {
             let record = if timed == Timed::Newest { Some(log.record(0)) } else { log.find(timed) };
             search.take(timed, record);
         }
-        let [asked] = search.next(0)[..] else { panic!("{search:?}") };
+        let [asked] = search.next()[..] else { panic!("{search:?}") };
         search.take(asked, log.find(asked));
-        assert_eq!((search.flaw(), search.next(0)), (None, vec![]));
+        assert_eq!((search.flaw(), search.next()), (None, vec![]));
     }
 
     #[test]
