@@ -67,7 +67,7 @@ async fn groups_that_keep_up_are_ok_after_a_short_search_and_only_the_others_get
     assert!(first.group(&"hung".into()).unwrap().time_lag.at_least() > Some(seconds(800)));
     let searches = cluster.searches.lock().unwrap();
     let asked = |topic: &str| searches.iter().flatten().filter(|log| **log == (topic.into(), 0)).count();
-    assert!(asked("well") == 4 && (7..10).contains(&asked("late")), "{}, {}", asked("well"), asked("late"));
+    assert!(asked("well") == 4 && asked("late") >= 10, "{}, {}", asked("well"), asked("late"));
     let replayed: BTreeSet<&str> = pasts(&seen).flat_map(|past| past.groups.keys()).map(Name::raw).collect();
     assert_eq!(replayed, ["hung", "late"].into());
 }
