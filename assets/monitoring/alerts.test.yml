@@ -1,5 +1,6 @@
 # promtool test rules alerts.test.yml
 rule_files: [alerts.yml]
+evaluation_interval: 15s
 tests:
   - name: a critical group fires although its cause changes, and resolves; its name cannot run a command
     interval: 1m
@@ -96,7 +97,7 @@ tests:
       - eval_time: 1m
         alertname: KafkaSharedCause
         exp_alerts:
-          - exp_labels: { bootstrap: b, severity: critical }
+          - exp_labels: { bootstrap: b, severity: critical, shared_cause: no_leader }
             exp_annotations:
               summary: "Consumer groups have a shared cause: no_leader, broker 2 (2 groups)"
               command: lagtop -b 'b'
@@ -252,3 +253,118 @@ tests:
             exp_annotations:
               summary: Prometheus cannot scrape lagtop, so no group alert can fire
               command: systemctl status lagtop-exporter
+
+  - name: a rolling restart of the brokers fires nothing
+    interval: 15s
+    input_series:
+      - { series: 'lagtop_info{bootstrap="b"}', values: 1x80 }
+      - { series: 'lagtop_shared_cause_groups{cause="broker_down",subject="broker 1"}', values: 0x15 stale }
+      - { series: 'lagtop_shared_cause_groups{cause="broker_down",subject="broker 2"}', values: _x18 0x15 stale }
+      - { series: 'lagtop_shared_cause_groups{cause="broker_down",subject="broker 3"}', values: _x36 0x15 stale }
+    promql_expr_test:
+      - { eval_time: 20m, expr: 'last_over_time(ALERTS{alertname=~"Kafka.*"}[20m])', exp_samples: [] }
+
+  - name: a shared cause keeps the labels that its groups are routed by, and a second kind pages, too
+    interval: 15s
+    input_series:
+      - { series: 'lagtop_info{bootstrap="b",namespace="kafka"}', values: 1x80 }
+      - { series: 'lagtop_group_severity{group="a",severity="critical",namespace="kafka"}', values: 1x80 }
+      - { series: 'lagtop_group_cause_info{group="a",shared_cause="leader",namespace="kafka"}', values: 1x80 }
+      - { series: 'lagtop_group_severity{group="b",severity="critical",namespace="kafka"}', values: _x40 1x40 }
+      - { series: 'lagtop_group_cause_info{group="b",shared_cause="host",namespace="kafka"}', values: _x40 1x40 }
+    promql_expr_test:
+      - expr: &shared count(ALERTS{alertname="KafkaSharedCause",alertstate="firing",namespace="kafka"})
+        eval_time: 5m
+        exp_samples: [{ labels: "{}", value: 1 }]
+      - { expr: *shared, eval_time: 12m, exp_samples: [{ labels: "{}", value: 2 }] }
+
+  - name: one scrape with a shared cause neither pages nor folds
+    interval: 15s
+    input_series:
+      - { series: 'lagtop_info{bootstrap="b"}', values: 1x80 }
+      - { series: 'lagtop_group_severity{group="a",severity="critical"}', values: 1x80 }
+      - { series: 'lagtop_group_cause_info{group="a",rule="silent"}', values: 1x19 stale 1x60 }
+      - { series: 'lagtop_group_cause_info{group="a",rule="silent",shared_cause="leader"}', values: _x20 1 stale }
+    promql_expr_test:
+      - eval_time: 20m
+        expr: last_over_time(ALERTS{alertname=~"KafkaSharedCause|.*Folded",alertstate="firing"}[20m])
+        exp_samples: []
+
+  # The shared outage is over after 5 min. At 8 min, one group stops again by itself, and at 9 min the other one shares a cause.
+  - name: the next outage pages, with or without a shared cause
+    interval: 15s
+    input_series:
+      - { series: 'lagtop_info{bootstrap="b"}', values: 1x80 }
+      - { series: 'lagtop_group_severity{group="own",severity="critical"}', values: 1x19 stale _x11 1x48 }
+      - { series: 'lagtop_group_severity{group="own",severity="ok"}', values: _x20 1x11 stale }
+      - { series: 'lagtop_group_cause_info{group="own",shared_cause="leader"}', values: 1x19 stale }
+      - { series: 'lagtop_group_cause_info{group="own",rule="stuck"}', values: _x32 1x48 }
+      - { series: 'lagtop_group_severity{group="a",severity="critical"}', values: 1x19 stale _x15 1x44 }
+      - { series: 'lagtop_group_severity{group="a",severity="ok"}', values: _x20 1x15 stale }
+      - { series: 'lagtop_group_cause_info{group="a",shared_cause="leader"}', values: 1x19 stale _x15 1x44 }
+    alert_rule_test:
+      - eval_time: 7m
+        alertname: KafkaConsumerGroupFolded
+        exp_alerts: [exp_labels: { group: a, severity: none }, exp_labels: { group: own, severity: none }]
+      - { eval_time: 8m, alertname: KafkaConsumerGroupFolded, exp_alerts: [exp_labels: { group: a, severity: none }] }
+      - { eval_time: 8m, alertname: KafkaSharedCause, exp_alerts: [] }
+      - eval_time: 10m
+        alertname: KafkaSharedCause
+        exp_alerts:
+          - exp_labels: { bootstrap: b, severity: critical, shared_cause: leader }
+            exp_annotations: { summary: Consumer groups have a shared cause, command: lagtop -b 'b' }
+
+  - name: a group that stays critical after the shared cause has ended pages for itself
+    interval: 15s
+    input_series:
+      - { series: 'lagtop_info{bootstrap="b"}', values: 1x80 }
+      - { series: 'lagtop_group_severity{group="a",severity="critical"}', values: 1x80 }
+      - { series: 'lagtop_group_cause_info{group="a",shared_cause="leader"}', values: 1x19 stale }
+      - { series: 'lagtop_group_cause_info{group="a",rule="stuck"}', values: _x20 1x60 }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: KafkaConsumerGroupFolded, exp_alerts: [exp_labels: { group: a, severity: none }] }
+      - { eval_time: 11m, alertname: KafkaConsumerGroupFolded, exp_alerts: [] }
+
+  - name: the pod that was replaced does not page for a group that recovers under the new one
+    interval: 15s
+    input_series:
+      - { series: 'lagtop_info{instance="old",bootstrap="b"}', values: 1x20 stale }
+      - { series: 'lagtop_group_severity{instance="old",group="g",severity="critical"}', values: _x18 1x2 stale }
+      - { series: 'lagtop_info{instance="new",bootstrap="b"}', values: _x21 1x40 }
+      - { series: 'lagtop_group_severity{instance="new",group="g",severity="ok"}', values: _x22 1x40 }
+    alert_rule_test:
+      - { eval_time: 8m, alertname: KafkaConsumerGroupCritical, exp_alerts: [] }
+
+  - name: a dormant group pages for nothing, also after it was deleted
+    interval: 1m
+    input_series:
+      - { series: 'lagtop_info{bootstrap="b"}', values: 1x30 }
+      - { series: 'lagtop_group_lost_records{group="console"}', values: 0x3 500x5 stale }
+      - { series: 'lagtop_group_dormant{group="console"}', values: 1x9 stale }
+    promql_expr_test:
+      - { eval_time: 30m, expr: 'last_over_time(ALERTS{alertname=~"Kafka.*"}[30m])', exp_samples: [] }
+
+  - name: a critical group that vanishes has not recovered, and a state file that cannot be written is a warning
+    interval: 1m
+    input_series:
+      - { series: 'lagtop_info{bootstrap="b"}', values: 1x30 }
+      - { series: 'lagtop_group_severity{group="g",severity="critical"}', values: 1x9 stale }
+      - { series: 'lagtop_group_vanished{group="g"}', values: _x10 1x20 }
+      - { series: lagtop_state_saved, values: 1x5 0x25 }
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: KafkaConsumerGroupVanished
+        exp_alerts:
+          - exp_labels: { bootstrap: b, group: g, severity: critical }
+            exp_annotations:
+              summary: >-
+                Consumer group g vanished while it was critical: its offsets expired, or it was deleted.
+                Its consumers will start at their auto.offset.reset
+              command: lagtop -b 'b'
+      - eval_time: 25m
+        alertname: LagtopStateNotSaved
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: lagtop cannot write its state file, so a restart would forget open incidents
+              command: journalctl --unit lagtop-exporter

@@ -13,7 +13,7 @@ groups:
         expr: >-
           topk by (job, instance) (1, last_over_time(lagtop_info{bootstrap!=""}[10m]))
 
-      # A group that is missing from a complete scrape was deleted.
+      # A group that is missing from a complete scrape was deleted. If another pod has taken over the cluster, its word counts.
       - record: lagtop:group_severity
         expr: >-
           lagtop_group_severity{severity=~"warn|critical"}
@@ -25,6 +25,7 @@ groups:
             last_over_time(lagtop_group_severity{severity=~"warn|critical"}[2m])
             unless ignoring (severity) lagtop_group_severity
             unless on (job, instance) (lagtop_info unless on (job, instance) lagtop_complete == 0)
+            unless on (job, instance) ((lagtop:info unless on (job, instance) lagtop_info) and on (job, bootstrap) lagtop_info)
           )
 
       - record: lagtop:group_cause
@@ -32,40 +33,65 @@ groups:
           lagtop_group_cause_info
           or (last_over_time(lagtop_group_cause_info[7m]) unless on (job, instance, group) lagtop_group_cause_info)
 
-      # The critical groups that have a shared cause.
+      # The critical groups that have a shared cause. A group keeps it through a lost scrape. Once the cause has paged, the
+      # group also keeps it for six minutes after its end, to catch up. A group that has recovered in between does not.
       - record: lagtop:group_shared_cause
         expr: >-
           lagtop:group_severity{severity="critical"}
-          and on (job, instance, group) last_over_time(lagtop_group_cause_info{shared_cause!=""}[2m])
+          * on (job, instance, group) group_left (shared_cause) lagtop_group_cause_info{shared_cause!=""}
+          or on (job, instance, group) (
+            lagtop:group_shared_cause
+            and on (job, instance, group) lagtop:group_severity{severity="critical"}
+            and on (job, instance, group) last_over_time(lagtop_group_cause_info{shared_cause!=""}[6m])
+            unless on (job, instance, group) (
+              lagtop_group_cause_info
+              unless on (job, instance, group) ALERTS{alertname="KafkaConsumerGroupFolded",alertstate="firing"}
+            )
+          )
 
+      # It stands for the alerts of its groups, so it keeps the labels that those are routed by. Each kind of cause pages.
       - alert: KafkaSharedCause
         expr: >-
-          count by (job, instance) (lagtop:group_shared_cause)
+          count without (group, severity) (lagtop:group_shared_cause)
           * on (job, instance) group_left (bootstrap) lagtop:info
         for: 1m
-        keep_firing_for: 6m
+        keep_firing_for: 2m
         labels:
           severity: critical
         annotations:
           summary: >-
             Consumer groups have a shared cause
-            {{- range printf "last_over_time(lagtop_shared_cause_groups{job=%q,instance=%q}[8m]) > 0" $labels.job $labels.instance | query -}}
+            {{- range printf "last_over_time(lagtop_shared_cause_groups{job=%q,instance=%q,cause=%q}[8m]) > 0" $labels.job $labels.instance $labels.shared_cause | query -}}
             : {{ .Labels.cause }}{{ with .Labels.subject }}, {{ . }}{{ end }} ({{ .Value }} groups){{ end }}
           command: lagtop -b '{{ $labels.bootstrap }}'
 
-      # It pages nobody. alertmanager.yml folds the group's own alerts into the one above while this one fires.
+      # It pages nobody. alertmanager.yml folds the group's own alerts into the one above while this one fires. It outlasts
+      # those after a recovery, but ends at once if the group is critical for a cause of its own.
       - alert: KafkaConsumerGroupFolded
-        expr: lagtop:group_shared_cause
+        expr: >-
+          max without (severity, shared_cause) (lagtop:group_shared_cause)
+          or (
+            max without (severity, shared_cause) (last_over_time(lagtop:group_shared_cause[6m]))
+            and on (job, instance, group) ALERTS{alertname="KafkaConsumerGroupFolded",alertstate="firing"}
+            unless on (job, instance, group) lagtop:group_severity{severity="critical"}
+          )
         for: 1m
-        keep_firing_for: 6m
         labels:
           severity: none
 
+      - record: lagtop:replicas_missing
+        expr: >-
+          max without (cause) (last_over_time(lagtop_shared_cause_groups{cause=~"broker_down|under_min_isr|no_leader|commits_fail"}[1m]))
+
+      # In a rolling restart, some broker is always down, but never the same one for long.
       - alert: KafkaReplicasMissing
         expr: >-
-          max by (job, instance) (last_over_time(lagtop_shared_cause_groups{cause=~"broker_down|under_min_isr|no_leader|commits_fail"}[1m]))
+          max without (subject) (
+            lagtop:replicas_missing and lagtop:replicas_missing offset 5m and lagtop:replicas_missing offset 9m
+          )
           * on (job, instance) group_left (bootstrap) lagtop:info
-        for: 10m
+        for: 1m
+        keep_firing_for: 10m
         labels:
           severity: warning
         annotations:
@@ -112,12 +138,16 @@ groups:
           summary: Members of {{ $labels.group }} keep crashing or polling too slowly
           command: *open
 
-      # Records are lost while the commit is before the log start, and skipped when it leaps.
+      # Records are lost while the commit is before the log start, and skipped when it leaps. Nobody waits for those of a
+      # dormant group.
       - alert: KafkaConsumerGroupLostRecords
         expr: >-
           (
-            sum without (cause) (increase(lagtop_group_skipped_records_total[10m])) >= 2
-            or max_over_time(lagtop_group_lost_records[10m]) >= 2
+            (
+              sum without (cause) (increase(lagtop_group_skipped_records_total[10m])) >= 2
+              or max_over_time(lagtop_group_lost_records[10m]) >= 2
+            )
+            unless last_over_time(lagtop_group_dormant[11m]) == 1
           )
           * on (job, instance) group_left (bootstrap) lagtop:info
         labels:
@@ -125,6 +155,20 @@ groups:
         annotations:
           summary: Consumer group {{ $labels.group }} has lost or skipped records
           command: *open
+
+      # The group's own alert resolves when its series end, although nothing has recovered.
+      - alert: KafkaConsumerGroupVanished
+        expr: >-
+          lagtop_group_vanished
+          * on (job, instance) group_left (bootstrap) lagtop:info
+        keep_firing_for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            Consumer group {{ $labels.group }} vanished while it was critical: its offsets expired, or it was deleted.
+            Its consumers will start at their auto.offset.reset
+          command: lagtop -b '{{ $labels.bootstrap }}'
 
       - alert: KafkaClusterChanged
         expr: >-
@@ -190,6 +234,16 @@ groups:
         annotations:
           summary: lagtop cannot read some groups or partitions
           command: *doctor
+
+      - alert: LagtopStateNotSaved
+        expr: >-
+          last_over_time(lagtop_state_saved[2m]) == 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: lagtop cannot write its state file, so a restart would forget open incidents
+          command: journalctl --unit lagtop-exporter
 
       - alert: LagtopExporterDown
         expr: >-
