@@ -57,12 +57,13 @@
 // | `source` | the sources of frames: a live collector, a recording | clock, frame, model, recording |
 // | `source::demo` | frames of a simulated cluster | assign, collector, frame, kafka, metadata, model, source |
 // | `monitor` | folds frames into a view (pure) | assign, frame, health, metadata, model |
+// | `state_file` | keeps what a monitor has learned across restarts | clock, health, model, monitor, text_file |
 // | `look` | themes, characters, text that fits | model, text_file |
 // | `wording` | the sentences of screens and reports (pure) | assign, health, look, metadata, model, monitor |
 // | `table` | the columns of screens and reports (pure) | health, look, model, monitor, wording |
-// | `tui` | screens | assign, clock, frame, health, journal, look, model, monitor, playback, recording, source, table, wording |
+// | `tui` | screens | assign, clock, frame, health, journal, look, model, monitor, playback, recording, source, state_file, table, wording |
 // | `report` | table, JSON, reviews | assign, frame, health, look, metadata, model, monitor, playback, source, table, wording |
-// | `alerting` | check, metrics, exporter, event stream | clock, frame, health, metadata, model, monitor, source |
+// | `alerting` | check, metrics, exporter, event stream | clock, frame, health, metadata, model, monitor, source, state_file |
 // | `cli` | the command line and the configuration file | all |
 //
 // tests/offline/arrows.rs compares this table with the `use crate::` lines. Pure modules have no clock, environment,
@@ -71,6 +72,12 @@
 // The simulator of tests/offline also drives private parts, and calls the library by its name.
 #[cfg(test)]
 extern crate self as lagtop;
+#[cfg(test)]
+#[path = "../tests/offline/diagnosis"]
+#[allow(dead_code, unused_imports)]
+mod diagnosis {
+    pub(crate) mod simulator;
+}
 
 mod alerting;
 pub mod assign;
@@ -102,6 +109,7 @@ pub mod recording;
 pub mod report;
 #[doc(hidden)]
 pub mod source;
+mod state_file;
 mod table;
 mod text_file;
 #[doc(hidden)]

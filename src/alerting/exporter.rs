@@ -95,6 +95,7 @@ impl Exporter {
                 reading,
                 counts: self.counters.groups.clone(),
                 collector_restarts: Some(watcher.collector_restarts()),
+                is_state_saved: watcher.is_state_saved(),
                 extras: self.extras,
             };
             let page = match scrape.render() {

@@ -18,11 +18,13 @@ pub(crate) struct Reading {
     pub view: View,
     /// Later than the view if no frame has arrived since.
     pub now: At,
+    /// The groups that vanished while they were critical.
+    pub vanished: Vec<Name>,
 }
 
 impl From<View> for Reading {
     fn from(view: View) -> Self {
-        Self { now: view.now, view }
+        Self { now: view.now, view, vanished: Vec::new() }
     }
 }
 

@@ -45,6 +45,7 @@ fn status_and_metrics(reading: Reading) -> (Status, String) {
     (
         status,
         Scrape {
+            is_state_saved: None,
             reading,
             has_all_topics: true,
             counts: BTreeMap::new(),
@@ -83,7 +84,7 @@ fn a_partial_sum_does_not_pass_for_a_whole_one() {
 
 #[test]
 fn a_silent_collector_is_no_data() {
-    let (status, text) = status_and_metrics(Reading { view: view(|_| {}), now: At(12_000) });
+    let (status, text) = status_and_metrics(Reading { view: view(|_| {}), now: At(12_000), vanished: Vec::new() });
     assert!(
         text.contains("lagtop_up 0\n") && text.contains("age_seconds 12\n") && !text.contains("records{"),
         "{text}"

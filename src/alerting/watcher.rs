@@ -6,9 +6,10 @@ use super::reading::Reading;
 use crate::clock::Clock;
 use crate::frame::Frame;
 use crate::model::Name;
-use crate::monitor::{Monitor, Preferences};
+use crate::monitor::Monitor;
 use crate::source::availability::{Availability, Change};
 use crate::source::{Input, Source};
+use crate::state_file::StateFile;
 
 /// The source has ended, and a new one would fail in the same way.
 #[derive(Debug, Error)]
@@ -18,15 +19,22 @@ pub(crate) struct SourceEnded(Name);
 pub(crate) struct Watcher {
     source: Source,
     monitor: Monitor,
+    state_file: StateFile,
     availability: Availability,
     since_last_view: Clock,
     collectors: u64,
 }
 
 impl Watcher {
-    pub(crate) fn new(source: Source, preferences: &Preferences) -> Self {
-        let monitor = Monitor::new(preferences.clone());
-        Self { source, monitor, availability: Availability::default(), since_last_view: Clock::start(), collectors: 0 }
+    pub(crate) fn new(source: Source, monitor: Monitor, state_file: StateFile) -> Self {
+        Self {
+            source,
+            monitor,
+            state_file,
+            availability: Availability::default(),
+            since_last_view: Clock::start(),
+            collectors: 0,
+        }
     }
 
     /// From now on, groups are packed.
@@ -49,13 +57,20 @@ impl Watcher {
             self.monitor.fold(frame);
             if is_shown {
                 self.since_last_view = Clock::start();
+                self.state_file.save_if_due(&self.monitor);
                 return Ok(change);
             }
         }
     }
 
     pub(crate) fn reading(&self) -> Reading {
-        Reading { view: self.monitor.view(), now: self.monitor.now().plus(self.since_last_view.elapsed()) }
+        let now = self.monitor.now().plus(self.since_last_view.elapsed());
+        Reading { view: self.monitor.view(), now, vanished: self.monitor.vanished() }
+    }
+
+    /// See [`StateFile::is_saved`].
+    pub(super) fn is_state_saved(&self) -> Option<bool> {
+        self.state_file.is_saved()
     }
 
     pub(super) fn collector_restarts(&self) -> u64 {
@@ -63,6 +78,7 @@ impl Watcher {
     }
 
     pub(crate) async fn end(self) {
+        self.state_file.close(&self.monitor);
         self.source.end().await;
     }
 }

@@ -59,6 +59,10 @@ pub struct Args {
     /// Use a profile of the configuration file: `-P prod` takes what [profile.prod] says [env: LAGTOP_PROFILE].
     #[arg(short = 'P', long, global = true, value_name = "NAME", help_heading = "Configuration")]
     pub profile: Option<String>,
+    /// Keep open incidents and learned limits in this file, so that a restart forgets nothing. One process writes it, and
+    /// others read it.
+    #[arg(long, global = true, value_name = "FILE", help_heading = "Configuration")]
+    pub(super) state: Option<PathBuf>,
     /// Where each setting comes from.
     #[arg(skip)]
     pub(super) provenance: Provenance,

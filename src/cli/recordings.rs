@@ -121,8 +121,10 @@ pub(super) fn readings_at(
     let is_selected = &selects(&selection, pseudonyms.as_deref());
     let last = moments.iter().copied().max().unwrap_or(ends);
     let progress = &|at| progress::of_recording(at, (begins, last));
-    let query = Query { tape: &tape, preferences: &settings.preferences, moments: &moments, is_selected, progress };
-    let Found { views, others } = query.run();
+    let (state_file, monitor) = settings.monitor(say)?;
+    let query = Query { tape: &tape, monitor: &monitor, moments: &moments, is_selected, progress };
+    let Found { views, others, last: monitor } = query.run();
+    state_file.close(&monitor);
     let reading = |(mut view, now): (View, At)| {
         if now.since(view.now) > MAX_VIEW_AGE {
             say(&format!("nothing was recorded at {}. This is from {}.", time(now), time(view.now)));
@@ -132,7 +134,8 @@ pub(super) fn readings_at(
             let near_miss = selection.near_miss(ids.map(Name::raw), view.now);
             Arc::make_mut(&mut view.problems).extend(near_miss);
         }
-        Reading { view, now }
+        let vanished = monitor.vanished().into_iter().filter(|group| now == last && is_selected(group));
+        Reading { view, now, vanished: vanished.collect() }
     };
     Ok((views.into_iter().zip(moments).map(reading).collect(), tape))
 }

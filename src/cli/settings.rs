@@ -12,14 +12,16 @@ use super::args::{
     Simulation, Watch,
 };
 use super::config::Provenance;
+use super::error::UsageError;
 use super::named;
 use crate::collector::glob;
 use crate::frame::order::{LogMode, PastMode};
 use crate::health::{Rule, Rules, Thresholds};
 use crate::model::Zone;
 use crate::model::pattern::split;
-use crate::monitor::Preferences;
+use crate::monitor::{Monitor, Preferences};
 use crate::report::Timeout;
+use crate::state_file::{StateFile, Warn};
 
 /// How long the first poll may take before the default of `--timeout` begins.
 const FIRST_POLL_TIMEOUT: Duration = Duration::from_secs(30);
@@ -39,12 +41,13 @@ pub(super) struct Settings {
     pub recording: Recording,
     pub anonymize: Anonymize,
     pub log: Log,
+    pub state: Option<PathBuf>,
     pub provenance: Provenance,
 }
 
 impl Settings {
     pub(super) fn of(args: &mut Args) -> Self {
-        let provenance = args.provenance.clone();
+        let (provenance, state) = (args.provenance.clone(), args.state.clone());
         let flags = CommonFlags::of(args);
         let (planning, judging) = (flags.watch.planning, flags.judging.cloned().unwrap_or_default());
         let default = Thresholds { lag: judging.lag, time_lag: judging.time_lag, ..judging.rules.default };
@@ -71,8 +74,17 @@ impl Settings {
             recording: flags.recording.cloned().unwrap_or_default(),
             anonymize: flags.anonymize.cloned().unwrap_or_default(),
             log: flags.log.cloned().unwrap_or_default(),
+            state,
             provenance,
         }
+    }
+
+    /// A new monitor, and the state file that it continues from if there is one. The caller closes that at the end.
+    pub(super) fn monitor(&self, warn: Warn) -> Result<(StateFile, Monitor), UsageError> {
+        let monitor = Monitor::new(self.preferences.clone());
+        let Some(path) = &self.state else { return Ok((StateFile::default(), monitor)) };
+        let selection = self.watch.selection()?;
+        Ok(StateFile::open(path, monitor, |group| selection.group(group.raw()), warn))
     }
 
     /// What a report's `--timeout` means.

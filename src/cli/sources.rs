@@ -7,6 +7,7 @@ use anyhow::Context;
 
 use super::connection::Connection;
 use super::error::UsageError;
+use super::logging::say;
 use super::settings::Settings;
 use super::signals;
 use crate::alerting::watcher::{SourceEnded, Watcher};
@@ -116,9 +117,10 @@ pub(super) fn watch<T>(
     task: impl AsyncFnOnce(&mut Watcher) -> anyhow::Result<T>,
 ) -> anyhow::Result<Option<T>> {
     let start = prepare(settings, Polling::every(settings.interval()))?;
+    let (state_file, monitor) = settings.monitor(say)?;
     block_on(async {
         let shutdown = signals::shutdown()?;
-        let mut watcher = Watcher::new(start(), &settings.preferences);
+        let mut watcher = Watcher::new(start(), monitor, state_file);
         let result = tokio::select! {
             result = task(&mut watcher) => result.map(Some),
             () = shutdown => Ok(None),

@@ -19,16 +19,22 @@ use crate::monitor::{Monitor, Preferences};
 use crate::playback::Deck;
 use crate::recording::Keep;
 use crate::source::Source;
+use crate::state_file::StateFile;
 use crate::{report, tui};
 
 /// The most memory for frames of the past, in bytes.
 const MAX_KEPT_BYTES: u64 = 64_000_000;
 
+/// Adds a warning to the dashboard's problems. Nothing else may write to the terminal while it is open.
+pub(super) fn warn_on_screen(text: &str) {
+    tracing::warn!("{text}");
+}
+
 /// Opens the dashboard on a source.
 pub(super) fn show(
     start: impl FnOnce() -> Source,
     deck: Deck,
-    monitor: Monitor,
+    monitor: (StateFile, Monitor),
     options: tui::Options,
 ) -> anyhow::Result<ExitCode> {
     let runtime = runtime()?;
@@ -43,12 +49,12 @@ pub(super) fn finish(
     runtime: tokio::runtime::Runtime,
     source: Source,
     deck: Deck,
-    monitor: Monitor,
+    (state_file, monitor): (StateFile, Monitor),
     options: tui::Options,
 ) -> anyhow::Result<ExitCode> {
     let replay = options.replay;
     super::signals::handles_shutdown();
-    let exit = runtime.block_on(tui::run(source, deck, monitor.packing(), options));
+    let exit = runtime.block_on(tui::run_saving(source, deck, monitor.packing(), state_file, options));
     runtime.shutdown_timeout(Duration::from_secs(1));
     let (exit, view) = exit?;
     if let tui::Exit::Again(arguments) = exit {

@@ -5,10 +5,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::evidence::{PartitionEvidence, Recovery};
-use super::tuning::COMPLETE;
+use super::learned::saved::{SavedGroup, SavedIncident};
+use super::tuning::{COMPLETE, PAGES_AFTER, PATIENCE, REOPENS_WITHIN};
 use super::verdict::{Position, Silence, Unresolved};
 use super::{Finding, Judgement, Reason, Severity, TimeLag, Verdict};
-use crate::model::{At, Name};
+use crate::model::{At, Name, Wall};
 
 /// The most incidents of a group, verdicts of an incident, and stuck offsets of an incident that are kept.
 const MAX_INCIDENTS: usize = 16;
@@ -103,9 +104,77 @@ pub(crate) struct Incidents {
     /// Oldest first.
     list: Option<Arc<Vec<Incident>>>,
     was_fine: bool,
+    backlog: BacklogFate,
+}
+
+/// What has become of the backlog of the latest incident.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+enum BacklogFate {
+    /// The group has caught up since, or there was no incident.
+    #[default]
+    Cleared,
+    Open,
+    /// It has begun to drain.
+    Draining,
+    /// The consumers then stopped again, as a job does whose runs are cut off. The next drain proves nothing.
+    Relapsed,
 }
 
 impl Incidents {
+    /// Continues the incident that a state file has. `started` is the wall clock at the stream's time 0.
+    pub(crate) fn resume(saved: &SavedGroup, started: Wall) -> Option<Self> {
+        let SavedIncident { began, or_earlier, worst, latest: (severity, verdict), since, relapsed } = saved.incident?;
+        let began = started.when(began);
+        let troubled = saved.partitions.iter().filter_map(|partition| {
+            let (severity, verdict) = partition.trouble?;
+            Some(OpenPartition {
+                topic: partition.topic.clone(),
+                partition: partition.partition,
+                commit: partition.commit,
+                verdict,
+                severity,
+                since: began,
+                is_stuck: verdict == Verdict::Stalled,
+            })
+        });
+        let mut partitions: Vec<OpenPartition> = troubled.collect();
+        partitions.sort_by(|a, b| (&a.topic, a.partition).cmp(&(&b.topic, b.partition)));
+        let verdicts = vec![VerdictSpan { at: started.when(since), verdict, severity }];
+        let incident = Incident { began, or_earlier, ended: None, severity: worst, verdicts, stuck: Vec::new() };
+        let backlog = if relapsed { BacklogFate::Relapsed } else { BacklogFate::Open };
+        Some(Self { partitions, list: Some(Arc::new(vec![incident])), was_fine: false, backlog })
+    }
+
+    /// The open incident, for a state file.
+    pub(crate) fn save(&self, started: Wall) -> Option<SavedIncident> {
+        let open = self.open()?;
+        let latest = open.verdicts.last()?;
+        Some(SavedIncident {
+            began: started.at(open.began),
+            or_earlier: open.or_earlier,
+            worst: open.severity,
+            latest: (latest.severity, latest.verdict),
+            since: started.at(latest.at),
+            relapsed: self.backlog == BacklogFate::Relapsed,
+        })
+    }
+
+    /// The trouble that a partition has not recovered from.
+    pub(crate) fn trouble_of(&self, topic: &Name, partition: i32) -> Option<(Severity, Verdict)> {
+        let index = self.partitions.binary_search_by(|open| (&open.topic, open.partition).cmp(&(topic, partition)));
+        index.ok().map(|index| (self.partitions[index].severity, self.partitions[index].verdict))
+    }
+
+    /// Whether a group that is gone now was paged for until then. Its commits may vanish a poll before it does.
+    pub(crate) fn was_critical_to_the_end(&self, now: At) -> bool {
+        let Some(last) = self.list.as_ref().and_then(|list| list.last()) else { return false };
+        let has_no_commits = |span: &&VerdictSpan| {
+            matches!(span.verdict, Verdict::Empty | Verdict::Unknown) && now.since(span.at) <= PAGES_AFTER
+        };
+        let latest = last.verdicts.iter().rev().find(|span| !has_no_commits(span));
+        latest.is_some_and(|span| span.severity == Severity::Critical) && now.since(last.began) >= PAGES_AFTER
+    }
+
     pub(crate) fn list(&self) -> Option<Arc<Vec<Incident>>> {
         self.list.clone()
     }
@@ -123,7 +192,9 @@ impl Incidents {
             let found =
                 before.binary_search_by(|open| (&open.topic, open.partition).cmp(&(judged.topic, judged.partition)));
             let open = found.ok().map(|index| &before[index]);
-            if let Some((open, unresolved)) = open.and_then(|open| Some((open, open.unresolved(&judged, now)?))) {
+            if let Some((open, unresolved)) =
+                open.and_then(|open| Some((open, open.unresolved(&judged, self.backlog, now)?)))
+            {
                 let verdict = if unresolved.verdict == Verdict::Unknown { open.verdict } else { unresolved.verdict };
                 self.partitions.push(OpenPartition { verdict, ..open.clone() });
                 carried.push((index, unresolved));
@@ -176,7 +247,8 @@ impl Incidents {
     }
 
     /// Adds the final verdict to the open incident, opens one, or closes it. Forgets those that ended `keep` ago.
-    pub(crate) fn record(&mut self, judgement: &Judgement, now: At, keep: Duration) {
+    /// `age` is that of the group's oldest record.
+    pub(crate) fn record(&mut self, judgement: &Judgement, age: TimeLag, now: At, keep: Duration) {
         let span = VerdictSpan { at: now, verdict: judgement.verdict, severity: judgement.severity };
         let is_fine = span.ends_incident();
         let is_expired = |incident: &Incident| incident.ended.is_some_and(|ended| now.since(ended) > keep);
@@ -185,15 +257,23 @@ impl Incidents {
         }
         let or_earlier = !self.was_fine;
         self.was_fine |= is_fine;
+        self.follow_backlog(span, age);
         if self.open().is_none() {
             if span.severity > Severity::Warn {
                 return;
             }
             let list = Arc::make_mut(self.list.get_or_insert_default());
-            // An age that swings around the limit is one incident.
-            if let Some(last) = list.last_mut().filter(|last| last.ended >= Some(now.minus(COMPLETE))) {
+            // An age that swings around the limit is one incident. So is a job whose runs only get back below its limit.
+            let is_same_backlog = self.backlog != BacklogFate::Cleared;
+            if !is_same_backlog {
+                self.backlog = BacklogFate::Open;
+            }
+            if let Some(last) =
+                list.last_mut().filter(|last| is_same_backlog || last.ended >= Some(now.minus(REOPENS_WITHIN)))
+            {
                 last.ended = None;
             } else {
+                self.backlog = BacklogFate::Open;
                 list.drain(..(list.len() + 1).saturating_sub(MAX_INCIDENTS));
                 let (verdicts, stuck) = Default::default();
                 list.push(Incident { began: now, or_earlier, ended: None, severity: span.severity, verdicts, stuck });
@@ -222,6 +302,21 @@ impl Incidents {
         }
     }
 
+    fn follow_backlog(&mut self, span: VerdictSpan, age: TimeLag) {
+        // A deployment also leaves a group without members, but not for minutes.
+        let latest = self.open().and_then(|open| open.verdicts.last());
+        let has_stopped_again = latest.is_some_and(|latest| {
+            (latest.severity, latest.verdict) == (Severity::Critical, Verdict::Stopped)
+                && span.at.since(latest.at) >= PATIENCE
+        });
+        self.backlog = match self.backlog {
+            _ if span.ends_incident() && age.is_at_most(COMPLETE) => BacklogFate::Cleared,
+            BacklogFate::Open if span.verdict == Verdict::CatchingUp => BacklogFate::Draining,
+            BacklogFate::Draining if has_stopped_again => BacklogFate::Relapsed,
+            fate => fate,
+        };
+    }
+
     /// Forgets the verdicts from `at` on, so that they can be judged again.
     pub(crate) fn rewind(&mut self, at: At) {
         let Some(list) = self.list.as_mut().map(Arc::make_mut) else { return };
@@ -246,18 +341,20 @@ fn is_trouble(finding: &Finding) -> bool {
 
 impl OpenPartition {
     /// What stays of this trouble, if the new verdict would say less. Nothing here depends on time.
-    fn unresolved(&self, judged: &Judged<'_>, now: At) -> Option<Unresolved> {
+    fn unresolved(&self, judged: &Judged<'_>, backlog: BacklogFate, now: At) -> Option<Unresolved> {
         let (new, evidence, has_moved) = (judged.judgement, judged.evidence, judged.commit != self.commit);
         // A stop ends with the owner's first commit, and a stuck record with its own.
         let stands_still = self.verdict < Verdict::Lagging && !has_moved && (self.is_stuck || !evidence.signs.in_turn);
         let has_recovered = match self.severity {
-            Severity::Critical => evidence.recovery != Recovery::None,
+            Severity::Critical => evidence.recovery != Recovery::None && backlog != BacklogFate::Relapsed,
             _ => new.verdict == Verdict::CatchingUp,
         };
+        // A limit that lagtop learns in the middle of a stop must not end its page. It may end the doubt of a first look.
+        let is_limit_trusted = has_moved || self.severity != Severity::Critical;
         let verdict = match new.verdict {
             _ if new.severity < self.severity => return None,
             _ if new.is_unread() => Verdict::Unknown,
-            _ if !new.may_be_late(has_moved) || (has_recovered && !stands_still) => return None,
+            _ if !new.may_be_late(is_limit_trusted) || (has_recovered && !stands_still) => return None,
             Verdict::Stalled | Verdict::Stopped | Verdict::Rewound => new.verdict,
             Verdict::Rebalancing if new.severity == self.severity => new.verdict,
             _ if stands_still => self.verdict,

@@ -11,6 +11,7 @@ pub mod idle;
 pub(crate) mod incident;
 pub mod lag;
 pub mod lag_rise;
+pub(crate) mod learned;
 pub mod log_history;
 pub mod member_name;
 pub(crate) mod membership;

@@ -87,6 +87,8 @@ pub(crate) const TURN_IN_LULL: u64 = 4;
 pub(crate) const FIRST_RISE: u64 = 30;
 /// The next wait may be this many times as long as the usual one.
 pub(crate) const PEAK_SPREAD: f64 = 1.5;
+/// No learned wait excuses a backlog under running consumers for longer. Only the user's own limit can.
+pub(crate) const LONGEST_EXCUSED_BACKLOG: Duration = seconds(1800);
 /// How long a wait counts towards the usual one. Traffic and schedules repeat each week.
 pub(crate) const USUAL_FOR: Duration = seconds(7 * 24 * 3600);
 /// A backlog that has drained counts as draining for this much longer: one window of the rates.
@@ -119,6 +121,11 @@ pub(crate) const MAX_DEPLOYMENTS: usize = 2;
 
 // Incidents
 
+/// The `for` and the `keep_firing_for` of the shipped alert. An incident is what would be one page.
+pub(crate) const PAGES_AFTER: Duration = seconds(120);
+pub(crate) const REOPENS_WITHIN: Duration = seconds(300);
+/// How long a group that vanished while it was critical is reported: until someone has come to work.
+pub(crate) const VANISHED_FOR: Duration = seconds(24 * 3600);
 /// How long a new verdict must hold before it is an event.
 pub(crate) const EVENT_AFTER: Duration = seconds(5);
 

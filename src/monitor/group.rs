@@ -15,6 +15,7 @@ use super::view::{GroupView, MemberView, PartitionView, RebalanceView};
 use super::{forecasts, hidden, keeping_up, progress, verdicts};
 use crate::health::evidence::Speed;
 use crate::health::idle::AssignmentState;
+use crate::health::learned::RaisedLimit;
 use crate::health::{IdleReason, LagTotals, Reset, Verdict};
 use crate::model::{Evidence, FlatGroup, GroupKind, GroupState, Name, Problem, ReplicaProblem, Scope, Snapshot};
 
@@ -31,6 +32,8 @@ pub(super) struct Built {
     pub view: GroupView,
     pub speeds: Vec<Speed>,
     pub judged_at: JudgedAt,
+    /// The learned limit that applies to its oldest record.
+    pub raised_limit: Option<RaisedLimit>,
 }
 
 /// What the input of a plan is made from, besides the group.
@@ -51,7 +54,7 @@ pub(super) fn build(
 ) -> Built {
     let BuildContext { facts, preferences, .. } = *context;
     let (description, layout) = (&group.described.outline, group.layout(facts));
-    let evidence = progress::observe(&mut memory.tracker, (id, group), &polled.polls, &rebalances, context);
+    let evidence = progress::observe(memory, (id, group), &polled.polls, &rebalances, context);
     let partitions = polled.into_rows(&evidence.partitions);
     let totals = totals(&partitions);
     let gap = if context.past.is_some() { Duration::MAX } else { memory.tracker.longest_gap(context.fresh) };
@@ -115,7 +118,8 @@ pub(super) fn build(
     let span = view.incident().and_then(|incident| incident.verdicts.last());
     memory.standing = memory.standing.then(view.judgement.verdict, span.map_or(context.now, |span| span.at));
     view.standing = memory.standing;
-    Built { view, speeds, judged_at }
+    let oldest = evidence.partitions.iter().max_by_key(|partition| partition.time_lag.at_least());
+    Built { view, speeds, judged_at, raised_limit: oldest.and_then(|partition| partition.raised_limit) }
 }
 
 /// Gives a group that was judged before its members, the input of its plan, and the verdicts on its rows.

@@ -65,6 +65,18 @@ impl Logs {
         }
     }
 
+    /// Adds when the record at an offset was written, or at the latest, if that is before the history of its log.
+    pub(super) fn date_record(&mut self, (topic, partition, offset): (&Name, i32, i64), written: At, is_exact: bool) {
+        let topic = self.topics.get_mut(topic);
+        let Some(log) = topic.and_then(|topic| topic.partitions.get_mut(usize::try_from(partition).ok()?)) else {
+            return;
+        };
+        if log.written(offset).is_some_and(|known| known.earliest.is_none() && written < known.latest) {
+            let ends = [(At(written.0.saturating_sub(1)), offset), (written, offset.saturating_add(1))];
+            log.recall(&ends[usize::from(!is_exact)..], KEEP_ENDS);
+        }
+    }
+
     /// Drops a topic's ends before `at`.
     pub(super) fn forget_before(&mut self, topic: &Name, at: At) {
         let logs = self.topics.get_mut(topic).into_iter().flat_map(|topic| &mut topic.partitions);

@@ -9,13 +9,16 @@ use super::standing::VerdictSince;
 use crate::health::evidence::Tracker;
 use crate::health::incident::Incidents;
 use crate::health::lag_rise::FlowHistory;
-use crate::model::At;
+use crate::health::tuning::PAGES_AFTER;
+use crate::model::{At, Wall};
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct GroupMemory {
     pub lags: LagCurve,
     /// When the description was last checked for rebalances.
     pub polled: Option<At>,
+    /// Its first poll that was no replay.
+    pub first_watched: Option<At>,
     pub flow: FlowHistory,
     pub late: LatePartitions,
     pub tracker: Tracker,
@@ -26,4 +29,21 @@ pub(super) struct GroupMemory {
     pub events: Reported,
     pub plan: Option<HeldFigures>,
     pub rest: Option<Box<Rest>>,
+}
+
+impl GroupMemory {
+    /// The incident that was open when the process before this one last read the group, and when that was.
+    pub(super) fn resumed_incidents(&self, started: Option<Wall>) -> Option<(At, Incidents)> {
+        let (saved, started) = self.tracker.learned.resumed.as_deref().zip(started)?;
+        Some((started.when(saved.seen), Incidents::resume(saved, started)?))
+    }
+
+    /// Whether an incident is open that may have paged. At a first look, a dormant group seems to be in trouble until the
+    /// coordinator log has shown when it was last used, so a young incident and the replayed past do not count.
+    pub(super) fn has_lasting_incident(&self, now: At) -> bool {
+        let Some(open) = self.incidents.open() else { return false };
+        let is_resumed = self.tracker.learned.resumed.as_ref().is_some_and(|saved| saved.incident.is_some());
+        let watched_since = self.first_watched.filter(|_| !is_resumed).map_or(open.began, |at| at.max(open.began));
+        (is_resumed || self.first_watched.is_some()) && now.since(watched_since) >= PAGES_AFTER
+    }
 }

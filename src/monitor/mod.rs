@@ -29,6 +29,7 @@ mod progress;
 mod rebalances;
 mod refresh;
 mod rest;
+mod resume;
 mod shared_causes;
 mod standing;
 mod succession;
@@ -55,6 +56,7 @@ use view::{Caption, Feed, View};
 
 pub use plan::{Question, QuestionError, Reset, what_if};
 pub use preferences::{DRAIN_WITHIN, KEEP, Preferences};
+pub(crate) use resume::SavedState;
 
 /// Folds frames into views.
 #[derive(Debug, Clone, Default)]
@@ -67,6 +69,7 @@ pub struct Monitor {
     unwatched: BTreeSet<Name>,
     memory: HashMap<Name, Box<GroupMemory>>,
     expired: succession::ExpiredGroups,
+    unlisted: resume::Unlisted,
     shared_causes: shared_causes::SharedCauses,
     logs: logs::Logs,
     /// What is known of the past and not taken in yet. It waits for the snapshot that it belongs to.
@@ -265,6 +268,7 @@ impl Monitor {
 
     /// Takes in what is known of the past, as of `now`. Returns the groups that it is about.
     fn apply_history(&mut self, now: At) -> BTreeSet<Name> {
+        self.resume_groups(now);
         let mut past = std::mem::take(&mut self.past);
         past.ends.retain(|topic, _| self.no_past.get(topic) != Some(&NoPast::Older));
         let disproved = self.timestamps.review(&mut past, &self.logs, now);
@@ -275,6 +279,7 @@ impl Monitor {
         self.no_past.retain(|topic, _| !ends.contains_key(topic));
         self.no_past.extend(unknown);
         self.backfill(&groups, coordinators, now);
+        self.date_resumed_records();
         touched.extend(groups.into_keys());
         touched
     }
@@ -287,7 +292,10 @@ impl Monitor {
         let readers: BTreeSet<Name> = self.readers(&topics.iter().map(|(topic, _)| topic).collect()).cloned().collect();
         for reader in &readers {
             if let Some(memory) = self.memory.get_mut(reader).filter(|memory| memory.lived_since.is_some()) {
-                **memory = GroupMemory { polled: memory.polled, ..GroupMemory::default() };
+                let tracker = memory.tracker.for_replay();
+                let incidents =
+                    memory.resumed_incidents(self.view.started).map(|(_, resumed)| resumed).unwrap_or_default();
+                **memory = GroupMemory { polled: memory.polled, tracker, incidents, ..GroupMemory::default() };
             }
         }
         readers
@@ -338,6 +346,7 @@ impl Monitor {
             topic_cache: BTreeMap::new(),
             ends_poll,
             expired: &mut self.expired,
+            unlisted: &mut self.unlisted,
             shared_causes: &mut self.shared_causes,
             history,
             events: Vec::new(),

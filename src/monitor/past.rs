@@ -70,8 +70,9 @@ impl Backfill<'_> {
             return Vec::new();
         };
         let outage = missed.filter(|_| memory.tracker.has_had_outage(end, fresh));
-        let watched = std::mem::take(&mut memory.tracker);
-        let mut seen = outage.map(|outage| {
+        let replaying = memory.tracker.for_replay();
+        let watched = std::mem::replace(&mut memory.tracker, replaying);
+        let seen = outage.map(|outage| {
             // Nobody could commit while the brokers were away, so that time gets no verdicts.
             let judged_until = if watched.brokers_were_away(end) { end.plus(fresh) } else { outage };
             let mut incidents = std::mem::take(&mut memory.incidents);
@@ -79,6 +80,9 @@ impl Backfill<'_> {
             (judged_until, incidents, memory.standing)
         });
         (memory.incidents, memory.standing) = (Incidents::default(), memory.standing.held_at(begin));
+        // So do those of the process before this one.
+        let resumed = memory.resumed_incidents(self.context.started);
+        let mut seen = seen.or(resumed.map(|(last_read, incidents)| (last_read, incidents, memory.standing)));
         memory.lived_since = Some(begin);
         if outage.is_none() {
             memory.events = Reported::default();

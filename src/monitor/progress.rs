@@ -4,16 +4,17 @@ use std::time::Duration;
 
 use super::context::BuildContext;
 use super::group_facts::GroupFacts;
+use super::memory::GroupMemory;
 use super::plan::rounded;
 use super::view::{MemberView, PartitionView, Rates, RebalanceView, seen_at};
-use crate::health::evidence::{GroupEvidence, GroupPoll, PartitionPoll, Speed, Tracker};
+use crate::health::evidence::{GroupEvidence, GroupPoll, PartitionPoll, Speed};
 use crate::health::rebalances::Took;
 use crate::health::{PartitionLag, Rate, TimeLag};
 use crate::model::{At, GroupKind, Member, Name, Snapshot};
 
 /// What the newest facts and all earlier ones show.
 pub(super) fn observe(
-    tracker: &mut Tracker,
+    memory: &mut GroupMemory,
     (id, group): (&Name, &GroupFacts),
     partitions: &[PartitionPoll<'_>],
     rebalances: &RebalanceView,
@@ -21,6 +22,9 @@ pub(super) fn observe(
 ) -> GroupEvidence {
     let BuildContext { facts, now, started, fresh, preferences, past, .. } = *context;
     let seen = commits_seen_at(group, facts);
+    if past.is_none() {
+        memory.first_watched.get_or_insert(now);
+    }
     let poll = GroupPoll {
         id,
         kind: &group.kind,
@@ -39,9 +43,10 @@ pub(super) fn observe(
         thresholds: preferences.thresholds.of(id),
         is_named: preferences.thresholds.names(id),
         has_own_limit: preferences.thresholds.has_own_limit(id),
+        has_lasting_incident: memory.has_lasting_incident(now),
         keep: preferences.keep,
     };
-    tracker.observe(&poll, partitions)
+    memory.tracker.observe(&poll, partitions)
 }
 
 /// Gives the members their figures.

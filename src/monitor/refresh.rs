@@ -18,6 +18,7 @@ use super::partitions::PolledPartitions;
 use super::plan::HeldFigures;
 use super::rebalances::{self, Polls};
 use super::rest::{self, Rest, TopicCache};
+use super::resume::Unlisted;
 use super::shared_causes::SharedCauses;
 use super::succession::ExpiredGroups;
 use super::view::{GroupView, View};
@@ -45,6 +46,7 @@ pub(super) struct Refresh<'a> {
     /// The snapshot ends a poll. Otherwise it only has news from the coordinator log.
     pub ends_poll: bool,
     pub expired: &'a mut ExpiredGroups,
+    pub unlisted: &'a mut Unlisted,
     pub shared_causes: &'a mut SharedCauses,
     pub history: &'a mut History,
     /// The events that the verdicts of this pass have caused.
@@ -105,9 +107,12 @@ impl Refresh<'_> {
             let facts = self.context.facts;
             if facts.progress.is_none_or(|it| it.all_seen)
                 && facts.listing.is_none_or(|listing| listing.complete)
-                && let Some(usage) = memories.remove(id).and_then(|memory| memory.tracker.into_expired())
+                && let Some(memory) = memories.remove(id)
             {
-                self.expired.insert(id, usage, self.view.now);
+                self.unlisted.remove(id, &memory, self.view.started.unwrap_or_default(), self.view.now);
+                if let Some(usage) = memory.tracker.into_expired() {
+                    self.expired.insert(id, usage, self.view.now);
+                }
             }
             if before.is_some() {
                 self.history.gone(id, self.view.wall(self.view.now));
@@ -162,7 +167,7 @@ impl Refresh<'_> {
         );
         let packing = self.packing.filter(|_| (1..=packed::MAX_PARTITIONS).contains(&rows.polls.len()));
         let detail = if packing.is_some() { Detail::Figures } else { Detail::Whole };
-        let Built { mut view, speeds, judged_at } =
+        let Built { mut view, speeds, judged_at, raised_limit } =
             group::build((id, group), rows, summary, memory, (&context, detail));
         view.no_past = past::unknown(self.no_past, &view.partitions);
         view.metadata = self.watch.of(id).cloned().unwrap_or_default();
@@ -174,6 +179,7 @@ impl Refresh<'_> {
         if preferences.advice && !advice::is_new_cluster(self.view) && !is_healthy_job {
             view.lazy_advice = LazyAdvice::of(&view, &memory.tracker, &facts.topics, self.view, preferences);
         }
+        view.set_raised_limit(raised_limit);
         if let Some(started) = started {
             view.lag_rise = lag_rise::explain(&memory.flow, &view, started);
             view.changes = lag_rise::changes(&memory.flow, &view, judged_at.membership.count, started, now);

@@ -36,7 +36,8 @@ pub(super) fn may_have_successor(id: &Name, group: &GroupFacts) -> bool {
 impl Monitor {
     /// Marks each of these groups that is empty, if one whose id differs only in its UUID has taken over its topics.
     pub(super) fn find_successors(&mut self, touched: &BTreeSet<Name>) {
-        let usage = |id: &Name| self.memory.get(id).map(|memory| &memory.tracker.usage);
+        let tracker = |id: &Name| self.memory.get(id).map(|memory| &memory.tracker);
+        let usage = |id: &Name| tracker(id).map(|tracker| &tracker.usage);
         let generated = touched.iter().filter_map(|id| Some((id, around_uuid(id)?, &**self.groups.get(id)?)));
         let mut left = generated
             .filter(|(id, _, group)| group.state() == GroupState::Empty && usage(id).is_none_or(|it| !it.is_superseded))
@@ -50,12 +51,12 @@ impl Monitor {
         let mut newest = BTreeMap::new();
         for (id, group) in self.groups.iter().filter(|(_, group)| !group.described.outline.members.is_empty()) {
             let Some(stem) = around_uuid(id) else { continue };
-            let appeared = usage(id).and_then(Usage::appeared).unwrap_or(self.view.now);
+            let appeared = usage(id).and_then(Usage::appeared).unwrap_or(self.wall_now());
             let known = newest.entry((stem, topics(group))).or_insert(appeared);
             *known = appeared.max(*known);
         }
         let superseded = left.filter(|(id, stem, group)| {
-            newest.get(&(*stem, topics(group))).is_some_and(|at| usage(id).is_none_or(|it| it.may_precede(*at)))
+            newest.get(&(*stem, topics(group))).is_some_and(|at| tracker(id).is_none_or(|it| it.may_precede(*at)))
         });
         for id in superseded.map(|(id, ..)| id).collect::<Vec<_>>() {
             self.memory.entry(id.clone()).or_default().tracker.usage.is_superseded = true;

@@ -11,6 +11,8 @@ use crate::model::{At, GroupPast, Name, NoPast, Past};
 
 /// The shortest silence that the collector's search can show.
 const MIN_SILENCE: Duration = Duration::from_secs(55);
+/// A silence this long covers all of the last hour that the search asks for.
+const TOTAL_SILENCE: Duration = Duration::from_secs(3500);
 /// A silence is disproved by a write within a tenth of its length, and at most this long, after the first poll.
 const MAX_PROBATION: Duration = Duration::from_secs(60);
 /// How long a log without any recent timestamp must stay still before a running group is judged on that.
@@ -33,7 +35,7 @@ pub(super) struct TimestampCheck {
 struct Silence {
     watched_since: At,
     probation: Duration,
-    /// No timestamp at all is within the history.
+    /// No timestamp at all is within the last hour.
     total: bool,
     /// Log end offsets by partition.
     ends: Vec<(i32, i64)>,
@@ -106,7 +108,7 @@ impl Silence {
             let (since, _) = ends.iter().find(|(_, earlier)| *earlier == end)?;
             silence.watched_since = silence.watched_since.min(watched_since);
             silence.probation = silence.probation.min(now.since(*since) / 10);
-            silence.total &= ends[0].1 == end;
+            silence.total &= ends[0].1 == end || now.since(*since) >= TOTAL_SILENCE;
             silence.ends.push((*partition, end));
         }
         Some(silence)

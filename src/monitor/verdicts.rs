@@ -69,7 +69,7 @@ pub(super) fn judge_all(
         group.time_lag = TimeLag::MoreThan(time);
     }
     group.judgement = incidents.review_group(judgement, group.time_lag, now);
-    incidents.record(&group.judgement, now, context.preferences.keep);
+    incidents.record(&group.judgement, group.time_lag, now, context.preferences.keep);
     group.incident_list = incidents.list();
     forecasts::finish(group);
     at

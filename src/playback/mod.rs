@@ -25,6 +25,7 @@ use cursor::Cursor;
 pub use deck::{Answer, Control, Deck, Moment, Place, Speed};
 pub(crate) use moments::{Found, Query};
 pub use through::play_through;
+pub(crate) use through::{play_between, play_every_poll};
 pub use timeline::{Mark, MarkKind, Span, Timeline};
 
 /// What a copy of a monitor takes for each partition of a group, in bytes, and what all copies may take.
@@ -49,7 +50,8 @@ const SHORTEST_LEAP: Duration = Duration::from_secs(4);
 
 /// Shows any moment of a tape.
 pub struct Player {
-    preferences: Preferences,
+    /// The monitor before the first frame.
+    blank: Monitor,
     tape: Tape,
     timeline: Timeline,
     shown: Run,
@@ -101,9 +103,14 @@ impl Run {
 impl Player {
     /// A player at the first moment of the tape.
     pub fn new(tape: Tape, preferences: Preferences) -> Self {
-        let first = Cursor::new(Monitor::new(preferences.clone()), tape.numbers().start);
+        Self::starting_with(tape, Monitor::new(preferences))
+    }
+
+    /// The same with a monitor that has seen no frame yet.
+    pub(crate) fn starting_with(tape: Tape, blank: Monitor) -> Self {
+        let first = Cursor::new(blank.clone(), tape.numbers().start);
         let mut player = Self {
-            preferences,
+            blank,
             tape,
             timeline: Timeline::default(),
             shown: Run::default(),
@@ -233,7 +240,7 @@ impl Player {
             }
         }
         let places = GLANCE.map(|before| at.minus(Duration::from_secs(before)));
-        let mut cursor = Cursor::new(Monitor::new(self.preferences.clone()), self.tape.block_at(places[0]));
+        let mut cursor = Cursor::new(self.blank.clone(), self.tape.block_at(places[0]));
         for place in places {
             cursor.leap(&self.tape, place);
         }

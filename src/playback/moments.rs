@@ -5,14 +5,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::cursor::Cursor;
 use crate::frame::Frame;
 use crate::model::{At, Name};
+use crate::monitor::Monitor;
 use crate::monitor::view::{GroupView, View};
-use crate::monitor::{Monitor, Preferences};
 use crate::recording::Tape;
 
 /// What to find on a tape.
 pub(crate) struct Query<'a> {
     pub tape: &'a Tape,
-    pub preferences: &'a Preferences,
+    /// It has seen no frame yet.
+    pub monitor: &'a Monitor,
     pub moments: &'a [At],
     pub is_selected: &'a dyn Fn(&Name) -> bool,
     /// Is told how far the tape was played.
@@ -24,28 +25,30 @@ pub(crate) struct Found {
     pub views: Vec<View>,
     /// The groups that are not selected.
     pub others: BTreeSet<Name>,
+    /// The monitor at the latest of the moments.
+    pub last: Monitor,
 }
 
 impl Query<'_> {
     /// Judges the other groups only if the selected ones may depend on them.
     pub(crate) fn run(&self) -> Found {
         let mut others = BTreeSet::new();
-        let (mut views, need_others) =
+        let (mut views, mut last, need_others) =
             self.play(|id| !others.contains(id) && ((self.is_selected)(id) || !others.insert(id.clone())));
         if need_others && !others.is_empty() {
-            views = self.play(|_| true).0;
+            (views, last, _) = self.play(|_| true);
         }
         let selected = |at: &At| {
             let view = &views[at];
             let groups = view.groups.iter().filter(|group| !others.contains(&group.id)).map(GroupView::to_unpacked);
             View { groups: groups.collect(), ..view.clone() }
         };
-        Found { views: self.moments.iter().map(selected).collect(), others }
+        Found { views: self.moments.iter().map(selected).collect(), others, last }
     }
 
-    /// Also returns whether other groups could change any of the views.
-    fn play(&self, mut is_judged: impl FnMut(&Name) -> bool) -> (BTreeMap<At, View>, bool) {
-        let monitor = Monitor::new(self.preferences.clone()).packing();
+    /// Also returns the monitor at the end, and whether other groups could change any of the views.
+    fn play(&self, mut is_judged: impl FnMut(&Name) -> bool) -> (BTreeMap<At, View>, Monitor, bool) {
+        let monitor = self.monitor.clone().packing();
         let (mut cursor, mut need_others) = (Cursor::new(monitor, self.tape.numbers().start), false);
         let mut views: BTreeMap<At, View> = self.moments.iter().map(|at| (*at, View::default())).collect();
         for (at, view) in &mut views {
@@ -60,6 +63,6 @@ impl Query<'_> {
             *view = cursor.monitor.view();
             need_others |= cursor.monitor.may_depend_on_other_groups();
         }
-        (views, need_others)
+        (views, cursor.monitor, need_others)
     }
 }

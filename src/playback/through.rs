@@ -10,13 +10,31 @@ use crate::recording::Tape;
 
 /// Shows a monitor after each snapshot between two times, oldest first, beginning with the one that held at the first of
 /// them. On a long tape, some polls are left out. `look` also gets the longest time between two views then, or else zero.
-pub fn play_through(
+pub fn play_through(tape: &Tape, preferences: Preferences, time: (At, At), look: impl FnMut(&Monitor, Duration)) {
+    play_between(tape, Monitor::new(preferences), time, look);
+}
+
+/// Shows a monitor after every snapshot of a tape, until `look` fails. Returns it at the end.
+pub(crate) fn play_every_poll<E>(
     tape: &Tape,
-    preferences: Preferences,
+    monitor: Monitor,
+    mut look: impl FnMut(&Monitor) -> Result<(), E>,
+) -> Result<Monitor, E> {
+    let mut cursor = Cursor::new(monitor, tape.numbers().start);
+    while cursor.step(tape) {
+        look(&cursor.monitor)?;
+    }
+    Ok(cursor.monitor)
+}
+
+/// [`play_through`] with a monitor that has seen no frame yet. Returns it at the end.
+pub(crate) fn play_between(
+    tape: &Tape,
+    monitor: Monitor,
     (from, to): (At, At),
     mut look: impl FnMut(&Monitor, Duration),
-) {
-    let mut cursor = Cursor::new(Monitor::new(preferences), tape.numbers().start);
+) -> Monitor {
+    let mut cursor = Cursor::new(monitor, tape.numbers().start);
     let mut step = Duration::ZERO;
     while let Some(next) = cursor.next_at(tape)
         && (next <= to || !cursor.seen)
@@ -35,4 +53,5 @@ pub fn play_through(
             look(&cursor.monitor, step);
         }
     }
+    cursor.monitor
 }

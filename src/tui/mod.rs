@@ -35,6 +35,7 @@ pub use crate::look::{Charset, Look};
 pub use keymap::Command;
 pub use keymap::key::{Key, Mouse};
 pub use keymap::map::Keymap;
+pub(crate) use run::run_saving;
 pub use run::{Exit, Options, Profile, run};
 pub use screens::draw;
 pub use state::State;

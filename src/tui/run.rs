@@ -28,6 +28,7 @@ use crate::monitor::Monitor;
 use crate::monitor::view::{Feed, View};
 use crate::playback::Deck;
 use crate::source::Source;
+use crate::state_file::StateFile;
 use crate::tui::keymap::SavedAs;
 use crate::tui::keymap::map::Keymap;
 use crate::tui::picture;
@@ -125,6 +126,17 @@ impl Exit {
 ///
 /// The deck plays a recording, or keeps the past of a live source.
 pub async fn run(source: Source, deck: Deck, monitor: Monitor, options: Options) -> anyhow::Result<(Exit, View)> {
+    run_saving(source, deck, monitor, StateFile::default(), options).await
+}
+
+/// [`run`], which keeps the monitor's state in a file.
+pub(crate) async fn run_saving(
+    source: Source,
+    deck: Deck,
+    monitor: Monitor,
+    state_file: StateFile,
+    options: Options,
+) -> anyhow::Result<(Exit, View)> {
     let keys = keys(options.keys_from_tty).context("cannot open the terminal for keys")?;
     let screen = || -> io::Result<File> { Ok(File::from(rustix::io::dup(rustix::stdio::stdout())?)) };
     let guard = Guard::new(rustix::io::dup(&keys)?, screen()?, options.mouse);
@@ -153,7 +165,7 @@ pub async fn run(source: Source, deck: Deck, monitor: Monitor, options: Options)
         guard: guard.clone(),
         clock: Clock::start(),
         orders_lost: Vec::new(),
-        worker: Worker::start(source, deck, monitor)?,
+        worker: Worker::start(source, deck, monitor, state_file)?,
         journal: options.journal,
         resumed: false,
         background_until: options.ask_background.map(|within| Instant::now() + within),

@@ -14,6 +14,7 @@ use crate::monitor::Monitor;
 use crate::monitor::view::{GroupView, View};
 use crate::playback::{Answer, Control, Deck};
 use crate::source::{Input, Source};
+use crate::state_file::StateFile;
 use crate::table::groups::tells_plan;
 
 /// How many rebuilt groups go to the screen at a time. Fewer arrive only with their view.
@@ -38,10 +39,10 @@ pub(super) struct Worker {
 }
 
 impl Worker {
-    pub(super) fn start(source: Source, deck: Deck, monitor: Monitor) -> io::Result<Self> {
+    pub(super) fn start(source: Source, deck: Deck, monitor: Monitor, state_file: StateFile) -> io::Result<Self> {
         let ((sender, updates), (controls, received)) = (mpsc::channel(2), mpsc::unbounded_channel());
         let (on_screen, shown) = watch::channel(Vec::new());
-        let task = Task { source, deck, monitor, updates: sender, on_screen: shown, has_ended: false };
+        let task = Task { source, deck, monitor, state_file, updates: sender, on_screen: shown, has_ended: false };
         let runtime = Handle::current();
         let thread = std::thread::Builder::new().name("monitor".into()).spawn(move || task.run(&runtime, received))?;
         Ok(Self { updates, controls, on_screen, thread })
@@ -60,6 +61,7 @@ struct Task {
     source: Source,
     deck: Deck,
     monitor: Monitor,
+    state_file: StateFile,
     updates: mpsc::Sender<Update>,
     on_screen: watch::Receiver<Vec<Name>>,
     /// The source has said why it ended, so that the end of its messages is no failure.
@@ -101,6 +103,7 @@ impl Task {
                 }
             }
         }
+        self.state_file.close(&self.monitor);
         (self.source, self.monitor.view())
     }
 
@@ -141,6 +144,7 @@ impl Task {
         });
         if is_shown {
             self.deck.look(&self.monitor);
+            self.state_file.save_if_due(&self.monitor);
         }
     }
 }

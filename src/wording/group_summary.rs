@@ -78,6 +78,7 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
     facts.extend(unseen_members(group));
     // In a healthy group, advice is about its idle members, a remark or its rebalances.
     let explains = if is_quiet { step.is_some() } else { !facts.is_empty() };
+    facts.extend(raised_limit(group));
     facts.extend(idle(group).into_iter().chain(others).chain(rebalances).chain(problem));
     facts.extend(group.no_plan().filter(|_| !is_quiet).map(capital));
     // Housekeeping comes last, unless there is nothing else to do.
@@ -153,6 +154,13 @@ fn unseen_members(group: &GroupView) -> Option<String> {
         }
         _ => None,
     }
+}
+
+/// That lagtop allows its records to wait for longer than `--time-lag`, and why.
+pub(crate) fn raised_limit(group: &GroupView) -> Option<String> {
+    let limit = group.raised_limit()?;
+    let (from, to) = (duration(group.thresholds.time_lag), duration(limit.time()));
+    Some(format!("Its limit is raised from {from} to {to}: {limit}"))
 }
 
 /// How many members are idle, and why.

@@ -5,8 +5,9 @@ use std::fs::{self, File};
 use std::net::TcpListener;
 use std::path::Path;
 use std::process::{Command, Stdio};
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 
+use lagtop::model::Wall;
 use regex::Regex;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
@@ -164,6 +165,54 @@ fn alerts_and_checks_follow_an_incident() {
     prometheus.wait_for(r#"min_over_time(lagtop_group_lag_records{group="behind"}[10m]) == 6"#);
     assert_eq!(["/healthz", "/readyz"].map(|path| get(&exporter.address, path).unwrap().0), [200, 503]);
     check(&["--timeout", "1s"], 3, "LAGTOP UNKNOWN");
+}
+
+#[test]
+fn an_exporter_that_is_killed_loses_no_page_and_adds_none() {
+    let (kafka, folder) = (shared(), tempfile::tempdir().unwrap());
+    let path = folder.path().join("state.json");
+    kafka.create_topic("resumed.t", 1);
+    let [service, job] = ["resumed.service", "resumed.job"]
+        .map(|id| kafka.start_group(&GroupSpec::consumer(id).topics(&["resumed.t"]).commit_after_poll(), 1));
+    for members in [&service, &job] {
+        members[0].commit_offsets(&[("resumed.t", 0, 0)]);
+    }
+    // The job has come back twice from an absence of an hour.
+    let now = Wall::from(SystemTime::now()).0;
+    let learned = json!({ "seen": now, "waits": [["absence", 3600, now - 3_600_000], ["absence", 3600, now]] });
+    let state = json!({ "lagtop_state": 1, "cluster_id": kafka.id(), "groups": { "resumed.job": learned } });
+    fs::write(&path, state.to_string()).unwrap();
+    // In a file, the limit is the general one. Without history, a new process could not tell these two groups apart.
+    let config = folder.path().join("config.toml");
+    let keys = "groups = ['resumed.*']\nhistory = 'off'\ncoordinator-log = 'off'\nthresholds.time-lag = '2s'";
+    fs::write(&config, format!("state = '{}'\n{keys}", path.display())).unwrap();
+    let watch =
+        |command| lagtop(&[command, "-b", &kafka.bootstrap(), "-i", "500ms", "--config", config.to_str().unwrap()]);
+    let mut exporter = Exporter::start(&mut watch("exporter"));
+    let (address, prometheus) = (exporter.address.clone(), Prometheus::start(folder.path(), &exporter.address));
+    service.into_iter().chain(job).for_each(crate::support::Member::close);
+    kafka.produce("resumed.t", 0, 50);
+    prometheus
+        .wait_for(r#"ALERTS{alertname="KafkaConsumerGroupCritical",alertstate="firing",group="resumed.service"}"#);
+    let since =
+        || prometheus.wait_for(r#"ALERTS_FOR_STATE{alertname="KafkaConsumerGroupCritical"}"#)["value"][1].clone();
+    let firing_since = since();
+
+    // The first signal lets it save at once. The second finds what it saved at its start.
+    for signal in [Signal::TERM, Signal::KILL] {
+        kill_process(Pid::from_child(&exporter.process), signal).unwrap();
+        exporter.process.wait().unwrap();
+        prometheus.wait_for("up == 0");
+        exporter = Exporter::start_at(&mut watch("exporter"), &address);
+        prometheus.wait_for(r#"lagtop_group_severity{group="resumed.service",severity="critical"}"#);
+        prometheus.wait_for(r#"lagtop_group_severity{group="resumed.job",severity="note"}"#);
+        prometheus.wait_for(r#"lagtop_group_time_lag_limit_seconds{group="resumed.job"} == 5400"#);
+        assert_eq!(since(), firing_since);
+    }
+    assert!(prometheus.query(r#"last_over_time(ALERTS{alertname=~".*Critical",group="resumed.job"}[1h])"#).is_err());
+    let beside = run(&mut watch("check"));
+    assert!(beside.code == Some(2) && beside.out.contains("1 of 2 groups critical"), "{beside:?}");
+    assert!(beside.err.contains("only reads it"), "{beside:?}");
 }
 
 #[test]

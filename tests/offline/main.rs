@@ -22,5 +22,6 @@ mod released;
 mod replay_diff;
 mod reviews;
 mod shared_causes;
+mod state;
 #[path = "../support/mod.rs"]
 mod support;

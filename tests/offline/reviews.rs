@@ -129,7 +129,7 @@ fn a_section_has_the_recommended_assignment_beside_the_current_one() {
 fn an_incident_ends_with_the_change_that_helped_or_with_its_group() {
     let night = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/production/night.lagtop");
     let text = run(&mut command(&["report", night, "-g", "deleteme", "--format", "markdown"])).out;
-    assert!(text.contains("| group deleted |"), "{text}");
+    assert!(text.contains("| group deleted or expired |"), "{text}");
     for (name, ending) in [("slow-drop", "members |"), ("pill-exit", "| 0 | still open |")] {
         let text = report(&incident(name), &["--format", "markdown"]);
         assert!(text.lines().any(|row| row.starts_with(&format!("| {name} |")) && row.ends_with(ending)), "{text}");

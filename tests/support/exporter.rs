@@ -41,8 +41,13 @@ pub(crate) struct Exporter {
 impl Exporter {
     /// Runs an `exporter` command on a free port, and waits until it is ready.
     pub(crate) fn start(command: &mut Command) -> Self {
+        Self::start_at(command, "127.0.0.1:0")
+    }
+
+    /// The same on a given address.
+    pub(crate) fn start_at(command: &mut Command, address: &str) -> Self {
         let stderr = NamedTempFile::new().unwrap();
-        let process = Running::start(command.args(["--listen", "127.0.0.1:0"]).stderr(stderr.reopen().unwrap()));
+        let process = Running::start(command.args(["--listen", address]).stderr(stderr.reopen().unwrap()));
         let mut exporter = Self { process, address: String::new(), stderr };
         exporter.address = wait_until("the exporter to be ready", DEADLINE, || {
             let stderr = exporter.stderr();

@@ -10,9 +10,10 @@ use tokio::time::{Instant, timeout_at};
 
 use super::reading::{GroupReading, Reading, has_lag, tracks_offsets};
 use super::watcher::{SourceEnded, Watcher};
+use crate::health::tuning::DORMANT_AFTER;
 use crate::health::verdict::{COMPLETE, Distance};
 use crate::health::{Reason, Severity, TimeLag, Verdict};
-use crate::model::figures::{duration, plural};
+use crate::model::figures::{and_more, duration, plural};
 use crate::model::pattern::Pattern;
 use crate::model::{At, GroupState};
 use crate::monitor::view::{GroupView, PartitionView, View};
@@ -89,6 +90,11 @@ impl Check {
                 gap.unwrap_or_else(|| "no visible consumer group matches the selection".to_owned()),
             ),
         };
+        if let Some(group) = reading.vanished.first().filter(|_| outcome.status != Status::Critical) {
+            let more = and_more(reading.vanished.len() - 1);
+            let text = format!("{group}{more}: vanished while critical: its offsets expired, or it was deleted");
+            outcome = Outcome::settled(Status::Critical, text);
+        }
         let dormant =
             judged.iter().filter(|(outcome, group)| outcome.status == Status::Ok && group.is_dormant()).count();
         if dormant > 0 {
@@ -98,7 +104,8 @@ impl Check {
             outcome.text = format!("shared cause: {cause}{}. {}", cause.reach(), outcome.text);
         }
         let is_open = !reading.has_all_groups() || judged.iter().any(|(outcome, _)| outcome.is_pending);
-        outcome.is_pending = !reading.view.progress.all_seen || (is_open && outcome.status != Status::Critical);
+        let is_decided = outcome.status == Status::Critical && !is_only_resumed(&judged);
+        outcome.is_pending = !reading.view.progress.all_seen || (is_open && !is_decided);
         let counts = [Status::Ok, Status::Warning, Status::Critical, Status::Unknown]
             .map(|status| format!("groups_{}={};;;0", status.name(), count(status)));
         outcome.performance_data =
@@ -134,6 +141,18 @@ impl Check {
     }
 }
 
+/// Whether a group has the trouble that a state file reports, and this run has seen too little to confirm or to end it.
+fn awaits_confirmation(group: &GroupView) -> bool {
+    let is_carried = group.judgement.lead().is_some_and(|lead| matches!(lead.reason, Reason::Unresolved(_)));
+    is_carried && group.judgement.completeness < 1.0 && group.time_lag.at_least() <= Some(group.thresholds.time_lag)
+}
+
+/// Whether there are critical groups, and all of them await confirmation.
+fn is_only_resumed(judged: &[(Outcome, &GroupView)]) -> bool {
+    let mut critical = judged.iter().filter(|(outcome, _)| outcome.status == Status::Critical).peekable();
+    critical.peek().is_some() && critical.all(|(_, group)| awaits_confirmation(group))
+}
+
 fn by_severity(group: &GroupReading<'_>, now: At) -> Outcome {
     let (view, judgement) = (group.view, &group.view.judgement);
     let is_undecided = judgement.verdict == Verdict::Unknown || judgement.awaits_trend();
@@ -157,12 +176,17 @@ fn by_severity(group: &GroupReading<'_>, now: At) -> Outcome {
         let lasting = lasting.filter(|(time, _)| *time >= COMPLETE).map(|(time, or_longer)| {
             format!("; incident open for {}{}", if or_longer { "at least " } else { "" }, duration(time))
         });
+        // Only its owner can tell a retired group from a service that died long ago.
+        let may_be_retired = judgement.severity <= Severity::Warn
+            && view.state == GroupState::Empty
+            && view.last_commit_age >= DORMANT_AFTER;
+        let hint = if may_be_retired { "; if it is retired, set it aside with --exclude-group" } else { "" };
         let [place, reason, lasting] = [place, reason, lasting].map(Option::unwrap_or_default);
-        format!("{}{place}{reason}{lasting}", judgement.verdict)
+        format!("{}{place}{reason}{lasting}{hint}", judgement.verdict)
     };
     // Waiting does not bring what an ACL hides.
     Outcome {
-        is_pending: (is_undecided || !group.is_complete) && view.hidden.is_none(),
+        is_pending: (is_undecided || !group.is_complete || awaits_confirmation(view)) && view.hidden.is_none(),
         ..Outcome::settled(status, text)
     }
 }

@@ -11,7 +11,7 @@ use crate::monitor::view::PartitionView;
 type GroupGauge = (&'static str, &'static str, fn(&GroupReading<'_>) -> Option<f64>);
 
 #[allow(clippy::redundant_closure_for_method_calls, reason = "a method path is not generic over the lifetime")]
-const GAUGES: [GroupGauge; 14] = [
+const GAUGES: [GroupGauge; 16] = [
     ("lagtop_group_lag_records", "Lag, or the backlog of a share group.", |group| group.lag.records.exact()),
     ("lagtop_group_lag_lower_bound_records", "Lag of the partitions that are known.", |group| {
         group.lag.records.at_least()
@@ -20,6 +20,12 @@ const GAUGES: [GroupGauge; 14] = [
     ("lagtop_group_time_lag_lower_bound_seconds", "The part of the time lag that is known.", |group| {
         group.lag.seconds.at_least()
     }),
+    (
+        "lagtop_group_time_lag_limit_seconds",
+        "The limit in force: --time-lag, or a higher one that was learned.",
+        |group| Some(group.view.limit_in_force().as_secs_f64()),
+    ),
+    ("lagtop_group_dormant", "Whether nobody uses the group any more.", |group| Some(group.view.is_dormant().into())),
     ("lagtop_group_lag_age_seconds", "Time since the oldest part of the lag was read.", |group| {
         group.lag.age.map(|age| age.as_secs_f64())
     }),

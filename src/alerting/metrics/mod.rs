@@ -37,6 +37,8 @@ pub(super) struct Scrape {
     pub suggestions: Suggestions,
     /// `None` if there is no exporter that counts them.
     pub collector_restarts: Option<u64>,
+    /// `None` without a state file.
+    pub is_state_saved: Option<bool>,
     pub extras: Extras,
 }
 
@@ -45,8 +47,16 @@ pub(crate) fn render_once(view: View, extras: Extras) -> Result<String, fmt::Err
     let mut counters = Counters::default();
     counters.observe(&view);
     let (counts, suggestions) = (counters.groups, Suggestions::of_all(&view));
-    Scrape { reading: view.into(), has_all_topics: true, counts, suggestions, collector_restarts: None, extras }
-        .render()
+    Scrape {
+        reading: view.into(),
+        has_all_topics: true,
+        counts,
+        suggestions,
+        collector_restarts: None,
+        is_state_saved: None,
+        extras,
+    }
+    .render()
 }
 
 impl Scrape {
@@ -90,6 +100,10 @@ impl Scrape {
             "Things that cannot be read, and slow brokers; lagtop doctor names them.",
             Some(view.problems.len() as f64),
         )?;
+        let is_saved = self.is_state_saved.map(f64::from);
+        out.scalar("lagtop_state_saved", "Whether the last write of the state file succeeded.", is_saved)?;
+        let vanished = reading.vanished.iter().map(|group| ([("group", group.into())], Some(1.0)));
+        out.gauge("lagtop_group_vanished", "It vanished while it was critical, within the last day.", vanished)?;
         let restarts = self.collector_restarts.map(|restarts| ([], restarts));
         out.counter("lagtop_collector_restarts", "Restarts of the collector process.", restarts)
     }

@@ -6,10 +6,9 @@ use crate::cli::args::Dashboard;
 use crate::cli::connection::Connection;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
-use crate::cli::terminal::{deck, screen, show};
+use crate::cli::terminal::{deck, screen, show, warn_on_screen};
 use crate::journal::Journal;
 use crate::model::Name;
-use crate::monitor::Monitor;
 use crate::source::live;
 use crate::tui;
 
@@ -19,5 +18,5 @@ pub(in crate::cli) fn run(args: &Dashboard, settings: &Settings, journal: Journa
     let profile = settings.provenance.profile.as_ref().map(|name| (Name::new(name), settings.screen.profile_color));
     let options = tui::Options { profiles: args.profiles.clone(), profile, ..options };
     let deck = deck(&settings.recording, &settings.preferences)?;
-    show(|| live::start(launch), deck, Monitor::new(settings.preferences.clone()), options)
+    show(|| live::start(launch), deck, settings.monitor(warn_on_screen)?, options)
 }

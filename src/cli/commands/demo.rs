@@ -6,11 +6,10 @@ use std::time::Duration;
 use crate::cli::args::Demo;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
-use crate::cli::terminal::{deck, screen, show};
+use crate::cli::terminal::{deck, screen, show, warn_on_screen};
 use crate::journal::Journal;
 use crate::model::Name;
 use crate::model::figures::duration;
-use crate::monitor::Monitor;
 use crate::report;
 use crate::source::demo::{self, Options, Scenario};
 
@@ -22,7 +21,7 @@ pub(in crate::cli) fn run(args: &Demo, settings: &Settings, journal: Journal) ->
     let deck = deck(&settings.recording, &settings.preferences)?;
     let simulation = sources::simulation(settings, Polling::every(settings.interval()))?;
     let simulation = Options { speed: args.speed, captions: !args.no_captions, ..simulation };
-    show(|| demo::start(simulation), deck, Monitor::new(settings.preferences.clone()), options)
+    show(|| demo::start(simulation), deck, settings.monitor(warn_on_screen)?, options)
 }
 
 /// The scenarios, one a line.

@@ -16,7 +16,7 @@ use crate::cli::sources;
 use crate::health::rebalances::GroupEvent;
 use crate::model::Zone;
 use crate::model::name::safe;
-use crate::playback::Player;
+use crate::playback::play_every_poll;
 use crate::recording::Verify;
 use crate::report::json::event_line;
 
@@ -55,13 +55,15 @@ fn of_recording(format: EventFormat, settings: &Settings) -> anyhow::Result<()> 
     for warning in &damage {
         say(warning);
     }
-    let mut player = Player::new(tape, settings.preferences.clone());
+    let (state_file, monitor) = settings.monitor(say)?;
     let (mut cursor, mut has_match) = (EventCursor::with_history(), false);
     let is_selected = |event: &&GroupEvent| selection.group(event.group.raw()) || event.what.is_of_cluster();
-    for view in std::iter::successors(Some(player.view()), |_| player.forward().then(|| player.view())) {
+    let monitor = play_every_poll(&tape, monitor, |monitor| {
+        let view = monitor.view();
         has_match = has_match || view.groups.iter().any(|group| selection.group(group.id.raw()));
-        cursor.advance(&view).iter().filter(is_selected).try_for_each(|event| print(event, format, &settings.zone))?;
-    }
+        cursor.advance(&view).iter().filter(is_selected).try_for_each(|event| print(event, format, &settings.zone))
+    })?;
+    state_file.close(&monitor);
     ensure!(has_match, "no group of the recording matches the selection");
     Ok(())
 }

@@ -26,11 +26,11 @@ pub(in crate::cli) fn run(args: &Hash, settings: &Settings) -> anyhow::Result<Ex
     let all = args.groups.is_empty() && (args.cost || !args.what_if.is_empty());
     let named: Vec<Name> = args.topics.iter().map(Name::new).collect();
     let start = sources::prepare(settings, Polling { named_topics: named.clone(), ..Polling::default() })?;
-    let monitor = Monitor::new(settings.preferences.clone());
+    let mut monitor = Monitor::new(settings.preferences.clone());
     let mut outcome = sources::block_on(async {
         report::observe_within(
             start(),
-            monitor,
+            &mut monitor,
             settings.timeout(args.timeout),
             report::Stay::default(),
             |_| true,

@@ -22,7 +22,7 @@ use crate::model::figures::{and_more, plural};
 use crate::model::{Name, rfc3339};
 use crate::monitor::metadata::around;
 use crate::monitor::view::{Feed, GroupView, View};
-use crate::monitor::{Monitor, Question, QuestionError};
+use crate::monitor::{Question, QuestionError};
 use crate::report::plan::{MemberDetails, MemberNames, PlanFormat, PlanReport, Saved, describe, input};
 use crate::report::{self, Outcome, Stay};
 
@@ -103,13 +103,14 @@ fn observed(args: &Plan, settings: &Settings) -> anyhow::Result<(Saved, MemberDe
         return saved(&Outcome::of_past(reading_at(settings, args.at.as_ref())?.view), name);
     }
     let start = sources::prepare(settings, Polling::default())?;
+    let (state_file, mut monitor) = settings.monitor(say)?;
     let outcome = sources::block_on(async {
         let source = start();
         let enough = |view: &View| named::find(view, name).iter().all(|group| is_foretold(group));
         let stay = Stay { time: args.observe, interval: INTERVAL };
-        let monitor = Monitor::new(settings.preferences.clone());
-        report::observe_within(source, monitor, settings.timeout(args.timeout), stay, enough, pending()).await
+        report::observe_within(source, &mut monitor, settings.timeout(args.timeout), stay, enough, pending()).await
     })?;
+    state_file.close(&monitor);
     saved(&outcome, name)
 }
 

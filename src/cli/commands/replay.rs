@@ -9,7 +9,7 @@ use crate::cli::error::UsageError;
 use crate::cli::recordings::{moment, open};
 use crate::cli::settings::Settings;
 use crate::cli::sources::runtime;
-use crate::cli::terminal::{deck, finish, screen, show};
+use crate::cli::terminal::{deck, finish, screen, show, warn_on_screen};
 use crate::journal::Journal;
 use crate::model::name::safe;
 use crate::model::{At, Name};
@@ -17,6 +17,7 @@ use crate::monitor::Monitor;
 use crate::playback::{Deck, Place, Player};
 use crate::recording::Verify;
 use crate::source::{Source, recording};
+use crate::state_file::StateFile;
 use crate::tui;
 
 /// How much of a stream from a pipe is kept, to go back in it.
@@ -24,6 +25,11 @@ const KEPT: Duration = Duration::from_secs(3600);
 
 pub(in crate::cli) fn run(args: &Replay, settings: &Settings, journal: Journal) -> anyhow::Result<ExitCode> {
     let preferences = settings.preferences.clone();
+    let mut monitor = Monitor::new(preferences.clone());
+    // A replay goes back and forth, so it has no state at its end to write.
+    if let Some(path) = &settings.state {
+        monitor = StateFile::read_only(path, monitor, warn_on_screen);
+    }
     let mut pseudonyms = settings.anonymize.pseudonyms()?;
     if settings.files.iter().any(|file| file.as_os_str() == "-") {
         let options = screen(settings, journal, Name::new("standard input"), true)?;
@@ -36,7 +42,7 @@ pub(in crate::cli) fn run(args: &Replay, settings: &Settings, journal: Journal) 
         let source = runtime.block_on(async { recording::start(io::stdin()).anonymous(pseudonyms).opened().await });
         let source = source.map_err(|cause| anyhow::anyhow!("{cause}"))?;
         let deck = deck(&Recording { keep_frames: KEPT, ..Recording::default() }, &preferences)?;
-        return finish(runtime, source, deck, Monitor::new(preferences), options);
+        return finish(runtime, source, deck, (StateFile::default(), monitor), options);
     }
     let names: Vec<_> = settings.files.iter().map(|file| safe(&file.to_string_lossy()).into_owned()).collect();
     let options = screen(settings, journal, Name::new(names.join(" ")), false)?;
@@ -46,10 +52,10 @@ pub(in crate::cli) fn run(args: &Replay, settings: &Settings, journal: Journal) 
         Some("start") => Place::Time(At::default()),
         Some(time) => Place::Time(moment(&tape, time, &options.zone)?),
     };
-    let deck = Deck::play(Player::new(tape, preferences.clone()), from)?;
+    let deck = Deck::play(Player::starting_with(tape, monitor), from)?;
     for warning in &damage {
         tracing::warn!("{warning}");
     }
     let options = tui::Options { replay: true, note: damage.into_iter().next().or(options.note), ..options };
-    show(Source::silent, deck, Monitor::new(preferences), options)
+    show(Source::silent, deck, (StateFile::default(), Monitor::new(preferences)), options)
 }

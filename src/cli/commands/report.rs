@@ -13,7 +13,7 @@ use crate::cli::sources::{self, Polling};
 use crate::frame::{Frame, Pseudonyms};
 use crate::model::{At, Name};
 use crate::monitor::Monitor;
-use crate::playback::play_through;
+use crate::playback::play_between;
 use crate::recording::{Encoder, Tape, Verify};
 use crate::report::{self, Stay, incident, print_text, progress};
 use crate::source::Input;
@@ -48,16 +48,17 @@ pub(in crate::cli) fn run(args: &Report, settings: &Settings) -> anyhow::Result<
     let selected: Option<&dyn Fn(&Name) -> bool> = if settings.watch.groups.is_empty() { None } else { Some(&selects) };
     // With --group, the others still count in the totals.
     let is_included = |group: &Name| selected.is_some() || selects(group);
-    let preferences = settings.preferences.clone();
+    let (state_file, monitor) = settings.monitor(say)?;
     let look = Look { theme: Theme::mono(), charset: Charset::Unicode, zone };
     let scope = incident::Scope { from, selected, look };
     let time = (from.unwrap_or_default(), to.unwrap_or(At(i64::MAX)));
     let played = (tape.range().0, time.1.min(tape.ends()));
     let play = |look: &mut dyn FnMut(&Monitor, Duration)| {
-        play_through(&tape, preferences, time, |monitor, leap| {
+        let monitor = play_between(&tape, monitor, time, |monitor, leap| {
             progress::of_recording(monitor.now(), played);
             look(monitor, leap);
         });
+        state_file.close(&monitor);
     };
     let incident = incident::review_among(play, scope, &is_included);
     if incident.is_too_late() || to.is_some_and(|to| to < tape.range().0) {
@@ -86,12 +87,12 @@ fn watch(args: &Report, settings: &Settings) -> anyhow::Result<Vec<Frame>> {
             let _ = copies.send(frame.clone());
         }
     };
-    let monitor = Monitor::new(settings.preferences.clone());
+    let mut monitor = Monitor::new(settings.preferences.clone());
     let stay = Stay { time: args.observe, interval: settings.interval() };
     let outcome = sources::block_on(async {
         report::observe_within(
             start().each(copy),
-            monitor,
+            &mut monitor,
             settings.timeout(args.timeout),
             stay,
             |_| false,

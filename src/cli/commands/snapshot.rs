@@ -11,7 +11,6 @@ use crate::cli::logging::say;
 use crate::cli::recordings::readings_at;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
-use crate::monitor::Monitor;
 use crate::monitor::view::View;
 use crate::playback::{Player, Timeline};
 use crate::report::table::Contents;
@@ -27,24 +26,16 @@ fn of_cluster(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode> 
     let pseudonyms = settings.anonymize.pseudonyms()?;
     let screen = args.shown(pseudonyms.as_ref());
     let start = sources::prepare(settings, Polling { probe_time: args.probe_time, ..Polling::default() })?;
+    let (state_file, mut monitor) = settings.monitor(say)?;
     let outcome = sources::block_on(async {
-        let source = start().anonymous(pseudonyms);
-        let monitor = Monitor::new(settings.preferences.clone());
+        let (source, timeout) = (start().anonymous(pseudonyms), settings.timeout(args.timeout));
         if args.observe.is_zero() {
-            return report::observe_within(
-                source,
-                monitor,
-                settings.timeout(args.timeout),
-                Stay::default(),
-                |_| true,
-                pending(),
-            )
-            .await;
+            return report::observe_within(source, &mut monitor, timeout, Stay::default(), |_| true, pending()).await;
         }
         let stay = Stay { time: args.observe, interval: settings.interval() };
-        report::observe_within(source, monitor, settings.timeout(args.timeout), stay, |_| false, sources::interrupted())
-            .await
+        report::observe_within(source, &mut monitor, timeout, stay, |_| false, sources::interrupted()).await
     })?;
+    state_file.close(&monitor);
     print(&outcome, args, settings, || draw(vec![outcome.view.clone()], screen, None, args, settings))
 }
 

@@ -75,6 +75,7 @@ pub(in crate::cli) const KEYS: &[Key] = &[
         .flag("lag"),
     Key::new("thresholds.time-lag", TIME, |text| checked(parse::longer_than(text))).flag("time-lag"),
     Key::new("keep", TIME, |text| checked(parse::keep(text))),
+    Key::new("state", "a path in quotes", |_| Ok(())).kind(Kind::Path).live_only(),
     Key::switch("advice"),
     Key::new("drain-within", TIME, |text| checked(parse::longer_than(text))),
     Key::new("theme", "a theme such as \"mono\"", |text| checked(Theme::load(text, Depth::None))).kind(Kind::Path),

@@ -12,8 +12,18 @@ use crate::cli::parse::{check_servers, switch};
 use crate::cli::property::{ClientFile, ConnectionLayer, Property};
 
 /// Flags whose variables are not turned into flags. A client file that was typed overrides those of the connection.
-const NOT_AS_FLAGS: [&str; 9] =
-    ["bootstrap-server", "command-config", "config", "help", "kcat-config", "orders", "profile", "property", "version"];
+const NOT_AS_FLAGS: [&str; 10] = [
+    "bootstrap-server",
+    "command-config",
+    "config",
+    "help",
+    "kcat-config",
+    "orders",
+    "profile",
+    "property",
+    "state",
+    "version",
+];
 
 /// The variable for a flag.
 pub(super) fn variable_name(flag: &str) -> String {

@@ -31,6 +31,10 @@ const WITHOUT_CONFIG: [&str; 4] = ["themes", "completions", "man", "example"];
 /// In these commands, `--group` and `--topic` name the subject. The file's selection is no default for that.
 const WITH_SUBJECT: [&str; 2] = ["plan", "hash"];
 
+/// The commands that judge groups, and so have a use for `--state`. `lagtop` is the dashboard, and `show` lists its settings.
+const WITH_STATE: [&str; 10] =
+    ["lagtop", "show", "check", "demo", "events", "exporter", "plan", "replay", "report", "snapshot"];
+
 #[derive(Debug, thiserror::Error)]
 enum ResolveError {
     /// Also a request for help or for the version.
@@ -89,6 +93,7 @@ fn resolve(words: Vec<OsString>, environment: Environment<'_>) -> Result<Args, R
     };
     config.provenance.is_limit_for_groups = line.has("time_lag") && line.has("groups");
     add_keys(&mut line, &config, environment)?;
+    add_state(&mut line, &config, environment)?;
     config.provenance.is_default_timeout = !line.has("timeout");
     let matches = line.parse()?;
     record_origins(&line, innermost(&root, &matches).1, &mut config.provenance);
@@ -114,8 +119,9 @@ fn add_variables(line: &mut CommandLine<'_>, environment: Environment<'_>) -> Re
 
 fn add_keys(line: &mut CommandLine<'_>, config: &Config, environment: Environment<'_>) -> Result<(), UsageError> {
     let command = line.command.get_name();
-    let is_live = command != "demo" && !["demo", "files", "input"].iter().any(|id| line.has(id));
+    let is_live = is_live(line);
     let applies = |key: &&Key| match key.flag {
+        "state" => false,
         "group" | "topic" if WITH_SUBJECT.contains(&command) => false,
         "theme" => environment("NO_COLOR").is_none_or(|value| value.is_empty()),
         _ => is_live || !key.live_only,
@@ -124,6 +130,33 @@ fn add_keys(line: &mut CommandLine<'_>, config: &Config, environment: Environmen
         let Some(key) = KEYS.iter().find(|key| key.name == setting.key).filter(applies) else { continue };
         let Some(arg) = line.flag(key.flag).filter(|arg| line.accepts(arg)) else { continue };
         match &config.arguments[key.name] {
+            Arguments::Ready(values) => line.add(arg, values, setting.origin.clone()),
+            Arguments::Unavailable(cause) => return Err(UsageError::Other(cause.clone())),
+        }
+    }
+    Ok(())
+}
+
+fn is_live(line: &CommandLine<'_>) -> bool {
+    line.command.get_name() != "demo" && !["demo", "files", "input"].iter().any(|id| line.has(id))
+}
+
+/// The state file belongs to the user's own cluster. Only the flag applies it to a recording or a simulation, which would
+/// otherwise replace it. Pseudonyms match none of its groups.
+fn add_state(line: &mut CommandLine<'_>, config: &Config, environment: Environment<'_>) -> Result<(), UsageError> {
+    let command = line.command.get_name();
+    let is_usable = WITH_STATE.contains(&command) && !line.has("anonymize");
+    if line.has("state") && !is_usable {
+        let other = if line.has("anonymize") { "--anonymize".to_owned() } else { format!("lagtop {command}") };
+        return Err(UsageError::Other(format!("--state has no use with {other}; leave it out")));
+    }
+    let Some(arg) = line.flag("state").filter(|arg| is_usable && is_live(line) && line.accepts(arg)) else {
+        return Ok(());
+    };
+    if let Some(path) = environment::text("LAGTOP_STATE", environment)? {
+        line.add(arg, &[path], "LAGTOP_STATE".to_owned());
+    } else if let Some(setting) = config.provenance.settings.iter().find(|setting| setting.key == "state") {
+        match &config.arguments["state"] {
             Arguments::Ready(values) => line.add(arg, values, setting.origin.clone()),
             Arguments::Unavailable(cause) => return Err(UsageError::Other(cause.clone())),
         }

@@ -7,12 +7,12 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use super::consumer::{ConsumerState, Frontier, Reader};
 use super::track::Reading;
-use super::usual::{Wait, WaitKind};
-use super::{AgeTrend, CommitSigns, Context, PartitionEvidence, PartitionRates};
+use super::{AgeTrend, CommitSigns, Context, PartitionEvidence, PartitionRates, waits};
+use crate::health::learned::{RaisedLimit, WaitKind};
 use crate::health::membership::{self, StalledPartition};
 use crate::health::tuning::{
-    AGE_MARGIN, ARRIVES, COMMIT_GRACE, CRASH_LOOP_OWNERS, CRASH_LOOP_TIME, DRAINS_FOR, FIRST_PATIENCE, LEAST_PATIENCE,
-    LONG_CYCLE, LONGEST_CYCLE, OVERTAKEN_BY, PATIENCE, PAUSE_SPREAD, RHYTHM_MARGIN, SHORTEST,
+    ARRIVES, COMMIT_GRACE, CRASH_LOOP_OWNERS, CRASH_LOOP_TIME, DRAINS_FOR, FIRST_PATIENCE, LEAST_PATIENCE, LONG_CYCLE,
+    LONGEST_CYCLE, OVERTAKEN_BY, PATIENCE, PAUSE_SPREAD, RHYTHM_MARGIN, SHORTEST,
 };
 use crate::health::{Direction, TimeLag};
 use crate::model::{At, Name};
@@ -155,24 +155,26 @@ fn patience(reading: &Reading<'_>, owner: &ConsumerState<'_>, rhythm: Duration, 
         (None, _) => PATIENCE.max(2 * rhythm),
     };
     let batch = (2 * reading.track.trouble.backlog.longest_batch).min(LONGEST_CYCLE);
-    let pause = context.usual.filter(|usual| usual.kind > WaitKind::Backlog).map(Wait::limit);
+    // A job's absence is no reason to wait for a member that hangs.
+    let pause = context.usual.limit(WaitKind::Pause).map(RaisedLimit::time);
     let learned = usual.max(batch).max(owner.late_after.max(pause).unwrap_or_default());
-    if group.has_own_limit { learned.min(context.limit.max(FIRST_PATIENCE)) } else { learned }
+    if group.has_own_limit { learned.min(group.thresholds.time_lag.max(FIRST_PATIENCE)) } else { learned }
 }
 
 /// Records are in flight while they are young, or while they wait for a commit that catches up as it usually does.
+/// Returns the limit that its rhythm sets, if it is on time by that.
 fn find_in_flight(
     reading: &Reading<'_>,
     rates: &mut PartitionRates,
     owner: &ConsumerState<'_>,
     (stalled_for, rhythm): (Duration, Duration),
     context: &Context<'_>,
-) {
+) -> Option<RaisedLimit> {
     let (group, now) = (context.poll, context.poll.now);
     let age = reading.age.map_or(Duration::ZERO, |age| age.time);
     let is_exact = matches!(reading.time_lag, TimeLag::Known { .. });
     let time_lag = group.thresholds.time_lag;
-    let on_time = rhythm.mul_f64(RHYTHM_MARGIN) + AGE_MARGIN;
+    let on_time = RaisedLimit::Rhythm(rhythm).time();
     let awaits_commit = rhythm >= LONG_CYCLE
         && reading.offset.is_some()
         && (owner.reader != Reader::Nobody || reading.track.unassigned_for(now) <= time_lag)
@@ -188,6 +190,7 @@ fn find_in_flight(
     // A lower bound does not show that records are young. Their number may show that they are not.
     rates.in_flight =
         in_rhythm || (rates.in_flight && age <= time_lag && (is_exact || !reading.outlasts_any_cycle(now)));
+    (in_rhythm && on_time > time_lag && !group.has_own_limit).then_some(RaisedLimit::Rhythm(rhythm))
 }
 
 /// Notes whether the owner's last commit passed the partition over.
@@ -235,7 +238,7 @@ pub(super) fn conclude(
     let rhythm = reading.track.rhythm().unwrap_or_default().max(context.rhythm);
     let patience = patience(reading, owner, rhythm, context);
 
-    find_in_flight(reading, &mut rates, owner, (stalled_for, rhythm), context);
+    let by_rhythm = find_in_flight(reading, &mut rates, owner, (stalled_for, rhythm), context);
     let has_backlog = reading.records() > 0 && !rates.in_flight;
 
     follow_turn(reading, owner, (stalled_for, patience), context);
@@ -258,12 +261,15 @@ pub(super) fn conclude(
         && !stalled_for.is_zero()
         && reading.track.unmoved_for(now) > owner.standstill;
 
+    let raised_limit = by_rhythm.or_else(|| waits::limit(reading, owner, (stalled_for, in_turn), context));
+    let limit = raised_limit.map_or(group.thresholds.time_lag, RaisedLimit::time);
+
     let arrives = rates.written.is_some_and(|rate| rate.per_second > 0.0);
     let unread = if arrives { Direction::Rising } else { Direction::Flat };
     let watched = reading.track.since.map_or(Duration::ZERO, |since| now.since(since));
     let has_moved = reading.track.moved.is_some();
     let (direction, trends) = if has_backlog {
-        let (trend, age_trend) = trends(reading, owner, context);
+        let (trend, age_trend) = trends(reading, owner, limit, now);
         let (direction, trend) = match (turn, trend) {
             _ if is_stuck || owner.stands_still => (unread, unread),
             (Turn::Passed(_), Direction::Falling) if !has_moved && age > 2 * stalled_for => {
@@ -320,7 +326,9 @@ pub(super) fn conclude(
         new_owners: track.anomalies.handover.map_or(0, |handover| handover.owners),
         crash_loop: (!rates.in_flight).then(|| crash_loop(reading, owner, out_of_turn, context)).flatten(),
         // Runs that commit nothing are failed starts.
-        run_period: context.schedule.filter(|it| out_of_turn <= it.limit()).map(|it| it.peak),
+        run_period: context
+            .schedule
+            .filter(|period| out_of_turn <= RaisedLimit::Usual(WaitKind::Absence, *period).time()),
         dormancy: None,
         group_committed: context.has_committed,
         record_found: reading.poll.without_records == Some(0) && !(context.has_reached_end && reading.records() == 1),
@@ -346,19 +354,20 @@ pub(super) fn conclude(
         direction,
         rates,
         signs,
+        raised_limit,
         is_interpolated: reading.is_late_by_interpolation(context),
         ..PartitionEvidence::default()
     }
 }
 
 /// The trend of a backlog by its owner's rates, and whether its age is steady.
-fn trends(reading: &mut Reading<'_>, owner: &ConsumerState<'_>, context: &Context<'_>) -> (Direction, AgeTrend) {
+fn trends(reading: &mut Reading<'_>, owner: &ConsumerState<'_>, limit: Duration, now: At) -> (Direction, AgeTrend) {
     let (age, pause) = (reading.age.unwrap_or_default(), owner.late_after.unwrap_or_default() / 2);
     let trouble = reading.track.trouble.to_mut();
-    let trend = trouble.backlog.follow(owner, context.poll.now);
+    let trend = trouble.backlog.follow(owner, now);
     // The age of a backlog that was growing hardly falls at first when it drains.
     let ages = trouble.ages.filter(|ages| !ages.has_grown || trend != Direction::Falling);
-    let Some(level) = ages.and_then(|ages| ages.steady(age, pause, context.limit)) else {
+    let Some(level) = ages.and_then(|ages| ages.steady(age, pause, limit)) else {
         return (trend, AgeTrend::Unsettled);
     };
     // What an owner reads at a steady age may be its input, not its limit.

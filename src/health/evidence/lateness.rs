@@ -1,15 +1,15 @@
 //! The partitions of one consumer against the limit. This feeds their backlog to [`course`](crate::health::course), and
-//! the waits that they come back from to [`usual`](super::usual).
+//! decides whether a learned limit excuses it.
 
 use std::time::Duration;
 
 use super::ages::Age;
-use super::consumer::{ConsumerState, Reader};
+use super::consumer::ConsumerState;
 use super::track::Reading;
-use super::usual::{Wait, WaitHistory, WaitKind};
 use super::{AgeTrend, Context, PartitionEvidence};
 use crate::health::course::{Course, Marks, Sample};
-use crate::health::tuning::{LONGEST_CYCLE, RATE_NOISE, SHORTEST};
+use crate::health::learned::{RaisedLimit, WaitKind};
+use crate::health::tuning::{LONGEST_CYCLE, LONGEST_EXCUSED_BACKLOG, RATE_NOISE, SHORTEST};
 use crate::health::{Direction, TimeLag};
 use crate::model::At;
 
@@ -24,7 +24,8 @@ pub(crate) enum Recovery {
     Within(Duration),
 }
 
-/// The age of its oldest record. If only a lower bound is known, lag ÷ input counts, too.
+/// The age of its oldest record. If only a lower bound is known, lag ÷ input counts, too: it shows a trend, although the
+/// rules page for no such estimate.
 fn age(reading: &Reading<'_>, evidence: &PartitionEvidence) -> Duration {
     reading
         .time_lag
@@ -66,23 +67,45 @@ pub(super) fn follow_course(
         if evidence.signs.age_trend != Some(AgeTrend::Unsettled) {
             continue;
         }
-        let (age, signs) = (age(reading, evidence), &mut evidence.signs);
+        let signs = &mut evidence.signs;
         // At a first look, nothing but a fault explains a consumer that stands still behind records this old.
         let hangs = owner.stands_still
             && !signs.has_moved
             && reading.time_lag.at_least() > Some(LONGEST_CYCLE)
             && signs.silent >= 2 * SHORTEST;
-        if let Some(usual) = context.usual.filter(|_| age <= context.limit && !is_over_lag(reading, context)) {
-            signs.age_trend = Some(AgeTrend::Usual(usual.peak));
-        } else if course == Some(Course::Growing) || hangs {
-            signs.age_trend = Some(AgeTrend::Growing);
-            reading.track.trouble.to_mut().ages.iter_mut().for_each(|ages| ages.has_grown = true);
-            let has_stopped_growing = |it: &Direction| match it {
-                Direction::Flat => gain >= Some(0.0) && !hangs,
-                _ => *it == Direction::Falling,
-            };
-            signs.owner_trend = signs.owner_trend.filter(has_stopped_growing).or(Some(Direction::Rising));
+        let age = reading.time_lag.at_least().unwrap_or_default();
+        let usual = match evidence.raised_limit {
+            Some(limit @ RaisedLimit::Usual(kind, peak)) if age <= limit.time() && !is_over_lag(reading, context) => {
+                Some((kind, peak))
+            }
+            _ => None,
+        };
+        if course != Some(Course::Growing) {
+            match usual {
+                // The marks need a few commits to show growth. Until then, the rates must rule it out.
+                Some((WaitKind::Backlog, _))
+                    if !matches!(signs.owner_trend, Some(Direction::Falling | Direction::Flat)) =>
+                {
+                    continue;
+                }
+                Some((_, peak)) => {
+                    signs.age_trend = Some(AgeTrend::Usual(peak));
+                    continue;
+                }
+                None if !hangs => continue,
+                None => {}
+            }
         }
+        // A usual wait only delays the page for a backlog that grows. Without the trend `Growing`, it is a warning.
+        if usual.is_none() || age > LONGEST_EXCUSED_BACKLOG {
+            signs.age_trend = Some(AgeTrend::Growing);
+        }
+        reading.track.trouble.to_mut().ages.iter_mut().for_each(|ages| ages.has_grown = true);
+        let has_stopped_growing = |trend: &Direction| match trend {
+            Direction::Flat => gain >= Some(0.0) && !hangs,
+            _ => *trend == Direction::Falling,
+        };
+        signs.owner_trend = signs.owner_trend.filter(has_stopped_growing).or(Some(Direction::Rising));
     }
 }
 
@@ -100,7 +123,7 @@ fn move_marks(
     if committed.is_none() && !owner.stands_still {
         return;
     }
-    let (now, limit) = (context.poll.now, context.limit);
+    let (now, limit) = (context.poll.now, context.poll.thresholds.time_lag);
     let at = committed.unwrap_or(now);
     let parts = assigned.iter_mut().filter(|it| it.offset.is_some()).map(|reading| {
         let records = reading.backlog_at(at, now);
@@ -146,40 +169,6 @@ fn gain(assigned: &[Reading<'_>], evidence: &[PartitionEvidence]) -> Option<f64>
     rates.filter_map(|it| Some(it.consumed?.per_second - it.written?.per_second)).reduce(|sum, gain| sum + gain)
 }
 
-/// Follows the waits of a consumer's partitions, and adds those that it has come back from to the history.
-pub(super) fn follow_waits(
-    assigned: &mut [Reading<'_>],
-    evidence: &[PartitionEvidence],
-    owner: &ConsumerState<'_>,
-    history: &mut WaitHistory,
-    context: &Context<'_>,
-) {
-    let (now, limit) = (context.poll.now, context.poll.thresholds.time_lag);
-    let is_young = |it: &Reading<'_>| it.time_lag.is_at_most(limit / 2) || it.control_record;
-    // A consumer that falls behind still reads each partition to its end in turn.
-    let is_back = assigned.iter().any(|it| it.track.trouble.wait.is_some())
-        && assigned.iter().all(|it| it.offset.is_none() || is_young(it) || it.has_caught_up(context));
-    for reading in assigned {
-        let signs = &evidence[reading.index].signs;
-        let age = reading.age.and(reading.offset).and(reading.time_lag.at_least());
-        if signs.away.is_some() || signs.rewound.is_some() || reading.skipped > 0 {
-            reading.track.trouble.resolve(|it| it.wait = None);
-        } else if is_back && (is_young(reading) || reading.advance.is_some()) {
-            reading.track.trouble.resolve(|it| {
-                it.wait.take().into_iter().for_each(|(wait, began)| history.came_back(wait, began, now));
-            });
-        } else if let Some(peak) = age.filter(|age| *age > limit) {
-            let kind = match owner.reader {
-                _ if signs.in_turn || signs.stalled_for <= peak / 2 => WaitKind::Backlog,
-                Reader::Nobody if reading.track.unassigned_for(now) > peak / 2 => WaitKind::Absence,
-                _ => WaitKind::Pause,
-            };
-            let (wait, _) = reading.track.trouble.to_mut().wait.get_or_insert((Wait { peak, kind }, now));
-            *wait = wait.join(Wait { peak, kind });
-        }
-    }
-}
-
 impl Reading<'_> {
     /// Its lag without what was written after `at`.
     fn backlog_at(&self, at: At, now: At) -> u64 {
@@ -188,7 +177,7 @@ impl Reading<'_> {
     }
 
     /// Whether its last commit left only young records.
-    fn has_caught_up(&self, context: &Context<'_>) -> bool {
+    pub(super) fn has_caught_up(&self, context: &Context<'_>) -> bool {
         self.track.had_caught_up(context.rhythm, context.poll.thresholds.time_lag)
     }
 

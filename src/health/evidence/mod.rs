@@ -1,5 +1,5 @@
-//! Stage 1: evidence. One [`Tracker`] for each group takes in polls, and returns what they show. It alone remembers
-//! anything about offsets. The rules in `verdict` only read its values.
+//! Stage 1: evidence. One [`Tracker`] for each group takes in polls, and returns what they show. It remembers the
+//! group's commits, and holds what was [`learned`](super::learned). The rules in `verdict` only read its values.
 //!
 //! | file | subject |
 //! | --- | --- |
@@ -8,18 +8,20 @@
 //! | `consumer` | one member's rates and trend, by the model in `progress` |
 //! | `backlog` | a partition beside its owner: in turn or passed over |
 //! | `lateness` | a member's backlog against the limit: growing or draining |
-//! | `usual` | the age that the group has come back from twice |
+//! | `waits` | why a partition's records wait, and which learned limit applies to that |
+//! | `comparison` | what only several partitions together show |
 //! | `usage` | dormant groups, and expired offsets |
 //! | `signs` | the values that the rules read |
 
 mod ages;
 mod backlog;
+mod comparison;
 mod consumer;
 mod lateness;
 mod signs;
 mod track;
 mod usage;
-mod usual;
+mod waits;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -28,16 +30,18 @@ use std::time::Duration;
 pub use signs::{AgeTrend, Away, Between, CommitSigns, Committed, Dormancy, PartitionRates, Rewound, Skip, SkipCause};
 
 use super::freshness::Looks;
+use super::learned::{Learned, RaisedLimit, Wait, WaitKind};
 use super::rebalances::Rebalance;
-use super::tuning::{OUTPUT_FELL_CLEARLY, RECONNECT, RHYTHM_MEMORY, SHORTEST};
+use super::tuning::{OUTPUT_FELL_CLEARLY, RECONNECT, SHORTEST};
 use super::{Direction, LogHistory, PartitionFacts, PartitionLag, Thresholds, TimeLag, membership};
 use crate::model::{At, Description, GroupKind, Member, Name, Wall};
+use comparison::{compare_partitions, share_steady_levels};
 use consumer::Consumer;
 pub(crate) use consumer::input_rate;
 pub(crate) use lateness::Recovery;
 use track::{Reading, Track};
 pub(crate) use usage::Usage;
-use usual::{Wait, WaitHistory, WaitKind};
+use waits::UsualWaits;
 
 /// A poll of a group.
 #[allow(clippy::struct_excessive_bools)] // each is a fact of its own
@@ -67,10 +71,21 @@ pub(crate) struct GroupPoll<'a> {
     /// The user has named the group, and has set its `time_lag`.
     pub is_named: bool,
     pub has_own_limit: bool,
+    /// An incident has been open for long enough to have paged.
+    pub has_lasting_incident: bool,
     pub keep: Duration,
 }
 
 impl GroupPoll<'_> {
+    fn wall(&self, at: At) -> Wall {
+        self.started.unwrap_or_default().at(at)
+    }
+
+    /// Whether its members have left. A consumer that assigns itself has never been one.
+    fn is_absent(&self) -> bool {
+        self.is_described && self.description.members.is_empty() && !self.description.simple
+    }
+
     /// How long ago the last rebalance ended.
     fn since_rebalance(&self) -> Option<Duration> {
         self.rebalances_now.zip(self.rebalances.first()).map(|(now, newest)| now.since(newest.ended))
@@ -110,6 +125,8 @@ pub(crate) struct PartitionEvidence {
     pub rates: PartitionRates,
     pub signs: CommitSigns,
     pub recovery: Recovery,
+    /// The learned limit that applies to its records now.
+    pub raised_limit: Option<RaisedLimit>,
     /// It seems late at a moment of the past, but no sample of its log shows that.
     pub is_interpolated: bool,
 }
@@ -139,7 +156,6 @@ pub(crate) struct GroupEvidence {
 
 /// What is remembered about the offsets of a group.
 #[derive(Debug, Clone, Default)]
-#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
 pub(crate) struct Tracker {
     /// Sorted by topic; index = partition number.
     topics: Vec<(Name, Vec<Track>)>,
@@ -152,11 +168,7 @@ pub(crate) struct Tracker {
     slowed_from: Option<f64>,
     /// The most records per second that any member has read. A new one may be as fast.
     fastest: f64,
-    /// The longest pause after which commits catch up again and again.
-    rhythm: Duration,
-    /// Polls were that far apart, so the pause may have been any shorter one.
-    is_rhythm_of_polls: bool,
-    waits: WaitHistory,
+    pub learned: Learned,
     pub usage: Usage,
     has_committed: bool,
     /// A member has committed the end of a log, so its commits are not one too low.
@@ -189,13 +201,13 @@ struct Context<'a> {
     /// The newest timestamp of a commit, by the coordinator's clock. It is only compared with other such timestamps.
     newest_commit: Option<Wall>,
     rhythm: Duration,
-    /// The wait that raises its limit, and the age from which its records are late.
-    usual: Option<Wait>,
-    limit: Duration,
+    usual: UsualWaits,
+    /// The wait that was open when the process before this one last read the group, and when that was.
+    resumed_wait: Option<(Wait, At)>,
     has_reached_end: bool,
     has_committed: bool,
-    /// The wait for its next run, if it is a job.
-    schedule: Option<Wait>,
+    /// The wait for its next run, if it is a job. Unlike `usual`, it is also known under the user's own limit.
+    schedule: Option<Duration>,
     /// When the last rebalance ended.
     rebalanced_at: Option<At>,
 }
@@ -230,21 +242,20 @@ impl Tracker {
                 has_backlog |= evidence[reading.index].signs.age_trend.is_some();
             }
             lateness::follow_course(owned, &mut evidence, &state, &context);
-            if !poll.is_past {
-                lateness::follow_waits(owned, &evidence, &state, &mut self.waits, &context);
-            }
+            waits::follow(owned, &evidence, &state, &mut self.learned, &context);
             self.cycle = member.and(consumer.progress.cycle()).or(self.cycle);
             self.fastest = self.fastest.max(consumer.fastest());
         }
+        let (time_lag, wall) = (poll.thresholds.time_lag, poll.wall(poll.now));
         if let Some(pause) = confirmed_pause {
             let elapsed = context.seen.since(context.seen_before.unwrap_or(context.seen));
-            let remembered = self.rhythm.saturating_sub(elapsed.max(pause) / RHYTHM_MEMORY);
-            self.rhythm = if self.is_rhythm_of_polls { pause } else { pause.max(remembered) };
-            self.is_rhythm_of_polls = self.rhythm <= elapsed && !poll.is_past;
+            self.learned.confirm_pause(pause, elapsed, !poll.is_past, wall);
         }
-        let time_lag = poll.thresholds.time_lag;
-        let is_waiting = readings.iter().any(|reading| reading.track.trouble.wait.is_some());
-        self.waits.observe(is_waiting, readings.iter().any(|reading| reading.advance.is_some()), time_lag, poll.now);
+        if !poll.is_past {
+            let is_waiting = readings.iter().any(|reading| reading.track.trouble.wait.is_some());
+            let has_advanced = readings.iter().any(|reading| reading.advance.is_some());
+            self.learned.waits.observe(is_waiting, has_advanced, time_lag, wall);
+        }
         let is_at_end = |it: &Reading<'_>| it.advance.and(it.poll.owner).is_some() && it.lag.records() == Some(0);
         self.has_reached_end = self.has_reached_end || (!poll.is_past && readings.iter().any(is_at_end));
         self.has_unconfirmed = readings.iter().any(|reading| reading.track.may_be_past_end());
@@ -257,7 +268,7 @@ impl Tracker {
             share_steady_levels(&mut evidence, partitions, time_lag);
         }
         let has_reader = evidence.iter().any(|it| it.signs.unheld || it.signs.run_period.is_some());
-        compare_partitions(&mut evidence, self.usage.observe(poll, has_reader, last_commit_age));
+        compare_partitions(&mut evidence, self.observe_usage(poll, has_reader, last_commit_age));
         GroupEvidence {
             partitions: evidence,
             members: self.speeds(&poll.description.members, poll),
@@ -276,11 +287,9 @@ impl Tracker {
         self.has_committed |= partitions.iter().any(|partition| partition.commit.is_some());
         let seen_before = self.seen;
         self.seen = poll.seen.or(self.seen);
-        // The coordinator log shows the runs of a job before lagtop has watched any.
-        let period = poll.rebalances_now.and_then(|now| membership::run_period(poll.rebalances, now));
-        let waits = [self.waits.usual(), period.map(|peak| Wait { peak, kind: WaitKind::Absence })];
-        let learned = waits.into_iter().flatten().reduce(Wait::join);
-        let usual = learned.filter(|_| !poll.has_own_limit);
+        self.learned.expire(poll.wall(poll.now));
+        self.learned.run_period = poll.rebalances_now.and_then(|now| membership::run_period(poll.rebalances, now));
+        let resumed = self.learned.resumed.as_deref();
         Context {
             poll,
             seen: self.seen.unwrap_or(poll.now),
@@ -288,12 +297,13 @@ impl Tracker {
             away,
             stale_since,
             newest_commit: partitions.iter().filter_map(|partition| partition.commit?.recorded).max(),
-            rhythm: self.rhythm,
-            usual,
+            rhythm: self.learned.rhythm(),
+            usual: UsualWaits::of(&self.learned, poll),
+            resumed_wait: resumed
+                .and_then(|saved| Some((saved.open_wait()?, poll.started.unwrap_or_default().when(saved.seen)))),
             has_reached_end: self.has_reached_end,
-            limit: usual.map_or(Duration::ZERO, Wait::limit).max(poll.thresholds.time_lag),
             has_committed: self.has_committed,
-            schedule: learned.filter(|wait| wait.kind == WaitKind::Absence),
+            schedule: self.learned.usual(WaitKind::Absence),
             rebalanced_at: poll.since_rebalance().map(|ago| poll.now.minus(ago)),
         }
     }
@@ -323,12 +333,17 @@ impl Tracker {
         speeds.into_iter().map(Option::unwrap_or_default).collect()
     }
 
+    /// A tracker for a replay of the past. Without what was learned, the replay would take a job's pause for an outage.
+    pub(crate) fn for_replay(&self) -> Self {
+        Self { learned: self.learned.clone(), ..Self::default() }
+    }
+
     /// Keeps what a replay of the past cannot know from the tracker that it replaces: capacities, waits, leaps, and
     /// that the brokers were away just now, so that nobody could commit.
     pub(crate) fn inherit(&mut self, earlier: &Self, now: At) {
         self.has_committed |= earlier.has_committed;
         self.has_reached_end = earlier.has_reached_end;
-        (self.waits, self.usage) = (earlier.waits.clone(), earlier.usage.clone());
+        self.usage = earlier.usage.clone();
         self.broker_outage = earlier.broker_outage.filter(|_| earlier.brokers_were_away(now));
         for (topic, tracks) in &mut self.topics {
             let before = position(&earlier.topics, topic, 0).map_or(&[][..], |index| &earlier.topics[index].1);
@@ -347,7 +362,25 @@ impl Tracker {
 
     /// Whether it may be a job or a sink whose records wait this long: it has not committed on time for as long.
     pub(crate) fn may_pause_for(&self, time: Duration) -> bool {
-        self.waits.may_pause_for(time)
+        self.learned.waits.may_pause_for(time)
+    }
+
+    /// When its commits were last read.
+    pub(crate) fn last_read(&self) -> Option<At> {
+        self.seen
+    }
+
+    /// Each partition with its committed offset.
+    pub(crate) fn commits(&self) -> impl Iterator<Item = (&Name, i32, Option<i64>)> {
+        self.topics.iter().flat_map(|(topic, tracks)| {
+            (0..).zip(tracks).map(move |(partition, track)| (topic, partition, track.offset()))
+        })
+    }
+
+    /// The waits of all its partitions as one.
+    pub(crate) fn open_wait(&self) -> Option<Wait> {
+        let tracks = self.topics.iter().flat_map(|(_, tracks)| tracks);
+        tracks.filter_map(|track| track.trouble.wait).reduce(Wait::join)
     }
 
     /// The partitions whose records cost their owner more than its others.
@@ -445,46 +478,4 @@ fn read<'a>(
         }
     }
     readings
-}
-
-/// A consumer that waits on purpose does so for a whole topic. A partition with few records takes long to show that by
-/// itself.
-fn share_steady_levels(evidence: &mut [PartitionEvidence], partitions: &[PartitionPoll<'_>], time_lag: Duration) {
-    let mut rest = evidence;
-    for same in partitions.chunk_by(|a, b| a.topic == b.topic) {
-        let of_topic;
-        (of_topic, rest) = rest.split_at_mut(same.len());
-        let level = |it: &PartitionEvidence| match it.signs.age_trend {
-            Some(AgeTrend::Steady(level)) => Some(level),
-            _ => None,
-        };
-        let (steady, lowest) = (of_topic.iter().filter_map(level).count(), of_topic.iter().filter_map(level).min());
-        let Some(lowest) = lowest else { continue };
-        let is_common = 2 * steady >= of_topic.len();
-        let keeps_up = |it: &PartitionEvidence| {
-            it.signs.age_trend.is_none() && it.rates.consumed.is_some_and(|it| it.per_second > 0.0)
-        };
-        let may_wait = !of_topic.iter().any(keeps_up);
-        for partition in of_topic {
-            let is_level =
-                matches!(partition.time_lag, TimeLag::Known { time, .. } if time.abs_diff(lowest) <= time_lag);
-            let signs = &mut partition.signs;
-            if is_common && is_level && matches!(signs.age_trend, Some(AgeTrend::Growing | AgeTrend::Unsettled)) {
-                (signs.age_trend, signs.owner_trend) = (Some(AgeTrend::Steady(lowest)), Some(Direction::Flat));
-            }
-            partition.may_wait = may_wait && level(partition).is_some();
-        }
-    }
-}
-
-/// Concludes what only all partitions together show.
-fn compare_partitions(evidence: &mut [PartitionEvidence], dormancy: Option<Dormancy>) {
-    // An owner that dies at one record also stops its other partitions, but those get other owners, too.
-    let most_owners = evidence.iter().filter_map(|partition| partition.signs.crash_loop).max();
-    if most_owners.is_some() || dormancy.is_some() {
-        for PartitionEvidence { signs, .. } in evidence {
-            signs.crash_loop = signs.crash_loop.filter(|owners| Some(*owners) == most_owners);
-            signs.dormancy = dormancy;
-        }
-    }
 }

@@ -8,14 +8,12 @@ use super::track::Reading;
 use super::{Context, Dormancy, GroupPoll, Tracker};
 use crate::health::membership;
 use crate::health::tuning::{CHANGE_LEAD, DORMANT_AFTER};
-use crate::model::{At, GroupState, Name};
+use crate::model::{GroupState, Name, Wall};
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Usage {
     /// Its first poll.
-    appeared: Option<At>,
-    /// The last poll in which it had members, or a consumer that assigns itself.
-    alive: Option<At>,
+    appeared: Option<Wall>,
     /// Another group with a generated id has taken its place.
     pub is_superseded: bool,
     /// By topic and partition, until that has a commit again.
@@ -23,36 +21,8 @@ pub(crate) struct Usage {
 }
 
 impl Usage {
-    /// Takes in a poll. `has_reader` says that a consumer commits without being a member.
-    pub(super) fn observe(
-        &mut self,
-        poll: &GroupPoll<'_>,
-        has_reader: bool,
-        last_commit_age: Duration,
-    ) -> Option<Dormancy> {
-        let is_alive = has_reader || !poll.description.members.is_empty();
-        if !poll.is_past {
-            self.appeared.get_or_insert(poll.now);
-            self.alive = is_alive.then_some(poll.now).or(self.alive);
-            self.is_superseded &= !is_alive;
-        }
-        if is_alive || poll.description.state != GroupState::Empty {
-            return None;
-        }
-        let unused_for = last_commit_age.min(poll.since_rebalance().unwrap_or(Duration::MAX));
-        if unused_for >= DORMANT_AFTER && self.alive.is_none() && !poll.is_named {
-            return Some(Dormancy::Unused(unused_for));
-        }
-        (self.is_superseded || membership::is_throwaway(poll.id)).then_some(Dormancy::Throwaway)
-    }
-
-    pub(crate) fn appeared(&self) -> Option<At> {
+    pub(crate) fn appeared(&self) -> Option<Wall> {
         self.appeared
-    }
-
-    /// Whether a group that appeared at this time may have come in its place. One that ran beside it for long has not.
-    pub(crate) fn may_precede(&self, other: At) -> bool {
-        self.alive.is_none_or(|alive| Some(other) > self.appeared && other >= alive.minus(CHANGE_LEAD))
     }
 
     /// Checks the first commits after its offsets expired for skipped records.
@@ -74,6 +44,41 @@ impl Usage {
 }
 
 impl Tracker {
+    /// Takes in a poll, and returns whether the group is dormant. `has_reader` says that a consumer commits without being
+    /// a member.
+    pub(super) fn observe_usage(
+        &mut self,
+        poll: &GroupPoll<'_>,
+        has_reader: bool,
+        last_commit_age: Duration,
+    ) -> Option<Dormancy> {
+        let is_alive = has_reader || !poll.description.members.is_empty();
+        if !poll.is_past {
+            let now = poll.wall(poll.now);
+            self.usage.appeared.get_or_insert(now);
+            self.usage.is_superseded &= !is_alive;
+            self.learned.alive = is_alive.then_some(now).or(self.learned.alive);
+        }
+        if is_alive || poll.description.state != GroupState::Empty {
+            return None;
+        }
+        let unused_for = last_commit_age.min(poll.since_rebalance().unwrap_or(Duration::MAX));
+        // A service that died on Friday looks retired on Sunday. Time alone must not resolve its page.
+        let is_missed = self.learned.alive.is_some() || poll.is_named || poll.has_lasting_incident;
+        if unused_for >= DORMANT_AFTER && !is_missed {
+            return Some(Dormancy::Unused(unused_for));
+        }
+        // No consumer comes back to a generated id, so there is nothing that could end its incident.
+        (self.usage.is_superseded || membership::is_throwaway(poll.id)).then_some(Dormancy::Throwaway)
+    }
+
+    /// Whether a group that appeared at this time may have come in its place. One that ran beside it for long has not.
+    pub(crate) fn may_precede(&self, other: Wall) -> bool {
+        // Of the time before this process, it is not known which groups ran side by side.
+        let alive = self.learned.alive.filter(|alive| self.usage.appeared.is_some_and(|appeared| *alive >= appeared));
+        alive.is_none_or(|alive| Some(other) > self.usage.appeared && other >= alive.minus(CHANGE_LEAD))
+    }
+
     /// Drops the tracks of these topics, whose commits are gone.
     pub(super) fn expire_topics(&mut self, is_gone: impl Fn(&Name) -> bool) {
         for (topic, tracks) in self.topics.extract_if(.., |(topic, _)| is_gone(topic)) {

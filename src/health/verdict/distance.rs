@@ -21,14 +21,16 @@ declare! {
     WITHIN = "within", "OK",
         "behind by less than the thresholds";
     USUAL_PEAK = "usual_peak", "OK, note",
-        "older than `--time-lag`, but within 1.5 times [the usual wait](#the-limit)";
+        "older than `--time-lag`, but within [a learned limit](#the-limit), and the backlog does not grow from commit to \
+         commit";
     CATCHING_UP = "catching_up", "CATCHING UP; note, or warn for the group",
         "late, and the lag falls. It is a warning until each late partition has lost a tenth, and while the rest takes \
          longer than `--drain-within`";
     STEADILY_BEHIND = "steadily_behind", "LAGGING, warn",
         "older than `--time-lag`, and the age has been the same for as long as it took to get there (2 to 15 min)";
     BEHIND = "behind", "LAGGING, warn; critical once it has grown",
-        "late. See [growing and draining](#growing-and-draining)";
+        "late. See [growing and draining](#growing-and-draining). Only a warning while a learned limit delays its page, or \
+         while only lag ÷ input says that it is late";
     BEHIND_BY = "behind_by", "the same",
         "more records than `--lag`";
     NO_TREND = "no_trend", "LAGGING for the group, UNKNOWN for the partition; warn",
@@ -106,8 +108,8 @@ pub(super) fn find(signs: &PartitionSigns) -> Finding {
     let (lag, time, direction) = (signs.waiting(), signs.time_lag, signs.direction());
     let rising = direction == Direction::Rising;
     let has_grown = signs.commit.age_trend.map_or(rising, |trend| trend == AgeTrend::Growing);
-    let (growing, estimate) = (has_grown && rising, time.estimate(lag.count, signs.written));
-    let severity = if has_grown { Severity::Critical } else { Severity::Warn };
+    let (growing, estimate) = (has_grown && rising, signs.estimate());
+    let severity = if has_grown && signs.is_over_limit() { Severity::Critical } else { Severity::Warn };
     // Retention alone also makes a lag fall, so the commit must move. A share group may finish records while its start
     // stays.
     let goes_on = signs.commit.moves || signs.commit.owner_moves || matches!(signs.lag, PartitionLag::Backlog(_));
@@ -120,7 +122,7 @@ pub(super) fn find(signs: &PartitionSigns) -> Finding {
     if let Some(threshold) = signs.in_flight {
         return Finding::new(Severity::Ok, Verdict::Ok, Distance::InFlight { lag, threshold: threshold.into() });
     }
-    if signs.is_late() {
+    if signs.is_late() || estimate > Some(longest) {
         // No consumer could commit during an outage. Only the time since then shows whether this one lags.
         let seen = |away: &Away| time.at_least().map(|time| time.saturating_sub(away.time)).max(estimate);
         let excused = signs.commit.away.filter(|away| seen(away) <= Some(longest));
@@ -128,6 +130,10 @@ pub(super) fn find(signs: &PartitionSigns) -> Finding {
         return match (signs.commit.age_trend, excused) {
             (Some(AgeTrend::Steady(level)), _) => {
                 Finding::new(Severity::Warn, Verdict::Lagging, Distance::Steady { level, threshold: longest })
+            }
+            // A lower bound within the learned limit does not show that the age is.
+            (Some(AgeTrend::Usual(peak)), _) if estimate > Some(peak.mul_f64(PEAK_SPREAD)) => {
+                watched_shortly(signs.commit.watched)
             }
             (Some(AgeTrend::Usual(peak)), _) => {
                 Finding::new(Severity::Note, Verdict::Ok, Distance::UsualPeak { time, peak })
@@ -224,18 +230,12 @@ impl Explains for Distance {
     }
 }
 
-/// `behind for 12m`, `behind for more than 4.0s`, or `behind by about 9m` (lag ÷ input) if that says more.
+/// `behind for 12m`, or `behind for more than 4.0s`. Lag ÷ input follows if it says more, and is never worded as an age.
 pub(super) fn behind(time: TimeLag, estimate: Option<Duration>) -> String {
-    // Use the estimate if the time is not known, or if the estimate is longer than its lower bound.
-    let tells_more = |estimate: &Duration| match time {
-        TimeLag::Known { .. } => false,
-        TimeLag::MoreThan(time) => *estimate > time,
-        TimeLag::None | TimeLag::Unknown => true,
-    };
-    match (estimate.filter(tells_more), time.lasting()) {
-        (Some(estimate), _) => format!("behind by about {}", duration(estimate)),
-        (None, Some(lasting)) => format!("behind {lasting}"),
-        (None, None) => "behind".to_owned(),
+    let age = time.lasting().map_or_else(|| "behind".to_owned(), |lasting| format!("behind {lasting}"));
+    match estimate.filter(|estimate| Some(*estimate) > time.at_least()) {
+        Some(estimate) => format!("{age} (lag: {} of input)", duration(estimate)),
+        None => age,
     }
 }
 
@@ -258,17 +258,15 @@ impl fmt::Display for Distance {
             Self::CatchingUp { .. } => write!(f, "{}, catching up", self.after_verdict()),
             Self::CaughtUp => f.write_str("caught up"),
             Self::InFlight { lag, .. } => write!(f, "{lag} in flight"),
-            Self::Within { time, estimate, threshold } => {
-                write!(f, "{}, less than {}", behind(time, estimate), duration(threshold))
+            Self::Within { time: time @ TimeLag::Known { .. }, threshold, .. } => {
+                write!(f, "{}, less than {}", behind(time, None), duration(threshold))
+            }
+            Self::Within { time, threshold, .. } => {
+                write!(f, "{}, probably less than {}", behind(time, None), duration(threshold))
             }
             Self::Steady { level, .. } => write!(f, "steadily {} behind", duration(rounded(level))),
             Self::UsualPeak { time, peak } => {
-                write!(
-                    f,
-                    "{}; up to {} is usual for this group",
-                    behind(time, None),
-                    duration(rounded(peak.mul_f64(PEAK_SPREAD)))
-                )
+                write!(f, "{}; peaks of {} are usual for this group", behind(time, None), duration(rounded(peak)))
             }
             Self::NoTrend { time, .. } => write!(f, "{}; no trend yet", behind(time, None)),
             Self::WatchedShortly { watched } if watched < MOMENT => f.write_str("one sample; no trend yet"),

@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 use super::distance::{self, Distance};
 use super::rules::{self, Rule, declare};
 use super::{Explains, Finding, Owner, PartitionSigns, Reason, Records, Severity, Verdict};
+use crate::health::tuning::DORMANT_AFTER;
 use crate::health::{Dormancy, TimeLag};
 use crate::model::figures::duration;
 use crate::model::millis;
@@ -15,7 +16,7 @@ use crate::model::millis;
 declare! {
     NO_MEMBERS = "no_members", "STOPPED; note while the records are young, then critical",
         "records wait, and there are neither members nor commits. Only warn if their age is not known, if they are \
-         older than the history and no more arrive, or if the group was never seen with a consumer";
+         over a day old and no more arrive, or if the group was never seen with a consumer";
     NO_OWNER = "no_owner", "the same; OK, note without lag",
         "a member subscribes to the topic, but the partition has no owner although the group is Stable. Without a \
          commit, its whole log waits";
@@ -26,7 +27,8 @@ declare! {
     BETWEEN_RUNS = "between_runs", "OK, note",
         "no members, but such an absence is [usual](#the-limit), and no record is late";
     DORMANT = "dormant", "STOPPED, note",
-        "no members or commits for 24 h, if lagtop never saw it alive and you did not name it. At once for generated \
+        "no members or commits for 24 h, if lagtop never saw it alive, it has no open incident, and you did not name it. \
+         At once for generated \
          ids: `console-consumer-`, `perf-consumer-`, `spark-kafka-source-`, `spark-kafka-relation-`, `anonymous.`, \
          transient ksqlDB queries, and an id with a UUID if a newer group differs only in that and reads its topics";
 }
@@ -70,13 +72,13 @@ pub(super) fn nobody(signs: &PartitionSigns, lag: Records, symptom: &Finding) ->
         return None;
     }
     // Without a record of its last use, a group that was given up long ago looks the same.
-    let is_recent = commit.arrives || matches!(signs.time_lag, TimeLag::Known { .. });
+    let is_recent = commit.arrives || matches!(signs.time_lag, TimeLag::Known { time, .. } if time < DORMANT_AFTER);
     let has_read = signs.owner != (Owner::NoMembers { ever: false }) || commit.alone;
     let severity = match symptom.reason {
         Reason::Distance(Distance::Within { .. } | Distance::InFlight { .. }) => Severity::Note,
         Reason::Distance(Distance::WatchedShortly { .. }) if !has_read => Severity::Note,
         Reason::Distance(Distance::WatchedShortly { .. }) => Severity::Warn,
-        _ if is_recent => Severity::Critical,
+        _ if is_recent && signs.is_over_limit() => Severity::Critical,
         _ => Severity::Warn,
     };
     let (growing, at_most_warn) = (commit.arrives, severity.max(Severity::Warn));

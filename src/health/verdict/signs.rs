@@ -59,20 +59,25 @@ impl PartitionSigns {
         Records { count: self.lag.records().unwrap_or(0).into(), doubtful: self.doubtful.into() }
     }
 
-    /// Whether its oldest record is older than `--time-lag`. If that is not known, lag ÷ write rate counts.
+    /// Whether its oldest record is known to be older than `--time-lag`.
     pub(super) fn is_late(&self) -> bool {
-        let estimate = self.time_lag.estimate(self.waiting().count, self.written);
-        self.time_lag.at_least().max(estimate) > Some(self.thresholds.time_lag)
+        self.time_lag.at_least() > Some(self.thresholds.time_lag)
     }
 
-    /// The severity of a commit that has stood still for this long. Below the limits, it is never critical.
+    /// Lag ÷ input, unless the age is known. That is no age: a burst of 40 minutes' input may be seconds old. So it keeps
+    /// a group from being OK, but never pages.
+    pub(super) fn estimate(&self) -> Option<Duration> {
+        self.time_lag.estimate(self.waiting().count, self.written)
+    }
+
+    /// Whether it is known to exceed `--time-lag` or `--lag`. Below the limits, only loss is critical.
+    pub(super) fn is_over_limit(&self) -> bool {
+        self.is_late() || self.thresholds.lag.is_some_and(|most| self.waiting().count > most.into())
+    }
+
+    /// The severity of a commit that has stood still for this long.
     pub(super) fn severity_of_stop(&self, lasting: Duration) -> Severity {
-        let is_over_lag = self.thresholds.lag.is_some_and(|most| self.waiting().count > most.into());
-        if self.is_late() || is_over_lag || lasting > self.thresholds.time_lag {
-            Severity::Critical
-        } else {
-            Severity::Warn
-        }
+        if self.is_over_limit() || lasting > self.thresholds.time_lag { Severity::Critical } else { Severity::Warn }
     }
 
     /// The trend that decides: the owner's, since a single partition's lag rises and falls with its turns.

@@ -35,12 +35,12 @@ impl Judgement {
         self.reasons.iter().any(is_unread)
     }
 
-    /// Whether records are late, or not known to be on time. A steady or usual age counts only once the commit `has_moved`.
-    pub(crate) fn may_be_late(&self, has_moved: bool) -> bool {
+    /// Whether records are late, or not known to be on time. A steady or usual age counts only if it `is_trusted`.
+    pub(crate) fn may_be_late(&self, is_trusted: bool) -> bool {
         self.reasons.iter().any(|finding| match finding.reason {
             Reason::Distance(Distance::CaughtUp | Distance::InFlight { .. }) => false,
             Reason::Distance(Distance::Within { time, .. }) => !matches!(time, TimeLag::Known { .. }),
-            Reason::Distance(Distance::Steady { .. } | Distance::UsualPeak { .. }) => !has_moved,
+            Reason::Distance(Distance::Steady { .. } | Distance::UsualPeak { .. }) => !is_trusted,
             Reason::Distance(_) => true,
             Reason::Readers(_) => finding.severity <= Severity::Warn,
             _ => false,

@@ -13,6 +13,7 @@ use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::switch::Setup;
 use crate::health::evidence::Tracker;
+use crate::health::learned::RaisedLimit;
 use crate::health::rebalances::MemberIdentity;
 use crate::health::shared_cause::SharedCause;
 use crate::health::{Direction, Drain, NoDrain, Severity, Verdict};
@@ -36,8 +37,9 @@ pub(in crate::monitor) fn is_new_cluster(view: &View) -> bool {
 pub struct LazyAdvice {
     /// `None` if no advice is given.
     basis: Option<AdviceBasis>,
-    /// It is known also if no advice is given.
+    /// These two are known also if no advice is given.
     shared_cause: Option<Arc<SharedCause>>,
+    raised_limit: Option<RaisedLimit>,
     made: OnceLock<Vec<Advice>>,
     options: OnceLock<Vec<PlanOption>>,
     /// The view with the recommended plan, if that is not its own.
@@ -120,8 +122,23 @@ impl GroupView {
 
     /// Forgets the advice that was made without it.
     pub(in crate::monitor) fn set_shared_cause(&mut self, shared_cause: Option<Arc<SharedCause>>) {
-        self.lazy_advice = LazyAdvice { basis: self.lazy_advice.basis.take(), shared_cause, ..LazyAdvice::default() };
+        let (basis, raised_limit) = (self.lazy_advice.basis.take(), self.lazy_advice.raised_limit);
+        self.lazy_advice = LazyAdvice { basis, shared_cause, raised_limit, ..LazyAdvice::default() };
         self.packed.iter_mut().for_each(|packed| packed.forget_unpacked());
+    }
+
+    /// The learned limit that applies to its oldest record instead of `--time-lag`.
+    pub(crate) fn raised_limit(&self) -> Option<RaisedLimit> {
+        self.lazy_advice.raised_limit
+    }
+
+    pub(in crate::monitor) fn set_raised_limit(&mut self, limit: Option<RaisedLimit>) {
+        self.lazy_advice.raised_limit = limit;
+    }
+
+    /// The age from which its records are late now.
+    pub(crate) fn limit_in_force(&self) -> Duration {
+        self.raised_limit().map_or(self.thresholds.time_lag, RaisedLimit::time)
     }
 
     /// The client library of its members or, while it has none, of the last ones.

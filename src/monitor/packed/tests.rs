@@ -1,17 +1,11 @@
 //! The fast paths of the dashboard and the exporter conclude the same as a plain monitor: packed groups, groups that keep
 //! up, and groups at rest.
 
-#[path = "../../../tests/offline/diagnosis"]
-#[allow(dead_code, unused_imports)]
-mod diagnosis {
-    pub(super) mod simulator;
-}
-
 use std::fs::File;
 use std::sync::Arc;
 
-use self::diagnosis::simulator::observer::EPOCH;
-use self::diagnosis::simulator::workload::{Episode, Fault, Workload};
+use crate::diagnosis::simulator::observer::EPOCH;
+use crate::diagnosis::simulator::workload::{Episode, Fault, Workload};
 use crate::frame::{Frame, Hello, Stamped};
 use crate::model::{At, Group, Name};
 use crate::monitor::Monitor;

@@ -1,5 +1,5 @@
-//! The incidents of one group over any length of time. A view forgets them after a while, so the review follows them
-//! itself, and keeps the worst.
+//! The incidents of one group over any length of time. The monitor opens and closes them. It forgets them after a while,
+//! so the review keeps the worst, each with the moments that explain it.
 
 use std::cmp::Reverse;
 use std::sync::Arc;
@@ -10,17 +10,14 @@ use super::trouble::Trouble;
 use crate::health::SkipCause;
 use crate::health::lag_rise::{LagRise, RiseCause};
 use crate::health::rebalances::{GroupEvent, GroupEventKind};
-use crate::health::tuning::{PEAK_SPREAD, SKIP_SHOWN};
+use crate::health::tuning::{PAGES_AFTER, SKIP_SHOWN};
 use crate::health::{Incident, Severity, Verdict, VerdictSpan};
 use crate::model::{At, Wall};
 
 /// The most episodes that a review lists.
 pub(super) const MAX_LISTED: usize = 25;
-/// The `for` and the `keep_firing_for` of the shipped alert. An episode is what would be one page.
-pub(super) const PAGES_AFTER: Duration = Duration::from_secs(120);
-const REOPENS_WITHIN: Duration = Duration::from_secs(300);
 
-/// The time from a warning or worse until the group has caught up.
+/// An [`Incident`], and what was seen of it.
 pub(super) struct Episode {
     pub began: At,
     /// It was already open when the history begins.
@@ -34,10 +31,6 @@ pub(super) struct Episode {
     latest: VerdictSpan,
     /// How long it was critical.
     critical: Duration,
-    /// The age of its oldest record when it began, and the highest since.
-    ages: Option<(Duration, Duration)>,
-    /// It was a job's or a sink's wait, before lagtop had learned the rhythm.
-    pub is_usual: bool,
     /// The most unread records that retention had deleted at once.
     expired: u128,
     /// Its offset resets and leaps, oldest first.
@@ -91,7 +84,7 @@ impl Episode {
     /// Whether it lost records, would have paged, or still might.
     pub(super) fn is_serious(&self) -> bool {
         let is_cut_off = self.latest.severity == Severity::Critical;
-        self.lost() > 0 || (!self.is_usual && (self.critical >= PAGES_AFTER || is_cut_off))
+        self.lost() > 0 || self.critical >= PAGES_AFTER || is_cut_off
     }
 
     /// The worst comes first.
@@ -108,26 +101,43 @@ impl Episode {
         self.trouble.typical()
     }
 
-    fn judge(&mut self, span: VerdictSpan) {
-        if self.latest.severity == Severity::Critical && self.end.is_none() {
-            self.critical += span.at.since(self.latest.at);
+    fn new(incident: &Incident, first: VerdictSpan) -> Self {
+        Self {
+            began: incident.began,
+            or_earlier: incident.or_earlier,
+            end: None,
+            worst: (first.severity, first.verdict),
+            turned: first.at,
+            latest: first,
+            critical: Duration::ZERO,
+            expired: 0,
+            skips: Vec::new(),
+            rise: None,
+            trouble: Trouble::default(),
+            last: None,
         }
-        self.is_usual = false;
-        self.worst = self.worst.min((span.severity, span.verdict));
-        if self.worst.0 == self.latest.severity.min(span.severity) {
-            self.turned = span.at;
+    }
+
+    /// Takes in the incident's verdicts that are new, and that the last one still holds at `now` if it is open.
+    fn follow(&mut self, incident: &Incident, now: At) {
+        let known_until = self.latest.at;
+        let current = incident.verdicts.last().map(|last| VerdictSpan { at: incident.ended.unwrap_or(now), ..*last });
+        for span in incident.verdicts.iter().copied().filter(|span| span.at > known_until).chain(current) {
+            if self.latest.severity == Severity::Critical {
+                self.critical += span.at.since(self.latest.at);
+            }
+            self.worst = self.worst.min((span.severity, span.verdict));
+            if self.worst.0 == self.latest.severity.min(span.severity) {
+                self.turned = span.at;
+            }
+            self.latest = span;
         }
-        self.latest = span;
-        self.end = span.ends_incident().then_some(End::Recovered);
+        self.end = incident.ended.map(|_| End::Recovered);
     }
 
     fn watch(&mut self, moment: &Moment, started: Wall) {
         let group = &moment.group;
         self.trouble.sample(moment);
-        if let Some(age) = group.time_lag.at_least() {
-            let (first, highest) = self.ages.unwrap_or((age, age));
-            self.ages = Some((first, highest.max(age)));
-        }
         self.expired = self.expired.max(group.totals.lost);
         let known = self.skips.last().map(|event| event.wall);
         // A skip is seen a little after the commit that made it.
@@ -175,32 +185,35 @@ impl Episodes {
         Self { started, current: None, settled: Vec::new(), dropped: Count::default() }
     }
 
-    /// Takes in incidents that were not watched. They replace what is known of their time.
-    pub(super) fn recall(&mut self, incidents: &[Incident]) {
-        let Some(first) = incidents.first() else { return };
-        self.retain(|episode| episode.until() < first.began);
-        for incident in incidents {
-            incident.verdicts.iter().for_each(|span| _ = self.judge(*span, incident.or_earlier));
-        }
-    }
-
+    /// Takes in the group's incidents after a poll.
     pub(super) fn look(&mut self, moment: &Moment) {
-        let (judgement, started) = (&moment.group.judgement, self.started);
-        let span = VerdictSpan { at: moment.at, verdict: judgement.verdict, severity: judgement.severity };
-        let is_ok = judgement.verdict == Verdict::Ok && !moment.group.is_dormant();
-        if let Some(episode) = self.judge(span, moment.group.incident().is_some_and(|open| open.or_earlier)) {
+        let started = self.started;
+        self.follow(moment.group.incidents(), moment.at);
+        let is_part = |episode: &&mut Episode| episode.end != Some(End::Vanished) && episode.until() == moment.at;
+        if let Some(episode) = self.current.as_mut().filter(is_part) {
             episode.watch(moment, started);
-        } else if let Some(age) = moment.group.time_lag.at_least().filter(|_| is_ok) {
-            self.tolerate(age);
         }
     }
 
-    /// Takes in an age that was judged OK. If an earlier stop began at a lower one, the limit has been raised since.
-    fn tolerate(&mut self, age: Duration) {
-        let stops = self.settled.iter_mut().chain(&mut self.current).filter(|it| it.worst.1 == Verdict::Stopped);
-        for stop in stops {
-            stop.is_usual |=
-                stop.ages.is_some_and(|(first, highest)| first < age && highest <= age.mul_f64(PEAK_SPREAD));
+    fn follow(&mut self, incidents: &[Incident], now: At) {
+        // A replay of the past replaces the incidents of its time, and may show that there was none.
+        self.retain(|episode| {
+            let is_forgotten =
+                episode.end.is_some() && incidents.first().is_none_or(|first| episode.until() < first.began);
+            is_forgotten || incidents.iter().any(|incident| incident.began == episode.began)
+        });
+        for incident in incidents {
+            let Some(first) = incident.verdicts.first() else { continue };
+            let newest = self.current.as_ref().map(|episode| episode.began);
+            if Some(incident.began) < newest || self.settled.iter().any(|episode| episode.began == incident.began) {
+                continue;
+            }
+            if Some(incident.began) > newest
+                && let Some(kept) = self.shelve()
+            {
+                kept.trouble.settle();
+            }
+            self.current.get_or_insert_with(|| Episode::new(incident, *first)).follow(incident, now);
         }
     }
 
@@ -226,40 +239,6 @@ impl Episodes {
 
     pub(super) fn count(&self) -> Count {
         self.settled.iter().fold(self.dropped, Count::with)
-    }
-
-    /// Returns the episode that the verdict belongs to.
-    fn judge(&mut self, span: VerdictSpan, or_earlier: bool) -> Option<&mut Episode> {
-        let is_trouble = span.severity <= Severity::Warn;
-        let continues = |episode: &Episode| {
-            episode.end.is_none() || (is_trouble && span.at.since(episode.until()) <= REOPENS_WITHIN)
-        };
-        if !self.current.as_ref().is_some_and(continues) {
-            if !is_trouble {
-                return None;
-            }
-            if let Some(kept) = self.shelve() {
-                kept.trouble.settle();
-            }
-        }
-        let episode = self.current.get_or_insert_with(|| Episode {
-            began: span.at,
-            or_earlier,
-            end: None,
-            worst: (span.severity, span.verdict),
-            turned: span.at,
-            latest: span,
-            critical: Duration::ZERO,
-            ages: None,
-            is_usual: false,
-            expired: 0,
-            skips: Vec::new(),
-            rise: None,
-            trouble: Trouble::default(),
-            last: None,
-        });
-        episode.judge(span);
-        Some(episode)
     }
 
     /// Moves the newest episode to the others. Returns it if it is among the worst.
@@ -288,17 +267,22 @@ impl Count {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::health::incident::Incidents;
+    use crate::health::{Judgement, TimeLag};
+    use crate::monitor::KEEP;
 
     const OK: (Severity, Verdict) = (Severity::Ok, Verdict::Ok);
     const LATE: (Severity, Verdict) = (Severity::Warn, Verdict::Lagging);
     const STOPPED: (Severity, Verdict) = (Severity::Critical, Verdict::Stopped);
     const DRAINS: (Severity, Verdict) = (Severity::Note, Verdict::CatchingUp);
 
-    /// The verdicts by minute.
+    /// The episodes of a group with these verdicts by minute.
     fn episodes(verdicts: impl IntoIterator<Item = (i64, (Severity, Verdict))>) -> Episodes {
-        let mut episodes = Episodes::new(Wall(0));
+        let (mut incidents, mut episodes) = (Incidents::default(), Episodes::new(Wall(0)));
         for (minute, (severity, verdict)) in verdicts {
-            episodes.judge(VerdictSpan { at: At(minute * 60_000), verdict, severity }, false);
+            let now = At(minute * 60_000);
+            incidents.record(&Judgement { verdict, severity, ..Judgement::default() }, TimeLag::None, now, KEEP);
+            episodes.follow(&incidents.list().unwrap_or_default(), now);
         }
         episodes.finish(At(0));
         episodes
@@ -318,17 +302,6 @@ mod tests {
     fn a_short_stop_is_only_serious_if_its_end_was_not_seen() {
         let serious = |last| episodes([(1, STOPPED), (2, last)]).count().serious;
         assert_eq!([OK, STOPPED].map(serious), [0, 1]);
-    }
-
-    #[test]
-    fn a_stop_is_excused_only_by_a_limit_that_was_raised_to_cover_it() {
-        let serious = |ages: (u64, u64), tolerated| {
-            let mut all = episodes([(1, STOPPED), (60, OK)]);
-            all.settled[0].ages = Some((Duration::from_secs(ages.0), Duration::from_secs(ages.1)));
-            all.tolerate(Duration::from_secs(tolerated));
-            all.count().serious
-        };
-        assert_eq!([serious((1, 60), 55), serious((1, 60), 30), serious((50, 60), 49)], [0, 1, 1]);
     }
 
     #[test]

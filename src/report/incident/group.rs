@@ -39,9 +39,6 @@ impl Incident {
     /// What explains an episode, the most telling first. There is at least one sentence.
     pub(super) fn causes_of(&self, episode: &Episode) -> Vec<String> {
         let Some(moment) = episode.typical() else { return vec!["Over before lagtop watched".to_owned()] };
-        if episode.is_usual && !episode.is_serious() {
-            return vec!["A wait that later proved usual for this group".to_owned()];
-        }
         if let Some(reset) = episode.mere_reset() {
             return vec![format!("On {}", reset.what)];
         }

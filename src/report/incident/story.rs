@@ -66,14 +66,12 @@ impl Moment {
 impl Story {
     pub(super) fn new(at: At, group: &Arc<GroupView>, started: Wall) -> Self {
         let moment = Moment { at, group: Arc::clone(group) };
-        let mut episodes = Episodes::new(started);
-        episodes.recall(group.incidents());
         Self {
             id: group.id.clone(),
             lag: Curve::default(),
             input: Curve::default(),
             output: Curve::default(),
-            episodes,
+            episodes: Episodes::new(started),
             commit_rate: (moment.clone(), None),
             spans: Vec::new(),
             lived_since: None,
@@ -100,7 +98,6 @@ impl Story {
                 let verdicts = group.incidents().iter().flat_map(|incident| &incident.verdicts);
                 let spans = verdicts.map(|it| Span { at: it.at, verdict: it.verdict, severity: it.severity });
                 self.past = Some((at, spans.collect()));
-                self.episodes.recall(group.incidents());
             }
         }
         let lag = group.totals.behind().map(|lag| u64::try_from(lag).unwrap_or(u64::MAX));

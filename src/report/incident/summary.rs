@@ -1,8 +1,9 @@
 //! A review as a document of bounded length: shared causes, the table of incidents, a section for each of the worst
 //! groups, and what is missing.
 
-use super::episode::{Count, PAGES_AFTER};
+use super::episode::Count;
 use super::{Incident, group};
+use crate::health::tuning::PAGES_AFTER;
 use crate::model::At;
 use crate::model::figures::{duration, plural};
 use crate::report::document::{Document, Item, Part, words};

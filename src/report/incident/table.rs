@@ -64,7 +64,7 @@ impl Incident {
         let is_deleted = || self.deleted.contains(&story.id);
         let ending = match (episode.end, episode.typical().zip(episode.last.as_ref())) {
             (None, _) => "still open",
-            (Some(End::Vanished), _) if is_deleted() => "group deleted",
+            (Some(End::Vanished), _) if is_deleted() => "group deleted or expired",
             (Some(End::Vanished), _) => "group no longer listed",
             (_, None) => "not seen",
             _ if episode.ended_by_reset(started) => "offset reset",

@@ -190,7 +190,8 @@ fn what_is_only_worth_a_word_is_no_reason_of_a_verdict() {
 
 #[test]
 fn ok_and_never_drained_is_said_in_one_sentence() {
-    let within = Reason::from(Distance::Within { time: TimeLag::None, estimate: Some(MINUTE / 2), threshold: MINUTE });
+    let within =
+        Reason::from(Distance::Within { time: TimeLag::MoreThan(MINUTE / 2), estimate: None, threshold: MINUTE });
     let mut group =
         judged(Verdict::Ok, Severity::Ok, 1.0, vec![finding(Verdict::Ok, Severity::Ok, within, Some(0), 1)]);
     let never = MemberForecast { drain: Drain::Never, assumed: false };
@@ -198,7 +199,7 @@ fn ok_and_never_drained_is_said_in_one_sentence() {
     group.direction = Direction::Rising;
     assert!(say(&group).starts_with("Falling behind: lag 1.99M and growing"), "{}", say(&group));
     group.direction = Direction::Flat;
-    assert!(say(&group).starts_with("Lag 1.99M, behind by about 30s"), "{}", say(&group));
+    assert!(say(&group).starts_with("Lag 1.99M, behind for more than 30s"), "{}", say(&group));
 }
 
 #[test]

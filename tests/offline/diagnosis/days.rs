@@ -18,10 +18,6 @@ fn small_group(headroom: f64) -> Simulation {
     simulation
 }
 
-fn start(simulation: &mut Simulation) {
-    (simulation.running, simulation.restarts) = (true, simulation.restarts + 1);
-}
-
 #[test]
 fn a_service_that_died_is_still_critical_on_the_third_day() {
     let mut simulation = small_group(2.0);
@@ -35,7 +31,7 @@ fn a_service_that_died_is_still_critical_on_the_third_day() {
 fn a_service_that_is_down_each_night_pages_each_night() {
     let mut simulation = small_group(5.0);
     for _ in 0..3 {
-        start(&mut simulation);
+        simulation.start();
         simulation.watch(17 * HOUR);
         simulation.running = false;
         simulation.watch(120);
@@ -51,7 +47,7 @@ fn a_job_is_excused_after_two_runs_but_not_beyond_its_own_limit() {
             simulation.set_own_limit(limit);
         }
         for run in 0..4 {
-            start(&mut simulation);
+            simulation.start();
             simulation.watch(180);
             simulation.running = false;
             simulation.watch(360);
@@ -75,13 +71,13 @@ fn an_hourly_sink_is_never_critical_within_its_limit() {
 }
 
 #[test]
-fn a_daily_peak_becomes_usual_and_excuses_no_stop() {
+fn a_daily_peak_becomes_a_warning_and_excuses_no_stop() {
     let mut simulation = small_group(2.0);
     for day in 0..3 {
         simulation.watch(23 * HOUR);
         simulation.input = 12.0;
         let peak = simulation.watch(HOUR / 2).pop().expect("a poll");
-        let expected = if day < 2 { (Severity::Critical, "behind") } else { (Severity::Note, "usual_peak") };
+        let expected = if day < 2 { (Severity::Critical, "behind") } else { (Severity::Warn, "behind") };
         assert_eq!((peak.judgement.severity, rule(&peak)), expected, "day {day}");
         simulation.input = 4.0;
     }

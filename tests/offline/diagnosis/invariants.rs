@@ -13,7 +13,7 @@ use super::simulator::score::{Score, Truth, Watch, assert_consistent, looks_fine
 use super::simulator::workload::{Episode, Fault, Workload};
 
 /// Seeds for each test. `LAGTOP_TEST_SEEDS` asks for more.
-fn seeds(usual: u64) -> std::ops::Range<u64> {
+pub(super) fn seeds(usual: u64) -> std::ops::Range<u64> {
     0..std::env::var("LAGTOP_TEST_SEEDS").map_or(usual, |seeds| seeds.parse().expect("a number"))
 }
 

@@ -5,6 +5,7 @@
 mod days;
 mod incidents;
 mod invariants;
+mod learned;
 mod production;
 mod recovery;
 mod remedies;

@@ -85,7 +85,7 @@ pub(crate) struct Simulation {
     joined: u32,
     now_ms: i64,
     #[serde(skip)]
-    observer: Observer,
+    pub observer: Observer,
 }
 
 impl Simulation {
@@ -202,6 +202,17 @@ impl Simulation {
             behind.retain(|it| self.consumers[*it].partitions.iter().map(lag).sum::<i64>() as f64 > 2.0 * self.input);
         }
         seconds
+    }
+
+    /// For how many seconds the oldest record has waited that is not committed yet.
+    pub(crate) fn age(&self) -> i64 {
+        let ticks = |log: &Log| log.ends.len() - log.ends.partition_point(|end| *end <= log.commit().1);
+        self.logs.iter().map(ticks).max().unwrap_or(0) as i64 * TICK_MS / 1000
+    }
+
+    /// Starts the consumers as new members.
+    pub(crate) fn start(&mut self) {
+        (self.running, self.restarts) = (true, self.restarts + 1);
     }
 
     /// For how many seconds the oldest record of a partition has waited that is not processed yet.

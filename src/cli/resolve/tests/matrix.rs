@@ -54,6 +54,7 @@ const CASES: &[Case] = &[
     ("thresholds.lag", "10k", "5", JUDGE, |s| s.preferences.thresholds.default.lag == Some(10_000)),
     ("thresholds.time-lag", "7s", "1m", JUDGE, |s| s.preferences.thresholds.default.time_lag.as_secs() == 7),
     ("keep", "2m", "1h", JUDGE, |s| s.preferences.keep.as_secs() == 120),
+    ("state", "/a", "/b", &[LIVE_SCREENS, REPORTS, &["exporter"], PLAN], |s| s.state.as_deref() == Some("/a".as_ref())),
     ("advice", "false", "true", JUDGE, |s| !s.preferences.advice),
     ("drain-within", "7s", "30m", JUDGE, |s| s.preferences.drain_within.as_secs() == 7),
     ("theme", "mono", "light", &[SCREENS], |s| s.screen.theme.as_deref() == Some("mono")),

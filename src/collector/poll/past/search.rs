@@ -13,11 +13,13 @@ const fn minutes(count: u64) -> Duration {
 
 /// How many times in a row the age of a commit is narrowed down, at most. Guessing the time would take fewer, but the samples
 /// that halving leaves also date the earlier and the later commits.
-pub(super) const ROUNDS: usize = 6;
+pub(super) const ROUNDS: usize = 8;
 /// How long ago each log's end is asked for.
 const AGES: [Duration; 5] = [minutes(1), minutes(2), minutes(5), minutes(15), minutes(60)];
 /// The same for a log whose readers may keep up. Their records wait for one or two default commit intervals.
 const RECENT_AGES: [Duration; 3] = [Duration::from_secs(4), Duration::from_secs(8), Duration::from_secs(12)];
+/// The first record of a log is the first since this time. Negative timestamps ask a broker for other things.
+const BEGINNING: Wall = Wall(0);
 /// The age of a record is known well enough if the error is no longer than this, or than [`SHARE`] of the age.
 const CLOSE: Duration = Duration::from_secs(2);
 const SHARE: u32 = 20;
@@ -131,8 +133,11 @@ impl Search {
                 _ => high = high.min(*asked),
             }
         }
-        // If there is no such time, the record is older than the search reaches.
-        let low = low.filter(|low| *low < high && self.now.since(*low) <= AGES[AGES.len() - 1])?;
+        // The record is over an hour old, as that of a nightly job. The first record of the log shows how far to go back.
+        let Some(low) = low else { return (!self.found.contains_key(&BEGINNING)).then_some(BEGINNING) };
+        if low >= high {
+            return None;
+        }
         let (younger, older) = (self.now.since(high), self.now.since(low));
         if older <= younger + CLOSE.max(younger / SHARE) {
             return None;
@@ -146,7 +151,8 @@ impl Search {
     /// return the first record instead, so it is one only if the log has no newer record.
     fn last_in_order(&self) -> Option<TimedRecord> {
         let newest = self.newest?;
-        let since = self.found.first_key_value().and_then(|(_, record)| record.map(|record| record.offset));
+        let last_hour = self.found.range(self.now.minus(AGES[AGES.len() - 1])..).next();
+        let since = last_hour.and_then(|(_, record)| record.map(|record| record.offset));
         let follow = self.end - 1 - newest.offset;
         let many = follow >= DISORDER && follow >= (self.end - since.unwrap_or(self.start)) / 10;
         let is_newest = self.found.values().flatten().all(|record| record.time <= newest.time);
@@ -179,7 +185,7 @@ impl Search {
                 continue;
             };
             // Before the first record that is left, and between two that compaction left, there may have been others.
-            if self.whole && (offset > self.start || offset == 0) {
+            if self.whole && (offset > self.start || offset == 0) && *asked != BEGINNING {
                 ends.insert(*asked, offset);
             }
             // The record was the first one since the time that was asked for, so the log ended there until then.
@@ -271,6 +277,20 @@ mod tests {
     }
 
     #[test]
+    fn a_record_of_last_week_is_dated() {
+        // A record each minute, for 30 days.
+        let log = Log((0..43_200).rev().map(|minute| 60_000 * minute).collect());
+        for days in [1, 7, 29] {
+            let commit = 43_199 - 1440 * days;
+            let (younger, older) = passed(&log.search(&[commit]).0, commit);
+            assert!(
+                (younger..=older).contains(&(days * 86_400_000)) && older - younger <= older / 18,
+                "{younger}..{older}"
+            );
+        }
+    }
+
+    #[test]
     fn one_answer_shows_that_no_reader_keeps_up() {
         let log = Log((0..100).rev().map(|second| 1000 * second).collect());
         let questions = [80, 95].map(|commit| {
@@ -322,7 +342,7 @@ mod tests {
         }
         let [asked] = search.next()[..] else { panic!("{search:?}") };
         search.take(asked, log.find(asked));
-        assert_eq!((search.flaw(), search.next()), (None, vec![]));
+        assert!(search.flaw().is_none() && !search.next().contains(&asked), "{search:?}");
     }
 
     #[test]
@@ -371,9 +391,7 @@ mod tests {
             let truth = ages[commit as usize];
             let (younger, older) = passed(&search, commit);
             prop_assert!(younger <= truth && truth <= older, "{} in {}..{}", truth, younger, older);
-            if truth < 3_500_000 {
-                prop_assert!(older - younger <= 2_050.max(older / 18), "{} in {}..{}", truth, younger, older);
-            }
+            prop_assert!(older - younger <= 2_050.max(older / 18), "{} in {}..{}", truth, younger, older);
         }
     }
 }

@@ -15,7 +15,7 @@ use super::{Away, Committed, Context, PartitionPoll, Rewound};
 use crate::health::course::Course;
 use crate::health::progress::CommitTime;
 use crate::health::purge::{PurgeEvidence, is_repartition_topic};
-use crate::health::tuning::{CHECKPOINT_SHARE, MAX_CLOCK_LEAD, MAX_COMMIT_DELAY, SHORTEST, SKIP_SHOWN};
+use crate::health::tuning::{CHECKPOINT_SHARE, MAX_CLOCK_LEAD, MAX_COMMIT_DELAY, MIN_ABSENCE, SHORTEST, SKIP_SHOWN};
 use crate::health::{LogHistory, PartitionFacts, PartitionLag, TimeLag, membership};
 use crate::model::{At, GroupKind, Name, Wall};
 
@@ -86,6 +86,8 @@ pub(super) struct Advance {
     /// Whether lagtop had seen the commit move before.
     is_repeated: bool,
     is_new_owner: bool,
+    /// If the partition had no owner for a part of the pause: how long it has had one since.
+    after_absence: Option<Duration>,
 }
 
 impl Track {
@@ -181,14 +183,19 @@ impl Track {
     fn assign(&mut self, owner: Option<&Name>, now: At) {
         let Some(owner) = owner else {
             self.trouble.to_mut().unassigned.get_or_insert((now, 0));
+            // A run that found nothing to read has left no commit. The next one still gets its time for the first.
+            if self.lagging.is_none() {
+                self.anomalies.resolve(|it| it.handover = None);
+            }
             return;
         };
+        let follows_absence = self.unassigned_for(now) >= MIN_ABSENCE;
         self.trouble.resolve(|it| it.unassigned = None);
         if self.owner.as_ref() != Some(owner) {
             // The first owner that lagtop sees may have had it for long.
             if self.since.is_some() {
-                let handover =
-                    self.anomalies.to_mut().handover.get_or_insert(Handover { first: now, last: now, owners: 0 });
+                let first = Handover { first: now, last: now, owners: 0, follows_absence };
+                let handover = self.anomalies.to_mut().handover.get_or_insert(first);
                 (handover.last, handover.owners) = (now, handover.owners.saturating_add(1));
             }
             self.owner = Some(owner.clone());
@@ -216,6 +223,8 @@ impl Track {
         let from = last.map(|(offset, _)| offset).or(first).filter(|from| *from != commit.offset)?;
         let is_repeated = self.moved.replace(commit.seen).is_some();
         let is_new_owner = self.anomalies.handover.is_some();
+        let returned = self.anomalies.handover.filter(|handover| handover.follows_absence);
+        let after_absence = returned.map(|handover| commit.seen.since(handover.first));
         self.anomalies.resolve(|it| it.handover = None);
         if commit.offset < from {
             // A share group's start offset is only a lower bound while it is not known which records above it are done.
@@ -242,7 +251,8 @@ impl Track {
         let waited = written.map(|it| time.at.since(it.estimate));
         let pause = waited.unwrap_or(stalled_for);
         let pause = commit.since.map_or(pause, |since| pause.min(since.pause));
-        Some(Advance { time, from, pause, is_whole_pause: is_repeated || waited.is_some(), is_repeated, is_new_owner })
+        let is_whole_pause = is_repeated || waited.is_some();
+        Some(Advance { time, from, pause, is_whole_pause, is_repeated, is_new_owner, after_absence })
     }
 
     /// The facts that decide the state of the partition, with those that only its history shows.
@@ -328,10 +338,24 @@ impl Track {
         (lag > 0).then(|| commit..commit.saturating_add_unsigned(lag))
     }
 
-    /// Keeps the leap that an earlier track of the same partition saw.
+    pub(super) fn offset(&self) -> Option<i64> {
+        self.commit.map(|(offset, _)| offset)
+    }
+
+    /// Whether lagtop has ever seen it with an owner.
+    pub(super) fn was_assigned(&self) -> bool {
+        self.owner.is_some()
+    }
+
+    /// Keeps the leap that an earlier track of the same partition saw, and its wait if that is still the same one.
     pub(super) fn inherit(&mut self, earlier: Option<&Self>) {
-        if let Some(skip) = earlier.and_then(|earlier| earlier.anomalies.skip) {
+        let Some(earlier) = earlier else { return };
+        if let Some(skip) = earlier.anomalies.skip {
             self.anomalies.to_mut().skip = Some(skip);
+        }
+        if let Some(watched) = earlier.trouble.wait.filter(|_| earlier.offset() == self.offset()) {
+            let wait = &mut self.trouble.to_mut().wait;
+            *wait = Some(wait.map_or(watched, |replayed| replayed.join(watched)));
         }
     }
 

@@ -6,10 +6,19 @@ use super::Reading;
 use crate::health::evidence::Context;
 use crate::health::evidence::ages::{Age, Ages};
 use crate::health::evidence::consumer::ConsumerState;
-use crate::health::tuning::{AGE_MARGIN, FIRST_PAUSE, LONG_CYCLE, OVERTAKEN_BY};
+use crate::health::tuning::{AGE_MARGIN, FIRST_PAUSE, LONG_CYCLE, OVERTAKEN_BY, RHYTHM_MARGIN};
 use crate::health::{Direction, TimeLag};
 
 impl Reading<'_> {
+    /// Whether late records may still be in the batch that its commit covers. Java's KIP-848 client commits on a thread of
+    /// its own, often right after `poll` has handed out up to 500 records.
+    pub(in super::super) fn may_be_ahead_of_work(&self, owner: &ConsumerState<'_>, context: &Context<'_>) -> bool {
+        let (group, lead) = (context.poll, owner.commit_lead());
+        let Some(offset) = self.offset.filter(|_| lead > 0) else { return false };
+        let first_in_batch = self.log.written(offset.saturating_sub_unsigned(lead));
+        first_in_batch.is_some_and(|written| group.now.since(written.estimate) > group.thresholds.time_lag)
+    }
+
     /// Learns from a commit how long records wait and how long the consumer pauses. If the commit caught up, returns how
     /// much of its pause counts for the whole group.
     pub(in super::super) fn learn_pause(
@@ -17,8 +26,9 @@ impl Reading<'_> {
         owner: &ConsumerState<'_>,
         context: &Context<'_>,
     ) -> Option<Duration> {
-        let (group, track) = (context.poll, &mut *self.track);
         let advance = self.advance?;
+        let may_be_ahead = self.may_be_ahead_of_work(owner, context);
+        let (group, track) = (context.poll, &mut *self.track);
         let since_commit = group.now.since(advance.time.at);
         track.left = match (self.time_lag, self.age) {
             (TimeLag::None, _) => Some(0.0),
@@ -48,6 +58,8 @@ impl Reading<'_> {
         // Waiting for its turn is no pause of the consumer.
         let in_turn = track.trouble.backlog.is_first_in_line();
         let pause = if in_turn { advance.pause.min(owner.last_pause + OVERTAKEN_BY) } else { advance.pause };
+        // Nor is the time in which it was away. Otherwise a nightly job would be allowed to hang for a day.
+        let pause = advance.after_absence.map_or(pause, |present| pause.min(present));
         // A part of a pause shows no more than that pauses can be long.
         if !advance.is_whole_pause && pause < LONG_CYCLE {
             return None;
@@ -62,10 +74,16 @@ impl Reading<'_> {
             track.pauses = track.pauses.or(advance.is_repeated.then_some([0.0; 2]));
             return None;
         }
-        // One long pause among short ones was a fault.
         let before = track.pauses.map(|[last, before]| Duration::from_secs_f32(last.max(before)));
-        let counted = before.map_or(pause, |before| pause.min(2 * before));
         track.pauses = Some([pause.as_secs_f32(), track.pauses.unwrap_or_default()[0]]);
+        // An overloaded consumer that commits each batch ahead reaches the end of its log, too. But its batches, and so
+        // its pauses, get longer each time, while those of a sink stay the same.
+        if may_be_ahead && before.is_some_and(|before| pause > before.mul_f64(RHYTHM_MARGIN)) {
+            track.left = None;
+            return None;
+        }
+        // One long pause among short ones was a fault.
+        let counted = before.map_or(pause, |before| pause.min(2 * before));
         track.counted = [counted.as_secs_f32(), track.counted[0]];
         Some(if before.is_some() { counted } else { counted.min(FIRST_PAUSE * group.thresholds.time_lag) })
     }

@@ -7,8 +7,8 @@ use std::time::Duration;
 use crate::health::course::Marks;
 use crate::health::evidence::ages::Ages;
 use crate::health::evidence::backlog::Backlog;
-use crate::health::evidence::usual::Wait;
 use crate::health::evidence::{Rewound, Skip};
+use crate::health::learned::Wait;
 use crate::model::At;
 
 /// A partition that is behind, or has no owner.
@@ -23,8 +23,8 @@ pub(in super::super) struct Trouble {
     pub ages: Option<Ages>,
     pub backlog: Backlog,
     pub marks: Option<Marks>,
-    /// Set from when it is late until its consumer has caught up, with the start of that time.
-    pub wait: Option<(Wait, At)>,
+    /// Set from when it is late until its consumer has caught up.
+    pub wait: Option<Wait>,
 }
 
 impl Empty for Trouble {
@@ -63,6 +63,8 @@ pub(in super::super) struct Handover {
     pub first: At,
     pub last: At,
     pub owners: u8,
+    /// The partition had no owner for a while before the first of them, as between two runs of a job.
+    pub follows_absence: bool,
 }
 
 /// A commit that is past the end of its log.

@@ -7,7 +7,7 @@ use std::time::Duration;
 use lagtop::frame::{Frame, Hello, Stamped};
 use lagtop::health::Rule;
 use lagtop::model::{
-    At, Column, Commit, Commits, Description, Group, GroupKind, GroupPast, GroupState, Listing, Member, Name,
+    At, Cluster, Column, Commit, Commits, Description, Group, GroupKind, GroupPast, GroupState, Listing, Member, Name,
     Partition, Past, PastCommit, Presence, Progress, Snapshot, Topic, TopicOffsets, Wall,
 };
 use lagtop::monitor::view::GroupView;
@@ -20,7 +20,7 @@ pub(crate) const EPOCH: Wall = Wall(1_800_000_000_000);
 /// One run of lagtop.
 #[derive(Clone, Default)]
 pub(crate) struct Observer {
-    monitor: Monitor,
+    pub monitor: Monitor,
     /// The polls of its collector.
     polls: u64,
     /// How many copies of the group it watches beside it.
@@ -30,6 +30,10 @@ pub(crate) struct Observer {
 }
 
 impl Observer {
+    pub(crate) fn with(monitor: Monitor) -> Self {
+        Self { monitor, ..Self::default() }
+    }
+
     /// Polls once, and returns the group.
     pub(crate) fn poll(&mut self, simulation: &Simulation, reads_log: bool) -> Arc<GroupView> {
         let at = At(simulation.now_ms);
@@ -67,7 +71,7 @@ impl Simulation {
             (globset::Glob::new("g").expect("a glob").compile_matcher(), Preferences::default());
         let time_lag = Some(Duration::from_secs(seconds));
         preferences.thresholds.rules.push(Rule { groups, time_lag, lag: None, abandoned_after: None, reset: None });
-        self.observer = Observer { monitor: Monitor::new(preferences), ..Observer::default() };
+        self.observer = Observer::with(Monitor::new(preferences));
     }
 
     /// Polls for this many seconds, and returns the group after each poll.
@@ -160,6 +164,7 @@ impl Simulation {
             TopicOffsets { start: column(|log| log.start), end: column(|log| log.end), ..TopicOffsets::default() };
         let interval_ms = self.poll_seconds as u64 * 1000;
         Snapshot {
+            cluster: Some(Cluster::default()),
             listing: Some(Listing { complete: true, ..Listing::default() }),
             progress: Some(Progress { polls, all_seen: true, interval_ms, ..Progress::default() }),
             topics: [("t".into(), Topic { presence: Presence::Present, partitions, ..Topic::default() })].into(),

@@ -1,0 +1,100 @@
+//! All that lagtop learns about a group, in one value. Nothing else may excuse records that are older than `--time-lag`.
+//!
+//! Its times are those of the wall clock, so that it still holds in the next process ([`saved`]), and each part expires.
+//! The tracker in `evidence` feeds it. docs/health-rules.md states the rules that keep it from hiding a fault.
+
+pub(crate) mod saved;
+mod waits;
+
+use std::fmt;
+use std::time::Duration;
+
+use super::tuning::{AGE_MARGIN, LONGEST_EXCUSED_BACKLOG, PEAK_SPREAD, RHYTHM_MARGIN, RHYTHM_MEMORY, USUAL_FOR};
+use crate::model::Wall;
+use crate::model::figures::duration;
+use saved::SavedGroup;
+use waits::WaitHistory;
+pub(crate) use waits::{Wait, WaitKind};
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Learned {
+    rhythm: Option<Rhythm>,
+    pub waits: WaitHistory,
+    /// The time from run to run of a job, by its rebalances. The coordinator log shows it before lagtop has watched a run.
+    pub run_period: Option<Duration>,
+    /// When the group last had members, or a consumer that assigns itself.
+    pub alive: Option<Wall>,
+    /// What the process before this one knew at its end, with the incident that was open then.
+    pub resumed: Option<Box<SavedGroup>>,
+}
+
+/// The longest pause after which the group's commits catch up again and again.
+#[derive(Debug, Clone, Copy)]
+struct Rhythm {
+    pause: Duration,
+    confirmed: Wall,
+    /// Polls were that far apart, so the pause may have been any shorter one.
+    is_of_polls: bool,
+}
+
+impl Learned {
+    /// Zero while none is known.
+    pub(crate) fn rhythm(&self) -> Duration {
+        self.rhythm.map_or(Duration::ZERO, |rhythm| rhythm.pause)
+    }
+
+    /// Takes in a pause after which a commit caught up. `elapsed` is the time since the poll before. A moment of the
+    /// past is not `is_polled`: its commits are known one by one.
+    pub(super) fn confirm_pause(&mut self, pause: Duration, elapsed: Duration, is_polled: bool, now: Wall) {
+        // A sink that commits by size pauses longest at night, so shorter pauses only wear the rhythm down.
+        let known = self.rhythm.filter(|rhythm| !rhythm.is_of_polls).map_or(Duration::ZERO, |rhythm| rhythm.pause);
+        let pause = pause.max(known.saturating_sub(elapsed.max(pause) / RHYTHM_MEMORY));
+        self.rhythm = Some(Rhythm { pause, confirmed: now, is_of_polls: is_polled && pause <= elapsed });
+    }
+
+    /// Forgets what the group has not shown for a week.
+    pub(super) fn expire(&mut self, now: Wall) {
+        self.rhythm.take_if(|rhythm| now.since(rhythm.confirmed) > USUAL_FOR);
+        self.waits.expire(now);
+    }
+
+    /// The wait of this kind that is usual for the group.
+    pub(crate) fn usual(&self, kind: WaitKind) -> Option<Duration> {
+        let period = self.run_period.filter(|period| kind == WaitKind::Absence && self.waits.may_pause_for(*period));
+        self.waits.usual(kind).max(period)
+    }
+}
+
+/// A limit above `--time-lag`, and what lagtop has learned to justify it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum RaisedLimit {
+    /// The group has come back twice from such a wait.
+    Usual(WaitKind, Duration),
+    /// Its commits catch up after a pause of this length.
+    Rhythm(Duration),
+}
+
+impl RaisedLimit {
+    /// The age up to which records are on time.
+    pub(crate) fn time(self) -> Duration {
+        match self {
+            // Otherwise an overload that is a little worse each day would raise its own limit for ever.
+            Self::Usual(WaitKind::Backlog, peak) => peak.mul_f64(PEAK_SPREAD).min(LONGEST_EXCUSED_BACKLOG),
+            Self::Usual(_, peak) => peak.mul_f64(PEAK_SPREAD),
+            Self::Rhythm(pause) => pause.mul_f64(RHYTHM_MARGIN) + AGE_MARGIN,
+        }
+    }
+}
+
+/// What the limit rests on.
+impl fmt::Display for RaisedLimit {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match *self {
+            Self::Usual(WaitKind::Backlog, peak) => write!(f, "it has twice caught up from {} behind", duration(peak)),
+            Self::Usual(WaitKind::Absence, peak) => write!(f, "it runs about every {}", duration(peak)),
+            Self::Usual(WaitKind::Pause, pause) | Self::Rhythm(pause) => {
+                write!(f, "its commits are up to {} apart", duration(pause))
+            }
+        }
+    }
+}

@@ -1,0 +1,153 @@
+//! What a state file has of one group: what lagtop has learned, and what was under way when it last looked.
+//!
+//! This is a stored format. Fields may be added, but none may change its name or its meaning. Points in time are
+//! milliseconds since the Unix epoch, and lengths of time whole seconds.
+
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+use super::waits::PastWait;
+use super::{Learned, Rhythm, Wait, WaitHistory, WaitKind};
+use crate::health::tuning::{LONG_CYCLE, USUAL_FOR};
+use crate::health::{Severity, Verdict};
+use crate::model::{Name, Wall};
+
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct SavedGroup {
+    /// When lagtop last read the group.
+    pub seen: Wall,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    alive: Option<Wall>,
+    /// The pause, and when a commit last confirmed it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    rhythm: Option<(Seconds, Wall)>,
+    #[serde(default)]
+    on_time: Seconds,
+    /// The kind, the peak and the end of each wait that it has come back from.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    waits: Vec<(WaitKind, Seconds, Wall)>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    open_wait: Option<SavedWait>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub incident: Option<SavedIncident>,
+    /// The partitions that are worst off, the worst first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub partitions: Vec<SavedPartition>,
+    /// At `seen`, it vanished while it was critical.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub vanished: bool,
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+struct Seconds(u32);
+
+/// See [`Wait`].
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+struct SavedWait {
+    kind: WaitKind,
+    began: Wall,
+    peak: Seconds,
+    silence: Seconds,
+    watched: Seconds,
+}
+
+/// An incident that is open.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub(crate) struct SavedIncident {
+    pub began: Wall,
+    pub or_earlier: bool,
+    pub worst: Severity,
+    pub latest: (Severity, Verdict),
+    /// Since when it has had that verdict.
+    pub since: Wall,
+    /// It began to drain, and then stopped again.
+    pub relapsed: bool,
+}
+
+/// A partition whose records wait, or that is in trouble.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub(crate) struct SavedPartition {
+    pub topic: Name,
+    pub partition: i32,
+    pub commit: Option<i64>,
+    /// When the record at the commit was written, and whether that is exact or only the latest possible time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub written: Option<(Wall, bool)>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub trouble: Option<(Severity, Verdict)>,
+}
+
+impl From<Duration> for Seconds {
+    fn from(time: Duration) -> Self {
+        Self(time.as_secs().try_into().unwrap_or(u32::MAX))
+    }
+}
+
+impl From<Seconds> for Duration {
+    fn from(Seconds(seconds): Seconds) -> Self {
+        Self::from_secs(seconds.into())
+    }
+}
+
+impl SavedGroup {
+    /// What was learned until `seen`, with the wait that was open then.
+    pub(crate) fn new(learned: &Learned, open_wait: Option<Wait>, seen: Wall) -> Self {
+        // A short rhythm excuses nothing, and the next two commits show it again.
+        let rhythm = learned.rhythm.filter(|rhythm| rhythm.pause >= LONG_CYCLE && !rhythm.is_of_polls);
+        Self {
+            seen,
+            alive: learned.alive,
+            rhythm: rhythm.map(|rhythm| (rhythm.pause.into(), rhythm.confirmed)),
+            on_time: learned.waits.on_time.into(),
+            waits: learned.waits.waits.iter().map(|wait| (wait.kind, wait.peak.into(), wait.ended)).collect(),
+            open_wait: open_wait.map(|Wait { kind, began, peak, silence, watched }| SavedWait {
+                kind,
+                began,
+                peak: peak.into(),
+                silence: silence.into(),
+                watched: watched.into(),
+            }),
+            ..Self::default()
+        }
+    }
+
+    /// Makes it smaller. The worst partition goes last, since it keeps the page. Returns false if nothing can go.
+    pub(crate) fn drop_least_important(&mut self) -> bool {
+        if self.partitions.len() > 1 {
+            return self.partitions.pop().is_some();
+        }
+        let lowest = (0..self.waits.len()).min_by_key(|index| self.waits[*index].1.0);
+        lowest.map(|index| self.waits.remove(index)).is_some()
+    }
+
+    pub(crate) fn is_expired(&self, now: Wall) -> bool {
+        now.since(self.seen) > USUAL_FOR
+    }
+
+    /// The wait that was open at `seen`.
+    pub(crate) fn open_wait(&self) -> Option<Wait> {
+        let SavedWait { kind, began, peak, silence, watched } = self.open_wait?;
+        Some(Wait { kind, began, peak: peak.into(), silence: silence.into(), watched: watched.into() })
+    }
+}
+
+impl From<SavedGroup> for Learned {
+    fn from(saved: SavedGroup) -> Self {
+        let mut waits = WaitHistory::default();
+        waits.on_time = saved.on_time.into();
+        waits.waits =
+            saved.waits.iter().map(|&(kind, peak, ended)| PastWait { kind, peak: peak.into(), ended }).collect();
+        Self {
+            rhythm: saved.rhythm.map(|(pause, confirmed)| Rhythm {
+                pause: pause.into(),
+                confirmed,
+                is_of_polls: false,
+            }),
+            waits,
+            run_period: None,
+            alive: saved.alive,
+            resumed: Some(Box::new(saved)),
+        }
+    }
+}

@@ -1,0 +1,222 @@
+//! The waits that a group has come back from within a week. The second highest of each kind is usual for it.
+
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+use crate::health::tuning::USUAL_FOR;
+use crate::model::Wall;
+
+/// The most waits of one kind. Only the two highest decide; the others follow when those expire.
+const MAX_WAITS_PER_KIND: usize = 5;
+
+/// Why records wait. A wait that was of several kinds counts as the last of them in this order.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum WaitKind {
+    /// Commits go on, as at a daily peak.
+    Backlog,
+    /// Its consumers commit nothing, as a sink between two files.
+    Pause,
+    /// It has no consumers, as a job between two runs.
+    Absence,
+}
+
+/// A time in which the records of a partition are older than `--time-lag`. It ends when its consumer has caught up.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Wait {
+    pub kind: WaitKind,
+    pub began: Wall,
+    /// The highest age so far.
+    pub peak: Duration,
+    /// The longest time that an owner went without a commit.
+    pub silence: Duration,
+    /// How much of it lagtop has watched.
+    pub watched: Duration,
+}
+
+impl Wait {
+    /// Two partitions that wait at the same time.
+    pub(crate) fn join(self, other: Self) -> Self {
+        Self {
+            kind: self.kind.max(other.kind),
+            began: self.began.min(other.began),
+            peak: self.peak.max(other.peak),
+            silence: self.silence.max(other.silence),
+            watched: self.watched.max(other.watched),
+        }
+    }
+}
+
+/// A wait that the group has come back from.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct PastWait {
+    pub kind: WaitKind,
+    pub peak: Duration,
+    pub ended: Wall,
+}
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct WaitHistory {
+    /// Oldest first. One that two later ones of its kind reach can never decide, and is dropped.
+    pub(super) waits: Vec<PastWait>,
+    /// How long the group has committed on time since its last wait.
+    pub(super) on_time: Duration,
+    /// When it last did.
+    committed: Option<Wall>,
+    is_waiting: bool,
+}
+
+impl WaitHistory {
+    /// Takes in a poll: whether any records are late, and whether a commit moved.
+    pub(crate) fn observe(&mut self, is_waiting: bool, has_advanced: bool, limit: Duration, now: Wall) {
+        if std::mem::replace(&mut self.is_waiting, is_waiting) && !is_waiting {
+            (self.on_time, self.committed) = (Duration::ZERO, None);
+        } else if has_advanced && !is_waiting {
+            self.on_time += self.committed.replace(now).map_or(Duration::ZERO, |last| now.since(last).min(limit));
+            // Three outages on one afternoon look like a schedule, until the service runs for longer than they lasted.
+            self.waits.retain(|wait| wait.kind == WaitKind::Backlog || self.on_time < wait.peak);
+        }
+    }
+
+    pub(super) fn expire(&mut self, now: Wall) {
+        self.waits.retain(|wait| now.since(wait.ended) <= USUAL_FOR);
+    }
+
+    /// Whether a stop of this length may be by design. A service that is down each night still runs most of the time.
+    pub(crate) fn may_pause_for(&self, time: Duration) -> bool {
+        self.on_time < time
+    }
+
+    /// Learns from a wait that has ended. Its records became late at the age `limit`.
+    pub(crate) fn came_back(&mut self, wait: Wait, limit: Duration, now: Wall) {
+        // Nobody knows what the group did while lagtop was not watching, so that time teaches nothing.
+        let peak = wait.peak.min(wait.watched + limit);
+        // A job may also take long to its first commit. That is a pause, and only a pause excuses the next one.
+        let first_commit = (wait.kind == WaitKind::Absence).then_some((WaitKind::Pause, wait.silence.min(peak)));
+        for (kind, peak) in [(wait.kind, peak)].into_iter().chain(first_commit) {
+            if peak > limit && (kind == WaitKind::Backlog || self.may_pause_for(peak)) {
+                self.add(PastWait { kind, peak, ended: now }, wait.began);
+            }
+        }
+    }
+
+    fn add(&mut self, mut new: PastWait, began: Wall) {
+        // The partitions of one outage come back one by one. Waits that overlap are one.
+        for earlier in self.waits.extract_if(.., |wait| wait.kind == new.kind && wait.ended >= began) {
+            (new.peak, new.ended) = (new.peak.max(earlier.peak), new.ended.min(earlier.ended));
+        }
+        self.waits.push(new);
+        let of_kind = |waits: &[PastWait], index: &usize| waits[*index].kind == new.kind;
+        for index in (0..self.waits.len()).rev() {
+            let later = (index + 1..self.waits.len()).filter(|later| of_kind(&self.waits, later));
+            let reached = later.filter(|later| self.waits[*later].peak >= self.waits[index].peak).count();
+            if of_kind(&self.waits, &index) && reached >= 2 {
+                self.waits.remove(index);
+            }
+        }
+        let same = (0..self.waits.len()).filter(|index| of_kind(&self.waits, index));
+        if same.clone().count() > MAX_WAITS_PER_KIND
+            && let Some(lowest) = same.min_by_key(|index| self.waits[*index].peak)
+        {
+            self.waits.remove(lowest);
+        }
+    }
+
+    /// The second highest wait of a kind.
+    pub(super) fn usual(&self, kind: WaitKind) -> Option<Duration> {
+        let peaks = self.waits.iter().filter(|wait| wait.kind == kind).map(|wait| Some(wait.peak));
+        let (_, second) =
+            peaks.fold((None, None), |(highest, second), peak| (peak.max(highest), second.max(peak.min(highest))));
+        second
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const MINUTE: Duration = Duration::from_secs(60);
+
+    fn minute(minute: u32) -> Wall {
+        Wall(0).plus(minute * MINUTE)
+    }
+
+    fn watched(kind: WaitKind, from: u32, until: u32) -> Wait {
+        let peak = (until - from) * MINUTE;
+        Wait { kind, began: minute(from), peak, silence: Duration::ZERO, watched: peak }
+    }
+
+    /// Adds a wait that ends at a minute, and returns the usual one of its kind in minutes.
+    fn add(history: &mut WaitHistory, wait: Wait, until: u32) -> Option<u64> {
+        history.expire(minute(until));
+        history.observe(true, false, MINUTE, wait.began);
+        history.came_back(wait, MINUTE, minute(until));
+        history.observe(false, true, MINUTE, minute(until));
+        history.usual(wait.kind).map(|usual| usual.as_secs() / 60)
+    }
+
+    fn run(history: &mut WaitHistory, minutes: std::ops::Range<u32>) {
+        minutes.for_each(|now| history.observe(false, true, MINUTE, minute(now)));
+    }
+
+    #[test]
+    fn it_is_the_second_highest_of_a_week() {
+        let mut history = WaitHistory::default();
+        let waits = [(0, 30), (5, 31), (100, 110), (200, 290), (300, 305), (10_200, 10_202)];
+        let usual = waits.map(|(from, until)| add(&mut history, watched(WaitKind::Backlog, from, until), until));
+        assert_eq!(usual, [None, None, Some(10), Some(30), Some(30), Some(5)]);
+        assert_eq!([WaitKind::Pause, WaitKind::Absence].map(|kind| history.usual(kind)), [None; 2]);
+    }
+
+    #[test]
+    fn the_highest_stay_however_many_waits_follow() {
+        let mut history = WaitHistory::default();
+        let peaks = [33, 32, 31, 30, 29, 58, 28, 52, 27, 26, 25];
+        let waits = (0..)
+            .step_by(100)
+            .zip(peaks)
+            .map(|(from, peak)| (watched(WaitKind::Absence, from, from + peak), from + peak));
+        assert_eq!(waits.map(|(wait, until)| add(&mut history, wait, until)).last(), Some(Some(52)));
+        assert_eq!(history.waits.len(), MAX_WAITS_PER_KIND);
+    }
+
+    #[test]
+    fn outages_of_a_service_are_no_schedule() {
+        let after_two_nights = |runs_for: u32| {
+            let mut history = WaitHistory::default();
+            [0, 1440].map(|day| {
+                run(&mut history, day..day + runs_for);
+                add(&mut history, watched(WaitKind::Absence, day + 1000, day + 1420), day + 1420)
+            })[1]
+        };
+        assert_eq!([5, 1000].map(after_two_nights), [Some(420), None]);
+    }
+
+    #[test]
+    fn a_schedule_ends_when_the_group_runs_for_longer_than_it_stopped() {
+        let mut history = WaitHistory::default();
+        let usual = [0, 60].map(|from| add(&mut history, watched(WaitKind::Absence, from, from + 40), from + 40));
+        assert_eq!(usual, [None, Some(40)]);
+        run(&mut history, 100..135);
+        assert_eq!(history.usual(WaitKind::Absence), Some(40 * MINUTE));
+        run(&mut history, 135..145);
+        assert_eq!(history.usual(WaitKind::Absence), None);
+    }
+
+    #[test]
+    fn time_that_was_not_watched_teaches_nothing() {
+        let mut history = WaitHistory::default();
+        let half_watched = |from| Wait { watched: 9 * MINUTE, ..watched(WaitKind::Absence, from, from + 500) };
+        assert_eq!([0, 1000].map(|from| add(&mut history, half_watched(from), from + 500)), [None, Some(10)]);
+    }
+
+    #[test]
+    fn one_outage_counts_once_although_short_waits_end_between_its_partitions() {
+        let mut history = WaitHistory::default();
+        for (began, ended) in [(0, 15), (16, 18), (0, 19)] {
+            history.came_back(watched(WaitKind::Backlog, began, ended), MINUTE, minute(ended));
+        }
+        assert_eq!(history.usual(WaitKind::Backlog), None);
+    }
+}

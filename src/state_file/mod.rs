@@ -1,0 +1,106 @@
+//! `--state FILE`: keeps what a monitor has learned, and its open incidents, for the next process.
+//!
+//! No trouble with the file ever stops the watching. It becomes a warning, and a thread of its own does the writing, so
+//! that a disk that hangs delays no poll.
+
+mod format;
+mod store;
+#[cfg(test)]
+mod tests;
+
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{self, Receiver, SyncSender};
+use std::time::Duration;
+
+use crate::clock::Clock;
+use crate::model::Name;
+use crate::monitor::{Monitor, SavedState};
+use store::Store;
+
+/// The time between two saves of a process that keeps running. That is what `kill -9` can lose.
+const SAVE_INTERVAL: Duration = Duration::from_secs(60);
+/// How long the end of the program waits for the last save.
+const LAST_SAVE_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// Where warnings go.
+pub(crate) type Warn = fn(&str);
+
+/// A state file in use. The default is none, and does nothing.
+#[derive(Default)]
+pub(crate) struct StateFile(Option<Writer>);
+
+struct Writer {
+    states: SyncSender<SavedState>,
+    /// Disconnected when the thread has ended.
+    ended: Receiver<()>,
+    is_saved: Arc<AtomicBool>,
+    /// `None` before the first save.
+    since_save: Option<Clock>,
+}
+
+impl StateFile {
+    /// Opens the file, and lets the monitor continue with the selected groups in it.
+    pub(crate) fn open(
+        path: &Path,
+        monitor: Monitor,
+        is_selected: impl Fn(&Name) -> bool,
+        warn: Warn,
+    ) -> (Self, Monitor) {
+        let mut store = Store::open(path, warn);
+        let monitor = monitor.resuming(store.selected(is_selected));
+        let (states, received) = mpsc::sync_channel::<SavedState>(1);
+        let (running, ended) = mpsc::channel::<()>();
+        let is_saved = Arc::new(AtomicBool::new(true));
+        let result = Arc::clone(&is_saved);
+        let write = move || {
+            for state in received {
+                result.store(store.save(&state), Ordering::Relaxed);
+            }
+            // The lock must be free by the time that the program counts as ended.
+            drop((store, running));
+        };
+        if let Err(error) = std::thread::Builder::new().name("state".into()).spawn(write) {
+            warn(&format!("the state is not saved: {error}"));
+            is_saved.store(false, Ordering::Relaxed);
+        }
+        (Self(Some(Writer { states, ended, is_saved, since_save: None })), monitor)
+    }
+
+    /// A monitor that continues with what the file has. It never writes the file.
+    pub(crate) fn read_only(path: &Path, monitor: Monitor, warn: Warn) -> Monitor {
+        monitor.resuming(Store::read_only(path, warn).selected(|_| true))
+    }
+
+    /// Saves the monitor's state if that is due: once it has seen every group, and then each minute.
+    pub(crate) fn save_if_due(&mut self, monitor: &Monitor) {
+        let Some(writer) = &mut self.0 else { return };
+        if writer.since_save.as_ref().map_or_else(|| monitor.has_seen_all(), |since| since.elapsed() >= SAVE_INTERVAL)
+            && let Some(state) = monitor.saved_state()
+        {
+            writer.since_save = Some(Clock::start());
+            // The thread has not even taken the state of a minute ago.
+            if writer.states.try_send(state).is_err() {
+                writer.is_saved.store(false, Ordering::Relaxed);
+            }
+        }
+    }
+
+    /// Whether the last save succeeded. `None` without a file.
+    pub(crate) fn is_saved(&self) -> Option<bool> {
+        self.0.as_ref().map(|writer| writer.is_saved.load(Ordering::Relaxed))
+    }
+
+    /// Saves the monitor's state, and releases the lock.
+    pub(crate) fn close(self, monitor: &Monitor) {
+        let Some(Writer { states, ended, .. }) = self.0 else { return };
+        if let Some(state) = monitor.saved_state() {
+            // Sending waits for the save before, so it must not happen on this thread.
+            let _ = std::thread::Builder::new().spawn(move || states.send(state));
+        } else {
+            drop(states);
+        }
+        let _ = ended.recv_timeout(LAST_SAVE_TIMEOUT);
+    }
+}

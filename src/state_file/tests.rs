@@ -1,0 +1,143 @@
+use std::cell::RefCell;
+use std::fs;
+
+use super::format::{MAX_GROUP_BYTES, decode, encode};
+use super::*;
+use crate::health::learned::saved::SavedGroup;
+use crate::health::learned::{Learned, RaisedLimit, WaitKind};
+use crate::health::{Severity, Verdict};
+use crate::model::Wall;
+
+const VERSION_1: &str = include_str!("../../tests/data/state-1.json");
+
+thread_local! {
+    static WARNINGS: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
+}
+
+fn warn(text: &str) {
+    WARNINGS.with_borrow_mut(|warnings| warnings.push(text.to_owned()));
+}
+
+fn state(cluster: &str, groups: &[(&str, i64)]) -> SavedState {
+    let group = |seen| SavedGroup::new(&Learned::default(), None, Wall(seen));
+    SavedState {
+        cluster_id: Some(cluster.into()),
+        groups: groups.iter().map(|(id, seen)| (Name::new(id), group(*seen))).collect(),
+    }
+}
+
+fn read(path: &Path) -> SavedState {
+    decode(&fs::read_to_string(path).unwrap()).unwrap()
+}
+
+fn text(state: &SavedState) -> String {
+    let mut bytes = Vec::new();
+    encode(&mut bytes, state.cluster_id.as_ref(), state.groups.iter()).unwrap();
+    String::from_utf8(bytes).unwrap()
+}
+
+#[test]
+fn version_1_opens_whole() {
+    let state = decode(VERSION_1).unwrap();
+    assert_eq!(text(&state), VERSION_1);
+    let incident = state.groups[&Name::new("billing")].incident.unwrap();
+    assert_eq!((incident.began, incident.latest), (Wall(1_780_596_060_000), (Severity::Critical, Verdict::Stopped)));
+    let job = Learned::from(state.groups[&Name::new("hourly")].clone());
+    let limit = job.usual(WaitKind::Absence).map(|peak| RaisedLimit::Usual(WaitKind::Absence, peak).time().as_secs());
+    assert_eq!(limit, Some(4800));
+    assert_eq!(Learned::from(state.groups[&Name::new("sink")].clone()).rhythm().as_secs(), 600);
+    assert!(state.groups[&Name::new("expired")].vanished);
+}
+
+#[test]
+fn the_largest_group_takes_under_a_kilobyte_and_keeps_its_worst_partition() {
+    let mut group: serde_json::Value =
+        serde_json::to_value(&decode(VERSION_1).unwrap().groups[&Name::new("billing")]).unwrap();
+    let partition = serde_json::json!({
+        "topic": "t".repeat(249), "partition": 99_999, "commit": i64::MAX, "written": [1_780_596_000_000_i64, true],
+        "trouble": ["Critical", "Rebalancing"],
+    });
+    group["partitions"] = vec![partition; 8].into();
+    group["waits"] = vec![serde_json::json!(["absence", 604_800, 1_780_596_000_000_i64]); 15].into();
+    group["rhythm"] = serde_json::json!([86_400, 1_780_596_000_000_i64]);
+    let state = SavedState { cluster_id: None, groups: [("g".into(), serde_json::from_value(group).unwrap())].into() };
+    let text = text(&state);
+    assert!(text.lines().all(|line| line.len() <= MAX_GROUP_BYTES + 4), "{text}");
+    assert_eq!(decode(&text).unwrap().groups[&Name::new("g")].partitions.len(), 1);
+}
+
+#[test]
+fn groups_that_a_run_does_not_watch_keep_their_entries_for_a_week() {
+    let folder = tempfile::tempdir().unwrap();
+    let (path, week) = (folder.path().join("state"), 7 * 86_400_000);
+    assert!(Store::open(&path, warn).save(&state("c", &[("a", 0), ("b", 10), ("gone", 10)])));
+    let mut store = Store::open(&path, warn);
+    assert_eq!(store.selected(|id| id.raw() == "b"), state("c", &[("b", 10)]));
+    assert!(store.save(&state("c", &[("gone", 20)])) && store.save(&state("c", &[("new", week + 5)])));
+    assert_eq!(read(&path), state("c", &[("b", 10), ("new", week + 5)]));
+    assert_eq!(WARNINGS.take(), [""; 0]);
+}
+
+#[test]
+fn a_second_process_only_reads_until_the_first_has_ended() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("state");
+    let mut first = Store::open(&path, warn);
+    first.save(&state("c", &[("a", 1)]));
+    let mut second = Store::open(&path, warn);
+    assert_eq!(second.selected(|_| true), state("c", &[("a", 1)]));
+    assert!(!second.save(&state("c", &[("b", 2)])) && !second.save(&state("c", &[("b", 3)])));
+    assert!(matches!(&WARNINGS.take()[..], [only] if only.contains("another process holds its lock")));
+    first.save(&state("c", &[("a", 4)]));
+    drop(first);
+    assert!(second.save(&state("c", &[("b", 5)])));
+    assert_eq!(read(&path), state("c", &[("a", 4), ("b", 5)]));
+}
+
+#[test]
+fn what_cannot_be_used_is_set_aside_and_never_overwritten() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("state");
+    let cases: [(&[u8], &str, &str); 4] = [
+        (&VERSION_1.as_bytes()[..200], "state.old", "damaged"),
+        (b"\xff\x00", "state.old2", "not UTF-8"),
+        (br#"{"lagtop_state": 2, "groups": []}"#, "state.old3", "a newer lagtop"),
+        (VERSION_1.as_bytes(), "state.old4", "another cluster (week)"),
+    ];
+    for (content, name, cause) in cases {
+        fs::write(&path, content).unwrap();
+        assert!(Store::open(&path, warn).save(&state("c", &[("a", 1)])));
+        assert_eq!(
+            (read(&path), fs::read(folder.path().join(name)).unwrap()),
+            (state("c", &[("a", 1)]), content.to_vec())
+        );
+        let warnings = WARNINGS.take();
+        assert!(matches!(&warnings[..], [only] if only.contains(name) && only.contains(cause)), "{warnings:?}");
+    }
+}
+
+#[test]
+fn a_write_that_fails_warns_once_and_leaves_the_old_state() {
+    let folder = tempfile::tempdir().unwrap();
+    let (path, blocked) = (folder.path().join("state"), folder.path().join("state.new"));
+    let mut store = Store::open(&path, warn);
+    store.save(&state("c", &[("a", 1)]));
+    fs::create_dir(&blocked).unwrap();
+    assert!(!store.save(&state("c", &[("a", 2)])) && !store.save(&state("c", &[("a", 3)])));
+    assert_eq!((read(&path), WARNINGS.take().len()), (state("c", &[("a", 1)]), 1));
+    fs::remove_dir(&blocked).unwrap();
+    assert!(store.save(&state("c", &[("a", 4)])));
+
+    assert!(!Store::open(folder.path(), warn).save(&state("c", &[])) && folder.path().is_dir());
+    assert!(WARNINGS.take().iter().all(|warning| warning.contains("no regular file")));
+}
+
+#[test]
+fn a_link_stays_a_link() {
+    let folder = tempfile::tempdir().unwrap();
+    let (path, link) = (folder.path().join("state"), folder.path().join("link"));
+    fs::write(&path, "").unwrap();
+    std::os::unix::fs::symlink(&path, &link).unwrap();
+    assert!(Store::open(&link, warn).save(&state("c", &[("a", 1)])));
+    assert!(link.is_symlink() && read(&path).groups.len() == 1);
+}

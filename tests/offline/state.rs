@@ -1,0 +1,63 @@
+//! `--state` on the command line: which commands read and write the file, and what trouble with it does.
+#![allow(clippy::unwrap_used)]
+
+use std::fs;
+use std::process::Command;
+
+use serde_json::Value;
+
+use crate::support::exporter::Exporter;
+use crate::support::{LAGTOP, lagtop, run};
+
+/// Its group `nightly` is critical.
+const RECORDING: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/released/266deeb.lagtop");
+
+#[test]
+fn each_command_that_judges_saves_the_open_incident_when_it_ends() {
+    for command in ["check", "events", "report", "snapshot"] {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("state.json");
+        let ran = run(lagtop(&[command, RECORDING, "--state"]).arg(&path));
+        let state: Value = serde_json::from_slice(&fs::read(&path).unwrap()).unwrap();
+        assert_eq!(state["groups"]["nightly"]["incident"]["worst"], "Critical", "{command}");
+        assert!(!ran.err.contains("state"), "{ran:?}");
+    }
+}
+
+#[test]
+fn only_the_flag_applies_to_a_recording_or_a_simulation() {
+    let folder = tempfile::tempdir().unwrap();
+    fs::write(folder.path().join("config.toml"), "state = 'by-key'").unwrap();
+    for source in [RECORDING, "--demo"] {
+        let mut command = lagtop(&["snapshot", source, "--config", "config.toml"]);
+        assert!(run(command.env("LAGTOP_STATE", "by-variable").current_dir(&folder)).out.contains("billing"));
+    }
+    assert_eq!(fs::read_dir(&folder).unwrap().count(), 1);
+    let shown = run(lagtop(&["config", "show", "--config", "config.toml"]).current_dir(&folder));
+    assert!(shown.out.contains("by-key"), "{shown:?}");
+    for line in [&["doctor", "--state", "s"][..], &["snapshot", RECORDING, "--anonymize", "--state", "s"]] {
+        let ran = run(lagtop(line).current_dir(&folder));
+        assert!(ran.code == Some(2) && ran.err.contains("--state has no use"), "{ran:?}");
+    }
+}
+
+#[test]
+fn a_full_disk_is_a_warning_and_changes_no_result() {
+    let folder = tempfile::tempdir().unwrap();
+    let script = r#"ulimit -f 0; exec "$0" check "$1" --state state.json --config /dev/null"#;
+    let ran = run(Command::new("sh").args(["-c", script, LAGTOP, RECORDING]).current_dir(&folder));
+    assert!(ran.code == Some(2) && ran.out.contains("nightly: STOPPED"), "{ran:?}");
+    assert!(ran.err.contains("state.json is not written"), "{ran:?}");
+    assert!(!folder.path().join("state.json").exists() && !folder.path().join("state.json.new").exists());
+}
+
+#[test]
+fn a_metric_says_whether_the_exporter_saves_its_state() {
+    let folder = tempfile::tempdir().unwrap();
+    let start = |file: &str| Exporter::start(lagtop(&["exporter", "--demo", "--state", file]).current_dir(&folder));
+    let text = start("state.json").wait_for("lagtop_state_saved", 1);
+    assert!(text.contains("lagtop_group_time_lag_limit_seconds{group=\"billing\"} 60"), "{text}");
+    let exporter = start("no/such/folder/state.json");
+    assert!(exporter.wait_for("lagtop_state_saved", 0).contains("lagtop_up 1"));
+    assert!(exporter.stderr().contains("is not written"), "{}", exporter.stderr());
+}
