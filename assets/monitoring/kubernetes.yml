@@ -1,11 +1,17 @@
 # The exporter, for one Kafka cluster. Set the image, and put lagtop's configuration into a secret first:
 #   kubectl create secret generic lagtop --from-file=config.toml
+#
+# A StatefulSet starts no new pod before the old one is gone. Two pods behind the Service would answer scrapes in turn, and
+# their counters would seem to jump. The pod also keeps its name and its state file.
 apiVersion: apps/v1
-kind: Deployment
+kind: StatefulSet
 metadata:
   name: lagtop
 spec:
   replicas: 1
+  serviceName: lagtop
+  # Otherwise a pod that is not ready, because Kafka is down or its configuration is wrong, would block its own update.
+  podManagementPolicy: Parallel
   selector:
     matchLabels: {app.kubernetes.io/name: lagtop}
   template:
@@ -20,10 +26,10 @@ spec:
       containers:
         - name: lagtop
           image: lagtop:0.4.0
-          args: [exporter, --config, /etc/lagtop/config.toml, --listen, "0.0.0.0:9308"]
+          args: [exporter, --config, /etc/lagtop/config.toml, --state, /var/lib/lagtop/state.json, --listen, "0.0.0.0:9308"]
           ports:
             - {name: metrics, containerPort: 9308}
-          # This one also passes while Kafka is down: a restart would forget the open incidents.
+          # This one also passes while Kafka is down, which no restart would cure.
           livenessProbe:
             httpGet: {path: /healthz, port: metrics}
             timeoutSeconds: 5
@@ -38,9 +44,17 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: config, mountPath: /etc/lagtop, readOnly: true}
+            - {name: state, mountPath: /var/lib/lagtop}
       volumes:
         - name: config
           secret: {secretName: lagtop, defaultMode: 0440}
+  volumeClaimTemplates:
+    - metadata:
+        name: state
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 1Gi}
 ---
 apiVersion: v1
 kind: Service
