@@ -42,11 +42,17 @@ impl Setup {
         })
     }
 
-    /// librdkafka refuses a list with both a cooperative and an eager assignor.
+    /// Whether no rolling restart leads to that assignor.
     fn needs_stop(self, to: Assignor) -> bool {
         let is_cooperative = |it| it == Assignor::CooperativeSticky;
-        self.client == Client::Librdkafka
-            && self.assignor.is_some_and(|from| is_cooperative(from) != is_cooperative(to))
+        let Some(from) = self.assignor.filter(|from| is_cooperative(*from) != is_cooperative(to)) else { return false };
+        match self.client {
+            // They refuse to start with a list that has both a cooperative and an eager assignor.
+            Client::Librdkafka | Client::KafkaPython { .. } => true,
+            // A member that is still cooperative keeps partitions that an eager assignor has given to another one.
+            Client::FranzGo => is_cooperative(from),
+            _ => false,
+        }
     }
 
     /// The setting for people to copy; `None` if the client lacks the assignor.
@@ -64,9 +70,21 @@ impl Setup {
         let breaks_joins = self.assignor.is_some_and(Assignor::is_range) && !to.is_range() && self.topics > 1;
         let may_need_stop =
             self.client == Client::Unknown && Self { client: Client::Librdkafka, ..self }.needs_stop(to);
+        let stop = match self.client {
+            Client::FranzGo => "Stop all members first: in a rolling restart, partitions can have two owners.",
+            Client::KafkaPython { .. } => "Stop all members first: kafka-python cannot list both assignors.",
+            _ => "Stop all members first: librdkafka cannot list both assignors.",
+        };
+        // A member uses the cooperative protocol only if all assignors in its list do.
+        let needs_second_restart =
+            to == Assignor::CooperativeSticky && self.value(to).is_some_and(|it| it.contains(','));
         let cautions = [
             (breaks_joins, "Do not switch if the application joins topics by partition number, which needs range."),
-            (self.needs_stop(to), "Stop all members first: librdkafka cannot list both assignors."),
+            (self.needs_stop(to), stop),
+            (
+                needs_second_restart,
+                "It becomes cooperative only after a second rolling restart, without the old assignor.",
+            ),
             (may_need_stop, "With librdkafka, stop all members first."),
             (
                 self.assignor == Some(Assignor::LagBalanced) && to == Assignor::LagBalanced,
@@ -96,6 +114,18 @@ mod tests {
             let setup = Setup { client, assignor: Some(Assignor::Range), is_connect: false, topics: 1 };
             assert_eq!(setup.value(to), Some(value));
             assert_eq!(setup.cautions(to).count(), usize::from(to == Assignor::CooperativeSticky));
+        }
+        let from = |client, assignor| Setup { client, assignor: Some(assignor), is_connect: false, topics: 1 };
+        let (python, go) = (Client::KafkaPython { major: 3 }, Client::FranzGo);
+        for (setup, to) in [
+            (from(python, Assignor::Range), Assignor::CooperativeSticky),
+            (from(go, Assignor::CooperativeSticky), Assignor::RoundRobin),
+        ] {
+            assert!(!setup.value(to).unwrap().contains(',') && setup.cautions(to).any(|it| it.starts_with("Stop all")));
+        }
+        for client in [Client::Java, go] {
+            let mut cautions = from(client, Assignor::Range).cautions(Assignor::CooperativeSticky);
+            assert!(cautions.next().is_some_and(|it| it.contains("second rolling restart")));
         }
         let connect = Setup { client: Client::Java, assignor: Some(Assignor::Range), is_connect: true, topics: 2 };
         assert!(connect.instruction(Assignor::RoundRobin).unwrap().starts_with("consumer.override.partition."));
