@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::health::tuning::{AGE_MARGIN, AGE_WINDOW, RATE_NOISE, STEADY_AFTER};
+use crate::health::tuning::{AGE_MARGIN, AGE_WINDOW, LEAST_PATIENCE, RATE_NOISE, STEADY_AFTER};
 use crate::model::At;
 
 /// The age of a record.
@@ -64,16 +64,19 @@ impl Ages {
         let took = self.level_since.since(self.run.1).clamp(STEADY_AFTER.0, STEADY_AFTER.1);
         // In an overload, the age also stands still for a while whenever the input has been low.
         let took = if self.has_grown { took.max(self.level.time) } else { took };
-        // An age that is known roughly must hold for longer.
-        if self.level_seen.since(self.level_since) >= took.max(wait.margin.max(self.level.margin).div_f64(RATE_NOISE)) {
+        // An age that is known roughly must hold for longer. An exact wait below the level does not confirm rough ones.
+        let must_hold = took.max(wait.margin.max(self.level.margin).div_f64(RATE_NOISE));
+        if !is_lower && self.level_seen.since(self.level_since) >= must_hold {
             self.settled = Some(self.level.time);
             self.has_grown &= now.since(self.level_since) < STEADY_AFTER.1;
         }
         self.settled = self.settled.filter(|settled| self.level.time + wait.margin >= *settled);
     }
 
-    /// The level at which waits have settled beyond `time_lag`, if `age` is within `time_lag` and a `pause` of it.
+    /// The level at which waits have settled beyond `time_lag`, if `age` is within a `pause` and some slack of it.
     pub(super) fn steady(&self, age: Age, pause: Duration, time_lag: Duration) -> Option<Duration> {
-        self.settled.filter(|level| *level + age.margin > time_lag && age.time <= *level + pause + time_lag)
+        // With a whole limit as slack, an age of 15 min could double and still be called steady.
+        let slack = |level: Duration| time_lag.min(LEAST_PATIENCE.max(level.mul_f64(RATE_NOISE)));
+        self.settled.filter(|level| *level + age.margin > time_lag && age.time <= *level + pause + slack(*level))
     }
 }

@@ -69,8 +69,10 @@ pub(super) fn follow_course(
         }
         let signs = &mut evidence.signs;
         // At a first look, nothing but a fault explains a consumer that stands still behind records this old.
+        // A commit that appeared while lagtop watched is the first of a new group, which may be in its second batch.
+        let is_older_than_watch = !signs.has_moved && signs.silent + SHORTEST >= signs.watched;
         let hangs = owner.stands_still
-            && !signs.has_moved
+            && is_older_than_watch
             && reading.time_lag.at_least() > Some(LONGEST_CYCLE)
             && signs.silent >= 2 * SHORTEST;
         let age = reading.time_lag.at_least().unwrap_or_default();
@@ -134,8 +136,9 @@ fn move_marks(
     let total = parts.iter().fold(0_u64, |sum, (_, records, _)| sum.saturating_add(*records));
     let readings = || parts.iter().map(|(.., reading)| &**reading);
     let unsteady = || readings().filter(|it| !matches!(evidence[it.index].signs.age_trend, Some(AgeTrend::Steady(_))));
-    // An age that swings around the limit keeps its marks.
-    let late_from = if before.was_late() { limit / 2 } else { limit };
+    // An age that swings around the limit keeps its marks. A group's own limit is the point at which its owner wants a
+    // page, so the rise that led up to it counts. Otherwise a slow one would have to go on for hours beyond it.
+    let late_from = if before.was_late() || context.poll.has_own_limit { limit / 2 } else { limit };
     let is_late =
         |it: &Reading<'_>| age(it, &evidence[it.index]).max(it.waited()) > late_from || is_over_lag(it, context);
     // A sink commits its partitions one by one, each up to its end. Their sum says nothing.
