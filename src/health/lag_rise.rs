@@ -283,6 +283,11 @@ impl LagRise {
         self.cause.name()
     }
 
+    /// The records that were written during the rise.
+    pub(crate) fn arrived(&self) -> u64 {
+        (self.during.input * self.lasted.as_secs_f64()).round() as u64
+    }
+
     /// The rise in a sentence, and the event at that time in another. Times on another day than `now` have a date.
     pub fn describe(&self, zone: &Zone, now: Option<Wall>) -> String {
         self.describe_with(|wall| zone.time(wall, now))
@@ -293,10 +298,7 @@ impl LagRise {
         let input = format!("rose from {} to {}", rate(before.input), rate(during.input));
         let output = format!("fell from {} to {}", rate(before.output), rate(during.output));
         let cause = match self.cause {
-            RiseCause::Burst => {
-                let records = (during.input * self.lasted.as_secs_f64()).round() as u64;
-                format!("A burst of {} records arrived at {at}", count(records))
-            }
+            RiseCause::Burst => format!("A burst of {} records arrived at {at}", count(self.arrived())),
             RiseCause::InputUp => format!("Input {input} at {at}"),
             RiseCause::OutputDown => format!("Output {output} at {at}"),
             RiseCause::Both => format!("Input {input} and output {output} at {at}"),

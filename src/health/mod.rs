@@ -30,6 +30,7 @@ pub mod time_lag;
 pub mod trend;
 pub(crate) mod tuning;
 pub mod verdict;
+pub(crate) mod what_changed;
 
 pub use changes::Change;
 pub use compat::advice;

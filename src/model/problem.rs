@@ -107,6 +107,8 @@ pub(crate) enum ReplicaProblem {
     UnderMinIsr,
     /// For a broker: its replicas of `__consumer_offsets` are not in sync.
     OutOfSync,
+    /// The same, while the `min.insync.replicas` of that topic is known and met.
+    SpareOutOfSync,
 }
 
 impl ReplicaProblem {
@@ -114,6 +116,7 @@ impl ReplicaProblem {
         match self {
             Self::UnderMinIsr => "minimum of in-sync replicas",
             Self::OutOfSync => "in-sync replicas of __consumer_offsets",
+            Self::SpareOutOfSync => "spare in-sync replicas of __consumer_offsets",
         }
     }
 
@@ -122,7 +125,7 @@ impl ReplicaProblem {
     }
 
     pub(crate) fn of(missing: &Missing) -> Option<Self> {
-        [Self::UnderMinIsr, Self::OutOfSync].into_iter().find(|it| it.text() == missing.text())
+        [Self::UnderMinIsr, Self::OutOfSync, Self::SpareOutOfSync].into_iter().find(|it| it.text() == missing.text())
     }
 }
 

@@ -54,6 +54,7 @@ pub(super) fn explain(history: &FlowHistory, group: &GroupView, started: Wall) -
     let has_backlog = match group.judgement.verdict {
         Verdict::Lagging | Verdict::CatchingUp | Verdict::Stalled | Verdict::Stopped => true,
         Verdict::Unknown => group.judgement.severity <= Severity::Warn,
+        Verdict::Rebalancing if group.judgement.severity == Severity::Critical => true,
         Verdict::Empty => false,
         _ => group.drains.is_some_and(|drains| !matches!(drains.group.drain, Drain::Done | Drain::Unknown)),
     };

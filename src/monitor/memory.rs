@@ -10,6 +10,7 @@ use crate::health::evidence::Tracker;
 use crate::health::incident::Incidents;
 use crate::health::lag_rise::FlowHistory;
 use crate::health::tuning::PAGES_AFTER;
+use crate::health::what_changed::Coordinators;
 use crate::model::{At, Wall};
 
 #[derive(Debug, Clone, Default)]
@@ -20,6 +21,7 @@ pub(super) struct GroupMemory {
     /// Its first poll that was no replay.
     pub first_watched: Option<At>,
     pub flow: FlowHistory,
+    pub coordinators: Coordinators,
     pub late: LatePartitions,
     pub tracker: Tracker,
     pub incidents: Incidents,

@@ -37,6 +37,7 @@ mod symptoms;
 mod timestamps;
 mod verdicts;
 pub mod view;
+mod what_changed;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

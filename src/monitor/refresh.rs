@@ -22,7 +22,7 @@ use super::resume::Unlisted;
 use super::shared_causes::SharedCauses;
 use super::succession::ExpiredGroups;
 use super::view::{GroupView, View};
-use super::{lag_rise, past};
+use super::{lag_rise, past, what_changed};
 use crate::health::Verdict;
 use crate::health::rebalances::{GroupEvent, History, Reach};
 use crate::model::{Name, NoPast, Snapshot};
@@ -177,7 +177,8 @@ impl Refresh<'_> {
         memory.plan = HeldFigures::after(memory.plan.take(), &mut view, now, preferences.drain_within);
         let is_healthy_job = view.runs_on_schedule() && view.judgement.verdict == Verdict::Ok;
         if preferences.advice && !advice::is_new_cluster(self.view) && !is_healthy_job {
-            view.lazy_advice = LazyAdvice::of(&view, &memory.tracker, &facts.topics, self.view, preferences);
+            let brokers = &self.shared_causes.brokers;
+            view.lazy_advice = LazyAdvice::of(&view, &memory.tracker, &facts.topics, (self.view, brokers), preferences);
         }
         view.set_raised_limit(raised_limit);
         if let Some(started) = started {
@@ -186,6 +187,11 @@ impl Refresh<'_> {
             self.events.extend(memory.events.look(&view, group.layout(facts).subscribed.as_ref(), now, started));
         }
         self.shared_causes.observe(&mut view, now, started);
+        if let Some(started) = started {
+            memory.coordinators.observe(view.coordinator, started.at(now));
+            let changed = what_changed::of(&view, memory.coordinators, &self.shared_causes.brokers, started, now);
+            view.set_what_changed(changed);
+        }
         memory.rest = packing.and_then(|_| Rest::of(&view, &context));
         if let Some(metadata) = packing.cloned() {
             let (layout, group) = (Arc::clone(group.layout(facts)), Arc::clone(&group.described));

@@ -11,8 +11,9 @@ use super::{advice, symptoms};
 use crate::health::rebalances::{GroupEvent, GroupEventKind};
 use crate::health::shared_cause::{self, Axis, Commits, Fault, Peers, Place, ReplicaFault, SharedCause, Symptoms};
 use crate::health::tuning::EVENT_AFTER;
+use crate::health::what_changed::{BrokerHistory, BrokerState};
 use crate::health::{Severity, Verdict};
-use crate::model::{At, Name, ReplicaProblem, Scope, Wall};
+use crate::model::{At, Missing, Name, ReplicaProblem, Scope, Wall};
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct SharedCauses {
@@ -20,6 +21,7 @@ pub(super) struct SharedCauses {
     /// The cause of each group that has one.
     of_groups: BTreeMap<Name, Arc<SharedCause>>,
     known: Vec<Known>,
+    pub brokers: BrokerHistory,
 }
 
 /// A cause that holds, or did a moment ago.
@@ -62,9 +64,10 @@ impl SharedCauses {
     pub(super) fn search(&mut self, view: &mut View) -> Vec<GroupEvent> {
         let index = |view: &View, id: &Name| view.groups.binary_search_by(|group| group.id.cmp(id)).ok();
         self.symptoms.retain(|id, _| index(view, id).is_some());
+        let replicas = self.observe_brokers(view);
         let (ids, symptoms): (Vec<&Name>, Vec<&Symptoms>) = self.symptoms.iter().unzip();
         let peers = WellGroups { view, unwell: &self.symptoms, groups: OnceCell::new(), places: Default::default() };
-        let found = shared_cause::find(view.replica_fault(), &symptoms, &peers, view.now);
+        let found = shared_cause::find(replicas, &symptoms, &peers, view.now);
         let before = std::mem::take(&mut self.of_groups);
         for known in &mut self.known {
             known.missing_since.get_or_insert(view.now);
@@ -80,6 +83,21 @@ impl SharedCauses {
             }
         }
         self.events(view)
+    }
+
+    /// Adds the brokers that are lost or slow to their history. Returns what is wrong with the replicas.
+    fn observe_brokers(&mut self, view: &View) -> ReplicaFault {
+        let fault = view.replica_fault();
+        let Some(started) = view.started else { return fault };
+        let slow = view.problems.iter().filter_map(|problem| match (&problem.scope, &problem.missing) {
+            (Scope::Broker(id), Missing::TimelyAnswers) => Some((*id, BrokerState::Slow)),
+            _ => None,
+        });
+        let lost = fault.down.iter().map(|id| (*id, BrokerState::Lost));
+        self.brokers.observe(view.cluster.nodes.keys().copied(), lost.chain(slow), started.at(view.now));
+        // `None` is the least, so one loss without a time leaves the time of all unknown.
+        let first_loss = fault.down.iter().map(|id| self.brokers.lost_at(*id)).min().flatten();
+        ReplicaFault { down_since: first_loss.map(|wall| started.when(wall)), ..fault }
     }
 
     /// A cause is an event once it has held for a moment, when it gets another name, and when it has been gone as long.
@@ -185,7 +203,8 @@ impl View {
     }
 
     fn out_of_sync(&self) -> impl Iterator<Item = i32> {
-        self.replica_problems(ReplicaProblem::OutOfSync).filter_map(|scope| match scope {
+        let kinds = [ReplicaProblem::OutOfSync, ReplicaProblem::SpareOutOfSync];
+        kinds.into_iter().flat_map(|kind| self.replica_problems(kind)).filter_map(|scope| match scope {
             Scope::Broker(id) => Some(*id),
             _ => None,
         })
@@ -204,6 +223,7 @@ impl View {
             down: self.missing_brokers().into_iter().collect(),
             out_of_sync: self.out_of_sync().filter(|id| self.cluster.nodes.contains_key(id)).collect(),
             under_min_isr: topics.collect(),
+            commits_are_safe: self.replica_problems(ReplicaProblem::SpareOutOfSync).next().is_some(),
             ..ReplicaFault::default()
         }
     }

@@ -42,7 +42,8 @@ pub(super) fn of(group: &GroupView, now: At, started: Option<Wall>) -> Option<Sy
         is_proven_stop,
         onset: stopped.or_else(|| Some(started?.when(rise.filter(|it| it.before.is_some())?.began))),
         commits,
-        has_members: !group.members.is_empty(),
+        // A consumer that assigns itself is no member, and depends on the brokers like one.
+        has_members: !group.members.is_empty() || group.simple,
         has_more_input: rise.is_some_and(|it| matches!(it.cause, RiseCause::InputUp | RiseCause::Burst)),
         coordinator: group.coordinator,
         partitions: partitions.collect(),

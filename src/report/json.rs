@@ -128,6 +128,9 @@ struct Group {
     advice: Vec<advice::AdviceRow>,
     lag_rise: Option<advice::LagRiseRow>,
     changes: Vec<advice::ChangeRow>,
+    /// What changed around its open incident, oldest first.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    what_changed: Option<Vec<advice::ObservationRow>>,
     #[serde(flatten)]
     basis: health::BasisRow,
     /// The longest time lag of its partitions.
@@ -341,6 +344,7 @@ fn group_row(group: &GroupView, view: &View) -> Group {
         health: health::verdict(&group.judgement, group),
         advice: group.advice().iter().map(advice::row).collect(),
         changes: group.changes.iter().map(advice::change).collect(),
+        what_changed: group.what_changed().map(|it| it.list.iter().map(advice::observation).collect()),
         lag_rise: group.lag_rise.as_ref().map(advice::lag_rise),
         basis: health::basis(group, view),
         time_lag: health::time_lag(group.time_lag),

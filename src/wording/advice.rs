@@ -1,5 +1,6 @@
 //! What would help a group, in sentences.
 
+use crate::health::what_changed::{Observation, Observed};
 use crate::health::{Change, Drain};
 use crate::look::Look;
 use crate::model::Wall;
@@ -29,10 +30,20 @@ pub(crate) fn split(group: &GroupView) -> (&[Advice], &[Advice]) {
 }
 
 /// A change and what came of it: `14:02:10 (4 → 6 members): 60/s → 90/s`.
-pub(crate) fn change(change: &Change, now: Option<Wall>, look: &Look) -> String {
+fn change(change: &Change, now: Option<Wall>, look: &Look) -> String {
     let to = look.glyphs().to;
     let effect = change.effect(to).unwrap_or_else(|| "effect not measured".to_owned());
     format!("{} ({}): {effect}", look.zone.time(change.began, now), change.describe(to))
+}
+
+/// An entry of what changed, with its time.
+pub(crate) fn observation(observation: &Observation, now: Option<Wall>, look: &Look) -> String {
+    match &observation.what {
+        Observed::Members { change: members, are_static } => {
+            format!("{}{}", change(members, now, look), if *are_static { "; static members" } else { "" })
+        }
+        other => format!("{}: {other}", look.zone.time(observation.at, now)),
+    }
 }
 
 /// What the last change has done for the open incident.

@@ -3,6 +3,7 @@
 
 use std::fmt::Write as _;
 
+use crate::health::lag_rise::RiseCause;
 use crate::health::verdict::COMPLETE;
 use crate::health::verdict::{Distance, Remark, Silence, Unused};
 use crate::health::{Drain, Finding, Reason, Severity, Verdict};
@@ -46,6 +47,7 @@ impl Summary {
 }
 
 pub(crate) const NO_CAUSE: &str = "No cause found";
+pub(crate) const NO_CHANGE: &str = "No change was seen in its members, its input or the brokers";
 /// A member with this many times the mean lag explains the lag of its group.
 const SKEWED: f64 = 1.5;
 
@@ -69,6 +71,12 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
     let lacks_capacity = || group.advice().first().is_some_and(|advice| advice.is(&MORE_MEMBERS));
     if group.would_gain() {
         facts.extend(uneven_load(group, look).or_else(|| largest.take_if(|_| !lacks_capacity())));
+    }
+    // That the output fell is the trouble, and no cause of it.
+    let has_only_fallen =
+        group.lag_rise.as_ref().is_some_and(|it| it.cause == RiseCause::OutputDown && it.event.is_none());
+    if facts.is_empty() && has_only_fallen && group.what_changed().is_some_and(|changed| changed.list.is_empty()) {
+        facts.push(NO_CHANGE.to_owned());
     }
     facts.extend(group.lag_rise.as_ref().map(|rise| rise.describe(&look.zone, now)));
     if facts.is_empty() && !is_quiet {

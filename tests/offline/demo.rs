@@ -35,7 +35,7 @@ const ENDS: [End; 11] = [
         scene: "broker",
         group: "billing",
         screen: "events",
-        shows: &["shared cause", "over: broker 2 leads"],
+        shows: &["shared cause", "over: probably broker 2"],
         holds: |group| group["incidents"][0]["severity"] == "critical" && group["severity"] != "critical",
     },
     End {

@@ -95,7 +95,11 @@ fn it_begins_with_cause_impact_and_remedy_and_draws_rates_under_the_lag() {
 fn the_cause_is_not_taken_from_the_peak_after_the_fix() {
     // The slow member was stopped, and the lag peaked six seconds later on a healthy one.
     let text = report(&incident("slow-drop"), &["--format", "markdown"]);
-    assert!(text.contains("**Cause:** c1 reads 4/s") && text.contains("**Remedy:** Check or replace c1"), "{text}");
+    assert!(
+        text.contains("**Cause:** Probably a slow member: c1 reads 4/s")
+            && text.contains("**Remedy:** Check or replace c1"),
+        "{text}"
+    );
 }
 
 #[test]

@@ -33,8 +33,14 @@ fn each_fault_is_named_and_no_consumer_is_blamed() {
         let groups = found["groups"].as_array().unwrap();
         assert_eq!((&found["cause"], &found["subject"], groups.len()), (&cause.into(), &subject.into(), count), "{at}");
         for group in snapshot["groups"].as_array().unwrap().iter().filter(|it| groups.contains(&it["group"])) {
-            let remedies: Vec<&Value> = group["advice"].as_array().unwrap().iter().map(|it| &it["remedy"]).collect();
-            assert!(remedies == ["shared_cause"] || remedies == ["shared_cause", "no_leader"], "{at}: {remedies:?}");
+            let [first, others @ ..] = &group["advice"].as_array().unwrap()[..] else { panic!("{at}: {group}") };
+            assert_eq!(first["remedy"], "shared_cause", "{at}");
+            // Beside a guess, the group's own finding stays, with no step that changes anything.
+            for advice in others.iter().filter(|it| it["remedy"] != "no_leader") {
+                let text = advice["text"].as_str().unwrap();
+                assert!(text.starts_with("If the shared cause is wrong") && cause != "no_leader", "{at}: {text}");
+                assert!(advice["command"].is_null() && !text.contains("restart"), "{at}: {advice}");
+            }
             assert_eq!(group["severity"], "critical");
         }
     }
@@ -44,10 +50,16 @@ fn each_fault_is_named_and_no_consumer_is_blamed() {
 fn it_comes_first_in_every_output() {
     let at = ["--at", "04:59:30"];
     let snapshot = on_faults("snapshot", &at).out;
-    assert!(snapshot.starts_with("shared cause: broker 2 leads the 4 partitions in which 6 groups"), "{snapshot}");
+    assert!(
+        snapshot.starts_with("shared cause: probably broker 2: it leads the 4 partitions in which 6 groups"),
+        "{snapshot}"
+    );
     assert_eq!(snapshot.matches("Check broker 2").count(), 1, "{snapshot}");
     let check = on_faults("check", &at);
-    assert!(check.code == Some(2) && check.out.starts_with("LAGTOP CRITICAL - shared cause: broker 2"), "{check:?}");
+    assert!(
+        check.code == Some(2) && check.out.starts_with("LAGTOP CRITICAL - shared cause: probably broker 2"),
+        "{check:?}"
+    );
     let metrics = on_faults("snapshot", &[&at[..], &["--format", "prometheus"]].concat()).out;
     for series in [
         r#"lagtop_shared_cause_groups{cause="leader",subject="broker 2"} 6"#,
@@ -72,7 +84,7 @@ fn events_and_the_report_have_its_start_and_its_end() {
     assert_eq!(shared.iter().filter(|it| it.starts_with(r#""commits_fail""#)).count(), 1, "{shared:?}");
     let report = on_faults("report", &["--format", "markdown"]).out;
     let first = report.lines().filter(|line| !line.is_empty()).nth(1).unwrap();
-    assert!(first.contains("Shared cause, 04:57") && first.contains("Broker 2 leads"), "{report}");
+    assert!(first.contains("Shared cause, 04:57") && first.contains("Probably broker 2"), "{report}");
     assert!(
         report.contains("Another cluster answers") && report.contains("13 of 13 groups were in trouble"),
         "{report}"

@@ -100,8 +100,12 @@ impl Check {
         if dormant > 0 {
             outcome.text = format!("{}; {} set aside", outcome.text, plural(dormant, "dormant group"));
         }
-        if let Some(cause) = reading.view.shared_causes().first() {
-            outcome.text = format!("shared cause: {cause}{}. {}", cause.reach(), outcome.text);
+        let causes = reading.view.shared_causes();
+        if outcome.status == Status::Ok && causes.iter().any(|cause| cause.starves_readers()) {
+            outcome.status = Status::Warning;
+        }
+        if let Some(cause) = causes.first() {
+            outcome.text = format!("shared cause: {cause}. {}", outcome.text);
         }
         let is_open = !reading.has_all_groups() || judged.iter().any(|(outcome, _)| outcome.is_pending);
         let is_decided = outcome.status == Status::Critical && !is_only_resumed(&judged);

@@ -110,10 +110,15 @@ impl Scrape {
 
     fn write_causes(&self, out: &mut Families<'_>, is_up: bool, groups: &[GroupReading<'_>]) -> fmt::Result {
         let causes = if is_up { self.reading.view.shared_causes() } else { Vec::new() };
-        let shared = causes.iter().map(|cause| {
+        // Two offsets of one partition have the same labels, and Prometheus refuses a series that comes twice.
+        let mut shared: BTreeMap<(&str, String), usize> = BTreeMap::new();
+        for cause in &causes {
             let subject =
                 Some(cause.subject()).filter(|it| !it.is_empty()).map(|it| it.to_string()).unwrap_or_default();
-            ([("cause", cause.name().into()), ("subject", LabelValue::Text(subject.into()))], Some(cause.groups as f64))
+            *shared.entry((cause.name(), subject)).or_default() += cause.groups;
+        }
+        let shared = shared.into_iter().map(|((cause, subject), groups)| {
+            ([("cause", cause.into()), ("subject", LabelValue::Text(subject.into()))], Some(groups as f64))
         });
         out.gauge(
             "lagtop_shared_cause_groups",

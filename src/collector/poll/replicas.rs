@@ -17,7 +17,10 @@ pub(super) fn publish(configs: &BTreeMap<Name, TopicConfigs>, state: &mut Cluste
             || format!("{count} of {} partitions are under the minimum of{setting} in-sync replicas", partitions.len());
         (count > 0).then(|| (Scope::Topic(topic.clone()), text()))
     });
-    let under_minimum = under_minimum.collect();
+    let under_minimum: BTreeMap<Scope, String> = under_minimum.collect();
+    let offsets_topic = Name::new(OFFSETS_TOPIC);
+    let is_minimum_met = configs.get(&offsets_topic).is_some_and(|it| it.min_insync_replicas.is_some())
+        && !under_minimum.contains_key(&Scope::Topic(offsets_topic));
     let offsets = state.partitions.get(OFFSETS_TOPIC).map_or(&[][..], Vec::as_slice);
     let mut lacking: BTreeMap<i32, usize> = BTreeMap::new();
     for partition in offsets {
@@ -35,7 +38,9 @@ pub(super) fn publish(configs: &BTreeMap<Name, TopicConfigs>, state: &mut Cluste
     });
     let out_of_sync = out_of_sync.collect();
     replace(ReplicaProblem::UnderMinIsr, under_minimum, state);
-    replace(ReplicaProblem::OutOfSync, out_of_sync, state);
+    let (spare, needed) = if is_minimum_met { (out_of_sync, BTreeMap::new()) } else { (BTreeMap::new(), out_of_sync) };
+    replace(ReplicaProblem::OutOfSync, needed, state);
+    replace(ReplicaProblem::SpareOutOfSync, spare, state);
 }
 
 /// A broker caps the minimum at the number of replicas. The monitor sees for itself if a group's partition has no leader.
@@ -78,7 +83,9 @@ mod tests {
             [out_of_sync.into(), under(OFFSETS_TOPIC), under("t")]
         );
         assert_eq!(problems(state, &[1, 2, 3], &[1, 2], Some(2)), [out_of_sync]);
+        assert!(state.problems.any(&ReplicaProblem::SpareOutOfSync.missing()));
         assert_eq!(problems(state, &[1, 2, 3], &[1, 2], None), [out_of_sync]);
+        assert!(state.problems.any(&ReplicaProblem::OutOfSync.missing()));
         assert_eq!(problems(state, &[3], &[], None).len(), 2);
         assert_eq!(problems(state, &[1], &[1], Some(2)), [""; 0]);
     }

@@ -14,6 +14,12 @@ const CONCENTRATED: f64 = 0.8;
 const BY_CHANCE: f64 = 0.05;
 /// Fewer groups that stop together are probably one application.
 const MIN_STANDSTILL: usize = 3;
+/// Groups on this many topics do not stop within [`AT_ONCE`] by chance, however many others go on.
+const MANY_TOPICS: usize = 5;
+/// Two default commit intervals.
+const AT_ONCE: Duration = Duration::from_secs(10);
+/// A group on a quiet topic shows a fault only with its next record. One that stops even later has its own cause.
+const LATEST_JOIN: Duration = Duration::from_secs(600);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Axis {
@@ -127,7 +133,9 @@ impl<'a> Search<'a> {
 
     /// The groups of which this holds, from the start of a wave on. A quiet topic takes a while to show a fault.
     fn since(&self, wave: &[Patient<'a>], holds: impl Fn(&Symptoms) -> bool) -> Vec<Patient<'a>> {
-        self.remaining().filter(|(_, it)| it.onset >= wave[0].1.onset && holds(it)).collect()
+        let Some(start) = wave.first().and_then(|(_, first)| first.onset) else { return Vec::new() };
+        let is_in_time = |onset: At| (start..=start.plus(LATEST_JOIN)).contains(&onset);
+        self.remaining().filter(|(_, it)| it.onset.is_some_and(is_in_time) && holds(it)).collect()
     }
 
     fn blame(&mut self, fault: Fault, groups: &[Patient<'a>]) {
@@ -143,10 +151,9 @@ impl<'a> Search<'a> {
         let is_blocked = |it: &Symptoms| {
             it.has_members && (it.commits == Commits::StandStill || (is_known && it.commits == Commits::Unseen))
         };
-        let blocked = || self.open.values().filter(|it| is_blocked(it));
-        let is_likely =
-            || !fault.brokers().0.is_empty() && blocked().any(|it| it.is_proven_stop) && blocked().count() > moving();
-        fault.blocked = if is_known || is_likely() { blocked().count() } else { 0 };
+        let blocked: Vec<&Symptoms> = self.open.values().copied().filter(|it| is_blocked(it)).collect();
+        let is_certain_or_likely = is_known || is_likely_refusal(&fault, &blocked, moving);
+        fault.blocked = if is_certain_or_likely { blocked.len() } else { 0 };
         let leaderless = |it: &'a Symptoms| it.partitions.iter().filter(|partition| partition.leader.is_none());
         fault.leaderless = distinct(self.remaining().flat_map(|(_, it)| leaderless(it)));
         let suffers = |it: &'a Symptoms| (fault.blocked > 0 && is_blocked(it)) || leaderless(it).next().is_some();
@@ -193,7 +200,8 @@ impl<'a> Search<'a> {
         let has_stopped = |it: &Symptoms| it.has_members && it.commits == Commits::StandStill;
         let stopped = self.among(wave, has_stopped);
         let is_proven = stopped.iter().any(|(_, it)| it.is_proven_stop);
-        if stopped.len() >= MIN_STANDSTILL && is_proven && are_unrelated(&stopped) && stopped.len() > moving() {
+        let is_most = || stopped.len() >= MIN_STANDSTILL && are_unrelated(&stopped) && stopped.len() > moving();
+        if is_proven && (is_sudden(&stopped) || is_most()) {
             let groups = self.since(&stopped, has_stopped);
             self.blame(Fault::Standstill { active: groups.len() + moving() }, &groups);
         }
@@ -215,6 +223,37 @@ impl<'a> Search<'a> {
     }
 }
 
+/// Whether missing replicas of `__consumer_offsets` probably keep these groups from committing.
+fn is_likely_refusal(fault: &ReplicaFault, blocked: &[&Symptoms], moving: impl Fn() -> usize) -> bool {
+    if fault.commits_are_safe || fault.brokers().0.is_empty() {
+        return false;
+    }
+    // Commits stop at once when a broker dies, and the controller takes some seconds to fence it.
+    let stopped_with_broker = |group: &&&Symptoms| {
+        group.onset.zip(fault.down_since).is_none_or(|(onset, lost)| lost.since(onset) <= TOGETHER.1)
+    };
+    let witnesses = blocked.iter().filter(stopped_with_broker).count();
+    // With `--group`, one group that hangs is all groups.
+    witnesses > 1 && witnesses > moving() && blocked.iter().any(|group| group.is_proven_stop)
+}
+
+/// Whether groups on many different topics stopped within seconds. `stopped` is sorted by onset.
+fn is_sudden(stopped: &[Patient<'_>]) -> bool {
+    let mut topics = BTreeSet::new();
+    let of_own_topic =
+        stopped.iter().filter(|(_, group)| group.partitions.first().is_some_and(|it| topics.insert(&it.topic)));
+    let onsets: Vec<At> = of_own_topic.filter_map(|(_, group)| group.onset).collect();
+    onsets.windows(MANY_TOPICS).any(|run| run[MANY_TOPICS - 1].since(run[0]) <= AT_ONCE)
+}
+
+/// Whether all the trouble is in members on one host, while members on other hosts are well. An assignor can give such a
+/// member exactly the partitions of one leader, and one hung pod is the simpler cause.
+fn is_one_host(groups: &[Patient<'_>]) -> bool {
+    let hosts: BTreeSet<&Name> = groups.iter().flat_map(|(_, group)| &group.hosts).collect();
+    let well: BTreeSet<&Name> = groups.iter().flat_map(|(_, group)| &group.well_hosts).collect();
+    hosts.len() == 1 && !well.is_empty() && hosts.is_disjoint(&well)
+}
+
 /// The place that the trouble of a wave follows.
 fn concentration(wave: &[Patient<'_>], axis: Axis, peers: &impl Peers) -> Option<Place> {
     let mut troubled: BTreeMap<Place, usize> = BTreeMap::new();
@@ -225,6 +264,9 @@ fn concentration(wave: &[Patient<'_>], axis: Axis, peers: &impl Peers) -> Option
     let is_trouble =
         involved.iter().any(|(_, it)| it.is_in_trouble && (axis != Axis::Coordinator || it.is_proven_stop));
     if (there as f64) < CONCENTRATED * all as f64 || involved.len() < 2 || !is_trouble {
+        return None;
+    }
+    if axis == Axis::Leader && is_one_host(&involved) {
         return None;
     }
     let own: Vec<Place> = wave.iter().flat_map(|(_, it)| it.well_places(axis)).collect();

@@ -35,7 +35,7 @@ pub(crate) enum Fault {
     Host {
         host: Name,
     },
-    /// Most of the `active` groups have stopped, and nothing points to Kafka.
+    /// Many of the `active` groups have stopped, and nothing points to Kafka.
     Standstill {
         active: usize,
     },
@@ -64,6 +64,10 @@ pub(crate) struct ReplicaFault {
     /// Topics with partitions under `min.insync.replicas`, sorted.
     pub under_min_isr: Vec<Name>,
     pub leaderless: usize,
+    /// The `min.insync.replicas` of `__consumer_offsets` is known, and met despite all that.
+    pub commits_are_safe: bool,
+    /// When the first broker of `down` was lost, if lagtop saw each of them go.
+    pub down_since: Option<At>,
     /// How many groups have members and commit nothing.
     pub blocked: usize,
 }
@@ -76,6 +80,11 @@ impl ReplicaFault {
 
     fn refuses_commits(&self) -> bool {
         self.under_min_isr.iter().any(|topic| topic.raw() == OFFSETS_TOPIC)
+    }
+
+    /// Under the minimum, Kafka holds the high watermark, whatever the producers' `acks` are.
+    fn starved_topics(&self) -> impl Iterator<Item = &Name> {
+        self.under_min_isr.iter().filter(|topic| topic.raw() != OFFSETS_TOPIC)
     }
 
     /// The brokers to repair, and whether they are down.
@@ -109,15 +118,15 @@ impl fmt::Display for ReplicaFault {
             Some(format!("{OFFSETS_TOPIC} is under min.insync.replicas, so commits fail"))
         } else {
             let groups = plural(self.blocked, "group");
-            (self.blocked > 0).then(|| format!("{groups} stopped committing: {OFFSETS_TOPIC} may lack replicas"))
+            (self.blocked > 0).then(|| format!("{groups} stopped committing: {OFFSETS_TOPIC} probably lacks replicas"))
         };
         let leaders = (self.leaderless > 0).then(|| {
             format!("{} {} no leader", plural(self.leaderless, "partition"), verb(self.leaderless, "has", "have"))
         });
-        let topics: Vec<&Name> = self.under_min_isr.iter().filter(|topic| topic.raw() != OFFSETS_TOPIC).collect();
+        let topics: Vec<&Name> = self.starved_topics().collect();
         let writes = topics.first().map(|first| {
             format!(
-                "{first}{} {} under min.insync.replicas",
+                "{first}{} {} under min.insync.replicas, so readers get no new records",
                 and_more(topics.len() - 1),
                 verb(topics.len(), "is", "are")
             )
@@ -127,11 +136,6 @@ impl fmt::Display for ReplicaFault {
 }
 
 impl SharedCause {
-    /// What follows its description. Above groups in trouble, a fault of the cluster would pass for their cause.
-    pub(crate) fn reach(&self) -> &'static str {
-        if self.groups == 0 { ", which explains no group's lag" } else { "" }
-    }
-
     /// A fault that no group suffers from.
     pub(crate) fn of_cluster(fault: Fault) -> Self {
         Self { fault, groups: 0, began: None }
@@ -168,7 +172,27 @@ impl SharedCause {
     /// Whether both are the same fault at two times.
     pub(crate) fn continues(&self, earlier: &Self) -> bool {
         matches!((&self.fault, &earlier.fault), (Fault::Replicas(_), Fault::Replicas(_)))
-            || (self.name() == earlier.name() && self.subject() == earlier.subject())
+            || (self.name() == earlier.name()
+                && self.subject() == earlier.subject()
+                && self.offset() == earlier.offset())
+    }
+
+    fn offset(&self) -> Option<i64> {
+        if let Fault::SameOffset { offset, .. } = self.fault { Some(offset) } else { None }
+    }
+
+    /// Whether it follows from a coincidence among groups, and not from what Metadata or offsets show.
+    pub(crate) fn is_inferred(&self) -> bool {
+        match &self.fault {
+            Fault::Replicas(fault) => fault.blocked > 0 && !fault.refuses_commits(),
+            Fault::Leader { .. } | Fault::Coordinator { .. } | Fault::Host { .. } | Fault::Standstill { .. } => true,
+            Fault::InputJump { .. } | Fault::SameOffset { .. } | Fault::AnotherCluster { .. } => false,
+        }
+    }
+
+    /// Whether a topic that groups read gets no new records. They have no lag then, and look well.
+    pub(crate) fn starves_readers(&self) -> bool {
+        matches!(&self.fault, Fault::Replicas(fault) if fault.starved_topics().next().is_some())
     }
 
     pub(crate) fn is_of_brokers(&self) -> bool {
@@ -185,7 +209,7 @@ impl SharedCause {
         match &self.fault {
             Fault::Replicas(fault) => fault.action(),
             Fault::Leader { broker, .. } | Fault::Coordinator { broker } => {
-                format!("Check broker {broker}, and the network to it. Leave the consumers alone")
+                format!("Check broker {broker}, and the network to it")
             }
             Fault::Host { host } => format!("Check host {host}, and what runs there"),
             Fault::Standstill { .. } => {
@@ -209,16 +233,18 @@ impl fmt::Display for SharedCause {
             Fault::Leader { broker, partitions } => {
                 write!(
                     f,
-                    "broker {broker} leads the {partitions} partitions in which {groups} groups fell behind together"
+                    "probably broker {broker}: it leads the {partitions} partitions in which {groups} groups fell behind together"
                 )
             }
             Fault::Coordinator { broker } => {
-                write!(f, "broker {broker} coordinates the {groups} groups that stopped together")
+                write!(f, "probably broker {broker}: it coordinates the {groups} groups that stopped together")
             }
-            Fault::Host { host } => write!(f, "members of {groups} groups fell behind together on host {host}"),
+            Fault::Host { host } => {
+                write!(f, "probably host {host}: members of {groups} groups fell behind together there")
+            }
             Fault::Standstill { active } => write!(
                 f,
-                "{groups} of {active} active groups stopped together: it may be Kafka, or a network or database"
+                "{groups} of {active} active groups stopped together: probably Kafka, a network or a database"
             ),
             Fault::InputJump { topic } => {
                 write!(f, "the input of {topic} jumped, and {groups} of its readers fell behind")

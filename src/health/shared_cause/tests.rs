@@ -107,12 +107,15 @@ fn one_host_means_nothing_behind_a_nat() {
 }
 
 #[test]
-fn a_standstill_needs_most_groups_at_one_time() {
+fn a_standstill_needs_most_groups_at_one_time_or_many_within_seconds() {
     let at = |second: fn(usize) -> i64| groups(5, |it| stopped(it, second(it), &[1, 2, 3]));
     assert_eq!(causes(&at(|_| 500), &well(3, &[1, 2, 3], &["a"])), ["standstill  5"]);
     let shut_down = groups(5, |it| Symptoms { has_members: false, ..stopped(it, 500, &[1, 2, 3]) });
     assert_eq!(causes(&shut_down, &well(3, &[1, 2, 3], &["a"])), NONE);
-    assert_eq!(causes(&at(|_| 500), &well(6, &[1, 2, 3], &["a"])), NONE);
+    assert_eq!(causes(&at(|it| 400 + 20 * it as i64), &well(6, &[1, 2, 3], &["a"])), NONE);
+    assert_eq!(causes(&at(|it| 500 + it as i64), &well(600, &[1, 2, 3], &["a"])), ["standstill  5"]);
+    let then_one_more = at(|it| if it < 4 { 0 } else { 7200 });
+    assert_eq!(causes(&then_one_more, &well(3, &[1, 2, 3], &["a"])), ["standstill  4"]);
     assert_eq!(causes(&at(|it| 100 * it as i64), &well(3, &[1, 2, 3], &["a"])), NONE);
 }
 
@@ -123,6 +126,12 @@ fn a_lost_broker_explains_a_stop_of_most_groups_and_a_missed_minimum_any() {
     let others = well(3, &[1, 2], &["a"]);
     assert_eq!(causes_with(down.clone(), &five, &others), ["commits_fail broker 3 5"]);
     assert_eq!(causes_with(down.clone(), &one, &others), ["broker_down broker 3 0"]);
+    assert_eq!(causes_with(down.clone(), &one, &well(0, &[1, 2], &["a"])), ["broker_down broker 3 0"], "--group");
+    let minimum_is_met = ReplicaFault { commits_are_safe: true, ..down.clone() };
+    let lost_later = ReplicaFault { down_since: Some(At(4_000_000)), ..down.clone() };
+    for innocent in [minimum_is_met, lost_later] {
+        assert_eq!(causes_with(innocent, &five, &others), ["broker_down broker 3 0", "standstill  5"]);
+    }
     let known = ReplicaFault { under_min_isr: vec![OFFSETS_TOPIC.into()], ..down };
     assert_eq!(causes_with(known.clone(), &one, &others), ["commits_fail broker 3 1"]);
     assert_eq!(

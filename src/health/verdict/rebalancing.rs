@@ -7,14 +7,15 @@ use serde_json::{Value, json};
 
 use super::rules::{self, Rule, declare};
 use super::{Explains, Finding, GroupSigns, PartitionSigns, Severity, Verdict};
-use crate::health::tuning::LONG_REBALANCE;
+use crate::health::tuning::{LONG_REBALANCE, SHORTEST};
 use crate::model::figures::duration;
 use crate::model::millis;
 
 declare! {
     REBALANCING = "rebalancing", "REBALANCING; note, warn after 30 s, critical with late records after `--time-lag`",
         "the group is rebalancing, or waits up to 10 s for the second round of a cooperative rebalance. In the first \
-         30 s, a group that is OK stays OK";
+         30 s, a group that is OK stays OK. One that was under way at the first poll counts as long after 10 s, if \
+         records are late and commits stand still";
     STORM = "storm", "REBALANCING, warn; a note after a minute without a rebalance, if there is no backlog",
         "as many rebalances as `--storm` allows, within its time. A deployment counts as one. Second rounds do not \
          count, and neither do the runs of a job that leaves when it has read everything, and stays away for 30 s";
@@ -29,9 +30,16 @@ pub enum Rebalancing {
 }
 
 pub(super) fn find(signs: &PartitionSigns) -> Option<Finding> {
-    let (lasting, at_least) = signs.rebalancing.filter(|(lasting, _)| *lasting > LONG_REBALANCE)?;
+    let (lasting, at_least) = signs.rebalancing?;
+    // At a first look, the rebalance may be much older than the watch. A routine one is over within seconds, so late
+    // records behind a commit that stands still date it.
+    let is_older = at_least && lasting >= SHORTEST && signs.is_late() && !signs.commit.moves;
+    if lasting <= LONG_REBALANCE && !is_older {
+        return None;
+    }
+    let blocked_for = if is_older { lasting.max(signs.commit.silent) } else { lasting };
     let severity =
-        if lasting > signs.thresholds.time_lag && signs.is_late() { Severity::Critical } else { Severity::Warn };
+        if blocked_for > signs.thresholds.time_lag && signs.is_late() { Severity::Critical } else { Severity::Warn };
     Some(Finding::new(severity, Verdict::Rebalancing, Rebalancing::Ongoing { lasting, at_least }))
 }
 

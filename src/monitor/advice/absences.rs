@@ -17,6 +17,8 @@ const SHORTEST_TIMEOUT: Duration = Duration::from_secs(6);
 
 /// See [`Absence::is_crash_loop`].
 const SHORTEST_RUN: Duration = Duration::from_secs(30);
+/// See [`Absence::is_next_step_down`].
+const SCALING_STEP: Duration = Duration::from_secs(10);
 /// The default of `auto.commit.interval.ms`.
 const AUTO_COMMIT: Duration = Duration::from_secs(5);
 
@@ -154,6 +156,12 @@ impl Absence<'_> {
     /// Whether the member failed soon after it joined. Nobody restarts a member that quickly on purpose.
     pub(super) fn is_crash_loop(&self) -> bool {
         self.tenure.is_some_and(|tenure| tenure < SHORTEST_RUN)
+    }
+
+    /// Whether it left well after another member, and before that one was replaced. A rolling restart waits for the
+    /// replacement, or stops several members at once. An autoscaler takes one step every 15 s.
+    pub(super) fn is_next_step_down(&self, earlier: &Self) -> bool {
+        (SCALING_STEP..earlier.back_after).contains(&self.left.since(earlier.left))
     }
 
     /// The longest that its last batch can have taken: a member joins again with its next poll.

@@ -75,6 +75,8 @@ fn skewed_lag(case: &Case<'_>) -> Option<Found> {
     } else {
         Found::new(format!("Switch to the {} assignor{more}: {effect}, {moves}.", plan.assignor.kafka_name()))
     };
+    // A group can have one assignor.
+    let found = found.silencing(&[SMALL_TOPICS, EAGER_PROTOCOL]);
     let mut found = found.figure("moves", plan.moves).figure("more_members", adds);
     if case.context.plan_is_approximate {
         found = found.adding("This is approximate: the client assigns differently than Java.");
@@ -95,8 +97,8 @@ pub(crate) const EAGER_PROTOCOL: Remedy = Remedy {
     #[cfg(test)]
     docs: "There were at least 5 rebalances in the last hour, under range, roundrobin or sticky. One rolling \
            restart adds the cooperative assignor to the list, and a second removes the old one. Java clients since \
-           3.0 list both by default and need only the second. librdkafka cannot list both, so all its members must \
-           stop first. Figures: `assignor`, `rebalances`, `members`, `paused`, `cooperative_paused`. Settings: \
+           3.0 list both by default and need only the second. librdkafka and kafka-python cannot list both, so all \
+           their members must stop first. Figures: `assignor`, `rebalances`, `members`, `paused`, `cooperative_paused`. Settings: \
            `partition.assignment.strategy`.",
 };
 

@@ -1,7 +1,10 @@
 //! Groups whose members are as fast as ever, and too few.
 
 use super::diagnosis::{Cause, is_late, lacks_capacity};
-use super::{CONSUMER_GROUPS, Case, Evidence, Found, HOT_PARTITION, Needed, Remedy, SHARED_LIMIT, Setting, TOO_SLOW};
+use super::{
+    CONSUMER_GROUPS, Case, Evidence, Found, HOT_PARTITION, Needed, Remedy, SHARED_LIMIT, SMALL_TOPICS, Setting,
+    TOO_SLOW,
+};
 use crate::health::{Drain, Severity};
 use crate::model::figures::{duration, plural};
 
@@ -18,7 +21,8 @@ pub(crate) const MORE_MEMBERS: Remedy = Remedy {
            `--drain-within`. lagtop simulates each number of members with the group's own assignor. A new member gets \
            the median capacity, and the numbers plan with 85 % of each. More than twice the members is advised in a \
            first step that shows whether the group scales. Without capacities, there is no number. Not while the \
-           effect of the last new members is unknown, or none although all are busy. Figures: `members`, `most`, \
+           effect of the last new members is unknown, or none although all are busy, or while another assignor would use \
+           idle members. If members left when the lag began, it says to bring those back. Figures: `members`, `most`, \
            `drain_within_ms`, `to_fall` and `in_time` (the members that shrink the lag, and that clear it in time), \
            `first_step`. Settings: `tasks.max`, `num.stream.threads`.",
 };
@@ -30,6 +34,10 @@ fn more_members(case: &Case<'_>) -> Option<Found> {
     let are_all_busy = case.owners(|_, backlog| backlog.exists) == case.owners(|_, _| true);
     let has_added_nothing = |it| case.owners_added(it).is_some() && are_all_busy && it.after <= it.before;
     if has_better_plan || case.scale_out().is_some_and(has_added_nothing) || case.has_unmeasured_scale_out() {
+        return None;
+    }
+    // Members that are there and idle cost nothing, and partitions cannot be removed again.
+    if (SMALL_TOPICS.find)(case).is_some() {
         return None;
     }
     let found = match lacks_capacity(case).then(|| case.planner.needed(case.drain_within)).flatten() {
@@ -47,6 +55,15 @@ fn more_members(case: &Case<'_>) -> Option<Found> {
         _ => found,
     };
     let found = found.figure("members", case.members.len());
+    // Asking for more members does nothing if those that are asked for have failed.
+    if let Some(change) = case.loss_of_members() {
+        let (before, ago) = (change.members.0, duration(case.now.since(change.ended)));
+        let left = before.saturating_sub(case.members.len());
+        let why = format!("{left} of {before} members left {ago} ago, when the lag began");
+        let action = format!("Bring them back: check {} for failures", case.log("their logs"));
+        let text = format!("{why}. {action}. If they were stopped on purpose: {}", found.text);
+        return Some(Found { text, ..found }.brief(why, action));
+    }
     Some(match case.framework.member_count {
         Some(setting) => found.adding(&format!("Members are added with {setting}.")).setting(Setting::named(setting)),
         None => found,

@@ -3,7 +3,7 @@
 
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
-use std::ops::Deref;
+use std::ops::{Deref, RangeInclusive};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -16,11 +16,12 @@ use crate::health::changes::Change;
 use crate::health::lag_rise::LagRise;
 use crate::health::rebalances::MemberIdentity;
 use crate::health::shared_cause::SharedCause;
-use crate::health::tuning::{LEAST_PATIENCE, LONGEST_CYCLE};
+use crate::health::tuning::{LEAST_PATIENCE, LONG_REBALANCE, LONGEST_CYCLE};
 use crate::health::verdict::rules;
+use crate::health::what_changed::{BrokerTrouble, Observation, Observed, WhatChanged};
 use crate::health::{Drain, Verdict};
 use crate::model::figures::count;
-use crate::model::{FetchQuota, Name, TopicSet};
+use crate::model::{FetchQuota, Name, TopicSet, Wall};
 
 /// Without a context, advice has neutral words and no commands.
 #[derive(Debug, Clone, Default)]
@@ -58,6 +59,11 @@ pub(crate) struct Context {
     /// The index of a partition whose commit is still the one that the incident proved to be stuck.
     pub stuck: Option<usize>,
     pub shared_cause: Option<Arc<SharedCause>>,
+    pub what_changed: Arc<WhatChanged>,
+    /// The brokers that were lost or slow in the last hour, also outside an incident.
+    pub brokers: Arc<Vec<BrokerTrouble>>,
+    /// When it was in trouble for another reason than its rebalances.
+    pub backlog_incidents: Vec<RangeInclusive<Wall>>,
     /// Oldest first.
     pub changes: Vec<Change>,
     pub lag_rise: Option<LagRise>,
@@ -129,6 +135,24 @@ impl<'a> Deref for Case<'a> {
 }
 
 impl Case<'_> {
+    /// The observed change that explains its trouble.
+    pub(super) fn explanation(&self) -> Option<&Observation> {
+        self.context.what_changed.explanation()
+    }
+
+    /// The change in which it lost the members that it now lacks.
+    pub(super) fn loss_of_members(&self) -> Option<&Change> {
+        match &self.explanation()?.what {
+            Observed::Members { change, .. } => Some(change),
+            _ => None,
+        }
+    }
+
+    /// Whether a shared cause is only inferred. Then its own finding is still told, but without a step that changes anything.
+    pub(super) fn has_guessed_cause(&self) -> bool {
+        self.context.shared_cause.as_ref().is_some_and(|cause| cause.is_inferred())
+    }
+
     /// Why the group is too slow.
     pub(super) fn cause(&self) -> Option<Cause> {
         *self.cause.get_or_init(|| Account::of(self).cause())
@@ -166,8 +190,10 @@ impl Case<'_> {
     pub(super) fn silent_partition(&self) -> Option<&Partition<'_>> {
         let (_, partition) = self.finding(&rules::SILENT)?;
         let is_handed_over = self.backlogs().any(|(it, backlog)| std::ptr::eq(it, partition) && backlog.new_owners > 0);
-        let is_recent = self.rebalances.list.first().is_some_and(|it| self.now.since(it.ended) < LEAST_PATIENCE);
-        (!(is_handed_over && is_recent)).then_some(partition)
+        let recent = self.rebalances.list.first().filter(|it| self.now.since(it.ended) < LEAST_PATIENCE);
+        // Nobody reads during a long rebalance, so all members begin with a new batch after it.
+        let starts_anew = recent.is_some_and(|it| is_handed_over || it.ended.since(it.began) > LONG_REBALANCE);
+        (!starts_anew).then_some(partition)
     }
 
     /// The changes during the open incident, the newest first.
@@ -229,7 +255,7 @@ impl Case<'_> {
     /// Adds the lines of lagtop's configuration that accept records of this age.
     pub(super) fn accepting(&self, found: Found, age: Duration) -> Found {
         let limit = humantime::format_duration(longer_than(age)).to_string();
-        let pattern = toml::Value::from(globset::escape(&self.context.group.safe().replace('\\', "\\\\")));
+        let pattern = inert_toml_string(&globset::escape(&self.context.group.safe().replace('\\', "\\\\")));
         let lines = format!("[[thresholds.group]]\nmatch = {pattern}\ntime-lag = \"{limit}\"");
         Found { configuration: Some(lines), ..found }.setting(Setting::at_least("time-lag", &limit))
     }
@@ -266,6 +292,16 @@ impl Case<'_> {
         let arguments = [&["--group", self.context.group.raw()], arguments].concat();
         self.command("kafka-consumer-groups.sh", &arguments).filter(|_| self.kind.is_consumer())
     }
+}
+
+/// A TOML string that runs nothing if it is pasted into a shell by mistake. Only five characters act within a shell's
+/// double quotes, and TOML has escapes for them that a shell leaves alone.
+fn inert_toml_string(text: &str) -> String {
+    let escaped = text.chars().map(|character| match character {
+        '$' | '`' | '!' | '"' | '\\' => format!("\\u{:04X}", u32::from(character)),
+        other => other.to_string(),
+    });
+    format!("\"{}\"", escaped.collect::<String>())
 }
 
 /// `None` if a word has characters that cannot be printed as they are.

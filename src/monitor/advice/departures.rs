@@ -4,13 +4,15 @@ use std::time::Duration;
 
 use super::absences::{Absence, RETURN_WINDOW};
 use super::{
-    CAPACITY, CHURN, COMMITS_NOTHING, Case, Evidence, FETCH_QUOTA, FIRST_COMMIT, Found, NO_CONSUMERS, Remedy,
-    SILENT_MEMBERS, STUCK_RECORD, Setting, longer_than,
+    CAPACITY, CHURN, COMMITS_NOTHING, Case, Evidence, FETCH_QUOTA, FIRST_COMMIT, Found, LEFT_BEHIND, NO_CONSUMERS,
+    Remedy, SILENT_MEMBERS, STUCK_RECORD, Setting, longer_than,
 };
 use crate::assign::client::Client;
+use crate::health::Verdict;
 use crate::health::member_name::NameParts;
 use crate::health::rebalances::{DepartedMember, DepartureCause};
 use crate::health::verdict::rules;
+use crate::health::what_changed::{BrokerState, FAILOVER_TIME};
 use crate::model::figures::{and_more, duration};
 use crate::model::{GroupKind, Name, millis};
 
@@ -64,7 +66,7 @@ pub(crate) const SLOW_POLL: Remedy = Remedy {
     docs: "Members exceeded their poll interval in the last hour. While that goes on, it silences advice on \
            records, commits and capacity. It is not given for one departure that also fits a crash, or after a \
            series has paused for three times its longest gap. A KIP-848 group gets time for two batches. If all \
-           members went at once, they were blocked, and no setting is advised. Figures: \
+           members went at once without more input, they were blocked, and no setting is advised. Figures: \
            `removed`, `longest_ms`, `limit_ms`. Settings: `max.poll.interval.ms`, `max.poll.records`.",
 };
 
@@ -89,8 +91,10 @@ fn slow_poll(case: &Case<'_>) -> Option<Found> {
     let (name, who) =
         (dialect.poll_interval, format!("{}{}", member_name(case, gone), and_more(distinct(&removed) - 1)));
     let less = dialect.poll_records.map_or_else(|| "do less work per poll".to_owned(), |name| format!("lower {name}"));
-    // Batches do not grow too large for all members at the same moment.
-    let is_outage = distinct(&removed) > 1
+    // Batches do not grow too large for all members at the same moment, unless a burst fills them all.
+    let follows_input = case.context.what_changed.has_more_input();
+    let is_outage = !follows_input
+        && distinct(&removed) > 1
         && removed.iter().all(|it| it.left.since(removed[0].left) <= SHORTEST_CALM)
         && case
             .rebalances
@@ -126,7 +130,10 @@ fn slow_poll(case: &Case<'_>) -> Option<Found> {
     };
     let mut found = found.naming(names(gone)).figure("removed", removed.len()).silencing(CHURN);
     found.settings.extend(dialect.poll_records.filter(|_| !is_outage).map(Setting::named));
-    Some(if removed.len() > 1 && calm <= SHORTEST_CALM.max(3 * busy) {
+    // One eviction may be an accident. But after a burst, the next owner gets the same full batch.
+    let is_series = removed.len() > 1
+        || (follows_input && matches!(case.judgement.verdict, Verdict::Stopped | Verdict::Rebalancing));
+    Some(if is_series && calm <= SHORTEST_CALM.max(3 * busy) {
         // An evicted member cannot commit, so its partitions look stuck and its rates mean nothing.
         found.silencing(CAPACITY).silencing(&[
             FETCH_QUOTA,
@@ -141,6 +148,37 @@ fn slow_poll(case: &Case<'_>) -> Option<Found> {
     })
 }
 
+pub(crate) const LONG_BATCH: Remedy = Remedy {
+    name: "long_batch",
+    source: "KIP-62",
+    evidence: Evidence::Facts,
+    answers: &[&rules::SILENT, &rules::STUCK, &rules::REPEATS, &rules::UNRESOLVED],
+    find: long_batch,
+    #[cfg(test)]
+    docs: "Members were evicted for slow polls, their poll interval was raised, and the last commit or rebalance is more \
+           recent than the new interval. Silences advice on stuck records and hanging members. Figures: `longest_ms`, \
+           `limit_ms`.",
+};
+
+fn long_batch(case: &Case<'_>) -> Option<Found> {
+    let limit = case.context.rebalance_timeout?;
+    let cured =
+        case.absences.iter().filter(|it| it.slow_poll && was_raised(it.gone.why.rebalance_timeout, Some(limit)));
+    let longest = cured.map(Absence::batch_time).max()?;
+    // A member's batch began with its last commit in any partition, or when it got its partitions.
+    let silence_of =
+        |member: usize| case.backlogs().filter(|(it, _)| it.owner == Some(member)).map(|(_, it)| it.silent).min();
+    let silent = case.owners(|_, backlog| backlog.exists).into_iter().filter_map(silence_of).max()?;
+    let batch = silent.min(case.now.since(case.rebalances.list.first()?.ended));
+    if batch > limit || !matches!(case.judgement.verdict, Verdict::Stopped | Verdict::Stalled) {
+        return None;
+    }
+    let why = format!("Its batches took up to {}, and the poll interval is now {}", duration(longest), duration(limit));
+    let found = Found::because(why, "Wait for the next commit: a restart would begin the batch again");
+    let found = found.figure("longest_ms", longest).figure("limit_ms", limit);
+    Some(found.silencing(&[FETCH_QUOTA, STUCK_RECORD, SILENT_MEMBERS, LEFT_BEHIND]).silencing(CAPACITY))
+}
+
 /// How many different clients these absences are about.
 fn distinct(absences: &[&Absence<'_>]) -> usize {
     absences.iter().map(|absence| names(absence.gone)).collect::<std::collections::BTreeSet<_>>().len()
@@ -150,7 +188,15 @@ fn distinct(absences: &[&Absence<'_>]) -> usize {
 fn bridgeable<'a>(case: &Case<'a>, reason: DepartureCause) -> Vec<(&'a DepartedMember, Duration)> {
     let explained = |absence: &Absence<'_>| {
         let was_done = absence.rebalance.ends_a_run(Some(absence.back_after));
-        absence.slow_poll || if reason == DepartureCause::Crashed { absence.suspect } else { was_done }
+        // A frozen coordinator answers no heartbeat, whatever the session timeout is.
+        let is_due_to_broker = case.context.brokers.iter().any(|trouble| {
+            let span = trouble.began.minus(FAILOVER_TIME)..=trouble.began.plus(2 * FAILOVER_TIME);
+            trouble.state == BrokerState::Lost && span.contains(&absence.left)
+        });
+        // Most advice takes a restart to follow.
+        let is_cure = case.context.backlog_incidents.iter().any(|incident| incident.contains(&absence.left));
+        absence.slow_poll
+            || if reason == DepartureCause::Crashed { absence.suspect || is_due_to_broker } else { was_done || is_cure }
     };
     let absences =
         case.absences.iter().filter(|absence| absence.cause(case.context.client) == reason && !explained(absence));
@@ -170,6 +216,7 @@ pub(crate) const SESSION_TIMEOUT: Remedy = Remedy {
     #[cfg(test)]
     docs: "Members lost their session in the last hour, and were back within 5 min. Until a session ends, its \
            partitions are not read. A client that lost it three times keeps crashing, and gets no setting. \
+           Neither does one that lost it when a broker was lost. \
            Figures: `expired`, `longest_ms`, `session_ms`. Settings: `session.timeout.ms` \
            and `group.instance.id`, and for librdkafka `max.poll.interval.ms`. Other protocols have \
            `consumer.session.timeout.ms`, `share.session.timeout.ms` or `streams.session.timeout.ms`, which need \
@@ -251,7 +298,7 @@ pub(crate) const RESTARTS: Remedy = Remedy {
     #[cfg(test)]
     docs: "At least two members shut down in the last hour, and were back within 5 min. A static member would keep \
            its partitions until its session ends. Not for one stop of the whole group, a job that was done, a \
-           crash loop, or Kafka Connect. Figures: `restarts`, `longest_ms`. Settings: `group.instance.id`, \
+           crash loop, restarts during a backlog, a group that is scaled down in steps, or Kafka Connect. Figures: `restarts`, `longest_ms`. Settings: `group.instance.id`, \
            `session.timeout.ms`, `consumer.session.timeout.ms`.",
 };
 
@@ -263,6 +310,10 @@ fn restarts(case: &Case<'_>) -> Option<Found> {
     let emptied = case.rebalances.list.iter().any(|rebalance| rebalance.emptied && rebalance.ended >= first.left);
     let stopped_once = emptied && last.left <= first.left.plus(first.back_after);
     if is_static || case.framework.hides_failures || stopped_once || case.absences.iter().any(Absence::is_crash_loop) {
+        return None;
+    }
+    // A static member that is scaled away keeps its partitions until its session ends, and nobody reads them.
+    if case.absences.windows(2).any(|pair| pair[1].is_next_step_down(&pair[0])) {
         return None;
     }
     let mut restarted = bridgeable(case, DepartureCause::Left);

@@ -158,6 +158,7 @@ impl<'a> Account<'a> {
             .or_else(|| self.change_under_way())
             .or_else(|| self.silence())
             .or_else(|| self.does_not_scale())
+            .or_else(|| self.lost_members())
             .or_else(|| self.costly_topic())
             .or_else(|| self.deployment())
             .or_else(|| self.slowdown())
@@ -189,7 +190,11 @@ impl<'a> Account<'a> {
         let (case, last) = (self.case, self.case.tried().next()?);
         // New members without partitions change nothing.
         let has_effect = last.replaced > 0 || last.assignor.is_some() || case.owners_added(last).is_some();
-        let is_awaited = last.after.is_none() && case.now.since(last.ended) < PATIENCE;
+        // Under a new assignment, each member's rates need some minutes to forget the old one. Until then they would
+        // advise yet another plan, although the group gains as a whole.
+        let gains = last.after > Some(self.owners.iter().map(|owner| owner.input).sum());
+        let is_unsettled = last.after.is_none() || (last.assignor.is_some() && gains);
+        let is_awaited = is_unsettled && case.now.since(last.ended) < PATIENCE;
         (has_effect && is_awaited && last.members.1 >= last.members.0)
             .then(|| Cause::ChangeUnderWay { change: case.context.changes.len() - 1 })
     }
@@ -204,7 +209,12 @@ impl<'a> Account<'a> {
     }
 
     fn does_not_scale(&self) -> Option<Cause> {
-        let mut tried = self.case.tried().filter(|change| change.members.0 > 0);
+        // An autoscaler reacts to the lag before records are late, so before the incident opens.
+        let rise = self.case.context.lag_rise.as_ref();
+        let is_under_backlog =
+            |change: &&Change| change.is_in_open_incident || rise.is_some_and(|it| it.began < change.began);
+        let changes = self.case.context.changes.iter().rev();
+        let mut tried = changes.take_while(is_under_backlog).filter(|change| change.members.0 > 0);
         let (change, (from, to)) = tried.find_map(|change| Some((change, self.case.owners_added(change)?)))?;
         let (output, growth) = (Shift { before: change.before?, now: change.after? }, to as f64 / from as f64 - 1.0);
         // A member that is as fast as before, beside others with little to do, shows a skew.
@@ -215,6 +225,11 @@ impl<'a> Account<'a> {
         let has_scaled = output.now >= output.before * (1.0 + SCALES * growth);
         (growth >= MEASURABLE_GROWTH - f64::EPSILON && !has_scaled && are_busy && lacks_capacity(self.case))
             .then_some(Cause::DoesNotScale { members: (from, to), output })
+    }
+
+    /// The members that remain get unequal shares, and some seem slow beside the others. That they are too few was seen.
+    fn lost_members(&self) -> Option<Cause> {
+        self.case.loss_of_members().map(|_| Cause::Overload)
     }
 
     fn costly_topic(&self) -> Option<Cause> {
@@ -300,13 +315,19 @@ impl<'a> Account<'a> {
 
     fn hot_partition(&self) -> Option<Cause> {
         let (case, totals) = (self.case, self.case.totals);
-        // If some member could keep up with a partition alone, another assignment may help.
-        let speed = self.owners.iter().filter_map(|it| it.speed).reduce(f64::max)?;
+        // If some member could keep up with a partition alone, another assignment may help. A member without a backlog has
+        // no measured speed, but reads at least what it reads now.
+        let measured = self.owners.iter().filter_map(|owner| owner.speed).reduce(f64::max)?;
+        let speed =
+            self.owners.iter().filter(|owner| !owner.is_behind).map(|owner| owner.output).fold(measured, f64::max);
         let overloaded =
             case.partitions.iter().enumerate().filter(|(_, it)| it.owner.is_some() && it.written > Some(speed));
         let (partition, hot) = overloaded.max_by_key(|(_, it)| it.lag.readable())?;
-        let (input, total) = (hot.written?, case.partitions.iter().filter_map(|it| it.written).sum::<f64>());
-        let stands_out = input * (case.partitions.len() - 1) as f64 > HOT * (total - input);
+        // Keys can only be spread within a topic, and every partition stands out beside a quiet topic.
+        let is_alone = case.partitions.iter().filter(|it| it.topic == hot.topic).count() == 1;
+        let compared = || case.partitions.iter().filter(|it| is_alone || it.topic == hot.topic);
+        let (input, total) = (hot.written?, compared().filter_map(|it| it.written).sum::<f64>());
+        let stands_out = input * (compared().count() - 1) as f64 > HOT * (total - input);
         let has_the_lag = hot.lag.readable()? as f64 >= HOT_LAG_SHARE * totals.lag.max(1) as f64;
         let is_certain = case.judgement.severity <= Severity::Warn && !totals.at_least() && !totals.at_most();
         (stands_out && has_the_lag && is_certain).then_some(Cause::HotPartition { partition, input, speed })

@@ -19,13 +19,21 @@ pub(super) struct Framework {
     settings: &'static [(&'static str, &'static str)],
     /// The prefix of its group ids, and where its state shows. `NAME` is the rest of the id.
     status: Option<(&'static str, &'static str)>,
-    /// Why it is behind on purpose.
-    pub waits: Option<&'static str>,
+    pub waits: Option<Delay>,
     /// A member that fails leaves the group as if it were shut down. All members share one configuration, so none can
     /// have an instance id.
     pub hides_failures: bool,
     /// A member without partitions may keep a standby of another's state. Only the streams protocol shows that.
     pub has_standbys: bool,
+}
+
+/// Why a framework's commits are late without a fault.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Delay {
+    /// With the reason in a sentence.
+    ByDesign(&'static str),
+    /// Its commits only copy a position that it keeps elsewhere.
+    CommitsTrail,
 }
 
 macro_rules! prefixed {
@@ -62,16 +70,13 @@ static FRAMEWORKS: &[Framework] = &[
         ..PLAIN
     },
     // Spring for Apache Kafka
-    Framework { pattern: "^topic .*-retry(-[0-9]+)?$", waits: Some("A retry topic waits on purpose"), ..PLAIN },
-    // A target group of MirrorMaker 2
     Framework {
-        pattern: "^standalone$",
-        waits: Some(
-            "If MirrorMaker syncs its offsets, they trail by its sync interval and offset.lag.max, and only the source \
-             cluster shows the real lag",
-        ),
+        pattern: "^topic .*-retry(-[0-9]+)?$",
+        waits: Some(Delay::ByDesign("A retry topic waits on purpose")),
         ..PLAIN
     },
+    // A target group of MirrorMaker 2, or a job of Flink or Spark
+    Framework { pattern: "^standalone$", waits: Some(Delay::CommitsTrail), ..PLAIN },
 ];
 
 /// The framework that runs a group.

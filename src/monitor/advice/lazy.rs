@@ -16,7 +16,8 @@ use crate::health::evidence::Tracker;
 use crate::health::learned::RaisedLimit;
 use crate::health::rebalances::MemberIdentity;
 use crate::health::shared_cause::SharedCause;
-use crate::health::{Direction, Drain, NoDrain, Severity, Verdict};
+use crate::health::what_changed::{BrokerHistory, BrokerTrouble, WhatChanged};
+use crate::health::{Direction, Drain, Incident, NoDrain, Severity, Verdict};
 use crate::model::{At, FetchQuota, MemberLog, Name, Topic, Wall};
 use crate::monitor::parallel;
 use crate::monitor::plan::{Change, PlanOption, Question, Terms, recommending};
@@ -37,9 +38,10 @@ pub(in crate::monitor) fn is_new_cluster(view: &View) -> bool {
 pub struct LazyAdvice {
     /// `None` if no advice is given.
     basis: Option<AdviceBasis>,
-    /// These two are known also if no advice is given.
+    /// These three are known also if no advice is given.
     shared_cause: Option<Arc<SharedCause>>,
     raised_limit: Option<RaisedLimit>,
+    what_changed: Option<Arc<WhatChanged>>,
     made: OnceLock<Vec<Advice>>,
     options: OnceLock<Vec<PlanOption>>,
     /// The view with the recommended plan, if that is not its own.
@@ -59,6 +61,7 @@ struct AdviceBasis {
     costly: Box<[(Name, i32, f64)]>,
     bootstrap: Option<Name>,
     fetch_quotas: Arc<[FetchQuota]>,
+    brokers: Arc<Vec<BrokerTrouble>>,
     /// What the group's topics keep, sorted by name.
     retention: Box<[(Name, Retention)]>,
 }
@@ -76,7 +79,7 @@ impl LazyAdvice {
         group: &GroupView,
         tracker: &Tracker,
         topics: &BTreeMap<Name, Topic>,
-        view: &View,
+        (view, brokers): (&View, &BrokerHistory),
         preferences: &Preferences,
     ) -> Self {
         if group.is_dormant() || (group.judgement.severity == Severity::Ok && group.rebalances.frequency.per_hour == 0)
@@ -97,6 +100,7 @@ impl LazyAdvice {
                 .collect(),
             bootstrap: bootstrap(view),
             fetch_quotas: Arc::clone(&view.cluster.fetch_quotas),
+            brokers: Arc::clone(&brokers.troubles),
             drain_within: preferences.drain_within,
             retention: retention.collect(),
         };
@@ -122,9 +126,18 @@ impl GroupView {
 
     /// Forgets the advice that was made without it.
     pub(in crate::monitor) fn set_shared_cause(&mut self, shared_cause: Option<Arc<SharedCause>>) {
-        let (basis, raised_limit) = (self.lazy_advice.basis.take(), self.lazy_advice.raised_limit);
-        self.lazy_advice = LazyAdvice { basis, shared_cause, raised_limit, ..LazyAdvice::default() };
+        let LazyAdvice { basis, raised_limit, what_changed, .. } = std::mem::take(&mut self.lazy_advice);
+        self.lazy_advice = LazyAdvice { basis, shared_cause, raised_limit, what_changed, ..LazyAdvice::default() };
         self.packed.iter_mut().for_each(|packed| packed.forget_unpacked());
+    }
+
+    /// What changed around its open incident.
+    pub(crate) fn what_changed(&self) -> Option<&WhatChanged> {
+        self.lazy_advice.what_changed.as_deref()
+    }
+
+    pub(in crate::monitor) fn set_what_changed(&mut self, what_changed: Option<WhatChanged>) {
+        self.lazy_advice.what_changed = what_changed.map(Arc::new);
     }
 
     /// The learned limit that applies to its oldest record instead of `--time-lag`.
@@ -298,7 +311,15 @@ fn context(group: &GroupView, basis: &AdviceBasis) -> Context {
         let opened = basis.now.minus(basis.at.since(incident.began));
         !incident.or_earlier && rise.began <= opened && rise.before.is_some_and(|before| before.output > 0.0)
     });
+    let wall = |at: At| basis.now.minus(basis.at.since(at));
+    // An incident that began with rebalances is the restarts' own.
+    let began_with_backlog =
+        |incident: &&Incident| incident.verdicts.first().is_some_and(|it| it.verdict != Verdict::Rebalancing);
+    let backlog_incidents = group.incidents().iter().filter(began_with_backlog);
     Context {
+        what_changed: group.lazy_advice.what_changed.clone().unwrap_or_default(),
+        brokers: Arc::clone(&basis.brokers),
+        backlog_incidents: backlog_incidents.map(|it| wall(it.began)..=it.ended.map_or(basis.now, wall)).collect(),
         group: group.id.clone(),
         bootstrap: basis.bootstrap.clone(),
         client: group.client(),

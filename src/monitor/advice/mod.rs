@@ -2,7 +2,8 @@
 //!
 //! [`REMEDIES`] is the table. The other files have one family of remedies each: the rules that a remedy answers, when it
 //! is given, what it says, and its section of the manual. To add one, declare it there and name it in the table.
-//! Why a group is too slow is decided once, in `diagnosis`. `lazy` hands a group's view to all of this.
+//! What changed is asked first. Only then does `diagnosis` infer why a group is too slow.
+//! `lazy` hands a group's view to all of this.
 
 mod absences;
 mod assignment;
@@ -13,6 +14,7 @@ mod diagnosis;
 mod frameworks;
 mod lazy;
 mod members;
+mod observed;
 mod offsets;
 mod partitions;
 mod shared;
@@ -39,10 +41,11 @@ pub(crate) use assignment::{SKEWED_LAG, SMALL_TOPICS};
 pub(crate) use capacity::MORE_MEMBERS;
 use context::Case;
 pub(crate) use context::{Backlog, Context, SlowMember, plan_command};
-use departures::{RESTARTS, SESSION_TIMEOUT, SLOW_POLL};
+use departures::{LONG_BATCH, RESTARTS, SESSION_TIMEOUT, SLOW_POLL};
 pub use lazy::LazyAdvice;
 pub(super) use lazy::is_new_cluster;
 use members::{SHARED_GROUP_ID, SURPLUS_MEMBERS};
+use observed::{BLOCKED_REBALANCE, BROKER_TROUBLE};
 use offsets::{COMMITS_NOTHING, FIRST_COMMIT, LEFT_BEHIND, NOT_SUBSCRIBED, PAST_END, SKIPPED_RECORDS, STUCK_RECORD};
 use partitions::{HOT_PARTITION, NO_LEADER, OPEN_TRANSACTION, RETENTION};
 pub(crate) use shared::SHARED_CAUSE;
@@ -117,7 +120,10 @@ pub const REMEDIES: &[Remedy] = &[
     NO_LEADER,
     RETENTION,
     SKIPPED_RECORDS,
+    BROKER_TROUBLE,
     SLOW_POLL,
+    BLOCKED_REBALANCE,
+    LONG_BATCH,
     HANDOVER,
     FETCH_QUOTA,
     STUCK_RECORD,
@@ -222,7 +228,8 @@ pub(crate) fn advise_in(situation: &Situation<'_>, context: &Context) -> Vec<Adv
         if given.iter().any(|advice| advice.found.silences.contains(&remedy.name)) {
             continue;
         }
-        let Some(mut found) = (remedy.find)(&case) else { continue };
+        let Some(found) = (remedy.find)(&case) else { continue };
+        let mut found = shared::beside_guess(&case, remedy, found);
         found.secondary |= reason.is_some_and(|reason| !remedy.answers.is_empty() && !remedy.answers.contains(&reason));
         given.push(Advice { remedy: remedy.name, source: remedy.source, found: framework.renaming(found) });
     }

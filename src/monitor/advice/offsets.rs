@@ -78,7 +78,8 @@ fn stuck_record(case: &Case<'_>) -> Option<Found> {
         let also = format!("Also look at {}{}.", others.join(", "), and_more(count.saturating_sub(1 + others.len())));
         return Some(if others.is_empty() { found } else { found.adding(&also) });
     }
-    if may_hang {
+    // A reset loses a record for good, and a shared cause may yet turn out to be right.
+    if may_hang || case.has_guessed_cause() {
         return Some(found);
     }
     // A consumer commits whole batches, so the record that fails may be a later one.
@@ -110,9 +111,9 @@ pub(crate) const LEFT_BEHIND: Remedy = Remedy {
 
 fn left_behind(case: &Case<'_>) -> Option<Found> {
     let is_trouble = case.is_behind() && case.judgement.severity <= Severity::Warn;
-    if let Some(found) =
-        owners_in_a_row(case, CRASH_LOOP_OWNERS).filter(|_| is_trouble && case.rebalances.restart.is_none())
-    {
+    // Owners that were evicted in mid-batch, or restarted in turn, had no chance to commit.
+    let had_no_chance = case.rebalances.restart.is_some() || case.absences.iter().any(|absence| absence.slow_poll);
+    if let Some(found) = owners_in_a_row(case, CRASH_LOOP_OWNERS).filter(|_| is_trouble && !had_no_chance) {
         return Some(found);
     }
     let (partition, backlog) = case.backlogs().max_by_key(|(_, backlog)| backlog.age)?;
@@ -167,7 +168,7 @@ fn past_end(case: &Case<'_>) -> Option<Found> {
 }
 
 /// Records in the log.
-fn held(partition: &Partition<'_>) -> Option<u128> {
+pub(super) fn held(partition: &Partition<'_>) -> Option<u128> {
     u128::try_from(partition.end?.checked_sub(partition.start?)?).ok()
 }
 

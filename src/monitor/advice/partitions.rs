@@ -12,8 +12,11 @@ use crate::health::verdict::rules;
 use crate::health::{Drain, Severity};
 use crate::model::figures::{count, duration};
 
-/// The default of the broker's `transaction.max.timeout.ms`. A transaction that is open for longer hangs.
+/// The default of the broker's `transaction.max.timeout.ms`. A transaction that is open for longer may hang. But clusters
+/// that serve Flink raise it to an hour, and only the transaction coordinator knows whether one is still alive.
 const LONGEST_TRANSACTION: Duration = Duration::from_secs(900);
+const ABORT_CAUTION: &str =
+    ". Flink's may last an hour, and an abort loses their records. Abort it only if this lists it";
 
 pub(crate) const NO_LEADER: Remedy = Remedy {
     name: "no_leader",
@@ -40,7 +43,7 @@ pub(crate) const HOT_PARTITION: Remedy = Remedy {
     find: hot_partition,
     #[cfg(test)]
     docs: "One partition has at least a fifth of the lag, and receives more than any member reads and 1.5 \
-           times the mean of the others. No assignment and no number of members helps. Figures: `topic`, \
+           times the mean of the others of its topic. No assignment and no number of members helps. Figures: `topic`, \
            `partition`, `share_of_lag`, `written`, `capacity`, `spread_over` (the partitions that its keys need).",
 };
 
@@ -161,7 +164,8 @@ pub(crate) const OPEN_TRANSACTION: Remedy = Remedy {
     find: open_transaction,
     #[cfg(test)]
     docs: "A transaction has been open for longer than `--time-lag`. The coordinator ends it after the producer's \
-           timeout, 15 min at most. Until then the command shows the producer, and later it aborts the transaction. \
+           timeout, by default 15 min at most. Until then the command shows the producer. Later it aborts the \
+           transaction, which loses its records: run it only if the check, `find-hanging`, lists the transaction. \
            Figures: `topic`, `partition`, `open_ms`, `start_offset`. Settings: `transaction.timeout.ms`.",
 };
 
@@ -174,23 +178,25 @@ fn open_transaction(case: &Case<'_>) -> Option<Found> {
     let name = partition.name();
     let (number, start) = (partition.number.to_string(), offset.to_string());
     let place = ["--topic", partition.topic.raw(), "--partition", &number];
-    let (text, arguments) = if open_for > LONGEST_TRANSACTION {
-        let arguments = [&["abort"], &place[..], &["--start-offset", &start]].concat();
-        (format!("Abort the transaction that hangs at offset {offset} of {name}"), arguments)
+    let tool =
+        |arguments: &[&str], more: &[&str]| case.command("kafka-transactions.sh", &[arguments, &place, more].concat());
+    let may_hang = open_for > LONGEST_TRANSACTION;
+    let (text, first_command) = if may_hang {
+        (format!("Check whether the transaction at offset {offset} of {name} hangs"), tool(&["find-hanging"], &[]))
     } else {
-        (
-            format!("Find the producer that blocks {name} at offset {offset}"),
-            [&["describe-producers"], &place[..]].concat(),
-        )
+        (format!("Find the producer that blocks {name} at offset {offset}"), tool(&["describe-producers"], &[]))
     };
-    let command = case.command("kafka-transactions.sh", &arguments);
-    // No name is shortened and no full stop follows, so that the command can be copied.
     let action = format!("{text}.");
-    let text = command.as_ref().map_or_else(|| action.clone(), |command| format!("{text}: {command}"));
+    let caution = if may_hang { ABORT_CAUTION } else { "" };
+    // No name is shortened and no full stop follows, so that the command can be copied.
+    let text =
+        first_command.as_ref().map_or_else(|| format!("{text}{caution}."), |it| format!("{text}{caution}: {it}"));
+    let (check_command, command) =
+        if may_hang { (first_command, tool(&["abort"], &["--start-offset", &start])) } else { (None, first_command) };
     let blocks = partition.commit.is_none_or(|commit| commit <= offset) && finding.severity <= Severity::Warn;
     let found = Found { secondary: !blocks, text, ..Found::new(action) };
     let found = if blocks { found.silencing(CAPACITY).silencing(&[SILENT_MEMBERS]) } else { found };
-    let found = found.command(command).figure("topic", &partition.topic);
+    let found = found.checked_by(check_command).command(command).figure("topic", &partition.topic);
     let found = found.figure("partition", partition.number).figure("open_ms", open_for);
     let found = found.figure("start_offset", offset);
     Some(found.setting(Setting::named("transaction.timeout.ms")))

@@ -63,14 +63,15 @@ fn shared_limit(case: &Case<'_>) -> Option<Found> {
     let (found, output) = match case.cause()? {
         Cause::DoesNotScale { members: (from, to), output } => {
             let more = if output.now > RATE_ROSE * output.before { "little more" } else { "no more" };
-            let why = format!("{to} members read {more} than {from} did ({})", rate(output.now));
+            let why =
+                format!("Probably a shared limit: {to} members read {more} than {from} did ({})", rate(output.now));
             let found = Found::because(why, action).figure("members_before", from).figure("members", to);
             (found.adding("If those are fine, its records cost more.").or_else(&COSTLY_RECORDS), Some(output))
         }
         Cause::SlowerForAll { output } => {
             let why = match output {
-                Some(output) => format!("Throughput {}, and no single member explains it", fell(output)),
-                None => "A new member is as slow as the one that it replaced".to_owned(),
+                Some(output) => format!("Probably a shared limit: throughput {}, and not for one member", fell(output)),
+                None => "Probably a shared limit: a new member is as slow as the one that it replaced".to_owned(),
             };
             (Found::because(why, action).adding("If those are fine, add members.").or_else(&MORE_MEMBERS), output)
         }
@@ -95,8 +96,11 @@ fn costly_records(case: &Case<'_>) -> Option<Found> {
     let (found, partition, speed) = match case.cause()? {
         Cause::CostlyPartition { partition, speed } => {
             let partition = &case.partitions[partition];
-            let why =
-                format!("Records of {} cost more than others: they are read at {}", partition.name(), rate(speed));
+            let why = format!(
+                "Records of {} probably cost more than others: they are read at {}",
+                partition.name(),
+                rate(speed)
+            );
             let found = Found::because(why, "Find what makes those records slow, or spread their keys");
             let found = found.adding("If they cost as much as ever, replace their consumer.").or_else(&SLOW_MEMBER);
             (found.figure("partition", partition.number), partition, speed)
@@ -104,7 +108,7 @@ fn costly_records(case: &Case<'_>) -> Option<Found> {
         Cause::CostlyTopic { partition, speed, others } => {
             let partition = &case.partitions[partition];
             let (topic, own, others) = (&partition.topic, rate(speed), rate(others));
-            let why = format!("Records of {topic} cost more: its owners slow to {own}, others read {others}");
+            let why = format!("Records of {topic} probably cost more: its owners slow to {own}, others read {others}");
             let action = "Give that topic consumers of its own, or find what makes its records slow";
             (Found::because(why, action), partition, speed)
         }
@@ -136,7 +140,7 @@ fn slow_member(case: &Case<'_>) -> Option<Found> {
         Reference::Past(before) => format!("and has kept up with {} before", rate(before)),
         Reference::Output(output) => format!("and the group's throughput {}", fell(output)),
     };
-    let why = format!("{label} reads {}, {beside}", rate(speed));
+    let why = format!("Probably a slow member: {label} reads {}, {beside}", rate(speed));
     let who = format!("{}{}", case.located(member), and_more(peers.map_or(0, |it| it.also_slow)));
     // Only members that keep up show that the cause is not in what all of them call.
     let found = if case.only_owner().is_some() {

@@ -2,14 +2,15 @@
 
 use std::time::Duration;
 
+use super::offsets::held;
 use super::{
     Backlog, CAPACITY, CHURN, CONSUMER_GROUPS, COSTLY_RECORDS, Case, Evidence, Found, Partition, Remedy, SHARED_LIMIT,
-    STUCK_RECORD,
+    STUCK_RECORD, Setting,
 };
 use crate::health::Severity;
 use crate::health::tuning::OVERTAKEN_BY;
 use crate::health::verdict::rules;
-use crate::model::figures::{and_more, duration};
+use crate::model::figures::{and_more, count, duration};
 
 /// Single records do not stop at least this many partitions, and one in so many, at once.
 const MANY: usize = 3;
@@ -89,14 +90,27 @@ fn silent_members(case: &Case<'_>) -> Option<Found> {
         Found::because(why, action).naming([&label]).either(&STUCK_RECORD, &COSTLY_RECORDS)
     } else {
         let place = case.log(&format!("the log or a thread dump of {who}"));
-        let found = Found::new(format!("Check {place}, then restart it."));
-        found.adding("If the next owner stops there too, a record is stuck.").naming([&label]).or_else(&STUCK_RECORD)
+        let found = if case.has_guessed_cause() {
+            Found::new(format!("Check {place}."))
+        } else {
+            Found::new(format!("Check {place}, then restart it."))
+                .adding("If the next owner stops there too, a record is stuck.")
+        };
+        found.naming([&label]).or_else(&STUCK_RECORD)
     };
+    let found = if_static(case, member).iter().fold(found, |found, hint| found.adding(hint));
     let id = case.context.identities.get(member).map(|who| &who.id);
     let found = found.figure("members", silent).figures([("member", id), ("host", case.host(member).as_ref())]);
     let is_whole_group = silent == case.owners(|_, _| true).len();
     let found = if is_whole_group { case.unless_by_design(found, "sink") } else { found };
     Some(case.unless_throttled(found).silencing(CAPACITY))
+}
+
+/// A static member of a classic group sends nothing when it stops, so it looks like one that hangs.
+fn if_static(case: &Case<'_>, member: usize) -> Option<String> {
+    case.context.identities.get(member)?.instance_id.as_ref()?;
+    let timeout = case.context.session_timeout.map_or_else(String::new, |timeout| format!(" of {}", duration(timeout)));
+    Some(format!("It is static: if it was stopped, it keeps its partitions until its session{timeout} ends."))
 }
 
 pub(crate) const NO_CONSUMERS: Remedy = Remedy {
@@ -107,8 +121,9 @@ pub(crate) const NO_CONSUMERS: Remedy = Remedy {
     find: no_consumers,
     #[cfg(test)]
     docs: "Records have waited too long in partitions without an owner: the group has no members, no member \
-           subscribes to their topic any more, or the assignor left them out. Figures: `partitions`, `topic`. \
-           Settings: `time-lag`, if it may be a job.",
+           subscribes to their topic any more, or the assignor left them out. If they have no commit, it warns of the \
+           records that their first owner may skip. Figures: `partitions`, `topic`, `held`. \
+           Settings: `auto.offset.reset`, or `time-lag` if it may be a job.",
 };
 
 fn no_consumers(case: &Case<'_>) -> Option<Found> {
@@ -117,7 +132,9 @@ fn no_consumers(case: &Case<'_>) -> Option<Found> {
         .iter()
         .find_map(|rule| case.finding(rule).filter(|(finding, _)| finding.severity <= Severity::Warn))?;
     let (rule, topic) = (finding.reason.declaration(), &partition.topic);
-    let found = if *rule == rules::NO_OWNER {
+    let found = if let Some(found) = unassigned_without_commit(case).filter(|_| *rule == rules::NO_OWNER) {
+        found
+    } else if *rule == rules::NO_OWNER {
         Found::new(format!(
             "Restart a member, so that {}{} is assigned.",
             partition.name(),
@@ -136,6 +153,23 @@ fn no_consumers(case: &Case<'_>) -> Option<Found> {
     };
     let found = found.naming([topic]).figure("partitions", finding.count).figure("topic", topic);
     Some(if *rule == rules::NO_MEMBERS { case.unless_by_design(found, "job") } else { found })
+}
+
+/// New partitions have no commit, so their first owner begins where `auto.offset.reset` says. By default that is the end.
+fn unassigned_without_commit(case: &Case<'_>) -> Option<Found> {
+    let is_new = |partition: &&Partition<'_>| partition.has(&rules::NO_OWNER) && partition.commit.is_none();
+    let new: Vec<&Partition<'_>> = case.partitions.iter().filter(is_new).collect();
+    let (first, reset) = (new.first()?, case.context.client.dialect().offset_reset);
+    let records: u128 = new.iter().filter_map(|partition| held(partition)).sum();
+    let why = format!("{}{} has no owner and no commit: it is probably new", first.name(), and_more(new.len() - 1));
+    let action =
+        format!("Before any restart, set {reset} to the oldest record, or {} records may be skipped", count(records));
+    let found = Found::because(why, action).adding(
+        "That happens with auto.offset.reset=latest, the default of most clients. Members also find new partitions by \
+         themselves, usually within 5 min. If one has skipped the records, stop the group and reset those partitions with \
+         --to-earliest.",
+    );
+    Some(found.figure("held", records).setting(Setting::named(reset)))
 }
 
 /// How long records had waited without any commit when the last members left, if that was too long. A member that is shut

@@ -1,6 +1,9 @@
 //! Backlogs that need no action now: one by design, one that drains, and one whose cure is under way.
 
+use std::time::Duration;
+
 use super::diagnosis::Cause;
+use super::frameworks::Delay;
 use super::{
     CAPACITY, CONSUMER_GROUPS, Case, Evidence, FETCH_QUOTA, Found, LEFT_BEHIND, MORE_MEMBERS, Remedy, STUCK_RECORD,
     TOO_SLOW, rate,
@@ -37,7 +40,8 @@ fn waits_on_purpose(case: &Case<'_>) -> Option<Found> {
     let level = level.filter(|_| !is_growing && !scaled.is_some_and(Change::has_helped));
     let (why, is_proven) = match (case.framework.waits, scaled.map(|change| change.members)) {
         _ if !TOO_SLOW.contains(&case.reason()?) => return None,
-        (Some(why), _) if !(is_growing && case.members.is_empty()) => (why.to_owned(), true),
+        (Some(Delay::ByDesign(why)), _) => (why.to_owned(), true),
+        (Some(Delay::CommitsTrail), _) if !is_growing => return Some(commits_trail(case, level)),
         _ if level.is_none() || case.drain == Drain::Never => return None,
         (_, Some((from, to))) => {
             (format!("The age is the same with {to} members as with {from}: it waits on purpose"), true)
@@ -53,6 +57,18 @@ fn waits_on_purpose(case: &Case<'_>) -> Option<Found> {
     let found = Found::because(why, action).figures([("level_ms", level)]).silencing(CAPACITY);
     let found = level.into_iter().fold(found, |found, level| case.accepting(found, level + AGE_MARGIN));
     Some(if is_proven { found } else { found.or_else(&MORE_MEMBERS) })
+}
+
+/// Offsets do not show which tool commits without members. A Flink job may be late for real, so nothing is called expected.
+fn commits_trail(case: &Case<'_>, level: Option<Duration>) -> Found {
+    let why = "It commits without members, as MirrorMaker, Flink and Spark do, so its commits may trail its work";
+    let found =
+        Found::because(why.to_owned(), "Check the lag in the job's own metrics, or in MirrorMaker's source cluster")
+            .adding(
+                "MirrorMaker's commits trail by its sync interval and offset.lag.max, and Flink's by a checkpoint.",
+            );
+    let found = found.figures([("level_ms", level)]).silencing(CAPACITY);
+    level.into_iter().fold(found, |found, level| case.accepting(found, level + AGE_MARGIN))
 }
 
 pub(crate) const HANDOVER: Remedy = Remedy {
@@ -125,12 +141,16 @@ pub(crate) const AWAIT_EFFECT: Remedy = Remedy {
     find: await_effect,
     #[cfg(test)]
     docs: "Members were added or replaced, or the assignor changed, less than 5 min ago, and the throughput since \
-           is not known yet. New members without partitions are no change. Figures: `ago_ms`.",
+           is not known yet. Another assignor also gets that time if the group reads more than it receives. New members without partitions are no change. Figures: `ago_ms`.",
 };
 
 fn await_effect(case: &Case<'_>) -> Option<Found> {
     let Cause::ChangeUnderWay { change } = case.cause()? else { return None };
     let change = &case.context.changes[change];
-    let text = format!("Wait: the effect of the last change ({}) is not measured yet.", change.describe("to"));
+    let what = change.describe("to");
+    let text = match change.after {
+        Some(_) => format!("Wait: since the last change ({what}), it reads more than it receives."),
+        None => format!("Wait: the effect of the last change ({what}) is not measured yet."),
+    };
     Some(Found::new(text).figure("ago_ms", case.now.since(change.ended)).silencing(CAPACITY))
 }

@@ -15,9 +15,7 @@ use crate::health::{Severity, Verdict};
 use crate::model::figures::{count, duration, plural};
 use crate::report::document::{Figure, Item, Part};
 use crate::wording::advice;
-use crate::wording::group_summary::{self, NO_CAUSE, Summary};
-
-const MAX_CHANGES: usize = 3;
+use crate::wording::group_summary::{self, NO_CAUSE, NO_CHANGE, Summary};
 
 pub(super) fn parts(incident: &Incident, story: &Story) -> Vec<Part> {
     let items = match story.episodes.worst() {
@@ -46,7 +44,7 @@ impl Incident {
         let describe = |rise: &LagRise, now| rise.describe(&self.look.zone, Some(self.wall(now)));
         // The episode knows the whole rise, and the moment only its beginning.
         let begun = moment.group.lag_rise.as_ref().map(|rise| describe(rise, moment.at)).unwrap_or_default();
-        let why = why.filter(|why| why != NO_CAUSE && !begun.starts_with(why.as_str()));
+        let why = why.filter(|why| ![NO_CAUSE, NO_CHANGE].contains(&why.as_str()) && !begun.starts_with(why.as_str()));
         let rise = episode.rise.as_ref().filter(|rise| why.is_none() || rise.cause != RiseCause::Deficit);
         let rise = rise.map(|rise| describe(rise, self.last.now).trim_end_matches('.').to_owned());
         // That a group is behind is the impact, and no cause.
@@ -63,11 +61,9 @@ impl Incident {
         ];
         let remedy = episode.typical().map(|moment| self.summary(moment).action);
         items.extend(remedy.map(|action| labelled("Remedy", action.as_deref().unwrap_or("No advice"))));
-        let changes = episode.last.iter().flat_map(|last| &last.group.changes);
-        let changes: Vec<_> = changes.filter(|change| change.ended >= self.wall(self.lead_up(episode))).collect();
-        let latest = &changes[changes.len().saturating_sub(MAX_CHANGES)..];
+        let changes = episode.last.iter().filter_map(|last| last.group.what_changed()).flat_map(|it| &it.list);
         let now = Some(self.wall(self.last.now));
-        items.extend(latest.iter().map(|change| labelled("Changed", &advice::change(change, now, &self.look))));
+        items.extend(changes.map(|change| labelled("Changed", &advice::observation(change, now, &self.look))));
         let others = story.episodes.count();
         let others = others.serious + others.lesser - 1;
         let is_open = story.episodes.list().iter().skip(1).any(|other| other.end.is_none());

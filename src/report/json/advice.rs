@@ -5,6 +5,7 @@ use serde_json::{Map, Value, json};
 
 use crate::health::Change;
 use crate::health::lag_rise::LagRise;
+use crate::health::what_changed::Observation;
 use crate::model::calendar::rfc3339;
 use crate::model::{Name, millis};
 use crate::monitor::advice::{Advice, Figure, Setting};
@@ -122,4 +123,16 @@ pub(super) fn change(change: &Change) -> ChangeRow {
         output_before: change.before.map(rounded),
         output: change.after.map(rounded),
     }
+}
+
+#[derive(Debug, Serialize)]
+pub(super) struct ObservationRow {
+    at: Option<String>,
+    kind: &'static str,
+    text: String,
+    explains: bool,
+}
+
+pub(super) fn observation(Observation { at, what, explains }: &Observation) -> ObservationRow {
+    ObservationRow { at: rfc3339(*at), kind: what.name(), text: what.to_string(), explains: *explains }
 }

@@ -79,6 +79,7 @@ fn of_group(state: &State, group: &GroupView, look: &Look) -> Vec<Entry> {
     entries.extend([Entry::title("Group"), Entry::new("id", group.id.to_string())]);
     let summary = group_summary::summary(group, state.is_fresh_group(group), state.wall(), look);
     entries.extend(summary.fields().map(|(label, text)| Entry::new(label.to_lowercase(), text)));
+    entries.extend(detail_advice::what_changed(group, state.wall(), look));
     entries.extend(detail_verdict::of_judgement(group, &group.judgement, state.is_fresh_group(group), look));
     entries.extend(detail_verdict::of_incidents(group, state.view.now));
     entries.extend(detail_verdict::of_history(group, state.view.now));

@@ -1,6 +1,7 @@
 //! Details of advice: each piece with the settings that it is about, and its source.
 
 use crate::look::Look;
+use crate::model::Wall;
 use crate::monitor::advice::Setting;
 use crate::monitor::view::GroupView;
 use crate::tui::pages::Entry;
@@ -13,6 +14,20 @@ pub(super) fn first_step(group: &GroupView, look: &Look) -> Vec<Entry> {
     let mut entries = vec![Entry::title("Next step (y copies it)")];
     entries.extend(commands.into_iter().map(|(label, text)| Entry::new(label, text)));
     entries.push(Entry::new("because", advice::sentence(first, look)));
+    entries
+}
+
+/// What changed around the group's open incident.
+pub(super) fn what_changed(group: &GroupView, now: Option<Wall>, look: &Look) -> Vec<Entry> {
+    let Some(changed) = group.what_changed() else { return Vec::new() };
+    let mut entries = vec![Entry::title("What changed")];
+    entries.extend(changed.list.iter().map(|observation| {
+        let label = if observation.explains { "explains it" } else { "seen" };
+        Entry::new(label, advice::observation(observation, now, look))
+    }));
+    if changed.list.is_empty() {
+        entries.push(Entry::new("seen", "nothing"));
+    }
     entries
 }
 

@@ -6,6 +6,7 @@ mod days;
 mod incidents;
 mod invariants;
 mod learned;
+mod observed;
 mod production;
 mod recovery;
 mod remedies;

@@ -21,7 +21,7 @@ fn advice_that_failed_is_not_given_again() {
     let report = output("report", "cap", &["--format", "markdown"]);
     assert!(report.contains("(3 → 12 members): 15/s → 15/s"), "{report}");
     // The owner of an expensive partition was replaced.
-    at("costly", "05:36:20", |group| begins_with(group, "costly_records", "Records of costly-2 cost more"));
+    at("costly", "05:36:20", |group| begins_with(group, "costly_records", "Records of costly-2 probably cost more"));
     // It delays its records by 120 s, with 2 members and with 4.
     throughout("delay", "05:18:00", END, |group| {
         begins_with(group, "waits_on_purpose", "time-lag")

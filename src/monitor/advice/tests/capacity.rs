@@ -42,7 +42,12 @@ fn a_scale_out_is_tried_awaited_and_judged() {
     assert_eq!(scene.remedies(), ["await_effect"]);
     scene.context.changes[0].after = Some(1020.0);
     assert_eq!(scene.remedies(), ["shared_limit"]);
-    assert!(scene.says("shared_limit").unwrap().starts_with("2 members read no more than 1 did (1.02k/s). Check the"));
+    assert!(
+        scene
+            .says("shared_limit")
+            .unwrap()
+            .starts_with("Probably a shared limit: 2 members read no more than 1 did (1.02k/s). Check the")
+    );
     let quota = |id: Option<&str>, bytes_per_second| crate::model::FetchQuota {
         client_id: id.map(Name::new),
         bytes_per_second,
@@ -91,9 +96,14 @@ fn the_cause_follows_from_whose_speed_fell() {
     assert_eq!(causes_with([900.0, 900.0]), ["shared_limit", "more_members"]);
     scene.context.backlogs[0] = Backlog::default();
     assert_eq!(causes(&scene), ["slow_member", "costly_records"]);
-    assert!(scene.says("slow_member").unwrap().starts_with("b reads 500/s, and has kept up with 900/s before."));
+    assert!(
+        scene
+            .says("slow_member")
+            .unwrap()
+            .starts_with("Probably a slow member: b reads 500/s, and has kept up with 900/s before.")
+    );
     scene.context.backlogs[1].costly_speed = Some(20.0);
-    assert!(scene.says("costly_records").unwrap().starts_with("Records of t-1 cost more than others"));
+    assert!(scene.says("costly_records").unwrap().starts_with("Records of t-1 probably cost more than others"));
     (scene.context.backlogs[1].costly_speed, scene.context.backlogs[1].slowest_before) = (None, Some(520.0));
     assert_eq!(scene.remedies(), ["costly_records"], "its former owner was as slow");
     // The group reads more than ever.

@@ -84,8 +84,11 @@ fn a_transaction_that_is_open_for_long_is_named_by_its_offset() {
     };
     let said = open(Severity::Note, 120).unwrap();
     assert!(said.starts_with("Find the producer that blocks t-0 at offset 995:"), "{said}");
-    assert!(open(Severity::Note, 1200).unwrap().ends_with("b:9092 abort --topic t --partition 0 --start-offset 995"));
     assert_eq!(open(Severity::Ok, 20), None);
+    assert!(open(Severity::Note, 1200).unwrap().ends_with("b:9092 find-hanging --topic t --partition 0"));
+    let advice = &scene.advice()[0];
+    assert!(advice.check_command().unwrap().contains("find-hanging"));
+    assert!(advice.command().unwrap().ends_with("b:9092 abort --topic t --partition 0 --start-offset 995"));
 }
 
 #[test]

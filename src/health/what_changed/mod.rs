@@ -1,0 +1,303 @@
+//! What changed around an open incident: one list of observations, and the one that explains the trouble.
+//!
+//! Nothing here is inferred from speeds. Advice asks this stage first, and only guesses a cause if it has no explanation.
+//! It reads the results of `rebalances`, `changes` and `lag_rise`, and the history in `brokers`.
+
+mod brokers;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeSet;
+use std::fmt;
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::changes::Change;
+use super::lag_rise::{LagRise, RiseCause};
+use super::rebalances::{DepartureCause, GroupEvent, GroupEventKind, MemberIdentity, Summary};
+use super::tuning::{CHANGE_LEAD, LONG_REBALANCE};
+use crate::model::figures::{count, duration, plural, rate};
+use crate::model::{Name, Wall};
+use brokers::SLOW_BROKER_PAUSE;
+pub(crate) use brokers::{BrokerHistory, BrokerState, BrokerTrouble, Coordinators};
+
+/// A longer list would not be read.
+const MAX_OBSERVATIONS: usize = 8;
+/// A frozen broker is fenced after 9 s, its clients give up after 30 to 45 s, and lagtop notices both a poll later.
+pub(crate) const FAILOVER_TIME: Duration = Duration::from_secs(60);
+/// The members that remain take over a small backlog first, and the lag needs some commits to show a rise.
+const RISE_AFTER_DEPARTURE: Duration = Duration::from_secs(180);
+
+#[derive(Debug, Clone, Default, PartialEq)]
+pub(crate) struct WhatChanged {
+    /// Oldest first.
+    pub list: Vec<Observation>,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct Observation {
+    pub at: Wall,
+    pub what: Observed,
+    /// It is the change that explains the trouble. One observation has this at most.
+    pub explains: bool,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) enum Observed {
+    Members {
+        change: Change,
+        are_static: bool,
+    },
+    /// A rebalance that is no routine one any more. Only KIP-848 shows whom it waits for.
+    Rebalancing {
+        lasting: Duration,
+        at_least: bool,
+        waits_for: Option<Name>,
+    },
+    /// Members left at the end of their poll interval.
+    Evicted {
+        members: usize,
+    },
+    /// Partitions were added, commits moved back or leapt, or a static member went or came.
+    Event(Arc<GroupEvent>),
+    Burst {
+        records: u64,
+    },
+    InputRose {
+        before: f64,
+        now: f64,
+    },
+    Broker {
+        trouble: BrokerTrouble,
+        role: Option<BrokerRole>,
+    },
+    /// This many other groups have the same shared cause.
+    OtherGroups(usize),
+}
+
+/// What a broker was to the group when its trouble began.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum BrokerRole {
+    Coordinator,
+    Leader,
+}
+
+/// A group with an open incident.
+pub(crate) struct Evidence<'a> {
+    /// When its records began to wait: where the lag left its floor, or else one limit before the incident opened.
+    pub onset: Wall,
+    pub opened: Wall,
+    pub now: Wall,
+    pub members: usize,
+    pub are_static: bool,
+    pub is_rebalancing_verdict: bool,
+    pub rebalances: &'a Summary,
+    pub changes: &'a [Change],
+    pub lag_rise: Option<&'a LagRise>,
+    pub brokers: &'a [BrokerTrouble],
+    pub coordinators: Coordinators,
+    pub leaders: &'a [i32],
+    /// The other groups of its shared cause, and when the first of them was affected.
+    pub other_groups: Option<(usize, Wall)>,
+    pub name_of: &'a dyn Fn(&MemberIdentity) -> Name,
+}
+
+impl WhatChanged {
+    pub(crate) fn of(evidence: &Evidence<'_>) -> Self {
+        let mut list = evidence.observations();
+        list.sort_by_key(|observation| observation.at);
+        // Of two that rank alike, the later one has had less time to be undone.
+        let ranked = list.iter_mut().rev().filter_map(|it| Some((evidence.rank_as_explanation(it)?, it)));
+        if let Some((_, explanation)) = ranked.min_by_key(|(rank, _)| *rank) {
+            explanation.explains = true;
+        }
+        let mut surplus = list.len().saturating_sub(MAX_OBSERVATIONS);
+        list.retain(|observation| {
+            let is_dropped = surplus > 0 && !observation.explains;
+            surplus -= usize::from(is_dropped);
+            !is_dropped
+        });
+        Self { list }
+    }
+
+    pub(crate) fn explanation(&self) -> Option<&Observation> {
+        self.list.iter().find(|observation| observation.explains)
+    }
+
+    /// Whether more records arrived than usual. That may have begun the trouble although something else explains it now.
+    pub(crate) fn has_more_input(&self) -> bool {
+        self.list.iter().any(|it| matches!(it.what, Observed::Burst { .. } | Observed::InputRose { .. }))
+    }
+}
+
+/// The kinds of explanation. An earlier one can cause a later one, but not the other way round.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Rank {
+    Broker,
+    Rebalance,
+    FewerMembers,
+    MoreInput,
+}
+
+impl Evidence<'_> {
+    fn observations(&self) -> Vec<Observation> {
+        let since = self.onset.minus(CHANGE_LEAD);
+        let changes = self.changes.iter().filter(|change| change.ended >= since);
+        let members =
+            changes.map(|it| (it.began, Observed::Members { change: it.clone(), are_static: self.are_static }));
+        let brokers = self.brokers.iter().filter(|trouble| trouble.last_seen >= self.onset.minus(FAILOVER_TIME));
+        let brokers = brokers.map(|it| (it.began, Observed::Broker { trouble: *it, role: self.role_of(it) }));
+        let others = self.other_groups.map(|(groups, began)| (began, Observed::OtherGroups(groups)));
+        let single = [self.rebalance(), self.evictions(since), self.input(), others].into_iter().flatten();
+        let all = members.chain(brokers).chain(single).chain(self.events(since));
+        all.map(|(at, what)| Observation { at, what, explains: false }).collect()
+    }
+
+    fn rebalance(&self) -> Option<(Wall, Observed)> {
+        let ongoing = self.rebalances.ongoing.as_ref()?;
+        if ongoing.lasting <= LONG_REBALANCE && !(ongoing.at_least && self.is_rebalancing_verdict) {
+            return None;
+        }
+        let waits_for = ongoing.waits_for.iter().find(|member| !member.settled).map(|it| (self.name_of)(&it.who));
+        let what = Observed::Rebalancing { lasting: ongoing.lasting, at_least: ongoing.at_least, waits_for };
+        Some((self.now.minus(ongoing.lasting), what))
+    }
+
+    fn evictions(&self, since: Wall) -> Option<(Wall, Observed)> {
+        let recent = self.rebalances.list.iter().take_while(|rebalance| rebalance.ended >= since);
+        let departures = recent.flat_map(|rebalance| rebalance.gone.list.iter().map(|gone| (rebalance.began, gone)));
+        let times: Vec<Wall> =
+            departures.filter(|(_, gone)| gone.why.verdict == DepartureCause::SlowPoll).map(|(at, _)| at).collect();
+        Some((*times.iter().min()?, Observed::Evicted { members: times.len() }))
+    }
+
+    fn input(&self) -> Option<(Wall, Observed)> {
+        let rise = self.lag_rise?;
+        let what = match rise.cause {
+            RiseCause::Burst => Observed::Burst { records: rise.arrived() },
+            RiseCause::InputUp | RiseCause::Both => {
+                Observed::InputRose { before: rise.before?.input, now: rise.during.input }
+            }
+            RiseCause::OutputDown | RiseCause::Rewind | RiseCause::Deficit => return None,
+        };
+        Some((rise.began, what))
+    }
+
+    /// The newest event of each kind. Late commits can move offsets back every few seconds.
+    fn events(&self, since: Wall) -> impl Iterator<Item = (Wall, Observed)> {
+        use GroupEventKind::{CommitsBack, Metadata, Skipped, StaticAway, StaticRestarted, TopicLeft};
+        let is_change = |event: &&Arc<GroupEvent>| {
+            matches!(
+                event.what,
+                StaticAway(_)
+                    | StaticRestarted(_)
+                    | CommitsBack { .. }
+                    | Skipped { .. }
+                    | Metadata { .. }
+                    | TopicLeft { .. }
+            )
+        };
+        let mut kinds = BTreeSet::new();
+        let recent = self.rebalances.side.iter().filter(move |event| event.wall >= since).filter(is_change);
+        recent.filter(move |event| kinds.insert(event.what.name())).map(|it| (it.wall, Observed::Event(Arc::clone(it))))
+    }
+
+    fn role_of(&self, trouble: &BrokerTrouble) -> Option<BrokerRole> {
+        // lagtop may see the new coordinator before it sees that the old one is gone.
+        if self.coordinators.at(trouble.began.minus(FAILOVER_TIME)) == Some(trouble.broker) {
+            return Some(BrokerRole::Coordinator);
+        }
+        self.leaders.contains(&trouble.broker).then_some(BrokerRole::Leader)
+    }
+
+    /// `None` if the observation does not account for the trouble as it is now.
+    fn rank_as_explanation(&self, observation: &Observation) -> Option<Rank> {
+        match &observation.what {
+            Observed::Broker { trouble, role } => self.is_due_to(trouble, (*role)?).then_some(Rank::Broker),
+            Observed::Rebalancing { .. } => Some(Rank::Rebalance),
+            Observed::Members { change, .. } => self.lacks_members_since(change).then_some(Rank::FewerMembers),
+            Observed::Burst { .. } | Observed::InputRose { .. } => Some(Rank::MoreInput),
+            // Each of these has a rule of its own, whose advice names it.
+            Observed::Evicted { .. } | Observed::Event(_) | Observed::OtherGroups(_) => None,
+        }
+    }
+
+    fn is_due_to(&self, trouble: &BrokerTrouble, role: BrokerRole) -> bool {
+        let began_within = |after: Duration| trouble.began <= self.onset.plus(after);
+        let was_seen_within = |time: Duration| self.now.since(trouble.last_seen) <= time;
+        match trouble.state {
+            // Another replica leads within seconds. Only a lost coordinator costs sessions and a rebalance. A group that
+            // ran well for a while after the loss has got over it.
+            BrokerState::Lost => {
+                role == BrokerRole::Coordinator
+                    && self.onset <= trouble.began.plus(FAILOVER_TIME)
+                    && began_within(FAILOVER_TIME)
+                    && was_seen_within(FAILOVER_TIME)
+            }
+            // A consumer that commits each record feels a slow broker before lagtop's own requests take seconds.
+            BrokerState::Slow => {
+                self.lag_rise.is_some_and(|rise| rise.cause == RiseCause::OutputDown)
+                    && began_within(SLOW_BROKER_PAUSE)
+                    && was_seen_within(SLOW_BROKER_PAUSE)
+            }
+        }
+    }
+
+    /// Whether members left as the lag began to rise, and are still missing. Those that leave later are an effect of the
+    /// trouble, or were stopped to cure it.
+    fn lacks_members_since(&self, change: &Change) -> bool {
+        let (before, after) = change.members;
+        let is_input = self.lag_rise.is_some_and(|rise| matches!(rise.cause, RiseCause::Burst | RiseCause::InputUp));
+        let is_at_onset = change.began <= self.opened && self.onset <= change.ended.plus(RISE_AFTER_DEPARTURE);
+        after < before && (1..=after).contains(&self.members) && is_at_onset && !is_input
+    }
+}
+
+impl Observed {
+    /// The name in JSON.
+    pub(crate) fn name(&self) -> &'static str {
+        match self {
+            Self::Members { .. } => "members",
+            Self::Rebalancing { .. } => "rebalancing",
+            Self::Evicted { .. } => "evicted",
+            Self::Event(event) => event.what.name(),
+            Self::Burst { .. } => "burst",
+            Self::InputRose { .. } => "input_up",
+            Self::Broker { trouble: BrokerTrouble { state: BrokerState::Lost, .. }, .. } => "broker_lost",
+            Self::Broker { .. } => "broker_slow",
+            Self::OtherGroups(_) => "other_groups",
+        }
+    }
+}
+
+/// In lower case, without its time and without a full stop.
+impl fmt::Display for Observed {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Members { change, are_static } => {
+                write!(f, "{}{}", change.describe("to"), if *are_static { " (static members)" } else { "" })
+            }
+            Self::Rebalancing { lasting, at_least, waits_for } => {
+                let at_least = if *at_least { "at least " } else { "" };
+                write!(f, "a rebalance has been under way for {at_least}{}", duration(*lasting))?;
+                waits_for.iter().try_for_each(|member| write!(f, ", and waits for {member}"))
+            }
+            Self::Evicted { members } => {
+                write!(f, "{} left, probably after too long between two polls", plural(*members, "member"))
+            }
+            Self::Event(event) => event.what.fmt(f),
+            Self::Burst { records } => write!(f, "a burst of {} records arrived", count(*records)),
+            Self::InputRose { before, now } => write!(f, "input rose from {} to {}", rate(*before), rate(*now)),
+            Self::Broker { trouble, role } => {
+                let role = match role {
+                    Some(BrokerRole::Coordinator) => ", its coordinator,",
+                    Some(BrokerRole::Leader) => ", a leader of its partitions,",
+                    None => "",
+                };
+                let state = if trouble.state == BrokerState::Lost { "was lost" } else { "became slow" };
+                write!(f, "broker {}{role} {state}", trouble.broker)
+            }
+            Self::OtherGroups(groups) => write!(f, "{} stopped or fell behind, too", plural(*groups, "other group")),
+        }
+    }
+}

@@ -1,0 +1,77 @@
+//! Trouble that an observed change explains: a broker, or a rebalance that does not end. These come before any cause that
+//! is inferred from speeds, because speeds mean little while either lasts.
+
+use super::{CAPACITY, CHURN, CONSUMER_GROUPS, Case, Evidence, Found, LEFT_BEHIND, Remedy, SHARED_LIMIT};
+use crate::health::verdict::rules::{self, Rule};
+use crate::health::what_changed::{BrokerState, Observed};
+use crate::health::{Severity, Verdict};
+use crate::model::GroupKind;
+use crate::model::figures::{capital, duration};
+
+/// A proven stop is not among them: a member may hang, or meet a bad record, while a broker is down.
+const SLOW_OR_REBALANCING: &[&Rule] = &[
+    &rules::REBALANCING,
+    &rules::BEHIND,
+    &rules::BEHIND_BY,
+    &rules::STEADILY_BEHIND,
+    &rules::NO_TREND,
+    &rules::UNRESOLVED,
+];
+
+pub(crate) const BROKER_TROUBLE: Remedy = Remedy {
+    name: "broker_trouble",
+    source: "Kafka documentation, Operations",
+    evidence: Evidence::Facts,
+    answers: SLOW_OR_REBALANCING,
+    find: broker_trouble,
+    #[cfg(test)]
+    docs: "The group fell behind within a minute of losing its coordinator, which is still away. Or its throughput fell \
+           while its coordinator or a leader of its partitions took seconds to answer lagtop. Silences advice on \
+           capacity and restarts. Figures: `broker`.",
+};
+
+fn broker_trouble(case: &Case<'_>) -> Option<Found> {
+    let what @ Observed::Broker { trouble, .. } = &case.explanation()?.what else { return None };
+    // A group that gains on its backlog has got over it.
+    if case.judgement.severity > Severity::Warn || case.judgement.verdict == Verdict::CatchingUp {
+        return None;
+    }
+    let (why, broker) = (format!("{} when it fell behind", capital(&what.to_string())), trouble.broker);
+    let found = match trouble.state {
+        BrokerState::Lost => Found::because(
+            why,
+            format!("Check broker {broker}, and give the members a minute to find the new coordinator"),
+        ),
+        BrokerState::Slow => {
+            Found::because(why, format!("Check the load, the disks and the network of broker {broker}"))
+                .adding("If it is well again and the lag still grows, check what the consumers call.")
+                .or_else(&SHARED_LIMIT)
+        }
+    };
+    Some(found.figure("broker", broker).silencing(CAPACITY).silencing(CHURN).silencing(&[LEFT_BEHIND]))
+}
+
+pub(crate) const BLOCKED_REBALANCE: Remedy = Remedy {
+    name: "blocked_rebalance",
+    source: CONSUMER_GROUPS,
+    evidence: Evidence::Facts,
+    answers: SLOW_OR_REBALANCING,
+    find: blocked_rebalance,
+    #[cfg(test)]
+    docs: "A classic group has been rebalancing for more than 30 s. Its coordinator waits for every member to join again, \
+           and a member does that only when it polls. No API shows which one is missing. Silences advice on capacity. \
+           Figures: `lasting_ms`.",
+};
+
+fn blocked_rebalance(case: &Case<'_>) -> Option<Found> {
+    let what @ Observed::Rebalancing { lasting, .. } = &case.explanation()?.what else { return None };
+    // KIP-848 members go on reading while they wait for each other.
+    if *case.kind != GroupKind::Classic || case.judgement.severity > Severity::Warn {
+        return None;
+    }
+    let limit = case.context.rebalance_timeout.map_or_else(|| "its poll interval".to_owned(), duration);
+    let action = format!("Find the member that is gone or does not poll: the others wait for it up to {limit}");
+    let found = Found::because(capital(&what.to_string()), action)
+        .adding("Thread dumps show it: the others wait inside poll. Restarting them does not help.");
+    Some(found.figure("lasting_ms", *lasting).silencing(CAPACITY).silencing(&[LEFT_BEHIND]))
+}

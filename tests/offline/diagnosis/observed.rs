@@ -1,0 +1,149 @@
+//! What was seen comes before what is inferred: everyday situations of real clients, a drill on three brokers, and scripted
+//! clusters in which a guess is wrong. The right answers are model-labelled.
+
+use lagtop::health::Verdict;
+use lagtop::monitor::view::GroupView;
+use serde_json::Value;
+
+use super::production::is_critical;
+use super::remedies;
+use super::replay::{END, advises, at, is, path, throughout};
+use crate::support::{lagtop, run};
+
+fn begins_with(remedy: &'static str) -> impl Fn(&GroupView) -> bool {
+    move |group| remedies(group).first() == Some(&remedy)
+}
+
+fn says(words: &'static str) -> impl Fn(&GroupView) -> bool {
+    move |group| group.advice().first().is_some_and(|advice| advice.text().contains(words))
+}
+
+fn lacks(remedy: &'static str) -> impl Fn(&GroupView) -> bool {
+    move |group| !advises(group, remedy)
+}
+
+/// All groups of a recording, at its end or at a time. Shared causes need the other groups.
+fn snapshot(recording: &str, time: Option<&str>) -> Value {
+    let mut command = lagtop(&["snapshot", &path(recording), "--format", "json", "--full", "--utc"]);
+    let ran = run(command.args(time.into_iter().flat_map(|time| ["--at", time])));
+    serde_json::from_str(&ran.out).expect("JSON")
+}
+
+fn group<'a>(snapshot: &'a Value, id: &str) -> &'a Value {
+    snapshot["groups"].as_array().and_then(|all| all.iter().find(|it| it["group"] == id)).expect("the group")
+}
+
+fn texts<'a>(list: &'a Value, field: &str) -> Vec<&'a str> {
+    list.as_array().into_iter().flatten().filter_map(|entry| entry[field].as_str()).collect()
+}
+
+#[test]
+fn members_that_left_are_brought_back_and_the_rest_are_not_called_slow() {
+    let connector = "everyday/failed-tasks/connect-warehouse-sink";
+    throughout(connector, "19:32:17", "19:33:17", says("2 of 4 members left"));
+    at(connector, "19:40:57", says("the connector's status"));
+    throughout("everyday/dead-threads/logstash-app", "19:31:57", "19:32:57", says("3 of 6 members left"));
+}
+
+#[test]
+fn what_changed_is_in_json_and_in_the_report() {
+    let snapshot = snapshot("everyday/failed-tasks", Some("19:33:00"));
+    let changed = &group(&snapshot, "connect-warehouse-sink")["what_changed"];
+    assert_eq!((texts(changed, "text"), &changed[0]["explains"]), (vec!["4 to 2 members"], &Value::Bool(true)));
+    let report = run(&mut lagtop(&["report", &path("everyday/poll-loop"), "--format", "markdown"])).out;
+    assert!(report.contains("probably after too long between two polls"), "{report}");
+}
+
+#[test]
+fn a_rebalance_that_does_not_end_is_the_cause() {
+    let name = |recording: &str| format!("everyday/blocked-rebalance{recording}/campaign-sender");
+    throughout(&name(""), "19:29:37", "19:32:17", begins_with("blocked_rebalance"));
+    at(&name(""), "19:32:47", lacks("silent_members"));
+    at(&name("-off"), "19:28:37", begins_with("blocked_rebalance"));
+    at(&name("-first"), END, |group| is(group, Verdict::Rebalancing) && is_critical(group));
+    at(&name("-first-off"), END, |group| is(group, Verdict::Rebalancing));
+}
+
+#[test]
+fn evictions_after_a_burst_are_slow_polls_and_the_advice_gets_time_to_work() {
+    throughout("everyday/poll-loop/claim-scoring", "19:32:37", "19:35:57", begins_with("slow_poll"));
+    throughout("everyday/poll-loop/claim-scoring", "19:43:57", "19:46:37", begins_with("long_batch"));
+    throughout("drill/invoices/invoices", "19:37:14", "19:37:54", says("max.poll.interval.ms"));
+    throughout("drill/invoices/invoices", "19:41:54", "19:42:54", lacks("left_behind"));
+    throughout("drill/orders/orders", "19:39:14", "19:39:34", |group| remedies(group) == ["await_effect"]);
+}
+
+#[test]
+fn a_new_group_that_reads_from_the_start_neither_pages_nor_waits_on_purpose() {
+    throughout("everyday/backfill-848/search-indexer", "0", END, |group| !is_critical(group));
+    throughout("everyday/backfill-classic/audit-archiver", "19:48:57", "19:51:17", |it| is(it, Verdict::CatchingUp));
+}
+
+#[test]
+fn the_cheapest_cure_comes_first_and_alone() {
+    throughout("everyday/small-topics/logstash-audit", "19:30:47", "19:31:07", lacks("more_members"));
+    throughout("everyday/two-assignors/sms-gateway", "19:30:17", "19:31:17", |it| remedies(it) == ["skewed_lag"]);
+    at("everyday/slow-database-first/ledger-writer", END, says("Probably a shared limit"));
+}
+
+#[test]
+fn no_step_does_harm_unannounced() {
+    throughout("everyday/new-partitions/presence", "19:29:17", "19:31:37", says("records may be skipped"));
+    throughout("everyday/autoscaled/thumbnailer", "19:30:17", "19:37:37", lacks("restarts"));
+    throughout("drill/clicks/clicks", "19:53:14", "19:53:54", lacks("session_timeout"));
+    at("everyday/static-gone/fare-stream", "19:31:17", says("until its session"));
+    at("guesses/flink/billing", END, |group| {
+        group.advice()[0].check_command().is_some_and(|command| command.contains("find-hanging"))
+    });
+}
+
+#[test]
+fn a_lost_coordinator_and_a_slow_leader_are_causes() {
+    throughout("drill/brokers/signup", "19:51:34", "19:52:14", says("Broker 2, its coordinator, was lost"));
+    throughout("drill/brokers/billing", "19:56:34", "19:57:34", says("the network of broker 1"));
+    throughout("drill/brokers/geo", "19:53:24", "19:53:44", begins_with("stuck_record"));
+}
+
+#[test]
+fn half_of_the_groups_stopping_at_once_is_one_cause_and_each_keeps_its_finding_without_a_reset() {
+    let snapshot = snapshot("drill/outage", Some("20:02:34"));
+    assert_eq!(texts(&snapshot["shared_causes"], "cause"), ["standstill"]);
+    let advice = &group(&snapshot, "search")["advice"];
+    assert_eq!(texts(advice, "remedy"), ["shared_cause", "stuck_record"]);
+    assert!(texts(advice, "text")[0].contains("probably") && texts(advice, "command").is_empty(), "{advice}");
+}
+
+#[test]
+fn no_broker_is_blamed_for_members_that_hang() {
+    for (recording, causes) in [("stripe", &[][..]), ("roll", &["broker_down"]), ("observers", &[])] {
+        let snapshot = snapshot(&format!("guesses/{recording}"), None);
+        assert_eq!(texts(&snapshot["shared_causes"], "cause"), causes, "{recording}");
+        assert!(texts(&group(&snapshot, "billing")["advice"], "text")[0].contains("shop-"), "{recording}");
+    }
+}
+
+#[test]
+fn two_offsets_of_one_partition_are_two_causes_and_one_series() {
+    assert_eq!(texts(&snapshot("guesses/two-offsets", None)["shared_causes"], "cause"), ["same_offset"; 2]);
+    let metrics = run(&mut lagtop(&["snapshot", &path("guesses/two-offsets"), "--format", "prometheus"])).out;
+    let series: Vec<&str> = metrics.lines().filter(|line| line.starts_with("lagtop_shared_cause_groups")).collect();
+    assert!(matches!(series[..], [only] if only.ends_with(" 4")), "{series:?}");
+}
+
+#[test]
+fn readers_of_a_topic_under_its_minimum_do_not_pass_the_check() {
+    let ran = run(&mut lagtop(&["check", &path("guesses/minisr")]));
+    assert!(ran.code == Some(1) && ran.out.contains("readers get no new records"), "{ran:?}");
+}
+
+#[test]
+fn a_name_in_the_configuration_runs_nothing_in_a_shell() {
+    let (snapshot, folder) = (snapshot("guesses/odd-waits", None), tempfile::tempdir().expect("a folder"));
+    for id in ["$(touch PWNED)", "`touch PWNED`"] {
+        let lines = texts(&group(&snapshot, id)["advice"], "configuration")[0];
+        std::process::Command::new("sh").args(["-c", lines]).current_dir(&folder).output().expect("a shell");
+        assert!(!folder.path().join("PWNED").exists(), "{lines}");
+        let parsed: toml::Table = lines.parse().expect("TOML");
+        assert_eq!(parsed["thresholds"]["group"][0]["match"].as_str(), Some(id));
+    }
+}
