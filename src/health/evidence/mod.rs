@@ -178,6 +178,8 @@ pub(crate) struct Tracker {
     looks: Looks,
     /// When the commits were current in the poll before.
     seen: Option<At>,
+    /// How long polls have only confirmed the commits of a group at rest, since the last whole one.
+    rested: Duration,
     /// The first and the last moment of the latest time in which lagtop polled, but the brokers did not answer.
     broker_outage: Option<(At, At)>,
     /// The first poll, and the start of the last outage.
@@ -195,6 +197,8 @@ struct Context<'a> {
     /// When the commits were last known to be current, in this poll and in the one before.
     seen: At,
     seen_before: Option<At>,
+    /// How long they were watched before `seen_before`, in polls that went no further than [`Tracker::confirm`].
+    rested: Duration,
     /// How long lagtop could not read them before this poll.
     away: Option<Duration>,
     stale_since: Option<At>,
@@ -294,6 +298,7 @@ impl Tracker {
             poll,
             seen: self.seen.unwrap_or(poll.now),
             seen_before,
+            rested: std::mem::take(&mut self.rested),
             away,
             stale_since,
             newest_commit: partitions.iter().filter_map(|partition| partition.commit?.recorded).max(),
@@ -393,6 +398,7 @@ impl Tracker {
         let mut looks = self.looks;
         let is_unbroken = looks.look(Some(seen), fresh).is_none() && looks.stale_since(now, fresh).is_none();
         if is_unbroken {
+            self.rested += seen.since(self.seen.unwrap_or(seen));
             (self.looks, self.seen) = (looks, Some(seen));
         }
         is_unbroken

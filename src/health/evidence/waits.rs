@@ -127,6 +127,6 @@ fn extended(
         began: so_far.began,
         peak: so_far.peak.max(age),
         silence: so_far.silence.max(if has_owner { signs.silent } else { Duration::ZERO }),
-        watched: so_far.watched + elapsed,
+        watched: so_far.watched + context.rested + elapsed,
     })
 }
