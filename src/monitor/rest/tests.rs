@@ -1,8 +1,8 @@
 use super::*;
 use crate::frame::{Frame, Hello, Stamped};
 use crate::model::{
-    Column, Commit, Commits, Description, Group, GroupKind, Listing, Member, Partition, Presence, Progress, Snapshot,
-    Topic, TopicOffsets,
+    Cluster, Column, Commit, Commits, Description, Group, GroupKind, Listing, Member, Partition, Presence, Progress,
+    Snapshot, Topic, TopicOffsets,
 };
 use crate::monitor::Monitor;
 
@@ -39,6 +39,7 @@ fn frame(second: i64, facts: Facts, before: Option<Facts>) -> Frame {
     let topic = Topic { presence: Presence::Present, partitions, ..Topic::default() };
     let offsets = TopicOffsets { start: column([facts.start; 2]), end: column(facts.ends), stable: None };
     let body = Snapshot {
+        cluster: before.is_none().then(Cluster::default),
         listing: Some(Listing { complete: true, ..Listing::default() }),
         progress: Some(Progress { polls: second as u64, interval_ms: 2000, all_seen: true, ..Progress::default() }),
         topics: before.is_none().then(|| ("t".into(), topic)).into_iter().collect(),
@@ -90,6 +91,25 @@ fn a_group_at_rest_is_rebuilt_twice_a_minute_and_shows_the_same() {
     assert_eq!(rebuilds(growing), 10);
     assert_eq!(rebuilds(|_| growing(0)), 10);
     assert_eq!(rebuilds(|_| Facts { ends: [100; 2], ..growing(0) }), 10);
+}
+
+#[test]
+fn a_job_that_rested_learns_its_whole_absence() {
+    // It is away for ten minutes, and then reads everything.
+    let facts = |second: i64| {
+        let is_running = !(20..620).contains(&second);
+        let commit = 100 + if is_running { second } else { 20 };
+        Facts { ends: [100 + second; 2], commit, has_member: is_running, ..Facts::default() }
+    };
+    let peaks = [Monitor::default(), Monitor::default().packing()].map(|mut monitor| {
+        monitor.fold(Frame::Hello(Hello::default()));
+        for second in (0..640).step_by(2) {
+            monitor.fold(frame(second, facts(second), (second > 0).then(|| facts(second - 2))));
+        }
+        let saved = serde_json::to_value(monitor.saved_state().unwrap().groups).unwrap();
+        saved["g"]["waits"][0][1].as_u64()
+    });
+    assert!(peaks.iter().all(|peak| peak.is_some_and(|seconds| (560..=600).contains(&seconds))), "{peaks:?}");
 }
 
 #[test]

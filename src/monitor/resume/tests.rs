@@ -107,25 +107,6 @@ fn a_job_and_a_sink_keep_their_limits_at_any_poll() {
     }
 }
 
-/// The exporter and the dashboard judge a group without members only twice a minute, and confirm it in between.
-#[test]
-fn the_whole_absence_of_a_job_at_rest_counts_as_watched() {
-    let mut simulation = small_group(1);
-    (simulation.poll_seconds, simulation.observer) = (2, Observer::with(Monitor::default().packing()));
-    for _ in 0..2 {
-        simulation.watch(MINUTE);
-        simulation.running = false;
-        simulation.watch(10 * MINUTE);
-        simulation.start();
-    }
-    simulation.watch(MINUTE);
-    let mut observer = restarted(&simulation.observer);
-    simulation.running = false;
-    simulation.run(9 * MINUTE);
-    let limit = observer.poll(&simulation, false).limit_in_force();
-    assert!((14..16).contains(&(limit.as_secs() / 60)), "{limit:?}");
-}
-
 /// A service that was seen to die, and the state of that process.
 fn dead_service() -> (Simulation, SavedState) {
     let mut simulation = small_group(0);
