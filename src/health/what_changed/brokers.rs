@@ -41,12 +41,12 @@ impl BrokerHistory {
     pub(crate) fn observe(
         &mut self,
         up: impl Iterator<Item = i32>,
-        troubled: impl Iterator<Item = (i32, BrokerState)>,
+        in_trouble: impl Iterator<Item = (i32, BrokerState)>,
         now: Wall,
     ) {
         self.seen_up.extend(up);
         // A broker that was down from the first poll on may have been down for days. Its loss has no time.
-        for (broker, state) in troubled.filter(|(broker, _)| self.seen_up.contains(broker)) {
+        for (broker, state) in in_trouble.filter(|(broker, _)| self.seen_up.contains(broker)) {
             let troubles = Arc::make_mut(&mut self.troubles);
             let earlier = troubles.iter_mut().rfind(|trouble| (trouble.broker, trouble.state) == (broker, state));
             match earlier {
