@@ -103,6 +103,15 @@ fn the_cause_is_not_taken_from_the_peak_after_the_fix() {
 }
 
 #[test]
+fn an_incident_that_has_ended_still_lists_what_changed() {
+    let text = report(&incident("slow-drop"), &["--format", "markdown"]);
+    assert!(
+        text.contains("Over at") && text.lines().any(|it| it.contains("**Changed:**") && it.contains("members")),
+        "{text}"
+    );
+}
+
+#[test]
 fn many_groups_in_trouble_take_at_most_3000_words() {
     let night = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/production/night.lagtop");
     let text = run(&mut command(&["report", night, "--utc", "--format", "markdown"])).out;

@@ -11,6 +11,7 @@ use crate::health::SkipCause;
 use crate::health::lag_rise::{LagRise, RiseCause};
 use crate::health::rebalances::{GroupEvent, GroupEventKind};
 use crate::health::tuning::{PAGES_AFTER, SKIP_SHOWN};
+use crate::health::what_changed::Observation;
 use crate::health::{Incident, Severity, Verdict, VerdictSpan};
 use crate::model::{At, Wall};
 
@@ -41,6 +42,8 @@ pub(super) struct Episode {
     trouble: Trouble,
     /// `None` if it was over before lagtop watched.
     pub last: Option<Moment>,
+    /// What changed, as last listed. The moment in which an incident ends has no list any more.
+    pub changes: Vec<Observation>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -115,6 +118,7 @@ impl Episode {
             rise: None,
             trouble: Trouble::default(),
             last: None,
+            changes: Vec::new(),
         }
     }
 
@@ -153,6 +157,9 @@ impl Episode {
             && (rise.cause != RiseCause::Deficit || self.rise.as_ref().is_none_or(|known| known.cause == rise.cause))
         {
             self.rise = Some(rise.clone());
+        }
+        if let Some(changed) = group.what_changed() {
+            self.changes.clone_from(&changed.list);
         }
         self.last = Some(moment.clone());
     }

@@ -61,7 +61,7 @@ impl Incident {
         ];
         let remedy = episode.typical().map(|moment| self.summary(moment).action);
         items.extend(remedy.map(|action| labelled("Remedy", action.as_deref().unwrap_or("No advice"))));
-        let changes = episode.last.iter().filter_map(|last| last.group.what_changed()).flat_map(|it| &it.list);
+        let changes = episode.changes.iter();
         let now = Some(self.wall(self.last.now));
         items.extend(changes.map(|change| labelled("Changed", &advice::observation(change, now, &self.look))));
         let others = story.episodes.count();
