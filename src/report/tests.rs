@@ -5,7 +5,7 @@ use crate::frame::Stamped;
 use crate::model::{At, Group, GroupKind, Listing, Progress, Snapshot};
 use tokio::sync::mpsc;
 
-fn told(at: i64, groups: &[&str], gone: &[&str]) -> Input {
+fn partial_frame(at: i64, groups: &[&str], gone: &[&str]) -> Input {
     let at = At(at);
     let group = |name: &&str| {
         let group = Group {
@@ -63,10 +63,10 @@ async fn groups_that_go_while_they_are_watched_are_reported() {
     let (teller, inputs) = mpsc::channel(8);
     let (orders, mut taken) = mpsc::channel(8);
     let inputs_of = [
-        told(1_000, &["a", "b"], &[]),
-        told(2_000, &[], &["a", "b"]),
-        told(5_000, &["b"], &[]),
-        told(6_000, &[], &["b"]),
+        partial_frame(1_000, &["a", "b"], &[]),
+        partial_frame(2_000, &[], &["a", "b"]),
+        partial_frame(5_000, &["b"], &[]),
+        partial_frame(6_000, &[], &["b"]),
         Input::Ended { failure: None },
     ];
     for input in inputs_of {

@@ -165,7 +165,7 @@ fn unseen_members(group: &GroupView) -> Option<String> {
 }
 
 /// That lagtop allows its records to wait for longer than `--time-lag`, and why.
-pub(crate) fn raised_limit(group: &GroupView) -> Option<String> {
+fn raised_limit(group: &GroupView) -> Option<String> {
     let limit = group.raised_limit()?;
     let (from, to) = (duration(group.thresholds.time_lag), duration(limit.time()));
     Some(format!("Its limit is raised from {from} to {to}: {limit}"))

@@ -39,7 +39,8 @@ pub(super) fn limit(
     // At a first look, a commit that has not moved yet may be that of a sink.
     let is_paused = !in_turn && (reading.track.moved.is_none() || stalled_for > age / 2);
     // The drain after a stop belongs to that stop.
-    let so_far = open_wait(reading, context).map(|wait| wait.kind);
+    let wait = open_wait(reading, context);
+    let so_far = wait.map(|wait| wait.kind);
     let kinds = [
         (WaitKind::Backlog, !owner.stands_still && !context.poll.is_absent()),
         (WaitKind::Pause, (is_paused || so_far == Some(WaitKind::Pause)) && owner.reader != Reader::Nobody),
@@ -47,7 +48,7 @@ pub(super) fn limit(
     ];
     let limits = kinds.into_iter().filter(|(_, applies)| *applies).filter_map(|(kind, _)| context.usual.limit(kind));
     // A wait that has exceeded its limit is a fault until it ends. A run that leaves a part of it does not cure it.
-    let peak = open_wait(reading, context).map_or(Duration::ZERO, |wait| wait.peak);
+    let peak = wait.map_or(Duration::ZERO, |wait| wait.peak);
     limits.max_by_key(|limit| limit.time()).filter(|limit| peak <= limit.time())
 }
 

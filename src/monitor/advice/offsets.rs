@@ -153,7 +153,7 @@ pub(crate) const PAST_END: Remedy = Remedy {
 
 fn past_end(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) = case.finding(&rules::PAST_END)?;
-    let held = held(partition)?;
+    let held = retained_records(partition)?;
     let name = partition.name();
     let text = match held {
         0 => format!("Reset the offset of {name}: its log is empty, so nothing is lost."),
@@ -168,7 +168,7 @@ fn past_end(case: &Case<'_>) -> Option<Found> {
 }
 
 /// Records in the log.
-pub(super) fn held(partition: &Partition<'_>) -> Option<u128> {
+pub(super) fn retained_records(partition: &Partition<'_>) -> Option<u128> {
     u128::try_from(partition.end?.checked_sub(partition.start?)?).ok()
 }
 
@@ -219,7 +219,7 @@ fn first_commit(case: &Case<'_>) -> Option<Found> {
     };
     let waiting: Vec<&Partition<'_>> = case.partitions.iter().filter(waits).collect();
     let first = waiting.first().filter(|_| waiting.len() < case.partitions.len() && !is_new(case))?;
-    let records: u128 = waiting.iter().filter_map(|partition| held(partition)).sum();
+    let records: u128 = waiting.iter().filter_map(|partition| retained_records(partition)).sum();
     let reset = case.context.client.dialect().offset_reset;
     let text = format!(
         "Check {reset}: {}{} has no commit, so latest skips {} records, and earliest reads them.",

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::offsets::held;
+use super::offsets::retained_records;
 use super::{
     Backlog, CAPACITY, CHURN, CONSUMER_GROUPS, COSTLY_RECORDS, Case, Evidence, Found, Partition, Remedy, SHARED_LIMIT,
     STUCK_RECORD, Setting,
@@ -160,7 +160,7 @@ fn unassigned_without_commit(case: &Case<'_>) -> Option<Found> {
     let is_new = |partition: &&Partition<'_>| partition.has(&rules::NO_OWNER) && partition.commit.is_none();
     let new: Vec<&Partition<'_>> = case.partitions.iter().filter(is_new).collect();
     let (first, reset) = (new.first()?, case.context.client.dialect().offset_reset);
-    let records: u128 = new.iter().filter_map(|partition| held(partition)).sum();
+    let records: u128 = new.iter().filter_map(|partition| retained_records(partition)).sum();
     let why = format!("{}{} has no owner and no commit: it is probably new", first.name(), and_more(new.len() - 1));
     let action =
         format!("Before any restart, set {reset} to the oldest record, or {} records may be skipped", count(records));
