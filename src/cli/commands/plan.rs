@@ -164,7 +164,8 @@ fn saved(outcome: &Outcome, name: &str) -> anyhow::Result<(Saved, MemberDetails)
         basis,
     };
     let names = MemberNames(group.members.iter().map(|member| (member.id.clone(), member.name())).collect());
-    Ok((saved, MemberDetails { names, capacity_errors: group.capacity_errors(), held: group.held().cloned() }))
+    let options = (!group.advice().is_empty()).then(|| group.options().to_vec());
+    Ok((saved, MemberDetails { names, capacity_errors: group.capacity_errors(), held: group.held().cloned(), options }))
 }
 
 fn why_not(group: &GroupView) -> String {

@@ -17,9 +17,9 @@ use crate::health::lag_rise::LagRise;
 use crate::health::rebalances::MemberIdentity;
 use crate::health::shared_cause::SharedCause;
 use crate::health::tuning::{LEAST_PATIENCE, LONG_REBALANCE, LONGEST_CYCLE};
-use crate::health::verdict::rules;
+use crate::health::verdict::{Distance, rules};
 use crate::health::what_changed::{BrokerTrouble, Observation, Observed, WhatChanged};
-use crate::health::{Drain, Verdict};
+use crate::health::{Drain, Reason, Verdict};
 use crate::model::figures::count;
 use crate::model::{FetchQuota, Name, TopicSet, Wall};
 
@@ -184,6 +184,14 @@ impl Case<'_> {
 
     pub(super) fn is_behind(&self) -> bool {
         matches!(self.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp)
+    }
+
+    /// Whether the reason for its verdict says that it falls further behind.
+    pub(super) fn is_growing(&self) -> bool {
+        matches!(
+            self.judgement.lead().map(|lead| lead.reason),
+            Some(Reason::Distance(Distance::Behind { growing: true, .. } | Distance::BehindBy { growing: true, .. }))
+        )
     }
 
     /// The worst partition whose owner is silent, unless that owner is too new to have committed.

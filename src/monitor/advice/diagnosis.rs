@@ -105,6 +105,32 @@ impl Owner {
     }
 }
 
+fn owners(case: &Case<'_>) -> Vec<Owner> {
+    let behind = case.falling_behind();
+    let mut assigned = vec![Vec::new(); case.members.len()];
+    for partition in &case.partitions {
+        if let Some(of_owner) = partition.owner.and_then(|owner| assigned.get_mut(owner)) {
+            of_owner.push(partition);
+        }
+    }
+    let owners = assigned.iter().enumerate().filter(|(_, partitions)| !partitions.is_empty());
+    let owners = owners.map(|(member, partitions)| {
+        let is_behind = behind.contains(&member);
+        let output = partitions.iter().map(|partition| partition.consumed).sum::<Option<f64>>();
+        // A member that keeps up reads only what arrives, so its output is no measure of its speed.
+        let speed = case.members[member].capacity.or(output.filter(|_| is_behind));
+        Owner {
+            member,
+            is_behind,
+            input: partitions.iter().filter_map(|partition| partition.written).sum(),
+            output: output.unwrap_or(0.0),
+            speed: speed.filter(|speed| *speed > 0.0),
+            speed_before: case.context.kept_up_with.get(member).copied().flatten(),
+        }
+    });
+    owners.collect()
+}
+
 pub(super) struct Account<'a> {
     case: &'a Case<'a>,
     owners: Vec<Owner>,
@@ -117,38 +143,33 @@ pub(super) struct Account<'a> {
 
 impl<'a> Account<'a> {
     pub(super) fn of(case: &'a Case<'a>) -> Self {
-        let (behind, rise) = (case.falling_behind(), case.context.lag_rise.as_ref());
-        let mut owned = vec![Vec::new(); case.members.len()];
-        for partition in &case.partitions {
-            partition.owner.and_then(|owner| owned.get_mut(owner)).into_iter().for_each(|it| it.push(partition));
-        }
-        let owners = owned.iter().enumerate().filter(|(_, owned)| !owned.is_empty()).map(|(member, owned)| {
-            let (is_behind, output) =
-                (behind.contains(&member), owned.iter().map(|it| it.consumed).sum::<Option<f64>>());
-            Owner {
-                member,
-                is_behind,
-                input: owned.iter().filter_map(|it| it.written).sum(),
-                output: output.unwrap_or(0.0),
-                speed: case.members[member].capacity.or(output.filter(|_| is_behind)).filter(|it| *it > 0.0),
-                speed_before: case.context.kept_up_with.get(member).copied().flatten(),
+        let owners = owners(case);
+        let rise = case.context.lag_rise.as_ref();
+        let before = rise.and_then(|rise| rise.before);
+        let input: f64 = owners.iter().map(|owner| owner.input).sum();
+        let output_now = case.partitions.iter().map(|it| it.consumed).sum::<Option<f64>>().filter(|rate| *rate > 0.0);
+        // A burst lasts seconds, and few commits fall into it.
+        let output_during = rise.filter(|rise| rise.cause != RiseCause::Burst).map(|rise| rise.during.output);
+        let has_more_input = before.is_some_and(|before| input > RATE_ROSE * before.input);
+        let has_more_output =
+            before.zip(output_during.or(output_now)).is_some_and(|(before, now)| now > RATE_ROSE * before.output);
+        // Fewer members read less, and none of them is slower for it.
+        let has_shrunk = case.context.changes.last().is_some_and(|change| change.members.1 < change.members.0);
+        let has_fallen = rise.is_some_and(|rise| matches!(rise.cause, RiseCause::OutputDown | RiseCause::Both));
+        let fall = match before.zip(output_now.or(output_during)) {
+            // An output of 0 is a stop, which has rules of its own.
+            Some((before, now)) if has_fallen && !has_more_input && !has_shrunk && 0.0 < now && now < before.output => {
+                Some(Shift { before: before.output, now })
             }
-        });
-        let owners: Vec<Owner> = owners.collect();
-        let input: f64 = owners.iter().map(|it| it.input).sum();
-        let measured = case.partitions.iter().map(|it| it.consumed).sum::<Option<f64>>().filter(|it| *it > 0.0);
-        let (before, during) = (rise.and_then(|it| it.before), rise.filter(|it| it.cause != RiseCause::Burst));
-        let (during, has_more_input) =
-            (during.map(|it| it.during.output), before.is_some_and(|it| input > RATE_ROSE * it.input));
-        let has_more_output = before.zip(during.or(measured)).is_some_and(|(it, now)| now > RATE_ROSE * it.output);
-        let has_shrunk = case.context.changes.last().is_some_and(|it| it.members.1 < it.members.0);
-        let has_fallen = rise.is_some_and(|it| matches!(it.cause, RiseCause::OutputDown | RiseCause::Both));
-        let fall = before.zip(measured.or(during)).map(|(before, now)| Shift { before: before.output, now });
-        let fall = fall.filter(|it| has_fallen && !has_more_input && !has_shrunk && 0.0 < it.now && it.now < it.before);
+            _ => None,
+        };
         Self { case, owners, follows_input: has_more_input && has_more_output, has_more_input, fall }
     }
 
-    /// The first cause that fits. `None` if the group is not too slow, or nothing shows why.
+    /// The first cause that fits. Those that need no action come first, because a needless restart or rebalance slows a
+    /// group down. Then come those that more members would not cure, and overload is what remains.
+    ///
+    /// `None` if the group is not too slow, or nothing shows why.
     pub(super) fn cause(&self) -> Option<Cause> {
         // A slow member commits seldom, so the trend of its backlog may be unknown.
         if !self.case.is_behind() && self.case.finding(&rules::NO_TREND).is_none() {
@@ -181,6 +202,9 @@ impl<'a> Account<'a> {
         let drains = match case.drain {
             Drain::In(time) => time <= case.drain_within,
             Drain::Never => false,
+            // What is seen to grow does not drain, whatever the rates promise.
+            _ if case.is_growing() => false,
+            // A drain time takes several commits. After a reset, or while every member gains, waiting for them is safe.
             _ => case.judgement.verdict == Verdict::CatchingUp || is_replay || all_gain,
         };
         (drains && case.finding(&rules::STEADILY_BEHIND).is_none()).then_some(Cause::Draining)
@@ -199,6 +223,7 @@ impl<'a> Account<'a> {
             .then(|| Cause::ChangeUnderWay { change: case.context.changes.len() - 1 })
     }
 
+    /// A member that commits nothing has no speed. It would pass for the slowest one, although it may hang.
     fn silence(&self) -> Option<Cause> {
         let member = self.alone_behind().filter(|it| self.case.members[it.member].capacity.is_none())?.member;
         let owned = || self.case.backlogs().filter(|(it, _)| it.owner == Some(member) && it.written > Some(0.0));
@@ -221,6 +246,7 @@ impl<'a> Account<'a> {
         let fastest = self.owners.iter().filter_map(|it| it.speed).fold(0.0, f64::max);
         let is_slower = fastest < f64::midpoint(output.before / from as f64, output.before / to as f64);
         let busy = self.case.owners(|_, it| it.exists && !it.may_wait).len();
+        // Members without a backlog read no more than arrives, so their number proves nothing.
         let are_busy = busy > from || (is_slower && busy > 1 && 2 * busy >= from);
         let has_scaled = output.now >= output.before * (1.0 + SCALES * growth);
         (growth >= MEASURABLE_GROWTH - f64::EPSILON && !has_scaled && are_busy && lacks_capacity(self.case))
@@ -232,6 +258,7 @@ impl<'a> Account<'a> {
         self.case.loss_of_members().map(|_| Cause::Overload)
     }
 
+    /// Several members are not slow by chance if they are exactly the owners of one topic.
     fn costly_topic(&self) -> Option<Cause> {
         let case = self.case;
         let late = case.owners(|_, it| it.exists && it.age > case.context.time_lag);
@@ -253,39 +280,62 @@ impl<'a> Account<'a> {
         let last = &changes[change];
         let output = last.before.zip(last.after).map(|(before, now)| Shift { before, now });
         let output = output.filter(|it| it.now < OUTPUT_FELL_CLEARLY * it.before);
+        // A deployment during the incident did not begin it, and is only blamed for making it worse.
         let fits = if last.is_in_open_incident {
             output.is_some()
         } else {
             last.precedes_open_incident && !self.follows_input
         };
         let were_faster = 2 * self.behind().filter(|it| it.has_slowed()).count() > self.behind().count();
+        // All members run the new version, so it cannot be what sets one of them apart.
         let is_one_of_many = self.alone_behind().is_some() && self.case.context.slow_member.is_some();
         (fits && !were_faster && !is_one_of_many).then_some(Cause::Deployment { change, output: output.or(self.fall) })
     }
 
     /// Did the speed fall? If so: for one partition, one member, or all?
     fn slowdown(&self) -> Option<Cause> {
-        let compared = self.behind().filter(|it| it.speed.and(it.speed_before).is_some()).count();
-        let slowed: Vec<&Owner> = self.behind().filter(|it| it.has_slowed()).collect();
+        let compared = self.behind().filter(|owner| owner.speed.and(owner.speed_before).is_some()).count();
+        let slowed: Vec<&Owner> = self.behind().filter(|owner| owner.has_slowed()).collect();
+        // Members that got more input also seem slower than ever, if they had never been busy before.
         let has_fallen = self.fall.is_some() || (2 * slowed.len() > compared && !self.follows_input);
-        let beside_peers = self.case.context.slow_member.filter(|slow| {
-            let is_only_one = slow.peers_keep_up || self.alone_behind().is_some() || !has_fallen;
-            is_only_one && slowed.len() < 2 && (!self.follows_input || slowed.iter().any(|it| it.member == slow.member))
-        });
-        if let Some(slow) = beside_peers {
+        if let Some(slow) = self.case.context.slow_member.filter(|slow| self.stands_out(slow, &slowed, has_fallen)) {
             return Some(self.of_one_member(slow.member, slow.capacity, Reference::Peers(slow)));
         }
-        let only = match slowed[..] {
+        if !has_fallen {
+            return None;
+        }
+        let suspect = match slowed[..] {
+            // One that slowed only stands out if others were measured, too.
             [only] if compared > 1 => Some(only),
             _ => self.alone_behind(),
         };
-        let of_only = only.and_then(|only| {
-            let past = only.speed_before.filter(|_| only.has_slowed()).map(Reference::Past);
-            Some(self.of_one_member(only.member, only.speed?, past.or(self.fall.map(Reference::Output))?))
+        let of_suspect = suspect.and_then(|suspect| {
+            let past = suspect.speed_before.filter(|_| suspect.has_slowed()).map(Reference::Past);
+            Some(self.of_one_member(suspect.member, suspect.speed?, past.or(self.fall.map(Reference::Output))?))
         });
-        let sum = |of: fn(&Owner) -> Option<f64>| slowed.iter().filter_map(|it| of(it)).sum();
-        let of_slowed = Shift { before: sum(|it| it.speed_before), now: sum(|it| it.speed) };
-        has_fallen.then(|| of_only.unwrap_or(Cause::SlowerForAll { output: self.fall.or(Some(of_slowed)) }))
+        let sum = |of: fn(&Owner) -> Option<f64>| slowed.iter().filter_map(|owner| of(owner)).sum();
+        let of_slowed = Shift { before: sum(|owner| owner.speed_before), now: sum(|owner| owner.speed) };
+        Some(of_suspect.unwrap_or(Cause::SlowerForAll { output: self.fall.or(Some(of_slowed)) }))
+    }
+
+    /// Whether a member that is slow beside its peers is the cause, and not just the slowest.
+    fn stands_out(&self, slow: &SlowMember, slowed: &[&Owner], has_fallen: bool) -> bool {
+        // When a shared database slows down, some member is always the slowest. Two that slowed point to such a cause.
+        if slowed.len() >= 2 {
+            return false;
+        }
+        let is_alone = self.alone_behind().is_some();
+        // The group's output fell, and other members are behind too.
+        if has_fallen && !slow.peers_keep_up && !is_alone {
+            return false;
+        }
+        if !self.follows_input || slowed.iter().any(|owner| owner.member == slow.member) {
+            return true;
+        }
+        // After the input rose, members fall behind at their old speeds, the slowest first. It is only at fault if a
+        // member like its peers would keep up in its place: it reads 60/s of 100/s, and they read their 100/s.
+        let input = self.owners.iter().find(|owner| owner.member == slow.member).map_or(0.0, |owner| owner.input);
+        is_alone && slow.peers_keep_up && input <= RATE_ROSE * slow.peer_rate
     }
 
     /// Is it the member, or what it reads?
@@ -294,6 +344,7 @@ impl<'a> Account<'a> {
         let owned =
             || case.backlogs().enumerate().filter(|(_, (it, backlog))| it.owner == Some(member) && backlog.exists);
         let measured = owned().filter_map(|(index, (_, it))| Some((index, it.costly_speed?)));
+        // A partition that was slow under its former owner, too, has taken the slowness with it.
         let was_as_slow = |before: f32| self.owners.len() > 1 && SLOWER * f64::from(before) <= speed;
         let moved = owned().filter(|(_, (_, it))| it.slowest_before.is_some_and(was_as_slow));
         let moved = moved.max_by_key(|(_, (_, it))| it.age).map(|(index, _)| (index, speed));
@@ -329,11 +380,13 @@ impl<'a> Account<'a> {
         let (input, total) = (hot.written?, compared().filter_map(|it| it.written).sum::<f64>());
         let stands_out = input * (compared().count() - 1) as f64 > HOT * (total - input);
         let has_the_lag = hot.lag.readable()? as f64 >= HOT_LAG_SHARE * totals.lag.max(1) as f64;
+        // New keys or partitions cannot be undone, so this advice needs real trouble and an exact lag.
         let is_certain = case.judgement.severity <= Severity::Warn && !totals.at_least() && !totals.at_most();
         (stands_out && has_the_lag && is_certain).then_some(Cause::HotPartition { partition, input, speed })
     }
 
     fn overload(&self) -> Option<Cause> {
+        // Without a measured speed, only more input shows that a member which is behind has too much to read.
         let loses = |it: &Owner| it.speed.map_or(self.has_more_input, |speed| speed < it.input);
         let has_better_plan = self.case.plan.as_ref().is_some_and(|plan| plan.gains);
         (lacks_capacity(self.case) || has_better_plan || self.behind().any(loses)).then_some(Cause::Overload)

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use super::{
     Advice, Backlog, Context, DRAINING, Figure, Limit, Member, Needed, Partition, Plan, Planner, Retention, SKEWED_LAG,
-    SMALL_TOPICS, Situation, advise_in, plan_command,
+    SLOW_MEMBER, SMALL_TOPICS, Situation, advise_in, plan_command,
 };
 use crate::assign::Assignor;
 use crate::assign::client::Client;
@@ -177,7 +177,12 @@ impl GroupView {
 
     /// The changes that would drain its lag sooner, the recommended one first.
     pub(crate) fn options(&self) -> &[PlanOption] {
-        if self.advice().iter().any(Advice::rules_out_scaling) { &[] } else { self.simulated_options() }
+        if self.advice().iter().any(Advice::rules_out_scaling) {
+            return &[];
+        }
+        // The plan finds the slowest member, and the diagnosis decides whether that is the cause.
+        let (all, is_cause) = (self.simulated_options(), self.advice().iter().any(|advice| advice.is(&SLOW_MEMBER)));
+        &all[if is_cause { 0 } else { all.iter().take_while(|option| option.change.is_of_one_member()).count() }..]
     }
 
     fn simulated_options(&self) -> &[PlanOption] {

@@ -14,7 +14,7 @@ use crate::health::tuning::AGE_MARGIN;
 use crate::health::verdict::{Distance, rules};
 use crate::health::{Drain, Reason, Severity};
 use crate::model::GroupKind;
-use crate::model::figures::{duration, plural};
+use crate::model::figures::{capital, duration, plural};
 
 pub(crate) const WAITS_ON_PURPOSE: Remedy = Remedy {
     name: "waits_on_purpose",
@@ -123,9 +123,7 @@ fn origin(case: &Case<'_>) -> Option<String> {
     Some(match (rise.cause, rise.before, absence) {
         (RiseCause::Rewind, ..) => format!("Its offsets were moved back {ago} ago, so it reads records again"),
         (.., Some([left, back])) => format!("It had no members for {}", duration(back.began.since(left.ended))),
-        (RiseCause::Burst | RiseCause::InputUp, Some(before), _) => {
-            format!("Input rose from {} to {} for {lasted}", rate(before.input), rate(rise.during.input))
-        }
+        _ if case.explanation().is_some() => capital(&case.explanation()?.what.to_string()),
         (RiseCause::OutputDown, Some(before), _) => {
             format!("Throughput fell from {} to {} for {lasted}", rate(before.output), rate(rise.during.output))
         }
@@ -148,9 +146,17 @@ fn await_effect(case: &Case<'_>) -> Option<Found> {
     let Cause::ChangeUnderWay { change } = case.cause()? else { return None };
     let change = &case.context.changes[change];
     let what = change.describe("to");
-    let text = match change.after {
-        Some(_) => format!("Wait: since the last change ({what}), it reads more than it receives."),
-        None => format!("Wait: the effect of the last change ({what}) is not measured yet."),
+    let ago = case.now.since(change.ended);
+    let (text, action) = match change.after {
+        Some(_) => (
+            format!("Wait: since the last change ({what}), it reads more than it receives."),
+            "Wait: it reads more than it receives since then",
+        ),
+        None => (
+            format!("Wait: the effect of the last change ({what}) is not measured yet."),
+            "Wait until the effect of that change is measured",
+        ),
     };
-    Some(Found::new(text).figure("ago_ms", case.now.since(change.ended)).silencing(CAPACITY))
+    let found = Found::new(text).brief(format!("Changed {} ago: {what}", duration(ago)), action.to_owned());
+    Some(found.figure("ago_ms", ago).silencing(CAPACITY))
 }

@@ -121,6 +121,10 @@ impl Change {
         Some(Choice { assignor, more_members }.question())
     }
 
+    pub(crate) fn is_of_one_member(&self) -> bool {
+        matches!(self, Self::Without(_) | Self::Replace(_))
+    }
+
     /// Whether it takes one of the Java classes in examples/.
     pub(crate) fn needs_java(&self) -> bool {
         matches!(self, Self::Assignor(assignor, _) if !assignor.is_built_in())

@@ -16,7 +16,7 @@ use crate::health::{Pace, Reset};
 use crate::metadata::changes::Observation;
 use crate::metadata::what_if::Reader;
 use crate::model::{Name, millis};
-use crate::monitor::plan::{Basis, CapacityErrors, Held};
+use crate::monitor::plan::{Basis, CapacityErrors, Held, PlanOption};
 use crate::report::hash::Input as Metadata;
 
 /// A group at one moment, with everything that a plan for it needs.
@@ -170,11 +170,18 @@ pub(crate) struct MemberDetails {
     pub capacity_errors: CapacityErrors,
     /// The plans and the recommendation that a screen shows for the group.
     pub held: Option<Held>,
+    /// What answers the diagnosis of a group that was observed in trouble. A file has only speeds to go by.
+    pub options: Option<Vec<PlanOption>>,
 }
 
 impl MemberDetails {
     pub(crate) fn from_ids(members: &[MemberInput]) -> Self {
-        Self { names: MemberNames::from_ids(members), capacity_errors: CapacityErrors::new(), held: None }
+        Self {
+            names: MemberNames::from_ids(members),
+            capacity_errors: CapacityErrors::new(),
+            held: None,
+            options: None,
+        }
     }
 }
 
@@ -271,7 +278,7 @@ impl Saved {
         let saved = Self::from_input(input)?;
         let held = held.filter(|held| held.fits(&saved.basis));
         let names = names.map_or_else(|| MemberNames::from_ids(&saved.basis.input.members), MemberNames);
-        Ok((saved, MemberDetails { names, capacity_errors, held }))
+        Ok((saved, MemberDetails { names, capacity_errors, held, options: None }))
     }
 
     fn from_input(input: Input) -> Result<Self, InputError> {

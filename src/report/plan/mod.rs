@@ -84,7 +84,8 @@ impl<'a> PlanReport<'a> {
         });
         let terms = Terms { client: basis.client(), within: crate::monitor::DRAIN_WITHIN };
         let held = members.held.clone().unwrap_or_else(|| basis.review(terms));
-        let (options, way) = (basis.options(&held, &members.capacity_errors), basis.way(&answer.plan));
+        let options = members.options.clone().unwrap_or_else(|| basis.options(&held, &members.capacity_errors));
+        let way = basis.way(&answer.plan);
         Ok(Self { saved, members, options, now: basis.now(), way, answer, by_itself, with_statistics: false })
     }
 
