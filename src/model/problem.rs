@@ -129,6 +129,27 @@ impl ReplicaProblem {
     }
 }
 
+/// How the cause of a throttle begins. Stored frames have nothing else that sets it apart from a slow broker.
+pub(crate) const THROTTLED_BY: &str = "throttled by broker";
+
+impl Problem {
+    /// The topic whose readers get no new records, because it is under `min.insync.replicas`.
+    pub(crate) fn starved_topic(&self) -> Option<&Name> {
+        match (&self.scope, ReplicaProblem::of(&self.missing)) {
+            (Scope::Topic(topic), Some(ReplicaProblem::UnderMinIsr)) => Some(topic),
+            _ => None,
+        }
+    }
+
+    /// The broker that answers late. A quota that holds back lagtop's own requests says nothing about the broker.
+    pub(crate) fn slow_broker(&self) -> Option<i32> {
+        match (&self.scope, &self.missing) {
+            (Scope::Broker(id), Missing::TimelyAnswers) if !self.cause.raw().starts_with(THROTTLED_BY) => Some(*id),
+            _ => None,
+        }
+    }
+}
+
 impl Ord for Missing {
     fn cmp(&self, other: &Self) -> Ordering {
         self.text().cmp(other.text())

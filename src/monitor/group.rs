@@ -17,7 +17,7 @@ use crate::health::evidence::Speed;
 use crate::health::idle::AssignmentState;
 use crate::health::learned::RaisedLimit;
 use crate::health::{IdleReason, LagTotals, Reset, Verdict};
-use crate::model::{Evidence, FlatGroup, GroupKind, GroupState, Name, Problem, ReplicaProblem, Scope, Snapshot};
+use crate::model::{Evidence, FlatGroup, GroupKind, GroupState, Name, Problem, Scope, Snapshot};
 
 /// How much of a view is wanted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -228,8 +228,6 @@ fn totals<'a>(partitions: impl IntoIterator<Item = &'a PartitionView>) -> LagTot
 
 fn problems(id: &Name, partitions: &[PartitionView], facts: &Snapshot) -> Vec<Problem> {
     let concerns = |problem: &&Problem| match &problem.scope {
-        // They hide nothing about the group.
-        _ if ReplicaProblem::of(&problem.missing).is_some() => false,
         Scope::Group(group) => group == id,
         Scope::Topic(topic) | Scope::Partition(topic, _) => {
             partitions.binary_search_by(|it| it.topic.cmp(topic)).is_ok()

@@ -189,7 +189,8 @@ impl Refresh<'_> {
         self.shared_causes.observe(&mut view, now, started);
         if let Some(started) = started {
             memory.coordinators.observe(view.coordinator, started.at(now));
-            let changed = what_changed::of(&view, memory.coordinators, &self.shared_causes.brokers, started, now);
+            let changed =
+                what_changed::of(&view, (memory.coordinators, &memory.flow), (self.shared_causes, facts), started, now);
             view.set_what_changed(changed);
         }
         memory.rest = packing.and_then(|_| Rest::of(&view, &context));

@@ -5,6 +5,7 @@
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::time::Duration;
 
 use super::view::{GroupView, View};
 use super::{advice, symptoms};
@@ -13,7 +14,10 @@ use crate::health::shared_cause::{self, Axis, Commits, Fault, Peers, Place, Repl
 use crate::health::tuning::EVENT_AFTER;
 use crate::health::what_changed::{BrokerHistory, BrokerState};
 use crate::health::{Severity, Verdict};
-use crate::model::{At, Missing, Name, ReplicaProblem, Scope, Wall};
+use crate::model::{At, Name, Problem, ReplicaProblem, Scope, Wall};
+
+/// To either side of a group's onset.
+const SAME_MINUTE: Duration = Duration::from_secs(30);
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct SharedCauses {
@@ -22,6 +26,8 @@ pub(super) struct SharedCauses {
     of_groups: BTreeMap<Name, Arc<SharedCause>>,
     known: Vec<Known>,
     pub brokers: BrokerHistory,
+    /// When the trouble of each group began, at the last search. Sorted by time.
+    onsets: Vec<(At, Name)>,
 }
 
 /// A cause that holds, or did a moment ago.
@@ -56,6 +62,16 @@ impl SharedCauses {
         group.set_shared_cause(self.of_groups.get(&group.id).cloned());
     }
 
+    /// How many other groups got into trouble in the same minute as this one, and when the first of them did.
+    pub(super) fn others_in_same_minute(&self, id: &Name) -> Option<(usize, At)> {
+        let onset = self.symptoms.get(id)?.onset?;
+        let from = self.onsets.partition_point(|(at, _)| *at < onset.minus(SAME_MINUTE));
+        let until = self.onsets.partition_point(|(at, _)| *at <= onset.plus(SAME_MINUTE));
+        let mut others = self.onsets[from..until].iter().filter(|(_, other)| other != id);
+        let (first, _) = others.next()?;
+        Some((1 + others.count(), *first))
+    }
+
     pub(super) fn may_be_shared(&self) -> bool {
         self.symptoms.values().any(Symptoms::may_be_shared)
     }
@@ -65,6 +81,9 @@ impl SharedCauses {
         let index = |view: &View, id: &Name| view.groups.binary_search_by(|group| group.id.cmp(id)).ok();
         self.symptoms.retain(|id, _| index(view, id).is_some());
         let replicas = self.observe_brokers(view);
+        let in_trouble = self.symptoms.iter().filter(|(_, symptoms)| symptoms.is_in_trouble);
+        self.onsets = in_trouble.filter_map(|(id, symptoms)| Some((symptoms.onset?, id.clone()))).collect();
+        self.onsets.sort_unstable_by_key(|(at, _)| *at);
         let (ids, symptoms): (Vec<&Name>, Vec<&Symptoms>) = self.symptoms.iter().unzip();
         let peers = WellGroups { view, unwell: &self.symptoms, groups: OnceCell::new(), places: Default::default() };
         let found = shared_cause::find(replicas, &symptoms, &peers, view.now);
@@ -89,10 +108,7 @@ impl SharedCauses {
     fn observe_brokers(&mut self, view: &View) -> ReplicaFault {
         let fault = view.replica_fault();
         let Some(started) = view.started else { return fault };
-        let slow = view.problems.iter().filter_map(|problem| match (&problem.scope, &problem.missing) {
-            (Scope::Broker(id), Missing::TimelyAnswers) => Some((*id, BrokerState::Slow)),
-            _ => None,
-        });
+        let slow = view.problems.iter().filter_map(Problem::slow_broker).map(|id| (id, BrokerState::Slow));
         let lost = fault.down.iter().map(|id| (*id, BrokerState::Lost));
         self.brokers.observe(view.cluster.nodes.keys().copied(), lost.chain(slow), started.at(view.now));
         // `None` is the least, so one loss without a time leaves the time of all unknown.
@@ -215,14 +231,10 @@ impl View {
     }
 
     fn replica_fault(&self) -> ReplicaFault {
-        let topics = self.replica_problems(ReplicaProblem::UnderMinIsr).filter_map(|scope| match scope {
-            Scope::Topic(topic) => Some(topic.clone()),
-            _ => None,
-        });
         ReplicaFault {
             down: self.missing_brokers().into_iter().collect(),
             out_of_sync: self.out_of_sync().filter(|id| self.cluster.nodes.contains_key(id)).collect(),
-            under_min_isr: topics.collect(),
+            under_min_isr: self.problems.iter().filter_map(Problem::starved_topic).cloned().collect(),
             commits_are_safe: self.replica_problems(ReplicaProblem::SpareOutOfSync).next().is_some(),
             ..ReplicaFault::default()
         }

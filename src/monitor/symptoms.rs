@@ -11,6 +11,9 @@ use crate::model::{At, Name, Wall};
 
 /// `None` for a group that is well. `started` is our wall clock at the stream's time 0.
 pub(super) fn of(group: &GroupView, now: At, started: Option<Wall>) -> Option<Symptoms> {
+    if group.judgement.is_starved() {
+        return Some(Symptoms { is_starved: true, ..Symptoms::default() });
+    }
     let may_wait = group.time_lag.at_least() >= Some(OVERTAKEN_BY) || group.totals.no_leader > 0;
     if !may_wait || group.is_dormant() || group.judgement.verdict == Verdict::CatchingUp {
         return None;
@@ -40,6 +43,7 @@ pub(super) fn of(group: &GroupView, now: At, started: Option<Wall>) -> Option<Sy
     Some(Symptoms {
         is_in_trouble,
         is_proven_stop,
+        is_starved: false,
         onset: stopped.or_else(|| Some(started?.when(rise.filter(|it| it.before.is_some())?.began))),
         commits,
         // A consumer that assigns itself is no member, and depends on the brokers like one.

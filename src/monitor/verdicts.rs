@@ -64,6 +64,11 @@ pub(super) fn judge_all(
     if judgement.severity == Severity::Note && !drains_in_time(group, evidence, context.preferences.drain_within) {
         judgement.amend(Severity::Warn, judgement.verdict);
     }
+    // The log ends that lagtop reads stand still, too, so a lag of 0 says nothing. When the fault began is not known.
+    let has_readers = membership.count > 0 || (group.simple && judgement.verdict == Verdict::Ok);
+    if has_readers && context.past.is_none() && judgement.severity > Severity::Warn {
+        judgement.doubt_if_starved(&group.problems);
+    }
     group.time_lag = progress::time_lag(group.partitions.iter());
     if let (TimeLag::Known { time, .. }, true) = (group.time_lag, group.totals.at_least()) {
         group.time_lag = TimeLag::MoreThan(time);
@@ -72,6 +77,10 @@ pub(super) fn judge_all(
     incidents.record(&group.judgement, group.time_lag, now, context.preferences.keep);
     group.incident_list = incidents.list();
     forecasts::finish(group);
+    // Nothing is late yet, but it will be. That must not look like a group that keeps up.
+    if group.is_falling_behind() {
+        group.judgement.amend(Severity::Note, Verdict::Ok);
+    }
     at
 }
 

@@ -1,15 +1,19 @@
 //! From a group's view to the evidence of what changed around its incident.
 
+use std::collections::BTreeSet;
+
+use super::shared_causes::SharedCauses;
 use super::view::GroupView;
 use crate::health::Verdict;
-use crate::health::what_changed::{BrokerHistory, Coordinators, Evidence, WhatChanged};
-use crate::model::{At, Wall};
+use crate::health::lag_rise::FlowHistory;
+use crate::health::what_changed::{Coordinators, Evidence, WhatChanged};
+use crate::model::{At, Snapshot, Wall};
 
 /// `None` without an open incident. `started` is our wall clock at the stream's time 0.
 pub(super) fn of(
     group: &GroupView,
-    coordinators: Coordinators,
-    brokers: &BrokerHistory,
+    (coordinators, flow): (Coordinators, &FlowHistory),
+    (shared, metadata): (&SharedCauses, &Snapshot),
     started: Wall,
     now: At,
 ) -> Option<WhatChanged> {
@@ -19,7 +23,6 @@ pub(super) fn of(
     let opened = started.at(latest_stretch.first().map_or(incident.began, |span| span.at));
     let watched_rise = group.lag_rise.as_ref().filter(|rise| rise.before.is_some());
     let onset = watched_rise.map_or(opened.minus(group.thresholds.time_lag), |rise| rise.began.min(opened));
-    let shared = group.shared_cause().filter(|cause| cause.groups > 1);
     Some(WhatChanged::of(&Evidence {
         onset,
         opened,
@@ -30,10 +33,21 @@ pub(super) fn of(
         rebalances: &group.rebalances,
         changes: &group.changes,
         lag_rise: group.lag_rise.as_ref(),
-        brokers: &brokers.troubles,
+        brokers: &shared.brokers.troubles,
         coordinators,
-        leaders: &group.leaders(),
-        other_groups: shared.and_then(|cause| Some((cause.groups - 1, started.at(cause.began?)))),
+        leaders: &leaders(group, metadata),
+        input_stop: flow.input_stop().map(|(at, before)| (started.at(at), before)),
+        other_groups: shared.others_in_same_minute(&group.id).map(|(groups, first)| (groups, started.at(first))),
         name_of: &|who| group.name_of(who),
     }))
+}
+
+/// The brokers that lead its partitions, or did before a failover. Kafka keeps the first replica of a partition as its
+/// leader while that broker is well, and the list of replicas outlasts the broker.
+fn leaders(group: &GroupView, metadata: &Snapshot) -> Vec<i32> {
+    let preferred = group.partitions.iter().filter_map(|row| {
+        let partition = metadata.topics.get(&row.topic)?.partitions.get(usize::try_from(row.partition).ok()?)?;
+        partition.replicas.first().copied()
+    });
+    group.partition_leaders().chain(preferred).collect::<BTreeSet<i32>>().into_iter().collect()
 }

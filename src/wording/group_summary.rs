@@ -9,7 +9,7 @@ use crate::health::verdict::{Distance, Remark, Silence, Unused};
 use crate::health::{Drain, Finding, Reason, Severity, Verdict};
 use crate::look::Look;
 use crate::model::{Problem, Wall};
-use crate::monitor::advice::{MORE_MEMBERS, place_to_look};
+use crate::monitor::advice::{DRAINING, MORE_MEMBERS, place_to_look};
 use crate::monitor::view::GroupView;
 use crate::wording::advice;
 use crate::wording::figures::{and_more, capital, count, duration, plural, rate};
@@ -69,7 +69,8 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
     facts.extend(problem.take_if(|_| verdict == Verdict::Unknown));
     facts.extend(rebalances.take_if(|_| is_rebalancing || (verdict == Verdict::Stopped && group.members.is_empty())));
     let lacks_capacity = || group.advice().first().is_some_and(|advice| advice.is(&MORE_MEMBERS));
-    if group.would_gain() {
+    // An uneven load is no cause of a backlog that drains.
+    if group.would_gain() && !group.advice().first().is_some_and(|advice| advice.is(&DRAINING)) {
         facts.extend(uneven_load(group, look).or_else(|| largest.take_if(|_| !lacks_capacity())));
     }
     // That the output fell is the trouble, and no cause of it.
@@ -104,6 +105,7 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
     let no_advice = match verdict {
         _ if is_quiet => "Nothing",
         Verdict::CatchingUp => "Wait: it is catching up",
+        Verdict::Ok => "Watch it: it reads less than it receives",
         _ if group.judgement.completeness < 1.0 => "No advice yet",
         _ => "No advice",
     };
@@ -218,6 +220,10 @@ fn what(group: &GroupView, fresh: bool, look: &Look) -> String {
 
 /// The reason for a group's verdict.
 pub(crate) fn reason(group: &GroupView, look: &Look) -> Option<String> {
+    if let Some(topic) = group.problems.iter().find_map(Problem::starved_topic).filter(|_| group.judgement.is_starved())
+    {
+        return Some(format!("gets no new records from {}", look.name(topic, PART)));
+    }
     let reason = needs(&group.kind).map(str::to_owned);
     let reason = reason.or_else(|| overall_lag(group, verdict::bound(&group.totals, look)));
     let loss = group.judgement.loss_beside_lead().map(|loss| format!("{}; ", loss.reason)).unwrap_or_default();
@@ -229,7 +235,7 @@ pub(crate) fn reason(group: &GroupView, look: &Look) -> Option<String> {
 fn overall_lag(group: &GroupView, bound: &str) -> Option<String> {
     let lag = format!("{bound}{}", count(group.totals.behind().filter(|lag| *lag > 0)?));
     if group.is_falling_behind() {
-        return Some(format!("falling behind: lag {lag} and growing"));
+        return Some(format!("not late yet, but its lag of {lag} grows"));
     }
     let is_near = |finding: &&Finding| {
         matches!(

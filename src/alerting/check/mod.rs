@@ -100,11 +100,7 @@ impl Check {
         if dormant > 0 {
             outcome.text = format!("{}; {} set aside", outcome.text, plural(dormant, "dormant group"));
         }
-        let causes = reading.view.shared_causes();
-        if outcome.status == Status::Ok && causes.iter().any(|cause| cause.starves_readers()) {
-            outcome.status = Status::Warning;
-        }
-        if let Some(cause) = causes.first() {
+        if let Some(cause) = reading.view.shared_causes().first() {
             outcome.text = format!("shared cause: {cause}. {}", outcome.text);
         }
         let is_open = !reading.has_all_groups() || judged.iter().any(|(outcome, _)| outcome.is_pending);

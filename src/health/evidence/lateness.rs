@@ -67,6 +67,7 @@ pub(super) fn follow_course(
         if evidence.signs.age_trend != Some(AgeTrend::Unsettled) {
             continue;
         }
+        let likely_age = age(reading, evidence);
         let signs = &mut evidence.signs;
         // At a first look, nothing but a fault explains a consumer that stands still behind records this old.
         // A commit that appeared while lagtop watched is the first of a new group, which may be in its second batch.
@@ -77,6 +78,8 @@ pub(super) fn follow_course(
             && signs.silent >= 2 * SHORTEST;
         let age = reading.time_lag.at_least().unwrap_or_default();
         let usual = match evidence.raised_limit {
+            // A lower bound within the limit does not show that a backlog is.
+            Some(limit @ RaisedLimit::Usual(WaitKind::Backlog, _)) if likely_age > limit.time() => None,
             Some(limit @ RaisedLimit::Usual(kind, peak)) if age <= limit.time() && !is_over_lag(reading, context) => {
                 Some((kind, peak))
             }

@@ -63,6 +63,8 @@ pub(crate) struct Symptoms {
     /// It is a warning or critical, and its verdict says that consumption has stopped.
     pub is_in_trouble: bool,
     pub is_proven_stop: bool,
+    /// All that is wrong with it is that a topic is under `min.insync.replicas`.
+    pub is_starved: bool,
     pub onset: Option<At>,
     pub commits: Commits,
     /// It has members, or lost them only after its commits stood still.
@@ -156,7 +158,9 @@ impl<'a> Search<'a> {
         fault.blocked = if is_certain_or_likely { blocked.len() } else { 0 };
         let leaderless = |it: &'a Symptoms| it.partitions.iter().filter(|partition| partition.leader.is_none());
         fault.leaderless = distinct(self.remaining().flat_map(|(_, it)| leaderless(it)));
-        let suffers = |it: &'a Symptoms| (fault.blocked > 0 && is_blocked(it)) || leaderless(it).next().is_some();
+        let suffers = |it: &'a Symptoms| {
+            it.is_starved || (fault.blocked > 0 && is_blocked(it)) || leaderless(it).next().is_some()
+        };
         let groups: Vec<_> = self.remaining().filter(|(_, it)| suffers(it)).collect();
         // One group says for itself that it lacks a leader.
         if fault.is_fault() || groups.len() > 1 {

@@ -190,11 +190,6 @@ impl SharedCause {
         }
     }
 
-    /// Whether a topic that groups read gets no new records. They have no lag then, and look well.
-    pub(crate) fn starves_readers(&self) -> bool {
-        matches!(&self.fault, Fault::Replicas(fault) if fault.starved_topics().next().is_some())
-    }
-
     pub(crate) fn is_of_brokers(&self) -> bool {
         matches!(self.fault, Fault::Replicas(_) | Fault::Leader { .. } | Fault::Coordinator { .. })
     }

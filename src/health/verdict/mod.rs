@@ -24,6 +24,7 @@ mod unused;
 
 use std::fmt;
 
+use crate::model::Problem;
 pub use distance::Distance;
 pub use group::{GroupSigns, Grouped, judge_group, judge_member};
 pub use partition::judge;
@@ -190,6 +191,24 @@ impl Judgement {
             .filter(|it| (it.severity, it.verdict) == rank && !matches!(it.reason, Reason::Remark(_)));
         deciding.for_each(|it| (it.severity, it.verdict) = (severity, verdict));
         (self.severity, self.verdict) = (severity, verdict);
+    }
+
+    /// Makes it UNKNOWN and a warning if one of the group's topics is under `min.insync.replicas`. Kafka then holds the
+    /// high watermark: consumers get nothing, and look caught up.
+    pub(crate) fn doubt_if_starved(&mut self, problems: &[Problem]) {
+        if problems.iter().any(|problem| problem.starved_topic().is_some()) {
+            let remark = Reason::Remark(Remark::Problems { count: problems.len() });
+            (self.severity, self.verdict) = (Severity::Warn, Verdict::Unknown);
+            self.reasons.retain(|finding| finding.reason != remark);
+            self.reasons.insert(0, Finding::new(self.severity, self.verdict, remark));
+        }
+    }
+
+    /// Whether [`Self::doubt_if_starved`] decided it.
+    pub(crate) fn is_starved(&self) -> bool {
+        self.lead().is_some_and(|lead| {
+            lead.severity == Severity::Warn && matches!(lead.reason, Reason::Remark(Remark::Problems { .. }))
+        })
     }
 
     pub(crate) fn add_note(&mut self, reason: Reason) {

@@ -25,7 +25,7 @@ declare! {
     SKIPPED = "skipped", "LAGGING, warn; OK, note for one record",
         "within the last 5 min, the commit leapt: off deleted records (`retention`), while the group had no members \
          or its offsets had expired (`reset`), or over most of its backlog and 20 times faster than before (`leap`, which a sudden recovery \
-         looks like)";
+         looks like). So does the first commit of a partition that waited unassigned, at 3 times its owner's speed";
     REWOUND = "rewound", "REWOUND, warn",
         "the commit moved back, and has not returned to where it was or to the end of the log";
 }

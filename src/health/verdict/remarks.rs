@@ -17,8 +17,9 @@ declare! {
         "members that only own partitions without new records, while other partitions receive some";
     UNEVEN = "uneven", "note",
         "one member owns twice its fair share of the partitions, and at least two more than that share";
-    PROBLEMS = "problems", "note",
-        "some facts are unavailable";
+    PROBLEMS = "problems", "note; or UNKNOWN, warn",
+        "some facts are unavailable. A warning if one of its topics is under `min.insync.replicas`: its consumers get no \
+         new records then, and have no lag";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -67,11 +67,15 @@ pub(crate) enum Observed {
         before: f64,
         now: f64,
     },
+    /// No record has arrived since. `before` is the rate until then.
+    InputStopped {
+        before: f64,
+    },
     Broker {
         trouble: BrokerTrouble,
         role: Option<BrokerRole>,
     },
-    /// This many other groups have the same shared cause.
+    /// This many other groups got into trouble in the same minute.
     OtherGroups(usize),
 }
 
@@ -97,7 +101,9 @@ pub(crate) struct Evidence<'a> {
     pub brokers: &'a [BrokerTrouble],
     pub coordinators: Coordinators,
     pub leaders: &'a [i32],
-    /// The other groups of its shared cause, and when the first of them was affected.
+    /// When its input stopped, and the records per second before.
+    pub input_stop: Option<(Wall, f64)>,
+    /// The other groups that got into trouble in the same minute, and when the first of them did.
     pub other_groups: Option<(usize, Wall)>,
     pub name_of: &'a dyn Fn(&MemberIdentity) -> Name,
 }
@@ -148,7 +154,8 @@ impl Evidence<'_> {
         let brokers = self.brokers.iter().filter(|trouble| trouble.last_seen >= self.onset.minus(FAILOVER_TIME));
         let brokers = brokers.map(|it| (it.began, Observed::Broker { trouble: *it, role: self.role_of(it) }));
         let others = self.other_groups.map(|(groups, began)| (began, Observed::OtherGroups(groups)));
-        let single = [self.rebalance(), self.evictions(since), self.input(), others].into_iter().flatten();
+        let stop = self.input_stop.map(|(at, before)| (at, Observed::InputStopped { before }));
+        let single = [self.rebalance(), self.evictions(since), self.input(), stop, others].into_iter().flatten();
         let all = members.chain(brokers).chain(single).chain(self.events(since));
         all.map(|(at, what)| Observation { at, what, explains: false }).collect()
     }
@@ -219,6 +226,8 @@ impl Evidence<'_> {
             Observed::Burst { .. } | Observed::InputRose { .. } => Some(Rank::MoreInput),
             // Each of these has a rule of its own, whose advice names it.
             Observed::Evicted { .. } | Observed::Event(_) | Observed::OtherGroups(_) => None,
+            // No input makes no lag. But it may mean that the producers suffer from the same fault.
+            Observed::InputStopped { .. } => None,
         }
     }
 
@@ -263,6 +272,7 @@ impl Observed {
             Self::Event(event) => event.what.name(),
             Self::Burst { .. } => "burst",
             Self::InputRose { .. } => "input_up",
+            Self::InputStopped { .. } => "input_stopped",
             Self::Broker { trouble: BrokerTrouble { state: BrokerState::Lost, .. }, .. } => "broker_lost",
             Self::Broker { .. } => "broker_slow",
             Self::OtherGroups(_) => "other_groups",
@@ -288,6 +298,7 @@ impl fmt::Display for Observed {
             Self::Event(event) => event.what.fmt(f),
             Self::Burst { records } => write!(f, "a burst of {} records arrived", count(*records)),
             Self::InputRose { before, now } => write!(f, "input rose from {} to {}", rate(*before), rate(*now)),
+            Self::InputStopped { before } => write!(f, "input stopped; it was {}", rate(*before)),
             Self::Broker { trouble, role } => {
                 let role = match role {
                     Some(BrokerRole::Coordinator) => ", its coordinator,",

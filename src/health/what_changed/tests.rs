@@ -44,6 +44,7 @@ impl Scene {
             brokers: &self.brokers,
             coordinators,
             leaders: &[1, 3],
+            input_stop: None,
             other_groups: None,
             name_of: &|who| who.id.clone(),
         })

@@ -272,7 +272,8 @@ fn skipped_records(case: &Case<'_>) -> Option<Found> {
             .setting(Setting::named(case.context.client.dialect().offset_reset)),
         SkipCause::Reset => Found::new("Find out who skipped these records.").adding(again),
         SkipCause::Leap => {
-            Found::new(format!("Check {} for a seek or dropped records.", case.log("its log"))).adding(again)
+            Found::new(format!("Check {} for a seek, an offset reset or dropped records.", case.log("its log")))
+                .adding(again)
         }
     };
     Some(found.figure("topic", &partition.topic).figure("partition", partition.number).figure("records", records.count))

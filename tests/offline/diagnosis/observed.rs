@@ -131,9 +131,33 @@ fn two_offsets_of_one_partition_are_two_causes_and_one_series() {
 }
 
 #[test]
-fn readers_of_a_topic_under_its_minimum_do_not_pass_the_check() {
+fn readers_of_a_topic_under_its_minimum_are_not_called_caught_up() {
     let ran = run(&mut lagtop(&["check", &path("guesses/minisr")]));
-    assert!(ran.code == Some(1) && ran.out.contains("readers get no new records"), "{ran:?}");
+    assert!(ran.code != Some(0) && ran.out.contains("readers get no new records"), "{ran:?}");
+    let snapshot = snapshot("guesses/minisr", None);
+    let [starved, other] = ["billing", "well0"].map(|id| group(&snapshot, id));
+    assert_eq!([&starved["verdict"], &starved["severity"], &other["verdict"]], ["UNKNOWN", "warn", "OK"]);
+    assert_eq!(texts(&starved["advice"], "remedy"), ["shared_cause"]);
+}
+
+#[test]
+fn a_member_that_cannot_do_what_its_peers_do_is_the_cause_for_advice_and_plan() {
+    for recording in ["guesses/weak", "guesses/weakhot"] {
+        assert_eq!(texts(&group(&snapshot(recording, None), "billing")["advice"], "remedy"), ["slow_member"]);
+        let plan = run(&mut lagtop(&["plan", &path(recording), "-g", "billing"])).out;
+        assert!(plan.contains("first\n  replace slow member 10.0.0.1"), "{plan}");
+    }
+}
+
+#[test]
+fn what_new_partitions_may_have_skipped_is_counted() {
+    at("everyday/new-partitions/presence", "19:33:00", |group| (900..=1080).contains(&group.skipped));
+}
+
+#[test]
+fn groups_that_stop_in_the_same_minute_list_each_other() {
+    let snapshot = snapshot("drill/outage", Some("20:02:34"));
+    assert!(texts(&group(&snapshot, "search")["what_changed"], "kind").contains(&"other_groups"));
 }
 
 #[test]

@@ -86,6 +86,8 @@ pub(super) struct Advance {
     /// Whether lagtop had seen the commit move before.
     is_repeated: bool,
     is_new_owner: bool,
+    /// The partition had no commit before.
+    is_first: bool,
     /// If the partition had no owner for a part of the pause: how long it has had one since.
     after_absence: Option<Duration>,
 }
@@ -252,7 +254,16 @@ impl Track {
         let pause = waited.unwrap_or(stalled_for);
         let pause = commit.since.map_or(pause, |since| pause.min(since.pause));
         let is_whole_pause = is_repeated || waited.is_some();
-        Some(Advance { time, from, pause, is_whole_pause, is_repeated, is_new_owner, after_absence })
+        Some(Advance {
+            time,
+            from,
+            pause,
+            is_whole_pause,
+            is_repeated,
+            is_new_owner,
+            is_first: last.is_none(),
+            after_absence,
+        })
     }
 
     /// The facts that decide the state of the partition, with those that only its history shows.

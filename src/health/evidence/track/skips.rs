@@ -20,21 +20,29 @@ impl Reading<'_> {
         let Some((advance, offset)) = self.advance.zip(self.offset) else { return };
         let (step, lag) = (offset.abs_diff(advance.from), self.records());
         let elapsed = advance.time.waited.as_secs_f64().max(1.0);
-        let read = throughput.unwrap_or(0.0) * elapsed;
+        let reading_for =
+            advance.after_absence.filter(|_| advance.is_first).map_or(elapsed, |it| it.as_secs_f64().max(1.0));
+        let read = throughput.unwrap_or(0.0) * reading_for;
         let pace = self.track.trouble.pace.map(|pace| pace.max(fastest));
         let cause = if was_expired && step as f64 > EXPIRED_LEAP * read {
             Some(SkipCause::Retention)
         } else if self.is_reset(advance, context) {
             Some(SkipCause::Reset)
         } else {
-            let leapt = pace.is_some_and(|pace| step as f64 > LEAP.0 * pace * elapsed) && step >= LEAP.1 && step > lag;
+            let leapt = if advance.is_first && advance.after_absence.is_some() {
+                // Added partitions wait for a rebalance. With `auto.offset.reset=latest`, their first owner then begins
+                // at the end. Its other partitions show how fast it has ever been.
+                step as f64 > EXPIRED_LEAP * throughput.unwrap_or(0.0).max(fastest) * reading_for
+            } else {
+                pace.is_some_and(|pace| step as f64 > LEAP.0 * pace * elapsed) && step >= LEAP.1
+            };
             // The offsets of a compacted log have holes.
             let was_old = || {
                 self.log
                     .written(advance.from)
                     .is_some_and(|it| context.seen.since(it.latest) > context.poll.thresholds.time_lag)
             };
-            (leapt && was_old() && !self.poll.is_compacted).then_some(SkipCause::Leap)
+            (leapt && step > lag && was_old() && !self.poll.is_compacted).then_some(SkipCause::Leap)
         };
         // Nobody knows when a new owner began to read.
         let pace = (lag > step && cause.is_none() && !advance.is_new_owner).then_some(step as f64 / elapsed);
