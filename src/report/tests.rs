@@ -87,3 +87,5 @@ async fn groups_that_go_while_they_are_watched_are_reported() {
     let table = table::snapshot(&outcome);
     assert!(table.contains("0 of 41 groups  2 gone") && table.contains("gone for up to 5.0s"), "{table}");
 }
+
+mod consistency;

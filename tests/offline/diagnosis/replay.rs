@@ -5,13 +5,13 @@ use std::fs::File;
 use std::sync::{Arc, Mutex, OnceLock};
 
 use lagtop::frame::{Frame, Stamped};
-use lagtop::health::{Drain, Severity, Verdict};
+use lagtop::health::{Severity, Verdict};
 use lagtop::monitor::Monitor;
 use lagtop::monitor::view::GroupView;
 use lagtop::recording::Stream;
 
 use super::simulator::score::assert_consistent;
-use super::{describe, drain, remedies};
+use super::{describe, remedies};
 
 pub(super) const END: &str = "24:00:00";
 
@@ -49,24 +49,7 @@ pub(super) fn replay(frames: impl Iterator<Item = Frame>) -> Moments {
     for (_, group) in &moments {
         assert_consistent(group);
     }
-    // Advice takes several plans.
-    moments.iter().step_by(30).for_each(|(_, group)| assert_advice_agrees(group));
     moments
-}
-
-/// A backlog has one cause, and neither the forecast nor the plan contradicts it.
-fn assert_advice_agrees(group: &GroupView) {
-    let count = |names: &[&str]| names.iter().filter(|name| advises(group, name)).count();
-    let rule_out_plans = count(&["hot_partition", "shared_limit", "costly_records", "slow_deployment"]);
-    let changes = rule_out_plans + count(&["slow_member"]) + count(&["more_members", "skewed_lag"]).min(1);
-    let agrees = changes + count(&["draining", "await_effect", "handover", "waits_on_purpose"]) <= 1
-        && (rule_out_plans == 0 || !group.would_gain())
-        && match drain(group) {
-            Drain::Never => !advises(group, "draining"),
-            Drain::In(time) if time.as_secs() <= 1800 && is(group, Verdict::CatchingUp) => changes == 0,
-            _ => true,
-        };
-    assert!(agrees, "{}: {:?}", describe(group), remedies(group));
 }
 
 fn replayed(recording: &str, id: &str) -> &'static Moments {

@@ -1,0 +1,137 @@
+//! No two statements about a group disagree: its verdict, What, Why, Do, its drain time and the options of its plan. This
+//! is checked in every recording of tests/data and in every scene of the demo.
+
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::path::Path;
+use std::time::Duration;
+
+use crate::frame::Frame;
+use crate::health::{Drain, Severity, Verdict};
+use crate::look::theme::Theme;
+use crate::look::{Charset, Look};
+use crate::model::{Wall, Zone};
+use crate::monitor::Monitor;
+use crate::monitor::plan::Change;
+use crate::monitor::view::GroupView;
+use crate::recording::Stream;
+use crate::source::demo::{Frames, Options, Scenario};
+use crate::wording::group_summary::{NO_CAUSE, NO_CHANGE, Summary, summary};
+
+/// Advice takes several plans, so not every poll is looked at.
+const SAMPLE_EVERY: Duration = Duration::from_secs(45);
+const FOLDERS: [&str; 6] = ["drill", "everyday", "guesses", "incidents", "production", "recovery"];
+
+/// The first pair of statements that disagree.
+fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
+    let (severity, verdict) = group.judgement.rank();
+    let drain = group.drains.unwrap_or_default().group.drain;
+    let (why, action) = (said.why.as_deref().unwrap_or_default(), said.action.as_deref().unwrap_or_default());
+    let primary = || group.advice().iter().filter(|advice| !advice.is_secondary());
+    let count = |remedies: &[&str]| primary().filter(|advice| remedies.contains(&advice.remedy)).count();
+    let rules_out_plans = count(&["hot_partition", "shared_limit", "costly_records", "slow_deployment"]);
+    let cures = rules_out_plans + count(&["slow_member"]) + count(&["more_members", "skewed_lag"]).min(1);
+    let waits = count(&["draining", "await_effect", "handover", "waits_on_purpose"]);
+    let first_option = group.options().first().map(|option| &option.change);
+    let grows = said.what.contains("grow") || said.what.contains("further behind");
+    let drains_soon = matches!(drain, Drain::In(time) if time <= crate::monitor::DRAIN_WITHIN);
+    let rules = [
+        (severity == Severity::Ok && grows, "it looks fine, and grows"),
+        (severity <= Severity::Warn && ["Nothing", "No advice"].contains(&action), "trouble without a step"),
+        (verdict == Verdict::CatchingUp && (grows || drain == Drain::Never), "it catches up, and grows"),
+        (grows && matches!(drain, Drain::In(_)), "it grows, and has a drain time"),
+        (count(&["draining"]) > 0 && (grows || drain == Drain::Never), "it is told to wait, and grows"),
+        (verdict == Verdict::CatchingUp && drains_soon && cures > 0, "it drains in time, and gets a cure"),
+        (cures + waits > 1, "two causes"),
+        (rules_out_plans > 0 && (group.would_gain() || first_option.is_some()), "a plan for what no plan cures"),
+        (
+            why.starts_with("Uneven load")
+                && severity <= Severity::Warn
+                && count(&["skewed_lag", "more_members", "small_topics"]) == 0,
+            "Do ignores Why",
+        ),
+        (
+            first_option.is_some_and(Change::is_of_one_member) && count(&["slow_member"]) == 0,
+            "only the plan blames a member",
+        ),
+        (
+            count(&["skewed_lag"]) > 0 && !matches!(first_option, Some(Change::Assignor(..))),
+            "the plan has another first option",
+        ),
+    ];
+    rules.into_iter().find_map(|(holds, name)| holds.then_some(name))
+}
+
+#[derive(Default)]
+struct Findings {
+    screens: usize,
+    in_trouble: usize,
+    without_cause: usize,
+    /// One example for each source, group and kind.
+    contradictions: BTreeMap<String, String>,
+}
+
+impl Findings {
+    fn check(&mut self, source: &str, frames: impl Iterator<Item = Frame>) {
+        let (mut monitor, mut due) = (Monitor::default(), None);
+        let look = Look { theme: Theme::mono(), charset: Charset::Unicode, zone: Zone::default() };
+        for frame in frames {
+            let (Frame::Full(poll) | Frame::Partial(poll)) = &frame else {
+                monitor.fold(frame);
+                continue;
+            };
+            let at = poll.at;
+            monitor.fold(frame);
+            if Some(at) < due {
+                continue;
+            }
+            due = Some(at.plus(SAMPLE_EVERY));
+            let view = monitor.view();
+            for group in &view.groups {
+                let said = summary(group, true, view.wall(view.now), &look);
+                self.screens += 1;
+                if group.judgement.severity <= Severity::Warn && group.judgement.verdict == Verdict::Lagging {
+                    self.in_trouble += 1;
+                    self.without_cause +=
+                        usize::from([None, Some(NO_CAUSE), Some(NO_CHANGE)].contains(&said.why.as_deref()));
+                }
+                if let Some(kind) = contradiction(group, &said) {
+                    let example = format!("at {:?}: {:?} {said:?}", view.now, group.judgement.rank());
+                    self.contradictions.entry(format!("{kind}: {source}/{}", group.id)).or_insert(example);
+                }
+            }
+        }
+    }
+
+    fn assert_none(self, least_screens: usize) {
+        println!("{} screens; {} of {} lagging ones name no cause", self.screens, self.without_cause, self.in_trouble);
+        assert!(self.screens >= least_screens, "{}", self.screens);
+        assert!(self.contradictions.is_empty(), "{:#?}", self.contradictions);
+    }
+}
+
+#[test]
+fn in_recordings() {
+    let (data, mut findings) = (Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data"), Findings::default());
+    for path in FOLDERS.iter().flat_map(|folder| fs::read_dir(data.join(folder)).unwrap()).map(|it| it.unwrap().path())
+    {
+        let mut stream = Stream::open(File::open(&path).unwrap()).unwrap();
+        // Some recorders were killed, so their last block has no end.
+        let frames = std::iter::from_fn(|| stream.next_frame().ok().flatten());
+        findings.check(&path.strip_prefix(&data).unwrap().display().to_string(), frames);
+    }
+    findings.assert_none(3000);
+}
+
+#[test]
+fn in_scenes() {
+    let (started, mut findings) = (Wall(1_700_000_000_000), Findings::default());
+    for (name, lasts, _) in Scenario::all() {
+        let mut cluster = Frames::new(Options { scenario: name.parse().unwrap(), started, ..Options::default() });
+        let mut frames = vec![Frames::hello(started)];
+        frames.extend(cluster.history().flatten());
+        frames.extend((0..lasts.as_secs()).step_by(3).flat_map(|second| cluster.look(Duration::from_secs(second))));
+        findings.check(name, frames.into_iter());
+    }
+    findings.assert_none(500);
+}
