@@ -94,6 +94,8 @@ pub(crate) struct FlowHistory {
     partitions: usize,
     /// The sum of the committed offsets.
     committed: i64,
+    /// While nothing arrives: the first sample with all records, and the input before it. Thinning may drop that sample.
+    pause: Option<(At, Option<f64>)>,
 }
 
 impl FlowHistory {
@@ -134,6 +136,10 @@ impl FlowHistory {
             self.samples.clear();
         }
         self.partitions = known;
+        self.pause = self.samples.last().filter(|last| last.written >= sample.written).map(|last| {
+            let earlier = self.pause.filter(|(since, _)| *since <= last.at);
+            earlier.unwrap_or_else(|| (last.at, self.baseline(self.samples.len() - 1).map(|flow| flow.input)))
+        });
         if self.samples.len() == MAX_SAMPLES {
             self.thin();
         }
@@ -162,11 +168,9 @@ impl FlowHistory {
 
     /// When the last record arrived and the records per second before that, if many more should have come since.
     pub(crate) fn input_stop(&self) -> Option<(At, f64)> {
-        let newest = *self.samples.last()?;
-        let stop = self.samples.iter().rposition(|sample| sample.written < newest.written)? + 1;
-        let (silence, before) = (newest.at.since(self.samples[stop].at), self.baseline(stop)?.input);
-        (silence >= SHORTEST_INPUT_STOP && before * silence.as_secs_f64() >= SMALLEST_RISE)
-            .then_some((self.samples[stop].at, before))
+        let (since, before) = self.pause?;
+        let (silence, before) = (self.samples.last()?.at.since(since), before?);
+        (silence >= SHORTEST_INPUT_STOP && before * silence.as_secs_f64() >= SMALLEST_RISE).then_some((since, before))
     }
 
     /// Drops the sample that its neighbours predict best (Visvalingam's algorithm).
@@ -315,7 +319,7 @@ impl LagRise {
             RiseCause::Both => format!("Input {input} and output {output} at {at}"),
             RiseCause::Rewind => format!("Commits moved back at {at}"),
             RiseCause::Deficit => {
-                format!("{} in, {} out since {at} or earlier", rate(during.input), rate(during.output))
+                format!("Since {at} or earlier, {} arrive and {} are read", rate(during.input), rate(during.output))
             }
         };
         let event = self.event.as_ref().map(|(wall, what)| format!(" At {}: {what}.", time(*wall)));
