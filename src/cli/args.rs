@@ -93,6 +93,7 @@ pub enum Command {
     /// Record what happens to the groups, without a terminal, for `lagtop replay`.
     Record(Box<Record>),
     /// Write what lagtop observes to standard output, as a plain stream for `lagtop replay -`.
+    #[command(hide = true)]
     Collect(Collect),
     /// List the profiles of the configuration file.
     Profiles,

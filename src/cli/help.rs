@@ -1,8 +1,11 @@
 //! The short help (`-h`), and hints for what people type out of habit from other tools.
 
+use std::ffi::OsString;
+use std::path::Path;
+
 use clap::builder::StyledStr;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
-use clap::{Arg, Command};
+use clap::{Arg, ArgAction, Command};
 
 use super::parse::check_servers;
 
@@ -37,7 +40,8 @@ const EXAMPLES: &str = "Examples:
 
 /// The command line as `-h` shows it: the main commands and flags. It parses as before.
 pub(super) fn brief(root: Command) -> Command {
-    let others = root.get_subcommands().map(Command::get_name).filter(|name| find(&MAIN_COMMANDS, name).is_none());
+    let shown = root.get_subcommands().filter(|command| !command.is_hide_set());
+    let others = shown.map(Command::get_name).filter(|name| find(&MAIN_COMMANDS, name).is_none());
     let others = others.collect::<Vec<_>>().join(", ");
     let shared: Vec<Arg> = root.get_arguments().cloned().collect();
     let flag = |arg: Arg| match find(&MAIN_FLAGS, arg.get_id().as_str()) {
@@ -63,6 +67,29 @@ fn find(list: &[(&str, &'static str)], name: &str) -> Option<(usize, &'static st
     list.iter().position(|(known, _)| *known == name).map(|place| (place, list[place].1))
 }
 
+/// Completes a command line whose meaning is plain: `FILE.lagtop`, `--demo`, and `demo storm`.
+pub(super) fn spelled_out(mut words: Vec<OsString>) -> Vec<OsString> {
+    if words.get(1).is_some_and(|word| word == "--demo") {
+        words[1] = "demo".into();
+    }
+    let text = |index: usize| words.get(index).and_then(|word| word.to_str()).filter(|word| !word.starts_with('-'));
+    match (text(1), text(2)) {
+        (Some("demo"), Some(_)) => words.insert(2, "--scenario".into()),
+        (Some(file), _) if Path::new(file).extension().is_some_and(|it| it == "lagtop") => {
+            words.insert(1, "replay".into());
+        }
+        _ => {}
+    }
+    words
+}
+
+/// The command line as `--help` shows it: every flag beside its text. clap's long form takes three lines for each.
+pub(super) fn compact(command: Command) -> Command {
+    let help = Arg::new("help").short('h').long("help").action(ArgAction::HelpShort).global(true);
+    let about = command.get_long_about().cloned().unwrap_or_default();
+    command.about(about).disable_help_flag(true).arg(help.help("Print help; `lagtop man` also explains each value"))
+}
+
 /// Whether a word is a list of brokers with their ports.
 pub(super) fn is_address(word: &str) -> bool {
     word.contains(':') && check_servers(word).is_ok()
@@ -77,6 +104,9 @@ pub(super) fn with_hint(mut error: clap::Error) -> clap::Error {
             "name the brokers with -b HOST:PORT".to_owned()
         }
         "--json" => "for JSON, write --format json, as in: lagtop snapshot --format json".to_owned(),
+        "groups" | "list" | "--list" => "to list the groups, write: lagtop snapshot".to_owned(),
+        "describe" | "--describe" => "for one group, write: lagtop snapshot -g NAME --partitions".to_owned(),
+        "--demo" => "for the dashboard on a simulated cluster, write: lagtop demo".to_owned(),
         word if is_address(word) => format!("to connect to a broker, write -b {word}"),
         _ => return error,
     };
@@ -94,6 +124,25 @@ mod tests {
     use crate::cli::Args;
 
     #[test]
+    fn plain_meanings_are_spelled_out() {
+        let spelled = |line: &str| spelled_out(line.split(' ').map(OsString::from).collect()).join(" ".as_ref());
+        for (typed, meant) in [
+            ("lagtop night.lagtop --at 03:00", "lagtop replay night.lagtop --at 03:00"),
+            ("lagtop --demo storm", "lagtop demo --scenario storm"),
+            ("lagtop demo --list", "lagtop demo --list"),
+            ("lagtop --record night.lagtop", "lagtop --record night.lagtop"),
+        ] {
+            assert_eq!(spelled(typed), meant);
+        }
+    }
+
+    #[test]
+    fn the_whole_help_leaves_out_plumbing() {
+        let help = compact(Args::command()).term_width(100).render_help().to_string();
+        assert!(help.lines().count() <= 150 && help.contains("--broker-map") && !help.contains("  collect "), "{help}");
+    }
+
+    #[test]
     fn the_short_help_fits_into_fifty_lines_of_a_narrow_terminal() {
         let help = brief(Args::command()).term_width(80).render_help().to_string();
         assert!(help.lines().count() <= 50, "{help}");
@@ -101,6 +150,22 @@ mod tests {
         for (_, text) in MAIN_COMMANDS.iter().chain(&MAIN_FLAGS) {
             assert!(words.contains(text), "{text}: {help}");
         }
-        assert!(Args::command().get_subcommands().all(|command| help.contains(command.get_name())), "{help}");
+        assert!(
+            Args::command().get_subcommands().all(|command| command.is_hide_set() || help.contains(command.get_name())),
+            "{help}"
+        );
+    }
+
+    #[test]
+    fn a_command_line_with_a_plain_meaning_is_completed() {
+        for (typed, meant) in [
+            ("lagtop night.lagtop --utc", "lagtop replay night.lagtop --utc"),
+            ("lagtop --demo", "lagtop demo"),
+            ("lagtop demo storm", "lagtop demo --scenario storm"),
+            ("lagtop demo --list", "lagtop demo --list"),
+            ("lagtop snapshot night.lagtop", "lagtop snapshot night.lagtop"),
+        ] {
+            assert_eq!(spelled_out(typed.split(' ').map(Into::into).collect()), meant.split(' ').collect::<Vec<_>>());
+        }
     }
 }

@@ -342,6 +342,8 @@ fn habits_from_other_tools_get_the_right_flag() {
         (&["snapshot", "--brokers=kafka-1:9092"], "-b HOST:PORT"),
         (&["--json"], "--format json"),
         (&["snapshot", "--json"], "--format json"),
+        (&["groups"], "lagtop snapshot"),
+        (&["describe", "billing"], "-g NAME --partitions"),
     ] {
         let ran = run(&mut command(args));
         assert!(ran.code == Some(2) && ran.err.contains(hint) && !ran.err.contains("similar"), "{args:?}: {ran:?}");

@@ -148,3 +148,13 @@ fn an_incident_ends_with_the_change_that_helped_or_with_its_group() {
         assert!(text.lines().any(|row| row.starts_with(&format!("| {name} |")) && row.ends_with(ending)), "{text}");
     }
 }
+
+#[test]
+fn the_page_goes_to_the_file_that_is_named() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("night.html");
+    let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/production/skipped-loss.lagtop");
+    let ran = run(command(&["report", recording, "-o"]).arg(&file));
+    assert!(ran.code == Some(0) && ran.out.is_empty(), "{ran:?}");
+    assert!(std::fs::read_to_string(file).unwrap().contains("metrics-writer"));
+}

@@ -27,9 +27,9 @@ fn a_slow_command_shows_progress_and_erases_it() {
     // It accepts connections and never answers.
     let silent = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
     let address = silent.local_addr().expect("an address").to_string();
-    let commands =
-        ["snapshot", "plan", "hash", "report"].map(|name| [name, "-b", &address, "-g", "g", "--timeout", "5s"]);
-    let terminals = commands.map(|args| Terminal::start(&args, (200, 24), &[]));
+    let commands = [&["snapshot"][..], &["plan"], &["hash"], &["report", "--format", "markdown"]];
+    let commands = commands.map(|name| [name, &["-b", &address, "-g", "g", "--timeout", "5s"]].concat());
+    let terminals = commands.each_ref().map(|args| Terminal::start(args, (200, 24), &[]));
     let piped = run(&mut lagtop(&commands[0]));
     assert!(piped.err.contains("could not be read") && !piped.err.contains('\x1b'), "{piped:?}");
     for mut terminal in terminals {
@@ -38,4 +38,11 @@ fn a_slow_command_shows_progress_and_erases_it() {
         let progress = "lagtop: connecting (";
         assert!(terminal.written().contains(progress) && !text.contains(progress), "{:?}", terminal.written());
     }
+}
+
+#[test]
+fn a_page_of_html_does_not_flood_a_terminal() {
+    let mut terminal = Terminal::start(&["report", "--demo"], (200, 24), &[]);
+    let text = terminal.shows("add -o report.html");
+    assert!(terminal.ended() == 2 && !text.contains("<html"), "{text}");
 }

@@ -32,7 +32,7 @@ pub struct Hash {
     #[arg(long, value_name = "CHANGE", num_args = 1..)]
     pub what_if: Vec<Edit>,
     /// What it costs the brokers to notice changed metadata of these groups, in each of the ways that KIP-1101 compares.
-    #[arg(long)]
+    #[arg(long, hide = true)]
     pub cost: bool,
     /// Compute from a file instead of a cluster: the output of `lagtop hash --format json`, or topics with ids and racks
     /// (docs/metadata-hash.md); `-` is standard input.

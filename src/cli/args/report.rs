@@ -12,7 +12,7 @@ use crate::cli::parse::wait;
 
 #[derive(Debug, clap::Args)]
 #[command(
-    after_help = "Examples:\n  lagtop report night.lagtop > night.html\n  lagtop report night.lagtop --from 03:10 --to 03:40 --group billing --format markdown\n  lagtop report -b broker:9092 --last 1h > now.html"
+    after_help = "Examples:\n  lagtop report night.lagtop -o night.html\n  lagtop report night.lagtop --from 03:10 --to 03:40 --group billing --format markdown\n  lagtop report -b broker:9092 --last 1h -o now.html"
 )]
 pub struct Report {
     /// The recording; `-` is standard input. Several recordings of one cluster are read in a row. Without one, lagtop asks
@@ -30,6 +30,9 @@ pub struct Report {
     pub last: Option<Duration>,
     #[arg(long, value_enum, default_value_t)]
     pub format: ReportFormat,
+    /// Write the report to this file instead of standard output. A name that ends in .md gets Markdown.
+    #[arg(short, long, value_name = "FILE")]
+    pub(in crate::cli) output: Option<PathBuf>,
     /// Show times in UTC instead of the local time zone.
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_value_t = false, default_missing_value = "true")]
     pub utc: bool,

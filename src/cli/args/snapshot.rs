@@ -38,7 +38,7 @@ pub struct Snapshot {
     #[arg(long)]
     pub partitions: bool,
     /// With --format json: every field. This is the default.
-    #[arg(long)]
+    #[arg(long, hide = true)]
     pub full: bool,
     /// With --format json: leave out fields that are null, zero or the inner figures of a verdict.
     #[arg(long, conflicts_with = "full")]
@@ -62,8 +62,8 @@ pub struct Snapshot {
     pub demo: bool,
     #[command(flatten)]
     pub simulation: Simulation,
-    /// With --format svg: groups, group:NAME, rebalances:NAME, metadata:NAME, events, problems, topics,
-    /// hosts, brokers or help. If not given: groups, or what the captions of a recorded demo are about.
+    /// With --format svg: groups, group:NAME, partitions:NAME, rebalances:NAME, hash:NAME, details:NAME, events,
+    /// problems, topics, hosts, brokers or help. If not given: groups, or what the captions of a recorded demo are about.
     #[arg(long, value_name = "NAME", help_heading = "Picture")]
     pub screen: Option<ShotScreen>,
     /// With --format svg: columns and rows.

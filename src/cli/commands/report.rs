@@ -1,8 +1,13 @@
 //! `lagtop report`: reviews an incident, from a recording or from what a cluster still knows of it.
 
+use std::fs;
+use std::io::IsTerminal;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::mpsc;
 use std::time::Duration;
+
+use anyhow::Context;
 
 use crate::cli::args::{Report, ReportFormat};
 use crate::cli::error::UsageError;
@@ -23,6 +28,7 @@ use crate::tui::{Charset, Look, Theme};
 const LAST: Duration = Duration::from_secs(3600);
 
 pub(in crate::cli) fn run(args: &Report, settings: &Settings) -> anyhow::Result<ExitCode> {
+    let (output, format) = destination(args)?;
     let zone = settings.zone.clone();
     let selection = settings.watch.selection().map_err(UsageError::from)?;
     let mut pseudonyms = settings.anonymize.pseudonyms()?;
@@ -71,11 +77,38 @@ pub(in crate::cli) fn run(args: &Report, settings: &Settings) -> anyhow::Result<
         _ => {}
     }
     let document = incident.document(damage);
-    print_text(match args.format {
+    let text = match format {
         ReportFormat::Html => document.html(),
         ReportFormat::Markdown => document.markdown(),
-    })?;
+    };
+    match output {
+        Some(path) => {
+            fs::write(path, text).with_context(|| format!("cannot write the report to {}", path.display()))?;
+        }
+        None => print_text(text)?,
+    }
     Ok(ExitCode::SUCCESS)
+}
+
+/// The file to write, and its format. This is checked first, because a report can take minutes.
+fn destination(args: &Report) -> Result<(Option<&Path>, ReportFormat), UsageError> {
+    let refused = |why: &str| Err(UsageError::Other(why.to_owned()));
+    let Some(path) = args.output.as_deref().filter(|path| *path != Path::new("-")) else {
+        if args.output.is_none() && args.format == ReportFormat::Html && std::io::stdout().is_terminal() {
+            return refused("the report is a page of HTML: add -o report.html, or read it here with --format markdown");
+        }
+        return Ok((None, args.format));
+    };
+    let has_extension = |extension: &str| path.extension().is_some_and(|it| it.eq_ignore_ascii_case(extension));
+    let is_input =
+        |input: &PathBuf| path.canonicalize().is_ok_and(|path| input.canonicalize().is_ok_and(|it| it == path));
+    if has_extension("lagtop") || args.files.iter().any(is_input) {
+        return refused("-o names the report, and would overwrite a recording: write -o report.html");
+    }
+    if path.parent().is_some_and(|folder| !folder.as_os_str().is_empty() && !folder.is_dir()) {
+        return refused("-o names a file in a folder that does not exist: create the folder first");
+    }
+    Ok((Some(path), if has_extension("md") { ReportFormat::Markdown } else { args.format }))
 }
 
 /// Watches a cluster for a while. Returns everything that it says, also about the time before.

@@ -19,6 +19,9 @@ use crate::tui::{self, picture};
 use crate::wording::selection::may_read_selected_topics;
 
 pub(in crate::cli) fn run(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode> {
+    if args.screen.is_some() && args.format != SnapshotFormat::Svg {
+        say("--screen does nothing without --format svg");
+    }
     if settings.files.is_empty() { of_cluster(args, settings) } else { of_recording(args, settings) }
 }
 

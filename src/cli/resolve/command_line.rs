@@ -46,7 +46,11 @@ impl<'a> CommandLine<'a> {
     /// Whether the flag is still unset, and conflicts with nothing that is set.
     pub(super) fn accepts(&self, arg: &Arg) -> bool {
         let conflicts = |one: &Arg, other: &Arg| self.command.get_arg_conflicts_with(one).contains(&other);
-        self.origin(arg).is_none() && !self.present.iter().any(|other| conflicts(arg, other) || conflicts(other, arg))
+        // A variable or a key named `output` means the file of `record`, which a report must not overwrite.
+        let is_typed_only = self.command.get_name() == "report" && arg.get_id() == "output";
+        !is_typed_only
+            && self.origin(arg).is_none()
+            && !self.present.iter().any(|other| conflicts(arg, other) || conflicts(other, arg))
     }
 
     pub(super) fn add(&mut self, arg: &'a Arg, values: &[String], origin: String) {

@@ -69,7 +69,12 @@ pub(super) fn is_check(words: Vec<OsString>) -> bool {
 }
 
 fn resolve(words: Vec<OsString>, environment: Environment<'_>) -> Result<Args, ResolveError> {
-    let mut root = if words.iter().any(|word| word == "-h") { help::brief(Args::command()) } else { Args::command() };
+    let words = help::spelled_out(words);
+    let mut root = match words.iter().filter_map(|word| word.to_str()).find(|word| ["-h", "--help"].contains(word)) {
+        Some("-h") => help::brief(Args::command()),
+        Some(_) => help::compact(Args::command()),
+        None => Args::command(),
+    };
     root.build();
     let words = order::command_first(&root, words);
     let typed = match root.clone().try_get_matches_from(&words) {
