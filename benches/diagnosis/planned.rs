@@ -27,6 +27,9 @@ pub(crate) type Sets = BTreeMap<String, BTreeSet<String>>;
 pub(crate) struct Printed {
     pub settings: BTreeMap<String, String>,
     pub forecast_s: Option<f64>,
+    /// The range that screens show, in seconds. It may have no end.
+    #[serde(default)]
+    pub likely_s: Option<(f64, Option<f64>)>,
     pub moves: u64,
 }
 
@@ -39,10 +42,13 @@ impl Printed {
         std::fs::write(&file, &saved).expect("a file for the plan");
         let printed = run(lagtop(&["plan", "--format", "properties", "--input"]).arg(file)).out;
         let settings = printed.lines().filter(|line| !line.starts_with('#')).filter_map(|line| line.split_once('='));
-        let plan = &serde_json::from_slice::<Value>(&saved).expect("a plan")["plan"];
+        let report = serde_json::from_slice::<Value>(&saved).expect("a plan");
+        let (plan, seconds) = (&report["plan"], |ms: &Value| ms.as_f64().map(|ms| ms / 1000.0));
+        let likely = &report["likely_drain"];
         Self {
             settings: settings.map(|(key, value)| (key.to_owned(), value.to_owned())).collect(),
-            forecast_s: plan["drains"]["ms"].as_f64().map(|ms| ms / 1000.0),
+            forecast_s: seconds(&plan["drains"]["ms"]),
+            likely_s: seconds(&likely["least_ms"]).map(|least| (least, seconds(&likely["most_ms"]))),
             moves: plan["moves"].as_u64().expect("moves"),
         }
     }

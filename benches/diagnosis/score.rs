@@ -119,8 +119,11 @@ impl Trial<'_> {
                     (sample.severity == Severity::Critical).then(|| format!("critical {}", sample.verdict))
                 };
                 scores.add("healthy groups that were never critical", self, self.ever(critical));
-                let advised = |sample: &Sample| sample.remedies.first().map(|remedy| format!("needless `{remedy}`"));
-                scores.add("healthy groups that never got advice", self, self.ever(advised));
+                // To wait is right for a burst that drains.
+                let advised = |sample: &Sample| {
+                    sample.remedies.first().filter(|it| **it != "draining").map(|remedy| format!("needless `{remedy}`"))
+                };
+                scores.add("healthy groups that got no advice but to wait", self, self.ever(advised));
             }
             Some(expected) if self.mode == 0 || !self.workload.needs_log => {
                 let said = Self::diagnosis(diagnosed);
@@ -220,6 +223,11 @@ impl Trial<'_> {
                     "what-if drain time within 15 %"
                 };
                 scores.add(check, self, miss);
+            }
+            if let Some(((least, most), real)) = treatment.plan.as_ref().and_then(|(plan, _)| plan.likely_s).zip(real) {
+                let holds = least <= real as f64 && most.is_none_or(|most| real as f64 <= most);
+                let miss = (!holds).then(|| format!("{least:.0} s to {most:.0?} s, really {real} s"));
+                scores.add("drained within the printed range", self, miss);
             }
             times
         });

@@ -42,18 +42,10 @@ pub(crate) fn spark(values: &[Option<u64>], least_top: u64, width: usize, glyphs
             line.push(' ');
             continue;
         };
-        let level = if most == 0 { 0 } else { (value as f64 / most as f64 * 6.0).round() as usize };
+        let level = if most == 0 { 0 } else { (value as f64 / most as f64 * 5.0).round() as usize };
         let _ = write!(line, "{}", glyphs.spark[level.min(7)]);
     }
     line
-}
-
-/// A sparkline of counts, one per cell, with the newest at the right. A count above 0 is always higher than one of 0.
-pub(crate) fn strip(counts: &[u32], width: usize, glyphs: &Glyphs) -> String {
-    let shown = counts.get(counts.len().saturating_sub(width)..).unwrap_or_default();
-    let most = shown.iter().copied().max().unwrap_or(0).max(1);
-    let level = |count: u32| if count == 0 { 0 } else { (count as usize * 7).div_ceil(most as usize) };
-    shown.iter().map(|count| glyphs.spark[level(*count).min(7)]).collect()
 }
 
 #[cfg(test)]
@@ -73,46 +65,37 @@ mod tests {
             let (below, above) = gauge(ratio, largest, 7, glyphs(Charset::Unicode));
             format!("{below}|{above}")
         };
-        assert_eq!([0.0, 0.5, 1.25, 1.5].map(|ratio| parts(ratio, 1.5)), ["    |", "██  |", "████|█", "████|██"]);
-        assert_eq!([parts(0.5, 0.5), parts(9.0, 9.0)], ["███   |", "███|███"]);
+        assert_eq!([0.0, 0.5, 1.25, 1.5].map(|ratio| parts(ratio, 1.5)), ["    |", "━━  |", "━━━━|━", "━━━━|━━"]);
+        assert_eq!([parts(0.5, 0.5), parts(9.0, 9.0)], ["━━━   |", "━━━|━━━"]);
     }
 
     #[test]
     fn bars_share_a_scale() {
         let glyphs = glyphs(Charset::Unicode);
-        assert_eq!(bar(100, 100, 4, glyphs), "████");
-        assert_eq!(bar(50, 100, 4, glyphs), "██");
-        assert_eq!(bar(53, 100, 4, glyphs), "██▏");
-        assert_eq!(bar(1, 1_000_000, 4, glyphs), "▏");
+        assert_eq!(bar(100, 100, 4, glyphs), "━━━━");
+        assert_eq!(bar(50, 100, 4, glyphs), "━━");
+        assert_eq!(bar(53, 100, 4, glyphs), "━━╸");
+        assert_eq!(bar(1, 1_000_000, 4, glyphs), "╸");
         assert_eq!(bar(0, 100, 4, glyphs), "");
-        assert_eq!(bar(u128::MAX, u128::MAX, 3, glyphs), "███");
+        assert_eq!(bar(u128::MAX, u128::MAX, 3, glyphs), "━━━");
     }
 
     #[test]
     fn ascii_bars_are_never_invisible() {
         let glyphs = glyphs(Charset::Ascii);
-        assert_eq!(bar(1, 1_000_000, 4, glyphs), "#");
-        assert_eq!(bar(50, 100, 4, glyphs), "##");
-    }
-
-    #[test]
-    fn strips_count_from_zero() {
-        let glyphs = glyphs(Charset::Unicode);
-        assert_eq!(strip(&[0, 1, 100, 50], 10, glyphs), "▁▂█▅");
-        assert_eq!(strip(&[3, 0, 1], 2, glyphs), "▁█");
-        assert_eq!(strip(&[0, 0], 2, glyphs), "▁▁");
-        assert_eq!(strip(&[], 2, glyphs), "");
+        assert_eq!(bar(1, 1_000_000, 4, glyphs), "=");
+        assert_eq!(bar(50, 100, 4, glyphs), "==");
     }
 
     #[test]
     fn sparklines_show_the_shape() {
         let glyphs = glyphs(Charset::Unicode);
-        assert_eq!(spark(&[0, 1, 2, 3, 4, 5, 6, 7].map(Some), 0, 8, glyphs), "▁▂▃▄▄▅▆▇");
-        assert_eq!(spark(&[1000, 1020, 1000, 500].map(Some), 0, 8, glyphs), "▇▇▇▄");
+        assert_eq!(spark(&[0, 1, 2, 3, 4, 5, 6, 7].map(Some), 0, 8, glyphs), "▁▂▂▃▄▅▅▆");
+        assert_eq!(spark(&[1000, 1020, 1000, 500].map(Some), 0, 8, glyphs), "▆▆▆▃");
         assert_eq!(spark(&[0, 0, 0].map(Some), 0, 2, glyphs), "▁▁");
         assert_eq!(spark(&[3, 40, 9].map(Some), 1000, 8, glyphs), "▁▁▁");
-        assert_eq!(spark(&[Some(7), None, Some(0)], 0, 8, glyphs), "▇ ▁");
+        assert_eq!(spark(&[Some(7), None, Some(0)], 0, 8, glyphs), "▆ ▁");
         assert_eq!(spark(&[], 0, 8, glyphs), "");
-        assert_eq!(spark(&(0..120).map(Some).collect::<Vec<_>>(), 0, 4, glyphs), "▂▄▅▇");
+        assert_eq!(spark(&(0..120).map(Some).collect::<Vec<_>>(), 0, 4, glyphs), "▂▃▅▆");
     }
 }

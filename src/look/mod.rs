@@ -37,7 +37,7 @@ pub struct Glyphs {
     pub selected: &'static str,
     pub rising: &'static str,
     pub falling: &'static str,
-    /// One to eight eighths of a cell, filled from the left.
+    /// One to eight eighths of a cell, filled from the left. They are thin, so that the bars of two rows do not touch.
     pub bar: [&'static str; 8],
     /// One to eight eighths of a cell, filled from below.
     pub spark: [&'static str; 8],
@@ -57,7 +57,7 @@ static UNICODE: Glyphs = Glyphs {
     selected: "▌",
     rising: "▲",
     falling: "▼",
-    bar: ["▏", "▎", "▍", "▌", "▋", "▊", "▉", "█"],
+    bar: ["╸", "╸", "╸", "╸", "╸", "━", "━", "━"],
     spark: ["▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"],
     horizontal: "─",
     vertical: "│",
@@ -75,7 +75,7 @@ static ASCII: Glyphs = Glyphs {
     selected: ">",
     rising: "^",
     falling: "v",
-    bar: [" ", " ", " ", "#", "#", "#", "#", "#"],
+    bar: [" ", " ", " ", "=", "=", "=", "=", "="],
     spark: ["_", "_", ".", "-", "=", "+", "*", "#"],
     horizontal: "-",
     vertical: "|",
@@ -102,6 +102,17 @@ impl Look {
 
     pub fn style(&self, role: Role) -> Style {
         self.theme.style(role)
+    }
+
+    /// The first sign, or the second if the terminal has only ASCII.
+    pub(crate) fn sign(&self, unicode: &'static str, ascii: &'static str) -> &'static str {
+        if self.charset == Charset::Ascii { ascii } else { unicode }
+    }
+
+    /// Whether colour alone tells a critical verdict from a warning.
+    pub(crate) fn has_colours(&self) -> bool {
+        let colours = |role| (self.style(role).fg, self.style(role).bg);
+        colours(Role::Critical) != colours(Role::Warn)
     }
 
     /// An untrusted name in at most `max` cells: escaped, and shortened in the middle.

@@ -81,6 +81,7 @@ pub struct Tally {
 
 /// What one group adds to a [`Tally`].
 #[derive(Debug, Clone, Default, PartialEq)]
+#[allow(clippy::struct_excessive_bools)] // they are independent
 pub struct TallyPart {
     rank: (Severity, Verdict),
     lag: Option<u128>,
@@ -89,20 +90,52 @@ pub struct TallyPart {
     /// Both rates or none, so that their sums can be compared.
     rates: Option<(Rate, Rate)>,
     lacks_rates: bool,
+    idle: usize,
+    has_storm: bool,
+}
+
+/// How many groups have each severity, and what deserves a look although it may be no trouble.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct Counts {
+    pub critical: usize,
+    pub warning: usize,
+    pub unknown: usize,
+    /// A note counts here, and a dormant group nowhere.
+    pub ok: usize,
+    pub idle_members: usize,
+    pub storms: usize,
+}
+
+impl<'a> FromIterator<&'a TallyPart> for Counts {
+    fn from_iter<I: IntoIterator<Item = &'a TallyPart>>(parts: I) -> Self {
+        let mut counts = Self::default();
+        for part in parts.into_iter().filter(|part| !part.dormant) {
+            *match part.rank {
+                (Severity::Critical, _) => &mut counts.critical,
+                (Severity::Warn, _) => &mut counts.warning,
+                (Severity::Unknown, _) | (_, Verdict::Unknown) => &mut counts.unknown,
+                (Severity::Note | Severity::Ok, _) => &mut counts.ok,
+            } += 1;
+            counts.idle_members += part.idle;
+            counts.storms += usize::from(part.has_storm);
+        }
+        counts
+    }
 }
 
 impl TallyPart {
     pub fn of(group: &GroupView) -> Self {
         let rank = group.judgement.rank();
         let dormant = group.is_dormant();
+        let has_storm = group.rebalances.frequency.storm.is_some();
         if dormant || !group.kind.reads_partitions() {
-            return Self { rank, dormant, ..Self::default() };
+            return Self { rank, dormant, has_storm, ..Self::default() };
         }
         let lag = group.totals.has_known().then_some(group.totals.lag);
         let (at_least, rates) = (group.totals.at_least(), group.rates.written.zip(group.rates.consumed));
         let lacks_rates =
             rates.is_none() && (at_least || lag > Some(0) || group.rates.written.is_some_and(|it| it.per_second > 0.0));
-        Self { rank, lag, at_least, dormant, rates, lacks_rates }
+        Self { rank, lag, at_least, dormant, rates, lacks_rates, idle: group.idle, has_storm }
     }
 
     /// Whether someone has to act on the group.
@@ -115,7 +148,7 @@ impl<'a> FromIterator<&'a TallyPart> for Tally {
     fn from_iter<I: IntoIterator<Item = &'a TallyPart>>(parts: I) -> Self {
         let mut tally = Self::default();
         let mut lacks_parts = false;
-        for TallyPart { rank: (severity, verdict), lag, at_least, dormant, rates, lacks_rates } in parts {
+        for TallyPart { rank: (severity, verdict), lag, at_least, dormant, rates, lacks_rates, .. } in parts {
             if *dormant {
                 tally.dormant += 1;
                 continue;

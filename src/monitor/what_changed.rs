@@ -4,9 +4,11 @@ use std::collections::BTreeSet;
 
 use super::shared_causes::SharedCauses;
 use super::view::GroupView;
-use crate::health::Verdict;
 use crate::health::lag_rise::FlowHistory;
+use crate::health::verdict::Position;
 use crate::health::what_changed::{Coordinators, Evidence, WhatChanged};
+use crate::health::{Reason, Verdict};
+use crate::model::figures::count;
 use crate::model::{At, Snapshot, Wall};
 
 /// `None` without an open incident. `started` is our wall clock at the stream's time 0.
@@ -50,4 +52,20 @@ fn leaders(group: &GroupView, metadata: &Snapshot) -> Vec<i32> {
         partition.replicas.first().copied()
     });
     group.partition_leaders().chain(preferred).collect::<BTreeSet<i32>>().into_iter().collect()
+}
+
+impl GroupView {
+    /// The records that it has lost for good during its open incident. One offset may be a transaction marker.
+    pub(crate) fn lost_records(&self) -> Option<u64> {
+        self.what_changed().map(|changed| changed.lost).filter(|records| *records > 1)
+    }
+
+    /// Records that were lost or are about to be, unless the reason for its verdict says so. It is told first.
+    pub(crate) fn loss_beside_lead(&self) -> Option<String> {
+        let lead = self.judgement.lead().map(|lead| lead.reason);
+        let is_told = matches!(lead, Some(Reason::Position(Position::Skipped { .. })));
+        let past = self.lost_records().filter(|_| !is_told).map(|records| format!("lost {} records", count(records)));
+        let present = self.judgement.loss_beside_lead().map(|loss| loss.reason.to_string());
+        [past, present].into_iter().flatten().reduce(|past, present| format!("{past}; {present}"))
+    }
 }

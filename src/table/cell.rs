@@ -3,7 +3,7 @@
 use ratatui::style::Style;
 use ratatui::text::Span;
 
-use crate::health::{LagTotals, TimeLag};
+use crate::health::{LagTotals, TimeLag, Verdict};
 use crate::look::theme::Role;
 use crate::look::{Look, names, text};
 use crate::model::{At, Name};
@@ -114,13 +114,19 @@ impl<'a> Context<'a> {
         text.into_owned().into()
     }
 
-    /// A verdict, which is unknown if the row is old. On a screen narrower than `with_word`, only its glyph shows.
+    /// A verdict, which is unknown if the row is old. On a screen narrower than `with_word`, only its mark shows.
     pub(super) fn verdict(&self, shown: ShownVerdict, with_word: usize) -> Cell {
-        let (shown, width) = (if self.is_fresh { shown } else { ShownVerdict::UNKNOWN }, usize::from(2 + WORD));
+        self.state(shown, shown.verdict.word(), with_word)
+    }
+
+    /// The same with another word, for a row whose own state says more than a verdict.
+    pub(super) fn state(&self, shown: ShownVerdict, word: &'static str, with_word: usize) -> Cell {
+        let (shown, word) =
+            if self.is_fresh { (shown, word) } else { (ShownVerdict::UNKNOWN, Verdict::Unknown.word()) };
         match self.width {
-            _ if self.is_print => shown.verdict.word().into(),
+            _ if self.is_print => word.into(),
             narrow if narrow < with_word => self.paint(shown.role(), shown.glyph()),
-            _ => self.paint(shown.role(), format!("{:width$}", shown.words(2 + WORD))),
+            _ => self.paint(shown.role(), shown.marked(&format!("{word:0$}", usize::from(WORD)), self.look)),
         }
     }
 
@@ -132,16 +138,19 @@ impl<'a> Context<'a> {
         if self.is_print { records.into().to_string() } else { count(records) }
     }
 
-    /// A sum of lags with its signs: `≤ ≥ ~` before a bound, `?` after an old sum, `*` after the backlog of a share
-    /// group, and `+` if it leaves out partitions. On screen, every sum has a cell for the last sign, to align the digits.
+    /// A sum of lags with its signs: `≤ ≥ ~` before a bound, `?` after an old sum, and `*` after the backlog of a share
+    /// group. On screen, a sum that leaves out partitions is a lower bound, and every sum has a cell for the last sign.
     pub(super) fn lag(&self, totals: &LagTotals, records: Option<u128>) -> Cell {
         let (bound, records, sign) = match (records, totals.was_behind()) {
             (None, Some(old)) => ("", self.count(old), "?"),
             (None, None) => ("", "-".to_owned(), ""),
             (Some(records), _) => {
-                let is_partial = !totals.exceptions().is_empty() && !totals.at_least() && !self.is_print;
-                let sign = [(totals.shared > 0, "*"), (is_partial, "+")].into_iter().find(|(applies, _)| *applies);
-                (verdict::bound(totals, self.look), self.count(records), sign.map_or("", |(_, sign)| sign))
+                let is_partial = !totals.exceptions().is_empty() && !self.is_print;
+                let bound = match verdict::bound(totals, self.look) {
+                    "" if is_partial => self.look.glyphs().at_least,
+                    bound => bound,
+                };
+                (bound, self.count(records), if totals.shared > 0 { "*" } else { "" })
             }
         };
         format!("{bound}{records}{sign:width$}", width = usize::from(!self.is_print)).into()

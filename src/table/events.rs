@@ -51,13 +51,13 @@ impl<'a> EventRow<'a> {
             Event::Other(other) => match other.what {
                 _ if other.what.shared_cause().is_some_and(|(_, has_ended)| !has_ended) => Role::Critical,
                 GroupEventKind::Verdict { severity, to: verdict, .. } => ShownVerdict { severity, verdict }.role(),
-                GroupEventKind::Rebalance(_) | GroupEventKind::Created | GroupEventKind::StaticRestarted(_) => {
-                    Role::Text
-                }
-                GroupEventKind::Metadata { .. }
+                GroupEventKind::Rebalance(_)
+                | GroupEventKind::Created
+                | GroupEventKind::StaticRestarted(_)
+                | GroupEventKind::Metadata { .. }
                 | GroupEventKind::Deleted
                 | GroupEventKind::TypeChanged { .. }
-                | GroupEventKind::StaticAway(_) => Role::Accent,
+                | GroupEventKind::StaticAway(_) => Role::Text,
                 GroupEventKind::CommitsBack { .. }
                 | GroupEventKind::Skipped { .. }
                 | GroupEventKind::TopicLeft { .. } => Role::Warn,

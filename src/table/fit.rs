@@ -13,7 +13,19 @@ pub(crate) struct Offer {
     pub least: usize,
     pub wanted: usize,
     pub is_right: bool,
+    /// It has words, which are cut below `wanted`. Optional columns give way to that.
+    pub has_words: bool,
 }
+
+impl Offer {
+    /// The room beyond its least width that no optional column may take. A long sentence would leave none for them.
+    fn reserved(&self) -> usize {
+        let lacks = self.wanted - self.least;
+        if self.priority == Priority::Name { lacks } else { lacks.min(MAX_RESERVED) }
+    }
+}
+
+const MAX_RESERVED: usize = 10;
 
 /// A column that is shown. `x` counts from the left edge of the table.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -42,12 +54,13 @@ pub(crate) fn fit(mut offers: Vec<Offer>, width: usize, gap: usize, page: usize)
 
 /// The fixed columns and the first of the others. The first that does not fit ends the table.
 fn take(fixed: &[Offer], rest: &[Offer], width: usize, gap: usize, is_first_page: bool) -> Vec<Offer> {
-    let name_lacks: usize = fixed.iter().map(|offer| offer.wanted - offer.least).sum();
     let mut shown = fixed.to_vec();
     shown.sort_by_key(|offer| offer.position);
     for offer in rest {
         // On later pages, the user has asked for the other columns.
-        let reserved = if matches!(offer.priority, Priority::Optional(_)) && is_first_page { name_lacks } else { 0 };
+        let gives_way = matches!(offer.priority, Priority::Optional(_)) && is_first_page;
+        let needs_room = |it: &&Offer| gives_way && it.has_words && !matches!(it.priority, Priority::Optional(_));
+        let reserved: usize = shown.iter().filter(needs_room).map(Offer::reserved).sum();
         let index = shown.partition_point(|other| other.position < offer.position);
         shown.insert(index, *offer);
         if span(&shown, gap) + reserved > width {
@@ -58,11 +71,12 @@ fn take(fixed: &[Offer], rest: &[Offer], width: usize, gap: usize, is_first_page
     shown
 }
 
-/// Gives the spare width to the name, and then equally to the other columns that want more.
+/// Gives the spare width to the name, then to other words, and then equally to the other columns that want more.
 fn grow(shown: &mut [Offer], width: usize, gap: usize) {
     let mut spare = width.saturating_sub(span(shown, gap));
-    for is_names_turn in [true, false] {
-        let grows = |offer: &Offer| offer.least < offer.wanted && (offer.priority == Priority::Name) == is_names_turn;
+    let turns: [fn(&Offer) -> bool; 3] = [|it| it.priority == Priority::Name, |it| it.has_words, |_| true];
+    for is_its_turn in turns {
+        let grows = |offer: &Offer| offer.least < offer.wanted && is_its_turn(offer);
         while let Some(share) =
             spare.checked_div(shown.iter().filter(|offer| grows(offer)).count()).filter(|it| *it > 0)
         {
@@ -105,6 +119,7 @@ mod tests {
             least,
             wanted,
             is_right: false,
+            has_words: true,
         };
         let placed = fit(columns.into_iter().enumerate().map(offer).collect(), width, 1, page);
         placed.iter().map(|placed| (placed.index, placed.width)).collect()

@@ -3,18 +3,17 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ratatui::style::{Modifier, Style};
-
 use super::Priority::{Essential, Fixed, Name as RowName, Optional};
 use super::cell::{or_dash, when};
 use super::sorting::SortKey;
-use super::{Cell, Column, Context, Medium, Table};
-use crate::health::{Direction, Drain, Severity, Verdict};
+use super::{Cell, Column, Context, Medium, Table, notes};
+use crate::health::{Drain, Verdict};
 use crate::look::bar::spark;
 use crate::look::theme::Role;
 use crate::model::{GroupState, Name, Probe};
+use crate::monitor::Question;
 use crate::monitor::view::GroupView;
-use crate::wording::figures::{drain, duration, rate, ratio};
+use crate::wording::figures::{drain, duration, plural, rate, ratio, round_time};
 use crate::wording::plan_effect::{self, PlanEffect};
 use crate::wording::verdict::{self, is_quiet};
 use crate::wording::{group_summary, rebalance};
@@ -66,15 +65,15 @@ impl Table for Groups {
             .shrinks_to(9),
         C::new("state", "STATE", Optional(9), state).up('t', |it| SortKey::text(&Name::new(it.group.state.name()))),
         C::new("lag", "LAG", Essential(0), lag).down('l', |it| SortKey::number(it.group.shown_lag())).figures(6),
-        C::new("trend", "TREND 10m", Optional(0), trend)
+        C::new("behind", "BEHIND", Essential(1), behind).down('b', |it| SortKey::time(it.group.time_lag)).figures(7),
+        C::new("trend", "10 MIN", Essential(3), trend)
             .down('m', |it| {
                 let ends = it.group.trend.first().zip(it.group.trend.last());
                 SortKey::number(ends.map(|(first, last)| i128::from(*last) - i128::from(*first)))
             })
-            .width(13)
-            .shrinks_to(9)
+            .width(12)
+            .shrinks_to(7)
             .only(Medium::Screen),
-        C::new("behind", "BEHIND", Essential(1), behind).down('b', |it| SortKey::time(it.group.time_lag)).figures(7),
         C::new("not-in-lag", "NOT IN LAG", Optional(8), not_in_lag)
             .down('n', |it| SortKey::count(it.group.totals.exceptions().iter().map(|(_, count)| *count).sum()))
             .shrinks_to(12),
@@ -101,9 +100,6 @@ impl Table for Groups {
             .down('r', |it| SortKey::number(it.group.rebalances.since.map(|_| it.group.rebalances.frequency.per_hour)))
             .figures(3)
             .only(Medium::Screen),
-        C::new("notes", "NOTES", Essential(2), notes).down(' ', |it| {
-            SortKey::count(usize::from(it.group.rebalances.frequency.storm.is_some())).then(Some(it.group.idle))
-        }),
         C::new("largest", "LARGEST", Optional(13), largest).figures(0).only(Medium::Print),
         C::new("skew", "SKEW", Optional(11), |it, _| ratio(it.group.skew()).into())
             .down('k', |it| SortKey::figure(it.group.skew()))
@@ -113,11 +109,15 @@ impl Table for Groups {
         })
         .up('a', |it| it.group.assignor.as_ref().map_or_else(SortKey::default, SortKey::text))
         .shrinks_to(10),
-        C::new(PLAN_COLUMN, "BY LAG", Optional(3), plan)
-            .titled(|_, cx| cx.view.assignor.column().into())
-            .down('y', |it| SortKey::number(it.group.gain()))
-            .shrinks_to(10),
-        C::new("why", "WHY", Essential(3), why).sentences(0).only(Medium::Print),
+        C::new(PLAN_COLUMN, "BALANCE BY LAG", Optional(3), plan)
+            .titled(|_, cx| plan_title(cx).into())
+            .down('y', |it| SortKey::number(it.group.gain())),
+        C::new("notes", "NOTES", Essential(2), notes::cell)
+            .down(' ', |it| {
+                SortKey::count(usize::from(it.group.rebalances.frequency.storm.is_some())).then(Some(it.group.idle))
+            })
+            .shrinks_to(notes::LEAST_WIDTH),
+        C::new("why", "WHY", Essential(4), why).sentences(0).only(Medium::Print),
     ];
 }
 
@@ -165,17 +165,18 @@ fn lag(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
 
 fn trend(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     let (glyphs, lags) = (cx.look.glyphs(), group.lag_curve().collect::<Vec<_>>());
-    let line = |top| spark(&lags, top, cx.room.saturating_sub(1), glyphs);
+    let line = |top| spark(&lags, top, cx.room, glyphs);
     if is_quiet(group) {
-        let top = group.rates.written.map_or(0.0, |rate| rate.per_second * QUIET_SCALE_SECONDS);
-        return cx.muted(format!(" {}", line(top as u64)));
+        return cx.muted(line(quiet_scale(group)));
     }
-    let arrow = match group.direction {
-        Direction::Rising => cx.paint(Role::Warn, glyphs.rising),
-        Direction::Falling => cx.paint(Role::Ok, glyphs.falling),
-        Direction::Flat | Direction::Unknown => " ".into(),
-    };
-    arrow.then(cx.paint(Role::Chart, line(0)))
+    cx.paint(verdict::shape_role(group), line(0))
+}
+
+/// The least lag that fills the chart of a healthy group.
+pub(crate) fn quiet_scale(group: &GroupView) -> u64 {
+    // Until the input is measured, the lag and its age tell about as much.
+    let by_age = || Some(group.shown_lag()? as f64 / group.time_lag.at_least()?.as_secs_f64().max(1.0));
+    (group.rates.written.map(|rate| rate.per_second).or_else(by_age).unwrap_or(0.0) * QUIET_SCALE_SECONDS) as u64
 }
 
 /// How long the group is behind. This is exact if lagtop read the records at the commits.
@@ -196,28 +197,29 @@ fn behind(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
 fn not_in_lag(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     let lost = (group.totals.lost > 0).then(|| format!("{} records lost", cx.count(group.totals.lost)));
     let parts = group.totals.exceptions().into_iter().map(|(state, count)| format!("{count} {state}"));
-    cx.paint(Role::Accent, parts.chain(lost).collect::<Vec<_>>().join(", "))
+    cx.paint(
+        if group.totals.lost > 0 { Role::Critical } else { Role::Text },
+        parts.chain(lost).collect::<Vec<_>>().join(", "),
+    )
 }
 
 /// The time until the lag is gone at the current rates.
 fn drains(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     let Some(drains) = group.drains else {
         return if group.judgement.verdict == Verdict::Stopped {
-            cx.paint(Role::Warn, "stopped")
+            cx.paint(verdict::shape_role(group), "stopped")
         } else {
             cx.muted("-")
         };
     };
     let role = match drains.group.drain {
-        Drain::Never if group.is_falling_behind() => return cx.paint(Role::Accent, "grows"),
+        Drain::Never if group.is_falling_behind() => return "grows".into(),
         Drain::Never if is_quiet(group) => return cx.muted("-"),
         Drain::Done => return cx.muted("-"),
         Drain::Unknown | Drain::None(_) if is_quiet(group) => return cx.muted("?"),
-        Drain::In(_) => return drain(drains.group).into(),
+        Drain::In(time) => return round_time(time).into(),
         Drain::Unknown | Drain::None(_) => Role::Unknown,
-        // Red is only for groups that need someone to act.
-        Drain::Never if group.judgement.severity <= Severity::Warn => Role::Critical,
-        Drain::Never => Role::Accent,
+        Drain::Never => verdict::shown(&group.judgement, true).role(),
     };
     cx.paint(role, drain(drains.group))
 }
@@ -230,18 +232,6 @@ fn members(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
 fn rebalances(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     let count = rebalance::per_hour(group, cx.look);
     if group.rebalances.frequency.per_hour == 0 { cx.muted(count) } else { count.into() }
-}
-
-/// The highlights: idle members, too many rebalances, and a change of a topic hash.
-fn notes(GroupRow { group, has_metadata_news, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
-    let loud = |role, word| cx.paint(role, word).styled(Style::new().add_modifier(Modifier::BOLD));
-    // Idle members are a warning while partitions wait elsewhere.
-    let idle = if group.judgement.severity <= Severity::Warn { Role::Warn } else { Role::Accent };
-    Cell::words([
-        (group.idle > 0).then(|| cx.paint(idle, format!("{} idle", group.idle))),
-        rebalance::storm(group, cx.look).map(|storm| loud(Role::Warn, storm)),
-        has_metadata_news.then(|| loud(Role::Accent, "HASH".to_owned())),
-    ])
 }
 
 fn largest(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
@@ -259,6 +249,12 @@ pub(crate) fn listed(group: &Arc<GroupView>) -> &GroupView {
     if tells_plan(group) { group.unpacked() } else { group }
 }
 
+/// On screen, the title of lagtop's own assignor says what it does.
+fn plan_title(cx: &Context<'_>) -> &'static str {
+    let assignor = cx.view.assignor;
+    if cx.is_print || assignor != Question::default().assignor { assignor.column() } else { "BALANCE BY LAG" }
+}
+
 /// The effect of the group's plan.
 fn plan(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     if !tells_plan(group) {
@@ -268,11 +264,19 @@ fn plan(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
         let why = verdict::needs(&group.kind).or_else(|| group.no_plan());
         return cx.muted(why.filter(|_| cx.is_print).unwrap_or("-"));
     };
-    // Moving partitions of a healthy group helps nobody.
-    let helps = matches!(effect, PlanEffect::Gain { .. }) && group.judgement.severity < Severity::Ok;
-    let if_used = group.plan().filter(|plan| plan.if_used && cx.is_print && group.would_gain());
+    if !cx.is_print {
+        // The panel below has the drain time.
+        return match effect {
+            // No assignment lasts in a storm.
+            PlanEffect::Gain { .. } if group.rebalances.frequency.storm.is_some() => cx.muted("-"),
+            PlanEffect::Gain { moves, .. } => format!("helps: {}", plural(moves, "move")).into(),
+            PlanEffect::Nothing => cx.muted("no gain"),
+            PlanEffect::Unknown => cx.muted("?"),
+        };
+    }
+    let if_used = group.plan().filter(|plan| plan.if_used && group.would_gain());
     let condition = if_used.map(|plan| format!("if it used {}: ", plan.assignor)).unwrap_or_default();
-    cx.paint(if helps { Role::Accent } else { Role::Muted }, condition + &effect.words(cx.room, cx.look))
+    (condition + &effect.words(cx.look)).into()
 }
 
 fn why(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {

@@ -3,22 +3,25 @@
 
 use super::Priority::{Essential, Fixed, Name as RowName, Optional};
 use super::cell::{or_dash, when};
+use super::groups::{WITH_WORD, quiet_scale};
 use super::partitions::backlog;
 use super::sorting::SortKey;
 use super::{Cell, Column, Context, Medium, Table};
-use crate::health::Drain;
+use crate::health::Severity;
 use crate::look::bar::{bar, gauge};
+use crate::look::text;
 use crate::look::theme::Role;
-use crate::look::{Charset, text};
 use crate::model::GroupKind;
 use crate::monitor::plan::MemberLoad;
 use crate::monitor::view::{GroupView, MemberChange, MemberView, PlannedMember};
-use crate::wording::figures::drain;
 use crate::wording::plan_effect::{is_bystander, shown_plan};
+use crate::wording::verdict::ShownVerdict;
 use crate::wording::{member, verdict};
 
-/// The greatest and the least width of a bar. It has room for the plan's name.
-const BAR: (usize, usize) = (48, "lag-balanced".len());
+/// The greatest and the least width of a bar.
+const BAR: (usize, usize) = (48, 10);
+/// The column between the current assignment and the plan.
+pub(crate) const DIVIDER: &str = "divider";
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Members;
@@ -47,8 +50,8 @@ impl<'a> MemberRow<'a> {
     pub(crate) fn remark(self) -> Option<(String, Role)> {
         match member::idle(self.member) {
             _ if !self.group.kind.reads_partitions() => None,
-            _ if self.is_new() => Some(("NEW".to_owned(), Role::Accent)),
-            Some(reason) => Some((format!("IDLE {reason}"), Role::Accent)),
+            _ if self.is_new() => Some(("NEW".to_owned(), Role::Text)),
+            Some(reason) => Some((format!("IDLE {reason}"), Role::Text)),
             None => self.member.partitions.is_none().then(|| (member::unreadable(self.member), Role::Unknown)),
         }
     }
@@ -56,11 +59,6 @@ impl<'a> MemberRow<'a> {
     /// Whether a what-if question added the member.
     fn is_new(self) -> bool {
         self.index >= self.group.members_now()
-    }
-
-    /// The least width with room for the verdict's word.
-    fn with_word(self) -> usize {
-        if shown_plan(self.group).is_some() { 140 } else { 80 }
     }
 
     fn held(self) -> Option<usize> {
@@ -95,6 +93,11 @@ impl<'a> MemberRow<'a> {
         })
     }
 
+    /// On a narrow screen, the bars leave their room to the figures of the plan.
+    fn has_bars(self, cx: &Context<'_>) -> bool {
+        cx.width >= WITH_WORD || self.planned().is_none()
+    }
+
     fn load(self) -> Option<MemberLoad> {
         self.group.loads().of(self.index)
     }
@@ -103,17 +106,31 @@ impl<'a> MemberRow<'a> {
         self.planned().and(self.group.planned_loads())?.of(self.index)
     }
 
-    /// A bar is never empty, so that its column stays while there is no lag.
+    /// The colour of a member that cannot keep up. That is at least worth a look.
+    fn overload_role(self) -> Role {
+        if self.group.judgement.severity == Severity::Critical { Role::Critical } else { Role::Warn }
+    }
+
+    /// `role` is for a member that keeps up. A bar is never empty, so that its column stays while there is no lag.
     fn bar(self, load: Option<MemberLoad>, lag: u128, role: Role, cx: &Context<'_>) -> Cell {
         let (width, glyphs) = (cx.room as u16, cx.look.glyphs());
         let Some(load) = load else {
-            return cx.paint(role, format!("{:1}", bar(lag, member::largest(self.group), width, glyphs)));
+            // A planned lag is no sign of health.
+            let role = if role == Role::Ok { Role::Text } else { role };
+            let largest = member::largest(self.group).max(self.quiet_scale());
+            return cx.paint(role, format!("{:1}", bar(lag, largest, width, glyphs)));
         };
         let planned = self.planned().and_then(|_| self.group.planned_loads());
         let highest = [Some(self.group.loads()), planned].into_iter().filter_map(|loads| loads?.highest());
         let (below, above) = gauge(load.ratio, highest.fold(0.0, |most, (_, it)| it.ratio.max(most)), width, glyphs);
-        let mark = if cx.look.charset == Charset::Ascii { ":" } else { "¦" };
-        cx.paint(role, below).then(cx.muted(mark)).then(cx.paint(Role::Critical, above))
+        let role = if load.ratio > 1.0 { self.overload_role() } else { role };
+        cx.paint(role, below).then(cx.muted(cx.look.sign("┃", "|"))).then(cx.paint(role, above))
+    }
+
+    /// Records in flight must not fill the bars of a healthy group.
+    fn quiet_scale(self) -> u128 {
+        let of_group = if verdict::is_quiet(self.group) { quiet_scale(self.group) } else { 0 };
+        u128::from(of_group) / self.group.members.len().max(1) as u128
     }
 }
 
@@ -124,17 +141,12 @@ impl Table for Members {
     const NAME: &'static str = "members";
     const ORDER: &'static str = "lag";
     const COLUMNS: &'static [C] = &[
-        C::new("verdict", "VERDICT", Fixed, |it, cx| {
-            it.now(|| when(!it.is_new(), || cx.verdict(verdict::shown(&it.member.judgement, true), it.with_word())))
-        })
-        .titled(|it, cx| cx.verdict_title(it.with_word()))
-        .down('v', |it| SortKey::verdict(it.member.judgement.rank()).then(Some(it.backlog()))),
-        C::new("member", "MEMBER", RowName, |it, cx| {
-            let is_idle = it.is_new() || it.member.idle.is_some();
-            cx.paint(if is_idle { Role::Accent } else { Role::Text }, cx.name(&it.member.name()))
-        })
-        .up('m', |it| SortKey::text(&it.member.name()))
-        .shrinks_to(16),
+        C::new("verdict", "VERDICT", Fixed, state)
+            .titled(|_, cx| cx.verdict_title(WITH_WORD))
+            .down('v', |it| SortKey::verdict(it.member.judgement.rank()).then(Some(it.backlog()))),
+        C::new("member", "MEMBER", RowName, |it, cx| cx.name(&it.member.name()))
+            .up('m', |it| SortKey::text(&it.member.name()))
+            .shrinks_to(16),
         C::new("host", "HOST", Optional(6), |it, cx| {
             when(!it.is_new() && (cx.is_print || !member::is_named_by_host(it.member)), || {
                 cx.name(&member::host(it.member))
@@ -142,7 +154,16 @@ impl Table for Members {
         })
         .up('h', |it| SortKey::text(&member::host(it.member)))
         .shrinks_to(15),
-        C::new("partitions", "PART", Optional(0), |it, _| it.now(|| or_dash(it.held())))
+        C::new("bar", "", Essential(2), |it, cx| when(it.has_bars(cx), || it.now(|| current_bar(it, cx))))
+            .width(BAR.0)
+            .shrinks_to(BAR.1)
+            .only(Medium::Screen),
+        C::new("load", "LOAD", Essential(4), |it, cx| load(it, it.load(), cx))
+            .down(' ', |it| SortKey::figure(it.load().map(|load| load.ratio)))
+            .figures(5)
+            .only(Medium::Screen),
+        C::new("partitions", "PARTITIONS", Optional(0), |it, _| it.now(|| or_dash(it.held())))
+            .titled(|_, cx| if cx.is_print { "PART" } else { "PARTITIONS" }.into())
             .down('p', |it| SortKey::number(it.held()))
             .figures(3),
         C::new("lag", "LAG", Essential(0), |it, cx| {
@@ -152,58 +173,37 @@ impl Table for Members {
         })
         .down('l', by_lag)
         .figures(7),
-        C::new("behind", "BEHIND", Optional(5), |it, cx| {
+        C::new("behind", "BEHIND", Optional(1), |it, cx| {
             it.now(|| cx.behind(it.member.time_lag, it.group.kind != GroupKind::Share && it.member.totals.has_known()))
         })
         .down('b', |it| SortKey::time(it.member.time_lag))
         .figures(7),
-        C::new("load", "LOAD", Essential(5), |it, cx| load(it.load(), cx))
-            .down(' ', |it| SortKey::figure(it.load().map(|load| load.ratio)))
-            .figures(5)
-            .only(Medium::Screen),
-        C::new("bar", "NOW", Essential(4), |it, cx| it.now(|| current_bar(it, cx)))
-            .titled(|it, cx| {
-                let named = it.group.assignor.iter().map(|assignor| format!("NOW {}", cx.look.full(assignor)));
-                text::first_fitting(named.chain(["NOW".to_owned()]), cx.room).into()
-            })
-            .width(BAR.0)
-            .shrinks_to(BAR.1)
-            .only(Medium::Screen),
-        C::new("divider", "", Essential(1), |it, cx| {
-            when(it.planned().is_some(), || cx.paint(Role::Border, cx.look.glyphs().vertical))
-        })
-        .only(Medium::Screen),
+        // The room for the frames of both halves.
+        C::new(DIVIDER, "", Essential(1), |it, _| when(it.planned().is_some(), || "  ")).only(Medium::Screen),
         C::new("planned-bar", "", Essential(3), |it, cx| {
             it.then(|plan| match plan.partitions {
-                0 => cx.paint(Role::Accent, "IDLE"),
-                _ => it.bar(it.planned_load(), plan.lag, Role::Chart, cx),
+                _ if !it.has_bars(cx) => Cell::default(),
+                0 => "IDLE".into(),
+                _ => it.bar(it.planned_load(), plan.lag, Role::Ok, cx),
             })
         })
         .width(BAR.0)
         .shrinks_to(BAR.1)
         .only(Medium::Screen),
-        C::new("planned-load", "LOAD", Essential(6), |it, cx| load(it.planned_load(), cx))
+        C::new("planned-load", "LOAD", Essential(5), |it, cx| load(it, it.planned_load(), cx))
             .down(' ', |it| SortKey::figure(it.planned_load().map(|load| load.ratio)))
             .figures(5)
             .only(Medium::Screen),
-        C::new("planned-lag", "LAG", Essential(2), |it, cx| match it.planned() {
-            Some(plan) if plan.presence == MemberChange::Leaves => cx.paint(Role::Warn, "LEAVES"),
-            _ => it.then(|plan| cx.count(plan.lag)),
-        })
-        .down('a', |it| SortKey::number(it.planned().map(|plan| plan.lag)))
-        .figures(6)
-        .only(Medium::Screen),
-        C::new("planned-partitions", "PART", Optional(4), |it, _| it.then(|plan| plan.partitions.to_string()))
+        C::new("planned-partitions", "PARTITIONS", Optional(4), |it, _| it.then(|plan| plan.partitions.to_string()))
             .down('t', |it| SortKey::number(it.planned().map(|plan| plan.partitions)))
             .figures(3)
             .only(Medium::Screen),
-        C::new("moves", "MOVES", Essential(7), moves)
-            .down('o', |it| SortKey::number(it.group.member_gain(it.index)))
+        C::new("planned-lag", "LAG", Essential(7), |it, cx| it.then(|plan| cx.count(plan.lag)))
+            .down('a', |it| SortKey::number(it.planned().map(|plan| plan.lag)))
+            .figures(6)
             .only(Medium::Screen),
-        C::new("drains", "DRAINS", Optional(1), |it, cx| it.then(|plan| drains(it.member, plan, cx)))
-            .down('d', |it| it.planned().map_or_else(SortKey::default, |plan| SortKey::drain(plan.drain)))
-            .figures(7)
-            .shrinks_to(7)
+        C::new("moves", "MOVES", Essential(6), moves)
+            .down('o', |it| SortKey::number(it.group.member_gain(it.index)))
             .only(Medium::Screen),
         C::new("client", "CLIENT ID", Optional(7), |it, cx| {
             when(cx.is_print || !it.group.kind.reads_partitions(), || cx.name(&it.member.client_id))
@@ -226,35 +226,43 @@ fn by_lag(row: MemberRow<'_>) -> SortKey {
     SortKey::number(Some((rank << 100) + row.backlog())).then(row.held())
 }
 
+/// Beside a plan, the bars show who is in trouble, and the room is theirs.
+fn state(row: MemberRow<'_>, cx: &Context<'_>) -> Cell {
+    let shown = verdict::shown(&row.member.judgement, true);
+    row.now(|| match row.member.idle {
+        _ if row.is_new() || (row.planned().is_some() && !cx.is_print) => Cell::default(),
+        Some(_) => cx.state(ShownVerdict { severity: Severity::Note, ..shown }, "IDLE", WITH_WORD),
+        None => cx.verdict(shown, WITH_WORD),
+    })
+}
+
 fn current_bar(row: MemberRow<'_>, cx: &Context<'_>) -> Cell {
     if row.member.is_quiet() {
-        return cx.paint(Role::Accent, text::first_fitting(["no writes".to_owned()], cx.room));
+        return cx.muted(text::first_fitting(["no writes".to_owned()], cx.room));
     }
-    row.bar(row.load(), row.lag(), if verdict::is_quiet(row.group) { Role::Muted } else { Role::Chart }, cx)
-}
-
-fn load(load: Option<MemberLoad>, cx: &Context<'_>) -> Cell {
-    load.map_or_else(Cell::default, |load| {
-        cx.paint(if load.ratio > 1.0 { Role::Warn } else { Role::Text }, load.to_string())
-    })
-}
-
-/// The number of partitions that the plan gives to a member and takes from it.
-fn moves(row: MemberRow<'_>, cx: &Context<'_>) -> Cell {
-    row.planned().map_or_else(Cell::default, |PlannedMember { gained, lost, .. }| {
-        let gained = (*gained > 0).then(|| cx.paint(Role::Accent, format!("+{gained}")));
-        Cell::words([gained, (*lost > 0).then(|| cx.paint(Role::Warn, format!("-{lost}")))])
-    })
-}
-
-fn drains(member: &MemberView, planned: &PlannedMember, cx: &Context<'_>) -> Cell {
-    let (now, then) = (drain(member.drain), drain(planned.drain));
-    let changes = planned.presence == MemberChange::Stays && now != then;
-    let both = changes.then(|| format!("{now} {} {then}", cx.look.glyphs().to));
-    let role = match planned.drain.drain {
-        Drain::Never => Role::Critical,
-        Drain::Unknown | Drain::None(_) => Role::Unknown,
-        Drain::Done | Drain::In(_) => Role::Text,
+    let role = match row.member.judgement.severity {
+        Severity::Critical | Severity::Warn => verdict::shown(&row.member.judgement, true).role(),
+        _ if row.group.judgement.severity <= Severity::Warn => Role::Text,
+        _ => Role::Chart,
     };
-    cx.paint(role, both.filter(|both| text::width(both) <= cx.room).unwrap_or(then))
+    row.bar(row.load(), row.lag(), role, cx)
+}
+
+fn load(row: MemberRow<'_>, load: Option<MemberLoad>, cx: &Context<'_>) -> Cell {
+    load.map_or_else(Cell::default, |load| {
+        cx.paint(if load.ratio > 1.0 { row.overload_role() } else { Role::Text }, load.to_string())
+    })
+}
+
+/// The number of partitions that the plan takes from a member and gives to it.
+fn moves(row: MemberRow<'_>, _: &Context<'_>) -> Cell {
+    row.planned().map_or_else(Cell::default, |PlannedMember { gained, lost, presence, .. }| {
+        if *presence == MemberChange::Leaves {
+            return "leaves".into();
+        }
+        Cell::words([
+            (*lost > 0).then(|| format!("-{lost}").into()),
+            (*gained > 0).then(|| format!("+{gained}").into()),
+        ])
+    })
 }

@@ -6,6 +6,7 @@ pub(crate) mod events;
 pub(crate) mod fit;
 pub(crate) mod groups;
 pub(crate) mod members;
+mod notes;
 pub(crate) mod partitions;
 pub(crate) mod printed;
 pub(crate) mod problems;
@@ -154,7 +155,8 @@ impl<T: Table> Column<T> {
     pub(crate) fn offer(&self, index: usize, width: usize, context: &Context<'_>) -> Offer {
         let share = context.width / if self.priority == Priority::Name { 3 } else { 2 };
         let least = self.shrinks_to.map_or(width, |least| least.min(share).min(width));
-        Offer { index, position: index, priority: self.priority, least, wanted: width, is_right: self.is_right }
+        let (priority, is_right, has_words) = (self.priority, self.is_right, self.widths.0 < self.widths.1);
+        Offer { index, position: index, priority, least, wanted: width, is_right, has_words }
     }
 
     /// The cells of these rows, each in at most `room` terminal cells.

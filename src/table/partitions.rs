@@ -15,7 +15,7 @@ use crate::wording::plan_effect::shown_plan;
 use crate::wording::{member, verdict};
 
 /// The least width with room for the verdict's word.
-const WITH_WORD: usize = 120;
+const WITH_WORD: usize = 80;
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Partitions;
@@ -133,7 +133,7 @@ fn planned(row: PartitionRow<'_>, cx: &Context<'_>) -> Cell {
         owner if owner == row.partition.owner => cx.muted("="),
         owner => {
             let name = member::label_at(row.group, owner).map_or_else(|| "-".into(), |name| cx.name(&name));
-            cx.paint(Role::Accent, Cell::from(format!("{} ", cx.look.glyphs().to)).then(name))
+            Cell::from(format!("{} ", cx.look.glyphs().to)).then(name)
         }
     })
 }

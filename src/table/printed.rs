@@ -61,7 +61,15 @@ impl Printed {
         let offer = |(index, column): (usize, &PrintedColumn)| {
             let (priority, wanted, is_right) = (column.priority, column.width(), column.is_right);
             let least = if priority == Priority::Name { wanted.min(width / 3) } else { wanted };
-            super::Offer { index, position: index, priority, least, wanted, is_right }
+            super::Offer {
+                index,
+                position: index,
+                priority,
+                least,
+                wanted,
+                is_right,
+                has_words: priority == Priority::Name,
+            }
         };
         let placed = fit(columns.iter().enumerate().map(offer).collect(), width - reserved, GAP, 0);
         let mut lines = self.lines(&placed);

@@ -8,6 +8,7 @@ use super::cell::when;
 use super::groups::WITH_WORD;
 use super::sorting::SortKey;
 use super::{Cell, Column, Context, Table};
+use crate::health::{Severity, Verdict};
 use crate::look::text;
 use crate::look::theme::Role;
 use crate::monitor::view::{Breakdown, GroupView, Slice, View};
@@ -23,19 +24,48 @@ pub struct SliceRow<'a> {
     pub(crate) slice: &'a Slice,
     /// `None` for a topic of one group.
     breakdown: Option<Breakdown>,
-    /// It is a broker that is not in the cluster.
-    is_down: bool,
+    /// Set for a broker.
+    broker: Option<BrokerState>,
+}
+
+/// The verdicts of its partitions say nothing about a broker: those that a dead one led have moved to the live ones.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum BrokerState {
+    Down,
+    Slow,
+    Up,
+}
+
+impl BrokerState {
+    fn shown(self) -> (ShownVerdict, &'static str) {
+        let (severity, word) = match self {
+            Self::Down => (Severity::Critical, "DOWN"),
+            Self::Slow => (Severity::Warn, "SLOW"),
+            Self::Up => (Severity::Ok, "UP"),
+        };
+        (ShownVerdict { severity, verdict: Verdict::Ok }, word)
+    }
 }
 
 impl<'a> SliceRow<'a> {
     pub(crate) fn of_group(slice: &'a Slice) -> Self {
-        Self { slice, breakdown: None, is_down: false }
+        Self { slice, breakdown: None, broker: None }
     }
 
     pub(crate) fn in_view(slice: &'a Slice, breakdown: Breakdown, view: &View) -> Self {
-        let broker = slice.name.raw().parse().ok().filter(|_| breakdown == Breakdown::Brokers);
-        let is_down = broker.is_some_and(|id| !view.cluster.nodes.is_empty() && !view.cluster.nodes.contains_key(&id));
-        Self { slice, breakdown: Some(breakdown), is_down }
+        let id =
+            slice.name.raw().parse().ok().filter(|_| breakdown == Breakdown::Brokers && !view.cluster.nodes.is_empty());
+        let broker = id.map(|id: i32| match view.cluster.nodes.get(&id) {
+            None => BrokerState::Down,
+            Some(_) if view.problems.iter().any(|problem| problem.slow_broker() == Some(id)) => BrokerState::Slow,
+            Some(_) => BrokerState::Up,
+        });
+        Self { slice, breakdown: Some(breakdown), broker }
+    }
+
+    fn shown(self) -> (ShownVerdict, &'static str) {
+        let (severity, verdict) = self.slice.worst;
+        self.broker.map_or((ShownVerdict { severity, verdict }, verdict.word()), BrokerState::shown)
     }
 }
 
@@ -59,23 +89,18 @@ impl Table for Slices {
     const NAME: &'static str = "slices";
     const ORDER: &'static str = "verdict";
     const COLUMNS: &'static [C] = &[
-        C::new("verdict", "VERDICT", Fixed, |it, cx| {
-            cx.verdict(ShownVerdict { severity: it.slice.worst.0, verdict: it.slice.worst.1 }, WITH_WORD)
-        })
-        .titled(|_, cx| cx.verdict_title(WITH_WORD))
-        .down('v', |it| SortKey::verdict(it.slice.worst).then(it.slice.totals.behind())),
-        C::new("name", "TOPIC", RowName, |it, cx| {
-            if it.is_down {
-                cx.paint(Role::Critical, format!("{} down", it.slice.name))
-            } else {
-                cx.name(&it.slice.name)
-            }
-        })
-        .titled(|it, _| noun(it.breakdown.unwrap_or(Breakdown::Topics)).to_uppercase().into())
-        .up('o', |it| match it.slice.name.raw().parse::<i32>() {
-            Ok(id) => SortKey::number(Some(id)),
-            Err(_) => SortKey::text(&it.slice.name),
-        }),
+        C::new("verdict", "VERDICT", Fixed, |it, cx| cx.state(it.shown().0, it.shown().1, WITH_WORD))
+            .titled(|_, cx| cx.verdict_title(WITH_WORD))
+            .down('v', |it| {
+                let ShownVerdict { severity, verdict } = it.shown().0;
+                SortKey::verdict((severity, verdict)).then(it.slice.totals.behind())
+            }),
+        C::new("name", "TOPIC", RowName, |it, cx| cx.name(&it.slice.name))
+            .titled(|it, _| noun(it.breakdown.unwrap_or(Breakdown::Topics)).to_uppercase().into())
+            .up('o', |it| match it.slice.name.raw().parse::<i32>() {
+                Ok(id) => SortKey::number(Some(id)),
+                Err(_) => SortKey::text(&it.slice.name),
+            }),
         C::new("groups", "GROUPS", Optional(0), |it, cx| when(it.breakdown.is_some(), || groups(it.slice, cx)))
             .down('g', |it| SortKey::count(it.slice.groups.len()))
             .shrinks_to(8),
@@ -101,8 +126,8 @@ impl Table for Slices {
         C::new("out", "OUT/s", Optional(6), |it, cx| rate_sum(it.slice.rates.consumed, cx.look).into())
             .down('u', |it| SortKey::rate(it.slice.rates.consumed))
             .figures(5),
-        C::new("members", "MEMBERS", Optional(2), |it, cx| {
-            let idle = when(it.slice.idle > 0, || cx.paint(Role::Accent, format!(" ({} idle)", it.slice.idle)));
+        C::new("members", "MEMBERS", Optional(2), |it, _| {
+            let idle = when(it.slice.idle > 0, || format!(" ({} idle)", it.slice.idle));
             when(it.breakdown != Some(Breakdown::Brokers), || Cell::from(format!("{:>3}", it.slice.members)).then(idle))
         })
         .down('m', |it| SortKey::count(it.slice.members)),

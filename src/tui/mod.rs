@@ -4,10 +4,10 @@
 //! | --- | --- |
 //! | `state` | what the dashboard knows: the view, the lists with their selection, filter and sort order, the what-if |
 //! | `update`, `keymap` | the only function that changes the state, and the table of commands and keys |
-//! | `pages` | the lines of the detail, help and metadata pages |
+//! | `pages` | the lines of the details, the help and the topic hash |
 //! | `screens`, `layout`, `widgets` | what draws the state, without changing it |
 //! | `picture` | a drawn screen as an SVG |
-//! | `canvas` | draws text and lines, clipped to the screen |
+//! | `canvas` | draws text, widgets and the frames of panels, clipped to the screen |
 //! | `worker` | the thread that folds frames into views |
 //! | `terminal`, `run` | the only part with I/O: environment, guard, signals, keys, output, loop |
 //!

@@ -43,6 +43,7 @@ use crate::tui::terminal::output::{BACKGROUND, Output, Tty, clipboard};
 use crate::tui::terminal::signals::{SignalWatch, TerminalEvent};
 use crate::tui::update::{Action, Effect, update};
 use crate::tui::worker::{Update, Worker};
+use crate::wording::plan_properties;
 
 /// Most terminals answer within this time, even remote ones.
 const ANSWER: Duration = Duration::from_millis(200);
@@ -393,9 +394,18 @@ impl Dashboard {
                 return Ok("copied the summary and the screen".to_owned());
             }
         };
-        let name = format!("lagtop-{}.{kind}", self.state.look.zone.file_name(Wall::from(SystemTime::now())));
-        File::options().write(true).create_new(true).mode(0o600).open(&name)?.write_all(content.as_bytes())?;
-        Ok(format!("saved {name}"))
+        let stem = format!("lagtop-{}", self.state.look.zone.file_name(Wall::from(SystemTime::now())));
+        let write = |kind: &str, content: &str| {
+            let name = format!("{stem}.{kind}");
+            File::options().write(true).create_new(true).mode(0o600).open(&name)?.write_all(content.as_bytes())?;
+            io::Result::Ok(name)
+        };
+        let group = self.state.shown_group().filter(|group| self.state.is_fresh_group(group));
+        let saved = write(kind, &content)?;
+        Ok(match group.filter(|_| format == SavedAs::Text).and_then(plan_properties::of_shown) {
+            Some(plan) => format!("saved {saved}, and the plan as {}", write("properties", &plan)?),
+            None => format!("saved {saved}"),
+        })
     }
 
     /// Sends an order without blocking. If the source has no room, the order waits for the next action.

@@ -4,12 +4,12 @@ use crate::health::what_changed::{Observation, Observed};
 use crate::health::{Change, Drain};
 use crate::look::Look;
 use crate::model::Wall;
-use crate::monitor::advice::Advice;
+use crate::monitor::advice::{Advice, SKEWED_LAG};
 use crate::monitor::plan::Loads;
 use crate::monitor::view::{GroupView, PlanView};
 use crate::wording::figures::{capital, count, plural};
 use crate::wording::plan_effect::{drain_times, is_blocked};
-use crate::wording::{plan, verdict};
+use crate::wording::{plan, plan_properties, verdict};
 
 /// The greatest width of a name.
 const PART: usize = 40;
@@ -27,6 +27,13 @@ pub(crate) struct NextStep {
 pub(crate) fn split(group: &GroupView) -> (&[Advice], &[Advice]) {
     let all = group.advice();
     all.split_at(if verdict::is_quiet(group) { all.len() } else { all.partition_point(|it| !it.is_secondary()) })
+}
+
+/// What changed, without its time: `4 → 6 members: 60/s → 90/s`.
+pub(crate) fn observed(what: &Observed, look: &Look) -> String {
+    let (Observed::Members { change, are_static }, to) = (what, look.glyphs().to) else { return what.to_string() };
+    let effect = change.effect(to).map(|effect| format!(": {effect}")).unwrap_or_default();
+    format!("{}{}{effect}", change.describe(to), if *are_static { " (static)" } else { "" })
 }
 
 /// A change and what came of it: `14:02:10 (4 → 6 members): 60/s → 90/s`.
@@ -49,11 +56,7 @@ pub(crate) fn observation(observation: &Observation, now: Option<Wall>, look: &L
 /// What the last change has done for the open incident.
 pub(crate) fn last_change(group: &GroupView, now: Option<Wall>, look: &Look) -> Option<String> {
     let last = group.changes.last().filter(|it| it.is_in_open_incident && it.before.and(it.after).is_some())?;
-    let drains = match group.drains.unwrap_or_default().group.drain {
-        drain @ Drain::In(_) => format!("; drains in {drain}"),
-        _ => String::new(),
-    };
-    Some(format!("Since {}{drains}", change(last, now, look)))
+    Some(format!("Since {}", change(last, now, look)))
 }
 
 /// The answer to a what-if question, or else the most urgent advice.
@@ -67,9 +70,28 @@ pub(crate) fn next_step(group: &GroupView, look: &Look) -> Option<NextStep> {
     Some(NextStep { cause, action: action?, more: more - 1 })
 }
 
+/// Whether the next step is to apply the lag-balanced plan.
+fn is_about_plan(group: &GroupView) -> bool {
+    group.is_plan_requested() || group.advice().first().is_some_and(|it| it.is(&SKEWED_LAG) && it.command().is_some())
+}
+
+/// Whether [`commands`] has any. It makes no text.
+pub(crate) fn has_commands(group: &GroupView) -> bool {
+    group.advice().first().is_some_and(|first| {
+        [first.check_command(), first.command(), first.configuration()].iter().any(Option::is_some)
+            || first.found.settings.iter().any(|setting| setting.value.is_some())
+    })
+}
+
+/// The label of a line of a plan's properties.
+pub(crate) const PROPERTY: &str = "property";
+
 /// The commands and settings of the first piece of advice, with their labels. Each can be pasted as it is.
 pub(crate) fn commands(group: &GroupView) -> Vec<(&'static str, String)> {
     let Some(first) = group.advice().first() else { return Vec::new() };
+    if let Some(plan) = plan_properties::of_shown(group).filter(|_| is_about_plan(group)) {
+        return plan.lines().map(|line| (PROPERTY, line.to_owned())).collect();
+    }
     let commands = [("check first", first.check_command()), ("command", first.command())];
     let lines = first.configuration().into_iter().flat_map(str::lines).map(|line| ("config.toml", Some(line)));
     let given = commands.into_iter().chain(lines).filter_map(|(label, text)| Some((label, text?.to_owned())));
@@ -116,11 +138,7 @@ fn of_plan(group: &GroupView, plan: &PlanView, look: &Look) -> String {
         let now = group.metrics.as_ref().map_or(0, |metrics| metrics.largest_lag);
         format!("largest member lag {bound}{} {to} {bound}{}", count(now), count(plan.metrics.largest_lag))
     };
-    let drains = match (before.drain, after.drain) {
-        (_, Drain::Unknown | Drain::None(_) | Drain::Done) | (Drain::Unknown | Drain::None(_), _) => String::new(),
-        _ => format!(", drain time {before} {to} {after}"),
-    };
-    format!("{subject} would move {moves}: {effect}{drains}.")
+    format!("{subject} would move {moves}: {effect}.")
 }
 
 /// The change that a plan is about, such as `1 more member` or `Roundrobin with 1 more member`.

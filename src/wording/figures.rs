@@ -46,6 +46,32 @@ pub(crate) fn drain_range((low, high): (Duration, Duration)) -> String {
     format!("{} to {}", Drain::In(low), Drain::In(high))
 }
 
+/// A likely time with no more precision than its range allows: `about 6m`, `4m to 9m`, or `20m or more`.
+pub(crate) fn likely_time((low, high): (Duration, Duration)) -> String {
+    // "About" allows for a quarter to either side.
+    if high.as_secs_f64() <= 1.6 * low.as_secs_f64() {
+        return format!("about {}", round_time(low + high.saturating_sub(low) / 2));
+    }
+    let (from, to) = (round_time(low), round_time(high));
+    match high.as_secs_f64() / low.as_secs_f64() {
+        _ if from == to => format!("about {from}"),
+        ..5.0 => format!("{from} to {to}"),
+        _ => format!("{from} or more"),
+    }
+}
+
+/// A forecast in whole steps that are about a fifth of it, or less.
+pub(crate) fn round_time(time: Duration) -> String {
+    let step = match time.as_secs() {
+        0..60 => 10,
+        60..180 => 30,
+        180..1200 => 60,
+        1200..7200 => 300,
+        _ => 3600,
+    };
+    duration(Duration::from_secs((time.as_secs().saturating_add(step / 2) / step).max(1) * step))
+}
+
 /// The largest lag of a member some time ahead, such as `~4.5M, max/mean 5.0`. The `~` marks an assumed capacity.
 pub(crate) fn outlook(ahead: Outlook) -> String {
     let sign = if ahead.assumed { "~" } else { "" };
@@ -84,6 +110,14 @@ pub(crate) fn interval(milliseconds: u64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_forecast_is_as_precise_as_its_range() {
+        let times = [(330, 390), (240, 540), (1210, 9000), (1, 3)];
+        let said = times.map(|(low, high)| likely_time((Duration::from_secs(low), Duration::from_secs(high))));
+        assert_eq!(said, ["about 6m", "4m to 9m", "20m or more", "about 10s"]);
+        assert_eq!(likely_time((Duration::from_secs(300), Duration::MAX)), "5m or more");
+    }
 
     #[test]
     fn rates_and_drains_are_short() {

@@ -5,8 +5,8 @@ use std::fmt::Write as _;
 
 use crate::health::lag_rise::RiseCause;
 use crate::health::verdict::COMPLETE;
-use crate::health::verdict::{Distance, Remark, Silence, Unused};
-use crate::health::{Drain, Finding, Reason, Severity, Verdict};
+use crate::health::verdict::{Distance, Position, Remark, Silence, Unused};
+use crate::health::{Drain, Finding, Reason, Severity, SkipCause, Verdict};
 use crate::look::Look;
 use crate::model::{Problem, Wall};
 use crate::monitor::advice::{DRAINING, MORE_MEMBERS, place_to_look};
@@ -149,7 +149,7 @@ fn problem(group: &GroupView) -> Option<String> {
 
 fn flow(group: &GroupView) -> Option<String> {
     let (written, consumed) = group.rates.written.filter(|rate| rate.per_second >= 0.1).zip(group.rates.consumed)?;
-    Some(format!("{}/s arrive, and it reads {}/s", rate(Some(written)), rate(Some(consumed))))
+    Some(format!("It reads {}/s of the {}/s that arrive", rate(Some(consumed)), rate(Some(written))))
 }
 
 /// Why no members with partitions are shown, unless the verdict says so.
@@ -226,8 +226,8 @@ pub(crate) fn reason(group: &GroupView, look: &Look) -> Option<String> {
     }
     let reason = needs(&group.kind).map(str::to_owned);
     let reason = reason.or_else(|| overall_lag(group, verdict::bound(&group.totals, look)));
-    let loss = group.judgement.loss_beside_lead().map(|loss| format!("{}; ", loss.reason)).unwrap_or_default();
-    reason.or_else(|| group.judgement.lead().map(|lead| loss + &main_reason(group, lead, look)))
+    let loss = group.loss_beside_lead().map(|loss| format!("{loss}; ")).unwrap_or_default();
+    reason.or_else(|| group.judgement.lead().map(|lead| main_reason(group, lead, look))).map(|reason| loss + &reason)
 }
 
 /// The lag of a whole group that is OK. Its first finding is about one partition, which may hold little of that lag.
@@ -280,6 +280,9 @@ fn others(group: &GroupView, lead: Option<&Finding>, past: bool, look: &Look) ->
         // The summary has its own sentences for idle members and for problems.
         Reason::Remark(Remark::Idle { .. } | Remark::Problems { .. }) => true,
         Reason::Rebalancing(_) => past,
+        Reason::Position(Position::Skipped { cause, .. }) => {
+            *cause != SkipCause::Leap && group.lost_records().is_some()
+        }
         // The summary already says how much data the verdict is based on.
         Reason::Distance(Distance::WatchedShortly { .. }) => group.judgement.completeness < 1.0,
         _ => false,
@@ -337,13 +340,15 @@ pub(crate) fn partition(group: &GroupView, finding: &Finding, look: &Look) -> Op
 
 /// That a member receives more than it can read, if the plan for the same members overloads none.
 fn uneven_load(group: &GroupView, look: &Look) -> Option<String> {
-    // Advice waits for as much data, and would point elsewhere until then.
-    let is_settled = group.judgement.completeness >= 1.0;
+    // Advice waits for as much data and for the end of a rebalance, and would point elsewhere until then.
+    let is_settled = group.judgement.completeness >= 1.0 && group.rebalances.ongoing.is_none();
     group.plan().filter(|plan| is_settled && plan.question.members == 0 && !group.is_plan_requested())?;
     let ((member, now), (_, planned)) = (group.loads().highest()?, group.planned_loads()?.highest()?);
     let name = look.name(&member::label_at(group, Some(member))?, PART);
-    (now.ratio > 1.0 && planned.ratio < 1.0)
-        .then(|| format!("Uneven load: {name} is at {now}; balanced, the highest is {planned}"))
+    let about = if now.is_assumed { "about " } else { "" };
+    let excess = (100.0 * (now.ratio - 1.0)).round();
+    (excess >= 1.0 && planned.ratio < 1.0)
+        .then(|| format!("Uneven load: {name} gets {about}{excess}% more than it can read. Others have room"))
 }
 
 /// The member with much more lag than the others.

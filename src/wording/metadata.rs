@@ -3,33 +3,62 @@
 use crate::health::rebalances::{Cause, CauseKind};
 use crate::look::Look;
 use crate::metadata::changes::{Change, TopicChange};
-use crate::model::{Name, Wall};
-use crate::monitor::view::{Consequence, GroupView, Noticed};
+use crate::model::Wall;
+use crate::monitor::view::{Consequence, GroupView, MetadataChange, Noticed, Outcome};
+use crate::wording::hash_changes::is_hashed;
 
 /// The greatest width of a name.
 const PART: usize = 40;
-const REBALANCED: &str = "which changed its hash and rebalanced this group";
+
+fn last_outcome(group: &GroupView) -> Option<&Outcome> {
+    group.metadata.changes.iter().find(|outcome| outcome.consequence != Consequence::None)
+}
+
+/// When the last change that matters to the group was made.
+pub(crate) fn last_change_time(group: &GroupView) -> Option<Wall> {
+    let unwatched = group.unwatched_metadata_changes().next().map(|(rebalance, _)| rebalance.began);
+    unwatched.or_else(|| last_outcome(group)?.change.wall)
+}
+
+/// A change that only a rebalance shows.
+pub(super) fn of_cause(cause: &Cause, look: &Look) -> String {
+    match &cause.kind {
+        CauseKind::Partitions { topic, from, to } => {
+            format!("{} grew from {from} to {to} partitions", look.name(topic, PART))
+        }
+        _ => "The partitions or racks of a topic changed".to_owned(),
+    }
+}
 
 /// Such as `orders grew from 6 to 12 partitions at 05:00, which changed its hash and rebalanced this group`.
 pub(crate) fn last_change(group: &GroupView, now: Option<Wall>, look: &Look) -> Option<String> {
-    let grew = |topic: &Name, from, to| format!("{} grew from {from} to {to} partitions", look.name(topic, PART));
-    let at = |wall| format!(" at {}", look.zone.time(wall, now));
-    if let Some((rebalance, cause)) = group.unwatched_metadata_changes().next() {
-        let what = match &cause.kind {
-            CauseKind::Partitions { topic, from, to } => grew(topic, *from, *to),
-            _ => "The partitions or racks of a topic changed".to_owned(),
-        };
-        return Some(format!("{what}{}, {REBALANCED}", at(rebalance.began)));
+    let when = last_change_time(group).map(|wall| format!(" at {}", look.zone.time(wall, now))).unwrap_or_default();
+    let which = if is_hashed(group) { "which changed its hash and" } else { "which" };
+    if let Some((_, cause)) = group.unwatched_metadata_changes().next() {
+        return Some(format!("{}{when}, {which} rebalanced this group", of_cause(cause, look)));
     }
-    let outcome = group.metadata.changes.iter().find(|outcome| outcome.consequence != Consequence::None)?;
-    let change = &outcome.change;
-    let when = change.wall.map(at).unwrap_or_default();
+    let Outcome { change, consequence } = last_outcome(group)?;
+    let subject = look.name(&change.what.subject(), PART);
     let what = match &change.what {
-        Noticed::Metadata(Change::Topic { topic, change: TopicChange::Partitions { from, to } }) => {
-            grew(topic, *from, *to) + &when
+        Noticed::Metadata(Change::Topic { change: TopicChange::Partitions { from, to }, .. }) => {
+            format!("{subject} grew from {from} to {to} partitions{when}")
         }
-        other => format!("{} changed{when} ({other})", look.name(&other.subject(), PART)),
+        Noticed::Metadata(Change::Topic { change: TopicChange::Racks { .. }, .. }) => {
+            format!("The racks of {subject} changed{when}")
+        }
+        other => format!("{subject} changed{when} ({other})"),
     };
+    Some(match consequence {
+        _ if has_rebalanced(group, change, *consequence) => format!("{what}, {which} rebalanced this group"),
+        Consequence::Rejoins => format!("{what}; the clients rejoin when they see it"),
+        Consequence::Unconfirmed => format!("{what}, which may have changed its hash: a rack is unknown"),
+        Consequence::Undone | Consequence::None => format!("{what}, which was undone before this group rebalanced"),
+        _ => format!("{what}, {which} rebalances this group"),
+    })
+}
+
+/// Whether the rebalance that follows from a change was seen.
+pub(super) fn has_rebalanced(group: &GroupView, change: &MetadataChange, consequence: Consequence) -> bool {
     // Clients may see a change before lagtop does.
     let is_this = |cause: &Cause| match (&cause.kind, &change.what) {
         (CauseKind::Partitions { topic, from, to }, Noticed::Metadata(Change::Topic { topic: grown, change })) => {
@@ -38,17 +67,13 @@ pub(crate) fn last_change(group: &GroupView, now: Option<Wall>, look: &Look) -> 
         _ => false,
     };
     let last = group.rebalances.list.first();
-    let has_rejoined = last.is_some_and(|last| Some(last.ended) >= change.wall || last.causes.iter().any(is_this));
-    let effect = match outcome.consequence {
-        Consequence::Bumped { .. } => REBALANCED,
-        Consequence::Rejoins if has_rejoined => REBALANCED,
-        Consequence::Rejoins => "which changed its hash; the clients rejoin when they see it",
-        Consequence::Pending => "which changed its hash and will rebalance this group",
-        Consequence::WouldBump => "which changed its hash; that rebalances this group",
-        Consequence::Unconfirmed => "which may have changed its hash: a rack is unknown",
-        Consequence::Undone | Consequence::None => "which was undone before this group rebalanced",
-    };
-    Some(format!("{what}, {effect}"))
+    match consequence {
+        Consequence::Bumped { .. } => true,
+        Consequence::Rejoins => {
+            last.is_some_and(|last| Some(last.ended) >= change.wall || last.causes.iter().any(is_this))
+        }
+        _ => false,
+    }
 }
 
 #[cfg(test)]
@@ -71,7 +96,11 @@ mod tests {
         let late = GroupView { metadata: GroupView::default().metadata, ..(*watched).clone() };
         let look = Look { theme: Theme::mono(), charset: Charset::Unicode, zone: Zone::default() };
         let told = last_change(&late, None, &look).unwrap();
-        assert!(told.starts_with("payments grew from 6 to 8 partitions at ") && told.ends_with(REBALANCED), "{told}");
+        assert!(
+            told.starts_with("payments grew from 6 to 8 partitions at ")
+                && told.ends_with(", which rebalanced this group"),
+            "{told}"
+        );
         assert_eq!(late.metadata_news(), Some(0));
     }
 }

@@ -1,12 +1,15 @@
 //! A plan in one line: what was asked, and how to get there.
 
-use crate::assign::Assignor;
-use crate::look::text;
+use std::time::Duration;
+
+use crate::health::{Drain, MemberForecast};
 use crate::monitor::Question;
+use crate::monitor::advice::Advice;
 use crate::monitor::plan::{Change, PlanOption};
 use crate::monitor::view::{Fit, GroupView, PlanView};
-use crate::wording::figures::{capital, plural};
-use crate::wording::plan_effect::shown_plan;
+use crate::wording::figures::{likely_time, plural, round_time};
+use crate::wording::plan_effect::is_blocked;
+use crate::wording::verdict;
 
 /// The what-if question, such as `sticky, 2 more members`.
 pub(crate) fn question(question: &Question) -> String {
@@ -24,42 +27,56 @@ pub(crate) fn members(question: &Question) -> Option<String> {
     (by > 0).then(|| plural(by, if question.members > 0 { "more member" } else { "fewer member" }))
 }
 
-/// The name of a plan for a title, such as `roundrobin +1`.
-pub(crate) fn name(plan: &PlanView) -> String {
-    match plan.question.members {
-        0 => plan.assignor.to_string(),
-        members => format!("{} {members:+}", plan.assignor),
+/// When the current assignment drains the lag. `None` for a group that keeps up.
+pub(crate) fn outcome_now(group: &GroupView) -> Option<String> {
+    let drains = group.drains.filter(|_| !verdict::is_quiet(group))?;
+    match drains.group.drain {
+        // A group in trouble may still have a lag, such as one without an owner. A stop needs no forecast.
+        Drain::Done => None,
+        _ if is_blocked(group) => None,
+        _ => Some(outcome(drains.group, group.drain_range)),
     }
 }
 
-/// What the group can do or, for a what-if, how to get to the planned assignment.
-pub(crate) fn way(group: &GroupView, plan: &PlanView, room: usize) -> String {
-    if !group.is_plan_requested() && !group.options().is_empty() {
-        let wordings = (1..=group.options().len()).rev().map(|shown| options(&group.options()[..shown]));
-        return text::first_fitting(wordings, room);
+/// The moves of the plan that is shown, and when it drains the lag.
+pub(crate) fn outcome_then(group: &GroupView, plan: &PlanView) -> String {
+    let moves = plural(plan.moves, "move");
+    match plan.drains.group.drain {
+        _ if plan.moves == 0 => "no move would help".to_owned(),
+        // The forecast takes the members' speeds as they are, and the diagnosis says that those would change.
+        _ if group.advice().iter().any(Advice::rules_out_plans) => format!("{moves}; would not cure the cause"),
+        Drain::Done => moves,
+        _ => format!("{moves}; {}", outcome(plan.drains.group, group.planned_drain_range())),
     }
-    if shown_plan(group).is_none() {
-        return String::new();
+}
+
+fn outcome(forecast: MemberForecast, range: Option<(Duration, Duration)>) -> String {
+    match forecast.drain {
+        Drain::In(time) => format!("catches up in {}", likely_time(range.unwrap_or((time, time)))),
+        Drain::Never if forecast.assumed => "probably never catches up".to_owned(),
+        Drain::Never => "never catches up".to_owned(),
+        Drain::Done | Drain::None(_) | Drain::Unknown => "no forecast yet".to_owned(),
     }
-    let client = group.client();
-    let mut words = match group.setup().instruction(plan.assignor) {
-        _ if plan.fit == Fit::NotThisProtocol => String::new(),
-        _ if plan.assignor.is_built_in() && group.setup().assignor == Some(plan.assignor) => String::new(),
-        _ if plan.moves == 0 && !plan.assignor.is_built_in() => "No moves needed.".to_owned(),
-        None => format!("Not available for {}.", client.name()),
-        Some(_) if plan.assignor == Assignor::LagBalanced => "To apply it: d has the command.".to_owned(),
-        Some(_) if client.knows_value(plan.assignor) || !plan.assignor.is_built_in() => {
-            "To apply it: d has the setting.".to_owned()
+}
+
+/// The best assignor that needs only a setting, if it would help.
+pub(crate) fn built_in(group: &GroupView) -> Option<String> {
+    group.options().iter().find_map(|option| match (&option.change, option.drain.drain) {
+        (Change::Assignor(assignor, 0), Drain::In(time)) if assignor.is_built_in() => {
+            Some(format!("or {assignor}: {}, about {}", plural(option.moves, "move"), round_time(time)))
         }
-        Some(_) => format!("Select the client's {} assignor.", plan.assignor),
-    };
-    if plan.fit == Fit::NotThisProtocol {
-        words.insert_str(0, "Not available for this group's protocol. ");
+        _ => None,
+    })
+}
+
+/// Why the group cannot have this plan, or may get another one than lagtop predicts.
+pub(crate) fn caveat(group: &GroupView, plan: &PlanView) -> Option<&'static str> {
+    match group.client().setting(plan.assignor) {
+        _ if plan.fit == Fit::NotThisProtocol => Some("not in this protocol"),
+        None if !plan.assignor.is_built_in() => Some("Java clients only"),
+        None => Some("not in this client"),
+        Some(_) => plan.approximate.then_some("approximate"),
     }
-    if plan.approximate {
-        words.insert_str(0, "Approximate. ");
-    }
-    words
 }
 
 /// A change and its effect.
@@ -73,18 +90,4 @@ pub(crate) fn option(option: &PlanOption) -> String {
         }
         Change::Members(_) => format!("{} ({})", option.change, option.effect()),
     }
-}
-
-/// What the group can do, the recommended change first. The details page has the settings.
-fn options(options: &[PlanOption]) -> String {
-    format!("Options: {}.", options.iter().map(option).collect::<Vec<_>>().join(", "))
-}
-
-/// The plan's notes and assumptions.
-pub(crate) fn notes(plan: &PlanView) -> String {
-    let mut said: Vec<String> = plan.notes.iter().map(|note| format!("{}.", capital(note))).collect();
-    if !plan.assumptions.is_empty() {
-        said.push(format!("Assumes: {}.", plan.assumptions.join("; ")));
-    }
-    said.join(" ")
 }

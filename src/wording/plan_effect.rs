@@ -2,7 +2,6 @@
 
 use crate::health::{Drain, MemberForecast, Verdict};
 use crate::look::Look;
-use crate::look::text;
 use crate::monitor::view::{GroupView, PlanView};
 use crate::wording::figures::{count, plural};
 
@@ -19,7 +18,7 @@ pub(crate) enum PlanEffect {
     Unknown,
 }
 
-/// The plan, if its moves are worth showing: they would help, are recommended, or were asked for.
+/// The plan that stands beside the current assignment on screen.
 pub(crate) fn shown_plan(group: &GroupView) -> Option<&PlanView> {
     group.plan().filter(|_| group.shows_plan())
 }
@@ -81,23 +80,13 @@ fn without_gain(group: &GroupView) -> Option<PlanEffect> {
     }
 }
 
-/// Why no plan is shown, the longest wording first.
-pub(crate) fn no_gain(group: &GroupView) -> Option<[&'static str; 2]> {
-    Some(match group.plan().and(without_gain(group))? {
-        PlanEffect::Unknown => ["No plan until the rates are known", "No rates yet"],
-        _ => ["Balancing by lag would not help", "By lag: no gain"],
-    })
-}
-
 impl PlanEffect {
-    /// The longest wording that fits. Figures are never cut off.
-    pub(crate) fn words(&self, width: usize, look: &Look) -> String {
-        let Self::Gain { moves, now, then } = self else {
-            return if *self == Self::Unknown { "?" } else { "no gain" }.to_owned();
-        };
-        let (moves, to) = (plural(*moves, "move"), look.glyphs().to);
-        let forms = [format!("{now} {to} {then}, {moves}"), format!("{now} {to} {then}"), format!("{to} {then}")];
-        forms.into_iter().find(|form| text::width(form) <= width).unwrap_or(moves)
+    pub(crate) fn words(&self, look: &Look) -> String {
+        match self {
+            Self::Gain { moves, now, then } => format!("{now} {} {then}, {}", look.glyphs().to, plural(*moves, "move")),
+            Self::Nothing => "no gain".to_owned(),
+            Self::Unknown => "?".to_owned(),
+        }
     }
 }
 

@@ -2,6 +2,7 @@
 //! rebalances happen. Counts that may be too low are marked. The view computes all figures.
 
 use std::fmt::Write as _;
+use std::sync::Arc;
 use std::time::Duration;
 
 use crate::health::rebalances::{Rebalance, Took};
@@ -13,6 +14,8 @@ use crate::wording::figures::{duration, plural};
 
 /// A lower bound shorter than this is useless.
 const SHORTEST: Duration = Duration::from_millis(100);
+/// The members of a deployment come up within this time.
+const START: Duration = Duration::from_secs(60);
 
 /// The duration of a rebalance, such as `0.4s`, `≈2.1s` or `≥12s`. `?` if nothing is known.
 pub(crate) fn took(took: Took, look: &Look) -> String {
@@ -68,10 +71,6 @@ fn at_least(lower_bound: bool, look: &Look) -> &'static str {
     if lower_bound { look.glyphs().at_least } else { "" }
 }
 
-fn storm_word(storm: bool) -> &'static str {
-    if storm { " STORM" } else { "" }
-}
-
 /// The number of rebalances in the last hour, such as `14`, `≥3`, `?` or `-`.
 pub(crate) fn per_hour(group: &GroupView, look: &Look) -> String {
     let known = &group.rebalances;
@@ -84,10 +83,10 @@ pub(crate) fn per_hour(group: &GroupView, look: &Look) -> String {
     format!("{}{}", at_least(known.lower_bound, look), known.frequency.per_hour)
 }
 
-/// Such as `STORM 9/5m`.
+/// Such as `storm 9/5m`.
 pub(crate) fn storm(group: &GroupView, look: &Look) -> Option<String> {
     let bound = at_least(group.rebalances.lower_bound, look);
-    Some(format!("STORM {bound}{}/{}", group.storm_count()?, duration(group.storm.window)))
+    Some(format!("storm {bound}{}/{}", group.storm_count()?, duration(group.storm.window)))
 }
 
 /// How far back the group's history goes, and where it comes from.
@@ -104,42 +103,29 @@ pub(crate) fn since(known: &RebalanceView, now: Option<Wall>, zone: &Zone) -> St
     }
 }
 
-/// A figure about the rebalances of a group, in words.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Count {
-    pub words: String,
-    /// Whether there are enough rebalances for a storm.
-    pub storm: bool,
+/// How often the group rebalances, such as `38 rebalances this hour, 9 in the last 5 min`.
+pub(crate) fn frequency(known: &RebalanceView) -> String {
+    let or_more = if known.lower_bound { "At least " } else { "" };
+    match (known.frequency.per_hour, known.frequency.per_5min) {
+        (0, _) if known.lower_bound => "No rebalance seen this hour".to_owned(),
+        (0, _) => "No rebalance this hour".to_owned(),
+        (hour, 0) => format!("{or_more}{} this hour", plural(hour, "rebalance")),
+        (hour, recent) => format!("{or_more}{} this hour, {recent} in the last 5 min", plural(hour, "rebalance")),
+    }
 }
 
-/// The figures about a group's rebalances, most important first.
-pub(crate) fn counts(known: &RebalanceView, now: Option<Wall>, look: &Look) -> Vec<Count> {
-    let frequency = &known.frequency;
-    let least = at_least(known.lower_bound, look);
-    let storm = frequency.storm.is_some();
-    let count = |words: String| Count { words, storm: false };
-    let mut counts = vec![
-        count(format!("{least}{} in 1h", frequency.per_hour)),
-        Count { words: format!("{least}{} in 5min{}", frequency.per_5min, storm_word(storm)), storm },
-    ];
-    // "At least 0 %" says nothing.
-    if let Some(share) = frequency.not_stable_share.filter(|share| *share >= 0.0005 || !frequency.not_stable_at_least) {
-        let percent = share * 100.0;
-        let percent = if (0.05..1.0).contains(&percent) { format!("{percent:.1}") } else { format!("{percent:.0}") };
-        let least = at_least(frequency.not_stable_at_least, look);
-        let whole = known.since.zip(now).is_some_and(|(since, now)| now.0.saturating_sub(since.0) >= 3_600_000);
-        let span = if whole { "the hour" } else { "that time" };
-        counts.push(count(format!("{least}{percent} % of {span} not Stable")));
-    }
-    if frequency.missed_per_hour > 0 {
-        counts.push(count(format!("{} never synced", plural(frequency.missed_per_hour as usize, "round"))));
-    }
-    let all = format!("{}{} in total", at_least(known.total_lower_bound, look), known.total);
-    counts.push(count(match known.total.saturating_sub(known.list.len()) {
-        0 => all,
-        older => format!("{all}, {older} older not listed"),
-    }));
-    counts
+/// The rebalances of the last hour, newest first.
+pub(crate) fn of_last_hour(known: &RebalanceView) -> &[Arc<Rebalance>] {
+    &known.list[..known.frequency.per_hour.min(known.list.len())]
+}
+
+/// The same without those in which the group's first members joined. Every group begins with them.
+pub(crate) fn since_start(known: &RebalanceView) -> &[Arc<Rebalance>] {
+    let hour = of_last_hour(known);
+    let from_nothing = |first: &&Arc<Rebalance>| first.moves.as_ref().is_some_and(|moves| moves.taken == moves.of);
+    let Some(first) = hour.last().filter(|_| hour.len() == known.list.len()).filter(from_nothing) else { return hour };
+    let is_start = |it: &&Arc<Rebalance>| it.gone.count == 0 && it.began.since(first.began) <= START;
+    &hour[..hour.len() - hour.iter().rev().take_while(is_start).count()]
 }
 
 /// The group's rebalances in a sentence, or `None` if there were none in the last hour.
@@ -147,7 +133,8 @@ pub(crate) fn sentence(group: &GroupView, now: Option<Wall>, look: &Look) -> Opt
     const LONGEST: usize = 70;
     let known = &group.rebalances;
     let count = known.frequency.per_hour;
-    if count == 0 {
+    let is_only_start = known.ongoing.is_none() && since_start(known).is_empty();
+    if count == 0 || is_only_start {
         return None;
     }
     let or_more = if known.lower_bound { "At least " } else { "" };

@@ -1,4 +1,4 @@
-//! Verdicts as the screens show them: a glyph, a colour and a word. The screens use no other words for a verdict.
+//! Verdicts as the screens show them: a word, and a colour or a mark. The screens use no other words for a verdict.
 
 use crate::health::{Judgement, LagTotals, PartitionLag, Severity, TimeLag, Verdict};
 use crate::look::Look;
@@ -34,25 +34,25 @@ impl ShownVerdict {
         match self.severity {
             Severity::Critical => "x",
             Severity::Warn => "!",
-            Severity::Note => "~",
             Severity::Unknown => "?",
-            Severity::Ok => ".",
+            Severity::Note | Severity::Ok => " ",
         }
     }
 
+    /// A note needs no action, so it has no colour. It is not green either: the group may be behind.
     pub(crate) fn role(self) -> Role {
         match self.severity {
             Severity::Critical => Role::Critical,
             Severity::Warn => Role::Warn,
-            Severity::Note => Role::Accent,
+            Severity::Note => Role::Text,
             Severity::Unknown => Role::Unknown,
             Severity::Ok => Role::Ok,
         }
     }
 
-    /// The glyph and the word, or only the glyph if there is no room for both.
-    pub(crate) fn words(self, room: u16) -> String {
-        if room < 2 + WORD { self.glyph().to_owned() } else { format!("{} {}", self.glyph(), self.verdict) }
+    /// A word for the verdict. Without colours, a mark before it shows the severity.
+    pub(crate) fn marked(self, word: &str, look: &Look) -> String {
+        if look.has_colours() { word.to_owned() } else { format!("{} {word}", self.glyph()) }
     }
 }
 
@@ -60,6 +60,15 @@ impl ShownVerdict {
 pub(crate) fn is_quiet(group: &GroupView) -> bool {
     group.is_dormant()
         || (matches!(group.judgement.verdict, Verdict::Ok | Verdict::Empty) && !group.is_falling_behind())
+}
+
+/// The colour of a group's charts and bars.
+pub(crate) fn shape_role(group: &GroupView) -> Role {
+    match group.judgement.severity {
+        Severity::Critical => Role::Critical,
+        Severity::Warn => Role::Warn,
+        _ => Role::Chart,
+    }
 }
 
 /// The missing right that hides the details of a group of this kind.
@@ -141,7 +150,7 @@ pub(crate) fn lag_role(lag: &PartitionLag) -> Option<Role> {
         | PartitionLag::NotInitialised { .. }
         | PartitionLag::TopicGone
         | PartitionLag::PartitionGone
-        | PartitionLag::Abandoned { .. } => Some(Role::Accent),
+        | PartitionLag::Abandoned { .. } => Some(Role::Text),
         PartitionLag::Stale { .. } | PartitionLag::Unknown => Some(Role::Unknown),
     }
 }
@@ -152,6 +161,7 @@ mod tests {
 
     use super::*;
     use crate::look::Charset;
+    use crate::look::colour::Depth;
     use crate::look::theme::Theme;
     use crate::model::Zone;
 
@@ -170,15 +180,19 @@ mod tests {
         [Severity::Critical, Severity::Warn, Severity::Note, Severity::Unknown, Severity::Ok];
 
     #[test]
-    fn a_row_says_a_glyph_and_a_verdict() {
-        for (severity, glyph) in SEVERITIES.into_iter().zip(["x", "!", "~", "?", "."]) {
+    fn only_a_verdict_without_colour_has_a_mark() {
+        let look = |theme| Look { theme, charset: Charset::Unicode, zone: Zone::default() };
+        let (mono, coloured) = (look(Theme::mono()), look(Theme::load("default", Depth::Ansi16).unwrap()));
+        for (severity, glyph) in SEVERITIES.into_iter().zip(["x", "!", " ", "?", " "]) {
             for verdict in VERDICTS {
-                let fresh = shown(&Judgement { verdict, severity, ..Judgement::default() }, true);
-                assert_eq!(fresh.words(2 + WORD), format!("{glyph} {}", verdict.word()));
-                assert!(fresh.words(2 + WORD).len() <= usize::from(2 + WORD));
-                assert_eq!(fresh.words(1), glyph);
-                let old = shown(&Judgement { verdict, severity, ..Judgement::default() }, false);
-                assert_eq!((old.words(2 + WORD).as_str(), old.role()), ("? UNKNOWN", Role::Unknown));
+                let judgement = Judgement { verdict, severity, ..Judgement::default() };
+                let (fresh, word) = (shown(&judgement, true), verdict.word());
+                assert_eq!(
+                    [&mono, &coloured].map(|look| fresh.marked(word, look)),
+                    [format!("{glyph} {word}"), word.into()]
+                );
+                assert!(word.len() <= usize::from(WORD));
+                assert_eq!(shown(&judgement, false), ShownVerdict::UNKNOWN);
             }
         }
     }

@@ -29,12 +29,11 @@ fn a_group_now_beside_then_on_a_real_cluster() {
         let row = line(text, "d.billing");
         row.contains("2 idle") && text.contains("Stable") && row.contains("550")
     });
-    assert!(text.contains("READ-ONLY"), "{text}");
+    assert!(text.contains("read-only"), "{text}");
 
     terminal.press("\r");
-    let text = terminal.wait("its members", |text| {
-        text.contains("Esc back") && text.contains("NOW") && text.contains("largest lag 500")
-    });
+    let text = terminal
+        .wait("its members", |text| text.contains("Esc back") && text.contains("Lag now") && text.contains(" 500 "));
     assert!(text.contains("2 of 8 members") || text.contains("8 members, only 6"), "{text}");
     assert!(text.lines().any(|line| line.contains("d.pay-0 ") && line.contains(" 500 ")), "{text}");
 

@@ -42,7 +42,7 @@ const ENDS: [End; 11] = [
         scene: "skew",
         group: "billing",
         screen: "group:billing",
-        shows: &["LAGGING", "Do Apply the lag-balanced plan", "moves, drains in"],
+        shows: &["LAGGING", "Do Move 3 partitions with the lag-balanced plan", "3 moves; catches up in about"],
         holds: |group| group["drains"]["drain"] == "never" && group["plan"]["drains"]["drain"] == "in",
     },
     End {
@@ -56,7 +56,7 @@ const ENDS: [End; 11] = [
         scene: "storm",
         group: "fraud-check",
         screen: "group:fraud-check",
-        shows: &["What 6 rebalances in 5m", "Do Raise max.poll.interval.ms"],
+        shows: &["fraud-check: 6 rebalances in 5m", "Do Raise max.poll.interval.ms"],
         holds: |group| {
             let newest = group["rebalances"]["newest"].as_array().into_iter().flatten();
             let texts = newest.filter_map(|rebalance| rebalance["causes"][0]["text"].as_str());
@@ -68,7 +68,7 @@ const ENDS: [End; 11] = [
         scene: "partitions",
         group: "orders-enrich",
         screen: "metadata:orders-enrich",
-        shows: &["= computed", "6 -> 8 partitions"],
+        shows: &["orders grew from 6 to 8 partitions. That rebalanced this group."],
         holds: |group| {
             let Value::Object(metadata) = &group["metadata"] else { return false };
             let (change, rebalance) = (&metadata["changes"][0], &group["rebalances"]["newest"][0]);
@@ -82,7 +82,7 @@ const ENDS: [End; 11] = [
         scene: "rack",
         group: "orders-enrich",
         screen: "metadata:orders-enrich",
-        shows: &["= computed", "rack c -> rack d", "leader of 0"],
+        shows: &["Broker 3 moved from rack c to rack d. That changed", "caused no rebalance"],
         holds: |group| {
             let changes = group["metadata"]["changes"].as_array().into_iter().flatten();
             let bumps = changes.filter(|change| change["consequence"] == "bumped");
@@ -198,9 +198,9 @@ fn every_scene_ends_as_its_lesson_says() {
 const HIGHLIGHTS: [(&str, &str); 11] = [
     ("billing is worst", "lag-balanced"),
     ("checkout was scaled", "IDLE 8 members, only 6"),
-    ("fraud-check rebalances", "STORM"),
-    ("orders gets two more", "6 -> 8 partitions"),
-    ("A broker came back", "rack c -> rack d"),
+    ("fraud-check rebalances", "storm"),
+    ("orders gets two more", "grew from 6 to 8 partitions"),
+    ("A broker came back", "from rack c to rack d"),
     ("inventory-sync moves", "consumer"),
     ("A member of shipping", "probably crashed"),
     ("reports is so slow", "Retention deletes"),
@@ -211,7 +211,7 @@ const HIGHLIGHTS: [(&str, &str); 11] = [
 
 /// The same at 80x24.
 const SMALL_HIGHLIGHTS: [(&str, &str); 3] =
-    [("billing is worst", "lag-balanced"), ("checkout was scaled", "IDLE"), ("fraud-check rebalances", "STORM")];
+    [("billing is worst", "lag-balanced"), ("checkout was scaled", "IDLE"), ("fraud-check rebalances", "storm")];
 
 #[test]
 fn the_tour_shows_every_highlight_within_two_minutes() {

@@ -209,9 +209,9 @@ fn frames_on_the_dashboard() {
     let mut terminal = Terminal::start(&["replay", &file], (160, 50), &[]);
     terminal.shows("\\x1b]0;x");
     // Every screen and page: of all groups, of one group, of its rebalances, of one rebalance, and of its metadata.
-    for keys in [
-        "?", "\u{1b}", "3", "E", "\r", "1", "d", "\u{1b}", "\r", "d", "\u{1b}", "\t", "d", "\u{1b}", "m", "\u{1b}", "e",
-    ] {
+    for keys in
+        ["?", "\u{1b}", "3", "E", "\r", "1", "d", "\u{1b}", "\r", "d", "\u{1b}", "\t", "d", "\u{1b}", "m", "1", "e"]
+    {
         let before = terminal.text();
         terminal.press(keys);
         terminal.wait("another screen", |text| text != before);

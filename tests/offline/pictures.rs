@@ -32,7 +32,7 @@ fn the_pictures_are_up_to_date() {
 #[test]
 fn the_first_picture_shows_idle_members_a_storm_and_a_hash_change() {
     let shown = words(include_str!("../../assets/groups-dark.svg"));
-    for word in ["idle", "STORM", "HASH", "What", "MOVES"] {
+    for word in ["idle", "storm", "hash", "Why", "balanced", "MOVES"] {
         assert!(shown.contains(&word), "{word}: {shown:?}");
     }
 }
@@ -40,5 +40,5 @@ fn the_first_picture_shows_idle_members_a_storm_and_a_hash_change() {
 #[test]
 fn a_grown_topic_is_told_with_the_rebalance_that_came_before_lagtop_noticed_it() {
     let shown = words(include_str!("../../assets/incident-dark.svg")).join(" ");
-    assert!(shown.contains("payments grew from partitions") && shown.contains("and rebalanced this group"), "{shown}");
+    assert!(shown.contains("payments grew from partitions") && shown.contains("which rebalanced"), "{shown}");
 }

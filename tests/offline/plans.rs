@@ -25,7 +25,7 @@ fn plan(input: &str, args: &[&str]) -> Ran {
 #[test]
 fn the_moves_that_matter_come_first_and_statistics_on_request() {
     let text = plan(NEVER_DRAINS, &[]).out;
-    assert!(text.contains("With lag-balanced: 3m40s, 1 move"), "{text}");
+    assert!(text.contains("With lag-balanced: about 4m, 1 move"), "{text}");
     let first = text.lines().skip_while(|line| !line.starts_with("Moves")).nth(1).unwrap();
     assert!(first.contains("(backlog 5500"), "{text}");
     assert!(!text.contains("max / mean") && plan(NEVER_DRAINS, &["--stats"]).out.contains("max / mean"));
@@ -114,7 +114,7 @@ fn in_the_demo_lag_alone_picks_a_wrong_move() {
 }
 
 #[test]
-fn the_right_half_shows_what_is_recommended_and_who_receives_the_backlog() {
+fn the_right_half_shows_lag_balanced_and_who_receives_the_backlog() {
     let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/plans/real-names.lagtop");
     let mut stream = Stream::open(File::open(recording).unwrap()).unwrap();
     let (mut monitor, group) = (Monitor::new(Preferences::default()), "prod.payments.ledger-writer.v2");
@@ -128,11 +128,11 @@ fn the_right_half_shows_what_is_recommended_and_who_receives_the_backlog() {
     let text = texts.flat_map(|(_, text)| text.split_whitespace()).collect::<Vec<_>>().join(" ");
     for words in [
         "Switch to the roundrobin assignor",
-        "THEN roundrobin LOAD LAG",
-        " more, all OK",
-        "#b5f5",
-        "#dd6d",
-        "69 moves, drains in",
+        "Load if lag-balanced",
+        "#2034",
+        "#eeda",
+        "or roundrobin: 69 moves",
+        "3 moves; catches up in",
     ] {
         assert!(text.contains(words), "{words} in {text}");
     }

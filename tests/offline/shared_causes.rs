@@ -69,7 +69,7 @@ fn it_comes_first_in_every_output() {
     }
     let brokers = on_faults("snapshot", &["--at", "05:06:04", "--format", "svg", "--screen", "brokers"]).out;
     let brokers = crate::demo::words(&brokers);
-    assert!(["SHARED CAUSE Broker 3 is down", "UNKNOWN 3 down"].iter().all(|it| brokers.contains(it)), "{brokers}");
+    assert!(["SHARED CAUSE Broker 3 is down", "OUT/s DOWN 3 "].iter().all(|it| brokers.contains(it)), "{brokers}");
 }
 
 #[test]
@@ -89,6 +89,14 @@ fn events_and_the_report_have_its_start_and_its_end() {
         report.contains("Another cluster answers") && report.contains("13 of 13 groups were in trouble"),
         "{report}"
     );
+}
+
+#[test]
+fn the_report_gives_the_groups_of_a_shared_cause_one_row_and_one_section() {
+    let report = on_faults("report", &["--format", "markdown"]).out;
+    let count = |begins: &str| report.lines().filter(|line| line.starts_with(begins)).count();
+    assert_eq!((count("| logs-b and 12 more |"), count("| logs-a"), count("## logs-")), (1, 0, 1), "{report}");
+    assert_eq!(count("Trouble began in logs-b at 05:01:56, logs-a at"), 1, "{report}");
 }
 
 #[test]

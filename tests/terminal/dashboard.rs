@@ -15,8 +15,8 @@ fn groups_appear_keys_work_and_q_restores() {
     terminal.press("/billing\r");
     terminal.wait("only billing", |text| !text.contains("checkout") && text.contains("billing"));
     terminal.press("\r");
-    terminal.shows("│ lag-bal");
-    terminal.shows("highest load");
+    terminal.shows("Load if lag-balanced");
+    terminal.shows("[Assignment]");
     terminal.press("\t\r");
     terminal.shows("owner now");
     terminal.press("qq\x1b");

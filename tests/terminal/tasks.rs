@@ -21,19 +21,19 @@ const NAMED: [(&str, &str); 4] = [("Enter", "\r"), ("Tab", "\t"), ("Esc", "\x1b"
 
 /// The tasks on the simulated cluster, where `billing` is in trouble and selected.
 const TASKS: [Task; 29] = [
-    task("which group is worst, and why", &[], &["VERDICT", "── billing ──", "payments-0"]),
-    task("since when", &[], &["SINCE"]),
+    task("which group is worst, and why", &[], &["VERDICT", "╭ billing: ", "payments-0"]),
+    task("since when", &[], &["What changed", "input rose"]),
     task("when will the lag be gone", &[], &["DRAINS"]),
-    task("what would balancing by lag change", &[], &["BY LAG"]),
+    task("what would balancing by lag change", &[], &["Load if lag-balanced", "catches up in"]),
     task("who owns a partition", &["Enter", "Tab"], &["PARTITION", "OWNER", "payments-0"]),
     task("which offsets does it have", &["Enter", "Tab"], &["COMMIT", "END"]),
-    task("who is idle", &[], &["1 idle"]),
-    task("members now and then", &["Enter"], &["NOW range", "lag-balanced"]),
-    task("two more members", &["Enter", "+", "+"], &["What if: range, 2 more members"]),
-    task("another assignor", &["Enter", "a"], &["What if:"]),
+    task("who is idle", &[], &[" idle"]),
+    task("members now and then", &["Enter"], &["Load now: range", "lag-balanced"]),
+    task("two more members", &["Enter", "+", "+"], &["Load with 2 more members"]),
+    task("another assignor", &["Enter", "a"], &["Load with lag-based"]),
     task("rebalances and their causes", &["e"], &["WHY", "joined"]),
-    task("metadata changes", &["m"], &["Changes"]),
-    task("every figure", &["d"], &["Verdict", "evidence"]),
+    task("metadata changes", &["m"], &["[Topic hash", "A classic group has no hash"]),
+    task("every figure", &["d"], &["[Details]", "Next step"]),
     task("find a group by typing", &["/", "b", "i", "l"], &["billing", "1 found"]),
     task("groups that begin with bil", &["/", "b", "i", "l", "*"], &["billing", "1 found"]),
     task("only groups in trouble", &["!"], &["only trouble"]),
@@ -41,7 +41,7 @@ const TASKS: [Task; 29] = [
     task("one host and its members", &["H"], &["HOST", "10."]),
     task("one broker and what it serves", &["b"], &["BROKER", "COORDINATES"]),
     task("the groups there", &["t", "Enter"], &["filter: topic="]),
-    task("what happened lately", &["E"], &["EVENT", "WHAT"]),
+    task("what happened lately", &["E"], &[" events ", "WHAT"]),
     task("what is missing, and which ACL helps", &["3"], &["needs DESCRIBE"]),
     task("sort by lag", &["s", "l"], &["LAG▼"]),
     task("more columns", &["."], &["GROUP"]),
@@ -60,7 +60,7 @@ fn every_question_has_a_short_answer() {
     terminal.press("/billing\r");
     terminal.shows("1 shown");
     terminal.press("\x1b");
-    terminal.shows("── billing ──");
+    terminal.shows("╭ billing: ");
     terminal.press("?");
     let mut help = terminal.shows("All groups");
     let position = |page: &str| page.lines().find(|line| line.contains("more below")).map(str::to_owned);
@@ -97,7 +97,7 @@ fn every_question_has_a_short_answer() {
         // Esc and a bracket in a row would be the beginning of another key.
         terminal.press("1");
         terminal.wait("the first screen", |text| {
-            text.contains("── billing ──") && text.contains("TREND") && !text.contains("filter:")
+            text.contains("╭ billing: ") && text.contains("10 MIN") && !text.contains("filter:")
         });
     }
     terminal.press("q");

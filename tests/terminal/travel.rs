@@ -25,7 +25,9 @@ fn the_keys_of_time() {
     press(&mut terminal, ">", &[" x2"]);
     // Every screen works there.
     press(&mut terminal, "/billing\r", &["1 shown"]);
-    for (keys, shows) in [("\r", "NOW range"), ("+", "What if:"), ("e", "WHY"), ("m", "Changes"), ("3", "needs")] {
+    for (keys, shows) in
+        [("\r", "now: range"), ("+", "1 more member"), ("e", "WHY"), ("m", "[Topic hash"), ("3", "needs")]
+    {
         press(&mut terminal, keys, &[shows, "PAST "]);
     }
     terminal.press("\x1b");
@@ -37,7 +39,7 @@ fn the_keys_of_time() {
     assert_eq!(terminal.ended(), 0);
 
     let mut terminal = Terminal::start(&["replay", &file, "--from", "start"], (120, 40), &[("TZ", "UTC")]);
-    terminal.shows("p stop");
+    terminal.shows("p pause");
     press(&mut terminal, "p", &["p play"]);
     assert!(!terminal.text().contains("has no end"), "{}", terminal.text());
     press(&mut terminal, ":at +55m\r", &["LAGGING"]);

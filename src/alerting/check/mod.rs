@@ -170,7 +170,7 @@ fn by_severity(group: &GroupReading<'_>, now: At) -> Outcome {
         let lead = judgement.lead();
         let partition = lead.and_then(|lead| view.partitions.get(lead.partition?));
         let place = partition.map(|partition| format!(" at {}-{}", partition.topic, partition.partition));
-        let loss = judgement.loss_beside_lead().map(|loss| format!("{}; ", loss.reason)).unwrap_or_default();
+        let loss = view.loss_beside_lead().map(|loss| format!("{loss}; ")).unwrap_or_default();
         let reason = lead.map(|lead| format!(", {loss}{}", lead.reason));
         let lasting = view.incident().map(|incident| (now.since(incident.began), incident.or_earlier));
         let lasting = lasting.filter(|(time, _)| *time >= COMPLETE).map(|(time, or_longer)| {

@@ -230,9 +230,13 @@ impl Explains for Distance {
     }
 }
 
-/// `behind for 12m`, or `behind for more than 4.0s`. Lag ÷ input follows if it says more, and is never worded as an age.
+/// `12m behind`, or `more than 4.0s behind`. Lag ÷ input follows if it says more, and is never worded as an age.
 pub(super) fn behind(time: TimeLag, estimate: Option<Duration>) -> String {
-    let age = time.lasting().map_or_else(|| "behind".to_owned(), |lasting| format!("behind {lasting}"));
+    let age = match time {
+        TimeLag::Known { time, .. } => format!("{} behind", duration(time)),
+        TimeLag::MoreThan(time) => format!("more than {} behind", duration(time)),
+        TimeLag::None | TimeLag::Unknown => "behind".to_owned(),
+    };
     match estimate.filter(|estimate| Some(*estimate) > time.at_least()) {
         Some(estimate) => format!("{age} (lag: {} of input)", duration(estimate)),
         None => age,
@@ -247,7 +251,7 @@ fn rounded(age: Duration) -> Duration {
 
 impl fmt::Display for Distance {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let towards = |growing: bool| if growing { " and falling further behind" } else { "" };
+        let towards = |growing: bool| if growing { ", and growing" } else { "" };
         match *self {
             Self::Behind { time, estimate, growing, .. } => {
                 write!(f, "{}{}", behind(time, estimate), towards(growing))
@@ -259,10 +263,10 @@ impl fmt::Display for Distance {
             Self::CaughtUp => f.write_str("caught up"),
             Self::InFlight { lag, .. } => write!(f, "{lag} in flight"),
             Self::Within { time: time @ TimeLag::Known { .. }, threshold, .. } => {
-                write!(f, "{}, less than {}", behind(time, None), duration(threshold))
+                write!(f, "{}, within its {} limit", behind(time, None), duration(threshold))
             }
             Self::Within { time, threshold, .. } => {
-                write!(f, "{}, probably less than {}", behind(time, None), duration(threshold))
+                write!(f, "{}, probably within its {} limit", behind(time, None), duration(threshold))
             }
             Self::Steady { level, .. } => write!(f, "steadily {} behind", duration(rounded(level))),
             Self::UsualPeak { time, peak } => {

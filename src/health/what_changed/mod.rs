@@ -12,10 +12,11 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::SkipCause;
 use super::changes::Change;
 use super::lag_rise::{LagRise, RiseCause};
 use super::rebalances::{DepartureCause, GroupEvent, GroupEventKind, MemberIdentity, Summary};
-use super::tuning::{CHANGE_LEAD, LONG_REBALANCE};
+use super::tuning::{CHANGE_LEAD, LONG_REBALANCE, PAGES_AFTER, RATE_ROSE};
 use crate::model::figures::{count, duration, plural, rate};
 use crate::model::{Name, Wall};
 use brokers::SLOW_BROKER_PAUSE;
@@ -32,6 +33,8 @@ const RISE_AFTER_DEPARTURE: Duration = Duration::from_secs(180);
 pub(crate) struct WhatChanged {
     /// Oldest first.
     pub list: Vec<Observation>,
+    /// The records that retention or a reset made the group pass over during the incident.
+    pub lost: u64,
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -123,7 +126,7 @@ impl WhatChanged {
             surplus -= usize::from(is_dropped);
             !is_dropped
         });
-        Self { list }
+        Self { list, lost: evidence.lost() }
     }
 
     pub(crate) fn explanation(&self) -> Option<&Observation> {
@@ -160,6 +163,16 @@ impl Evidence<'_> {
         all.map(|(at, what)| Observation { at, what, explains: false }).collect()
     }
 
+    fn lost(&self) -> u64 {
+        // A skip can be what opens an incident, and has the time of its commit.
+        let since = self.opened.minus(PAGES_AFTER);
+        let records = |event: &Arc<GroupEvent>| match event.what {
+            GroupEventKind::Skipped { cause: SkipCause::Retention | SkipCause::Reset, records, .. } => records,
+            _ => 0,
+        };
+        self.rebalances.side.iter().filter(|event| event.wall >= since).map(records).fold(0, u64::saturating_add)
+    }
+
     fn rebalance(&self) -> Option<(Wall, Observed)> {
         let ongoing = self.rebalances.ongoing.as_ref()?;
         if ongoing.lasting <= LONG_REBALANCE && !(ongoing.at_least && self.is_rebalancing_verdict) {
@@ -182,6 +195,8 @@ impl Evidence<'_> {
         let rise = self.lag_rise?;
         let what = match rise.cause {
             RiseCause::Burst => Observed::Burst { records: rise.arrived() },
+            // Against a small deficit, a rise from 20.0/s to 20.4/s counts as a part of it. Nobody would call it a change.
+            RiseCause::Both if rise.during.input < RATE_ROSE * rise.before?.input => return None,
             RiseCause::InputUp | RiseCause::Both => {
                 Observed::InputRose { before: rise.before?.input, now: rise.during.input }
             }
@@ -225,9 +240,11 @@ impl Evidence<'_> {
             Observed::Members { change, .. } => self.lacks_members_since(change).then_some(Rank::FewerMembers),
             Observed::Burst { .. } | Observed::InputRose { .. } => Some(Rank::MoreInput),
             // Each of these has a rule of its own, whose advice names it.
-            Observed::Evicted { .. } | Observed::Event(_) | Observed::OtherGroups(_) => None,
-            // No input makes no lag. But it may mean that the producers suffer from the same fault.
-            Observed::InputStopped { .. } => None,
+            // No input makes no lag. It is listed because the producers may suffer from the same fault.
+            Observed::InputStopped { .. }
+            | Observed::Evicted { .. }
+            | Observed::Event(_)
+            | Observed::OtherGroups(_) => None,
         }
     }
 

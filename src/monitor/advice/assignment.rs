@@ -69,11 +69,16 @@ fn skewed_lag(case: &Case<'_>) -> Option<Found> {
     };
     let (adds, moves) = (case.context.plan_adds, plural(plan.moves, "move"));
     let more = if adds > 0 { format!(" and add {}", plural(adds, "member")) } else { String::new() };
+    // The screen has the drain time under the plan, so Do leaves it out.
+    let partitions = plural(plan.moves, "partition");
     let found = if plan.assignor == Assignor::LagBalanced {
-        Found::new(format!("Apply the lag-balanced plan with lagtop's Java assignor{more}: {effect}, {moves}."))
+        let text = format!("Apply the lag-balanced plan with lagtop's Java assignor{more}: {effect}, {moves}.");
+        Found { action: format!("Move {partitions} with the lag-balanced plan{more}"), ..Found::new(text) }
             .command(plan_command(case.context.bootstrap.as_ref(), &case.context.group, adds))
     } else {
-        Found::new(format!("Switch to the {} assignor{more}: {effect}, {moves}.", plan.assignor.kafka_name()))
+        let action = format!("Switch to the {} assignor{more}", plan.assignor.kafka_name());
+        let text = format!("{action}: {effect}, {moves}.");
+        Found { action: format!("{action}; that moves {partitions}"), ..Found::new(text) }
     };
     // A group can have one assignor.
     let found = found.silencing(&[SMALL_TOPICS, EAGER_PROTOCOL]);

@@ -6,8 +6,8 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use super::{
-    Advice, Backlog, Context, DRAINING, Figure, Limit, Member, Needed, Partition, Plan, Planner, Retention, SKEWED_LAG,
-    SLOW_MEMBER, SMALL_TOPICS, Situation, advise_in, plan_command,
+    Advice, Backlog, Context, Limit, Member, Needed, Partition, Plan, Planner, Retention, SKEWED_LAG, SLOW_MEMBER,
+    Situation, advise_in, plan_command,
 };
 use crate::assign::Assignor;
 use crate::assign::client::Client;
@@ -199,22 +199,14 @@ impl GroupView {
         self.simulated_options().iter().filter(|it| matches!(it.change, Change::Assignor(..) | Change::Members(_)))
     }
 
-    /// The other assignment that the first piece of advice is about or, while it catches up, that would speed it up.
+    /// The lag-balanced plan that the first piece of advice is about. It may add members.
     fn recommended_plan(&self) -> Option<Question> {
-        let Some(first) = self.advice().first().filter(|it| !it.is(&DRAINING)) else {
-            let best = self.options().first().filter(|_| self.judgement.verdict == Verdict::CatchingUp)?;
-            return best.change.reassignment();
-        };
-        match first.found.figures.iter().find(|(name, _)| *name == "assignor") {
-            _ if first.is(&SKEWED_LAG) => self.scaling_options().next()?.change.reassignment(),
-            Some((_, Figure::Name(name))) if first.is(&SMALL_TOPICS) && !self.would_gain() => {
-                Assignor::of_group(self.basis.as_ref()?.protocol?, name.raw()).map(Question::of)
-            }
-            _ => None,
-        }
+        self.advice().first().filter(|first| first.is(&SKEWED_LAG))?;
+        let question = self.scaling_options().next()?.change.reassignment()?;
+        (question.assignor == Assignor::LagBalanced).then_some(question)
     }
 
-    /// The view whose plan is the recommended one. That is this view, unless another assignment is recommended.
+    /// The view whose plan is the recommended one. That is this view, unless the advice adds members to the plan.
     pub(crate) fn as_recommended(&self) -> &Self {
         let other = || {
             let question =

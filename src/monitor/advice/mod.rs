@@ -36,8 +36,8 @@ use crate::health::{Severity, Verdict};
 use crate::model::figures::rate;
 use crate::model::{Name, millis};
 
-use assignment::EAGER_PROTOCOL;
-pub(crate) use assignment::{SKEWED_LAG, SMALL_TOPICS};
+pub(crate) use assignment::SKEWED_LAG;
+use assignment::{EAGER_PROTOCOL, SMALL_TOPICS};
 pub(crate) use capacity::MORE_MEMBERS;
 use context::Case;
 pub(crate) use context::{Backlog, Context, SlowMember, plan_command};

@@ -46,7 +46,7 @@ fn waits_on_purpose(case: &Case<'_>) -> Option<Found> {
         (_, Some((from, to))) => {
             (format!("The age is the same with {to} members as with {from}: it waits on purpose"), true)
         }
-        _ => ("It waits on purpose, or reads just as much as arrives".to_owned(), false),
+        _ => ("The delay is constant: it is intended, or there is no spare capacity".to_owned(), false),
     };
     let action = match level {
         Some(_) if is_proven => "Set its time-lag in [[thresholds.group]]",

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use super::load::MemberLoad;
+use super::load::{DrainRange, Loads, MemberLoad};
 use super::pauses::Pauses;
 use super::solver::{Solved, Solver};
 use super::view::{DrainView, Fit, MemberChange, PlanView, PlannedMember};
@@ -28,6 +28,10 @@ impl Answer {
     /// How many partitions a topic of the basis has, including those that the question adds.
     pub fn partitions(&self, topic: usize) -> usize {
         self.owners.get(topic).map_or(0, Vec::len)
+    }
+
+    pub(crate) fn drain_range(&self) -> Option<DrainRange> {
+        self.loads.iter().copied().collect::<Loads>().drain_range(&self.plan)
     }
 
     /// The owner of a partition under the plan, as an index into [`PlanView::members`]. `topic` is an index into the

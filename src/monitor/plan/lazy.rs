@@ -4,10 +4,11 @@
 use std::sync::{Arc, OnceLock};
 
 use super::answer::Answer;
-use super::load::Loads;
+use super::load::{DrainRange, Loads};
 use super::view::{PlanView, Way};
 use super::{Basis, Held, HeldFigures, Question};
 use crate::assign::Assignor;
+use crate::health::Verdict;
 use crate::monitor::view::{GroupView, PartitionView};
 
 /// A plan that is made on demand.
@@ -150,9 +151,16 @@ impl GroupView {
         }
     }
 
-    /// Whether the plan is worth showing: it is asked for, recommended, or would help.
+    /// Whether the plan is worth showing: it is asked for, or the group reads and has a backlog. That balancing would not
+    /// help is worth seeing, too.
     pub(crate) fn shows_plan(&self) -> bool {
-        self.is_plan_requested() || self.lazy_plan.origin == Origin::Recommended || self.would_gain()
+        let has_backlog = matches!(self.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp);
+        self.is_plan_requested() || has_backlog || self.would_gain()
+    }
+
+    /// The shortest and the longest likely drain time under the plan.
+    pub(crate) fn planned_drain_range(&self) -> Option<DrainRange> {
+        self.planned_loads()?.drain_range(self.plan()?)
     }
 
     /// How to get the plan, or come close to it, with an assignor that Kafka ships. `None` if none beats the current

@@ -1,10 +1,20 @@
 //! The load of a member: its input divided by its capacity. Above 1, its lag grows. This is what a plan balances.
 
 use std::fmt;
+use std::time::Duration;
 
 use super::Basis;
+use super::view::{PlanView, PlannedMember};
 use crate::assign::{Assignment, GroupInput, TopicPartition};
-use crate::health::Pace;
+use crate::health::{Drain, Pace};
+
+/// How far a member's real capacity may be from the one that a plan counts on, as factors.
+const MEASURED_CAPACITY: (f64, f64) = (0.96, 1.04);
+/// Capacities are measured in the members that fell behind, and those tend to be the slow ones.
+const ASSUMED_CAPACITY: (f64, f64) = (0.95, 1.2);
+
+/// The shortest and the longest likely drain time. The longest is [`Duration::MAX`] if the lag may never drain.
+pub(crate) type DrainRange = (Duration, Duration);
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) struct MemberLoad {
@@ -28,6 +38,23 @@ impl Loads {
     /// The index of the most loaded member, and its load.
     pub(crate) fn highest(&self) -> Option<(usize, MemberLoad)> {
         self.highest
+    }
+
+    /// The likely drain times of a plan whose members have these loads. A member drains with what is left of its capacity,
+    /// so at a load of 90 %, a capacity that is 5 % higher cuts its time by a third.
+    pub(crate) fn drain_range(&self, plan: &PlanView) -> Option<DrainRange> {
+        let Drain::In(_) = plan.drains.group.drain else { return None };
+        let pause = plan.drains.rebalance.unwrap_or_default();
+        let of_member = |(member, load): (&PlannedMember, &Option<MemberLoad>)| {
+            let (Drain::In(time), Some(load)) = (member.drain.drain, load) else { return None };
+            let (slower, faster) = if load.is_assumed { ASSUMED_CAPACITY } else { MEASURED_CAPACITY };
+            let at = |capacity: f64| {
+                let seconds = time.as_secs_f64() * (1.0 - load.ratio) / (capacity - load.ratio);
+                Duration::try_from_secs_f64(seconds).map_or(Duration::MAX, |time| time.saturating_add(pause))
+            };
+            Some((at(faster), at(slower)))
+        };
+        plan.members.iter().zip(&self.members).filter_map(of_member).reduce(|a, b| (a.0.max(b.0), a.1.max(b.1)))
     }
 }
 

@@ -13,7 +13,6 @@ use crate::model::figures::{and_more, count, plural};
 use crate::monitor::view::GroupView;
 use crate::report::document::{Cell, Part, Table, Title};
 use crate::wording::member;
-use crate::wording::plan_effect::shown_plan;
 
 /// The most partitions that are listed for a member.
 const LISTED: usize = 6;
@@ -98,7 +97,8 @@ struct Planned(Vec<Vec<usize>>);
 
 impl Planned {
     fn of(group: &GroupView) -> Option<Self> {
-        let mut members = vec![Vec::new(); shown_plan(group)?.members.len()];
+        let mut members =
+            vec![Vec::new(); group.plan().filter(|_| group.would_gain() || group.is_plan_requested())?.members.len()];
         for place in 0..group.partitions.len() {
             if let Some(partitions) = group.planned_owner(place).and_then(|owner| members.get_mut(owner)) {
                 partitions.push(place);

@@ -38,6 +38,8 @@ pub(super) const RATE_SCALE: u64 = 100;
 /// The room for labels to the left and above.
 const LEFT: f64 = 56.0;
 const TOP: f64 = 32.0;
+/// The most letters of a name beside a lane.
+pub(super) const LANE_NAME_WIDTH: usize = 28;
 /// The height of the band of verdicts.
 const BAND: f64 = 15.0;
 /// The width of a letter, and the least distance between two marks with letters.
@@ -122,6 +124,31 @@ pub(super) fn rates(
         let _ = writeln!(out, "<text x=\"{}\" y=\"{y}\">{legend}</text>", x + 30);
     }
     axis(&mut out, RATES_HEIGHT + 15.0, range);
+    out + "</g></svg>\n"
+}
+
+/// The verdicts of several groups, each in a lane beside its name. `more` counts those that have none.
+pub(super) fn lanes(lanes: &[(String, &[Span])], more: &str, range: Range<'_>) -> String {
+    let names = lanes.iter().map(|(name, _)| crate::look::text::width(name)).max().unwrap_or(0) as f64 * LETTER + 12.0;
+    let (step, title) = (BAND + 5.0, "The verdicts of the groups in trouble over time");
+    let bottom = step * lanes.len() as f64;
+    let (wide, high) = (names + WIDTH + 4.0, bottom + 40.0);
+    let mut out = format!(
+        "<svg viewBox=\"0 0 {wide} {high}\" width=\"{wide}\" height=\"{high}\" role=\"img\" aria-label=\"{title}\">\n\
+         <g transform=\"translate({names} 2)\">\n"
+    );
+    for (index, (name, spans)) in lanes.iter().enumerate() {
+        let (y, name, baseline) = (step * index as f64, escape_html(name), BAND - 2.0);
+        let _ = write!(
+            out,
+            "<g transform=\"translate(0 {y})\"><text x=\"-8\" y=\"{baseline}\" text-anchor=\"end\">{name}</text>"
+        );
+        let _ = writeln!(out, "{}</g>", bars(spans, range));
+    }
+    axis(&mut out, bottom + 12.0, range);
+    if !more.is_empty() {
+        let _ = writeln!(out, "<text x=\"0\" y=\"{}\">{more}</text>", bottom + 32.0);
+    }
     out + "</g></svg>\n"
 }
 

@@ -104,6 +104,14 @@ impl Episode {
         self.trouble.typical()
     }
 
+    /// Whether one shared cause explains both.
+    pub(super) fn shares_cause_with(&self, other: &Self) -> bool {
+        let cause = |episode: &Self| episode.typical().and_then(|moment| moment.group.shared_cause().cloned());
+        self.began <= other.until()
+            && other.began <= self.until()
+            && cause(self).zip(cause(other)).is_some_and(|(own, other)| own.continues(&other))
+    }
+
     fn new(incident: &Incident, first: VerdictSpan) -> Self {
         Self {
             began: incident.began,

@@ -47,6 +47,8 @@ pub struct Incident {
     timeline: Timeline,
     /// The groups that were in trouble or that were asked for, the worst first.
     stories: Vec<Story>,
+    /// The user has named groups, and wants a section for each.
+    has_selection: bool,
     /// How many groups there were at any time.
     seen: usize,
     /// The episodes of each group that had any, also if it was not asked for.
@@ -122,7 +124,19 @@ pub(crate) fn review_among(
         let rank = story.episodes.worst().map(episode::Episode::rank);
         (rank.is_none(), rank, Reverse(story.lag.peak().map(|(_, lag)| lag)))
     });
-    Incident { from, first, last, timeline, stories, seen, counts, causes, deleted, look: scope.look }
+    Incident {
+        from,
+        first,
+        last,
+        timeline,
+        stories,
+        has_selection: scope.selected.is_some(),
+        seen,
+        counts,
+        causes,
+        deleted,
+        look: scope.look,
+    }
 }
 
 impl Incident {

@@ -2,17 +2,18 @@
 //! groups, and what is missing.
 
 use super::episode::Count;
-use super::{Incident, group};
+use super::{Incident, chart, group};
 use crate::health::tuning::PAGES_AFTER;
 use crate::model::At;
-use crate::model::figures::{duration, plural};
-use crate::report::document::{Document, Item, Part, words};
+use crate::model::figures::{and_more, duration, plural};
+use crate::report::document::{Document, Figure, Item, Part, words};
 
 /// The most words of a review. Sections are added while they fit.
 const MAX_WORDS: usize = 3000;
 /// Those for the title, and for the sentences that count what was left out.
 const RESERVED_WORDS: usize = 100;
 const MAX_SECTIONS: usize = 10;
+const MAX_LANES: usize = 25;
 /// The most gaps that are listed, and the most problems.
 const MAX_MISSING: usize = 5;
 
@@ -21,11 +22,13 @@ impl Incident {
     pub fn document(&self, notes: Vec<String>) -> Document {
         let mut parts = self.shared_causes();
         parts.extend([Part::Text(self.about()), Part::Text(self.lead())]);
-        let missing = self.missing(notes);
-        let mut room = MAX_WORDS.saturating_sub(RESERVED_WORDS + words(&parts) + words(&missing));
+        let (timeline, missing) = (self.overview(), self.missing(notes));
+        let mut room = MAX_WORDS.saturating_sub(RESERVED_WORDS + words(&parts) + words(&timeline) + words(&missing));
         // The table comes first on the page, but only links to the sections that fit.
-        room = room.saturating_sub(words(&self.table(0)));
-        let sections = self.stories.iter().take(MAX_SECTIONS).enumerate().map_while(|(number, story)| {
+        room = room.saturating_sub(words(&self.table(&[])));
+        let numbers = self.own_stories();
+        let sections = numbers.iter().map_while(|&number| {
+            let story = &self.stories[number];
             let mut section = vec![Part::Section(number, story.id.to_string())];
             section.extend(group::parts(self, story));
             let fits = number == 0 || words(&section) <= room;
@@ -33,7 +36,7 @@ impl Incident {
             fits.then_some(section)
         });
         let sections: Vec<Vec<Part>> = sections.collect();
-        parts.extend(self.table(sections.len()));
+        parts.extend(self.table(&numbers[..sections.len()]).into_iter().chain(timeline));
         let rest = self.stories.len() - sections.len();
         if rest > 0 {
             let text = format!("No section for {}. For any of them, add --group NAME.", plural(rest, "more group"));
@@ -41,6 +44,39 @@ impl Incident {
         }
         parts.extend(sections.into_iter().flatten().chain(missing));
         Document { title: format!("Consumer groups of {}", self.last.cluster.name), parts }
+    }
+
+    /// The indexes of the stories that deserve a section. The worst group of a shared cause stands for the others.
+    fn own_stories(&self) -> Vec<usize> {
+        let worst = |number: usize| self.stories[number].episodes.worst();
+        let mut own: Vec<usize> = Vec::new();
+        for number in 0..self.stories.len() {
+            let is_told =
+                worst(number).filter(|episode| !self.has_selection && episode.lost() == 0).is_some_and(|episode| {
+                    own.iter().filter_map(|other| worst(*other)).any(|other| other.shares_cause_with(episode))
+                });
+            if !is_told && own.len() < MAX_SECTIONS {
+                own.push(number);
+            }
+        }
+        own
+    }
+
+    /// The verdicts of all groups in trouble on one time axis, in the order in which their trouble began.
+    fn overview(&self) -> Vec<Part> {
+        let troubled = self.stories.iter().filter_map(|story| Some((story.episodes.worst()?.began, story)));
+        let mut lanes: Vec<_> = troubled.collect();
+        if lanes.len() < 2 {
+            return Vec::new();
+        }
+        let more = and_more(lanes.split_off(lanes.len().min(MAX_LANES)).len());
+        lanes.sort_by_key(|(began, _)| *began);
+        let onsets: Vec<String> =
+            lanes.iter().map(|(began, story)| format!("{} at {}", story.id, self.time(*began))).collect();
+        let names = self.look.names(lanes.iter().map(|(_, story)| &story.id), chart::LANE_NAME_WIDTH);
+        let lanes: Vec<_> = names.into_iter().zip(lanes.iter().map(|(_, story)| &story.spans[..])).collect();
+        let svg = chart::lanes(&lanes, &more, self.range());
+        vec![Part::Figure(Figure { svg, words: format!("Trouble began in {}{more}.", onsets.join(", ")) })]
     }
 
     fn about(&self) -> String {

@@ -6,12 +6,20 @@ use super::story::{Moment, Story};
 use crate::health::SkipCause;
 use crate::health::tuning::CHANGE_LEAD;
 use crate::health::{Change, Verdict};
-use crate::model::figures::{count, duration, plural};
+use crate::model::figures::{and_more, count, duration, plural};
 use crate::report::document::{Cell, Part, Table, Title};
 
+/// The worst episode of an incident, with the index of its story, and those of other groups that have the same cause.
+struct Row<'a> {
+    number: usize,
+    story: &'a Story,
+    episode: &'a Episode,
+    others: Vec<&'a Episode>,
+}
+
 impl Incident {
-    /// The first `sections` groups have a section to link to.
-    pub(super) fn table(&self, sections: usize) -> Vec<Part> {
+    /// `sections` has the indexes of the stories that have a section to link to.
+    pub(super) fn table(&self, sections: &[usize]) -> Vec<Part> {
         let stories = self.stories.iter().enumerate();
         let all = stories.flat_map(|(number, story)| story.episodes.list().iter().map(move |it| (number, story, it)));
         let mut all: Vec<_> = all.collect();
@@ -19,23 +27,36 @@ impl Incident {
         let is_repeat =
             |story: &Story, it: &Episode| story.episodes.worst().is_some_and(|worst| worst.began != it.began);
         all.sort_by_cached_key(|(_, story, it)| (!it.is_serious(), is_repeat(story, it), it.rank()));
-        all.truncate(MAX_LISTED);
-        all.sort_by_cached_key(|(_, _, episode)| episode.rank());
-        if all.is_empty() {
+        let mut rows: Vec<Row<'_>> = Vec::new();
+        for (number, story, episode) in all {
+            // Lost records are a group's own, whatever the cause.
+            let same = rows.iter().position(|row| episode.lost() == 0 && row.episode.shares_cause_with(episode));
+            match same {
+                Some(index) => rows[index].others.push(episode),
+                None if rows.len() < MAX_LISTED => rows.push(Row { number, story, episode, others: Vec::new() }),
+                None => {}
+            }
+        }
+        rows.sort_by_cached_key(|row| row.episode.rank());
+        if rows.is_empty() {
             return Vec::new();
         }
-        let row = |&(number, story, episode): &(usize, &Story, &Episode)| {
-            let (id, (severity, worst)) = (story.id.to_string(), episode.worst);
+        let row = |&Row { number, story, episode, ref others }: &Row<'_>| {
+            let (id, (severity, worst)) = (format!("{}{}", story.id, and_more(others.len())), episode.worst);
             let verdict = episode.typical().map_or(worst, |moment| moment.group.judgement.verdict);
-            let is_cut = episode.or_earlier || episode.end.is_none();
+            let all = || others.iter().copied().chain([episode]);
+            let first = all().min_by_key(|it| it.began).unwrap_or(episode);
+            let last = all().max_by_key(|it| (it.end.is_none(), it.until())).unwrap_or(episode);
+            let is_cut = first.or_earlier || last.end.is_none();
+            let ending = if last.end.is_none() { self.ending(story, last) } else { self.ending(story, episode) };
             vec![
-                if number < sections { Cell::Link(id, number) } else { Cell::Text(id) },
-                format!("{}{}", if episode.or_earlier { "≤" } else { "" }, self.time(episode.began)).into(),
-                format!("{}{}", if is_cut { "≥" } else { "" }, duration(episode.until().since(episode.began))).into(),
+                if sections.contains(&number) { Cell::Link(id, number) } else { Cell::Text(id) },
+                format!("{}{}", if first.or_earlier { "≤" } else { "" }, self.time(first.began)).into(),
+                format!("{}{}", if is_cut { "≥" } else { "" }, duration(last.until().since(first.began))).into(),
                 Cell::Word(verdict.to_string(), severity),
                 self.causes_of(episode).swap_remove(0).into(),
                 lost(episode).into(),
-                self.ending(story, episode).into(),
+                ending.into(),
             ]
         };
         let (text, figures) = (|it: &str| Title::Text(it.to_owned()), |it: &str| Title::Figures(it.to_owned()));
@@ -48,10 +69,11 @@ impl Incident {
             figures("RECORDS LOST"),
             text("ENDED BY"),
         ];
-        let mut parts = vec![Part::Table(Table { head, rows: all.iter().map(row).collect() })];
+        let mut parts = vec![Part::Table(Table { head, rows: rows.iter().map(row).collect() })];
+        let listed: usize = rows.iter().map(|row| 1 + row.others.len()).sum();
         let counts = || self.stories.iter().map(|story| story.episodes.count());
-        let rest = counts().map(|it| it.serious + it.lesser).sum::<usize>() - all.len();
-        let serious = counts().map(|it| it.serious).sum::<usize>().saturating_sub(all.len());
+        let rest = counts().map(|it| it.serious + it.lesser).sum::<usize>() - listed;
+        let serious = counts().map(|it| it.serious).sum::<usize>().saturating_sub(listed);
         let kinds = [(serious, "serious incident"), (rest - serious, "slight incident")];
         let kinds: Vec<_> = kinds.iter().filter(|(n, _)| *n > 0).map(|(n, kind)| plural(*n, kind)).collect();
         parts.extend((rest > 0).then(|| Part::Text(format!("Not listed: {}.", kinds.join(" and ")))));

@@ -1,10 +1,12 @@
 //! A plan as JSON; documented in docs/snapshot-json.md.
 
+use std::time::Duration;
+
 use serde::Serialize;
 
 use super::input::{Input, Saved};
 use super::{Moved, PlanReport};
-use crate::model::Name;
+use crate::model::{Name, millis};
 use crate::monitor::plan::{Basis, Change, PlanOption, Question};
 use crate::report::hash::GroupRow;
 use crate::report::json::plans::{self, DrainRow, GroupDrainRow, Judged, Plan, WayRow};
@@ -18,12 +20,21 @@ pub(super) struct Report<'a> {
     question: QuestionRow<'a>,
     current: Current,
     plan: Plan,
+    likely_drain: Option<LikelyDrain>,
     moves: Vec<Move<'a>>,
     way: Option<WayRow>,
     options: Vec<OptionRow<'a>>,
     /// With more partitions: what the group does by itself once they are there.
     by_itself: Option<GroupRow>,
     input: Input,
+}
+
+/// The range of the plan's drain time.
+#[derive(Debug, Serialize)]
+struct LikelyDrain {
+    least_ms: u64,
+    /// `null` if the lag may never drain.
+    most_ms: Option<u64>,
 }
 
 #[derive(Debug, Serialize)]
@@ -97,6 +108,10 @@ pub(super) fn plan<'a>(report: &'a PlanReport<'a>) -> Report<'a> {
             members: current.collect(),
         },
         plan: plans::plan(report.plan()),
+        likely_drain: report.answer.drain_range().map(|(least, most)| LikelyDrain {
+            least_ms: millis(least),
+            most_ms: (most < Duration::MAX).then(|| millis(most)),
+        }),
         moves: report
             .moves()
             .into_iter()

@@ -5,7 +5,6 @@ pub(crate) mod describe;
 pub mod input;
 mod json;
 mod names;
-mod properties;
 mod text;
 
 use crate::assign::{Assignor, Protocol, TopicPartition};
@@ -15,6 +14,7 @@ use crate::model::{Name, name};
 use crate::monitor::advice::plan_command;
 use crate::monitor::plan::{Answer, Answered, Change, PlanOption, Question, QuestionError, Terms};
 use crate::monitor::view::{PlanView, Way};
+use crate::wording::plan_properties::{Planned, properties};
 
 pub(crate) use input::MemberDetails;
 pub use input::{InputError, Saved};
@@ -109,6 +109,26 @@ impl<'a> PlanReport<'a> {
         })
     }
 
+    fn properties(&self) -> String {
+        let basis = &self.saved.basis;
+        let of_topic = |topic: usize| {
+            (0..self.answer.partitions(topic)).filter_map(move |number| {
+                let partition = TopicPartition { topic: topic as u32, partition: number as u32 };
+                Some((partition, self.answer.owner(topic, number as i32)?))
+            })
+        };
+        let owners = (0..basis.input.topics.len()).flat_map(of_topic).collect();
+        let name_of = |id: &Name| self.members.names.name(id).clone();
+        properties(&Planned {
+            group: &self.saved.group,
+            basis,
+            plan: self.plan(),
+            drain_range: self.answer.drain_range(),
+            owners,
+            name_of: &name_of,
+        })
+    }
+
     fn instruction(&self, change: &Change) -> Option<String> {
         change.instruction(self.saved.basis.setup(), |more_members| plan_command(None, &self.saved.group, more_members))
     }
@@ -131,7 +151,7 @@ impl<'a> PlanReport<'a> {
         Ok(match format {
             PlanFormat::Table => text::print(self, false),
             PlanFormat::Markdown => text::print(self, true),
-            PlanFormat::Properties => properties::print(self),
+            PlanFormat::Properties => self.properties(),
             PlanFormat::Json => name::safe_json(&serde_json::to_string_pretty(&json::plan(self))?).into_owned() + "\n",
         })
     }

@@ -18,6 +18,7 @@ use crate::monitor::view::{DrainView, Fit, MemberChange, PlannedMember};
 use crate::report::document::escape_markdown;
 use crate::report::grid::Column::{self, Figures, Text};
 use crate::report::grid::Grid;
+use crate::wording::figures::likely_time;
 
 /// The most moves that are listed.
 const LISTED: usize = 50;
@@ -133,7 +134,7 @@ fn head(page: &mut Page, report: &PlanReport<'_>) {
     let now = basis.input.members.iter().map(|member| report.members.names.name(&member.id)).collect::<Vec<_>>();
     let then = plan.members.iter().map(|member| report.members.names.name(&member.id)).collect::<Vec<_>>();
     let now = drains(page, &report.now.drains, &now);
-    let then = drains(page, &plan.drains, &then);
+    let then = report.answer.drain_range().map_or_else(|| drains(page, &plan.drains, &then), likely_time);
     let moves = if plan.moves == 1 { "1 move".to_owned() } else { format!("{} moves", plan.moves) };
     let sentence = format!("Drains now: {now}. With {}: {then}, {moves}.", plan.assignor);
     page.line(&sentence);

@@ -106,7 +106,7 @@ mod tests {
             (None, "", "f")
         );
         assert!(map.hints(Place::Groups).any(|(key, word)| key == "f" && word == "filter"));
-        assert!(map.hints(Place::Groups).all(|(_, word)| word != "detail"));
+        assert!(map.hints(Place::Groups).all(|(_, word)| word != "details"));
     }
 
     #[test]

@@ -142,6 +142,11 @@ const LISTS: &[Place] = &[Groups, Slices, Group, Problems, Rebalances, Events];
 /// The same, and the page that lists topics.
 const ROWS: &[Place] = &[Groups, Slices, Group, Problems, Rebalances, Events, Metadata];
 
+/// The places that can be a tab of a group's screen.
+const TABS: &[Place] = &[Group, Rebalances, Metadata, Page];
+/// The places that show a plan.
+const PLANS: &[Place] = &[Groups, Group];
+
 /// A row of the command table.
 #[derive(Debug, Clone, Copy)]
 pub struct Binding {
@@ -174,65 +179,73 @@ impl Binding {
 
 /// The help and the footer list the commands in this order.
 pub(super) static BINDINGS: &[Binding] = &[
-    bind(Command::Help, "help", &[Char('?'), Function(1)], "show this help").hint("help", LISTS),
-    bind(Command::Filter, "filter", &[Char('/')], "filter as you type; Enter keeps it, Esc clears it")
-        .only(LISTS)
-        .hint("filter", LISTS),
-    bind(Command::OnlyTrouble, "only-trouble", &[Char('!')], "show only rows in trouble; again: show all")
-        .only(&[Groups, Slices, Group])
-        .hint("trouble", &[Groups, Slices]),
     bind(
         Command::Open,
         "open",
         &[Enter, Right, Char('l')],
-        "open the selected row; unfold a rebalance; metadata: the groups of a topic",
+        "open the selected row; unfold a rebalance; topic hash: the groups of a topic",
     )
     .only(ROWS)
-    .hint("open", ROWS),
-    bind(Command::Back, "back", &[Esc, Backspace, Left, Char('h')], "one step back, or clear the filter; never quits")
-        .hint("back", &[Slices, Group, Problems, Rebalances, Events, Metadata, Page]),
-    bind(Command::NextPane, "next-pane", &[Tab, BackTab], "switch between members and partitions")
-        .only(&[Group])
-        .hint("pane", &[Group]),
-    bind(
-        Command::Ask(Change::Assignor),
-        "next-assignor",
-        &[Char('a')],
-        "what if: lag-balanced, then each other assignor",
-    )
-    .only(&[Group])
-    .hint("assignor", &[Group]),
+    .hint("open", &[Groups, Slices, Problems, Rebalances, Events]),
+    bind(Command::NextPane, "next-pane", &[Tab, BackTab], "the group's next tab; with Shift, the one before")
+        .only(TABS)
+        .hint("next tab", TABS),
+    bind(Command::Filter, "filter", &[Char('/')], "filter as you type; Enter keeps it, Esc clears it")
+        .only(LISTS)
+        .hint("filter", &[Groups, Slices, Problems, Rebalances, Events]),
+    bind(Command::Ask(Change::Assignor), "next-assignor", &[Char('a')], "what if: each other assignor")
+        .only(PLANS)
+        .hint("assignors", PLANS),
     bind(
         Command::Ask(Change::More),
         "more-members",
         &[Char('+'), Char('=')],
         "what if: add a member, with the same assignor",
     )
-    .only(&[Group])
-    .hint("- members", &[Group]),
-    bind(Command::Ask(Change::Fewer), "fewer-members", &[Char('-')], "what if: remove the least loaded member")
-        .only(&[Group]),
-    bind(Command::Ask(Change::Moves), "fewer-moves", &[Char('x')], "what if: lag-balanced with fewer moves")
-        .only(&[Group])
-        .hint("moves", &[Group]),
-    bind(Command::Ask(Change::Nothing), "reset-what-if", &[Char('0')], "reset the what-if").only(&[Group]),
-    bind(Command::Rebalances, "rebalances", &[Char('e'), Char('4')], "the group's rebalances: when, why, what moved")
-        .hint("rebalances", &[Groups, Group, Events]),
-    bind(Command::Metadata, "metadata", &[Char('m')], "metadata: the group's hash and what changed; again: all groups")
-        .hint("metadata", &[Groups, Group]),
+    .only(PLANS)
+    .hint("add a member", PLANS),
+    bind(
+        Command::Copy,
+        "copy",
+        &[Char('y')],
+        "copy the plan; in the details, the next step; elsewhere, the selected name",
+    )
+    .only(&[Groups, Slices, Group, Problems, Rebalances, Events, Page])
+    .hint("copy", &[Group, Page]),
     bind(
         Command::WhatIf,
         "what-if",
         &[Char('i')],
         "what if: which groups a change of topics or brokers would rebalance",
     )
-    .hint("what if", &[Metadata]),
+    .hint("try a change", &[Metadata]),
+    bind(Command::Back, "back", &[Esc, Backspace, Left, Char('h')], "one step back, or clear the filter; never quits")
+        .hint("back", &[Slices, Group, Problems, Rebalances, Events, Metadata, Page]),
+    bind(Command::Help, "help", &[Char('?'), Function(1)], "show this help").hint("help", ROWS),
+    bind(Command::Detail, "detail", &[Char('d')], "details of the selected row: full names and figures")
+        .only(ROWS)
+        .hint("details", &[Groups, Group, Rebalances, Events]),
+    bind(Command::OnlyTrouble, "only-trouble", &[Char('!')], "show only rows in trouble; again: show all")
+        .only(&[Groups, Slices, Group])
+        .hint("trouble only", &[Groups, Slices]),
+    bind(Command::Ask(Change::Fewer), "fewer-members", &[Char('-')], "what if: remove the least loaded member")
+        .only(PLANS),
+    bind(Command::Ask(Change::Moves), "fewer-moves", &[Char('x')], "what if: lag-balanced with fewer moves")
+        .only(PLANS)
+        .hint("fewer moves", &[Group]),
+    bind(Command::Ask(Change::Nothing), "reset-what-if", &[Char('0')], "reset the what-if").only(PLANS),
+    bind(Command::Rebalances, "rebalances", &[Char('e'), Char('4')], "the group's rebalances: when, why, what moved")
+        .hint("rebalances", &[Groups, Events]),
+    bind(Command::Metadata, "metadata", &[Char('m')], "the group's topic hash, and what changed it; again: all groups")
+        .hint("topic hash", &[Groups]),
     bind(Command::Palette, "palette", &[Char(':')], "find any command by its name").hint("command", LISTS),
-    bind(Command::Copy, "copy", &[Char('y')], "copy the selected or marked names; in d, the commands")
-        .only(&[Groups, Slices, Group, Problems, Rebalances, Events, Page])
-        .hint("copy", &[Groups]),
     bind(Command::Save(SavedAs::Clipboard), "copy-screen", &[Char('Y')], "copy the summary and the screen, for a chat"),
-    bind(Command::Save(SavedAs::Text), "save", &[Char('w')], "save the screen as a text file, for a ticket"),
+    bind(
+        Command::Save(SavedAs::Text),
+        "save",
+        &[Char('w')],
+        "save the screen as a text file, and a plan on it as properties",
+    ),
     bind(Command::Save(SavedAs::Picture), "save-picture", &[], "save the screen as an SVG file"),
     bind(Command::Sort, "sort", &[Char('s')], "sort: then press the letter that is marked in a column's title")
         .only(LISTS)
@@ -240,9 +253,6 @@ pub(super) static BINDINGS: &[Binding] = &[
     bind(Command::Reverse, "reverse", &[Char('S')], "reverse the order").only(LISTS),
     bind(Command::MoreColumns, "more-columns", &[Char('.')], "show the columns that do not fit").only(LISTS),
     bind(Command::BackColumns, "back-columns", &[Char(',')], "show the columns before them again").only(LISTS),
-    bind(Command::Detail, "detail", &[Char('d')], "details of the selected row: full names and figures")
-        .only(LISTS)
-        .hint("detail", &[Groups, Group, Rebalances, Events]),
     bind(Command::Events, "events", &[Char('E'), Char('5')], "events of all groups: rebalances, rewinds, deletions")
         .hint("events", &[Groups, Rebalances]),
     bind(Command::By(Breakdown::Topics), "topics", &[Char('t'), Char('6')], "all topics, and who reads them")

@@ -10,10 +10,13 @@ use crate::tui::pages::Entry;
 use crate::tui::pages::detail_advice;
 use crate::tui::pages::detail_event;
 use crate::tui::pages::detail_log;
+use crate::tui::pages::detail_metadata;
 use crate::tui::pages::detail_verdict;
 use crate::tui::state::event_rows;
 use crate::tui::state::{Page, State};
-use crate::wording::figures::{drain_range, duration, outlook, plural, rate as rate_words, ratio, variation};
+use crate::wording::figures::{
+    drain_range, duration, likely_time, outlook, plural, rate as rate_words, ratio, variation,
+};
 use crate::wording::group_summary;
 use crate::wording::member;
 use crate::wording::rebalance;
@@ -118,6 +121,7 @@ fn of_group(state: &State, group: &GroupView, look: &Look) -> Vec<Entry> {
     if let Some(plan) = group.plan() {
         entries.extend(of_plan(group, plan));
     }
+    entries.extend(detail_metadata::of_group(state, group));
     if let Some(configs) = &group.configs {
         entries.push(Entry::title("Configuration"));
         entries.extend(configs.iter().map(|(key, value)| Entry::new(look.name(key, 60), look.name(value, 60))));
@@ -160,6 +164,7 @@ fn of_plan(group: &GroupView, plan: &PlanView) -> Vec<Entry> {
     let mut entries = vec![Entry::title(format!("Assignment under {}", plan.assignor))];
     entries.extend(of_metrics(&plan.metrics));
     entries.extend(of_drains(group, &plan.drains));
+    entries.extend(group.planned_drain_range().map(|range| Entry::new("likely", likely_time(range))));
     entries.push(Entry::new("moves", plan.moves.to_string()));
     let points = plan.frontier.iter().map(|point| format!("{}: {}", point.moves, point.largest_lag));
     let points: Vec<String> = points.collect();
@@ -168,7 +173,7 @@ fn of_plan(group: &GroupView, plan: &PlanView) -> Vec<Entry> {
     }
     entries.push(Entry::new("availability", plan.fit.words()));
     let change = Change::Assignor(plan.assignor, plan.question.members.max(0).unsigned_abs() as usize);
-    let setting = group.instruction(&change).filter(|_| plan.fit != Fit::NotThisProtocol);
+    let setting = detail_advice::instruction(group, &change).filter(|_| plan.fit != Fit::NotThisProtocol);
     entries.extend(setting.map(|setting| Entry::new("set", setting)));
     entries.extend(plan.notes.iter().map(|note| Entry::new("note", note.clone())));
     entries.extend(of_assumptions(plan));

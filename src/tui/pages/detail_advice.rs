@@ -2,19 +2,37 @@
 
 use crate::look::Look;
 use crate::model::Wall;
-use crate::monitor::advice::Setting;
+use crate::monitor::advice::{SKEWED_LAG, Setting};
+use crate::monitor::plan::Change;
 use crate::monitor::view::GroupView;
 use crate::tui::pages::Entry;
-use crate::wording::advice;
+use crate::wording::{advice, plan_properties};
 
 /// The start of a group's page.
 pub(super) fn first_step(group: &GroupView, look: &Look) -> Vec<Entry> {
     let commands = advice::commands(group);
-    let Some(first) = group.advice().first().filter(|_| !commands.is_empty()) else { return Vec::new() };
+    if commands.is_empty() {
+        return Vec::new();
+    }
     let mut entries = vec![Entry::title("Next step (y copies it)")];
-    entries.extend(commands.into_iter().map(|(label, text)| Entry::new(label, text)));
-    entries.push(Entry::new("because", advice::sentence(first, look)));
+    entries.extend(commands.into_iter().map(|(label, text)| match label {
+        // They read like the file that they go into.
+        advice::PROPERTY => Entry::text(text),
+        _ => Entry::new(label, text),
+    }));
+    let first = group.advice().first().filter(|_| !group.is_plan_requested());
+    entries.extend(first.map(|first| Entry::new("because", advice::sentence(first, look))));
     entries
+}
+
+/// How to make a change. For the plan on screen, that is no command: `lagtop plan` would make a new one.
+pub(super) fn instruction(group: &GroupView, change: &Change) -> Option<String> {
+    match plan_properties::applicable(group) {
+        Some(plan) if change.reassignment().as_ref() == Some(&plan.question) => Some(
+            "the properties that y copies on the Assignment tab, for lagtop's examples/planned-assignor".to_owned(),
+        ),
+        _ => group.instruction(change),
+    }
 }
 
 /// What changed around the group's open incident.
@@ -43,7 +61,8 @@ pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
             advice.found.settings.iter().map(|setting| Entry::new(format!("  {}", setting.name), value(setting))),
         );
         entries.extend(advice.check_command().map(|command| Entry::new("  check first", command)));
-        entries.extend(advice.command().map(|command| Entry::new("  command", command)));
+        let is_shown_plan = advice.is(&SKEWED_LAG) && plan_properties::applicable(group).is_some();
+        entries.extend(advice.command().filter(|_| !is_shown_plan).map(|command| Entry::new("  command", command)));
         let lines = advice.configuration().into_iter().flat_map(str::lines).enumerate();
         entries.extend(lines.map(|(index, line)| Entry::new(if index == 0 { "  config.toml" } else { " " }, line)));
         entries.push(Entry::new("  source", advice.source));
@@ -53,7 +72,7 @@ pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
             entries.push(Entry::title("What this group can do, the recommended change first"));
         }
         entries.push(Entry::new(format!("option {}", rank + 1), format!("{}: {}", option.change, option.effect())));
-        entries.extend(group.instruction(&option.change).map(|setting| Entry::new("  set", setting)));
+        entries.extend(instruction(group, &option.change).map(|setting| Entry::new("  set", setting)));
     }
     entries
 }

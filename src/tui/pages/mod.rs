@@ -4,8 +4,9 @@ mod detail;
 mod detail_advice;
 mod detail_event;
 pub(super) mod detail_log;
+mod detail_metadata;
 mod detail_verdict;
-pub(super) mod metadata;
+mod topic_hash;
 mod what_if;
 
 use crate::journal::Logged;
@@ -53,13 +54,11 @@ pub(super) enum Line {
 }
 
 /// The commands that the help begins with.
-const MAIN_KEYS: [(Command, &str); 10] = [
+const MAIN_KEYS: [(Command, &str); 8] = [
     (Command::Open, "open the selected row"),
-    (Command::Back, "go back"),
     (Command::Filter, "filter as you type"),
-    (Command::OnlyTrouble, "show only what is in trouble"),
     (Command::Detail, "details: full names, figures, all advice"),
-    (Command::Rebalances, "the group's rebalances"),
+    (Command::NextPane, "the next tab of a group"),
     (Command::By(Breakdown::Hosts), "is it one host?"),
     (Command::By(Breakdown::Brokers), "is it one broker?"),
     (Command::Save(SavedAs::Clipboard), "copy a summary for the incident channel"),
@@ -80,21 +79,24 @@ const VERDICTS: &[(&str, &str)] = &[
 
 /// The signs and words of the tables.
 const LEGEND: &[(&str, &str)] = &[
-    ("x ! ~ . ?", "in trouble, to be watched, worth knowing, fine, unknown"),
-    ("LAG", "records between commit and log end; + if some partitions are not counted"),
+    ("x ! ?", "without colours: critical, warning, unknown"),
+    ("LAG", "records between the commit and the end of the log"),
     ("≤12k  ≥12k", "at most: some records may not exist; at least: some partitions are unknown"),
     ("12k?", "the last known lag; the current one is unknown"),
     ("12k*", "backlog of a share group: records not acknowledged yet; not part of any sum"),
     ("BEHIND", "age of the oldest unread record"),
     ("IN/s OUT/s", "records written, and committed by the group, per second; - until 10 s and 3 commits are known"),
-    ("DRAINS", "time until the lag is gone; ~ assumes a capacity; never: more arrives than it can consume"),
+    ("DRAINS", "about how long until the lag is gone; never: more arrives than it can consume"),
     ("REBAL/h", "rebalances in the last hour"),
     ("SKEW", "largest member lag divided by the mean; 1.0 is even"),
-    ("LOAD", "a member's input divided by its capacity; above the mark of 100 %, its lag grows"),
-    ("BY LAG", "what balancing by lag would do to the drain time, or else to the largest member's lag"),
+    (
+        "LOAD",
+        "a member's input divided by its capacity; above the mark of 100 %, its lag grows; ~ assumes the capacity",
+    ),
     ("idle", "members without partitions"),
-    ("STORM 9/5m", "too many rebalances in a short time (--storm)"),
-    ("HASH M", "the hash of a topic changed (KIP-1101), which rebalances the group; m says why"),
+    ("storm 9/5m", "9 rebalances within 5 minutes, which is too many (--storm)"),
+    ("hash changed", "the hash of a topic changed (KIP-1101), which rebalances the group; m says why"),
+    ("slow member?", "a cause with ? is inferred from speeds"),
 ];
 
 /// The terms of a filter.
@@ -109,20 +111,13 @@ const FILTER: &[(&str, &str)] = &[
     ("pay !host:10.0", "both terms must hold"),
 ];
 
-/// The number of lines that a page has at a width.
-pub(super) fn height(state: &State, page: &Page, width: usize) -> usize {
-    match page {
-        Page::Metadata(group) => metadata::lines(state, group.as_ref(), width).len(),
-        page => lines(state, page, width).len(),
-    }
-}
-
 /// The lines of a page at a width.
 pub(super) fn lines(state: &State, page: &Page, width: usize) -> Vec<Line> {
     let entries = match page {
         Page::Help => help(state),
         Page::Log => log(state),
         Page::WhatIf => what_if::entries(state),
+        Page::Metadata(id) => topic_hash::entries(state, id.as_ref()),
         page => detail::entries(state, page),
     };
     laid_out(&entries, width, &state.look)
@@ -184,7 +179,10 @@ fn laid_out(entries: &[Entry], width: usize, look: &Look) -> Vec<Line> {
     let mut lines = Vec::new();
     for entry in entries {
         match entry {
-            Entry::Title(title) => lines.push(Line::Title(title.clone())),
+            Entry::Title(title) => {
+                lines.extend((!lines.is_empty()).then(|| Line::Text(String::new())));
+                lines.push(Line::Title(title.clone()));
+            }
             Entry::Text(text) => lines.extend(text::wrap(&look.text(text), width).into_iter().map(Line::Text)),
             Entry::Pair(_, value) => {
                 let key = keys.next().unwrap_or_default();

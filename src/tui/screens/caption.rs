@@ -23,6 +23,5 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     if last + hint.len() + 3 <= usize::from(area.width) && lines.len() <= usize::from(area.height) {
         canvas.put_right(area.x, area.bottom() - 1, area.width, &hint, canvas.look.style(Role::Muted));
     }
-    let style = canvas.look.style(Role::Accent);
-    canvas.paragraph(area, &said, Style::new().patch(style).add_modifier(Modifier::BOLD));
+    canvas.paragraph(area, &said, Style::new().add_modifier(Modifier::BOLD | Modifier::ITALIC));
 }

@@ -1,13 +1,11 @@
 //! The events of all groups, and the selected one in full below them.
 
 use ratatui::layout::Rect;
-use ratatui::style::{Modifier, Style};
 
-use crate::look::text;
 use crate::look::theme::Role;
 use crate::monitor::view::View;
 use crate::table::events::{EventRow, Events};
-use crate::tui::canvas::Canvas;
+use crate::tui::canvas::{Canvas, Label, Panel};
 use crate::tui::layout;
 use crate::tui::screens::page;
 use crate::tui::state::columns::Table;
@@ -17,19 +15,24 @@ use crate::wording::event::Event;
 use crate::wording::figures::plural;
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
-    let places = layout::events(state, area);
-    head(canvas, places.tally, state);
+    let (areas, table, muted) = (layout::of_list(state, area), table(state), canvas.look.style(Role::Muted));
+    let listed = plural(state.events.len(), "event");
+    let title = match state.view.events_forgotten {
+        0 => listed,
+        older => format!("{listed}, {older} older not listed"),
+    };
+    let panel = Panel { top_right: Label(from(&state.view).to_owned(), muted), ..Panel::titled(title) };
+    let inner = table.frame(canvas, areas.table, panel, &state.events);
     if state.events.is_empty() {
         let nothing = match state.events.filter.is_empty() {
             true if state.view.log.is_none() => "No events since start.".to_owned(),
             true => "No events in the part of the coordinator log that was read.".to_owned(),
             false => state.events.filter.nothing("event"),
         };
-        canvas.paragraph(places.table, &nothing, canvas.look.style(Role::Muted));
-        return;
+        return canvas.paragraph(inner, &nothing, muted);
     }
-    table(state).draw(canvas, places.table);
-    page::selected(canvas, places.below, state);
+    table.draw(canvas, inner);
+    page::selected(canvas, areas.below, state);
 }
 
 pub(super) fn table(state: &State) -> Listed<'_, Events> {
@@ -37,23 +40,6 @@ pub(super) fn table(state: &State) -> Listed<'_, Events> {
     let rows =
         state.events.visible().filter_map(|(_, index, selected)| Some((row(index)?, state.is_fresh(), selected)));
     Listed::new(state, rows).of_list(Focus::Events, state.event_sort, Some(Table::Events))
-}
-
-fn head(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
-    if area.height == 0 {
-        return;
-    }
-    let look = canvas.look;
-    let bold = Style::new().add_modifier(Modifier::BOLD);
-    let listed = plural(state.events.len(), "event");
-    let count = match state.view.events_forgotten {
-        0 => listed,
-        older => format!("{listed}, {older} older not listed"),
-    };
-    let x = canvas.put(area.x, area.y, area.width, &count, bold) + 2;
-    let room = area.right().saturating_sub(x);
-    let from = text::head(from(&state.view), usize::from(room), look.glyphs().ellipsis).into_owned();
-    canvas.put(x, area.y, room, &from, look.style(Role::Muted));
 }
 
 /// The source of the events, in words.

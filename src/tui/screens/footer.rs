@@ -2,22 +2,31 @@
 
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
+use ratatui::text::{Line, Span};
 
 use crate::look::text;
 use crate::look::theme::Role;
-use crate::tui::canvas::Canvas;
-use crate::tui::keymap::Command;
+use crate::tui::canvas::{BOLD, Canvas};
 use crate::tui::keymap::key::Key;
-use crate::tui::screens::hidden;
-use crate::tui::state::State;
-use crate::wording::figures::plural;
+use crate::tui::keymap::{Binding, Command};
+use crate::tui::state::{State, Tab};
+use crate::wording::{advice, plan_properties};
+
+/// On a narrower screen, the hint for the speed would push out those of the screen itself.
+const WITH_SPEED_HINT: u16 = 100;
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     if area.height == 0 {
         return;
     }
     if let Some(palette) = &state.palette {
-        return prompt(canvas, area, ":", &palette.text, "Enter runs it  Tab completes  Esc closes");
+        return prompt(
+            canvas,
+            area,
+            ":",
+            (&palette.text, state.behind_cursor),
+            "Enter runs it  Tab completes  Esc closes",
+        );
     }
     if state.prompt.is_some() {
         let typed = state.filter().text();
@@ -26,7 +35,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
         } else {
             format!("{} found  Enter keeps  Esc clears", state.focused_list().shown())
         };
-        return prompt(canvas, area, "/", typed, &help);
+        return prompt(canvas, area, "/", (typed, state.behind_cursor), &help);
     }
     if let Some(message) = state.message() {
         let message = canvas.look.text(message).into_owned();
@@ -39,28 +48,49 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
         canvas.put(area.x, area.y, area.width, help, canvas.look.style(Role::Accent));
         return;
     }
-    let muted = canvas.look.style(Role::Muted);
-    let mut right = area.right();
-    let hidden = if state.page.is_some() { 0 } else { hidden(state) };
-    if hidden > 0 {
-        let more = format!("{} {}", state.keymap.key(Command::MoreColumns), plural(hidden, "more column"));
-        right = right.saturating_sub(more.len() as u16 + 2);
-        canvas.put_right(area.x, area.y, area.width, &more, canvas.look.style(Role::Accent));
-    }
-    if state.page.is_some() && state.page_below > 0 {
-        let below = format!("{} more below", state.page_below);
-        right = right.saturating_sub(below.len() as u16 + 2);
-        canvas.put_right(area.x, area.y, area.width, &below, canvas.look.style(Role::Accent));
-    }
-    let mut x = area.x;
-    for (key, word) in in_the_past(state).into_iter().chain(state.keymap.hints(state.place())) {
-        let key = canvas.look.text(&key).into_owned();
-        if usize::from(x) + text::width(&key) + word.len() + 1 > usize::from(right) {
+    hints(canvas, area, state);
+}
+
+/// Draws the first hints that fit. That of the help always stands at the right end.
+fn hints(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
+    let place = state.place();
+    let here = state.keymap.all().filter(|(_, binding)| binding.hint.1.contains(&place));
+    let here =
+        here.filter_map(|(keys, binding)| Some((binding.command, keys.first()?.to_string(), word(state, binding)?)));
+    let (help, others): (Vec<_>, Vec<_>) = here.partition(|(command, ..)| *command == Command::Help);
+    let spans = |(key, word): (String, &'static str)| {
+        let key = Span::styled(canvas.look.text(&key).into_owned(), canvas.look.style(Role::Accent).patch(BOLD));
+        [key, Span::styled(format!(" {word}  "), canvas.look.style(Role::Muted))]
+    };
+    let help: Line<'_> = help.into_iter().flat_map(|(_, key, word)| spans((key, word))).collect();
+    let room = (usize::from(area.width) + 2).saturating_sub(help.width());
+    let mut line = Line::default();
+    for hint in in_the_past(state).into_iter().chain(others.into_iter().map(|(_, key, word)| (key, word))).map(spans) {
+        if line.width() + hint.iter().map(Span::width).sum::<usize>() > room {
             break;
         }
-        x = canvas.put(x, area.y, area.width, &key, Style::new().add_modifier(Modifier::BOLD)) + 1;
-        x = canvas.put(x, area.y, area.width, word, muted) + 2;
+        line.extend(hint);
     }
+    canvas.widget(line, area);
+    canvas.widget(help, Rect { x: area.x + room as u16, width: area.width.saturating_sub(room as u16), ..area });
+}
+
+/// The hint of a command. `None` if it has nothing to work on.
+fn word(state: &State, binding: &Binding) -> Option<&'static str> {
+    let tab = state.tab().map(|(tab, _)| tab);
+    let group = state.tab().map_or_else(|| state.shown_group(), |(_, id)| state.group(id));
+    let applies = match binding.command {
+        Command::NextPane => tab.is_some(),
+        Command::Ask(_) => tab != Some(Tab::Partitions) && group.is_some_and(|group| group.basis.is_some()),
+        Command::Copy if tab == Some(Tab::Assignment) => {
+            return group.and_then(plan_properties::applicable).map(|_| "copy the plan");
+        }
+        Command::Copy => {
+            return (tab == Some(Tab::Details) && group.is_some_and(advice::has_commands)).then_some("copy the step");
+        }
+        _ => true,
+    };
+    applies.then_some(binding.hint.0)
 }
 
 /// The keys that lead to other times, while the screen is not live.
@@ -70,25 +100,28 @@ fn in_the_past(state: &State) -> Vec<(String, &'static str)> {
     let mut hints = vec![
         (keys(Command::StepBack, Command::StepForward), "step"),
         (keys(Command::PreviousEvent, Command::NextEvent), "event"),
-        (state.keymap.key(Command::Pause), if moment.playing { "stop" } else { "play" }),
-        (keys(Command::Faster, Command::Slower), "speed"),
+        (state.keymap.key(Command::Pause), if moment.playing { "pause" } else { "play" }),
     ];
+    let has_room = state.size.0 >= WITH_SPEED_HINT;
+    hints.extend((moment.playing && has_room).then(|| (keys(Command::Faster, Command::Slower), "speed")));
     if !state.replay {
         hints.insert(0, (Key::Esc.to_string(), "now"));
     }
     hints
 }
 
-/// Draws a prompt: the typed text, and a hint.
-fn prompt(canvas: &mut Canvas<'_>, area: Rect, sign: &str, typed: &str, help: &str) {
-    let typed = canvas.look.text(typed).into_owned();
-    // Of a text that is too long, show the end, where the user is typing.
+/// Draws a prompt: the typed text with its cursor, and a hint.
+fn prompt(canvas: &mut Canvas<'_>, area: Rect, sign: &str, (typed, behind_cursor): (&str, usize), help: &str) {
+    let at = typed.char_indices().rev().take(behind_cursor).last().map_or(typed.len(), |(at, _)| at);
+    let [before, behind] = [&typed[..at], &typed[at..]].map(|part| canvas.look.text(part).into_owned());
+    // Of a text that is too long, show the part where the user is typing.
     let room = usize::from(area.width).saturating_sub(2);
-    let start = typed.char_indices().map(|(place, _)| place).find(|place| text::width(&typed[*place..]) <= room);
+    let start = before.char_indices().map(|(place, _)| place).find(|place| text::width(&before[*place..]) <= room);
     let x = canvas.put(area.x, area.y, 1, sign, canvas.look.style(Role::Accent));
-    let x = canvas.put(x, area.y, area.width, &typed[start.unwrap_or(typed.len())..], Style::new());
-    canvas.put(x, area.y, 1, " ", Style::new().add_modifier(Modifier::REVERSED));
-    if usize::from(area.right().saturating_sub(x)) > help.len() + 3 {
+    let cursor = canvas.put(x, area.y, area.width, &before[start.unwrap_or(before.len())..], Style::new());
+    let end = canvas.put(cursor, area.y, area.right().saturating_sub(cursor), &behind, Style::new());
+    canvas.style(Rect { x: cursor, width: 1, ..area }, Style::new().add_modifier(Modifier::REVERSED));
+    if usize::from(area.right().saturating_sub(end)) > help.len() + 3 {
         canvas.put_right(area.x, area.y, area.width, help, canvas.look.style(Role::Muted));
     }
 }

@@ -1,19 +1,23 @@
-//! The summary of a group in a fixed shape: What, Why and Do. Further facts get the rows that are left.
+//! The summary of a group: what is wrong in the title, then Why and Do. Further facts get the rows that are left.
 
 use ratatui::layout::Rect;
-use ratatui::style::{Modifier, Style};
+use ratatui::style::Style;
 
+use crate::health::Severity;
 use crate::look::text;
 use crate::look::theme::Role;
 use crate::monitor::view::GroupView;
-use crate::tui::canvas::Canvas;
+use crate::tui::canvas::{BOLD, Canvas, Label, Panel};
 use crate::tui::keymap::Command;
-use crate::tui::pages::metadata;
-use crate::tui::state::State;
-use crate::wording::group_summary::summary;
+use crate::tui::pages::detail_log;
+use crate::tui::state::{State, Tab};
+use crate::wording::group_summary::{Summary, summary};
+use crate::wording::{advice, metadata, verdict};
 
 /// The width of the labels.
 const INDENT: u16 = 6;
+/// A name in the title is not shortened to less than this.
+const SHORTEST_NAME: usize = 24;
 /// The most further facts.
 const MAX_FURTHER_FACTS: usize = 2;
 
@@ -26,16 +30,62 @@ struct Field {
 }
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView) {
-    let look = canvas.look;
-    let mut summary = summary(group, state.is_fresh_group(group), state.wall(), look);
-    if let Some(news) = metadata::news(state, group) {
-        summary.also.insert(0, news);
+    if area.is_empty() {
+        return;
     }
-    let muted = look.style(Role::Muted);
+    let (look, is_fresh) = (canvas.look, state.is_fresh_group(group));
+    let mut summary = summary(group, is_fresh, state.wall(), look);
+    if state.has_metadata_news(group) {
+        summary.also.splice(0..0, metadata::last_change(group, state.wall(), look));
+    }
+    let shown = verdict::shown(&group.judgement, is_fresh);
+    let style = if shown.severity == Severity::Ok { BOLD } else { look.style(shown.role()).patch(BOLD) };
+    let title = title(canvas, area, group, &summary.what);
+    let word = shown.marked(shown.verdict.word(), look).trim_start().to_owned();
+    let name = look.names([&group.id], canvas.frames.label_room(area).saturating_sub(word.len() + 2)).concat();
+    let has_what = title.is_some();
+    let panel = Panel {
+        title: Label(title.unwrap_or_else(|| format!("{name}: {word}")), style),
+        top_right: Label(if has_what { word } else { String::new() }, look.style(shown.role())),
+        bottom_right: Label(facts(group, canvas.frames.label_room(area).saturating_sub(3)), look.style(Role::Muted)),
+        ..Panel::default()
+    };
+    let inner = panel.draw(canvas, area);
+    let what = (!has_what).then_some(style);
+    fields(canvas, inner, state, &summary, what, is_fresh && advice::has_commands(group));
+}
+
+/// `billing: 3m44s behind, and growing`, if that fits.
+fn title(canvas: &Canvas<'_>, area: Rect, group: &GroupView, what: &str) -> Option<String> {
+    let (look, room) = (canvas.look, canvas.frames.label_room(area));
+    // A sentence may begin with a name, which keeps its case.
+    let is_word = what.split(' ').next().is_some_and(|word| word.chars().skip(1).all(|it| it.is_ascii_lowercase()));
+    let what = look.text(what);
+    let what = if is_word { what[..1].to_ascii_lowercase() + &what[1..] } else { what.into_owned() };
+    // The tables below name the partitions too, so that aside goes before the group's name is shortened.
+    let brief = what.rfind(" (").filter(|_| what.ends_with(')')).map_or(what.as_str(), |end| &what[..end]);
+    let name = text::width(&look.full(&group.id));
+    let what = if name + 2 + text::width(&what) <= room { &what } else { brief };
+    let name_room = room.checked_sub(text::width(what) + 2)?;
+    (name_room >= name.min(SHORTEST_NAME)).then(|| format!("{}: {what}", look.names([&group.id], name_room).concat()))
+}
+
+/// Its type, its state, and what its lag leaves out. As many as fit.
+fn facts(group: &GroupView, room: usize) -> String {
+    let besides = Some(verdict::besides(&group.totals)).filter(|words| !words.is_empty());
+    let gap = group.log_gap.map(|gap| detail_log::gap_word(gap).to_owned());
+    let facts: Vec<String> =
+        [Some(group.kind.to_string()), Some(group.state.to_string()), gap, besides].into_iter().flatten().collect();
+    text::first_fitting((1..=facts.len()).rev().map(|shown| facts[..shown].join(", ")), room)
+}
+
+/// `what` is the style of What, if the title has no room for it.
+fn fields(canvas: &mut Canvas<'_>, area: Rect, state: &State, summary: &Summary, what: Option<Style>, has_steps: bool) {
+    let (look, muted) = (canvas.look, canvas.look.style(Role::Muted));
     let field = |label, text: &str, style| Field { label, text: look.text(text).into_owned(), style, rows: 1 };
-    let mut fields = vec![field("What", &summary.what, Style::new().add_modifier(Modifier::BOLD))];
+    let mut fields: Vec<Field> = what.map(|style| field("What", &summary.what, style)).into_iter().collect();
     fields.extend(summary.why.iter().map(|why| field("Why", why, Style::new())));
-    let style = if summary.is_actionable { look.style(Role::Accent) } else { muted };
+    let style = if summary.is_actionable { BOLD } else { muted };
     fields.extend(summary.action.iter().map(|action| field("Do", action, style)));
     fields.truncate(usize::from(area.height));
 
@@ -43,11 +93,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
     let width = usize::from(room);
     let key = state.keymap.key(Command::Detail);
     // Advice that is cut may have a caveat, so it points to the details.
-    let hint = |field: &Field, is_cut: bool| match summary.more_advice {
-        _ if field.label != "Do" => String::new(),
-        0 if is_cut => format!(" (more: {key})"),
-        0 => String::new(),
-        more => format!(" ({more} more: {key})"),
+    let is_on_details = state.tab().is_some_and(|(tab, _)| tab == Tab::Details);
+    let hint = |field: &Field, is_cut: bool| match field.label {
+        "Do" if is_on_details => String::new(),
+        "Do" if has_steps => format!(" ({key} has the steps)"),
+        "Do" if is_cut || summary.more_advice > 0 => format!(" ({key} has more)"),
+        _ => String::new(),
     };
     // The wordings of a field, the longest first.
     let wordings = |field: &Field| -> Vec<String> {

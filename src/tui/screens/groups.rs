@@ -4,32 +4,61 @@
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 
-use crate::monitor::view::{GroupView, NO_GROUPS};
+use crate::look::theme::Role;
+use crate::monitor::view::{Counts, GroupView, NO_GROUPS, TallyPart};
 use crate::table::groups::{GroupRow, Groups, listed};
-use crate::tui::canvas::Canvas;
+use crate::tui::canvas::{Canvas, Label, Panel};
 use crate::tui::layout;
 use crate::tui::screens::{group, start, tally};
 use crate::tui::state::columns::Table;
 use crate::tui::state::filter::Field;
 use crate::tui::state::{Focus, Freshness, State};
 use crate::tui::widgets::table::Listed;
+use crate::wording::figures::plural;
 use crate::wording::selection::{NO_READERS, suggestion};
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
-    let places = layout::groups(state, area);
+    let areas = layout::of_list(state, area);
     if state.freshness() == Freshness::Connecting && state.groups.is_empty() {
         return start::draw(canvas, area, state);
     }
-    tally::draw(canvas, places.tally, state);
+    tally::draw(canvas, areas.above, state);
+    let (table, muted) = (table(state), canvas.look.style(Role::Muted));
+    let panel = Panel {
+        top_right: Label(tally::totals(state), muted),
+        footer: Label(rest(state, &table).unwrap_or_default(), muted),
+        ..Panel::titled(title(state))
+    };
     if state.groups.is_empty() {
-        let below = Rect { y: places.table.y + 1, height: places.table.height.saturating_sub(1), ..area };
-        canvas.paragraph(below, &nothing(state), Style::new());
-        return;
+        let inner = panel.draw(canvas, areas.table.union(areas.below));
+        return canvas.paragraph(inner, &nothing(state), Style::new());
     }
-    table(state).draw(canvas, places.table);
+    let inner = table.frame(canvas, areas.table, panel, &state.groups);
+    table.draw(canvas, inner);
     if let Some(group) = state.selected_group() {
-        group::draw_in(canvas, &places.group, state, group);
+        group::draw_in(canvas, &layout::below_list(state, areas.below), state, group);
     }
+}
+
+/// `16 groups`, or `3 of at least 16 groups`.
+fn title(state: &State) -> String {
+    let Some(listing) = state.view.listing else { return "Groups".to_owned() };
+    let (selected, total) = (state.view.groups.len(), listing.total.max(state.view.groups.len()));
+    match (listing.complete, selected == total) {
+        (true, true) => plural(total, "group"),
+        (true, false) => format!("{selected} of {total} groups"),
+        (false, _) => format!("{selected} of at least {total} groups"),
+    }
+}
+
+/// That the groups which do not fit are fine, if that is so.
+fn rest(state: &State, table: &Listed<'_, Groups>) -> Option<String> {
+    let (counts, hidden) = (state.counts, state.groups.len() - table.rows.len());
+    let shown: Counts = table.rows.iter().map(|it| TallyPart::of(it.row.group)).collect::<Vec<_>>().iter().collect();
+    let shows_all_trouble =
+        (shown.critical, shown.warning, shown.unknown) == (counts.critical, counts.warning, counts.unknown);
+    let verb = if hidden == 1 { "is" } else { "are" };
+    (hidden > 0 && shows_all_trouble && state.is_fresh()).then(|| format!("{hidden} more {verb} ok"))
 }
 
 pub(super) fn table(state: &State) -> Listed<'_, Groups> {

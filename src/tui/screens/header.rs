@@ -56,21 +56,18 @@ fn parts(canvas: &Canvas<'_>, state: &State) -> Vec<Part> {
         part(0, format!(" {} ", look.name(name, room)), style.add_modifier(Modifier::BOLD | Modifier::REVERSED));
     }
     // On a narrow screen, the profile's name is enough.
-    part(
-        u8::from(state.profile.is_some()),
-        look.name(state.cluster(), room),
-        look.style(Role::Accent).add_modifier(Modifier::BOLD),
-    );
+    part(u8::from(state.profile.is_some()), look.name(state.cluster(), room), bold);
     if let Some(brokers) = view.cluster.brokers() {
         part(7, plural(brokers, "broker"), plain);
     }
-    part(3, "READ-ONLY".to_owned(), muted);
+    part(1, "read-only".to_owned(), muted);
     if view.cluster.simulated {
-        part(1, "SIMULATED".to_owned(), warn);
+        part(0, "SIMULATED".to_owned(), bold.add_modifier(Modifier::REVERSED));
     }
     let is_live = !state.replay && state.travel.moment.is_none();
     if !is_live {
-        part(0, timeline::words(state), warn.add_modifier(Modifier::REVERSED));
+        let style = if state.replay { bold } else { warn };
+        part(0, timeline::words(state), style.add_modifier(Modifier::REVERSED));
         if state.travel.moment.is_some_and(|moment| !moment.whole) {
             part(2, "earlier history missing".to_owned(), warn);
         }
@@ -124,6 +121,7 @@ fn parts(canvas: &Canvas<'_>, state: &State) -> Vec<Part> {
 
 pub(super) fn banner(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     if let Some(banner) = state.banner() {
-        canvas.paragraph(area, &banner, canvas.look.style(Role::Critical));
+        let role = if state.is_banner_critical() { Role::Critical } else { Role::Warn };
+        canvas.paragraph(area, &banner, canvas.look.style(role));
     }
 }

@@ -1,14 +1,17 @@
 //! The screens. They draw the state and change nothing.
 
+mod assignment;
 mod caption;
+mod changes;
+mod chart;
 mod events;
 mod footer;
 mod group;
-mod group_members;
-mod group_metrics;
 mod group_summary;
 mod groups;
 mod header;
+mod lanes;
+mod moves;
 mod page;
 mod palette;
 mod partitions;
@@ -24,15 +27,15 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 
 use crate::look::theme::Role;
-use crate::tui::canvas::Canvas;
+use crate::tui::canvas::{BOLD, Canvas, Frames};
 use crate::tui::layout;
-use crate::tui::pages::metadata;
-use crate::tui::state::{Focus, Page, Screen, State};
+use crate::tui::state::{Focus, Screen, State};
 use crate::tui::widgets::table::AnyTable;
+pub(in crate::tui) use group::tab_at;
 
 /// Draws the whole screen into an empty buffer of the state's size.
 pub fn draw(state: &State, buffer: &mut Buffer) {
-    let mut canvas = Canvas::new(buffer, &state.look);
+    let mut canvas = Canvas::new(buffer, &state.look, Frames::at(state.size));
     let canvas = &mut canvas;
     let text = state.look.style(Role::Text);
     if text != Style::new() {
@@ -46,18 +49,20 @@ pub fn draw(state: &State, buffer: &mut Buffer) {
     let places = layout::frame(state);
     header::draw(canvas, places.header, state);
     header::banner(canvas, places.banner, state);
+    // Nobody must take the past of a live dashboard for the present.
     if state.is_past() {
-        timeline::frame(canvas, places.body);
+        canvas.border = state.look.style(Role::Warn);
+        canvas.focus = canvas.border.patch(BOLD);
     }
-    match (&state.page, state.screen()) {
-        (Some(Page::Metadata(group)), _) => metadata::draw(canvas, places.body, state, group.as_ref()),
-        (Some(open), _) => page::draw(canvas, places.body, state, open),
-        (None, Screen::Groups) => groups::draw(canvas, places.body, state),
-        (None, Screen::By(breakdown)) => slices::draw(canvas, places.body, state, *breakdown),
-        (None, Screen::Group(id)) => group::draw(canvas, places.body, state, id),
-        (None, Screen::Problems) => problems::draw(canvas, places.body, state),
-        (None, Screen::Rebalances(id)) => rebalances::draw(canvas, places.body, state, id),
-        (None, Screen::Events) => events::draw(canvas, places.body, state),
+    match (state.tab(), &state.page, state.screen()) {
+        (Some((tab, id)), ..) => group::draw(canvas, places.body, state, tab, id),
+        (None, Some(open), _) => page::draw(canvas, places.body, state, open),
+        (None, None, Screen::By(breakdown)) => slices::draw(canvas, places.body, state, *breakdown),
+        (None, None, Screen::Problems) => problems::draw(canvas, places.body, state),
+        (None, None, Screen::Events) => events::draw(canvas, places.body, state),
+        (None, None, Screen::Groups | Screen::Group(_) | Screen::Rebalances(_)) => {
+            groups::draw(canvas, places.body, state);
+        }
     }
     if let Some(palette) = &state.palette {
         palette::draw(canvas, places.body, palette);
@@ -83,7 +88,7 @@ fn tables(state: &State) -> Vec<Box<dyn AnyTable + '_>> {
         tables.push(Box::new(partitions::table(state, group)));
         tables.push(Box::new(partitions::topics(state, group)));
         let index = if state.focused() == Focus::Members { 0 } else { tables.len() };
-        tables.insert(index, Box::new(group_members::table(state, group)));
+        tables.insert(index, Box::new(assignment::table(state, group)));
     }
     tables
 }
@@ -98,11 +103,5 @@ pub(in crate::tui) fn measure(state: &mut State) {
 
 /// The name of the column at `x` in the focused table, whose titles are in the first line of `area`.
 pub(in crate::tui) fn column_at(state: &State, area: Rect, x: u16) -> Option<&'static str> {
-    tables(state).first()?.locate(area.width, x.checked_sub(area.x)?).0
-}
-
-/// The number of columns that do not fit. The table of members has no further pages, so that of partitions counts.
-fn hidden(state: &State) -> usize {
-    let index = usize::from(state.focused() == Focus::Members);
-    tables(state).get(index).map_or(0, |table| table.locate(layout::frame(state).body.width, 0).1)
+    tables(state).first()?.column_at(area.width, x.checked_sub(area.x)?)
 }

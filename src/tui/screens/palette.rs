@@ -5,7 +5,7 @@ use ratatui::style::{Modifier, Style};
 
 use crate::look::text;
 use crate::look::theme::Role;
-use crate::tui::canvas::Canvas;
+use crate::tui::canvas::{Canvas, Panel};
 use crate::tui::state::palette::Palette;
 
 /// The most lines that the palette shows.
@@ -14,9 +14,14 @@ const LINES: u16 = 12;
 const KEY: u16 = 9;
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, body: Rect, palette: &Palette) {
-    let height = (palette.found.len() as u16).min(LINES).min(body.height);
-    let area = Rect { y: body.bottom() - height, height, ..body };
-    let rows = usize::from(height);
+    if palette.found.is_empty() {
+        return;
+    }
+    let height = ((palette.found.len() as u16).min(LINES) + canvas.frames.rows()).min(body.height);
+    let panel = Rect { y: body.bottom() - height, height, ..body };
+    canvas.clear(panel);
+    let area = Panel { has_focus: true, ..Panel::titled("Commands") }.draw(canvas, panel);
+    let rows = usize::from(area.height);
     let top = (palette.selected + 1).saturating_sub(rows);
     let (muted, bold) = (canvas.look.style(Role::Muted), Style::new().add_modifier(Modifier::BOLD));
     let shown = palette.found.iter().enumerate().skip(top).take(rows);
@@ -24,10 +29,9 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, body: Rect, palette: &Palette) {
     let words = widest.min(area.width.saturating_sub(KEY + 2) * 2 / 3);
     for ((place, entry), y) in shown.zip(area.y..) {
         let row = Rect { y, height: 1, ..area };
-        canvas.clear(row);
         let ellipsis = canvas.look.glyphs().ellipsis;
         let line = text::shorten(&canvas.look.text(&entry.words), usize::from(words), ellipsis).into_owned();
-        canvas.put(area.x + 1, y, words, &line, bold);
+        canvas.put(area.x, y, words, &line, bold);
         canvas.put(area.x + words + 3, y, KEY, &entry.key, canvas.look.style(Role::Accent));
         let x = area.x + words + KEY + 4;
         let room = area.right().saturating_sub(x);

@@ -5,17 +5,19 @@ use crate::look::theme::Role;
 use crate::monitor::view::GroupView;
 use crate::table::partitions::{PartitionRow, Partitions};
 use crate::table::slices::{SliceRow, Slices};
-use crate::tui::canvas::Canvas;
-use crate::tui::layout::GroupPlaces;
+use crate::tui::canvas::{Canvas, Label, Panel};
+use crate::tui::layout::GroupAreas;
 use crate::tui::state::columns::Table;
 use crate::tui::state::{Focus, State};
 use crate::tui::widgets::table::Listed;
-use crate::wording::figures::and_more;
+use crate::wording::figures::{and_more, plural};
 use crate::wording::plan_effect::shown_plan;
 use crate::wording::verdict;
 
 /// The greatest width of a topic's name in the line above the partitions.
 const TOPIC_WIDTHS: [usize; 2] = [60, 18];
+/// The room for the corners and the title of the panel.
+const TITLE_WIDTH: u16 = 24;
 
 pub(super) fn table<'a>(state: &'a State, group: &'a GroupView) -> Listed<'a, Partitions> {
     let is_fresh = state.is_fresh_group(group);
@@ -34,28 +36,37 @@ pub(super) fn topics<'a>(state: &'a State, group: &GroupView) -> Listed<'a, Slic
     table
 }
 
-pub(super) fn draw(canvas: &mut Canvas<'_>, places: &GroupPlaces, state: &State, group: &GroupView) {
-    let shown = usize::from(places.topics.height.saturating_sub(1));
-    match &state.topics[shown.min(state.topics.len())..] {
-        [] => canvas.rule(places.rule),
-        rest => {
-            let lead = if shown == 0 { "lag by topic" } else { "other topics" };
-            let line = |(count, width): (usize, usize)| {
-                let names =
-                    state.look.names(rest[..count].iter().map(|topic| &topic.name), width).into_iter().zip(rest);
-                let lags = names.map(|(name, topic)| format!("{name} {}", verdict::total(&topic.totals, &state.look)));
-                format!("{lead}: {}{}", lags.collect::<Vec<_>>().join(", "), and_more(rest.len() - count))
-            };
-            let forms = (1..=rest.len().min(8)).rev().flat_map(|count| TOPIC_WIDTHS.map(|width| (count, width)));
-            let room = usize::from(places.rule.width.saturating_sub(5));
-            canvas.heading(places.rule, &text::first_fitting(forms.map(line), room));
-        }
+pub(super) fn draw(canvas: &mut Canvas<'_>, areas: &GroupAreas, state: &State, group: &GroupView) {
+    let muted = canvas.look.style(Role::Muted);
+    if !areas.topics.is_empty() {
+        let rows = usize::from(canvas.frames.inner(areas.topics).height.saturating_sub(1));
+        let hidden = state.topics.len().saturating_sub(rows);
+        let footer = Label(if hidden > 0 { format!("{hidden} more") } else { String::new() }, muted);
+        let inner = Panel { footer, ..Panel::titled(plural(state.topics.len(), "topic")) }.draw(canvas, areas.topics);
+        topics(state, group).draw(canvas, inner);
     }
-    topics(state, group).draw(canvas, places.topics);
-    let area = places.partitions;
+    if areas.partitions.is_empty() {
+        return;
+    }
+    let (table, title) = (table(state, group), plural(group.partitions.len(), "partition"));
+    let by_topic = if areas.topics.is_empty() { lag_by_topic(state, areas.partitions.width) } else { String::new() };
+    let panel = Panel { top_right: Label(by_topic, muted), ..Panel::titled(title) };
+    let inner = table.frame(canvas, areas.partitions, panel, &state.partitions);
     if !state.partitions.is_empty() {
-        table(state, group).draw(canvas, area);
+        table.draw(canvas, inner);
     } else if !group.partitions.is_empty() {
-        canvas.paragraph(area, &state.partitions.filter.nothing("partition"), canvas.look.style(Role::Muted));
+        canvas.paragraph(inner, &state.partitions.filter.nothing("partition"), muted);
     }
+}
+
+/// The lag of as many topics as fit beside the title. Empty for a group with one topic.
+fn lag_by_topic(state: &State, width: u16) -> String {
+    let topics = &state.topics;
+    let line = |(count, width): (usize, usize)| {
+        let names = state.look.names(topics[..count].iter().map(|topic| &topic.name), width).into_iter().zip(topics);
+        let lags = names.map(|(name, topic)| format!("{name} {}", verdict::total(&topic.totals, &state.look)));
+        format!("lag: {}{}", lags.collect::<Vec<_>>().join(", "), and_more(topics.len() - count))
+    };
+    let forms = (1..=topics.len().min(8)).rev().flat_map(|count| TOPIC_WIDTHS.map(|width| (count, width)));
+    text::first_fitting(forms.map(line), usize::from(width.saturating_sub(TITLE_WIDTH)))
 }

@@ -2,11 +2,10 @@
 //! one is below them in full.
 
 use ratatui::layout::Rect;
-use ratatui::style::{Modifier, Style};
+use ratatui::style::Style;
 
-use crate::look::theme::Role;
 use crate::table::problems::Problems;
-use crate::tui::canvas::Canvas;
+use crate::tui::canvas::{Canvas, Panel};
 use crate::tui::layout;
 use crate::tui::screens::page;
 use crate::tui::state::columns::Table;
@@ -15,28 +14,24 @@ use crate::tui::widgets::table::Listed;
 use crate::wording::figures::plural;
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
-    let places = layout::problems(state, area);
+    let (areas, table) = (layout::of_list(state, area), table(state));
+    let inner = table.frame(canvas, areas.table, Panel::titled(title(state)), &state.problems);
     if state.problems.is_empty() {
-        canvas.paragraph(area, &nothing(state), Style::new());
-        return;
+        return canvas.paragraph(inner, &nothing(state), Style::new());
     }
-    head(canvas, places.tally, state);
-    table(state).draw(canvas, places.table);
-    page::selected(canvas, places.below, state);
+    table.draw(canvas, inner);
+    page::selected(canvas, areas.below, state);
 }
 
 /// How many there are of each kind.
-fn head(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
+fn title(state: &State) -> String {
     let gaps = state.view.problems.iter().filter(|problem| problem.is_access_gap()).count();
-    let failures = state.view.problems.len() - gaps;
-    let (failed, missing) =
-        (plural(failures, "failure"), format!("{}: grant them to see everything", plural(gaps, "missing ACL")));
-    let mut x = area.x;
-    for (words, role) in
-        [(failed, Role::Warn), (missing, Role::Accent)].into_iter().filter(|(words, _)| !words.starts_with('0'))
-    {
-        let style = canvas.look.style(role).add_modifier(Modifier::BOLD);
-        x = canvas.put(x, area.y, area.right().saturating_sub(x).min(area.width * area.height), &words, style) + 2;
+    let missing = format!("{}: grant them to see everything", plural(gaps, "missing ACL"));
+    match (state.view.problems.len() - gaps, gaps) {
+        (0, 0) => "Problems".to_owned(),
+        (0, _) => missing,
+        (failures, 0) => plural(failures, "failure"),
+        (failures, _) => format!("{}, and {missing}", plural(failures, "failure")),
     }
 }
 

@@ -1,43 +1,44 @@
-//! The rebalances of a group: how far back they are known, how often they happen, and each with its time, duration,
-//! cause and cost. An unfolded one shows who joined and left, and which partitions moved.
+//! The rebalances of a group: a count by cause, and each with its time, duration and cause. An unfolded one shows who
+//! joined and left, and which partitions moved.
 
 use ratatui::layout::Rect;
-use ratatui::style::{Modifier, Style};
+use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
-use crate::look::bar::strip;
 use crate::look::names::abbreviate;
 use crate::look::text;
 use crate::look::theme::Role;
-use crate::model::{GroupKind, Name};
+use crate::model::GroupKind;
 use crate::monitor::view::GroupView;
 use crate::table::events::{EventRow, Rebalances};
-use crate::tui::canvas::Canvas;
-use crate::tui::layout;
-use crate::tui::screens::group::{headings, title_name};
-use crate::tui::screens::page;
+use crate::tui::canvas::{BOLD, Canvas, Label, Panel};
+use crate::tui::layout::GroupAreas;
 use crate::tui::state::columns::Table;
 use crate::tui::state::{Focus, State, event_rows};
 use crate::tui::widgets::table::Listed;
 use crate::wording::event::{self, EventLine};
-use crate::wording::figures::duration;
-use crate::wording::{cause, cost, member, rebalance, verdict};
+use crate::wording::figures::{duration, plural};
+use crate::wording::{cause, cost, member, rebalance, rebalance_causes, verdict};
 
 /// The indentation of unfolded lines.
 const INDENT: u16 = 2;
 
-pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, id: &Name) {
-    let places = layout::rebalances(state, area);
-    let Some(group) = state.open_group() else {
-        canvas.paragraph(area, &format!("The group {id} is no longer listed."), Style::new());
-        return;
-    };
-    title(canvas, places.tally, state, group);
-    if state.rebalances.is_empty() {
-        canvas.paragraph(places.table, &nothing(state, group), canvas.look.style(Role::Muted));
-        return;
+pub(super) fn draw(canvas: &mut Canvas<'_>, areas: &GroupAreas, state: &State, group: &GroupView) {
+    let (look, known, muted) = (canvas.look, &group.rebalances, canvas.look.style(Role::Muted));
+    let is_storm = known.frequency.storm.is_some();
+    let frequency =
+        Label(rebalance::frequency(known), if is_storm { look.style(Role::Warn).patch(BOLD) } else { BOLD });
+    let mut panel = Panel { title: frequency, ..Panel::default() };
+    if !areas.causes.is_empty() {
+        causes(canvas, areas.causes, state, group, std::mem::replace(&mut panel, Panel::titled("Each rebalance")));
     }
+    let ahead = known.clock_ahead.map(|ahead| format!("its coordinator's clock is {} ahead", duration(ahead)));
+    panel.top_right = Label(ahead.unwrap_or_else(|| rebalance::since(known, state.wall(), &look.zone)), muted);
     let table = table(state);
+    let area = table.frame(canvas, areas.rebalances, panel, &state.rebalances);
+    if state.rebalances.is_empty() {
+        return canvas.paragraph(area, &nothing(state, group), muted);
+    }
     // The lines of an event follow each other, so its details are built only once.
     let lines: Vec<_> =
         state.rebalances.visible().zip(&table.rows).map(|(((_, line), ..), it)| (*line, it.row)).collect();
@@ -54,13 +55,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, id: &Name
     let partitions: Vec<&str> = partitions.iter().map(String::as_str).collect();
     let partitions = abbreviate(&partitions, usize::from(area.width / 2), state.look.glyphs().ellipsis);
     let width = partitions.iter().map(|name| text::width(name)).max().unwrap_or(0);
-    table.draw_with(canvas, places.table, |canvas, row, index, _| {
+    table.draw_with(canvas, area, |canvas, row, index, _| {
         if let Some(detail) = &details[index] {
             canvas.clear(row);
             unfolded(canvas, row, group, detail, (&partitions[index], width));
         }
     });
-    page::selected(canvas, places.below, state);
 }
 
 /// The table has a row for each line of an unfolded event, too.
@@ -88,53 +88,20 @@ fn nothing(state: &State, group: &GroupView) -> String {
     }
 }
 
-/// Draws the parts of the title that fit. The last ones are dropped first.
-fn fitting(canvas: &mut Canvas<'_>, (x, y): (u16, u16), right: u16, parts: &[(String, Style)]) -> u16 {
-    let mut x = x;
-    for (part, style) in parts {
-        if usize::from(x) + text::width(part) > usize::from(right) {
-            break;
-        }
-        x = canvas.put(x, y, right - x, part, *style) + 2;
+/// Draws how many rebalances of the last hour each cause has made. The last row counts those that do not fit.
+fn causes(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView, panel: Panel) {
+    let (look, muted) = (canvas.look, canvas.look.style(Role::Muted));
+    let footer = Label(rebalance_causes::total_time(group).unwrap_or_default(), muted);
+    let cost = Label(cost::per_hour(group, look).unwrap_or_default(), muted);
+    let inner = Panel { footer, bottom_right: cost, ..panel }.draw(canvas, area);
+    let mut causes = state.rebalance_causes.clone();
+    if causes.len() > usize::from(inner.height) && inner.height > 1 {
+        let rest = causes.split_off(usize::from(inner.height) - 1);
+        causes.push((rest.iter().map(|(count, _)| count).sum(), plural(rest.len(), "other cause")));
     }
-    x
-}
-
-/// Draws the group and how far back its history goes, and below that how often it rebalances.
-fn title(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView) {
-    let look = canvas.look;
-    let known = &group.rebalances;
-    let now = state.wall();
-    let shown = verdict::shown(&group.judgement, state.is_fresh_group(group));
-    let bold = Style::new().add_modifier(Modifier::BOLD);
-    let storm = look.style(Role::Warn).add_modifier(Modifier::BOLD);
-    let counts = rebalance::counts(known, now, look);
-    let cost = cost::per_hour(group, look).map(|words| (words, bold));
-    let counts = counts.into_iter().map(|count| (count.words, if count.storm { storm } else { bold }));
-    let counts: Vec<(String, Style)> = counts.chain(cost).collect();
-    let name = title_name(look, group, area.width);
-    let mut parts = vec![(name, bold), (format!("{} {}", shown.glyph(), shown.verdict), look.style(shown.role()))];
-    if area.height <= 1 {
-        parts.extend(counts);
-        return headings(canvas, area, parts);
-    }
-    parts.push((rebalance::since(known, now, &look.zone), look.style(Role::Muted)));
-    if let Some(ahead) = known.clock_ahead {
-        parts.push((format!("its coordinator's clock is {} ahead", duration(ahead)), look.style(Role::Accent)));
-    }
-    headings(canvas, Rect { height: 1, ..area }, parts);
-    let x = fitting(canvas, (area.x, area.y + 1), area.right(), &counts);
-    let slots = known.frequency.strip.len();
-    let chart = look.style(Role::Chart);
-    let room = usize::from(area.right().saturating_sub(x));
-    if area.height > 2 {
-        let x = canvas.put(area.x, area.y + 2, area.width, "last hour, by minute", look.style(Role::Muted)) + 1;
-        let room = usize::from(area.right().saturating_sub(x));
-        let line = strip(&known.frequency.strip, slots.min(room), look.glyphs());
-        canvas.put(x, area.y + 2, area.right().saturating_sub(x), &line, chart);
-    } else if slots > 0 && room >= slots {
-        let line = strip(&known.frequency.strip, slots, look.glyphs());
-        canvas.put_right(x, area.y + 1, area.right() - x, &line, chart);
+    for ((count, words), y) in causes.iter().zip(inner.y..inner.bottom()) {
+        let x = canvas.put(inner.x, y, inner.width, &format!("{count:>3}  "), BOLD);
+        canvas.paragraph(Rect::new(x, y, inner.right().saturating_sub(x), 1), words, Style::new());
     }
 }
 
@@ -172,8 +139,7 @@ fn unfolded(
                 .map(|name| name.map_or_else(|| "unassigned".to_owned(), |name| look.name(&name, each)));
             Line::from(vec![
                 Span::raw(format!("{partition}{}", " ".repeat(gap))),
-                Span::raw(format!("{from} ")),
-                Span::styled(format!("{} {to}", look.glyphs().to), look.style(Role::Accent)),
+                Span::raw(format!("{from} {} {to}", look.glyphs().to)),
             ])
         }
     };

@@ -1,45 +1,49 @@
 //! All topics, hosts or brokers, and below them the groups of the selected one.
 
-use ratatui::layout::Rect;
-use ratatui::style::{Modifier, Style};
+use ratatui::layout::Constraint::{Fill, Length};
+use ratatui::layout::{Layout, Rect};
+use ratatui::style::Style;
 
 use crate::look::theme::Role;
 use crate::monitor::view::{Breakdown, Slice};
 use crate::table::groups::Groups;
 use crate::table::slices::{SliceRow, Slices};
-use crate::tui::canvas::Canvas;
+use crate::tui::canvas::{BOLD, Canvas, Frames, Label, Panel};
 use crate::tui::layout;
 use crate::tui::screens::{groups, tally};
 use crate::tui::state::searched::field_of;
 use crate::tui::state::{Focus, State};
 use crate::tui::widgets::table::Listed;
 use crate::wording::breakdown::{concentration, noun};
-use crate::wording::figures::plural;
+use crate::wording::figures::{capital, plural};
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, breakdown: Breakdown) {
-    let places = layout::slices(state, area);
-    tally::draw(canvas, places.tally, state);
-    if state.awaits_slices() {
-        return canvas.paragraph(places.table, "Adding up the partitions.", Style::new());
-    }
+    let (areas, table) = (layout::of_list(state, area), table(state, breakdown));
     let (slices, list) = &state.slices;
+    let [tally, sentence] = Layout::vertical([Length(1), Fill(1)]).areas(areas.above);
+    tally::draw(canvas, tally, state);
+    let totals = Label(tally::totals(state), canvas.look.style(Role::Muted));
+    let panel = Panel { top_right: totals, ..Panel::titled(format!("{}s", capital(noun(breakdown)))) };
+    let inner = table.frame(canvas, areas.table, panel, list);
+    if state.awaits_slices() {
+        return canvas.paragraph(inner, "Adding up the partitions.", Style::new());
+    }
     if list.is_empty() {
         let what = noun(breakdown);
         let nothing = if list.filter.is_empty() { format!("No {what}s yet.") } else { list.filter.nothing(what) };
-        return canvas.paragraph(places.table, &nothing, Style::new());
+        return canvas.paragraph(inner, &nothing, Style::new());
     }
-    if let Some((sentence, is_concentrated)) =
+    if let Some((words, is_concentrated)) =
         concentration(breakdown, slices, &state.shared_causes).filter(|_| state.is_fresh())
     {
         let style = if is_concentrated { state.look.style(Role::Warn) } else { Style::new() };
-        let place = Rect { y: places.tally.y + 1, height: places.tally.height.saturating_sub(1), ..places.tally };
-        canvas.paragraph(place, &sentence, style.add_modifier(Modifier::BOLD));
+        canvas.paragraph(sentence, &words, style.patch(BOLD));
     }
-    table(state, breakdown).draw(canvas, places.table);
-    let Some(slice) = state.selected_slice().filter(|_| places.below.height > 2) else { return };
-    let title = Rect { height: 1, ..places.below };
-    canvas.heading(title, &heading(state, breakdown, slice));
-    groups(state).draw(canvas, Rect { y: title.y + 1, height: places.below.height - 1, ..places.below });
+    table.draw(canvas, inner);
+    if let Some(slice) = state.selected_slice() {
+        let inner = Panel::titled(heading(state, breakdown, slice)).draw(canvas, areas.below);
+        groups(state).draw(canvas, inner);
+    }
 }
 
 pub(super) fn table(state: &State, breakdown: Breakdown) -> Listed<'_, Slices> {
@@ -53,7 +57,8 @@ pub(super) fn table(state: &State, breakdown: Breakdown) -> Listed<'_, Slices> {
 
 /// The groups of the selected row.
 pub(super) fn groups(state: &State) -> Listed<'_, Groups> {
-    let rows = usize::from(layout::slices(state, layout::frame(state).body).below.height.saturating_sub(2));
+    let below = layout::of_list(state, layout::frame(state).body).below;
+    let rows = usize::from(Frames::at(state.size).inner(below).height.saturating_sub(1));
     let mut table = groups::table_of(state, state.slice_groups().take(rows).map(|group| (group, false)));
     table.subject = format!("{:?}", state.table());
     table

@@ -1,84 +1,76 @@
-//! The line above the groups: the number of groups per verdict, the total lag and traffic, and what is missing.
+//! The line above the groups: how many are in trouble, the three highlights, and what lagtop cannot read.
 
 use ratatui::layout::Rect;
-use ratatui::style::Style;
+use ratatui::text::{Line, Span};
 
-use crate::look::text;
 use crate::look::theme::Role;
 use crate::tui::canvas::Canvas;
 use crate::tui::keymap::Command;
 use crate::tui::state::State;
 use crate::wording::figures::{count, plural, rate_sum};
-use crate::wording::verdict::ShownVerdict;
+use crate::wording::hash_changes;
 
-/// The width that is reserved for the verdicts.
-const VERDICTS: u16 = 30;
+const GAP: &str = "  ";
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
-    if area.height == 0 {
-        return;
-    }
-    let look = canvas.look;
-    let muted = look.style(Role::Muted);
-    let mut right = area.right();
-    let listing = state.view.listing;
-    // The numbers of problems and of groups are aligned to the right.
-    let mut at_right = |canvas: &mut Canvas<'_>, words: &str, style: Style| {
-        let width = text::width(words) as u16;
-        if right >= area.x + width + VERDICTS {
-            right -= width;
-            canvas.put(right, area.y, width, words, style);
-            right = right.saturating_sub(2);
-        }
+    let (counts, is_fresh) = (state.counts, state.is_fresh());
+    let span = |(words, role): (String, Role)| {
+        Span::styled(words + GAP, canvas.look.style(if is_fresh { role } else { Role::Muted }))
     };
+    let severities = [
+        (counts.critical, format!("{} critical", counts.critical), Role::Critical),
+        (counts.warning, plural(counts.warning, "warning"), Role::Warn),
+        (counts.unknown, format!("{} unknown", counts.unknown), Role::Unknown),
+        (counts.ok, format!("{} ok", counts.ok), Role::Ok),
+        (state.tally.dormant, format!("{} dormant", state.tally.dormant), Role::Muted),
+    ];
+    let left: Line<'_> =
+        severities.into_iter().filter(|(count, ..)| *count > 0).map(|(_, words, role)| span((words, role))).collect();
+    // The short forms come first, and then the last notes go.
+    let room = usize::from(area.width).saturating_sub(left.width()) + GAP.len();
+    let forms = [false, true].map(|is_short| notes(state, is_short).into_iter().map(span).collect::<Vec<_>>());
+    let [long, mut short] = forms;
+    let width = |spans: &[Span<'_>]| spans.iter().map(Span::width).sum::<usize>();
+    while width(&short) > room {
+        short.pop();
+    }
+    let right = Line::from(if width(&long) <= room { long } else { short });
+    let x = (area.right() + GAP.len() as u16).saturating_sub(right.width() as u16);
+    canvas.widget(left, area);
+    canvas.widget(right, Rect { x, width: area.right().saturating_sub(x), ..area });
+}
+
+/// The most important first.
+fn notes(state: &State, is_short: bool) -> Vec<(String, Role)> {
     let gaps = state.view.problems.iter().filter(|problem| problem.is_access_gap()).count();
     let key = state.keymap.key(Command::Problems);
-    let words = match (state.view.problems.len() - gaps, gaps) {
+    let hint = if is_short { String::new() } else { format!(" (press {key})") };
+    let problems = match (state.view.problems.len() - gaps, gaps) {
         (0, 0) => None,
-        (0, gaps) => Some((plural(gaps, "access gap"), Role::Accent)),
-        (failures, _) => Some((plural(failures, "problem"), Role::Warn)),
+        (0, gaps) => Some((plural(gaps, "missing ACL") + &hint, Role::Text)),
+        (failures, _) => Some((plural(failures, "problem") + &hint, Role::Warn)),
     };
-    if let Some((words, role)) = words {
-        at_right(canvas, &format!("{words} [{key}]"), look.style(role));
-    }
-    if let Some(percent) = state.log_percent() {
-        at_right(canvas, &format!("reading history {percent:>2} %"), look.style(Role::Accent));
-    }
-    if let Some(listing) = listing {
-        let (selected, total) = (state.view.groups.len(), listing.total.max(state.view.groups.len()));
-        let or_more = if listing.complete { "" } else { "+" };
-        let groups = if selected == total && or_more.is_empty() {
-            plural(total, "group")
-        } else {
-            format!("{selected} of {total}{or_more} groups")
-        };
-        at_right(canvas, &groups, Style::new());
-    }
-    let mut x = area.x;
-    let fresh = state.is_fresh();
-    let verdicts = state.tally.verdicts.iter().map(|(verdict, (severity, groups))| {
-        let role = if fresh { ShownVerdict { severity: *severity, verdict: *verdict }.role() } else { Role::Muted };
-        (format!("{groups} {verdict}"), role)
-    });
-    let dormant = (state.tally.dormant > 0).then(|| (format!("{} dormant", state.tally.dormant), Role::Muted));
-    for (words, role) in verdicts.chain(dormant) {
-        if x + words.len() as u16 > right {
-            return;
-        }
-        x = canvas.put(x, area.y, right - x, &words, look.style(role)) + 2;
-    }
-    let least = if state.tally.at_least { look.glyphs().at_least } else { "" };
-    let lag = state.tally.lag.map(|lag| format!("{least}{}", count(lag)));
-    let rates = [("in", state.tally.rates.written), ("out", state.tally.rates.consumed)];
-    let rates = rates
-        .into_iter()
-        .filter(|(_, known)| known.is_some())
-        .map(|(word, known)| (word, format!("{}/s", rate_sum(known, look))));
-    for (word, figure) in lag.map(|lag| ("lag", lag)).into_iter().chain(rates) {
-        if x + (word.len() + 1 + text::width(&figure)) as u16 > right {
-            break;
-        }
-        x = canvas.put(x, area.y, right - x, word, muted) + 1;
-        x = canvas.put(x, area.y, right - x, &figure, Style::new()) + 2;
-    }
+    let history = state.log_percent().map(|percent| (format!("reading history {percent:>2} %"), Role::Text));
+    let (idle, storms) = (state.counts.idle_members, state.counts.storms);
+    let changed: Vec<bool> = state.groups_with_metadata_news().map(hash_changes::is_hashed).collect();
+    // A classic group has no hash.
+    let change = if changed.contains(&false) { "topic change" } else { "hash change" };
+    let highlights = [
+        (idle, if is_short { format!("{idle} idle") } else { plural(idle, "idle member") }, Role::Text),
+        (storms, plural(storms, "storm"), Role::Warn),
+        (changed.len(), plural(changed.len(), change), Role::Text),
+    ];
+    let highlights = highlights.into_iter().filter(|(count, ..)| *count > 0).map(|(_, words, role)| (words, role));
+    problems.into_iter().chain(history).chain(highlights).collect()
+}
+
+/// The lag and the traffic of all groups.
+pub(super) fn totals(state: &State) -> String {
+    let (look, tally) = (&state.look, &state.tally);
+    let least = if tally.at_least { look.glyphs().at_least } else { "" };
+    let lag = tally.lag.map(|lag| format!("lag {least}{}", count(lag)));
+    let rates =
+        [("in", tally.rates.written), ("out", tally.rates.consumed)].into_iter().filter(|(_, rate)| rate.is_some());
+    let rates = rates.map(|(word, rate)| format!("{word} {}/s", rate_sum(rate, look)));
+    lag.into_iter().chain(rates).collect::<Vec<_>>().join(", ")
 }

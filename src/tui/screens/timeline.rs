@@ -9,7 +9,7 @@ use crate::look::text;
 use crate::look::theme::Role;
 use crate::look::{Charset, Look};
 use crate::model::{At, Name};
-use crate::playback::{MarkKind, Span, Timeline};
+use crate::playback::{MarkKind, Span, Speed, Timeline};
 use crate::tui::canvas::Canvas;
 use crate::tui::state::State;
 use crate::tui::state::travel::Shown;
@@ -49,8 +49,9 @@ pub(super) fn words(state: &State) -> String {
     let time = state.wall().map_or_else(String::new, |wall| zone.time(wall, Some(wall)));
     let speed = match moment {
         Some(Shown { last: true, .. }) if state.replay => " the end".to_owned(),
+        Some(Shown { playing: true, speed, .. }) if speed == Speed::default() && state.replay => String::new(),
         Some(Shown { playing: true, speed, .. }) => format!(" x{}", speed.times()),
-        Some(_) if state.replay => " stopped".to_owned(),
+        Some(_) if state.replay => " paused".to_owned(),
         _ => String::new(),
     };
     if state.replay {
@@ -59,16 +60,6 @@ pub(super) fn words(state: &State) -> String {
     let newest = state.travel.timeline.range.map_or(state.view.now, |(_, last)| last);
     let minus = if state.look.charset == Charset::Ascii { "-" } else { "−" };
     format!("PAST {time} ({minus}{}){speed}", duration(newest.since(state.view.now)))
-}
-
-/// Draws the frame that only the past has.
-pub(super) fn frame(canvas: &mut Canvas<'_>, body: Rect) {
-    let style = canvas.look.style(Role::Warn);
-    for y in body.y..body.bottom() {
-        for x in [body.x.saturating_sub(1), body.right()] {
-            canvas.put(x, y, 1, canvas.look.glyphs().vertical, style);
-        }
-    }
 }
 
 /// The range of the timeline, in cells.
@@ -103,9 +94,9 @@ fn cells(timeline: &Timeline, group: Option<&Name>, scale: &Scale, look: &Look) 
         None => (look.glyphs().horizontal, look.style(Role::Border)),
         Some(Span { verdict, severity, .. }) => {
             let height = match severity {
-                Severity::Critical => 7,
-                Severity::Warn => 4,
-                Severity::Note => 2,
+                Severity::Critical => 3,
+                Severity::Warn => 2,
+                Severity::Note => 1,
                 Severity::Unknown | Severity::Ok => 0,
             };
             (bars[height], look.style(ShownVerdict { severity, verdict }.role()))

@@ -108,6 +108,16 @@ impl State {
 
     /// A warning about everything on screen, in words.
     pub fn banner(&self) -> Option<String> {
+        self.outage().or_else(|| self.cluster_news())
+    }
+
+    /// Whether the banner is about something that harms the groups on screen, or hides them.
+    pub(in crate::tui) fn is_banner_critical(&self) -> bool {
+        self.outage().is_some() || self.shared_causes.first().is_some_and(|cause| cause.groups > 0)
+    }
+
+    /// Why nothing on screen can be trusted.
+    fn outage(&self) -> Option<String> {
         let tried = |age: Option<Duration>| age.map_or_else(String::new, |age| format!(" for {}", duration(age)));
         match self.freshness() {
             Freshness::Failed(cause) => {
@@ -127,13 +137,18 @@ impl State {
         if matches!(self.freshness(), Freshness::Stale(None)) {
             return Some(format!("STALE no data{}.", tried(self.age())));
         }
-        if let Some(switched) = self.view.switched.as_ref().filter(|switched| self.since(switched.at) < SWITCHED) {
-            let (age, Switched { from, to, .. }) = (duration(self.since(switched.at)), switched);
-            return Some(format!("ANOTHER CLUSTER has answered for {age}: {to}, not {from}. Old data was discarded."));
-        }
+        let switched = self.view.switched.as_ref().filter(|switched| self.since(switched.at) < SWITCHED)?;
+        let (age, Switched { from, to, .. }) = (duration(self.since(switched.at)), switched);
+        Some(format!("ANOTHER CLUSTER has answered for {age}: {to}, not {from}. Old data was discarded."))
+    }
+
+    /// A shared cause, and a slow broker.
+    fn cluster_news(&self) -> Option<String> {
         let slow = self.view.problems.iter().find(|problem| problem.missing == Missing::TimelyAnswers);
         let delayed = slow.map(|slow| format!("DELAYED {}.", slow.cause));
-        let shared = headline(&self.shared_causes).map(|cause| format!("SHARED CAUSE {cause}"));
+        let is_shared = self.shared_causes.first().is_some_and(|cause| cause.groups > 0);
+        let label = if is_shared { "SHARED CAUSE" } else { "WARNING" };
+        let shared = headline(&self.shared_causes).map(|cause| format!("{label} {cause}"));
         [shared, delayed].into_iter().flatten().reduce(|first, second| format!("{first} {second}"))
     }
 }

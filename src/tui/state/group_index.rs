@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::model::{At, Name};
-use crate::monitor::view::{GroupView, Tally, TallyPart};
+use crate::monitor::view::{GroupView, TallyPart};
 use crate::table::groups::Groups;
 use crate::table::sorting::{Sort, SortKey};
 use crate::tui::state::breakdown::Summing;
@@ -23,6 +23,7 @@ struct Known {
     /// What a filter searches, once one has asked for it.
     texts: OnceCell<Option<Box<str>>>,
     tally: TallyPart,
+    metadata_news: Option<u64>,
     observed_at: Option<At>,
 }
 
@@ -33,6 +34,7 @@ impl Known {
             found: filter.finds(group),
             texts: OnceCell::new(),
             tally: TallyPart::of(group),
+            metadata_news: group.metadata_news(),
             observed_at: group.observed_at(),
         }
     }
@@ -174,8 +176,13 @@ impl GroupIndex {
         self.stale
     }
 
-    pub(crate) fn tally(&self) -> Tally {
+    pub(crate) fn tally<'a, T: FromIterator<&'a TallyPart>>(&'a self) -> T {
         self.known.iter().map(|known| &known.tally).collect()
+    }
+
+    /// [`GroupView::metadata_news`] of each group of the view.
+    pub(crate) fn metadata_news(&self) -> impl Iterator<Item = Option<u64>> {
+        self.known.iter().map(|known| known.metadata_news)
     }
 
     /// When any group was last read.

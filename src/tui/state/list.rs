@@ -124,15 +124,16 @@ impl<K: Ord + Clone> List<K> {
         self.index
     }
 
+    /// The indexes of the rows on screen.
+    pub(in crate::tui) fn window(&self) -> Range<usize> {
+        self.top..(self.top + self.height).min(self.rows.len()).max(self.top)
+    }
+
     /// The rows on screen: the identity, the index in the view, and whether the row is selected.
     pub fn visible(&self) -> impl Iterator<Item = (&K, usize, bool)> {
         let window = self.window();
         let rows = self.rows.get(window.clone()).unwrap_or_default();
         rows.iter().zip(window).map(|((key, place), index)| (key, *place, index == self.index))
-    }
-
-    fn window(&self) -> Range<usize> {
-        self.top..(self.top + self.height).min(self.rows.len()).max(self.top)
     }
 
     /// Whether the order must not change, because the cursor has just moved.

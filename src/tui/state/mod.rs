@@ -19,6 +19,7 @@ pub(super) mod palette;
 mod ranking;
 pub(super) mod searched;
 pub(super) mod selected;
+mod tab;
 pub(super) mod travel;
 pub(super) mod what_if;
 pub(super) mod widths;
@@ -33,7 +34,7 @@ use crate::health::shared_cause::SharedCause;
 use crate::journal::Logged;
 use crate::look::Look;
 use crate::model::{At, Missing, Name, Scope};
-use crate::monitor::view::{Breakdown, GroupView, Slice, Tally, View};
+use crate::monitor::view::{Breakdown, Counts, GroupView, Slice, Tally, View};
 use crate::recording::Status;
 use crate::table::events::{Events, Rebalances};
 use crate::table::groups::Groups;
@@ -59,6 +60,7 @@ use crate::tui::state::what_if::Asked;
 use crate::tui::state::widths::Widths;
 
 pub(crate) use crate::tui::state::freshness::Freshness;
+pub(crate) use crate::tui::state::tab::Tab;
 
 /// A screen. The list of groups is always at the bottom of the stack. Above a breakdown, it shows the groups of a slice.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -96,7 +98,7 @@ pub enum Page {
     Event(EventKey),
 }
 
-/// The panes of the group screen.
+/// The first two tabs of the group screen.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Pane {
     #[default]
@@ -123,6 +125,7 @@ pub struct State {
     pub view: View,
     /// The totals of all groups in the view.
     pub tally: Tally,
+    pub(in crate::tui) counts: Counts,
     /// Those of the last whole view. Groups of the next one arrive ahead of it.
     pub(in crate::tui) shared_causes: Vec<Arc<SharedCause>>,
     /// The newest view while the screen is paused.
@@ -149,6 +152,8 @@ pub struct State {
     /// The filter from before the open prompt.
     pub prompt: Option<Filter>,
     pub palette: Option<Palette>,
+    /// How many characters of the open prompt or palette are behind the cursor.
+    pub(in crate::tui) behind_cursor: usize,
     pub keymap: Keymap,
     /// What the palette can switch to.
     pub profiles: Vec<Profile>,
@@ -187,10 +192,18 @@ pub struct State {
     pub columns: Columns,
     pub(in crate::tui) widths: Widths,
     pub pane: Pane,
+    /// The user has gone from one tab of the open group to another.
+    pub(in crate::tui) has_switched_tabs: bool,
     /// The what-if question about the open group.
     pub(in crate::tui) asked: Option<Asked>,
     /// The what-if question about topics and brokers.
     pub(in crate::tui) foreseen: Option<Foreseen>,
+    /// Common changes of the topics of the group on screen, each with its effect.
+    pub(in crate::tui) hash_outlook: Vec<(String, String)>,
+    /// Each cause of the open group's rebalances with its count, while their tab is open.
+    pub(in crate::tui) rebalance_causes: Vec<(usize, String)>,
+    /// How many members have left in those rebalances for good.
+    pub(in crate::tui) former_members: usize,
     /// For each group, the number of the newest metadata change that the user has looked at.
     pub(in crate::tui) seen_metadata: BTreeMap<Name, u64>,
     /// The requested poll interval in milliseconds.
@@ -223,6 +236,7 @@ impl State {
         Self {
             view: View::default(),
             tally: Tally::default(),
+            counts: Counts::default(),
             shared_causes: Vec::new(),
             waiting: None,
             paused: false,
@@ -238,6 +252,7 @@ impl State {
             page_below: 0,
             prompt: None,
             palette: None,
+            behind_cursor: 0,
             keymap: Keymap::default(),
             profiles: Vec::new(),
             profile: None,
@@ -268,6 +283,10 @@ impl State {
             pane: Pane::default(),
             asked: None,
             foreseen: None,
+            hash_outlook: Vec::new(),
+            rebalance_causes: Vec::new(),
+            former_members: 0,
+            has_switched_tabs: false,
             seen_metadata: BTreeMap::new(),
             interval_ms,
             replay: false,
@@ -302,6 +321,13 @@ impl State {
     /// Whether the group's metadata changed in a way that matters, and the user has not looked at the change yet.
     pub fn has_metadata_news(&self, group: &GroupView) -> bool {
         group.metadata_news() > self.seen_metadata.get(&group.id).copied()
+    }
+
+    /// The number of groups with such news.
+    pub(in crate::tui) fn groups_with_metadata_news(&self) -> impl Iterator<Item = &GroupView> {
+        let news = self.index.metadata_news().zip(&self.view.groups);
+        let unseen = news.filter(|(news, group)| news.is_some() && *news > self.seen_metadata.get(&group.id).copied());
+        unseen.map(|(_, group)| &**group)
     }
 
     /// Remembers that the user has looked at the metadata on screen.

@@ -8,10 +8,8 @@ use crate::tui::state::{Focus, Page, Screen, State};
 impl State {
     /// The selected group in the list of groups.
     pub fn selected_group(&self) -> Option<&GroupView> {
-        self.groups
-            .selected()
-            .and_then(|(_, place)| self.view.groups.get(*place))
-            .map(|group| group.unpacked().as_recommended())
+        let (_, index) = self.groups.selected()?;
+        Some(self.with_answer(self.view.groups.get(*index)?.unpacked()))
     }
 
     /// The group whose members and partitions are on screen: the open one, or the selected one on the groups screen.

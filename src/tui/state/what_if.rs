@@ -31,8 +31,12 @@ const MOST_MEMBERS: i32 = 1000;
 impl State {
     /// The group with this id, as the screen shows it: with the answer to the question, or else the recommended plan.
     pub fn group(&self, id: &Name) -> Option<&GroupView> {
-        let asked = self.asked.as_ref().and_then(|asked| asked.view.as_ref()).filter(|group| group.id == *id);
-        asked.or_else(|| self.view.group(id).map(|group| group.as_recommended()))
+        Some(self.with_answer(self.view.group(id)?))
+    }
+
+    pub(super) fn with_answer<'a>(&'a self, group: &'a GroupView) -> &'a GroupView {
+        let asked = self.asked.as_ref().and_then(|asked| asked.view.as_ref());
+        asked.filter(|asked| asked.id == group.id).unwrap_or_else(|| group.as_recommended())
     }
 
     /// The question about the open group that the screen answers.
@@ -40,17 +44,18 @@ impl State {
         Some(&self.asked.as_ref()?.view.as_ref()?.plan()?.question)
     }
 
-    /// Resets the question, for a group that was just opened.
+    /// Resets the question, for another group.
     pub(in crate::tui) fn ask_anew(&mut self) {
         self.asked = None;
     }
 
     /// The group that the question is about, without the answer.
     fn asked_group(&self) -> Option<&Arc<GroupView>> {
-        self.screens.iter().rev().find_map(|screen| match screen {
-            Screen::Group(id) => Some(self.view.group(id)),
+        let open = self.screens.iter().rev().find_map(|screen| match screen {
+            Screen::Group(id) => Some(id),
             _ => None,
-        })?
+        });
+        self.view.group(open.or_else(|| self.groups.selected().map(|(id, _)| id))?)
     }
 
     /// Has the same question answered again from the newest data.
@@ -113,9 +118,9 @@ impl State {
         self.ask_again();
     }
 
-    /// Changes the question about the open group. Shows a message if the new question makes no sense.
+    /// Changes the question about the group on screen. Shows a message if the new question makes no sense.
     pub(in crate::tui) fn ask(&mut self, change: Change) {
-        let Some(group) = self.open_group() else { return };
+        let Some(group) = self.shown_group() else { return };
         let Some(plan) = group.plan() else {
             self.say("this group has no plan");
             return;

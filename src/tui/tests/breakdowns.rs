@@ -59,3 +59,15 @@ fn no_filter_of_a_slice_outlasts_it() {
     bench.key(Key::Esc);
     assert_eq!((bench.state.screen(), bench.state.groups.len()), (&Screen::Groups, all));
 }
+
+#[test]
+fn a_broker_that_is_down_comes_first_and_warns_if_it_stops_no_group() {
+    let mut bench = Bench::with(incident::metadata_view(), (120, 40));
+    let banner = bench.find("WARNING Broker 3 is down");
+    assert_eq!(Some(bench.buffer()[banner].fg), bench.state.look.style(Role::Warn).fg);
+    bench.press("b");
+    let lines = bench.lines();
+    let states =
+        lines.iter().filter_map(|line| line.split(' ').next().filter(|it| ["UP", "SLOW", "DOWN"].contains(it)));
+    assert_eq!(states.collect::<Vec<_>>(), ["DOWN", "UP", "UP"], "{}", bench.text());
+}

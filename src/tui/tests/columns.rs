@@ -10,13 +10,13 @@ fn ids(bench: &Bench) -> Vec<String> {
 
 #[test]
 fn a_column_is_sorted_by_the_letter_in_its_title() {
-    let mut bench = Bench::new((120, 30));
+    let mut bench = Bench::new((120, 40));
     assert_eq!(ids(&bench)[0], "billing", "the worst first");
     assert!(bench.text().contains("VERDICT▼"));
     bench.press("s");
     let (x, y) = bench.find("bEHIND");
     assert!(bench.buffer()[(x, y)].modifier.contains(Modifier::UNDERLINED), "{}", bench.text());
-    assert!(bench.lines()[29].contains("press the marked letter"));
+    assert!(bench.lines()[39].contains("press the marked letter"));
     bench.press("g");
     assert!(bench.text().contains("GROUP▲") && ids(&bench)[0].starts_with("aaa"), "{}", bench.text());
     assert!(bench.lines()[0].contains("by group ▲"), "{}", bench.lines()[0]);
@@ -77,17 +77,17 @@ fn a_click_on_a_title_sorts() {
     let (column, row) = bench.find("MEMBER");
     bench.act(Action::Mouse(Mouse::Click { column, row }));
     assert!(bench.text().contains("MEMBER▲"), "{}", bench.text());
-    let (column, row) = bench.find("DRAINS");
+    let (column, row) = bench.find("MOVES");
     bench.act(Action::Mouse(Mouse::Click { column, row }));
-    assert!(bench.text().contains("DRAINS▼"), "{}", bench.text());
+    assert!(bench.text().contains("MOVES▼"), "{}", bench.text());
 }
 
 #[test]
 fn columns_that_do_not_fit_are_one_key_away() {
     let mut bench = Bench::new((80, 24));
-    assert!(!bench.text().contains("STATE") && bench.lines()[23].contains("more columns"), "{}", bench.text());
+    assert!(!bench.text().contains("STATE") && bench.text().contains("more columns (press .)"), "{}", bench.text());
     let mut seen = bench.text();
-    for _ in 0..5 {
+    for _ in 0..7 {
         bench.press(".");
         assert!(bench.text().contains("GROUP") && bench.text().contains("billing"));
         seen.push_str(&bench.text());
@@ -95,7 +95,7 @@ fn columns_that_do_not_fit_are_one_key_away() {
     for title in ["STATE", "TYPE", "IN/s", "SINCE", "ASSIGNOR"] {
         assert!(seen.contains(title), "{title}: {seen}");
     }
-    bench.press(",,,,,");
+    bench.press(",,,,,,,");
     assert!(bench.text().contains("LAG"));
 }
 

@@ -79,7 +79,10 @@ fn missing_events_are_said() {
     bench.open("billing");
     bench.press("e");
     let text = bench.text();
-    assert!(text.contains("may miss some: records were lost") && text.contains("≥7 in 1h"), "{text}");
+    assert!(
+        text.contains("may miss some: records were lost") && text.contains("At least 7 rebalances this hour"),
+        "{text}"
+    );
 }
 
 #[test]
@@ -146,7 +149,7 @@ fn the_feed_leads_to_the_group_and_to_its_rebalances() {
     bench.press("e");
     assert_eq!(*bench.state.screen(), Screen::Rebalances(Name::new("billing")));
     let (_, y) = bench.find("22:21:17");
-    assert_eq!(bench.buffer()[(0, y)].symbol(), "▌", "{}", bench.text());
+    assert_eq!(bench.buffer()[(1, y)].symbol(), "▌", "{}", bench.text());
     assert!(bench.lines()[usize::from(y) + 1].contains("left    pay-7f3"), "{}", bench.text());
     bench.key(Key::Esc);
     assert_eq!(*bench.state.screen(), Screen::Events);
@@ -162,8 +165,10 @@ fn the_feed_leads_to_the_group_and_to_its_rebalances() {
 fn a_storm_is_a_warning() {
     let bench = bench((120, 30));
     let (_, y) = bench.find("billing");
-    assert!(bench.lines()[usize::from(y)].starts_with("! REBALANCING"));
-    assert!(bench.lines()[usize::from(y)].contains("STORM") && bench.text().contains("rebalances this hour, the last"));
+    assert!(bench.lines()[usize::from(y)].starts_with("REBALANCING"));
+    assert!(
+        bench.lines()[usize::from(y)].contains("storm 5/5m") && bench.text().contains("rebalances this hour, the last")
+    );
 }
 
 #[test]

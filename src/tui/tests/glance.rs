@@ -17,21 +17,21 @@ fn the_summary_has_its_shape_at_every_usual_size() {
     for size in [(60, 20), (80, 24), (100, 30), (120, 40), (160, 50)] {
         let mut bench = Bench::new(size);
         for _ in ["the groups screen", "the group's own"] {
-            let places = ["What  ", "Why   ", "Do    "].map(|label| bench.find(label));
-            assert!(places.is_sorted() && places.iter().all(|(x, _)| *x == 1), "{}", bench.text());
+            let places = ["billing: ", "Why   ", "Do    "].map(|label| bench.find(label));
+            assert!(places.is_sorted() && places.iter().all(|(x, _)| *x == 2), "{}", bench.text());
             bench.key(Key::Enter);
         }
     }
 }
 
 #[test]
-fn a_healthy_group_has_no_arrow_and_a_dim_sparkline() {
+fn only_trouble_has_a_sparkline_in_colour() {
     let view = changed("audit", |group| (group.direction, group.trend) = (Direction::Rising, vec![1, 9, 30]));
     let bench = Bench::with(view, (120, 40));
-    let (buffer, (x, _)) = (bench.buffer(), bench.find("TREND 10m"));
-    let (healthy, lagging) = (bench.find("audit").1, bench.find("billing").1);
-    assert_eq!((buffer[(x, healthy)].symbol(), buffer[(x, lagging)].symbol()), (" ", "▲"));
-    assert_eq!([healthy, lagging].map(|y| buffer[(x + 1, y)].modifier.contains(Modifier::DIM)), [true, false]);
+    let (buffer, (x, _)) = (bench.buffer(), bench.find("10 MIN"));
+    let [healthy, lagging] = ["audit", "billing"].map(|group| &buffer[(x, bench.find(group).1)]);
+    assert!(healthy.modifier.contains(Modifier::DIM));
+    assert_eq!(Some(lagging.fg), bench.state.look.style(Role::Critical).fg);
 }
 
 #[test]
@@ -39,9 +39,9 @@ fn moves_that_would_not_help_are_shown_only_on_request() {
     let mut bench = Bench::new((120, 40));
     let text = bench.open("audit").text();
     assert!(["would not help", "no backlog", "MOVES", "THEN"].iter().all(|words| !text.contains(words)), "{text}");
-    assert!(!bench.lines().iter().any(|line| line.contains("MEMBER") && line.contains('│')), "{text}");
+    assert!(!text.contains("lag-balanced"), "{text}");
     bench.press("a");
-    assert!(bench.text().contains("THEN lag-balanced"), "{}", bench.text());
+    assert!(bench.text().contains("Lag if lag-balanced"), "{}", bench.text());
 }
 
 #[test]
@@ -93,7 +93,7 @@ fn members_come_first_at_80_by_24() {
 fn the_details_have_the_rest_of_the_advice_from_every_pane() {
     for keys in ["d", "\nd", "\n\td"] {
         let mut bench = Bench::new((120, 90));
-        assert!(bench.text().contains(" d)") && !bench.text().contains("surplus"), "{}", bench.text());
+        assert!(bench.text().contains("(d has more)") && !bench.text().contains("surplus"), "{}", bench.text());
         bench.go(keys);
         assert!(bench.text().contains("members are surplus"), "{}", bench.text());
     }
@@ -128,6 +128,6 @@ fn the_details_begin_with_the_setting_of_the_next_step_and_y_copies_it() {
     bench.open("billing");
     bench.key(Key::Esc);
     bench.press("d");
-    assert!(bench.find("max.poll.interval.ms=420000").1 < 5, "{}", bench.text());
+    assert!(bench.find("max.poll.interval.ms=420000").1 < 11, "{}", bench.text());
     assert_eq!(bench.press("y"), [Effect::Copy("max.poll.interval.ms=420000".to_owned())]);
 }

@@ -175,7 +175,7 @@ fn the_source_is_told_what_is_on_screen() {
     let mut bench = Bench::new((80, 24));
     let effects = bench.open("billing").key(Key::Esc);
     let [Effect::Order(Order::OnScreen(Some(names)))] = effects.as_slice() else { panic!("{effects:?}") };
-    assert_eq!(names.len(), 10);
+    assert_eq!((names.len(), bench.state.groups.len()), (7, 10));
     bench.state.groups.select_key(&Name::new("billing"));
     let effects = bench.key(Key::Enter);
     assert_eq!(effects, [Effect::Order(Order::OnScreen(Some(vec![Name::new("billing")])))]);
@@ -271,7 +271,7 @@ fn a_key_that_does_nothing_says_so_for_a_second() {
     assert!(bench.lines()[23].contains("~ does nothing; ? shows the keys"), "{}", bench.text());
     bench.later(1000);
     assert!(bench.lines()[23].contains("? help"));
-    bench.press("a");
+    bench.press("Ea");
     assert!(bench.lines()[23].contains("a (next assignor) does nothing here"), "{}", bench.lines()[23]);
     bench.press("j");
     assert!(bench.lines()[23].contains("? help"), "the next key is news");
@@ -337,15 +337,15 @@ fn the_palette_finds_every_command() {
 #[test]
 fn the_mouse_selects_and_opens() {
     let mut bench = Bench::new((120, 30));
-    let (_, row) = bench.find("audit");
+    let (_, row) = bench.find("reports");
     let click = |bench: &mut Bench| bench.act(Action::Mouse(Mouse::Click { column: 20, row }));
     click(&mut bench);
-    assert_eq!(bench.state.groups.selected().unwrap().0, Name::new("audit"));
+    assert_eq!(bench.state.groups.selected().unwrap().0, Name::new("reports"));
     bench.later(1000);
     click(&mut bench);
     assert_eq!(*bench.state.screen(), Screen::Groups, "two clicks, not a double one");
     click(&mut bench);
-    assert_eq!(*bench.state.screen(), Screen::Group(Name::new("audit")));
+    assert_eq!(*bench.state.screen(), Screen::Group(Name::new("reports")));
     for column in [0, 60, 119] {
         for row in 0..30 {
             bench.act(Action::Mouse(Mouse::Click { column, row }));
@@ -356,15 +356,15 @@ fn the_mouse_selects_and_opens() {
 
 #[test]
 fn help_lists_the_keys_of_the_screen_after_the_main_ones() {
-    let mut bench = Bench::new((80, 24));
+    let mut bench = Bench::new((80, 26));
     bench.press("?");
-    assert!(bench.lines()[22].contains("All groups") && bench.lines()[23].contains("more below"), "{}", bench.text());
+    assert!(bench.lines()[23].contains("All groups") && bench.lines()[24].contains("more below"), "{}", bench.text());
     bench.press("G");
     assert!(!bench.text().contains("more below"));
     bench.key(Key::Esc);
     bench.open("billing");
     bench.press("?");
-    assert!(bench.lines()[22].contains("One group"), "{}", bench.text());
+    assert!(bench.lines()[23].contains("One group"), "{}", bench.text());
 }
 
 #[test]

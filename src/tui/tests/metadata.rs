@@ -61,8 +61,7 @@ fn enter_lists_the_groups_of_a_topic() {
 #[test]
 fn metadata_that_was_looked_at_is_marked_no_more() {
     let mut bench = Bench::with(incident::metadata_view(), (120, 40));
-    let marks =
-        |bench: &Bench| bench.lines().iter().filter(|line| line.contains(" META") || line.contains(" HASH")).count();
+    let marks = |bench: &Bench| bench.lines().iter().filter(|line| line.contains("hash changed 22:")).count();
     let before = marks(&bench);
     assert!(before > 1, "{}", bench.text());
     bench.state.groups.select_key(&Name::new("orders-enrich"));

@@ -12,6 +12,7 @@ mod prepared;
 mod real_names;
 mod sizes;
 mod streaming;
+mod tabs;
 mod travel;
 mod verdicts;
 
@@ -114,9 +115,13 @@ impl Bench {
         picture::plain(&self.buffer()).lines().map(str::to_owned).collect()
     }
 
-    /// The lines without the left margin.
+    /// The lines without the left margin, and without the outer frames of the panels.
     fn lines(&self) -> Vec<String> {
-        self.screen().iter().map(|line| line.chars().skip(1).collect()).collect()
+        let inside = |line: &String| {
+            let line = line.strip_prefix('│').map_or(line.as_str(), |line| line.trim_end_matches(['│', '┃']));
+            line.trim_end().chars().skip(1).collect()
+        };
+        self.screen().iter().map(inside).collect()
     }
 
     fn text(&self) -> String {
@@ -180,19 +185,22 @@ fn what_if() {
     bench.press("-x");
     insta::assert_snapshot!("what_if_fewer", bench.text());
     bench.press("0");
-    assert!(!bench.text().contains("What if"));
+    assert!(bench.text().contains("Load if lag-balanced ─"), "{}", bench.text());
     bench.press(&"-".repeat(8));
     assert!(bench.text().contains("cannot remove 8 of"), "{}", bench.text());
     bench.press("++++++++");
-    assert!(bench.text().contains("What if: range, 1 more member"), "the group's own: {}", bench.text());
+    assert!(bench.text().contains("Load with 1 more member ─"), "the group's own: {}", bench.text());
     bench.press("a+");
-    assert!(bench.text().contains("What if: lag-balanced, 2 more members"), "a chosen one: {}", bench.text());
+    assert!(bench.text().contains("Load if lag-balanced, 2 more members"), "a chosen one: {}", bench.text());
     // Leaving the group resets the question.
     bench.key(Key::Esc);
     bench.open("orders-enrich");
-    assert!(!bench.text().contains("What if"));
-    bench.press("aaaa");
-    assert!(!bench.text().contains("What if"), "four assignors could be: {}", bench.text());
+    let is_asked = |bench: &Bench| bench.state.open_group().unwrap().is_plan_requested();
+    assert!(!is_asked(&bench));
+    bench.press("a");
+    assert!(is_asked(&bench));
+    bench.press("aaa");
+    assert!(!is_asked(&bench), "four assignors could be: {}", bench.text());
     bench.key(Key::Esc);
     bench.open("reports").press("a+-x0");
     assert!(bench.text().contains("this group has no plan"), "{}", bench.text());
@@ -203,7 +211,7 @@ fn the_plan_has_its_name_at_every_width() {
     for width in 40..=160 {
         let mut bench = Bench::new((width, 24));
         bench.open("billing");
-        let titles = bench.lines().into_iter().find(|line| line.contains("MEMBER")).unwrap();
+        let titles = &bench.lines()[usize::from(bench.find("MEMBER").1) - 1];
         assert!(titles.contains("lag-balanced"), "{}", bench.text());
     }
 }
@@ -213,7 +221,7 @@ fn fewer_moves_never_means_none() {
     let mut bench = Bench::new((120, 40));
     bench.open("billing").press("x");
     assert!(bench.text().contains("no plan with fewer moves helps"), "{}", bench.text());
-    assert!(bench.text().contains("1 move, drains in"), "{}", bench.text());
+    assert!(bench.text().contains("1 move; catches up in"), "{}", bench.text());
 }
 
 #[test]
@@ -224,7 +232,7 @@ fn on_the_dashboard_another_thread_answers_a_question() {
     let outdated = bench.state.begin_answering().unwrap();
     bench.press("+");
     bench.state.take_answer(outdated());
-    assert!(!bench.text().contains("What if"), "{}", bench.text());
+    assert!(!bench.text().contains("more member"), "{}", bench.text());
     let work = bench.state.begin_answering().unwrap();
     bench.state.take_answer(work());
     assert!(bench.text().contains("2 more members") && bench.state.begin_answering().is_none(), "{}", bench.text());
@@ -296,7 +304,7 @@ fn what_is_missing_of_the_cluster_alone_is_no_error_of_all() {
     };
     assert!(missing("list of groups").contains("ERROR"), "{}", missing("list of groups"));
     let racks = missing("racks");
-    assert!(!racks.contains("ERROR") && racks.contains("1 problem [3]"), "{racks}");
+    assert!(!racks.contains("ERROR") && racks.contains("1 problem (press 3)"), "{racks}");
     assert!(missing("timely answers").contains("DELAYED "), "a slow broker has a banner");
 }
 
@@ -309,7 +317,7 @@ fn a_lost_source_dims_the_rows_and_takes_verdicts_back() {
     insta::assert_snapshot!("stale", bench.text());
     let (x, y) = bench.find("billing");
     assert!(bench.buffer()[(x, y + 1)].modifier.contains(Modifier::DIM));
-    assert!(bench.text().contains("? UNKNOWN") && !bench.text().contains("x "));
+    assert!(bench.lines()[usize::from(y)].starts_with("UNKNOWN") && !bench.text().contains("│ LAGGING"));
 }
 
 #[test]
@@ -320,21 +328,22 @@ fn silence_is_told_too() {
 }
 
 #[test]
-fn severity_is_colour_and_glyph_and_word() {
-    let bench = Bench::new((120, 30));
+fn severity_is_a_colour_or_else_a_mark() {
+    let (bench, mut mono) = (Bench::new((120, 40)), Bench::new((120, 40)));
+    mono.state.look.theme = Theme::mono();
+    mono.act(Action::Resize(120, 41));
     let buffer = bench.buffer();
-    for (group, glyph, word, role) in [
+    for (group, mark, word, role) in [
         ("clicks", "x", "LAGGING", Role::Critical),
         ("orders-enrich", "!", "REBALANCING", Role::Warn),
         ("reports", "!", "STOPPED", Role::Warn),
-        ("audit", ".", "OK", Role::Ok),
+        ("audit", " ", "OK", Role::Ok),
         ("mirror", "?", "UNKNOWN", Role::Unknown),
     ] {
         let (_, y) = bench.find(group);
-        let line = &bench.lines()[usize::from(y)];
-        assert!(line.starts_with(&format!("{glyph} {word}")), "{line}");
-        let style = bench.state.look.style(role);
-        let cell = &buffer[(1, y)];
+        assert!(bench.lines()[usize::from(y)].starts_with(word), "{}", bench.text());
+        assert!(mono.lines()[usize::from(y)].starts_with(&format!("{mark} {word}")), "{}", mono.text());
+        let (style, cell) = (bench.state.look.style(role), &buffer[(2, y)]);
         assert_eq!(Some(cell.fg), style.fg.or(Some(ratatui::style::Color::Reset)), "{group}");
         assert!(cell.modifier.contains(style.add_modifier));
     }
@@ -347,11 +356,11 @@ fn the_selection_keeps_the_data_in_every_theme() {
         bench.state.look.theme = Theme::load(theme, Depth::Ansi16).unwrap();
         bench.key(Key::Down);
         let buffer = bench.buffer();
-        let marked: Vec<u16> = (3..13).filter(|y| buffer[(0, *y)].symbol() == "▌").collect();
-        assert_eq!(marked, [4]);
-        assert!(bench.lines()[4].starts_with("x LAGGING"), "{}", bench.text());
+        let marked: Vec<u16> = (3..13).filter(|y| buffer[(1, *y)].symbol() == "▌").collect();
+        assert_eq!(marked, [5]);
+        assert!(bench.lines()[5].contains("LAGGING"), "{}", bench.text());
         let (name, _) = bench.find("GROUP");
-        let (name, verdict) = (&buffer[(name, 4)], &buffer[(1, 4)]);
+        let (name, verdict) = (&buffer[(name, 5)], &buffer[(2, 5)]);
         assert!(name.modifier.contains(Modifier::REVERSED) || name.bg != ratatui::style::Color::Reset, "{theme}");
         assert!(!verdict.modifier.contains(Modifier::REVERSED), "{theme}");
     }
@@ -370,11 +379,11 @@ fn ascii_is_ascii() {
 #[test]
 fn wide_names_keep_columns_aligned() {
     let bench = Bench::new((120, 30));
-    let (x, _) = bench.find("MEMBERS");
-    let x = x + "MEMBERS".len() as u16 - 1;
+    let (x, _) = bench.find("BEHIND");
+    let x = x + "BEHIND".len() as u16 - 1;
     for group in ["billing", "clicks", "reports"] {
         let (_, y) = bench.find(group);
-        assert_eq!(bench.buffer()[(x - 1, y)].symbol(), " ", "{group}");
+        assert_eq!(bench.buffer()[(x + 1, y)].symbol(), " ", "{group}");
         assert_ne!(bench.buffer()[(x, y)].symbol(), " ", "{group}");
     }
 }

@@ -36,17 +36,17 @@ fn names_come_before_optional_columns_and_never_look_alike() {
         let bench = bench((width, 24));
         let (lines, (x, _)) = (bench.screen(), bench.find("GROUP"));
         let name = |line: &String| line.chars().skip(x.into()).take_while(|c| *c != ' ').collect::<String>();
-        let names: BTreeSet<String> = lines[3..9].iter().map(name).collect();
+        let names: BTreeSet<String> = lines[4..10].iter().map(name).collect();
         assert_eq!(names.len(), 6, "{}", bench.text());
         let is_whole = VIEW.groups.iter().all(|group| names.contains(group.id.raw()));
-        assert!(is_whole || (width < 90 && !lines[2].contains("TREND")), "{}", bench.text());
+        assert!(is_whole || !lines[3].contains("MEMBERS"), "{}", bench.text());
     }
 }
 
 #[test]
 fn the_three_highlights_show_at_80_columns() {
-    let table = bench((80, 24)).lines()[3..9].join("\n");
-    assert!(table.contains("3 idle") && table.contains("STORM ≥6/5m HASH"), "{table}");
+    let table = bench((80, 24)).lines()[4..10].join("\n");
+    assert!(table.contains("3 idle") && table.contains("storm, metadata"), "{table}");
 }
 
 #[test]
@@ -55,6 +55,7 @@ fn members_are_called_by_their_hosts_and_topics_come_before_partitions() {
         let mut bench = bench(size);
         bench.open(LARGE);
         assert!(bench.text().contains("10.42.1.100#78a7") && !bench.text().contains("consumer-"), "{}", bench.text());
+        bench.key(Key::Tab);
         assert!(bench.find("refunds.v1 ").1 < bench.find("PARTITION ").1.max(bench.find("transactions.v1-1").1));
     }
 }
@@ -80,7 +81,7 @@ fn the_copy_for_a_channel_begins_with_time_cluster_group_and_summary() {
     let text = picture::for_channel(&bench.state, &bench.buffer());
     let lines: Vec<&str> = text.lines().collect();
     assert!(lines[1].starts_with("2023-11-14") && lines[1].ends_with("live-eu  kafka-1.prod:9092"), "{text}");
-    assert_eq!(lines[2], "prod.payments.ledger-writer.v2  LAGGING");
+    assert_eq!(lines[2], "prod.payments.ledger-writer.v2  LAGGING (critical)");
     assert!(lines[3].starts_with("What  "), "{text}");
     assert!(lines[4].starts_with("Why ") && lines[5].starts_with("Do ") && text.contains("MEMBER"), "{text}");
 }
@@ -89,13 +90,13 @@ fn the_copy_for_a_channel_begins_with_time_cluster_group_and_summary() {
 fn the_help_begins_with_the_main_keys_and_all_verdicts() {
     let mut bench = bench((80, 24));
     bench.press("?");
-    assert!(bench.lines()[1].contains("Main keys") && bench.lines()[21].starts_with("UNKNOWN"), "{}", bench.text());
+    assert!(bench.lines()[2].contains("Main keys") && bench.lines()[21].starts_with("UNKNOWN"), "{}", bench.text());
 }
 
 #[test]
 fn no_worse_group_stays_above_the_edge_after_a_filter() {
     let mut bench = bench((80, 24));
-    let names = |bench: &Bench| bench.screen()[3..9].join("\n");
+    let names = |bench: &Bench| bench.screen()[4..10].join("\n");
     let all = names(&bench);
     bench.go("/fraud\n");
     bench.key(Key::Esc);
@@ -106,7 +107,8 @@ fn no_worse_group_stays_above_the_edge_after_a_filter() {
 fn both_halves_have_their_titles_and_loads_at_80_columns() {
     let mut bench = bench((80, 24));
     bench.open(LARGE).press("a");
-    let titles = bench.lines().into_iter().find(|line| line.contains("MEMBER")).unwrap();
-    let (now, then) = titles.split_once('│').unwrap();
-    assert!(now.contains("NOW") && now.contains("LOAD") && then.contains("LOAD"), "{}", bench.text());
+    let (lines, head) = (bench.lines(), usize::from(bench.find("MEMBER").1));
+    assert!(lines[head - 1].contains("Load now: range") && lines[head - 1].contains("Load with lag-based"));
+    let (now, then) = lines[head].split_once('│').unwrap();
+    assert!(now.contains("LOAD") && then.contains("LOAD"), "{}", bench.text());
 }

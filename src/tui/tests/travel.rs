@@ -39,7 +39,8 @@ fn the_past_says_so_in_word_colour_and_frame() {
         let screen = bench.screen();
         assert!(screen[0].contains("PAST") && screen[0].contains("(−50s)"), "{}", screen[0]);
         assert!(bench.buffer()[bench.find("PAST")].modifier.contains(Modifier::REVERSED));
-        assert!(screen[3].ends_with('│'), "{}", screen[3]);
+        let frame = bench.find("─");
+        assert_eq!(Some(bench.buffer()[frame].fg), bench.state.look.style(Role::Warn).fg, "{}", bench.text());
         // Time stands still, and newer views wait.
         let before = bench.screen();
         bench.later(5000);

@@ -19,15 +19,16 @@ fn views() -> [View; 3] {
     [incident::view(), coordinator_log::view(), incident::metadata_view()]
 }
 
-/// Whether a text starts with a glyph and one of the words, followed by a gap.
-fn is_verdict(text: &str) -> bool {
-    let glyph = text.get(..2).is_some_and(|glyph| ["x ", "! ", "~ ", "? ", ". "].contains(&glyph));
-    glyph && WORDS.iter().any(|word| text[2..].strip_prefix(word).is_some_and(|rest| rest.starts_with("  ")))
-}
-
-/// The start of a line, as wide as the verdict column, and a gap.
-fn start(line: &str) -> String {
-    format!("{}  ", line.chars().take(13).collect::<String>().trim_end())
+/// Checks the first cell of each row, in all tables on screen that begin with the verdict. Returns how many there are.
+#[track_caller]
+fn check_verdicts(bench: &Bench) -> usize {
+    let (lines, framed) = (bench.lines(), bench.screen());
+    let heads = (0..lines.len()).filter(|y| lines[*y].starts_with("VERDICT"));
+    let rows = heads.flat_map(|head| (head + 1..).take_while(|y| framed[*y].starts_with('│')));
+    let cells: Vec<String> = rows.map(|y| lines[y].chars().take(12).collect::<String>().trim().to_owned()).collect();
+    let is_known = |cell: &String| WORDS.iter().chain(&["IDLE"]).any(|word| cell.split("  ").next() == Some(word));
+    assert!(cells.iter().all(|cell| cell.is_empty() || is_known(cell)), "{cells:?}\n{}", bench.text());
+    cells.len()
 }
 
 #[test]
@@ -37,27 +38,10 @@ fn a_verdict_is_one_of_nine_words() {
             view.feed = feed;
             for width in [60, 80, 120, 160] {
                 let mut bench = Bench::with(view.clone(), (width, 50));
-                let first = bench.lines().iter().position(|line| line.starts_with("VERDICT")).unwrap() + 1;
-                for line in &bench.lines()[first..first + view.groups.len()] {
-                    assert!(is_verdict(&start(line)), "{width}: {line}");
-                }
+                assert!(check_verdicts(&bench) >= view.groups.len(), "{}", bench.text());
                 for group in &view.groups {
                     bench.open(group.id.raw());
-                    let title = bench.lines().into_iter().find(|line| line.contains(&*group.id.safe()));
-                    let word =
-                        |title: &String| title.contains(group.judgement.verdict.word()) || title.contains("UNKNOWN");
-                    assert!(title.as_ref().is_none_or(word), "{width}: {title:?}");
-                    let lines = bench.lines();
-                    let tables = lines.iter().enumerate().filter(|(_, line)| line.starts_with("VERDICT "));
-                    for (head, _) in tables {
-                        let rows = lines[head + 1..].iter().take_while(|line| {
-                            let is_other = line.contains("largest lag") || line.contains("PARTITION ");
-                            !line.is_empty() && !is_other && !line.starts_with(['─', 'A', ' '])
-                        });
-                        for line in rows {
-                            assert!(is_verdict(&start(line)), "{width}: {line}");
-                        }
-                    }
+                    check_verdicts(&bench);
                     bench.key(Key::Esc);
                 }
             }
@@ -84,25 +68,26 @@ fn the_worst_is_first() {
 #[test]
 fn partitions_can_be_sorted_by_verdict() {
     let mut bench = Bench::new((120, 40));
+    bench.state.look.theme = Theme::mono();
     bench.open("clicks 组组组");
     bench.key(Key::Tab);
     bench.press("sv");
     let (_, head) = bench.find("VERDICT▼");
     let glyphs: String = bench.lines()[usize::from(head) + 1..].iter().filter_map(|line| line.chars().next()).collect();
-    assert!(glyphs.starts_with("xx!~~~?"), "{}", bench.text());
+    assert!(glyphs.starts_with("xx!   ?"), "{}", bench.text());
 }
 
 #[test]
 fn both_sides_of_a_group_stay_apart_at_every_width() {
     for view in views() {
-        for width in [40, 60, 80, 100, 120, 160] {
+        for width in [60, 80, 100, 120, 160] {
             let mut bench = Bench::with(view.clone(), (width, 40));
-            bench.open("billing");
-            let lines = bench.lines();
-            let place = |line: &String| line.find('│').map(|at| text::width(&line[..at]));
-            // Above the members, the line next to the chart is in another column.
-            let head = lines.iter().position(|line| line.contains("MEMBER")).unwrap_or(0);
-            let middles: std::collections::BTreeSet<usize> = lines[head..].iter().filter_map(place).collect();
+            bench.open("billing").press("a");
+            let (lines, head) = (bench.lines(), usize::from(bench.find("MEMBER").1));
+            let place = |line: &String| line.find("││").map(|at| text::width(&line[..at]));
+            let rows = &lines[head..=head + bench.state.members.visible().count()];
+            let middles: std::collections::BTreeSet<Option<usize>> = rows.iter().map(place).collect();
+            assert!(!middles.contains(&None), "{}", bench.text());
             assert_eq!(middles.len(), 1, "{width}: {}", bench.text());
             assert!(lines.iter().all(|line| text::width(line) <= usize::from(width)), "{width}: {}", bench.text());
         }
@@ -197,9 +182,9 @@ fn ok_and_never_drained_is_said_in_one_sentence() {
     let never = MemberForecast { drain: Drain::Never, assumed: false };
     group.drains = Some(DrainView { group: never, ..DrainView::default() });
     group.direction = Direction::Rising;
-    assert!(say(&group).starts_with("Falling behind: lag 1.99M and growing"), "{}", say(&group));
+    assert!(say(&group).starts_with("Not late yet, but its lag of 1.99M grows"), "{}", say(&group));
     group.direction = Direction::Flat;
-    assert!(say(&group).starts_with("Lag 1.99M, behind for more than 30s"), "{}", say(&group));
+    assert!(say(&group).starts_with("Lag 1.99M, more than 30s behind"), "{}", say(&group));
 }
 
 #[test]
@@ -215,7 +200,7 @@ fn a_sentence_says_nothing_twice() {
             vec![finding(Verdict::Rebalancing, Severity::Warn, rebalancing, None, 1)]
         }),
     ];
-    assert!(say(&groups[0]).starts_with("Behind for 2m, catching up (payments-0). "), "{}", say(&groups[0]));
+    assert!(say(&groups[0]).starts_with("2m behind, catching up (payments-0). "), "{}", say(&groups[0]));
     assert!(say(&groups[1]).starts_with("Rebalancing for at least 1m. "), "{}", say(&groups[1]));
     groups.extend(views().iter().flat_map(|view| &view.groups).map(|group| GroupView::clone(group)));
     for group in &groups {
@@ -238,13 +223,13 @@ fn a_group_that_is_silent_alone_has_no_verdict() {
     Arc::make_mut(group).commits_at = Some(old);
     let mut bench = Bench::with(view, (120, 40));
     let (x, y) = bench.find("billing");
-    assert!(bench.lines()[usize::from(y)].starts_with("? UNKNOWN "), "{}", bench.text());
+    assert!(bench.lines()[usize::from(y)].starts_with("UNKNOWN "), "{}", bench.text());
     assert!(bench.buffer()[(x, y)].modifier.contains(Modifier::DIM));
     let (x, y) = bench.find("clicks");
-    assert!(bench.lines()[usize::from(y)].starts_with("x LAGGING "), "{}", bench.text());
+    assert!(bench.lines()[usize::from(y)].starts_with("LAGGING "), "{}", bench.text());
     assert!(!bench.buffer()[(x, y)].modifier.contains(Modifier::DIM));
     bench.open("billing");
-    assert!(bench.text().contains("? UNKNOWN ") && !bench.text().contains("x LAGGING"), "{}", bench.text());
+    assert!(bench.text().contains("billing: UNKNOWN") && !bench.text().contains("│ LAGGING"), "{}", bench.text());
 }
 
 #[test]
@@ -319,10 +304,9 @@ fn the_detail_of_a_partition_tells_all_that_it_was_judged_by() {
     partition.signs.rewound = Some(Rewound { from: 90, to: 10, at: At(now.0 - 40_000) });
     partition.signs.time_to_loss = Some(5 * MINUTE);
     let mut bench = Bench::with(view, (110, 45));
-    bench.open("billing");
+    bench.open("billing").key(Key::Tab);
     let row = bench.lines().into_iter().rfind(|line| line.contains("payments-0")).unwrap();
     assert!(row.contains("open txn 1463 to end") && row.contains("≤1048000") && row.contains("12m"), "{row}");
-    bench.key(Key::Tab);
     bench.key(Key::Enter);
     insta::assert_snapshot!("verdict_detail", bench.text());
 }

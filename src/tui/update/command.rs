@@ -6,18 +6,19 @@ use crate::model::Name;
 use crate::monitor::metadata::FORMS;
 use crate::playback::{Control, Place};
 use crate::table::sorting::SortChange;
-use crate::tui::keymap::{Change, Command};
+use crate::tui::keymap::{Change, Command, SavedAs};
 use crate::tui::state::cursor::{end, page, step};
 use crate::tui::state::narration::Narration;
 use crate::tui::state::palette::{INTERVALS, Palette, Run};
-use crate::tui::state::{Focus, Page, Pane, Screen, State};
+use crate::tui::state::{Focus, Page, Screen, State, Tab};
 use crate::tui::update::go::{
     back, follow_caption, leave_to_groups, open, open_group, open_rebalances, open_screen, open_selected, show,
-    show_metadata,
+    show_metadata, switch_tab,
 };
 use crate::tui::update::{Effect, adopt, arrange, travel};
 use crate::wording::advice::pasted_commands;
 use crate::wording::figures::{self, plural};
+use crate::wording::plan_properties;
 
 /// Runs the action of a palette line.
 pub(super) fn run(state: &mut State, run: Run, effects: &mut Vec<Effect>) {
@@ -122,7 +123,7 @@ pub(super) fn obey(state: &mut State, command: Command, effects: &mut Vec<Effect
         Command::Ask(change) => state.ask(change),
         Command::Open => open_selected(state),
         Command::Detail => show_detail(state),
-        Command::NextPane => next_pane(state),
+        Command::NextPane => switch_tab(state, 1),
         Command::Filter => open_filter(state),
         Command::Palette => state.palette = Some(Palette::open(state)),
         Command::Mark => mark(state),
@@ -157,13 +158,6 @@ fn open_filter(state: &mut State) {
     }
 }
 
-fn next_pane(state: &mut State) {
-    state.pane = match state.pane {
-        Pane::Members => Pane::Partitions,
-        Pane::Partitions => Pane::Members,
-    };
-}
-
 /// Opens the palette for a question about the metadata, with the changes that were asked about before.
 fn ask_about_metadata(state: &mut State) {
     let before = state.foreseen.as_ref().map(|foreseen| foreseen.edits.iter().map(ToString::to_string));
@@ -173,8 +167,8 @@ fn ask_about_metadata(state: &mut State) {
 
 /// Shows everything about the open group, or else about the selected row.
 fn show_detail(state: &mut State) {
-    let page = match state.screen() {
-        Screen::Group(id) => Some(Page::Group(id.clone())),
+    let page = match state.tab() {
+        Some((tab, id)) if tab != Tab::Rebalances => Some(Page::Group(id.clone())),
         _ => state.selected_page(),
     };
     show(state, page);
@@ -239,10 +233,18 @@ fn mark(state: &mut State) {
 }
 
 fn copy(state: &mut State, effects: &mut Vec<Effect>) {
-    let shown = if let Some(Page::Group(id)) = &state.page { state.view.group(id) } else { None };
-    if let Some(commands) = shown.filter(|it| state.is_fresh_group(it)).and_then(|it| pasted_commands(it)) {
-        state.say("copied the next step".to_owned());
-        effects.push(Effect::Copy(commands));
+    let shown = state.tab().and_then(|(tab, id)| Some((tab, state.group(id)?)));
+    let step = match shown.filter(|(_, group)| state.is_fresh_group(group)) {
+        Some((Tab::Details, group)) => pasted_commands(group).map(|text| (text, "copied the next step".to_owned())),
+        Some((Tab::Assignment, group)) => plan_properties::of_shown(group).map(|text| {
+            let save = state.keymap.key(Command::Save(SavedAs::Text));
+            (text, format!("copied this plan as consumer properties; {save} saves them as a file"))
+        }),
+        _ => None,
+    };
+    if let Some((text, said)) = step {
+        state.say(said);
+        effects.push(Effect::Copy(text));
         return;
     }
     let name: Option<Name> = match state.focused() {

@@ -6,7 +6,7 @@ use crate::tui::state::filter::Filter;
 use crate::tui::state::list::AnyList;
 use crate::tui::state::list::List;
 use crate::tui::state::palette::{Palette, term};
-use crate::tui::state::{Focus, Page, Pane, Screen, State};
+use crate::tui::state::{Focus, Page, Pane, Screen, State, Tab};
 use crate::tui::update::arrange;
 use crate::tui::update::command::run;
 use crate::wording::breakdown::noun;
@@ -15,6 +15,31 @@ pub(super) fn show(state: &mut State, page: Option<Page>) {
     state.groups.keep();
     state.page = page;
     state.page_top = 0;
+}
+
+/// Shows a tab of a group. The later ones lie over its first screen.
+pub(super) fn show_tab(state: &mut State, id: Name, tab: Tab) {
+    state.page = None;
+    state.screens.pop_if(|screen| matches!(screen, Screen::Rebalances(_)));
+    if *state.screen() != Screen::Group(id.clone()) {
+        open(state, id.clone());
+    }
+    state.has_switched_tabs = true;
+    match tab {
+        Tab::Assignment => state.pane = Pane::Members,
+        Tab::Partitions => state.pane = Pane::Partitions,
+        Tab::Rebalances => open_rebalances(state),
+        Tab::TopicHash => show(state, Some(Page::Metadata(Some(id)))),
+        Tab::Details => show(state, Some(Page::Group(id))),
+    }
+}
+
+/// Shows the tab that is this many to the right.
+pub(super) fn switch_tab(state: &mut State, by: isize) {
+    match state.tab() {
+        Some((tab, id)) => show_tab(state, id.clone(), tab.beside(by)),
+        None => state.say_briefly("this page has no tabs"),
+    }
 }
 
 /// Shows the metadata of the open or selected group. The next call shows the changes under all groups, and the one
@@ -83,6 +108,11 @@ fn choose_topic(state: &mut State) {
 
 /// Goes one step back: closes the page, clears the filter, or leaves the screen. Never quits.
 pub(super) fn back(state: &mut State) {
+    // To those who go through the tabs, none lies over another.
+    if state.has_switched_tabs && state.tab().is_some() && (state.page.is_some() || state.filter().is_empty()) {
+        state.page = None;
+        state.screens.pop_if(|screen| matches!(screen, Screen::Rebalances(_)));
+    }
     if state.page.take().is_some() {
         return;
     }
@@ -92,7 +122,11 @@ pub(super) fn back(state: &mut State) {
         return;
     }
     // The groups of a slice have a filter that belongs to them.
-    let of_slice = state.screens.pop() == Some(Screen::Groups);
+    let left = state.screens.pop();
+    if matches!(left, Some(Screen::Group(_))) {
+        state.ask_anew();
+    }
+    let of_slice = left == Some(Screen::Groups);
     if of_slice {
         state.groups.filter = Filter::default();
     }
@@ -163,10 +197,13 @@ pub(super) fn open_group(state: &mut State) {
 
 pub(super) fn open(state: &mut State, id: Name) {
     state.groups.keep();
+    // A question that was asked on the list stays.
+    if state.groups.selected().is_none_or(|(selected, _)| *selected != id) {
+        state.ask_anew();
+    }
     state.screens.push(Screen::Group(id));
     state.members = List::default();
     state.partitions = List::default();
-    state.ask_anew();
     let members = state.open_group().is_some_and(|group| !group.members.is_empty() || !group.kind.reads_partitions());
     state.pane = if members { Pane::Members } else { Pane::Partitions };
     arrange(state, true);

@@ -65,7 +65,8 @@ pub enum Effect {
 /// Applies an action that happened at `now` on the dashboard's clock.
 pub fn update(state: &mut State, action: Action, now: Duration) -> Vec<Effect> {
     state.now = now;
-    let before = state.screen().clone();
+    let open_tab = |state: &State| state.tab().map(|(tab, id)| (tab, id.clone()));
+    let (before, tab_before) = (state.screen().clone(), open_tab(state));
     let mut effects = Vec::new();
     if matches!(action, Action::Key(_) | Action::Paste(_) | Action::Mouse(_)) && state.narration == Narration::Followed
     {
@@ -94,6 +95,13 @@ pub fn update(state: &mut State, action: Action, now: Duration) -> Vec<Effect> {
     if *state.screen() != before {
         (state.columns.page, state.columns.choosing) = (0, false);
     }
+    state.has_switched_tabs &= state.open_group_id().is_some();
+    if open_tab(state) != tab_before {
+        state.update_tab();
+    }
+    if state.prompt.is_none() && state.palette.is_none() {
+        state.behind_cursor = 0;
+    }
     state.see_metadata();
     state.follow_selection();
     layout::fit(state);
@@ -117,6 +125,7 @@ fn adopt(state: &mut State, view: View) {
     state.adopted_at = state.now;
     state.ask_again();
     state.foresee_again();
+    state.update_tab();
     arrange(state, true);
     if is_said && state.narration == Narration::Followed {
         go::follow_caption(state);

@@ -2,16 +2,18 @@
 
 use std::time::Duration;
 
-use ratatui::layout::{Position, Rect};
+use ratatui::layout::Position;
+use tui_input::{Input, InputRequest};
 
 use crate::table::sorting::SortChange;
 use crate::tui::keymap::Command;
 use crate::tui::keymap::key::{Key, Mouse};
 use crate::tui::layout;
 use crate::tui::screens;
+use crate::tui::state::State;
 use crate::tui::state::palette::Palette;
-use crate::tui::state::{Pane, Screen, State};
 use crate::tui::update::command::{obey, run, sort};
+use crate::tui::update::go::{show_tab, switch_tab};
 use crate::tui::update::{Effect, arrange, travel};
 
 /// A second click on the same row within this time opens the row.
@@ -33,6 +35,7 @@ pub(super) fn press(state: &mut State, key: Key, effects: &mut Vec<Effect>) {
         return;
     }
     match state.keymap.binding(key) {
+        Some(binding) if binding.command == Command::NextPane && key == Key::BackTab => switch_tab(state, -1),
         Some(binding) if binding.places.contains(&state.place()) => obey(state, binding.command, effects),
         Some(binding) => state.say_briefly(format!("{key} ({}) does nothing here", binding.name.replace('-', " "))),
         None => {
@@ -83,10 +86,11 @@ fn prompt(state: &mut State, key: Key) {
         Key::Up | Key::Down => {
             return obey(state, if key == Key::Up { Command::Up } else { Command::Down }, &mut Vec::new());
         }
-        key => match edited(state.filter().text(), key) {
-            Some(text) => text,
-            None => return,
-        },
+        key => {
+            let text = state.filter().text().to_owned();
+            let Some(text) = edited(text, &mut state.behind_cursor, key) else { return };
+            text
+        }
     };
     *state.filter_mut() = state.filter().with_text(text);
     arrange(state, false);
@@ -110,11 +114,12 @@ fn palette(state: &mut State, key: Key, effects: &mut Vec<Effect>) {
         // Completes the text with the selected line.
         Key::Tab => {
             if let Some(words) = palette.found.get(palette.selected).map(|entry| entry.words.clone()) {
+                state.behind_cursor = 0;
                 palette = Palette::with_text(state, words);
             }
         }
         key => {
-            if let Some(text) = edited(&palette.text, key) {
+            if let Some(text) = edited(palette.text.clone(), &mut state.behind_cursor, key) {
                 palette = Palette::with_text(state, text);
             }
         }
@@ -122,15 +127,36 @@ fn palette(state: &mut State, key: Key, effects: &mut Vec<Effect>) {
     state.palette = Some(palette);
 }
 
-/// The text after an editing key, or `None` if the key does not edit.
-fn edited(text: &str, key: Key) -> Option<String> {
+/// What a key does to a line of text, as in a shell.
+fn request(key: Key) -> Option<InputRequest> {
     Some(match key {
-        Key::Char(c) => format!("{text}{c}"),
-        Key::Backspace => text.chars().take(text.chars().count().saturating_sub(1)).collect(),
-        Key::Ctrl('w') => text.trim_end().rfind(' ').map_or("", |end| &text[..=end]).to_owned(),
-        Key::Ctrl('u') => String::new(),
+        Key::Char(character) => InputRequest::InsertChar(character),
+        Key::Backspace => InputRequest::DeletePrevChar,
+        Key::Delete | Key::Ctrl('d') => InputRequest::DeleteNextChar,
+        Key::Left | Key::Ctrl('b') => InputRequest::GoToPrevChar,
+        Key::Right | Key::Ctrl('f') => InputRequest::GoToNextChar,
+        Key::Home | Key::Ctrl('a') => InputRequest::GoToStart,
+        Key::End | Key::Ctrl('e') => InputRequest::GoToEnd,
+        Key::Ctrl('w') => InputRequest::DeletePrevWord,
+        Key::Ctrl('k') => InputRequest::DeleteTillEnd,
+        Key::Ctrl('u') => InputRequest::DeleteLine,
         _ => return None,
     })
+}
+
+/// Edits a text and moves its cursor. Returns the text if it has changed.
+fn edited(text: String, behind_cursor: &mut usize, key: Key) -> Option<String> {
+    let cursor = text.chars().count().saturating_sub(*behind_cursor);
+    let mut input = Input::new(text).with_cursor(cursor);
+    let has_changed = input.handle(request(key)?).is_some_and(|changed| changed.value);
+    *behind_cursor = input.value().chars().count().saturating_sub(input.cursor());
+    has_changed.then(|| input.into())
+}
+
+/// A text with another one put in at the cursor. A paste may be long, so it is not typed character by character.
+fn inserted(text: &str, behind_cursor: usize, pasted: &str) -> String {
+    let at = text.char_indices().rev().take(behind_cursor).last().map_or(text.len(), |(at, _)| at);
+    [&text[..at], pasted, &text[at..]].concat()
 }
 
 /// Handles pasted text, which never counts as keys. It goes into the open prompt or palette, or else into a new filter.
@@ -141,7 +167,7 @@ pub(super) fn paste(state: &mut State, text: &str) {
         return;
     }
     if let Some(palette) = state.palette.take() {
-        let text = format!("{}{line}", palette.text);
+        let text = inserted(&palette.text, state.behind_cursor, &line);
         state.palette = Some(Palette::with_text(state, text));
         return;
     }
@@ -151,7 +177,7 @@ pub(super) fn paste(state: &mut State, text: &str) {
     if state.prompt.is_none() {
         state.prompt = Some(state.filter().clone());
     }
-    let text = format!("{}{line}", state.filter().text());
+    let text = inserted(state.filter().text(), state.behind_cursor, &line);
     *state.filter_mut() = state.filter().with_text(text);
     arrange(state, false);
 }
@@ -163,10 +189,17 @@ pub(super) fn mouse(state: &mut State, mouse: Mouse, effects: &mut Vec<Effect>) 
         Mouse::WheelDown => return obey(state, Command::Down, effects),
         Mouse::Click { column, row } => (column, row),
     };
-    if state.page.is_some() || state.palette.is_some() {
+    if state.palette.is_some() {
         return;
     }
-    let Some(list) = list_at(state, Position { x: column, y: row }) else { return };
+    let at = Position { x: column, y: row };
+    if let Some((tab, (_, id))) = screens::tab_at(state, at).zip(state.tab()) {
+        return show_tab(state, id.clone(), tab);
+    }
+    let list = layout::focused_table(state);
+    if state.page.is_some() || !list.contains(at) {
+        return;
+    }
     // The first line has the column titles.
     let Some(place) = row.checked_sub(list.y + 1) else {
         if let Some(name) = screens::column_at(state, list, column) {
@@ -184,25 +217,4 @@ pub(super) fn mouse(state: &mut State, mouse: Mouse, effects: &mut Vec<Effect>) 
     } else {
         state.clicked = Some((row, now));
     }
-}
-
-/// The list at this position. On the group screen, the pane that was clicked gets the focus.
-fn list_at(state: &mut State, at: Position) -> Option<Rect> {
-    let body = layout::frame(state).body;
-    let list = match state.screen() {
-        Screen::Groups => layout::groups(state, body).table,
-        Screen::Group(_) => {
-            let places = layout::group(state, state.open_group(), body);
-            let members = places.members.contains(at);
-            if members || places.partitions.contains(at) {
-                state.pane = if members { Pane::Members } else { Pane::Partitions };
-            }
-            if members { places.members } else { places.partitions }
-        }
-        Screen::By(_) => layout::slices(state, body).table,
-        Screen::Problems => layout::problems(state, body).table,
-        Screen::Rebalances(_) => layout::rebalances(state, body).table,
-        Screen::Events => layout::events(state, body).table,
-    };
-    list.contains(at).then_some(list)
 }

@@ -1,4 +1,3 @@
-//! Widgets that several screens use: tables and charts.
+//! Widgets that several screens use.
 
-pub(super) mod chart;
 pub(super) mod table;

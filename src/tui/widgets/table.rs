@@ -9,10 +9,16 @@ use crate::look::theme::Role;
 use crate::table::fit::{Offer, Placed, fit};
 use crate::table::sorting::Sort;
 use crate::table::{Cell, Context, Medium, Priority, Shown, Table, title_width};
-use crate::tui::canvas::Canvas;
+use crate::tui::canvas::{Canvas, Label, Panel};
+use crate::tui::keymap::Command;
 use crate::tui::state::filter::Field;
+use crate::tui::state::list::List;
 use crate::tui::state::widths::Measured;
 use crate::tui::state::{Focus, State, columns};
+use crate::wording::figures::plural;
+
+/// The least width of a screen that can spare two cells between columns.
+const WITH_WIDE_GAPS: u16 = 140;
 
 /// The rows of a table that are on screen.
 pub(crate) struct Listed<'a, T: Table> {
@@ -34,8 +40,8 @@ pub(crate) struct Listed<'a, T: Table> {
 pub(crate) trait AnyTable {
     /// The widths that the rows need.
     fn measure(&self) -> Measured;
-    /// The name of the column at `x`, and how many columns do not fit into `width`.
-    fn locate(&self, width: u16, x: u16) -> (Option<&'static str>, usize);
+    /// The name of the column at `x`.
+    fn column_at(&self, width: u16, x: u16) -> Option<&'static str>;
 }
 
 impl<'a, T: Table> Listed<'a, T> {
@@ -76,8 +82,35 @@ impl<'a, T: Table> Listed<'a, T> {
         (0..T::COLUMNS.len()).filter_map(offer).collect()
     }
 
-    fn fit(&self, width: u16) -> Vec<Placed> {
-        fit(self.offers(), usize::from(width), 1, self.choice.map_or(0, |_| self.state.columns.page))
+    pub(crate) fn fit(&self, width: u16) -> Vec<Placed> {
+        let gap = if self.state.size.0 >= WITH_WIDE_GAPS { 2 } else { 1 };
+        fit(self.offers(), usize::from(width), gap, self.choice.map_or(0, |_| self.state.columns.page))
+    }
+
+    pub(crate) fn has_focus(&self) -> bool {
+        self.list == Some(self.state.focused())
+    }
+
+    /// Draws the panel around the table, which counts the rows and columns that do not fit. Returns the room in it.
+    pub(crate) fn frame<K: Ord + Clone>(
+        &self,
+        canvas: &mut Canvas<'_>,
+        area: Rect,
+        mut panel: Panel,
+        list: &List<K>,
+    ) -> Rect {
+        let (muted, window) = (canvas.look.style(Role::Muted), list.window());
+        if panel.footer.0.is_empty() && window.end < list.len() {
+            panel.footer = Label(format!("{} more", list.len() - window.end), muted);
+        }
+        let hidden = self.offers().len() - self.fit(canvas.frames.inner(area).width).len();
+        if self.has_focus() && self.choice.is_some() && hidden > 0 {
+            let key = self.state.keymap.key(Command::MoreColumns);
+            panel.bottom_right = Label(format!("{} (press {key})", plural(hidden, "more column")), muted);
+        }
+        let inner = Panel { has_focus: self.has_focus(), ..panel }.draw(canvas, area);
+        canvas.scrollbar(area, window.start, window.len(), list.len());
+        inner
     }
 
     pub(crate) fn draw(&self, canvas: &mut Canvas<'_>, area: Rect) {
@@ -96,7 +129,7 @@ impl<'a, T: Table> Listed<'a, T> {
         }
         let (columns, context) = (self.fit(area.width), self.context());
         let rows = &self.rows[..self.rows.len().min(usize::from(area.height) - 1)];
-        let is_focused = self.list == Some(self.state.focused());
+        let is_focused = self.has_focus();
         let mut name = Rect::default();
         for Placed { index, x, width } in &columns {
             let column = &T::COLUMNS[*index];
@@ -148,15 +181,14 @@ impl<T: Table> AnyTable for Listed<'_, T> {
         let context = self.context();
         let needed =
             T::COLUMNS.iter().map(|it| if it.medium == Medium::Print { 0 } else { it.needed(&self.rows, &context) });
-        let filter = if self.list == Some(self.state.focused()) { self.state.filter().text() } else { "" };
+        let filter = if self.has_focus() { self.state.filter().text() } else { "" };
         let rows = (self.state.size, self.choice, format!("{}\n{filter}", self.subject));
         Measured { table: T::NAME, rows, widths: needed.collect() }
     }
 
-    fn locate(&self, width: u16, x: u16) -> (Option<&'static str>, usize) {
-        let columns = self.fit(width);
-        let at = columns.iter().find(|placed| usize::from(x) <= placed.x + placed.width);
-        (at.map(|placed| T::COLUMNS[placed.index].name), self.offers().len() - columns.len())
+    fn column_at(&self, width: u16, x: u16) -> Option<&'static str> {
+        let at = self.fit(width).into_iter().find(|placed| usize::from(x) <= placed.x + placed.width);
+        at.map(|placed| T::COLUMNS[placed.index].name)
     }
 }
 

@@ -151,7 +151,8 @@ fn a_member_that_cannot_do_what_its_peers_do_is_the_cause_for_advice_and_plan() 
 
 #[test]
 fn what_new_partitions_may_have_skipped_is_counted() {
-    at("everyday/new-partitions/presence", "19:33:00", |group| (900..=1080).contains(&group.skipped));
+    // The truth is 1,080. The few records that were read before the first commit count, too.
+    at("everyday/new-partitions/presence", "19:33:00", |group| group.skipped.abs_diff(1080) <= 10);
 }
 
 #[test]

@@ -133,6 +133,8 @@ fn a_commit_that_leaps_is_a_loss_and_no_throughput() {
             serde_json::from_str(&output("snapshot", recording, &["--at", time, "--format", "json"])).expect("JSON");
         assert!(snapshot["groups"][0]["lag_rise"]["output_before"].as_f64().is_none_or(|rate| rate < most));
     }
+    let check = output("check", "skipped-loss", &["--at", "05:17:59"]);
+    assert!(check.contains("LAGGING at metrics-0, lost 4.06k records; retention"), "{check}");
     let report = output("report", "skipped-loss", &["--format", "markdown", "--to", "05:19:00"]);
     assert!(report.contains("fell off the log and lost 4") && report.contains("Highest output: 7/s"), "{report}");
     let metrics = output("snapshot", "reset-forward", &["--format", "prometheus"]);

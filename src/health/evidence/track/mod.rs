@@ -77,6 +77,7 @@ pub(super) struct Reading<'a> {
 
 /// A commit that moved forward.
 #[derive(Debug, Clone, Copy)]
+#[allow(clippy::struct_excessive_bools)] // they are independent
 pub(super) struct Advance {
     pub time: CommitTime,
     from: i64,

@@ -1,123 +1,13 @@
-//! A drawn screen as an SVG with selectable text. Bars and lines are shapes, so that they join up in any font.
+//! Drawn screens as an SVG with selectable text. Bars and lines are shapes, so that they join up in any font.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
-use std::str::FromStr;
-use std::sync::Arc;
-use std::time::Duration;
 
 use ratatui::buffer::{Buffer, Cell};
-use ratatui::layout::Rect;
 use ratatui::style::{Color, Modifier};
 
+use crate::look::text;
 use crate::look::theme::Theme;
-use crate::look::{Look, text};
-use crate::model::Name;
-use crate::monitor::view::View;
-use crate::playback::{Answer, Moment, Speed, Timeline};
-use crate::tui::keymap::key::Key;
-use crate::tui::screens;
-use crate::tui::state::State;
-use crate::tui::state::narration::Narration;
-use crate::tui::state::travel::Travel;
-use crate::tui::update::{Action, update};
-use crate::wording::group_summary::summary;
-use crate::wording::{shared_cause, verdict};
-
-/// A screen to draw, and how to draw it.
-#[derive(Debug, Clone)]
-pub struct Shot {
-    /// `None`: the screen that the captions of the recording are about, or else the first one.
-    pub screen: Option<ShotScreen>,
-    /// The timeline of the recording; `None` if the view is live.
-    pub timeline: Option<Arc<Timeline>>,
-    /// Columns and rows.
-    pub size: (u16, u16),
-    pub look: Look,
-}
-
-/// A screen by its name, with the group that it shows: `groups`, `group:billing`, `rebalances:billing`.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct ShotScreen {
-    key: Option<char>,
-    group: Option<String>,
-}
-
-/// The names of the screens, and the keys that open them.
-const SCREENS: [(&str, Option<char>); 10] = [
-    ("groups", None),
-    ("group", Some('2')),
-    ("rebalances", Some('e')),
-    ("metadata", Some('m')),
-    ("events", Some('E')),
-    ("problems", Some('3')),
-    ("topics", Some('t')),
-    ("hosts", Some('H')),
-    ("brokers", Some('b')),
-    ("help", Some('?')),
-];
-
-impl ShotScreen {
-    /// The same screen for a view in which the group has another name.
-    #[must_use]
-    pub fn renamed(self, rename: impl FnOnce(&Name) -> Name) -> Self {
-        Self { group: self.group.map(|group| rename(&Name::new(group)).raw().to_owned()), ..self }
-    }
-}
-
-impl FromStr for ShotScreen {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Self, String> {
-        let (name, group) = text.split_once(':').map_or((text, None), |(name, group)| (name, Some(group.to_owned())));
-        let screen = SCREENS.iter().find(|(known, _)| *known == name);
-        let names = || SCREENS.map(|(name, _)| name).join(", ");
-        let (_, key) = screen.ok_or_else(|| format!("the screens are {}; group:NAME opens that group", names()))?;
-        Ok(Self { key: *key, group })
-    }
-}
-
-/// Draws a screen as an SVG. Several views make a picture that moves. Fails if the group is not in a view.
-pub fn shoot(views: Vec<View>, shot: &Shot) -> Result<String, String> {
-    let title = views.first().map_or_else(String::new, |view| format!("lagtop: {}", view.cluster.name));
-    let stills = views.into_iter().map(|view| still(view, shot)).collect::<Result<Vec<Buffer>, String>>()?;
-    Ok(svg(&stills, &shot.look.theme, &title))
-}
-
-fn still(view: View, shot: &Shot) -> Result<Buffer, String> {
-    let (width, height) = shot.size;
-    let (name, replay) = (view.cluster.name.clone(), shot.timeline.is_some());
-    let mut state = State {
-        replay,
-        travel: Travel::new(replay, false),
-        narration: if replay && shot.screen.is_none() { Narration::Followed } else { Narration::Hidden },
-        ..State::new(shot.look.clone(), name, view.progress.interval_ms, shot.size)
-    };
-    let screen = shot.screen.clone().unwrap_or_default();
-    if let Some(group) = &screen.group
-        && view.group(&Name::new(group)).is_none()
-    {
-        return Err(format!("no group {}", Name::new(group)));
-    }
-    if let Some(timeline) = &shot.timeline {
-        let last = timeline.range.is_none_or(|(_, last)| last <= view.now);
-        let moment = Moment { view, last, whole: true, playing: false, speed: Speed::default() };
-        update(&mut state, Action::Past(Answer::Timeline(Arc::clone(timeline))), Duration::ZERO);
-        update(&mut state, Action::Past(Answer::Moment(Box::new(moment))), Duration::ZERO);
-    } else {
-        update(&mut state, Action::View(Box::new(view)), Duration::ZERO);
-    }
-    if let Some(group) = screen.group {
-        state.groups.select_key(&Name::new(group));
-    }
-    if let Some(key) = screen.key {
-        update(&mut state, Action::Key(Key::Char(key)), Duration::ZERO);
-    }
-    update(&mut state, Action::Tick, Duration::ZERO);
-    let mut buffer = Buffer::empty(Rect { x: 0, y: 0, width, height });
-    screens::draw(&state, &mut buffer);
-    Ok(buffer)
-}
 
 /// The width and height of a cell, and the font size, in SVG units.
 const CELL: (f32, f32) = (8.4, 18.0);
@@ -163,59 +53,6 @@ struct Run<'a> {
     cells: u16,
     text: String,
     style: &'a Cell,
-}
-
-/// The screen in `buffer` as plain text.
-pub fn plain(buffer: &Buffer) -> String {
-    let mut out = String::new();
-    for y in 0..buffer.area.height {
-        let mut x = 0;
-        let start = out.len();
-        while x < buffer.area.width {
-            let symbol = buffer[(x, y)].symbol();
-            out.push_str(symbol);
-            // A wide character covers the cells after it.
-            x += text::width(symbol).max(1) as u16;
-        }
-        out.truncate(start + out[start..].trim_end().len());
-        out.push('\n');
-    }
-    out
-}
-
-/// The screen in `buffer` as Markdown: a block in which the columns stay aligned.
-pub fn markdown(buffer: &Buffer) -> String {
-    fenced(&plain(buffer))
-}
-
-/// The same for an incident channel. It begins with shared causes, the time, the cluster, and the summary of the group
-/// on screen.
-pub(super) fn for_channel(state: &State, buffer: &Buffer) -> String {
-    let (look, mut head) = (&state.look, String::new());
-    for cause in shared_cause::lines(&state.shared_causes).iter().filter(|_| state.is_fresh()) {
-        let _ = writeln!(head, "shared cause: {}", look.text(cause));
-    }
-    let time = state.wall().map(|wall| look.zone.moment(wall));
-    let profile = state.profile.as_ref().map(|(name, _)| name.to_string());
-    let place =
-        [time, profile, Some(state.cluster().to_string()), state.view.cluster.simulated.then(|| "SIMULATED".into())];
-    let _ = writeln!(head, "{}", place.into_iter().flatten().collect::<Vec<_>>().join("  "));
-    if let Some(group) = state.shown_group() {
-        let is_fresh = state.is_fresh_group(group);
-        let _ = writeln!(head, "{}  {}", group.id, verdict::shown(&group.judgement, is_fresh).verdict);
-        for (label, text) in summary(group, is_fresh, state.wall(), look).fields().filter(|(label, _)| *label != "Also")
-        {
-            let _ = writeln!(head, "{label:<5} {}", look.text(text));
-        }
-    }
-    fenced(&format!("{head}\n{}", plain(buffer)))
-}
-
-fn fenced(text: &str) -> String {
-    // A name with backticks must not end the block.
-    let longest = text.split(|c| c != '`').map(str::len).max().unwrap_or(0);
-    let fence = "`".repeat(longest.max(2) + 1);
-    format!("{fence}text\n{text}{fence}\n")
 }
 
 /// Screens of the same size as an SVG, on a background that fits the theme. If there are several, it shows one after the
@@ -292,7 +129,7 @@ fn runs(buffer: &Buffer, y: u16) -> Vec<Run<'_>> {
         let symbol = cell.symbol();
         let cells = text::width(symbol).max(1) as u16;
         let same = |run: &Run<'_>| {
-            let shape = |symbol: &str| (shape(symbol).is_some(), symbol.trim().is_empty());
+            let shape = |symbol: &str| (!shapes(symbol).is_empty(), symbol.trim().is_empty());
             let like = run.style.fg == cell.fg && run.style.bg == cell.bg && run.style.modifier == cell.modifier;
             like && shape(run.style.symbol()) == shape(symbol) && (!shape(symbol).0 || run.text.ends_with(symbol))
         };
@@ -326,19 +163,20 @@ fn draw(out: &mut String, run: &Run<'_>, paper: &Paper) {
     }
     let fill = fg.unwrap_or_else(|| paper.foreground.to_owned());
     let dim = if run.style.modifier.contains(Modifier::DIM) { " fill-opacity=\"0.62\"" } else { "" };
-    if let Some((left, top, wide, high)) = shape(run.style.symbol()) {
-        // Full-width shapes merge into one rectangle. Others need one for each cell.
-        let (count, wide) = if wide >= 1.0 { (1, f32::from(run.cells)) } else { (run.cells, wide) };
-        for cell in 0..count {
-            let x = x + (f32::from(cell) + left) * CELL.0;
-            let y = y + top * CELL.1;
-            // A shape that reaches the bottom overlaps the next line a little, so that no gap shows.
-            let (wide, high) = (wide * CELL.0, high * CELL.1 + if top + high >= 1.0 { 0.4 } else { 0.0 });
-            let _ = writeln!(
-                out,
-                "<rect x=\"{x:.1}\" y=\"{y:.1}\" width=\"{wide:.1}\" height=\"{high:.1}\" fill=\"{fill}\"{dim}/>"
-            );
+    let shapes = shapes(run.style.symbol());
+    if !shapes.is_empty() {
+        let mut path = String::new();
+        for (left, top, wide, high) in shapes {
+            // Full-width shapes merge into one rectangle. Others need one for each cell.
+            let (count, wide) = if wide >= 1.0 { (1, f32::from(run.cells)) } else { (run.cells, wide) };
+            for cell in 0..count {
+                let (x, y) = (x + (f32::from(cell) + left) * CELL.0, y + top * CELL.1);
+                // A shape that reaches the bottom overlaps the next line a little, so that no gap shows.
+                let (wide, high) = (wide * CELL.0, high * CELL.1 + if top + high >= 1.0 { 0.4 } else { 0.0 });
+                let _ = write!(path, "M{x:.1} {y:.1}h{wide:.1}v{high:.1}h-{wide:.1}z");
+            }
         }
+        let _ = writeln!(out, "<path d=\"{path}\" fill=\"{fill}\"{dim}/>");
         return;
     }
     let mut more = String::new();
@@ -359,16 +197,33 @@ fn draw(out: &mut String, run: &Run<'_>, paper: &Paper) {
     );
 }
 
-/// Left, top, width and height of a character that is drawn as a rectangle, in fractions of a cell.
-fn shape(symbol: &str) -> Option<(f32, f32, f32, f32)> {
-    let character = symbol.chars().next()?;
+/// The rectangles that a character is drawn as: left, top, width and height, in fractions of a cell.
+fn shapes(symbol: &str) -> Vec<(f32, f32, f32, f32)> {
+    const LEFT: (f32, f32, f32, f32) = (0.0, 0.47, 0.57, 0.06);
+    const RIGHT: (f32, f32, f32, f32) = (0.45, 0.47, 0.55, 0.06);
+    const UP: (f32, f32, f32, f32) = (0.45, 0.0, 0.12, 0.5);
+    const DOWN: (f32, f32, f32, f32) = (0.45, 0.5, 0.12, 0.5);
+    /// The column and the row of each bit of a Braille pattern.
+    const DOTS: [(u8, u8); 8] = [(0, 0), (0, 1), (0, 2), (1, 0), (1, 1), (1, 2), (0, 3), (1, 3)];
+    let Some(character) = symbol.chars().next() else { return Vec::new() };
     let eighths = |from: char| (character as u32 - from as u32) as f32 / 8.0;
     match character {
-        '▁'..='█' => Some((0.0, 1.0 - eighths('▀'), 1.0, eighths('▀'))),
-        '▉'..='▏' => Some((0.0, 0.0, 1.0 - eighths('█'), 1.0)),
-        '─' => Some((0.0, 0.47, 1.0, 0.06)),
-        '│' => Some((0.45, 0.0, 0.12, 1.0)),
-        _ => None,
+        '▁'..='█' => vec![(0.0, 1.0 - eighths('▀'), 1.0, eighths('▀'))],
+        '▉'..='▏' => vec![(0.0, 0.0, 1.0 - eighths('█'), 1.0)],
+        '─' => vec![(0.0, 0.47, 1.0, 0.06)],
+        '│' => vec![(0.45, 0.0, 0.12, 1.0)],
+        '━' => vec![(0.0, 0.38, 1.0, 0.24)],
+        '╸' => vec![(0.0, 0.38, 0.5, 0.24)],
+        '┃' => vec![(0.35, 0.0, 0.3, 1.0)],
+        '╭' => vec![RIGHT, DOWN],
+        '╮' => vec![LEFT, DOWN],
+        '╰' => vec![RIGHT, UP],
+        '╯' => vec![LEFT, UP],
+        '⠁'..='⣿' => {
+            let dots = DOTS.iter().enumerate().filter(|(bit, _)| character as u32 & 1 << bit != 0);
+            dots.map(|(_, (x, y))| (0.1 + 0.5 * f32::from(*x), 0.05 + 0.25 * f32::from(*y), 0.32, 0.15)).collect()
+        }
+        _ => Vec::new(),
     }
 }
 
@@ -423,12 +278,6 @@ mod tests {
             svg(&[Buffer::with_lines(["x"])], &theme, "t").contains(LIGHT.background)
         };
         assert_eq!(["light", "default", "mono"].map(is_light), [true, false, false]);
-    }
-
-    #[test]
-    fn no_name_ends_a_block() {
-        let buffer = Buffer::with_lines(["GROUP  LAG", "a```b    7"]);
-        assert_eq!(markdown(&buffer), "````text\nGROUP  LAG\na```b    7\n````\n");
     }
 
     #[test]

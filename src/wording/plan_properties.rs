@@ -2,27 +2,69 @@
 
 use std::collections::HashMap;
 use std::fmt::Write;
+use std::time::Duration;
 
-use super::PlanReport;
 use crate::assign::client::{Client, PLANNED_CLASS, without_uuid};
 use crate::assign::switch::Setup;
 use crate::assign::{Assignor, TopicPartition};
 use crate::model::Name;
 use crate::model::figures::plural;
 use crate::model::name::safe;
-use crate::monitor::view::MemberChange;
+use crate::monitor::plan::Basis;
+use crate::monitor::view::{GroupView, MemberChange, MemberView, PlanView};
+use crate::wording::figures::likely_time;
+use crate::wording::{plan, plan_effect};
 
 /// Members whose capacities differ by more than this factor cannot swap their sets.
 const UNEQUAL: f64 = 1.1;
 
-pub(super) fn print(report: &PlanReport<'_>) -> String {
-    let (basis, plan) = (&report.saved.basis, report.plan());
-    let (moves, drains) = (plural(plan.moves, "move"), plan.drains.group);
+/// A plan, and what its settings need to know.
+pub(crate) struct Planned<'a> {
+    pub group: &'a Name,
+    pub basis: &'a Basis,
+    pub plan: &'a PlanView,
+    pub drain_range: Option<(Duration, Duration)>,
+    /// Each partition with its owner, as an index into [`PlanView::members`].
+    pub owners: Vec<(TopicPartition, usize)>,
+    /// A member's name on screens, by its id.
+    pub name_of: &'a dyn Fn(&Name) -> Name,
+}
+
+/// The lag-balanced plan on screen, if it moves something and the group's consumers can follow it.
+pub(crate) fn applicable(group: &GroupView) -> Option<&PlanView> {
+    let plan = plan_effect::shown_plan(group).filter(|plan| plan.assignor == Assignor::LagBalanced && plan.moves > 0);
+    plan.filter(|plan| plan::caveat(group, plan).is_none())
+}
+
+/// The settings of that very plan. `lagtop plan` would measure anew, and could find another.
+pub(crate) fn of_shown(group: &GroupView) -> Option<String> {
+    let (plan, basis) = (applicable(group)?, group.basis.as_ref()?);
+    // The basis has the topics in the same order as the partitions.
+    let topics = (0..).zip(group.partitions.chunk_by(|a, b| a.topic == b.topic));
+    let partitions = topics.flat_map(|(topic, rows)| rows.iter().map(move |row| (topic, row.partition)));
+    let owners = partitions.enumerate().filter_map(|(index, (topic, partition))| {
+        Some((TopicPartition { topic, partition: partition.try_into().ok()? }, group.planned_owner(index)?))
+    });
+    let name_of = |id: &Name| group.members.iter().find(|it| it.id == *id).map_or_else(|| id.clone(), MemberView::name);
+    Some(properties(&Planned {
+        group: &group.id,
+        basis,
+        plan,
+        drain_range: group.planned_drain_range(),
+        owners: owners.collect(),
+        name_of: &name_of,
+    }))
+}
+
+pub(crate) fn properties(planned: &Planned<'_>) -> String {
+    let Planned { basis, plan, .. } = *planned;
+    let moves = plural(plan.moves, "move");
+    let drains = planned.drain_range.map_or_else(|| plan.drains.group.to_string(), likely_time);
     let mut comments = vec![
-        format!("A plan for group {}: {moves}, drain time {drains}.", report.saved.group),
+        format!("A plan for group {}: {moves}, drain time {drains}.", planned.group),
         "Give these settings to every member, with the class in lagtop's examples/planned-assignor.".to_owned(),
     ];
-    let names = names(report);
+    let names = names(planned);
     let capacities = || basis.pace.capacity.values().copied();
     let is_unequal = capacities().fold(0.0, f64::max) > UNEQUAL * capacities().fold(f64::INFINITY, f64::min);
     if is_unequal && names.iter().flatten().any(|(_, is_own)| !is_own) {
@@ -36,8 +78,8 @@ pub(super) fn print(report: &PlanReport<'_>) -> String {
     for comment in comments {
         let _ = writeln!(out, "# {}", escaped(&safe(&comment)));
     }
-    let _ = writeln!(out, "{prefix}partition.assignment.strategy={}", strategy(report));
-    for (number, (set, name)) in (1..).zip(sets(report).iter().zip(names).filter(|(set, _)| !set.is_empty())) {
+    let _ = writeln!(out, "{prefix}partition.assignment.strategy={}", strategy(basis));
+    for (number, (set, name)) in (1..).zip(sets(planned).iter().zip(names).filter(|(set, _)| !set.is_empty())) {
         if let Some((name, _)) = name {
             let _ = writeln!(out, "{prefix}lagtop.plan.{number}.member={}", escaped(name.raw()));
         }
@@ -49,8 +91,8 @@ pub(super) fn print(report: &PlanReport<'_>) -> String {
 }
 
 /// The new class, and the current assignor, which restarted members need until the last one has that class.
-fn strategy(report: &PlanReport<'_>) -> String {
-    let setup = Setup { client: Client::Java, ..report.saved.basis.setup() };
+fn strategy(basis: &Basis) -> String {
+    let setup = Setup { client: Client::Java, ..basis.setup() };
     setup.value(Assignor::LagBalanced).filter(|_| setup.assignor.is_some()).unwrap_or_else(|| {
         let java = "org.apache.kafka.clients.consumer";
         format!("{PLANNED_CLASS},{java}.RangeAssignor,{java}.CooperativeStickyAssignor")
@@ -58,15 +100,10 @@ fn strategy(report: &PlanReport<'_>) -> String {
 }
 
 /// The partitions of each member of the plan, the busiest first.
-fn sets(report: &PlanReport<'_>) -> Vec<Vec<TopicPartition>> {
-    let basis = &report.saved.basis;
-    let mut sets = vec![Vec::new(); report.plan().members.len()];
-    for topic in 0..basis.input.topics.len() {
-        for partition in 0..report.answer.partitions(topic) {
-            if let Some(owner) = report.answer.owner(topic, partition as i32) {
-                sets[owner].push(TopicPartition { topic: topic as u32, partition: partition as u32 });
-            }
-        }
+fn sets(Planned { basis, plan, owners, .. }: &Planned<'_>) -> Vec<Vec<TopicPartition>> {
+    let mut sets = vec![Vec::new(); plan.members.len()];
+    for (partition, owner) in owners {
+        sets[*owner].push(*partition);
     }
     let input = |tp: &TopicPartition| basis.pace.written(*tp).unwrap_or(0.0);
     for set in &mut sets {
@@ -76,18 +113,18 @@ fn sets(report: &PlanReport<'_>) -> Vec<Vec<TopicPartition>> {
 }
 
 /// The name of each member of the plan that exists now, and whether the member has that name without a setting.
-fn names(report: &PlanReport<'_>) -> Vec<Option<(Name, bool)>> {
-    let members = &report.saved.basis.input.members;
+fn names(planned: &Planned<'_>) -> Vec<Option<(Name, bool)>> {
+    let members = &planned.basis.input.members;
     let mut counts: HashMap<&str, usize> = HashMap::new();
     for member in members {
         *counts.entry(without_uuid(member.id.raw())).or_default() += 1;
     }
     let name = |id: &Name| match without_uuid(id.raw()) {
         own if counts.get(own) == Some(&1) => (Name::new(own), true),
-        _ => (report.members.names.name(id).clone(), false),
+        _ => ((planned.name_of)(id), false),
     };
-    report
-        .plan()
+    planned
+        .plan
         .members
         .iter()
         .map(|member| (member.presence == MemberChange::Stays).then(|| name(&member.id)))

@@ -1,29 +1,47 @@
 //! The canvas that screens draw on. It clips everything to its buffer.
 
+mod panel;
+
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 use ratatui::text::Line;
+use ratatui::widgets::Widget;
 
 use crate::look::Look;
 use crate::look::text;
 use crate::look::theme::Role;
+pub(crate) use panel::{Frames, Label, Panel};
+
+pub(crate) const BOLD: Style = Style::new().add_modifier(Modifier::BOLD);
 
 /// A buffer, and the look to draw with.
 pub(crate) struct Canvas<'a> {
     buffer: &'a mut Buffer,
     pub look: &'a Look,
+    pub frames: Frames,
+    /// The style of the frames that do not have the focus.
+    pub border: Style,
+    /// That of the panel with the focus.
+    pub focus: Style,
 }
 
 impl<'a> Canvas<'a> {
-    pub(crate) fn new(buffer: &'a mut Buffer, look: &'a Look) -> Self {
-        Self { buffer, look }
+    pub(crate) fn new(buffer: &'a mut Buffer, look: &'a Look, frames: Frames) -> Self {
+        Self { buffer, look, frames, border: look.style(Role::Border), focus: look.style(Role::Accent) }
+    }
+
+    pub(crate) fn widget(&mut self, widget: impl Widget, area: Rect) {
+        let area = area.intersection(self.buffer.area);
+        if !area.is_empty() {
+            widget.render(area, self.buffer);
+        }
     }
 
     /// Draws `text` into at most `max` cells. Returns the column where the next text would start.
     pub(crate) fn put(&mut self, x: u16, y: u16, max: u16, text: &str, style: Style) -> u16 {
         let area = self.buffer.area;
-        if y >= area.bottom() || x >= area.right() {
+        if y >= area.bottom() || x >= area.right() || max == 0 {
             return x;
         }
         if !text.is_ascii() {
@@ -82,26 +100,6 @@ impl<'a> Canvas<'a> {
             Some(background) => self.style(area, Style::new().bg(background)),
             None => self.style(name, selection.add_modifier(Modifier::REVERSED)),
         }
-    }
-
-    /// Draws a horizontal line.
-    pub(crate) fn rule(&mut self, area: Rect) {
-        if area.height > 0 {
-            let line = self.look.glyphs().horizontal.repeat(usize::from(area.width));
-            self.put(area.x, area.y, area.width, &line, self.look.style(Role::Border));
-        }
-    }
-
-    /// Draws a title within a horizontal line: `── Metadata ──────`.
-    pub(crate) fn heading(&mut self, area: Rect, title: &str) {
-        if area.height == 0 || area.width < 8 {
-            return;
-        }
-        self.rule(Rect { width: 2, ..area });
-        let room = area.width - 5;
-        let title = text::head(&self.look.text(title), usize::from(room), self.look.glyphs().ellipsis).into_owned();
-        let x = self.put(area.x + 3, area.y, room, &title, Style::new().add_modifier(Modifier::BOLD)) + 1;
-        self.rule(Rect { x, width: area.right().saturating_sub(x), ..area });
     }
 
     /// Draws text, wrapped between words. An ellipsis ends a text that has more lines than the area.

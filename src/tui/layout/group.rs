@@ -1,0 +1,152 @@
+//! The layout of one group: what is wrong and what to do at the top, and the evidence below. Width buys evidence.
+
+use ratatui::layout::Constraint::{Fill, Length, Percentage};
+use ratatui::layout::{Layout, Rect};
+
+use super::{indented, rows};
+use crate::monitor::view::GroupView;
+use crate::tui::canvas::Frames;
+use crate::tui::state::{State, Tab};
+use crate::wording::plan_effect::{folded, shown_plan};
+use crate::wording::rebalance;
+
+/// The least width with the chart beside the summary.
+const WIDE: u16 = 120;
+/// The least rows in a panel of evidence.
+const EVIDENCE_ROWS: u16 = 3;
+const MAX_CAUSE_ROWS: u16 = 4;
+
+/// The areas of one group. Those that a screen lacks are empty.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(in crate::tui) struct GroupAreas {
+    pub summary: Rect,
+    pub chart: Rect,
+    pub tabs: Rect,
+    /// Both assignments.
+    pub members: Rect,
+    pub moves: Rect,
+    pub changes: Rect,
+    pub topics: Rect,
+    pub partitions: Rect,
+    pub causes: Rect,
+    pub lanes: Rect,
+    pub rebalances: Rect,
+    /// The lines that scroll: the details, or what changed the hash.
+    pub page: Rect,
+    /// What would change the hash.
+    pub outlook: Rect,
+}
+
+/// The selected group below the list of groups.
+pub(in crate::tui) fn below_list(state: &State, area: Rect) -> GroupAreas {
+    let Some(group) = state.selected_group() else { return GroupAreas::default() };
+    let frames = Frames::at(state.size);
+    let (areas, rest) = head(frames, area, 0);
+    assignment(frames, group, areas, rest)
+}
+
+/// A group's own screen.
+pub(in crate::tui) fn of_tab(state: &State, group: Option<&GroupView>, tab: Tab, body: Rect) -> GroupAreas {
+    let Some(group) = group else { return GroupAreas { page: body, ..GroupAreas::default() } };
+    let frames = Frames::at(state.size);
+    let (areas, rest) = head(frames, body, 1);
+    match tab {
+        Tab::Assignment => assignment(frames, group, areas, rest),
+        Tab::Partitions => {
+            let wanted = rows(state.topics.len()) + 1 + frames.rows();
+            let height = wanted.min(rest.height * 2 / 5);
+            let has_room = !state.topics.is_empty() && height >= EVIDENCE_ROWS + frames.rows();
+            let [topics, partitions] = split(rest, if has_room { height } else { 0 });
+            GroupAreas { topics, partitions, ..areas }
+        }
+        Tab::Rebalances => rebalances(state, group, areas, rest),
+        Tab::TopicHash => {
+            let wanted = rows(state.hash_outlook.len().max(1)) + frames.rows();
+            let outlook = if rest.height >= 2 * wanted { wanted } else { 0 };
+            let [page, outlook] = split(rest, rest.height - outlook);
+            GroupAreas { page, outlook, ..areas }
+        }
+        Tab::Details => GroupAreas { page: rest, ..areas },
+    }
+}
+
+/// The top `height` rows, and the rest.
+fn split(area: Rect, height: u16) -> [Rect; 2] {
+    Layout::vertical([Length(height), Fill(1)]).areas(area)
+}
+
+fn halves(area: Rect) -> [Rect; 2] {
+    Layout::horizontal([Fill(1), Fill(1)]).areas(area)
+}
+
+/// The summary, the chart if it fits beside that, and the tabs. Returns the rest, too.
+fn head(frames: Frames, area: Rect, tabs: u16) -> (GroupAreas, Rect) {
+    let has_chart = area.width >= WIDE && area.height >= 14;
+    let lines = match area.height {
+        0..8 if tabs > 0 => 0,
+        0..10 if tabs > 0 => 2,
+        0..10 => area.height,
+        10..14 => 3,
+        _ if !has_chart => 3 + u16::from(area.height >= 28),
+        14..22 => 4,
+        22..36 => 5,
+        _ => 7,
+    };
+    let [top, tabs, rest] = Layout::vertical([Length(lines + frames.rows()), Length(tabs), Fill(1)]).areas(area);
+    let [summary, chart] = Layout::horizontal([Fill(1), Percentage(if has_chart { 35 } else { 0 })]).areas(top);
+    (GroupAreas { summary, chart, tabs: indented(tabs), ..GroupAreas::default() }, rest)
+}
+
+/// The members come first. The moves or the partitions, and then the chart and the changes, get what they leave.
+fn assignment(frames: Frames, group: &GroupView, mut areas: GroupAreas, area: Rect) -> GroupAreas {
+    let smallest = 2 + frames.rows();
+    if area.height < smallest - 1 {
+        return areas;
+    }
+    // The members that the plan leaves alone are many rows without news. The cursor scrolls to them.
+    let members = group.members.len() - folded(group).saturating_sub(1);
+    let wanted = if members == 0 { 0 } else { rows(members) + 1 + frames.rows() };
+    // On a large screen, a hundred members must not push out everything else.
+    let height = wanted.min(if area.height >= 24 { area.height * 3 / 5 } else { area.height });
+    let mut rest;
+    [areas.members, rest] =
+        split(area, if height > 0 && area.height - height < smallest { area.height } else { height });
+    let moves = shown_plan(group).map_or(0, |plan| plan.moves);
+    let (has_moves, move_rows) = (moves > 0, rows(moves) + frames.rows());
+    let has_partitions = !group.partitions.is_empty();
+    if !areas.chart.is_empty() {
+        [rest, areas.changes] = Layout::horizontal([Fill(1), Length(areas.chart.width)]).areas(rest);
+    } else if rest.height >= smallest + EVIDENCE_ROWS + frames.rows() && frames == Frames::Whole {
+        let evidence;
+        [rest, evidence] = split(rest, rest.height - (EVIDENCE_ROWS + frames.rows()).max(rest.height * 2 / 5));
+        [areas.chart, areas.changes] = halves(evidence);
+    }
+    match (has_moves, has_partitions) {
+        (true, _) if rest.height >= (move_rows + smallest + 1).min(4 * smallest) => {
+            [areas.moves, areas.partitions] =
+                split(rest, move_rows.min((rest.height - smallest - 1).min(rest.height * 3 / 5)));
+        }
+        (true, _) => areas.moves = rest,
+        (false, true) => areas.partitions = rest,
+        (false, false) => {}
+    }
+    areas
+}
+
+/// The causes and the lanes give way to the list if it would have no room, and while a rebalance is unfolded.
+fn rebalances(state: &State, group: &GroupView, areas: GroupAreas, area: Rect) -> GroupAreas {
+    let (frames, is_folded) = (Frames::at(state.size), state.expanded.is_empty());
+    let hour = rebalance::of_last_hour(&group.rebalances);
+    let list = 3 + frames.rows();
+    let mut spare = if is_folded && !hour.is_empty() { area.height.saturating_sub(list) } else { 0 };
+    let mut take = |wanted: u16, least: u16| {
+        let height = if spare >= least + frames.rows() { (wanted + frames.rows()).min(spare) } else { 0 };
+        spare -= height;
+        height
+    };
+    let causes = take(rows(state.rebalance_causes.len().max(1)).min(MAX_CAUSE_ROWS).min(area.height / 5), 1);
+    // Members that have left have lanes, too.
+    let lanes = take(rows(group.members_now() + state.former_members).clamp(1, (area.height / 3).max(1)), 2);
+    let [causes, lanes, rebalances] = Layout::vertical([Length(causes), Length(lanes), Fill(1)]).areas(area);
+    GroupAreas { causes, lanes, rebalances, ..areas }
+}

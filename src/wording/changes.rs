@@ -1,0 +1,41 @@
+//! What changed for a group lately, as a short list beside its chart.
+
+use crate::health::rebalances::GroupEventKind;
+use crate::look::Look;
+use crate::model::Wall;
+use crate::monitor::view::GroupView;
+use crate::wording::{advice, cause, rebalance};
+
+pub(crate) struct Change {
+    pub at: Wall,
+    pub words: String,
+    /// It is the change that explains the group's trouble.
+    pub explains: bool,
+}
+
+/// The greatest width of the causes of a rebalance.
+const CAUSE_WIDTH: usize = 70;
+
+/// At most `limit` changes, oldest first. In trouble, they are those around the incident. Otherwise they are the
+/// rebalances and the changes of topics within the last hour.
+pub(crate) fn recent(group: &GroupView, limit: usize, now: Wall, look: &Look) -> Vec<Change> {
+    let mut changes: Vec<Change> = match group.what_changed() {
+        Some(changed) if !changed.list.is_empty() => {
+            let all = changed.list.iter();
+            all.map(|it| Change { at: it.at, words: advice::observed(&it.what, look), explains: it.explains }).collect()
+        }
+        _ => {
+            let rebalances = rebalance::since_start(&group.rebalances).iter().take(limit);
+            let rebalances =
+                rebalances.map(|it| (it.began, cause::fitted(group, &it.causes, &it.beside, CAUSE_WIDTH, look)));
+            let recent = group.rebalances.side.iter().take_while(|event| now.since(event.wall).as_secs() < 3600);
+            let topics = recent.filter(|event| matches!(event.what, GroupEventKind::Metadata { .. })).take(limit);
+            let all = rebalances.chain(topics.map(|event| (event.wall, event.what.to_string())));
+            all.map(|(at, words)| Change { at, words, explains: false }).collect()
+        }
+    };
+    changes.sort_by_key(|change| std::cmp::Reverse((change.explains, change.at)));
+    changes.truncate(limit);
+    changes.sort_by_key(|change| change.at);
+    changes
+}
