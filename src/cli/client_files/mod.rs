@@ -1,5 +1,5 @@
 //! The files that other Kafka clients read: the Java client's `client.properties`, as the Apache tools take it with
-//! `--command-config`, Spring's `application.properties`, and files with librdkafka's properties, such as `kcat.conf`.
+//! `--command-config`, Spring's `application.properties` and `.yml`, and files with librdkafka's properties, such as `kcat.conf`.
 
 pub mod jaas;
 mod java_client;
@@ -11,6 +11,7 @@ mod names;
 pub(super) mod pem;
 mod providers;
 mod spring;
+mod spring_yaml;
 mod stores;
 mod syntax;
 #[cfg(test)]
@@ -56,14 +57,24 @@ pub(super) fn read(
     let bytes = bytes.map_err(|error| UsageError::Other(format!("the file {name} cannot be read: {error}")))?;
     let malformed = |error: Malformed| UsageError::Other(format!("{name}, line {}: {}", error.line, error.cause));
     let default = if matches!(file, ClientFile::Any(_)) { Dialect::Java } else { Dialect::Librdkafka };
-    let (mut entries, dialect) = syntax::read(&bytes, default).map_err(malformed)?;
-    let is_empty = entries.is_empty();
-    let is_spring = spring::is_spring(&entries);
-    syntax::check_lines(&entries, is_spring).map_err(malformed)?;
-    if is_spring {
-        entries =
-            spring::translate(&entries, file.path().parent().unwrap_or(Path::new("")), variables).map_err(malformed)?;
-    }
+    let (text, folder) = (syntax::text(&bytes), file.path().parent().unwrap_or(Path::new("")));
+    let has_yaml_name = file.path().extension().is_some_and(|it| it == "yml" || it == "yaml");
+    let (entries, dialect, is_empty) = if spring_yaml::is_yaml(&text, has_yaml_name) {
+        let entries = spring::translate_yaml(&text, folder, variables);
+        let separator = |cause: &str| if cause.starts_with("line ") { "," } else { ":" };
+        (
+            entries.map_err(|cause| UsageError::Other(format!("{name}{} {cause}", separator(&cause))))?,
+            Dialect::Java,
+            false,
+        )
+    } else {
+        let (entries, dialect) = syntax::read(&bytes, default).map_err(malformed)?;
+        let (is_empty, is_spring) = (entries.is_empty(), spring::is_spring(&entries));
+        syntax::check_lines(&entries, is_spring).map_err(malformed)?;
+        let entries =
+            if is_spring { spring::translate(&entries, folder, variables).map_err(malformed)? } else { entries };
+        (entries, dialect, is_empty)
+    };
     // Going on would mean plaintext, whatever the file says.
     if is_empty && overrides.protocol.is_none() && !overrides.by_token {
         let remedy = "to connect without TLS or a login, write security.protocol=PLAINTEXT into it";

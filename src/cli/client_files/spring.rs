@@ -1,11 +1,15 @@
-//! Spring Boot's `application.properties`, as the properties that its consumers get.
+//! Spring Boot's `application.properties` or `application.yml`, as the properties that its consumers get.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 
 use super::java_properties::{Entry, Malformed};
-use super::names::is_about_security;
+use super::names::{is_about_security, is_java};
+use super::spring_yaml;
 use super::syntax::{MAX_FILE_BYTES, Variables, replace_placeholders};
+use crate::model::name::safe;
 
+const ACTIVE_PROFILE: &str = "SPRING_PROFILES_ACTIVE";
 const PREFIX: &str = "spring.kafka.";
 /// The most placeholders for one value. It ends a circle of them.
 const MAX_PLACEHOLDERS: usize = 64;
@@ -30,8 +34,9 @@ pub(super) fn is_spring(entries: &[Entry]) -> bool {
     !has_own_connection && entries.iter().any(|entry| entry.key.starts_with(PREFIX))
 }
 
-/// The entries about the connection; a later one wins. `folder` stands for the class path.
-pub(super) fn translate(entries: &[Entry], folder: &Path, variables: Variables<'_>) -> Result<Vec<Entry>, Malformed> {
+/// The entries about the connection, each with whether it is a raw property, and with the Java client's name. A later
+/// one wins.
+fn ranked(entries: &[Entry]) -> Result<Vec<(bool, &str, &Entry)>, Malformed> {
     let mut ranked = Vec::new();
     for entry in entries {
         let error = |cause| Malformed { line: entry.line, cause };
@@ -58,7 +63,12 @@ pub(super) fn translate(entries: &[Entry], folder: &Path, variables: Variables<'
         }
     }
     ranked.sort_by_key(|(rank, ..)| *rank);
-    let resolved = ranked.into_iter().map(|((_, is_raw), key, entry)| {
+    Ok(ranked.into_iter().map(|((_, is_raw), key, entry)| (is_raw, key, entry)).collect())
+}
+
+/// The entries about the connection; a later one wins. `folder` stands for the class path.
+pub(super) fn translate(entries: &[Entry], folder: &Path, variables: Variables<'_>) -> Result<Vec<Entry>, Malformed> {
+    let resolved = ranked(entries)?.into_iter().map(|(is_raw, key, entry)| {
         let mut budget = MAX_PLACEHOLDERS;
         let mut value = resolve(entry, entries, variables, &mut budget)?;
         if !is_raw && key.ends_with("store.location") {
@@ -70,6 +80,39 @@ pub(super) fn translate(entries: &[Entry], folder: &Path, variables: Variables<'
         Ok(Entry { key: key.to_owned(), value, line: entry.line })
     });
     resolved.collect()
+}
+
+/// The connection of a YAML file. Spring's own variable chooses among its profiles. Without that, they must agree: the
+/// profile that a file itself activates is mostly that of a developer's laptop.
+pub(super) fn translate_yaml(text: &str, folder: &Path, variables: Variables<'_>) -> Result<Vec<Entry>, String> {
+    let documents = spring_yaml::read(text).map_err(|error| error.to_string())?;
+    let malformed = |Malformed { line, cause }| format!("line {line}: {cause}");
+    let mut by_profile = spring_yaml::by_profile(&documents);
+    let names = || documents.iter().filter_map(|it| it.profile.as_deref()).map(safe).collect::<Vec<_>>().join(", ");
+    if let Some(active) = variables(ACTIVE_PROFILE).filter(|active| !active.is_empty() && by_profile.len() > 1) {
+        let is_active = |profile: Option<&str>| profile.unwrap_or("default").split(',').any(|it| it.trim() == active);
+        let entries = by_profile.iter().find(|(profile, _)| is_active(**profile)).map(|(_, entries)| entries);
+        let entries = entries.ok_or_else(|| format!("{ACTIVE_PROFILE} names none of its profiles: {}", names()))?;
+        return translate(entries, folder, variables).map_err(malformed);
+    }
+    // Placeholders stay as they are, so that a variable of another profile need not be set.
+    let connection = |entries: &Vec<Entry>| -> Result<BTreeMap<String, String>, Malformed> {
+        Ok(ranked(entries)?.into_iter().map(|(_, key, entry)| (key.to_owned(), entry.value.clone())).collect())
+    };
+    // A file may leave the whole connection to its profiles.
+    by_profile.retain(|_, entries| connection(entries).map_or(true, |it| !it.is_empty()));
+    let connections = by_profile.values().map(connection).collect::<Result<Vec<_>, _>>().map_err(malformed)?;
+    let differs = |key: &&String| connections.iter().any(|other| other.get(*key) != connections[0].get(*key));
+    if let Some(key) = connections.iter().flat_map(BTreeMap::keys).find(differs) {
+        let all: Vec<_> = by_profile.keys().map(|profile| safe(profile.unwrap_or("default"))).collect();
+        let key = if is_java(key) { key } else { "the connection" };
+        return Err(format!(
+            "its profiles disagree about {key}: {}. Choose one with {ACTIVE_PROFILE}=NAME",
+            all.join(", ")
+        ));
+    }
+    let entries = by_profile.into_values().next().ok_or("it has no spring.kafka.bootstrap-servers, TLS or login")?;
+    translate(&entries, folder, variables).map_err(malformed)
 }
 
 /// The value with `${NAME}` and `${NAME:default}` taken from the environment, or else from the file.

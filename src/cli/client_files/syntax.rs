@@ -44,12 +44,6 @@ const OF_JAVA: &[&str] = &[
 /// Lines that mark the YAML file of another tool, and what to write instead. The first match counts.
 const YAML: &[(&[&str], &str)] = &[
     (
-        &["spring:", "spring.kafka:"],
-        "this is Spring's YAML, and lagtop reads properties. Write the keys with points, as in application.properties: \
-         spring.kafka.bootstrap-servers, spring.kafka.security.protocol, spring.kafka.properties.sasl.mechanism, \
-         spring.kafka.properties.sasl.jaas.config, spring.kafka.ssl.trust-store-location",
-    ),
-    (
         &["kafka_api:", "rpk:"],
         "this is rpk's YAML, and lagtop reads properties. Write bootstrap.servers (from kafka_api.brokers), \
          security.protocol, sasl.mechanism, sasl.username (sasl.user), sasl.password, ssl.ca.location (tls.ca_file)",
@@ -66,12 +60,17 @@ const YAML: &[(&[&str], &str)] = &[
     ),
 ];
 
+/// The file as text, with line feeds.
+pub(super) fn text(bytes: &[u8]) -> String {
+    let text = decode_by_bom(bytes).unwrap_or_else(|| String::from_utf8_lossy(bytes).into_owned());
+    text.replace("\r\n", "\n").replace('\r', "\n")
+}
+
 /// The entries in the order of the file. `default` is the dialect of a file that both clients could read.
 pub(super) fn read(bytes: &[u8], default: Dialect) -> Result<(Vec<Entry>, Dialect), Malformed> {
     let decoded = decode_by_bom(bytes);
     let java = decoded.as_deref().map_or_else(|| java_properties::read(bytes), java_properties::read_text);
-    let text = decoded.unwrap_or_else(|| String::from_utf8_lossy(bytes).into_owned());
-    let text = text.replace("\r\n", "\n").replace('\r', "\n");
+    let text = text(bytes);
     let lines: Vec<&str> = text.lines().map(str::trim).collect();
     for (marks, cause) in YAML {
         if let Some(index) = lines.iter().position(|line| marks.contains(line)) {

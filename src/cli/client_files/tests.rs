@@ -81,7 +81,6 @@ fn nothing_is_ignored_silently() {
     }
     for (text, named) in [
         ("client.id=a\nsecurity.protocl=SSL", "did you mean security.protocol?"),
-        ("spring:\n  kafka:\n    bootstrap-servers: a:1", "Spring's YAML"),
         ("current-cluster: a\nclusters:\n- name: a", "kaf's YAML"),
         ("contexts:\n  default:\n    brokers:", "kafkactl's YAML"),
         ("profiles:\n  - name: a\n    kafka_api:", "rpk's YAML"),
@@ -151,4 +150,78 @@ fn a_trust_store_does_not_trust_the_issuers_of_its_keys() {
     assert_eq!(names, ["both", "marked", "own", "second"]);
     let identity = stores::identity(path, Some("secret"), None, "").unwrap().unwrap();
     assert_eq!(identity.chain.matches("BEGIN").count(), 2, "a key store keeps the chain");
+}
+
+#[test]
+fn springs_yaml_means_what_its_twin_does() {
+    let twin = translated(
+        "spring.kafka.bootstrap-servers=a:1,b:2\nspring.kafka.security.protocol=SASL_SSL\n\
+         spring.kafka.properties.sasl.mechanism=PLAIN\nspring.kafka.consumer.properties[sasl.jaas.config]=\
+         a.PlainLoginModule required username=${KAFKA_USER} password=\"${pass:0123}\";",
+    );
+    assert_eq!(twin, "bootstrap.servers=a:1,b:2 sasl.mechanism=PLAIN sasl.password=0123 sasl.username=ann");
+    let yaml = r#"
+defaults: &login
+  sasl.mechanism: PLAIN
+spring: # the application
+  kafka:
+    bootstrapServers:
+      - a:1
+      - b:2
+    security.protocol: SASL_SSL
+    properties:
+      <<: *login
+    consumer:
+      properties:
+        "[sasl.jaas.config]": >
+          a.PlainLoginModule required
+          username=${KAFKA_USER} password="${pass:0123}";
+---
+spring:
+  config.activate.on-profile: debug
+logging.level.root: DEBUG
+"#;
+    let utf16: Vec<u8> = format!("\u{feff}{yaml}").encode_utf16().flat_map(u16::to_le_bytes).collect();
+    for saved in [yaml.into(), yaml.replace('\n', "\r\n").into_bytes(), format!("\u{feff}{yaml}").into_bytes(), utf16] {
+        assert_eq!(translated(saved), twin);
+    }
+    assert_eq!(translated(yaml.replace(": ", ":\u{a0}").replace("\n  ", "\n\u{a0} ")), twin, "from a wiki");
+}
+
+#[test]
+fn spring_profiles_that_disagree_are_named_and_the_variable_chooses() {
+    let document = |profile: &str, servers: &str| {
+        format!(
+            "---\nspring:\n  config:\n    activate:\n      on-profile: {profile}\n  kafka.bootstrap-servers: {servers}\n"
+        )
+    };
+    let text = document("dev", "${UNSET}") + &document("prod", "p:1");
+    let servers = |active: Option<&str>| {
+        let entries =
+            spring::translate_yaml(&text, Path::new(""), &|name| active.filter(|_| name != "UNSET").map(str::to_owned));
+        entries.map(|entries| entries[0].value.clone())
+    };
+    let disagree =
+        "its profiles disagree about bootstrap.servers: dev, prod. Choose one with SPRING_PROFILES_ACTIVE=NAME";
+    assert_eq!([None, Some("prod")].map(servers), [Err(disagree.to_owned()), Ok("p:1".to_owned())]);
+    assert_eq!(servers(Some("qa")).unwrap_err(), "SPRING_PROFILES_ACTIVE names none of its profiles: dev, prod");
+}
+
+#[test]
+fn yaml_past_a_limit_is_refused_and_no_error_repeats_a_value() {
+    let laughs: String =
+        (1..9).flat_map(|n| [format!("k{n}: &k{n} "), format!("[{}]\n", format!("*k{}, ", n - 1).repeat(6))]).collect();
+    for (text, named) in [
+        ("  kafka:\n\tpassword: hunter2".to_owned(), "this is not YAML"),
+        ("  password: \"hunter2".to_owned(), "this is not YAML"),
+        (format!("  a: {}hunter2{}", "[".repeat(40), "]".repeat(40)), "more than 32 levels"),
+        (format!("  a: &a hunter2\nb: [{}]", "*a, ".repeat(51)), "more than 50 aliases"),
+        ("  a: &a [*a]".to_owned(), "within its own anchor"),
+        (format!("  a: &k0 hunter2\n{laughs}"), "more than 8 MiB"),
+        ("  a: hunter2\n".to_owned() + &"---\na: b\n".repeat(60), "more than 50 documents"),
+        ("  application.name: hunter2".to_owned(), "has no spring.kafka.bootstrap-servers"),
+    ] {
+        let error = client(format!("spring:\n{text}"), Overrides::default()).unwrap_err().to_string();
+        assert!(error.contains(named) && !error.contains("hunter2"), "{text}: {error}");
+    }
 }
