@@ -1,4 +1,4 @@
-//! The first remedy of each critical group, and what the plan gains for each that is behind. Both take plans, so they are
+//! The first remedy of each critical group, and what would help each that is behind. These take plans, so they are
 //! made after polls, a few at a time, and a scrape only reads them.
 
 use std::collections::BTreeMap;
@@ -26,6 +26,7 @@ pub(super) struct Suggestion {
     pub remedy: Option<&'static str>,
     /// See [`GroupView::gain`].
     pub gain: Option<i128>,
+    pub members_needed: Option<usize>,
     subject: Subject,
     at: At,
 }
@@ -86,7 +87,8 @@ impl Suggestions {
             let group = group.unpacked();
             let remedy = subject.is_critical.then(|| Some(group.advice().first()?.remedy)).flatten();
             let gain = subject.is_behind.then(|| group.gain()).flatten();
-            self.by_group.insert(group.id.clone(), Suggestion { remedy, gain, subject, at: view.now });
+            let members_needed = subject.is_behind.then(|| group.members_needed()).flatten();
+            self.by_group.insert(group.id.clone(), Suggestion { remedy, gain, members_needed, subject, at: view.now });
         }
         due.len()
     }

@@ -7,6 +7,7 @@ use clap::{Args as ClapArgs, Parser, Subcommand};
 
 use super::config::Provenance;
 use super::parse::{bytes, wait};
+use crate::health::rule_book::GroupRule;
 use crate::tui::{ColourWish, Profile};
 use common::CLUSTER;
 
@@ -45,7 +46,7 @@ pub use {
 #[derive(Debug, Parser)]
 #[command(name = "lagtop", version, args_conflicts_with_subcommands = true)]
 #[command(
-    after_help = "Examples:\n  lagtop -b broker:9092\n  lagtop -c client.properties -g 'billing*'\n  lagtop snapshot -b broker:9092 --format json\n  lagtop demo\n\nEvery flag can be set in the environment: --log-history is LAGTOP_LOG_HISTORY. Flags override the environment, which\noverrides the configuration file (lagtop config show)."
+    after_help = "Examples:\n  lagtop -b broker:9092\n  lagtop -c client.properties -g 'billing*'\n  lagtop snapshot -b broker:9092 --format json\n  lagtop demo\n\nEvery flag can be set in the environment: --log-history is LAGTOP_LOG_HISTORY. Flags override the environment, which overrides the configuration file (lagtop config show)."
 )]
 pub struct Args {
     #[command(subcommand)]
@@ -56,9 +57,14 @@ pub struct Args {
     /// ~/.config] [env: LAGTOP_CONFIG].
     #[arg(long, global = true, value_name = "FILE", help_heading = "Configuration")]
     pub config: Option<PathBuf>,
-    /// Use a profile of the configuration file: `-P prod` takes what [profile.prod] says [env: LAGTOP_PROFILE].
+    /// Use [profile.NAME] of the configuration file. A glob, or several -P, watches several clusters [env:
+    /// LAGTOP_PROFILE].
     #[arg(short = 'P', long, global = true, value_name = "NAME", help_heading = "Configuration")]
+    #[arg(action = clap::ArgAction::Append)]
     pub profile: Option<String>,
+    /// Only the groups that the configuration file gives to this owner (repeatable).
+    #[arg(long = "owner", global = true, value_name = "GLOB", help_heading = "Configuration")]
+    pub(super) owners: Vec<String>,
     /// Keep open incidents and learned limits in this file, so that a restart forgets nothing. One process writes it, and
     /// others read it.
     #[arg(long, global = true, value_name = "FILE", help_heading = "Configuration")]
@@ -66,6 +72,12 @@ pub struct Args {
     /// Where each setting comes from.
     #[arg(skip)]
     pub(super) provenance: Provenance,
+    /// The owners, runbooks and limits of silence from the configuration file.
+    #[arg(skip)]
+    pub(super) other_rules: Vec<GroupRule>,
+    /// If `-P` selects several profiles: the same command line with each of them, or why it has no meaning there.
+    #[arg(skip)]
+    pub(super) by_profile: Vec<(String, Result<Self, String>)>,
 }
 
 #[derive(Debug, Subcommand)]

@@ -37,3 +37,8 @@ To watch the same cluster every time, write bootstrap-server = \"broker:9092\" i
     #[error("{0}")]
     Other(String),
 }
+
+/// The beginning of an error, in one line.
+pub(super) fn first_paragraph(error: &str) -> String {
+    error.lines().map(str::trim).take_while(|line| !line.is_empty()).collect::<Vec<_>>().join(" ")
+}

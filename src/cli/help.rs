@@ -155,17 +155,4 @@ mod tests {
             "{help}"
         );
     }
-
-    #[test]
-    fn a_command_line_with_a_plain_meaning_is_completed() {
-        for (typed, meant) in [
-            ("lagtop night.lagtop --utc", "lagtop replay night.lagtop --utc"),
-            ("lagtop --demo", "lagtop demo"),
-            ("lagtop demo storm", "lagtop demo --scenario storm"),
-            ("lagtop demo --list", "lagtop demo --list"),
-            ("lagtop snapshot night.lagtop", "lagtop snapshot night.lagtop"),
-        ] {
-            assert_eq!(spelled_out(typed.split(' ').map(Into::into).collect()), meant.split(' ').collect::<Vec<_>>());
-        }
-    }
 }

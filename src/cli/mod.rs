@@ -10,6 +10,7 @@
 
 pub mod args;
 pub mod client_files;
+mod clusters;
 mod commands;
 mod config;
 mod connection;

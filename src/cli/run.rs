@@ -4,11 +4,11 @@ use std::ffi::OsString;
 use std::process::ExitCode;
 
 use super::args::{Args, Command};
-use super::commands;
 use super::error::UsageError;
 use super::logging::{log_to_file, log_to_stderr, say};
 use super::resolve::is_check;
 use super::settings::Settings;
+use super::{clusters, commands};
 use crate::journal::Journal;
 use crate::model::name::safe;
 use crate::report::progress;
@@ -17,7 +17,8 @@ use crate::report::progress;
 pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
     super::signals::survive_file_size_limit()?;
     super::signals::stay_mortal()?;
-    let settings = &Settings::of(&mut args);
+    let settings = &Settings::of(&mut args)?;
+    let clusters = &clusters::several(&mut args, settings)?;
     for warning in &settings.provenance.warnings {
         say(warning);
     }
@@ -27,7 +28,9 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
     } else {
         log_to_file(&settings.log)?
     };
-    let Some(command) = &args.command else { return commands::dashboard::run(&args.dashboard, settings, journal) };
+    let Some(command) = &args.command else {
+        return commands::dashboard::run(&args.dashboard, settings, clusters, journal);
+    };
     let is_report = matches!(
         command,
         Command::Check(_) | Command::Hash(_) | Command::Plan(_) | Command::Report(_) | Command::Snapshot(_)
@@ -35,12 +38,18 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
     // A live source shows nothing until its collector runs: ssh may ask for a password first.
     let _progress = is_report.then(|| progress::start((!settings.files.is_empty()).then_some("reading the recording")));
     match command {
+        Command::Check(args) if !clusters.is_empty() => commands::check::run_several(args, clusters),
+        Command::Snapshot(args) if !clusters.is_empty() => commands::snapshot::run_several(args, settings, clusters),
+        Command::Demo(args) => commands::demo::run(args, settings, clusters, journal),
+        // Several profiles were refused earlier.
+        _ if !clusters.is_empty() => {
+            Err(UsageError::Other("this command needs one cluster: choose another --scenario".to_owned()).into())
+        }
         Command::Check(args) => commands::check::run(args, settings),
         Command::Events(args) => commands::events::run(args, settings),
         Command::Exporter(args) => commands::exporter::run(args, settings),
         Command::Collect(args) => commands::collect::run(args, settings),
         Command::Config(args) => commands::config::run(args, settings),
-        Command::Demo(args) => commands::demo::run(args, settings, journal),
         Command::Doctor(args) => commands::doctor::run(args, settings),
         Command::Hash(args) => commands::hash::run(args, settings),
         Command::Plan(args) => commands::plan::run(args, settings),

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Duration;
 
 use jiff::tz::TimeZone;
@@ -14,11 +15,13 @@ use super::args::{
 use super::config::Provenance;
 use super::error::UsageError;
 use super::named;
-use crate::collector::glob;
+use crate::collector::{glob, matchers};
 use crate::frame::order::{LogMode, PastMode};
-use crate::health::{Rule, Rules, Thresholds};
-use crate::model::Zone;
-use crate::model::pattern::split;
+use crate::health::rule_book::{GroupRule, Ownership, RuleBook};
+use crate::health::{Rules, Thresholds};
+use crate::model::nearest::did_you_mean;
+use crate::model::pattern::{Pattern, split};
+use crate::model::{Name, Zone};
 use crate::monitor::{Monitor, Preferences};
 use crate::report::Timeout;
 use crate::state_file::{StateFile, Warn};
@@ -27,7 +30,7 @@ use crate::state_file::{StateFile, Warn};
 const FIRST_POLL_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// What flags, environment and configuration file say together. A command without a flag has its default here.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(super) struct Settings {
     pub cluster: Cluster,
     /// The simulated cluster that replaces `cluster`.
@@ -35,7 +38,9 @@ pub(super) struct Settings {
     /// The recordings that replace `cluster`.
     pub files: Vec<PathBuf>,
     pub watch: Watch,
+    /// Its rules for single groups are in `rules`.
     pub preferences: Preferences,
+    pub rules: Arc<RuleBook>,
     pub zone: Zone,
     pub screen: Screen,
     pub recording: Recording,
@@ -46,29 +51,40 @@ pub(super) struct Settings {
 }
 
 impl Settings {
-    pub(super) fn of(args: &mut Args) -> Self {
+    pub(super) fn of(args: &mut Args) -> Result<Self, UsageError> {
         let (provenance, state) = (args.provenance.clone(), args.state.clone());
+        let (owners, mut other_rules) = (std::mem::take(&mut args.owners), std::mem::take(&mut args.other_rules));
         let flags = CommonFlags::of(args);
         let (planning, judging) = (flags.watch.planning, flags.judging.cloned().unwrap_or_default());
         let default = Thresholds { lag: judging.lag, time_lag: judging.time_lag, ..judging.rules.default };
         let own_limit = provenance.is_limit_for_groups.then_some(judging.time_lag);
-        let rules = rules_of_named(&flags.watch.groups, own_limit).chain(judging.rules.rules).collect();
-        let preferences = flags.preferences.unwrap_or(Preferences {
+        let mut rules: Vec<GroupRule> = match flags.preferences {
+            Some(_) => Vec::new(),
+            None => rules_of_named(&flags.watch.groups, own_limit).collect(),
+        };
+        let mut preferences = flags.preferences.unwrap_or(Preferences {
             reset: planning.assume_reset,
             assignor: planning.plan_assignor,
             storm: planning.storm,
-            thresholds: Rules { default, rules },
+            thresholds: Rules { default, rules: judging.rules.rules },
             keep: judging.keep,
             advice: judging.advice,
             drain_within: judging.drain_within,
         });
+        if flags.anonymize.is_some_and(Anonymize::is_wanted) {
+            hide_owners(&owners, &mut other_rules)?;
+        }
+        let owners = selected_owners(&owners, &other_rules)?;
+        rules.extend(std::mem::take(&mut preferences.thresholds.rules).iter().map(GroupRule::from).chain(other_rules));
+        let rules = Arc::new(RuleBook::new(preferences.thresholds.default, rules, owners));
         let screen = flags.screen.cloned().unwrap_or(Screen { utc: flags.utc, ..Screen::default() });
-        Self {
+        Ok(Self {
             cluster: flags.cluster.cloned().unwrap_or_default(),
             simulation: flags.simulation,
             files: flags.files.to_vec(),
             watch: flags.watch,
             preferences,
+            rules,
             zone: if screen.utc { Zone::default() } else { Zone::new(TimeZone::system()) },
             screen,
             recording: flags.recording.cloned().unwrap_or_default(),
@@ -76,15 +92,20 @@ impl Settings {
             log: flags.log.cloned().unwrap_or_default(),
             state,
             provenance,
-        }
+        })
+    }
+
+    /// A monitor that has seen nothing, and continues from no state file.
+    pub(super) fn blank_monitor(&self) -> Monitor {
+        Monitor::with_rules(self.preferences.clone(), Arc::clone(&self.rules))
     }
 
     /// A new monitor, and the state file that it continues from if there is one. The caller closes that at the end.
     pub(super) fn monitor(&self, warn: Warn) -> Result<(StateFile, Monitor), UsageError> {
-        let monitor = Monitor::new(self.preferences.clone());
+        let monitor = self.blank_monitor();
         let Some(path) = &self.state else { return Ok((StateFile::default(), monitor)) };
         let selection = self.watch.selection()?;
-        Ok(StateFile::open(path, monitor, |group| selection.group(group.raw()), warn))
+        Ok(StateFile::open(path, monitor, |group| selection.group(group.raw()) && self.rules.selects(group), warn))
     }
 
     /// What a report's `--timeout` means.
@@ -107,18 +128,36 @@ impl Settings {
 }
 
 /// A rule for each pattern of `--group`. Selecting groups reports those that are no globs.
-fn rules_of_named(lists: &[String], time_lag: Option<Duration>) -> impl Iterator<Item = Rule> {
+fn rules_of_named(lists: &[String], time_lag: Option<Duration>) -> impl Iterator<Item = GroupRule> {
     let patterns =
         lists.iter().flat_map(|list| split(list).into_iter().map(str::to_owned).chain([globset::escape(list)]));
-    patterns.collect::<BTreeSet<_>>().into_iter().filter_map(move |pattern| {
-        Some(Rule {
-            groups: glob(&pattern).ok()?.compile_matcher(),
-            time_lag,
-            lag: None,
-            abandoned_after: None,
-            reset: None,
-        })
-    })
+    let patterns = patterns.collect::<BTreeSet<_>>().into_iter();
+    patterns.filter_map(move |pattern| Some(GroupRule { time_lag, ..GroupRule::naming(glob(&pattern).ok()?) }))
+}
+
+/// Pseudonyms hide the names of teams, too. A rule for `*` would still match them.
+fn hide_owners(selected: &[String], rules: &mut Vec<GroupRule>) -> Result<(), UsageError> {
+    if !selected.is_empty() {
+        return Err(UsageError::Other("--anonymize hides the owners, so --owner finds none: use --group".to_owned()));
+    }
+    rules.retain_mut(|rule| {
+        rule.ownership = Ownership::default();
+        rule.max_silence.is_some()
+    });
+    Ok(())
+}
+
+/// The patterns of `--owner`. Each must match an owner.
+fn selected_owners(lists: &[String], rules: &[GroupRule]) -> Result<Vec<Pattern>, UsageError> {
+    let known = || rules.iter().filter_map(|rule| rule.ownership.owner.as_ref()).map(Name::raw);
+    let patterns = matchers(lists)?;
+    match patterns.iter().find(|pattern| !known().any(|owner| pattern.is_match(owner))) {
+        None => Ok(patterns),
+        Some(unknown) => {
+            let near = did_you_mean(unknown.text(), known());
+            Err(UsageError::Other(format!("--owner {unknown}: no [[thresholds.group]] has this owner{near}")))
+        }
+    }
 }
 
 /// The common flags that a command has. The mutable ones also take tables of the configuration file.

@@ -33,8 +33,11 @@ impl Polling {
     }
 }
 
-/// Checks the settings, and returns a function that starts the source inside a runtime.
-pub(super) fn prepare(settings: &Settings, polling: Polling) -> Result<Box<dyn FnOnce() -> Source>, UsageError> {
+/// Starts a source, inside a runtime.
+pub(super) type Start = Box<dyn FnOnce() -> Source + Send>;
+
+/// Checks the settings, and asks for passwords.
+pub(super) fn prepare(settings: &Settings, polling: Polling) -> Result<Start, UsageError> {
     if settings.simulation.is_some() {
         let options = simulation(settings, polling)?;
         return Ok(Box::new(|| demo::start(options)));
@@ -66,14 +69,14 @@ pub(super) fn simulation(settings: &Settings, polling: Polling) -> Result<demo::
 
 /// How to start a collector.
 pub(super) fn launch(settings: &Settings, connection: &Connection, polling: Polling) -> Result<Launch, UsageError> {
-    let Settings { cluster, watch, .. } = settings;
+    let Settings { cluster, watch, rules, .. } = settings;
     watch.selection()?;
     if !connection.unused.is_empty() {
         tracing::info!("properties that lagtop has no use for: {}", connection.unused.join(", "));
     }
     let settings = order::Settings {
         properties: connection.expose_properties(),
-        groups: watch.groups.clone(),
+        groups: if watch.groups.is_empty() { rules.globs_of_selected() } else { watch.groups.clone() },
         exclude_groups: watch.exclude_groups.clone(),
         topics: watch.topics.clone(),
         named_topics: polling.named_topics,
@@ -116,7 +119,14 @@ pub(super) fn watch<T>(
     settings: &Settings,
     task: impl AsyncFnOnce(&mut Watcher) -> anyhow::Result<T>,
 ) -> anyhow::Result<Option<T>> {
-    let start = prepare(settings, Polling::every(settings.interval()))?;
+    watch_prepared(settings, prepare(settings, Polling::every(settings.interval()))?, task)
+}
+
+pub(super) fn watch_prepared<T>(
+    settings: &Settings,
+    start: Start,
+    task: impl AsyncFnOnce(&mut Watcher) -> anyhow::Result<T>,
+) -> anyhow::Result<Option<T>> {
     let (state_file, monitor) = settings.monitor(say)?;
     block_on(async {
         let shutdown = signals::shutdown()?;

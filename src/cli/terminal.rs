@@ -7,15 +7,16 @@ use std::time::Duration;
 use anyhow::Context;
 
 use super::args::Recording;
+use super::clusters::{self, Each};
 use super::error::UsageError;
 use super::logging::say;
 use super::recordings::start_recorder;
 use super::settings::Settings;
-use super::sources::runtime;
+use super::sources::{Start, runtime};
 use crate::journal::Journal;
 use crate::model::{Name, millis};
+use crate::monitor::Monitor;
 use crate::monitor::view::Feed;
-use crate::monitor::{Monitor, Preferences};
 use crate::playback::Deck;
 use crate::recording::Keep;
 use crate::source::Source;
@@ -42,33 +43,65 @@ pub(super) fn show(
         let _inside = runtime.enter();
         start()
     };
-    finish(runtime, source, deck, monitor, options)
+    let watched = tui::Watched::only(source, deck, monitor, &options);
+    finish(runtime, vec![watched], None, options)
 }
 
+/// Opens the dashboard on several clusters. The label of the options says which they are.
+pub(super) fn show_several(
+    all: &[Each<Settings>],
+    prepare: impl Fn(&Settings) -> anyhow::Result<Start>,
+    options: tui::Options,
+) -> anyhow::Result<ExitCode> {
+    let prepared = clusters::prepare(all, |settings| {
+        let start = prepare(settings)?;
+        Ok((settings, start, deck(&settings.recording, settings.blank_monitor())?, settings.monitor(warn_on_screen)?))
+    });
+    let (runtime, mut watched) = (runtime()?, Vec::new());
+    for (name, prepared) in prepared {
+        let _inside = runtime.enter();
+        watched.push(match prepared {
+            Ok((settings, start, deck, monitor)) => tui::Watched {
+                label: Name::new(settings.provenance.profiles.get(name.raw()).map_or("", String::as_str)),
+                profile: Some((name, settings.screen.profile_color)),
+                interval_ms: millis(settings.interval()),
+                selects_topics: settings.selects_topics(),
+                ..tui::Watched::only(start(), deck, monitor, &options)
+            },
+            Err(cause) => {
+                let (deck, monitor) = (deck(&Recording::default(), Monitor::default())?, Default::default());
+                let failed = tui::Watched::only(Source::failed(Name::new(cause)), deck, monitor, &options);
+                tui::Watched { label: Name::default(), profile: Some((name, None)), ..failed }
+            }
+        });
+    }
+    finish(runtime, watched, Some(options.label.clone()), options)
+}
+
+/// `overview` is the title of the overview, if there are several clusters.
 pub(super) fn finish(
     runtime: tokio::runtime::Runtime,
-    source: Source,
-    deck: Deck,
-    (state_file, monitor): (StateFile, Monitor),
+    mut watched: Vec<tui::Watched>,
+    overview: Option<Name>,
     options: tui::Options,
 ) -> anyhow::Result<ExitCode> {
     let replay = options.replay;
     super::signals::handles_shutdown();
-    let exit = runtime.block_on(tui::run_saving(source, deck, monitor.packing(), state_file, options));
+    for cluster in &mut watched {
+        cluster.monitor = std::mem::take(&mut cluster.monitor).packing();
+    }
+    let exit = runtime.block_on(tui::run_all(watched, overview, options));
     runtime.shutdown_timeout(Duration::from_secs(1));
-    let (exit, view) = exit?;
+    let (exit, views) = exit?;
     if let tui::Exit::Again(arguments) = exit {
         // A new process reads every setting as if it had been typed.
         let error = process::Command::new(std::env::current_exe()?).arg0("lagtop").args(arguments).exec();
         return Err(error).context("cannot start lagtop again");
     }
     // A cluster that was never read is a failure, also for who has quit. What was wrong stays in the terminal.
-    if matches!(exit, tui::Exit::Quit | tui::Exit::Failed)
-        && !replay
-        && view.feed != Feed::Ended
-        && let Some((code, cause)) = report::unread(&view)
-    {
-        say(&cause);
+    let may_fail = matches!(exit, tui::Exit::Quit | tui::Exit::Failed) && !replay;
+    let unread = views.iter().filter(|view| may_fail && view.feed != Feed::Ended).filter_map(report::unread);
+    if let Some(code) = unread.inspect(|(_, cause)| say(cause)).map(|(code, _)| code).max() {
         return Ok(ExitCode::from(code));
     }
     Ok(ExitCode::from(exit.code()))
@@ -106,8 +139,8 @@ pub(super) fn screen(
 }
 
 /// What keeps the past of a live dashboard, and records it if asked to.
-pub(super) fn deck(args: &Recording, preferences: &Preferences) -> anyhow::Result<Deck> {
+pub(super) fn deck(args: &Recording, blank: Monitor) -> anyhow::Result<Deck> {
     let recorder = args.record.as_ref().map(|path| start_recorder(path, args.max_size)).transpose()?;
     let keep = Keep { time: args.keep_frames, bytes: MAX_KEPT_BYTES };
-    Ok(Deck::live(preferences.clone(), keep, recorder)?)
+    Ok(Deck::live_with(blank, keep, recorder)?)
 }

@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use globset::{Glob, GlobBuilder, GlobSet};
+use globset::{Glob, GlobBuilder};
 use thiserror::Error;
 
 use crate::frame::Settings;
 use crate::model::figures::and_more;
 use crate::model::nearest::resembles;
-use crate::model::pattern::{Pattern, split};
+use crate::model::pattern::{LazyGlob, Pattern, split};
 use crate::model::{At, Description, Missing, Name, Problem, Scope, TopicPartitions, name};
 
 /// The most groups to suggest.
@@ -57,26 +57,26 @@ impl Selection {
 
     fn excludes(&self, group: &str) -> bool {
         self.excluded.iter().any(|Exclusion { pattern, is_group_id }| {
-            if is_group_id.load(Ordering::Relaxed) { group == pattern.list } else { pattern.is_match(group) }
+            if is_group_id.load(Ordering::Relaxed) { group == pattern.list.text() } else { pattern.is_match(group) }
         })
     }
 
     /// Whether an exclusion such as `a,b` may be a list, or the id of one group.
     pub(crate) fn is_ambiguous(&self) -> bool {
-        self.excluded.iter().any(|it| it.pattern.text != it.pattern.list)
+        self.excluded.iter().any(|it| it.pattern.text() != it.pattern.list.text())
     }
 
     /// Settles that by the groups that exist.
     pub(crate) fn resolve<'a>(&self, groups: impl Iterator<Item = &'a str>) {
         for group in groups {
-            let meant = self.excluded.iter().filter(|it| it.pattern.list == group && it.pattern.text != group);
+            let meant = self.excluded.iter().filter(|it| it.pattern.list.text() == group && it.pattern.text() != group);
             meant.for_each(|it| it.is_group_id.store(true, Ordering::Relaxed));
         }
     }
 
     /// The selected groups that the user named in full.
     pub fn named_groups(&self) -> impl Iterator<Item = Name> {
-        self.groups.iter().filter(|it| it.is_literal() && self.group(&it.text)).map(|it| Name::new(&it.text))
+        self.groups.iter().filter(|it| it.is_literal() && self.group(it.text())).map(|it| Name::new(it.text()))
     }
 
     /// Whether the user named every group in full.
@@ -85,7 +85,7 @@ impl Selection {
     }
 
     pub fn has_all_groups(&self) -> bool {
-        self.excluded.is_empty() && (self.groups.is_empty() || self.groups.iter().any(|it| it.text == "*"))
+        self.excluded.is_empty() && (self.groups.is_empty() || self.groups.iter().any(|it| it.text() == "*"))
     }
 
     pub fn has_all_topics(&self) -> bool {
@@ -101,7 +101,7 @@ impl Selection {
         if groups.clone().any(|group| self.group(group)) {
             return None;
         }
-        let is_near = |group: &&str| self.groups.iter().any(|it| resembles(it.text.trim_matches('*'), group));
+        let is_near = |group: &&str| self.groups.iter().any(|it| resembles(it.text().trim_matches('*'), group));
         let near: BTreeSet<&str> = groups.filter(is_near).filter(|it| !self.excludes(it)).collect();
         // Pseudonyms replace what is in quotes.
         let named: Vec<String> = near.iter().take(SUGGESTIONS).map(|it| format!("\"{}\"", name::safe(it))).collect();
@@ -144,11 +144,14 @@ pub(crate) fn glob(pattern: &str) -> Result<Glob, PatternError> {
 
 /// The patterns of these lists.
 pub(crate) fn matchers(lists: &[String]) -> Result<Vec<Pattern>, PatternError> {
-    let parse = |(list, text): (&String, &str)| {
-        let globs = GlobSet::new([glob(text)?, glob(list)?]).map_err(|cause| PatternError::new(list, &cause))?;
-        Ok(Pattern { text: text.to_owned(), list: list.clone(), globs })
-    };
-    lists.iter().flat_map(|list| split(list).into_iter().map(move |text| (list, text))).map(parse).collect()
+    let mut patterns = Vec::new();
+    for list in lists {
+        // An error names the glob, and not its whole list.
+        let globs = split(list).into_iter().map(glob).collect::<Result<Vec<Glob>, _>>()?;
+        let list = Arc::new(LazyGlob::from(glob(list)?));
+        patterns.extend(globs.into_iter().map(|glob| Pattern { glob: glob.into(), list: Arc::clone(&list) }));
+    }
+    Ok(patterns)
 }
 
 fn any_matches(patterns: &[Pattern], name: &str) -> bool {
@@ -209,6 +212,14 @@ mod tests {
             assert_eq!(remedy(typed).unwrap(), "did you mean \"prod.payments.ledger-writer.v2\"?", "{typed}");
         }
         assert_eq!(["billing", "billing,ledger", "shipping", "fraud"].map(remedy), [None, None, None, None]);
+    }
+
+    #[test]
+    fn a_long_list_is_kept_once() {
+        let list = (0..20_000).map(|number| format!("team-{number}.orders")).collect::<Vec<_>>().join(",");
+        let selection = selection(&[&list], &[]);
+        assert!(selection.group("team-19999.orders") && !selection.group("team-1") && !selection.group("a,b"));
+        assert!(selection.groups.iter().all(|it| Arc::ptr_eq(&it.list, &selection.groups[0].list)));
     }
 
     #[test]

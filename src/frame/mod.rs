@@ -66,6 +66,15 @@ impl Frame {
         }
     }
 
+    /// Leaves the other groups out of a snapshot or a past.
+    pub(crate) fn retain_groups(&mut self, mut is_kept: impl FnMut(&Name) -> bool) {
+        match self {
+            Self::Full(snapshot) | Self::Partial(snapshot) => snapshot.body.groups.retain(|id, _| is_kept(id)),
+            Self::Past(past) => past.body.groups.retain(|id, _| is_kept(id)),
+            _ => {}
+        }
+    }
+
     /// Whether the view changes with it. What the others have is shown with the next snapshot.
     pub fn is_shown(&self) -> bool {
         matches!(self, Self::Full(_) | Self::Partial(_) | Self::Interrupted(_))

@@ -20,8 +20,6 @@ const SIGNIFICANT: f64 = 0.25;
 const BURST_FACTOR: f64 = 4.0;
 /// A burst is over once the input has been low for this long.
 const BURST_OVER: Duration = Duration::from_secs(5);
-/// Producers that write in batches pause for less.
-const SHORTEST_INPUT_STOP: Duration = Duration::from_secs(60);
 /// How long before and after the start of a rise an event counts as at that time. A crash shows a session timeout later.
 const COINCIDENT: (Duration, Duration) = (Duration::from_secs(15), Duration::from_secs(60));
 
@@ -94,8 +92,6 @@ pub(crate) struct FlowHistory {
     partitions: usize,
     /// The sum of the committed offsets.
     committed: i64,
-    /// While nothing arrives: the first sample with all records, and the input before it. Thinning may drop that sample.
-    pause: Option<(At, Option<f64>)>,
 }
 
 impl FlowHistory {
@@ -136,10 +132,6 @@ impl FlowHistory {
             self.samples.clear();
         }
         self.partitions = known;
-        self.pause = self.samples.last().filter(|last| last.written >= sample.written).map(|last| {
-            let earlier = self.pause.filter(|(since, _)| *since <= last.at);
-            earlier.unwrap_or_else(|| (last.at, self.baseline(self.samples.len() - 1).map(|flow| flow.input)))
-        });
         if self.samples.len() == MAX_SAMPLES {
             self.thin();
         }
@@ -164,13 +156,6 @@ impl FlowHistory {
         let (from, until) = (from.max(self.samples.first()?.at), until.min(self.samples.last()?.at));
         let span = Some(until.since(from)).filter(|span| *span >= super::tuning::COMPLETE)?;
         Some((read(until)? - read(from)?) / span.as_secs_f64()).filter(|rate| *rate >= 0.0)
-    }
-
-    /// When the last record arrived and the records per second before that, if many more should have come since.
-    pub(crate) fn input_stop(&self) -> Option<(At, f64)> {
-        let (since, before) = self.pause?;
-        let (silence, before) = (self.samples.last()?.at.since(since), before?);
-        (silence >= SHORTEST_INPUT_STOP && before * silence.as_secs_f64() >= SMALLEST_RISE).then_some((since, before))
     }
 
     /// Drops the sample that its neighbours predict best (Visvalingam's algorithm).
@@ -383,12 +368,6 @@ mod tests {
         let overload = |second| (if second < 1100 { 20 } else { 1 }, 10);
         assert_eq!(cause(watch(overload)), Some(RiseCause::Deficit), "no calm time came before");
         assert_eq!(cause(watch(|second| (if second == 0 { 90_000 } else { 10 }, 20))), None, "it only fell");
-    }
-
-    #[test]
-    fn input_has_stopped_once_a_minute_of_it_is_missing() {
-        let stop = |at: i64| watch(|second| (if second <= at { 100 } else { 0 }, 120)).input_stop();
-        assert_eq!((stop(900), stop(1170), stop(1200)), (Some((At(900_000), 100.0)), None, None));
     }
 
     #[test]

@@ -9,6 +9,7 @@ pub mod forecast;
 pub mod freshness;
 pub mod idle;
 pub(crate) mod incident;
+pub(crate) mod inflow;
 pub mod lag;
 pub mod lag_rise;
 pub(crate) mod learned;
@@ -21,6 +22,7 @@ pub(crate) mod purge;
 pub mod rate;
 pub mod rebalances;
 pub mod reset;
+pub(crate) mod rule_book;
 pub mod samples;
 pub(crate) mod shared_cause;
 #[cfg(test)]

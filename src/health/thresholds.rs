@@ -50,16 +50,6 @@ impl Rules {
         matching.find_map(|rule| rule.reset)
     }
 
-    /// Whether the user has singled the group out, by any pattern but `*`.
-    pub(crate) fn names(&self, group: &Name) -> bool {
-        self.rules.iter().any(|rule| rule.groups.glob().glob() != "*" && rule.groups.is_match(group.raw()))
-    }
-
-    /// Whether its `time_lag` is its own, and so exact.
-    pub(crate) fn has_own_limit(&self, group: &Name) -> bool {
-        self.rules.iter().any(|rule| rule.time_lag.is_some() && rule.groups.is_match(group.raw()))
-    }
-
     pub fn of(&self, group: &Name) -> Thresholds {
         let matching = self.rules.iter().filter(|rule| rule.groups.is_match(group.raw()));
         matching.fold(self.default, |known, rule| Thresholds {

@@ -93,6 +93,11 @@ pub struct Look {
 }
 
 impl Look {
+    /// For printed tables: ASCII without colours.
+    pub(crate) fn plain() -> Self {
+        Self { theme: Theme::mono(), charset: Charset::Ascii, zone: Zone::default() }
+    }
+
     pub fn glyphs(&self) -> &'static Glyphs {
         match self.charset {
             Charset::Unicode => &UNICODE,

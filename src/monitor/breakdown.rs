@@ -17,6 +17,26 @@ pub enum Breakdown {
     Brokers,
 }
 
+/// A [`Breakdown`], or the one by owner. A released enum gets no new variant.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Dimension {
+    Topics,
+    Hosts,
+    Brokers,
+    /// The row of the groups without an owner has an empty name.
+    Owners,
+}
+
+impl From<Breakdown> for Dimension {
+    fn from(breakdown: Breakdown) -> Self {
+        match breakdown {
+            Breakdown::Topics => Self::Topics,
+            Breakdown::Hosts => Self::Hosts,
+            Breakdown::Brokers => Self::Brokers,
+        }
+    }
+}
+
 /// A topic, a host or a broker, and what all groups do there.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Slice {
@@ -121,11 +141,32 @@ const FINE: (Severity, Verdict) = (Severity::Ok, Verdict::Ok);
 impl View {
     /// The rows of a breakdown, sorted by name (brokers by id).
     pub fn by(&self, breakdown: Breakdown) -> Vec<Slice> {
-        match breakdown {
-            Breakdown::Topics => self.by_topic(),
-            Breakdown::Hosts => self.by_host(),
-            Breakdown::Brokers => self.by_broker(),
+        self.slices(breakdown.into())
+    }
+
+    pub(crate) fn slices(&self, dimension: Dimension) -> Vec<Slice> {
+        match dimension {
+            Dimension::Topics => self.by_topic(),
+            Dimension::Hosts => self.by_host(),
+            Dimension::Brokers => self.by_broker(),
+            Dimension::Owners => self.by_owner(),
         }
+    }
+
+    fn by_owner(&self) -> Vec<Slice> {
+        let mut drafts = Drafts::default();
+        for (place, group) in self.groups.iter().enumerate() {
+            let draft = drafts.of(group.owner().cloned().unwrap_or_default());
+            draft.group(place, group);
+            // Nobody waits for the lag of a dormant group.
+            if !group.is_dormant() {
+                draft.judged(&group.judgement);
+                group.partition_figures().iter().for_each(|partition| draft.partition(partition));
+            }
+            draft.slice.members += group.member_summaries().count();
+            draft.slice.idle += group.idle;
+        }
+        drafts.finish(|owner| owner)
     }
 
     fn by_topic(&self) -> Vec<Slice> {

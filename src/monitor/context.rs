@@ -6,6 +6,7 @@ use std::time::Duration;
 use super::logs::Logs;
 use super::preferences::Preferences;
 use crate::health::Between;
+use crate::health::rule_book::RuleBook;
 use crate::model::{At, Name, Snapshot, Wall};
 
 /// In a backfill, the commits of each partition since the moment before.
@@ -23,6 +24,7 @@ pub(super) struct BuildContext<'a> {
     /// How long the facts that every poll reads stay fresh.
     pub fresh: Duration,
     pub preferences: &'a Preferences,
+    pub rules: &'a RuleBook,
     /// Set during a backfill.
     pub past: Option<&'a Since>,
 }

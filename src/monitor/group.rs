@@ -52,7 +52,8 @@ pub(super) fn build(
     memory: &mut GroupMemory,
     (context, detail): (&BuildContext<'_>, Detail),
 ) -> Built {
-    let BuildContext { facts, preferences, .. } = *context;
+    let BuildContext { facts, preferences, rules, .. } = *context;
+    let settings = rules.of(id);
     let (description, layout) = (&group.described.outline, group.layout(facts));
     let evidence = progress::observe(memory, (id, group), &polled.polls, &rebalances, context);
     let partitions = polled.into_rows(&evidence.partitions);
@@ -90,7 +91,7 @@ pub(super) fn build(
         last_commit_age: evidence.last_commit_age,
         skipped: memory.tracker.skipped,
         rebalances,
-        thresholds: preferences.thresholds.of(id),
+        thresholds: settings.thresholds,
         storm: preferences.storm,
         problems: problems(id, &partitions, facts),
         rates: progress::rates(&partitions),
@@ -99,7 +100,7 @@ pub(super) fn build(
     };
     view.hidden = hidden::hidden(&view, group, facts);
     let (membership, speeds) = (layout.membership, evidence.members);
-    let inputs = PlanInputs { metadata: facts, reset: preferences.reset_of(id) };
+    let inputs = PlanInputs { metadata: facts, reset: preferences.reset_of(&settings) };
     let keeps_up = detail == Detail::Figures && keeping_up::summarize(&mut view, layout, &speeds);
     if !keeps_up {
         // The past needs no plans.

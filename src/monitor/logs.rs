@@ -1,11 +1,12 @@
 //! The logs that groups read: the history of their ends and starts, kept once for all groups.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use uuid::Uuid;
 
 use crate::health::LogHistory;
+use crate::health::inflow::Inflow;
 use crate::model::{At, Column, Name, PastEnds, Snapshot};
 
 /// Log ends are only thinned out. If they expired, the age of records that wait for longer would stop growing.
@@ -22,6 +23,34 @@ struct Topic {
     id: Option<Uuid>,
     /// Index = partition number.
     partitions: Vec<LogHistory>,
+    inflow: Option<Inflow>,
+}
+
+impl Topic {
+    /// Follows the sum of its log ends. Silence is only proven up to the partition that was read longest ago.
+    fn follow_inflow(&mut self, mut ends: impl Iterator<Item = Option<(i64, At)>>) {
+        let sum = ends.try_fold((At(i64::MAX), 0), |(oldest, sum): (At, i128), read| {
+            read.map(|(end, at)| (oldest.min(at), sum + i128::from(end)))
+        });
+        if let Some(sample) = sum.filter(|_| !self.partitions.is_empty()) {
+            self.inflow.get_or_insert_with(|| Inflow::new(sample)).observe(sample);
+        }
+    }
+
+    /// Follows it anew from these times on, if they are before all that is known.
+    fn recall_inflow(&mut self, times: BTreeSet<At>) {
+        let Some(known) = self.inflow.filter(|known| times.first().is_some_and(|at| *at < known.first_read())) else {
+            return;
+        };
+        let partitions = &self.partitions;
+        let sum_at =
+            |at: At| Some((at, partitions.iter().map(|log| log.end_at(at).map(i128::from)).sum::<Option<_>>()?));
+        let mut samples = times.into_iter().filter(|at| *at < known.first_read()).filter_map(sum_at);
+        if let Some(mut inflow) = samples.next().map(Inflow::new) {
+            samples.chain(known.samples()).for_each(|sample| inflow.observe(sample));
+            self.inflow = Some(inflow);
+        }
+    }
 }
 
 impl Logs {
@@ -50,6 +79,7 @@ impl Logs {
                     log.start(at, start, keep);
                 }
             }
+            known.follow_inflow((0..topic.partitions.len()).map(|number| read(&offsets.end, number)));
         }
     }
 
@@ -62,6 +92,8 @@ impl Logs {
                     log.recall(ends, KEEP_ENDS);
                 }
             }
+            // All partitions were asked about the same times.
+            known.recall_inflow(partitions.values().take(1).flatten().map(|(at, _)| *at).collect());
         }
     }
 
@@ -88,6 +120,10 @@ impl Logs {
         if self.topics.len() > facts.topics.len() {
             self.topics.retain(|name, _| facts.topics.contains_key(name));
         }
+    }
+
+    pub(super) fn inflow(&self, topic: &Name) -> Option<&Inflow> {
+        self.topics.get(topic)?.inflow.as_ref()
     }
 
     /// The history of one partition.

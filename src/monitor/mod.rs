@@ -10,6 +10,7 @@ mod forecasts;
 mod group;
 mod group_facts;
 mod hidden;
+mod input;
 mod keeping_up;
 mod lag_curve;
 mod lag_rise;
@@ -47,6 +48,7 @@ use foldhash::HashMap;
 use crate::frame::{Frame, Gap, Level, Note, Stamped};
 use crate::health::freshness::fresh_after;
 use crate::health::rebalances::{History, Reach, ReadAt};
+use crate::health::rule_book::RuleBook;
 use crate::model::{At, GroupPast, Name, NoPast, Past, Snapshot, Wall};
 use context::BuildContext;
 use group_facts::GroupTable;
@@ -62,7 +64,9 @@ pub(crate) use resume::SavedState;
 /// Folds frames into views.
 #[derive(Debug, Clone, Default)]
 pub struct Monitor {
+    /// Its rules for single groups are in `rules`.
     preferences: Preferences,
+    rules: Arc<RuleBook>,
     /// Everything but the groups.
     facts: Snapshot,
     groups: GroupTable,
@@ -93,8 +97,16 @@ pub struct Monitor {
 
 impl Monitor {
     pub fn new(preferences: Preferences) -> Self {
+        let rules = Arc::new(RuleBook::from(&preferences.thresholds));
+        Self::with_rules(preferences, rules)
+    }
+
+    /// The same with rules that replace those of the preferences.
+    pub(crate) fn with_rules(mut preferences: Preferences, rules: Arc<RuleBook>) -> Self {
+        // Playback makes many copies of a monitor.
+        preferences.thresholds.rules = Vec::new();
         let view = View { assignor: preferences.assignor, ..View::default() };
-        Self { preferences, view, ..Self::default() }
+        Self { preferences, rules, view, ..Self::default() }
     }
 
     /// The same monitor, but its views have [`packed`] groups.
@@ -140,8 +152,13 @@ impl Monitor {
 
     /// Takes in one frame, and hands out each group as soon as it is rebuilt. Whoever keeps a view can then drop the old
     /// groups one by one, so that there are never two whole views.
-    pub(crate) fn fold_streaming(&mut self, frame: Frame, on_group: OnGroup<'_>) {
+    pub(crate) fn fold_streaming(&mut self, mut frame: Frame, on_group: OnGroup<'_>) {
+        // The collector selects by globs, and cannot tell which rule wins.
+        if self.rules.selects_owners() {
+            frame.retain_groups(|id| self.rules.selects(id));
+        }
         match frame {
+            Frame::Event(event) if !self.rules.selects(&event.body.group) => {}
             Frame::Hello(hello) => {
                 if self.view.started.is_none() {
                     self.view.started = Some(hello.started);
@@ -229,8 +246,8 @@ impl Monitor {
             return;
         };
         let View { started, feed, cluster, .. } = std::mem::take(&mut self.view);
-        let preferences = std::mem::take(&mut self.preferences);
-        *self = Self { packing: self.packing.as_ref().map(|_| Arc::default()), ..Self::new(preferences) };
+        let blank = Self::with_rules(std::mem::take(&mut self.preferences), Arc::clone(&self.rules));
+        *self = Self { packing: self.packing.as_ref().map(|_| Arc::default()), ..blank };
         self.view.now = at;
         self.view.started = started;
         self.view.feed = feed;
@@ -304,9 +321,9 @@ impl Monitor {
 
     /// Replays the historical commits of groups to backfill their lags and verdicts.
     fn backfill(&mut self, groups: &BTreeMap<Name, GroupPast>, coordinators: Wall, now: At) {
-        let Self { facts, logs, preferences, view, memory, history, reach, .. } = self;
+        let Self { facts, logs, preferences, rules, view, memory, history, reach, .. } = self;
         let fresh = fresh_after(facts.progress.unwrap_or_default());
-        let context = BuildContext { facts, logs, now, started: view.started, fresh, preferences, past: None };
+        let context = BuildContext { facts, logs, now, started: view.started, fresh, preferences, rules, past: None };
         let with_memory = groups.iter().filter_map(|(id, past)| {
             let (group, none) = (&**self.groups.get(id)?, view::RebalanceView::default());
             let rebalances = rebalances::summary(history, (id, group), &none, *reach, &context).list;
@@ -331,9 +348,9 @@ impl Monitor {
         let new_metadata = self.watch_metadata(touched, topics);
         self.find_successors(touched);
         let previous = std::mem::take(&mut self.view.groups);
-        let Self { facts, logs, preferences, view, watch, no_past, history, memory, .. } = self;
+        let Self { facts, logs, preferences, rules, view, watch, no_past, history, memory, .. } = self;
         let (started, fresh) = (view.started, fresh_after(view.progress));
-        let context = BuildContext { facts, logs, now: at, started, fresh, preferences, past: None };
+        let context = BuildContext { facts, logs, now: at, started, fresh, preferences, rules, past: None };
         let refresh = Refresh {
             context,
             groups: &self.groups,

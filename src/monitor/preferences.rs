@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use crate::assign::Assignor;
 use crate::health::rebalances::Storm;
+use crate::health::rule_book::GroupSettings;
 use crate::health::{Reset, Rules};
-use crate::model::Name;
 
 /// The user's settings for the view.
 #[derive(Debug, Clone)]
@@ -28,8 +28,8 @@ pub struct Preferences {
 
 impl Preferences {
     /// What a partition without a commit counts for in the plans of a group.
-    pub(super) fn reset_of(&self, group: &Name) -> Reset {
-        self.thresholds.reset_of(group).unwrap_or(self.reset)
+    pub(crate) fn reset_of(&self, group: &GroupSettings) -> Reset {
+        group.reset.unwrap_or(self.reset)
     }
 }
 

@@ -22,7 +22,7 @@ use super::resume::Unlisted;
 use super::shared_causes::SharedCauses;
 use super::succession::ExpiredGroups;
 use super::view::{GroupView, View};
-use super::{lag_rise, past, what_changed};
+use super::{input, lag_rise, past, what_changed};
 use crate::health::Verdict;
 use crate::health::rebalances::{GroupEvent, History, Reach};
 use crate::model::{Name, NoPast, Snapshot};
@@ -152,7 +152,8 @@ impl Refresh<'_> {
         memory: &mut GroupMemory,
     ) -> Arc<GroupView> {
         let context = self.context;
-        let BuildContext { facts, now, started, preferences, .. } = context;
+        let BuildContext { facts, now, started, preferences, rules, .. } = context;
+        let settings = rules.of(id);
         self.history.set_session_timeout(id, group.session_timeout_ms);
         let rows = PolledPartitions::of(group, &mut memory.late, &context);
         if let Some(poll) = rebalances::poll((id, group), Some(&rows.polls), memory, self.polls, &context) {
@@ -178,9 +179,12 @@ impl Refresh<'_> {
         let is_healthy_job = view.runs_on_schedule() && view.judgement.verdict == Verdict::Ok;
         if preferences.advice && !advice::is_new_cluster(self.view) && !is_healthy_job {
             let brokers = &self.shared_causes.brokers;
-            view.lazy_advice = LazyAdvice::of(&view, &memory.tracker, &facts.topics, (self.view, brokers), preferences);
+            let wishes = (preferences, &settings);
+            view.lazy_advice = LazyAdvice::of(&view, &memory.tracker, &facts.topics, (self.view, brokers), wishes);
         }
         view.set_raised_limit(raised_limit);
+        view.set_input_stop(input::stop(&view, &context));
+        view.set_ownership(settings.ownership.clone());
         if let Some(started) = started {
             view.lag_rise = lag_rise::explain(&memory.flow, &view, started);
             view.changes = lag_rise::changes(&memory.flow, &view, judged_at.membership.count, started, now);
@@ -189,14 +193,13 @@ impl Refresh<'_> {
         self.shared_causes.observe(&mut view, now, started);
         if let Some(started) = started {
             memory.coordinators.observe(view.coordinator, started.at(now));
-            let changed =
-                what_changed::of(&view, (memory.coordinators, &memory.flow), (self.shared_causes, facts), started, now);
+            let changed = what_changed::of(&view, memory.coordinators, (self.shared_causes, facts), started, now);
             view.set_what_changed(changed);
         }
         memory.rest = packing.and_then(|_| Rest::of(&view, &context));
         if let Some(metadata) = packing.cloned() {
             let (layout, group) = (Arc::clone(group.layout(facts)), Arc::clone(&group.described));
-            view.pack(Sources { group, layout, metadata, speeds, reset: preferences.reset_of(id), judged_at });
+            view.pack(Sources { group, layout, metadata, speeds, reset: preferences.reset_of(&settings), judged_at });
         }
         Arc::new(view)
     }

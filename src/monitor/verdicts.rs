@@ -8,7 +8,7 @@ use super::members::Membership;
 use super::memory::GroupMemory;
 use super::standing::VerdictSince;
 use super::view::{GroupView, MemberView, PartitionView};
-use super::{forecasts, progress};
+use super::{forecasts, input, progress};
 use crate::assign::client::is_cooperative;
 use crate::health::evidence::{PartitionEvidence, Recovery};
 use crate::health::incident::Judged;
@@ -74,6 +74,7 @@ pub(super) fn judge_all(
         group.time_lag = TimeLag::MoreThan(time);
     }
     group.judgement = incidents.review_group(judgement, group.time_lag, now);
+    input::judge(group, has_readers, context);
     incidents.record(&group.judgement, group.time_lag, now, context.preferences.keep);
     group.incident_list = incidents.list();
     forecasts::finish(group);

@@ -21,6 +21,7 @@ use crate::model::{
 
 pub use self::rows::{MemberView, PartitionRates, PartitionView, Rates};
 pub use super::advice::LazyAdvice;
+pub(crate) use super::breakdown::Dimension;
 pub use super::breakdown::{Breakdown, Slice};
 pub use super::metadata::view::{
     Consequence, Effect, Explanation, FarMember, GroupMetadata, HashState, MetadataChange, MetadataLine, Noticed,

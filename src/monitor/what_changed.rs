@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use super::shared_causes::SharedCauses;
 use super::view::GroupView;
-use crate::health::lag_rise::FlowHistory;
 use crate::health::verdict::Position;
 use crate::health::what_changed::{Coordinators, Evidence, WhatChanged};
 use crate::health::{Reason, Verdict};
@@ -14,7 +13,7 @@ use crate::model::{At, Snapshot, Wall};
 /// `None` without an open incident. `started` is our wall clock at the stream's time 0.
 pub(super) fn of(
     group: &GroupView,
-    (coordinators, flow): (Coordinators, &FlowHistory),
+    coordinators: Coordinators,
     (shared, metadata): (&SharedCauses, &Snapshot),
     started: Wall,
     now: At,
@@ -38,7 +37,7 @@ pub(super) fn of(
         brokers: &shared.brokers.troubles,
         coordinators,
         leaders: &leaders(group, metadata),
-        input_stop: flow.input_stop().map(|(at, before)| (started.at(at), before)),
+        input_stop: group.input_stop().map(|stop| (started.at(stop.since), stop.before)),
         other_groups: shared.others_in_same_minute(&group.id).map(|(groups, first)| (groups, started.at(first))),
         name_of: &|who| group.name_of(who),
     }))

@@ -146,7 +146,12 @@ impl Deck {
 
     /// Keeps the past of a live dashboard, and records it if asked to.
     pub fn live(preferences: Preferences, keep: Keep, recorder: Option<Recorder>) -> std::io::Result<Self> {
-        Self::start(Player::live(preferences, keep), None, recorder, keep.time)
+        Self::live_with(Monitor::new(preferences), keep, recorder)
+    }
+
+    /// The same with a monitor that has seen no frame yet.
+    pub(crate) fn live_with(blank: Monitor, keep: Keep, recorder: Option<Recorder>) -> std::io::Result<Self> {
+        Self::start(Player::live_with(blank, keep), None, recorder, keep.time)
     }
 
     fn start(player: Player, from: Option<Place>, recorder: Option<Recorder>, kept: Duration) -> std::io::Result<Self> {

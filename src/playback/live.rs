@@ -50,7 +50,11 @@ impl Live {
 impl Player {
     /// A player for a dashboard, which gives it every frame that it sees.
     pub fn live(preferences: Preferences, keep: Keep) -> Self {
-        Self { live: Some(Live { keep, ..Live::default() }), ..Self::new(Tape::default(), preferences) }
+        Self::live_with(Monitor::new(preferences), keep)
+    }
+
+    pub(super) fn live_with(blank: Monitor, keep: Keep) -> Self {
+        Self { live: Some(Live { keep, ..Live::default() }), ..Self::starting_with(Tape::default(), blank) }
     }
 
     /// Appends the next frame. Returns what a recording appends, too.

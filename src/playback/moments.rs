@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::cursor::Cursor;
-use crate::frame::Frame;
 use crate::model::{At, Name};
 use crate::monitor::Monitor;
 use crate::monitor::view::{GroupView, View};
@@ -52,13 +51,9 @@ impl Query<'_> {
         let (mut cursor, mut need_others) = (Cursor::new(monitor, self.tape.numbers().start), false);
         let mut views: BTreeMap<At, View> = self.moments.iter().map(|at| (*at, View::default())).collect();
         for (at, view) in &mut views {
-            cursor.play_until(self.tape, *at, &mut |frame| match frame {
-                Frame::Full(snapshot) | Frame::Partial(snapshot) => {
-                    (self.progress)(snapshot.at);
-                    snapshot.body.groups.retain(|id, _| is_judged(id));
-                }
-                Frame::Past(past) => past.body.groups.retain(|id, _| is_judged(id)),
-                _ => {}
+            cursor.play_until(self.tape, *at, &mut |frame| {
+                frame.at().into_iter().for_each(self.progress);
+                frame.retain_groups(&mut is_judged);
             });
             *view = cursor.monitor.view();
             need_others |= cursor.monitor.may_depend_on_other_groups();

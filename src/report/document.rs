@@ -69,6 +69,23 @@ impl From<String> for Item {
     }
 }
 
+impl Item {
+    const RUNBOOK: &str = "Runbook:";
+
+    pub(crate) fn runbook(address: &str) -> Self {
+        Self { about: Some(Self::RUNBOOK.to_owned()), text: address.to_owned() }
+    }
+
+    /// Only a runbook on the web is a link. Another scheme may run a script, and all other texts come from strangers.
+    fn is_link(&self) -> bool {
+        let is_web = |scheme: &str| ["http", "https"].iter().any(|web| scheme.eq_ignore_ascii_case(web));
+        self.about.as_deref() == Some(Self::RUNBOOK)
+            && self.text.split_once("://").is_some_and(|(scheme, _)| is_web(scheme))
+            && !self.text.contains(|c: char| c.is_whitespace() || "<>\"`".contains(c))
+            && safe(&self.text) == self.text
+    }
+}
+
 impl From<String> for Cell {
     fn from(text: String) -> Self {
         Self::Text(text)
@@ -166,8 +183,12 @@ fn html(out: &mut String, part: &Part) {
         Part::Text(text) => writeln!(out, "<p>{}</p>", escape_html(text)),
         Part::List(items) => {
             let about = |item: &Item| item.about.as_deref().map(|about| format!("<b>{}</b> ", escape_html(about)));
-            let item =
-                |item: &Item| format!("<li>{}{}</li>\n", about(item).unwrap_or_default(), escape_html(&item.text));
+            let item = |item: &Item| {
+                let text = escape_html(&item.text);
+                let text =
+                    if item.is_link() { format!("<a href=\"{text}\" rel=\"noreferrer\">{text}</a>") } else { text };
+                format!("<li>{}{text}</li>\n", about(item).unwrap_or_default())
+            };
             writeln!(out, "<ul>\n{}</ul>", items.iter().map(item).collect::<String>())
         }
         Part::Figure(figure) => writeln!(out, "<figure>\n{}</figure>", figure.svg),
@@ -210,7 +231,10 @@ fn markdown(out: &mut String, part: &Part) {
         Part::Text(text) => writeln!(out, "{}\n", escape_markdown(text)),
         Part::List(items) => {
             let about = |item: &Item| item.about.as_deref().map(|about| format!("**{}** ", escape_markdown(about)));
-            let item = |item: &Item| format!("- {}{}\n", about(item).unwrap_or_default(), escape_markdown(&item.text));
+            let item = |item: &Item| {
+                let text = if item.is_link() { format!("<{}>", item.text) } else { escape_markdown(&item.text) };
+                format!("- {}{text}\n", about(item).unwrap_or_default())
+            };
             writeln!(out, "{}", items.iter().map(item).collect::<String>())
         }
         Part::Figure(figure) => writeln!(out, "{}\n", escape_markdown(&figure.words)),

@@ -26,8 +26,8 @@ use super::{Outcome, VanishedGroup};
 use crate::health::LagTotals;
 use crate::model::{At, GroupKind, LogProgress, Missing, Name, Problem, Scope, TopicSet, millis, print_id, rfc3339};
 use crate::monitor::view::{Feed, GroupView, MemberView, View};
-pub(crate) use stream::write;
 use stream::{Form, Rows};
+pub(crate) use stream::{write, write_clusters};
 
 /// The version of the schema. It grows when a field changes its meaning or is removed, but not when one is added.
 pub const SCHEMA: u32 = 1;
@@ -97,6 +97,11 @@ struct Log {
 #[derive(Debug, Serialize)]
 struct Group {
     group: Name,
+    /// From the configuration file.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    owner: Option<Name>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    runbook: Option<Name>,
     r#type: String,
     state: &'static str,
     evidence: crate::model::Evidence,
@@ -324,6 +329,8 @@ fn group_row(group: &GroupView, view: &View) -> Group {
     let called = |place: usize| Some(group.members.get(place)?.id.clone());
     Group {
         group: group.id.clone(),
+        owner: group.owner().cloned(),
+        runbook: group.ownership().and_then(|it| it.runbook.clone()),
         r#type: kind(&group.kind),
         state: group.state.name(),
         evidence: group.evidence,

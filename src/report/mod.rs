@@ -1,5 +1,6 @@
 //! Reports: the view without a terminal. `json` is for programs, `table` for people. `incident` reviews a recording.
 
+pub(crate) mod clusters;
 pub mod document;
 mod grid;
 pub mod hash;

@@ -6,9 +6,7 @@ use std::sync::Arc;
 use super::Outcome;
 use super::document::{self, Document, Item, Part, Title};
 use crate::health::{Severity, Verdict};
-use crate::look::theme::Theme;
-use crate::look::{Charset, Look, text};
-use crate::model::Zone;
+use crate::look::{Look, text};
 use crate::model::figures::plural;
 use crate::monitor::advice::{Advice, SHARED_CAUSE};
 use crate::monitor::view::{GroupView, NO_GROUPS, View};
@@ -41,10 +39,10 @@ pub fn document(outcome: &Outcome) -> Document {
 }
 
 pub(super) struct Snapshot<'a> {
-    outcome: &'a Outcome,
+    pub outcome: &'a Outcome,
     contents: Contents,
     /// The worst first, as on the screen.
-    groups: Vec<&'a Arc<GroupView>>,
+    pub groups: Vec<&'a Arc<GroupView>>,
     look: Look,
 }
 
@@ -52,12 +50,7 @@ impl<'a> Snapshot<'a> {
     pub(super) fn new(outcome: &'a Outcome, contents: Contents) -> Self {
         let groups = outcome.view.groups.iter().filter(|it| !contents.selects_topics || may_read_selected_topics(it));
         let groups = Sort::<Groups>::default().sorted(groups.map(|group| (group, GroupRow::of(group))));
-        Self {
-            outcome,
-            contents,
-            groups,
-            look: Look { theme: Theme::mono(), charset: Charset::Ascii, zone: Zone::default() },
-        }
+        Self { outcome, contents, groups, look: Look::plain() }
     }
 
     /// The text for a terminal with these columns and rows. Without one, every group is one line with all columns.
@@ -186,18 +179,18 @@ impl<'a> Snapshot<'a> {
         }
     }
 
-    fn shared_causes(&self) -> impl Iterator<Item = String> {
+    pub(super) fn shared_causes(&self) -> impl Iterator<Item = String> {
         shared_cause::lines(&self.outcome.view.shared_causes()).into_iter().map(|line| format!("shared cause: {line}"))
     }
 
     /// What would help the groups in trouble. A shared cause stands once, at the top.
-    fn advice(&self) -> impl Iterator<Item = (&GroupView, &Advice)> {
+    pub(super) fn advice(&self) -> impl Iterator<Item = (&GroupView, &Advice)> {
         let troubled = self.groups.iter().filter(|group| group.judgement.severity <= Severity::Warn);
         let all = troubled.flat_map(|group| group.advice().iter().map(move |advice| (&***group, advice)));
         all.filter(|(_, advice)| !advice.is(&SHARED_CAUSE))
     }
 
-    fn head_line(&self) -> String {
+    pub(super) fn head_line(&self) -> String {
         let Outcome { view: View { cluster, listing, .. }, gone, complete, .. } = self.outcome;
         let dormant = self.groups.iter().filter(|group| group.is_dormant()).count();
         let parts = [
@@ -213,16 +206,16 @@ impl<'a> Snapshot<'a> {
     }
 }
 
-fn paragraph(words: &str, width: Option<usize>) -> String {
+pub(super) fn paragraph(words: &str, width: Option<usize>) -> String {
     width.map_or_else(|| words.to_owned(), |width| text::wrap(words, width.saturating_sub(2)).join("\n  ")) + "\n"
 }
 
 /// Whether there is nothing to say about a group.
-fn is_fine(group: &GroupView) -> bool {
+pub(super) fn is_fine(group: &GroupView) -> bool {
     group.is_dormant() || (group.judgement.severity == Severity::Ok && !group.is_falling_behind())
 }
 
-fn part(table: &Printed) -> Part {
+pub(super) fn part(table: &Printed) -> Part {
     let mut rows: Vec<Vec<document::Cell>> = Vec::new();
     let mut head = Vec::new();
     for column in &table.columns {

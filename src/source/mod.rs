@@ -63,6 +63,14 @@ impl Source {
         Self { inputs, orders }
     }
 
+    /// A source that could not be started.
+    pub(crate) fn failed(cause: Name) -> Self {
+        let ((sender, inputs), (orders, _)) = (mpsc::channel(1), mpsc::channel(1));
+        // A new channel has room.
+        let _ = sender.try_send(Input::Ended { failure: Some(cause) });
+        Self { inputs, orders }
+    }
+
     /// The same source with pseudonyms instead of names, if there are any.
     #[must_use]
     pub fn anonymous(self, pseudonyms: Option<Pseudonyms>) -> Self {

@@ -60,6 +60,11 @@ impl Table for Groups {
             .width(6)
             .only(Medium::Screen),
         C::new("group", "GROUP", RowName, name).up('g', |it| SortKey::text(&it.group.id)),
+        C::new("owner", "OWNER", Optional(1), |it, cx| {
+            it.group.owner().map(|owner| cx.name(owner)).unwrap_or_default()
+        })
+        .up('w', |it| it.group.owner().map_or_else(SortKey::default, SortKey::text))
+        .shrinks_to(10),
         C::new("type", "TYPE", Optional(10), |it, cx| cx.text(&it.group.kind.to_string()))
             .up('p', |it| SortKey::text(&Name::new(it.group.kind.to_string())))
             .shrinks_to(9),

@@ -6,7 +6,7 @@ use crate::health::Severity;
 use crate::look::text;
 use crate::look::theme::Role;
 use crate::monitor::view::GroupView;
-use crate::wording::figures::count;
+use crate::wording::figures::{count, round_time};
 use crate::wording::{hash_changes, metadata, rebalance};
 
 /// Room for two short notes.
@@ -78,7 +78,12 @@ fn notes(GroupRow { group, has_metadata_news, .. }: GroupRow<'_>, cx: &Context<'
     let hash = has_metadata_news.then(|| hash_note(group, cx));
     let cause = (is_in_trouble && !cx.is_print).then(|| cause(group)).flatten().map(|it| Note::new(Role::Text, it));
     let grows = (group.is_falling_behind() && !cx.is_print).then(|| Note::new(Role::Text, "lag grows"));
-    [lost, storm, idle, hash, cause, grows].into_iter().flatten().collect()
+    let silence = group.judgement.silence().map(|time| Note {
+        role,
+        full: format!("no input for {}", round_time(time)),
+        short: "no input".to_owned(),
+    });
+    [lost, storm, silence, idle, hash, cause, grows].into_iter().flatten().collect()
 }
 
 fn hash_note(group: &GroupView, cx: &Context<'_>) -> Note {

@@ -4,7 +4,10 @@ use std::fmt::Write;
 
 use super::fit::{Placed, fit};
 use super::{Cell, Column, Context, Medium, Priority, SENTENCE_WIDTH, Shown, Table};
+use crate::health::Verdict;
 use crate::look::{Look, text};
+use crate::model::Name;
+use crate::model::name::safe;
 use crate::monitor::view::View;
 
 const GAP: usize = 2;
@@ -36,6 +39,43 @@ impl PrintedColumn {
 
 impl Printed {
     pub(crate) fn of<'a, T: Table>(rows: impl IntoIterator<Item = T::Row<'a>>, view: &View, look: &Look) -> Self {
+        Self::with_empty_columns::<T>(rows, view, look).without_empty_columns()
+    }
+
+    /// The rows of several clusters, each with the name of its cluster. A cluster that could not be read has the cause
+    /// instead of a row. The first column of `T` is the verdict, and the last a sentence.
+    pub(crate) fn of_clusters<'a, T: Table>(
+        rows: impl IntoIterator<Item = (&'a Name, Result<(T::Row<'a>, &'a View), &'a str>)>,
+        look: &Look,
+    ) -> Self {
+        let (mut all, mut names) = (Self::with_empty_columns::<T>([], &View::default(), look), Vec::new());
+        let last = all.columns.len().saturating_sub(1);
+        for (name, row) in rows {
+            names.push(name.to_string().into());
+            match row {
+                Ok((row, view)) => {
+                    for (column, part) in
+                        all.columns.iter_mut().zip(Self::with_empty_columns::<T>([row], view, look).columns)
+                    {
+                        column.cells.extend(part.cells);
+                        column.title = part.title;
+                    }
+                }
+                Err(cause) => all.columns.iter_mut().enumerate().for_each(|(index, column)| {
+                    column.cells.push(match index {
+                        0 => Verdict::Unknown.word().into(),
+                        _ if index == last => safe(cause).into_owned().into(),
+                        _ => Cell::default(),
+                    });
+                }),
+            }
+        }
+        let (title, priority) = ("CLUSTER".to_owned(), Priority::Fixed);
+        all.columns.insert(1, PrintedColumn { title, is_right: false, priority, is_sentence: false, cells: names });
+        all.without_empty_columns()
+    }
+
+    fn with_empty_columns<'a, T: Table>(rows: impl IntoIterator<Item = T::Row<'a>>, view: &View, look: &Look) -> Self {
         let rows: Vec<Shown<'a, T>> = rows.into_iter().map(|row| Shown { row, is_fresh: true }).collect();
         let context = Context { is_print: true, ..Context::new(look, view, view.now, usize::MAX) };
         let printed = |column: &Column<T>| PrintedColumn {
@@ -46,7 +86,12 @@ impl Printed {
             cells: column.cells(&rows, &context, usize::MAX),
         };
         let columns = T::COLUMNS.iter().filter(|column| matches!(column.medium, Medium::Both | Medium::Print));
-        Self { columns: columns.map(printed).filter(|column| column.cells.iter().any(|it| it.width() > 0)).collect() }
+        Self { columns: columns.map(printed).collect() }
+    }
+
+    fn without_empty_columns(mut self) -> Self {
+        self.columns.retain(|column| column.cells.iter().any(|it| it.width() > 0));
+        self
     }
 
     /// The lines of the table. Within a `width`, columns give way, but a sentence in the last column wraps and stays whole.

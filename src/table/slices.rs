@@ -11,7 +11,7 @@ use super::{Cell, Column, Context, Table};
 use crate::health::{Severity, Verdict};
 use crate::look::text;
 use crate::look::theme::Role;
-use crate::monitor::view::{Breakdown, GroupView, Slice, View};
+use crate::monitor::view::{Dimension, GroupView, Slice, View};
 use crate::wording::breakdown::noun;
 use crate::wording::figures::rate_sum;
 use crate::wording::verdict::ShownVerdict;
@@ -23,7 +23,7 @@ pub struct Slices;
 pub struct SliceRow<'a> {
     pub(crate) slice: &'a Slice,
     /// `None` for a topic of one group.
-    breakdown: Option<Breakdown>,
+    breakdown: Option<Dimension>,
     /// Set for a broker.
     broker: Option<BrokerState>,
 }
@@ -52,9 +52,9 @@ impl<'a> SliceRow<'a> {
         Self { slice, breakdown: None, broker: None }
     }
 
-    pub(crate) fn in_view(slice: &'a Slice, breakdown: Breakdown, view: &View) -> Self {
+    pub(crate) fn in_view(slice: &'a Slice, breakdown: Dimension, view: &View) -> Self {
         let id =
-            slice.name.raw().parse().ok().filter(|_| breakdown == Breakdown::Brokers && !view.cluster.nodes.is_empty());
+            slice.name.raw().parse().ok().filter(|_| breakdown == Dimension::Brokers && !view.cluster.nodes.is_empty());
         let broker = id.map(|id: i32| match view.cluster.nodes.get(&id) {
             None => BrokerState::Down,
             Some(_) if view.problems.iter().any(|problem| problem.slow_broker() == Some(id)) => BrokerState::Slow,
@@ -75,7 +75,7 @@ pub(crate) fn topics_of(group: &Arc<GroupView>) -> Vec<Slice> {
     if rows.first().map(|row| &row.topic) == rows.last().map(|row| &row.topic) {
         return Vec::new();
     }
-    let mut topics = View { groups: vec![Arc::clone(group)], ..View::default() }.by(Breakdown::Topics);
+    let mut topics = View { groups: vec![Arc::clone(group)], ..View::default() }.slices(Dimension::Topics);
     // The order does not follow what is in flight.
     let is_quiet = crate::wording::verdict::is_quiet(group);
     topics.sort_by_key(|topic| Reverse(topic.totals.behind().filter(|_| !is_quiet)));
@@ -95,17 +95,19 @@ impl Table for Slices {
                 let ShownVerdict { severity, verdict } = it.shown().0;
                 SortKey::verdict((severity, verdict)).then(it.slice.totals.behind())
             }),
-        C::new("name", "TOPIC", RowName, |it, cx| cx.name(&it.slice.name))
-            .titled(|it, _| noun(it.breakdown.unwrap_or(Breakdown::Topics)).to_uppercase().into())
-            .up('o', |it| match it.slice.name.raw().parse::<i32>() {
-                Ok(id) => SortKey::number(Some(id)),
-                Err(_) => SortKey::text(&it.slice.name),
-            }),
+        C::new("name", "TOPIC", RowName, |it, cx| {
+            if it.slice.name.is_empty() { cx.muted("none") } else { cx.name(&it.slice.name) }
+        })
+        .titled(|it, _| noun(it.breakdown.unwrap_or(Dimension::Topics)).to_uppercase().into())
+        .up('o', |it| match it.slice.name.raw().parse::<i32>() {
+            Ok(id) => SortKey::number(Some(id)),
+            Err(_) => SortKey::text(&it.slice.name),
+        }),
         C::new("groups", "GROUPS", Optional(0), |it, cx| when(it.breakdown.is_some(), || groups(it.slice, cx)))
             .down('g', |it| SortKey::count(it.slice.groups.len()))
             .shrinks_to(8),
         C::new("coordinates", "COORDINATES", Optional(1), |it, _| {
-            when(it.breakdown == Some(Breakdown::Brokers), || it.slice.coordinates.to_string())
+            when(it.breakdown == Some(Dimension::Brokers), || it.slice.coordinates.to_string())
         })
         .down('c', |it| SortKey::count(it.slice.coordinates))
         .figures(3),
@@ -128,7 +130,7 @@ impl Table for Slices {
             .figures(5),
         C::new("members", "MEMBERS", Optional(2), |it, _| {
             let idle = when(it.slice.idle > 0, || format!(" ({} idle)", it.slice.idle));
-            when(it.breakdown != Some(Breakdown::Brokers), || Cell::from(format!("{:>3}", it.slice.members)).then(idle))
+            when(it.breakdown != Some(Dimension::Brokers), || Cell::from(format!("{:>3}", it.slice.members)).then(idle))
         })
         .down('m', |it| SortKey::count(it.slice.members)),
     ];

@@ -8,6 +8,7 @@
 //! | `screens`, `layout`, `widgets` | what draws the state, without changing it |
 //! | `picture` | a drawn screen as an SVG |
 //! | `canvas` | draws text, widgets and the frames of panels, clipped to the screen |
+//! | `options` | what the dashboard is started with |
 //! | `worker` | the thread that folds frames into views |
 //! | `terminal`, `run` | the only part with I/O: environment, guard, signals, keys, output, loop |
 //!
@@ -17,6 +18,7 @@
 mod canvas;
 mod keymap;
 mod layout;
+mod options;
 mod pages;
 pub mod picture;
 mod run;
@@ -35,8 +37,10 @@ pub use crate::look::{Charset, Look};
 pub use keymap::Command;
 pub use keymap::key::{Key, Mouse};
 pub use keymap::map::Keymap;
-pub(crate) use run::run_saving;
-pub use run::{Exit, Options, Profile, run};
+pub(crate) use options::Watched;
+pub use options::{Exit, Options, Profile};
+pub use run::run;
+pub(crate) use run::run_all;
 pub use screens::draw;
 pub use state::State;
 pub use state::columns::Columns;

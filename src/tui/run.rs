@@ -1,17 +1,17 @@
 //! The event loop. Input changes the state, and changes are drawn. Only here do source, keys, signals, clock and screen
 //! meet.
 
-use std::ffi::OsString;
 use std::fs::File;
+use std::future::poll_fn;
 use std::io::{self, Write};
 use std::os::fd::{AsFd, OwnedFd};
 use std::os::unix::fs::OpenOptionsExt;
+use std::task::Poll;
 use std::time::{Duration, SystemTime};
 
 use anyhow::Context;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
-use ratatui::style::Color;
 use rustix::process::{Signal, getpid, kill_current_process_group, kill_process};
 use rustix::termios::tcgetwinsize;
 use tokio::sync::mpsc::{self, UnboundedReceiver};
@@ -21,26 +21,26 @@ use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until, timeout};
 use crate::clock::Clock;
 use crate::frame::Order;
 use crate::journal::Journal;
-use crate::look::theme::Theme;
-use crate::look::{Charset, Look};
-use crate::model::{Name, Wall, Zone};
+use crate::look::Look;
+use crate::model::{Name, Wall};
 use crate::monitor::Monitor;
 use crate::monitor::view::{Feed, View};
 use crate::playback::Deck;
 use crate::source::Source;
 use crate::state_file::StateFile;
 use crate::tui::keymap::SavedAs;
-use crate::tui::keymap::map::Keymap;
+use crate::tui::options::{Exit, Options, Watched};
 use crate::tui::picture;
-use crate::tui::screens::draw;
+use crate::tui::screens::clusters::draw;
 use crate::tui::state::State;
 use crate::tui::state::breakdown::Summing;
-use crate::tui::state::columns::Columns;
+use crate::tui::state::clusters::Clusters;
 use crate::tui::state::travel::Travel;
 use crate::tui::terminal::guard::{Guard, PanicHook};
 use crate::tui::terminal::input::{self, Typed};
 use crate::tui::terminal::output::{BACKGROUND, Output, Tty, clipboard};
 use crate::tui::terminal::signals::{SignalWatch, TerminalEvent};
+use crate::tui::update::clusters::update_all;
 use crate::tui::update::{Action, Effect, update};
 use crate::tui::worker::{Update, Worker};
 use crate::wording::plan_properties;
@@ -52,92 +52,22 @@ const FRAME: Duration = Duration::from_millis(100);
 /// How long a note at the start stays.
 const NOTE: Duration = Duration::from_secs(10);
 
-/// How the dashboard looks and behaves.
-#[allow(clippy::struct_excessive_bools)] // each is a setting of its own
-pub struct Options {
-    pub theme: Theme,
-    /// How long to wait for the terminal's background colour, to switch to a light theme if it is light. Later answers
-    /// are ignored: colours must not change for no visible reason.
-    pub ask_background: Option<Duration>,
-    pub charset: Charset,
-    /// The time zone of all times on screen.
-    pub zone: Zone,
-    /// Captures the mouse: clicks select, the wheel moves the selection.
-    pub mouse: bool,
-    /// The key bindings.
-    pub keymap: Keymap,
-    /// The columns that the user has chosen.
-    pub columns: Columns,
-    /// lagtop's own warnings.
-    pub journal: Journal,
-    /// The name of the cluster until the cluster reports its own.
-    pub label: Name,
-    /// The poll interval in milliseconds, until the source reports another.
-    pub interval_ms: u64,
-    /// What the palette can switch to.
-    pub profiles: Vec<Profile>,
-    /// The name of the profile in use, and its colour.
-    pub profile: Option<(Name, Option<Color>)>,
-    /// Leaves out the groups that read none of the selected topics.
-    pub selects_topics: bool,
-    /// The source is a recording.
-    pub replay: bool,
-    /// Stdin carries frames, so keys come from /dev/tty.
-    pub keys_from_tty: bool,
-    /// What to say at the start.
-    pub note: Option<String>,
-}
-
-/// Settings for another cluster.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Profile {
-    pub name: Name,
-    /// The arguments with which lagtop opens the dashboard on that cluster.
-    pub arguments: Vec<OsString>,
-}
-
-/// How the dashboard ended.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Exit {
-    /// The user chose another profile: lagtop starts again with these arguments.
-    Again(Vec<OsString>),
-    /// The user quit.
-    Quit,
-    Signal(i32),
-    /// The terminal went away.
-    Gone,
-    /// The source failed before there was anything to show.
-    Failed,
-}
-
-impl Exit {
-    /// The exit code of the process.
-    pub fn code(&self) -> u8 {
-        match self {
-            Self::Quit | Self::Again(_) => 0,
-            Self::Signal(signal) => u8::try_from(128 + signal).unwrap_or(u8::MAX),
-            Self::Gone => 129,
-            Self::Failed => 2,
-        }
-    }
-}
-
 /// Shows the dashboard until the user quits, a signal ends it, the terminal goes away, or there will be nothing to
 /// show. Restores the terminal in all of these cases, and on errors and panics. Returns the last view, too.
 ///
 /// The deck plays a recording, or keeps the past of a live source.
 pub async fn run(source: Source, deck: Deck, monitor: Monitor, options: Options) -> anyhow::Result<(Exit, View)> {
-    run_saving(source, deck, monitor, StateFile::default(), options).await
+    let watched = Watched::only(source, deck, (StateFile::default(), monitor), &options);
+    let (exit, mut views) = run_all(vec![watched], None, options).await?;
+    Ok((exit, views.pop().unwrap_or_default()))
 }
 
-/// [`run`], which keeps the monitor's state in a file.
-pub(crate) async fn run_saving(
-    source: Source,
-    deck: Deck,
-    monitor: Monitor,
-    state_file: StateFile,
+/// [`run`] for one cluster, or for several below an overview with this title.
+pub(crate) async fn run_all(
+    watched: Vec<Watched>,
+    overview: Option<Name>,
     options: Options,
-) -> anyhow::Result<(Exit, View)> {
+) -> anyhow::Result<(Exit, Vec<View>)> {
     let keys = keys(options.keys_from_tty).context("cannot open the terminal for keys")?;
     let screen = || -> io::Result<File> { Ok(File::from(rustix::io::dup(rustix::stdio::stdout())?)) };
     let guard = Guard::new(rustix::io::dup(&keys)?, screen()?, options.mouse);
@@ -148,37 +78,41 @@ pub(crate) async fn run_saving(
     guard.enter().context("cannot set up the terminal")?;
     input::start(keys, tell_keys)?;
     let look = Look { theme: options.theme, charset: options.charset, zone: options.zone };
-    let mut dashboard = Dashboard {
-        orders: source.orders.clone(),
-        state: State {
-            message: options.note.map(|note| (note, NOTE)),
+    let (mut states, mut links) = (Vec::new(), Vec::new());
+    for Watched { source, deck, monitor, state_file, label, profile, interval_ms, selects_topics } in watched {
+        states.push(State {
+            message: options.note.clone().map(|note| (note, NOTE)),
             replay: options.replay,
             travel: Travel::new(options.replay, deck.has_past()),
-            keymap: options.keymap,
-            profiles: options.profiles,
-            profile: options.profile,
-            selects_topics: options.selects_topics,
-            columns: options.columns,
+            keymap: options.keymap.clone(),
+            profiles: options.profiles.clone(),
+            profile,
+            selects_topics,
+            columns: options.columns.clone(),
             summing: Summing::Due,
-            ..State::new(look, options.label, options.interval_ms, size())
-        },
+            ..State::new(look.clone(), label, interval_ms, size())
+        });
+        let orders = source.orders.clone();
+        links.push(Link { orders, orders_lost: Vec::new(), worker: Worker::start(source, deck, monitor, state_file)? });
+    }
+    let mut dashboard = Dashboard {
+        clusters: Clusters::new(states, overview),
+        links,
         output: Output::new(Tty(screen()?)),
         guard: guard.clone(),
         clock: Clock::start(),
-        orders_lost: Vec::new(),
-        worker: Worker::start(source, deck, monitor, state_file)?,
         journal: options.journal,
         resumed: false,
         background_until: options.ask_background.map(|within| Instant::now() + within),
     };
     let result = dashboard.run(happenings, pressed).await;
     guard.restore();
-    let view = dashboard.worker.end().await?;
+    let views = futures::future::try_join_all(dashboard.links.into_iter().map(|link| link.worker.end())).await?;
     drop(watch);
     drop(hook);
     match result {
-        Err(error) if is_gone(&error) => Ok((Exit::Gone, view)),
-        result => result.context("cannot write to the terminal").map(|exit| (exit, view)),
+        Err(error) if is_gone(&error) => Ok((Exit::Gone, views)),
+        result => result.context("cannot write to the terminal").map(|exit| (exit, views)),
     }
 }
 
@@ -201,16 +135,48 @@ fn size() -> (u16, u16) {
     tcgetwinsize(rustix::stdio::stdout().as_fd()).map_or((0, 0), |size| (size.ws_col, size.ws_row))
 }
 
-struct Dashboard {
+/// The way to a cluster's worker and source.
+struct Link {
     worker: Worker,
     orders: mpsc::Sender<Order>,
-    state: State,
+    /// Orders that the source had no room for.
+    orders_lost: Vec<Order>,
+}
+
+impl Link {
+    /// Sends an order without blocking. If the source has no room, the order waits for the next action.
+    fn order(&mut self, order: Order) {
+        if let Order::OnScreen(Some(groups)) = &order {
+            self.worker.on_screen.send_replace(groups.clone());
+        }
+        if let Err(mpsc::error::TrySendError::Full(order)) = self.orders.try_send(order) {
+            self.orders_lost.retain(|lost| std::mem::discriminant(lost) != std::mem::discriminant(&order));
+            self.orders_lost.push(order);
+        }
+    }
+}
+
+/// The next update of any cluster, with its index. They take turns after `last`, so that a busy one delays no other.
+async fn next_update(links: &mut [Link], last: usize) -> (usize, Update) {
+    poll_fn(|context| {
+        let mut in_turn = (last + 1..links.len()).chain(0..=last);
+        let ready = in_turn.find_map(|index| match links[index].worker.updates.poll_recv(context) {
+            Poll::Ready(update) => Some((index, update?)),
+            Poll::Pending => None,
+        });
+        ready.map_or(Poll::Pending, Poll::Ready)
+    })
+    .await
+}
+
+struct Dashboard {
+    clusters: Clusters,
+    /// In the order of the clusters.
+    links: Vec<Link>,
     output: Output<Tty>,
     guard: Guard,
     clock: Clock,
     journal: Journal,
-    /// Orders that the source had no room for.
-    orders_lost: Vec<Order>,
     /// How long the terminal may still report its background. `None` if it was not asked, or has answered.
     background_until: Option<Instant>,
     /// The dashboard suspended itself and is back. The SIGCONT that follows needs no reaction.
@@ -241,21 +207,24 @@ impl Dashboard {
         let mut drawn = Instant::now();
         let mut due = false;
         let (mut summing, mut answering, mut ranking) = (JoinSet::new(), JoinSet::new(), JoinSet::new());
+        let mut last_updated = 0;
         loop {
+            let shown = self.clusters.selected();
+            let state = &mut self.clusters.states[shown];
             if answering.is_empty()
-                && let Some(work) = self.state.begin_answering()
+                && let Some(work) = state.begin_answering()
             {
-                answering.spawn_blocking(work);
+                answering.spawn_blocking(move || (shown, work()));
             }
             if summing.is_empty()
-                && let Some(work) = self.state.begin_summing()
+                && let Some(work) = state.begin_summing()
             {
-                summing.spawn_blocking(work);
+                summing.spawn_blocking(move || (shown, work()));
             }
             if ranking.is_empty()
-                && let Some(work) = self.state.begin_ranking()
+                && let Some(work) = state.begin_ranking()
             {
-                ranking.spawn_blocking(work);
+                ranking.spawn_blocking(move || (shown, work()));
                 due = true;
             }
             // Signals first, then keys: a flood of frames must not delay the keys.
@@ -265,25 +234,31 @@ impl Dashboard {
                 Some(typed) = keys.recv() => self.typed(typed)?,
                 () = sleep_until(drawn + FRAME), if due => Next::Draw,
                 Some(answered) = answering.join_next() => {
-                    self.state.take_answer(answered?);
+                    let (index, answered) = answered?;
+                    self.clusters.states[index].take_answer(answered);
                     self.act(Action::Tick, Next::Draw)?
                 }
                 Some(summed) = summing.join_next() => {
-                    self.state.take_summed(summed?);
+                    let (index, summed) = summed?;
+                    self.clusters.states[index].take_summed(summed);
                     self.act(Action::Tick, Next::Draw)?
                 }
                 Some(ranked) = ranking.join_next() => {
-                    self.state.take_ranked(ranked?);
+                    let (index, ranked) = ranked?;
+                    self.clusters.states[index].take_ranked(ranked);
                     self.act(Action::Tick, Next::DrawLater)?
                 }
-                Some(update) = self.worker.updates.recv() => match update {
-                    Update::Groups(groups) => {
-                        self.state.replace_off_screen(groups);
-                        continue;
+                (index, update) = next_update(&mut self.links, last_updated) => {
+                    last_updated = index;
+                    match update {
+                        Update::Groups(groups) => {
+                            self.clusters.states[index].replace_off_screen(groups);
+                            continue;
+                        }
+                        Update::View(view) => self.show(index, view)?,
+                        Update::Past(answer) => self.act_on(index, Action::Past(answer), Next::Draw)?,
                     }
-                    Update::View(view) => self.show(view)?,
-                    Update::Past(answer) => self.act(Action::Past(answer), Next::Draw)?,
-                },
+                }
                 _ = ticks.tick() => self.act(Action::Tick, Next::DrawLater)?,
             };
             match next {
@@ -309,8 +284,8 @@ impl Dashboard {
     }
 
     fn draw(&mut self) -> io::Result<()> {
-        let state = &self.state;
-        self.output.frame(state.size, |buffer| draw(state, buffer)).map(|_| ())
+        let clusters = &self.clusters;
+        self.output.frame(clusters.state().size, |buffer| draw(clusters, buffer)).map(|_| ())
     }
 
     fn happened(&mut self, happening: TerminalEvent) -> io::Result<Next> {
@@ -346,30 +321,44 @@ impl Dashboard {
         self.act(action, Next::Draw)
     }
 
-    fn show(&mut self, view: Box<View>) -> io::Result<Next> {
-        // A setting is wrong. The shell is the place to say so, next to what was typed.
-        if view.listing.is_none() && matches!(view.feed, Feed::Failed { .. }) {
+    fn show(&mut self, index: usize, view: Box<View>) -> io::Result<Next> {
+        // A setting is wrong. The shell is the place to say so, next to what was typed. Among several, its row says it.
+        if view.listing.is_none() && matches!(view.feed, Feed::Failed { .. }) && self.clusters.title.is_none() {
             return Ok(Next::End(Exit::Failed));
         }
-        self.act(Action::View(view), Next::DrawLater)
+        self.act_on(index, Action::View(view), Next::DrawLater)
     }
 
+    /// Applies what the user, the terminal or the clock has done.
     fn act(&mut self, action: Action, next: Next) -> io::Result<Next> {
-        let logged = self.journal.news().map(Action::Logged);
-        let actions = logged.into_iter().chain([action]);
-        let effects: Vec<Effect> =
-            actions.flat_map(|action| update(&mut self.state, action, self.clock.elapsed())).collect();
-        for order in std::mem::take(&mut self.orders_lost) {
-            self.order(order);
+        let effects = update_all(&mut self.clusters, action, self.clock.elapsed());
+        self.carry_out(effects, next)
+    }
+
+    /// Applies the news of one cluster.
+    fn act_on(&mut self, index: usize, action: Action, next: Next) -> io::Result<Next> {
+        let effects = update(&mut self.clusters.states[index], action, self.clock.elapsed());
+        self.carry_out(effects.into_iter().map(|effect| (index, effect)).collect(), next)
+    }
+
+    /// Each effect comes with the index of its cluster.
+    fn carry_out(&mut self, mut effects: Vec<(usize, Effect)>, next: Next) -> io::Result<Next> {
+        if let Some(logged) = self.journal.news() {
+            effects.extend(update_all(&mut self.clusters, Action::Logged(logged), self.clock.elapsed()));
         }
-        for effect in effects {
+        for link in &mut self.links {
+            for order in std::mem::take(&mut link.orders_lost) {
+                link.order(order);
+            }
+        }
+        for (index, effect) in effects {
             match effect {
-                Effect::Order(order) => self.order(order),
-                Effect::Travel(control) => _ = self.worker.controls.send(control),
+                Effect::Order(order) => self.links[index].order(order),
+                Effect::Travel(control) => _ = self.links[index].worker.controls.send(control),
                 Effect::Copy(text) => self.output.send(&clipboard(&text))?,
                 Effect::Save(format) => {
                     let said = self.save(format).unwrap_or_else(|error| format!("cannot save the screen: {error}"));
-                    update(&mut self.state, Action::Said(said), self.clock.elapsed());
+                    update(&mut self.clusters.states[index], Action::Said(said), self.clock.elapsed());
                 }
                 Effect::Repaint => self.output.forget(),
                 // Stop the whole process group, as the terminal would: the rest of a pipeline stops, too.
@@ -383,40 +372,30 @@ impl Dashboard {
 
     /// Writes the screen to a new file in the current directory, or copies it. Returns a message that says so.
     fn save(&mut self, format: SavedAs) -> io::Result<String> {
-        let (width, height) = self.state.size;
+        let state = self.clusters.state();
+        let (width, height) = state.size;
         let mut buffer = Buffer::empty(Rect { x: 0, y: 0, width, height });
-        draw(&self.state, &mut buffer);
+        draw(&self.clusters, &mut buffer);
         let (kind, content) = match format {
             SavedAs::Text => ("txt", picture::plain(&buffer)),
-            SavedAs::Picture => ("svg", picture::svg(&[buffer], &self.state.look.theme, "lagtop")),
+            SavedAs::Picture => ("svg", picture::svg(&[buffer], &state.look.theme, "lagtop")),
             SavedAs::Clipboard => {
-                self.output.send(&clipboard(&picture::for_channel(&self.state, &buffer)))?;
+                self.output.send(&clipboard(&picture::for_channel(state, &buffer)))?;
                 return Ok("copied the summary and the screen".to_owned());
             }
         };
-        let stem = format!("lagtop-{}", self.state.look.zone.file_name(Wall::from(SystemTime::now())));
+        let stem = format!("lagtop-{}", state.look.zone.file_name(Wall::from(SystemTime::now())));
         let write = |kind: &str, content: &str| {
             let name = format!("{stem}.{kind}");
             File::options().write(true).create_new(true).mode(0o600).open(&name)?.write_all(content.as_bytes())?;
             io::Result::Ok(name)
         };
-        let group = self.state.shown_group().filter(|group| self.state.is_fresh_group(group));
+        let group = state.shown_group().filter(|group| state.is_fresh_group(group) && self.clusters.is_open);
         let saved = write(kind, &content)?;
         Ok(match group.filter(|_| format == SavedAs::Text).and_then(plan_properties::of_shown) {
             Some(plan) => format!("saved {saved}, and the plan as {}", write("properties", &plan)?),
             None => format!("saved {saved}"),
         })
-    }
-
-    /// Sends an order without blocking. If the source has no room, the order waits for the next action.
-    fn order(&mut self, order: Order) {
-        if let Order::OnScreen(Some(groups)) = &order {
-            self.worker.on_screen.send_replace(groups.clone());
-        }
-        if let Err(mpsc::error::TrySendError::Full(order)) = self.orders.try_send(order) {
-            self.orders_lost.retain(|lost| std::mem::discriminant(lost) != std::mem::discriminant(&order));
-            self.orders_lost.push(order);
-        }
     }
 
     /// Stops the process, and returns when it is continued.

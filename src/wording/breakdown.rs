@@ -3,31 +3,32 @@
 use std::sync::Arc;
 
 use crate::health::shared_cause::{Fault, SharedCause};
-use crate::monitor::view::{Breakdown, Slice};
+use crate::monitor::view::{Dimension, Slice};
 use crate::wording::figures::{capital, plural};
 
 /// What a row of a breakdown is called.
-pub(crate) fn noun(breakdown: Breakdown) -> &'static str {
+pub(crate) fn noun(breakdown: Dimension) -> &'static str {
     match breakdown {
-        Breakdown::Topics => "topic",
-        Breakdown::Hosts => "host",
-        Breakdown::Brokers => "broker",
+        Dimension::Topics => "topic",
+        Dimension::Hosts => "host",
+        Dimension::Brokers => "broker",
+        Dimension::Owners => "owner",
     }
 }
 
-/// Where the partitions or the members in trouble are, and whether that is a shared cause. `None` for topics.
+/// Where the partitions or the members in trouble are, and whether that is a shared cause. `None` for topics and owners.
 pub(crate) fn concentration(
-    breakdown: Breakdown,
+    breakdown: Dimension,
     slices: &[Slice],
     causes: &[Arc<SharedCause>],
 ) -> Option<(String, bool)> {
     let thing = match breakdown {
-        Breakdown::Topics => return None,
-        Breakdown::Hosts => "member",
-        Breakdown::Brokers => "partition",
+        Dimension::Topics | Dimension::Owners => return None,
+        Dimension::Hosts => "member",
+        Dimension::Brokers => "partition",
     };
     let cause = causes.iter().find(|cause| match breakdown {
-        Breakdown::Hosts => matches!(cause.fault, Fault::Host { .. }),
+        Dimension::Hosts => matches!(cause.fault, Fault::Host { .. }),
         _ => cause.is_of_brokers(),
     });
     if let Some(cause) = cause {
@@ -60,7 +61,7 @@ mod tests {
             let slice =
                 |(id, &troubled): (usize, &usize)| Slice { name: id.to_string().into(), troubled, ..Slice::default() };
             let slices: Vec<Slice> = brokers.iter().enumerate().map(slice).collect();
-            let (sentence, is_blamed) = concentration(Breakdown::Brokers, &slices, &[]).unwrap();
+            let (sentence, is_blamed) = concentration(Dimension::Brokers, &slices, &[]).unwrap();
             assert!(sentence.starts_with(begins) && !is_blamed, "{sentence}");
         }
     }

@@ -9,7 +9,7 @@ use crate::health::verdict::{Distance, Position, Remark, Silence, Unused};
 use crate::health::{Drain, Finding, Reason, Severity, SkipCause, Verdict};
 use crate::look::Look;
 use crate::model::{Problem, Wall};
-use crate::monitor::advice::{DRAINING, MORE_MEMBERS, place_to_look};
+use crate::monitor::advice::{DRAINING, MORE_MEMBERS, NO_INPUT, place_to_look};
 use crate::monitor::view::GroupView;
 use crate::wording::advice;
 use crate::wording::figures::{and_more, capital, count, duration, plural, rate};
@@ -279,6 +279,7 @@ fn others(group: &GroupView, lead: Option<&Finding>, past: bool, look: &Look) ->
     let told = |reason: &Reason| match reason {
         // The summary has its own sentences for idle members and for problems.
         Reason::Remark(Remark::Idle { .. } | Remark::Problems { .. }) => true,
+        Reason::Remark(remark) if remark.silence().is_some() => group.advice().iter().any(|it| it.is(&NO_INPUT)),
         Reason::Rebalancing(_) => past,
         Reason::Position(Position::Skipped { cause, .. }) => {
             *cause != SkipCause::Leap && group.lost_records().is_some()
@@ -310,7 +311,7 @@ pub(crate) fn reason_with_member(group: &GroupView, reason: &Reason, look: &Look
         Reason::Remark(Remark::Uneven { partitions, of, members, member }) => {
             Some(format!("{}, one of {members} members, owns {partitions} of {of} partitions", called(member)?))
         }
-        Reason::Remark(Remark::NothingArrives { members, first }) => {
+        Reason::Remark(Remark::NothingArrives { members: members @ 1.., first }) => {
             let owns = if members == 1 { "owns" } else { "own" };
             let more = and_more(members.saturating_sub(1));
             Some(format!("{}{more} {owns} only partitions without new records", called(first)?))

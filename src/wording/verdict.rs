@@ -59,7 +59,9 @@ impl ShownVerdict {
 /// Whether the lag of a group needs nobody's attention.
 pub(crate) fn is_quiet(group: &GroupView) -> bool {
     group.is_dormant()
-        || (matches!(group.judgement.verdict, Verdict::Ok | Verdict::Empty) && !group.is_falling_behind())
+        || (matches!(group.judgement.verdict, Verdict::Ok | Verdict::Empty)
+            && group.judgement.severity > Severity::Warn
+            && !group.is_falling_behind())
 }
 
 /// The colour of a group's charts and bars.

@@ -4,6 +4,7 @@ mod advice;
 mod apache_files;
 mod chaos;
 mod client_files;
+mod clusters;
 mod collector;
 mod connecting;
 mod coordinator_log;

@@ -18,7 +18,8 @@ const TUI_ARROWS: &[(&str, &[&str])] = &[
     ("picture", &["update", "screens", "state", "keymap"]),
     ("terminal", &["keymap"]),
     ("worker", &[]),
-    ("run", &["worker", "terminal", "picture", "update", "screens", "state", "keymap"]),
+    ("options", &["state", "keymap"]),
+    ("run", &["options", "worker", "terminal", "picture", "update", "screens", "state", "keymap"]),
 ];
 
 /// A row of the table in src/lib.rs.

@@ -8,6 +8,7 @@ mod configuration;
 mod demo;
 mod diagnosis;
 mod documented;
+mod fleet;
 mod hostile_text;
 mod monitoring;
 mod oracle;

@@ -10,6 +10,7 @@ use tokio::time::{Instant, timeout_at};
 
 use super::reading::{GroupReading, Reading, has_lag, tracks_offsets};
 use super::watcher::{SourceEnded, Watcher};
+use crate::health::rule_book::Ownership;
 use crate::health::tuning::DORMANT_AFTER;
 use crate::health::verdict::{COMPLETE, Distance};
 use crate::health::{Reason, Severity, TimeLag, Verdict};
@@ -81,7 +82,8 @@ impl Check {
         let worst = worst.map(|(outcome, group)| {
             let share =
                 format!("{} of {} {}", count(outcome.status), plural(groups.len(), "group"), outcome.status.name());
-            Outcome::settled(outcome.status, format!("{}: {} ({share})", group.id, outcome.text))
+            let owner = group.ownership().map(Ownership::suffix).unwrap_or_default();
+            Outcome::settled(outcome.status, format!("{}: {}{owner} ({share})", group.id, outcome.text))
         });
         let mut outcome = match (worst, self.selection_gap(reading)) {
             (Some(worst), gap) if gap.is_none() || worst.status == Status::Critical => worst,
@@ -106,8 +108,7 @@ impl Check {
         let is_open = !reading.has_all_groups() || judged.iter().any(|(outcome, _)| outcome.is_pending);
         let is_decided = outcome.status == Status::Critical && !is_only_resumed(&judged);
         outcome.is_pending = !reading.view.progress.all_seen || (is_open && !is_decided);
-        let counts = [Status::Ok, Status::Warning, Status::Critical, Status::Unknown]
-            .map(|status| format!("groups_{}={};;;0", status.name(), count(status)));
+        let counts = Status::ALL.map(|status| format!("groups_{}={};;;0", status.name(), count(status)));
         outcome.performance_data =
             self.limits.iter().map(|limit| limit.performance_data(&groups, reading)).chain(counts).collect();
         outcome

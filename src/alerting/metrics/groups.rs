@@ -11,7 +11,7 @@ use crate::monitor::view::PartitionView;
 type GroupGauge = (&'static str, &'static str, fn(&GroupReading<'_>) -> Option<f64>);
 
 #[allow(clippy::redundant_closure_for_method_calls, reason = "a method path is not generic over the lifetime")]
-const GAUGES: [GroupGauge; 16] = [
+const GAUGES: [GroupGauge; 17] = [
     ("lagtop_group_lag_records", "Lag, or the backlog of a share group.", |group| group.lag.records.exact()),
     ("lagtop_group_lag_lower_bound_records", "Lag of the partitions that are known.", |group| {
         group.lag.records.at_least()
@@ -41,6 +41,9 @@ const GAUGES: [GroupGauge; 16] = [
         group.is_complete.then_some(group.lag.uncommitted as f64)
     }),
     ("lagtop_group_members", "Members.", members),
+    ("lagtop_group_max_members", "The most members that can get a partition.", |group| {
+        group.view.max_members().filter(|_| group.is_complete).map(|most| most as f64)
+    }),
     ("lagtop_group_idle_members", "Members without partitions.", |group| group.idle_members()),
     ("lagtop_group_written_records_per_second", "Input of its partitions.", |group| group.written),
     ("lagtop_group_consumed_records_per_second", "Throughput.", |group| group.consumed),

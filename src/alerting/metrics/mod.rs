@@ -14,6 +14,7 @@ use prometheus_client::registry::Registry;
 use super::counters::{CAUSES, Counters, GroupCounts};
 use super::reading::{GroupReading, Reading};
 use super::suggestions::{self, Suggestions};
+use crate::health::rule_book::Ownership;
 use crate::health::{Severity, SkipCause};
 use crate::metadata::has_hash;
 use crate::model::Name;
@@ -175,6 +176,21 @@ impl Collector for Scrape {
             ([("group", (&view.id).into())], self.suggestions.of(view).and_then(|it| Some(it.gain? as f64)))
         });
         out.gauge("lagtop_group_plan_gain_records", "How much the plan lowers the largest member lag.", gains)?;
+        let needed = groups.iter().filter(|group| group.is_complete).map(|GroupReading { view, .. }| {
+            ([("group", (&view.id).into())], self.suggestions.of(view).and_then(|it| Some(it.members_needed? as f64)))
+        });
+        out.gauge(
+            "lagtop_group_members_needed",
+            "The members that would drain the lag within --drain-within.",
+            needed,
+        )?;
+        // An alert must keep its route while the cluster cannot be read.
+        let owners = reading.view.groups.iter().filter_map(|group| {
+            let Ownership { owner, runbook } = group.ownership()?;
+            let [owner, runbook] = [owner, runbook].map(|it| it.as_ref().map_or("".into(), LabelValue::from));
+            Some(([("group", (&group.id).into()), ("owner", owner), ("runbook", runbook)], Some(1.0)))
+        });
+        out.gauge("lagtop_group_owner_info", "The owner and the runbook from the configuration file.", owners)?;
         if self.extras.partitions {
             groups::write_partitions(out, reading, &groups)?;
         }

@@ -23,6 +23,10 @@ impl std::fmt::Debug for Anonymize {
 }
 
 impl Anonymize {
+    pub(in crate::cli) fn is_wanted(&self) -> bool {
+        self.anonymize.as_deref().is_some_and(|key| switch(key) != Some(false))
+    }
+
     /// The pseudonyms, if the user wants them.
     pub(in crate::cli) fn pseudonyms(&self) -> Result<Option<Pseudonyms>, UsageError> {
         let Some(key) = &self.anonymize else { return Ok(None) };

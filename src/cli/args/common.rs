@@ -85,6 +85,9 @@ pub struct Cluster {
     /// The file to use if nothing else names a cluster.
     #[arg(skip)]
     pub(in crate::cli) last_resort: Option<ClientFile>,
+    /// The profile in use. A prompt names it.
+    #[arg(skip)]
+    pub(in crate::cli) profile_name: Option<String>,
 }
 
 /// Leaves out the properties and the token command, which may hold secrets.

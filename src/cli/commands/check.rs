@@ -6,28 +6,50 @@ use anyhow::{Context, ensure};
 
 use crate::alerting::check::{Check, Limit, Measure, Outcome, Status};
 use crate::cli::args::{self, monitoring::Limits};
+use crate::cli::clusters::{self, Each};
+use crate::cli::error::first_paragraph;
 use crate::cli::recordings::reading_at;
 use crate::cli::settings::Settings;
-use crate::cli::sources;
+use crate::cli::sources::{self, Polling, Start};
 use crate::collector::matchers;
 use crate::monitor::view::View;
 use crate::report::{print_text, progress};
 
 pub(in crate::cli) fn run(args: &args::Check, settings: &Settings) -> anyhow::Result<ExitCode> {
-    let check = Check {
-        patterns: matchers(&settings.watch.groups)?,
-        topics: matchers(&settings.watch.topics)?,
-        limits: limits(&args.limits)?,
-        is_gate: args.wait.is_some(),
-    };
+    let check = check(args, settings)?;
     let outcome = if settings.files.is_empty() {
-        let timeout = args.wait.unwrap_or(args.timeout);
-        sources::watch(settings, async |watcher| Ok(check.watch(watcher, timeout, show_progress).await?))?
-            .context("interrupted")?
+        of_cluster(args, (&check, settings), sources::prepare(settings, Polling::every(settings.interval()))?)?
     } else {
         check.evaluate(&reading_at(settings, args.at.as_ref())?)
     };
     Ok(print(&outcome))
+}
+
+pub(in crate::cli) fn run_several(args: &args::Check, all: &[Each<Settings>]) -> anyhow::Result<ExitCode> {
+    // A slip in a flag is no fault of each cluster.
+    limits(&args.limits)?;
+    let prepared = clusters::prepare(all, |settings| {
+        Ok((check(args, settings)?, settings, sources::prepare(settings, Polling::every(settings.interval()))?))
+    });
+    let outcomes =
+        clusters::in_parallel(prepared, |(check, settings, start)| of_cluster(args, (&check, settings), start));
+    let or_unknown = |outcome: Result<_, _>| outcome.unwrap_or_else(|cause| Outcome::settled(Status::Unknown, cause));
+    Ok(print(&Outcome::of_clusters(&outcomes.into_iter().map(|(name, it)| (name, or_unknown(it))).collect::<Vec<_>>())))
+}
+
+fn check(args: &args::Check, settings: &Settings) -> anyhow::Result<Check> {
+    Ok(Check {
+        patterns: matchers(&settings.watch.groups)?,
+        topics: matchers(&settings.watch.topics)?,
+        limits: limits(&args.limits)?,
+        is_gate: args.wait.is_some(),
+    })
+}
+
+fn of_cluster(args: &args::Check, (check, settings): (&Check, &Settings), start: Start) -> anyhow::Result<Outcome> {
+    let timeout = args.wait.unwrap_or(args.timeout);
+    sources::watch_prepared(settings, start, async |watcher| Ok(check.watch(watcher, timeout, show_progress).await?))?
+        .context("interrupted")
 }
 
 fn show_progress(view: &View) {
@@ -38,8 +60,7 @@ fn show_progress(view: &View) {
 
 /// Prints an error as a status line.
 pub(in crate::cli) fn fail(error: &str) -> ExitCode {
-    let first_paragraph: Vec<&str> = error.lines().map(str::trim).take_while(|line| !line.is_empty()).collect();
-    print(&Outcome::settled(Status::Unknown, first_paragraph.join(" ")))
+    print(&Outcome::settled(Status::Unknown, first_paragraph(error)))
 }
 
 fn print(outcome: &Outcome) -> ExitCode {

@@ -14,7 +14,6 @@ use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
 use crate::model::Name;
 use crate::model::name::safe;
-use crate::monitor::Monitor;
 use crate::monitor::view::Feed;
 use crate::report::{self, hash::Report};
 
@@ -26,7 +25,7 @@ pub(in crate::cli) fn run(args: &Hash, settings: &Settings) -> anyhow::Result<Ex
     let all = args.groups.is_empty() && (args.cost || !args.what_if.is_empty());
     let named: Vec<Name> = args.topics.iter().map(Name::new).collect();
     let start = sources::prepare(settings, Polling { named_topics: named.clone(), ..Polling::default() })?;
-    let mut monitor = Monitor::new(settings.preferences.clone());
+    let mut monitor = settings.blank_monitor();
     let mut outcome = sources::block_on(async {
         report::observe_within(
             start(),

@@ -89,7 +89,7 @@ fn read(
     let only = exact.or_else(|| groups.pop_first().filter(|_| groups.is_empty()));
     let (id, group) = only.ok_or_else(|| error(&format!("of its groups, name one with --group: {all}")))?;
     let id = args.group.as_deref().filter(|_| is_alone && group.is_unnamed).map_or(id, Name::new);
-    let reset = settings.preferences.thresholds.reset_of(&id).unwrap_or(settings.preferences.reset);
+    let reset = settings.preferences.reset_of(&settings.rules.of(&id));
     let new_members = if group.has_owners() { 0 } else { std::mem::take(more_members) };
     let saved = group.into_saved(id, usize::try_from(new_members).unwrap_or(0)).map_err(|cause| error(&cause))?;
     let members = MemberDetails::from_ids(&saved.basis.input.members);

@@ -13,7 +13,6 @@ use crate::cli::terminal::{deck, finish, screen, show, warn_on_screen};
 use crate::journal::Journal;
 use crate::model::name::safe;
 use crate::model::{At, Name};
-use crate::monitor::Monitor;
 use crate::playback::{Deck, Place, Player};
 use crate::recording::Verify;
 use crate::source::{Source, recording};
@@ -24,8 +23,7 @@ use crate::tui;
 const KEPT: Duration = Duration::from_secs(3600);
 
 pub(in crate::cli) fn run(args: &Replay, settings: &Settings, journal: Journal) -> anyhow::Result<ExitCode> {
-    let preferences = settings.preferences.clone();
-    let mut monitor = Monitor::new(preferences.clone());
+    let mut monitor = settings.blank_monitor();
     // A replay goes back and forth, so it has no state at its end to write.
     if let Some(path) = &settings.state {
         monitor = StateFile::read_only(path, monitor, warn_on_screen);
@@ -41,8 +39,9 @@ pub(in crate::cli) fn run(args: &Replay, settings: &Settings, journal: Journal) 
         // Open the screen only after the first frame, so that the user can answer a password prompt of ssh.
         let source = runtime.block_on(async { recording::start(io::stdin()).anonymous(pseudonyms).opened().await });
         let source = source.map_err(|cause| anyhow::anyhow!("{cause}"))?;
-        let deck = deck(&Recording { keep_frames: KEPT, ..Recording::default() }, &preferences)?;
-        return finish(runtime, source, deck, (StateFile::default(), monitor), options);
+        let deck = deck(&Recording { keep_frames: KEPT, ..Recording::default() }, settings.blank_monitor())?;
+        let watched = tui::Watched::only(source, deck, (StateFile::default(), monitor), &options);
+        return finish(runtime, vec![watched], None, options);
     }
     let names: Vec<_> = settings.files.iter().map(|file| safe(&file.to_string_lossy()).into_owned()).collect();
     let options = screen(settings, journal, Name::new(names.join(" ")), false)?;
@@ -57,5 +56,5 @@ pub(in crate::cli) fn run(args: &Replay, settings: &Settings, journal: Journal) 
         tracing::warn!("{warning}");
     }
     let options = tui::Options { replay: true, note: damage.into_iter().next().or(options.note), ..options };
-    show(Source::silent, deck, (StateFile::default(), Monitor::new(preferences)), options)
+    show(Source::silent, deck, (StateFile::default(), settings.blank_monitor()), options)
 }

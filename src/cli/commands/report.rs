@@ -120,7 +120,7 @@ fn watch(args: &Report, settings: &Settings) -> anyhow::Result<Vec<Frame>> {
             let _ = copies.send(frame.clone());
         }
     };
-    let mut monitor = Monitor::new(settings.preferences.clone());
+    let mut monitor = settings.blank_monitor();
     let stay = Stay { time: args.observe, interval: settings.interval() };
     let outcome = sources::block_on(async {
         report::observe_within(

@@ -6,15 +6,17 @@ use std::sync::Arc;
 
 use crate::alerting::metrics::render_once;
 use crate::cli::args::{Snapshot, SnapshotFormat};
+use crate::cli::clusters::{self, Each};
 use crate::cli::error::UsageError;
 use crate::cli::logging::say;
 use crate::cli::recordings::readings_at;
 use crate::cli::settings::Settings;
-use crate::cli::sources::{self, Polling};
+use crate::cli::sources::{self, Polling, Start};
 use crate::monitor::view::View;
 use crate::playback::{Player, Timeline};
 use crate::report::table::Contents;
 use crate::report::{self, Outcome, Shape, Stay};
+use crate::source::Source;
 use crate::tui::{self, picture};
 use crate::wording::selection::may_read_selected_topics;
 
@@ -25,13 +27,45 @@ pub(in crate::cli) fn run(args: &Snapshot, settings: &Settings) -> anyhow::Resul
     if settings.files.is_empty() { of_cluster(args, settings) } else { of_recording(args, settings) }
 }
 
+/// One table, or one document for each cluster.
+pub(in crate::cli) fn run_several(
+    args: &Snapshot,
+    settings: &Settings,
+    all: &[Each<Settings>],
+) -> anyhow::Result<ExitCode> {
+    let needs_one = |flag: &str| UsageError::Other(format!("{flag} needs one cluster: name one profile with -P"));
+    let shape = match args.format {
+        _ if settings.anonymize.is_wanted() => return Err(needs_one("--anonymize").into()),
+        SnapshotFormat::Json => Shape::Json { full: !args.brief },
+        _ if args.partitions => return Err(needs_one("--partitions").into()),
+        SnapshotFormat::Table => Shape::Table,
+        SnapshotFormat::Markdown => Shape::Markdown,
+        SnapshotFormat::Svg | SnapshotFormat::Prometheus => return Err(needs_one("this --format").into()),
+    };
+    let prepared = clusters::prepare(all, |settings| Ok((settings, prepare(args, settings)?)));
+    let outcomes = clusters::in_parallel(prepared, |(settings, start)| {
+        let outcome = observe(args, settings, start)?;
+        outcome.view.prepare();
+        Ok((outcome, Contents { partitions: false, selects_topics: settings.selects_topics() }))
+    });
+    report::clusters::print(&outcomes, shape)
+}
+
+fn prepare(args: &Snapshot, settings: &Settings) -> Result<Start, UsageError> {
+    sources::prepare(settings, Polling { probe_time: args.probe_time, ..Polling::default() })
+}
+
 fn of_cluster(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode> {
     let pseudonyms = settings.anonymize.pseudonyms()?;
-    let screen = args.shown(pseudonyms.as_ref());
-    let start = sources::prepare(settings, Polling { probe_time: args.probe_time, ..Polling::default() })?;
+    let (screen, start) = (args.shown(pseudonyms.as_ref()), prepare(args, settings)?);
+    let outcome = observe(args, settings, || start().anonymous(pseudonyms))?;
+    print(&outcome, args, settings, || draw(vec![outcome.view.clone()], screen, None, args, settings))
+}
+
+fn observe(args: &Snapshot, settings: &Settings, start: impl FnOnce() -> Source) -> anyhow::Result<Outcome> {
     let (state_file, mut monitor) = settings.monitor(say)?;
     let outcome = sources::block_on(async {
-        let (source, timeout) = (start().anonymous(pseudonyms), settings.timeout(args.timeout));
+        let (source, timeout) = (start(), settings.timeout(args.timeout));
         if args.observe.is_zero() {
             return report::observe_within(source, &mut monitor, timeout, Stay::default(), |_| true, pending()).await;
         }
@@ -39,7 +73,7 @@ fn of_cluster(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode> 
         report::observe_within(source, &mut monitor, timeout, stay, |_| false, sources::interrupted()).await
     })?;
     state_file.close(&monitor);
-    print(&outcome, args, settings, || draw(vec![outcome.view.clone()], screen, None, args, settings))
+    Ok(outcome)
 }
 
 fn of_recording(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode> {
@@ -52,7 +86,7 @@ fn of_recording(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode
     let outcome = Outcome::of_past(views.last().cloned().unwrap_or_default());
     let screen = args.shown(pseudonyms.as_ref());
     print(&outcome, args, settings, || {
-        let mut player = Player::new(tape, settings.preferences.clone());
+        let mut player = Player::starting_with(tape, settings.blank_monitor());
         while player.improve().is_some() {}
         draw(views, screen, Some(Arc::new(player.timeline().clone())), args, settings)
     })

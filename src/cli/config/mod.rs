@@ -133,7 +133,7 @@ impl Config {
         }
     }
 
-    fn no_profile(&self, name: &str) -> UsageError {
+    pub(super) fn no_profile(&self, name: &str) -> UsageError {
         let near = did_you_mean(name, self.provenance.profiles.keys().map(String::as_str));
         let path = self.provenance.path.as_deref().unwrap_or("the configuration file");
         UsageError::Other(format!(

@@ -4,13 +4,15 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::time::Duration;
 
-use globset::GlobMatcher;
+use globset::Glob;
 use serde::de::{self, Deserialize, Deserializer, SeqAccess, Visitor};
 
 use super::keys::parse_choice;
 use crate::cli::parse;
 use crate::collector;
+use crate::health::rule_book::{GroupRule, Ownership};
 use crate::health::{Rule, Rules};
+use crate::model::Name;
 use crate::model::name::safe;
 use crate::monitor::Reset;
 use crate::tui::{self, Keymap};
@@ -61,7 +63,7 @@ pub(in crate::cli) struct Thresholds {
 #[serde(deny_unknown_fields, rename_all = "kebab-case", expecting = "a table: [[thresholds.group]]")]
 struct OfGroups {
     #[serde(rename = "match", deserialize_with = "glob")]
-    groups: GlobMatcher,
+    groups: Glob,
     #[serde(default, deserialize_with = "records")]
     lag: Option<u64>,
     #[serde(default, deserialize_with = "longer_than")]
@@ -70,6 +72,23 @@ struct OfGroups {
     abandoned_after: Option<Duration>,
     #[serde(default, deserialize_with = "choice")]
     assume_reset: Option<Reset>,
+    #[serde(default, deserialize_with = "longer_than")]
+    max_silence: Option<Duration>,
+    #[serde(default, deserialize_with = "words")]
+    owner: Option<Name>,
+    #[serde(default, deserialize_with = "words")]
+    runbook: Option<Name>,
+}
+
+impl OfGroups {
+    /// Whether it has a key of a released [`Rule`].
+    fn has_thresholds(&self) -> bool {
+        self.lag.is_some() || self.time_lag.is_some() || self.abandoned_after.is_some() || self.assume_reset.is_some()
+    }
+
+    fn has_other_keys(&self) -> bool {
+        self.max_silence.is_some() || self.owner.is_some() || self.runbook.is_some()
+    }
 }
 
 impl Thresholds {
@@ -81,13 +100,23 @@ impl Thresholds {
             abandoned_after: self.abandoned_after.unwrap_or(unless.abandoned_after),
         };
         let rule = |of: &OfGroups| Rule {
-            groups: of.groups.clone(),
+            groups: of.groups.compile_matcher(),
             lag: of.lag,
             time_lag: of.time_lag,
             abandoned_after: of.abandoned_after,
             reset: of.assume_reset,
         };
-        Rules { default, rules: self.groups.iter().map(rule).collect() }
+        Rules { default, rules: self.groups.iter().filter(|of| of.has_thresholds()).map(rule).collect() }
+    }
+
+    /// The keys that [`Self::rules`] has no fields for. Each key is decided by itself, so they may be kept apart.
+    pub(in crate::cli) fn other_rules(&self) -> Vec<GroupRule> {
+        let rule = |of: &OfGroups| GroupRule {
+            max_silence: of.max_silence,
+            ownership: Ownership { owner: of.owner.clone(), runbook: of.runbook.clone() },
+            ..GroupRule::naming(of.groups.clone())
+        };
+        self.groups.iter().filter(|of| of.has_other_keys()).map(rule).collect()
     }
 }
 
@@ -104,10 +133,10 @@ fn of_groups<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<OfGroups>, D::Err
         fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<Self::Value, A::Error> {
             let mut tables = Vec::new();
             while let Some(of) = list.next_element::<OfGroups>()? {
-                let thresholds = of.lag.is_some() || of.time_lag.is_some() || of.abandoned_after.is_some();
-                if !thresholds && of.assume_reset.is_none() {
-                    let glob = safe(of.groups.glob().glob()).into_owned();
-                    let cause = "has no threshold: write lag, time-lag, abandoned-after or assume-reset";
+                if !of.has_thresholds() && !of.has_other_keys() {
+                    let glob = safe(of.groups.glob()).into_owned();
+                    let cause = "has no threshold: write lag, time-lag, abandoned-after, max-silence, assume-reset, \
+                                 owner or runbook";
                     return Err(de::Error::custom(format!("match \"{glob}\" {cause}")));
                 }
                 tables.push(of);
@@ -180,11 +209,16 @@ fn columns<'de, D: Deserializer<'de>>(from: D) -> Result<Option<tui::Columns>, D
     tui::Columns::with(&own).map(Some).map_err(de::Error::custom)
 }
 
-fn glob<'de, D: Deserializer<'de>>(from: D) -> Result<GlobMatcher, D::Error> {
-    let parse = |glob: &str| {
-        let built = collector::glob(glob).map_err(|error| error.to_string())?;
-        Ok(built.compile_matcher())
-    };
+fn words<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Name>, D::Error> {
+    // An empty label is no label to Prometheus, so the alert would lose its route.
+    text(from, "a text in quotes", |words| match words.trim() {
+        "" => Err("it is empty: write a text, or leave the key out".to_owned()),
+        words => Ok(Name::new(words)),
+    })
+}
+
+fn glob<'de, D: Deserializer<'de>>(from: D) -> Result<Glob, D::Error> {
+    let parse = |glob: &str| collector::glob(glob).map_err(|error| error.to_string());
     from.deserialize_any(Text { parse, expected: "a glob such as \"billing*\"" })
 }
 

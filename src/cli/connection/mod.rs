@@ -66,6 +66,7 @@ pub(super) struct Connection {
     /// Properties in a client's file that lagtop has no use for.
     pub unused: Vec<String>,
     may_prompt: bool,
+    profile: Option<String>,
     /// Whether the collector runs on this machine, and so can read its files.
     is_local: bool,
     /// The client's file that was read. It describes a whole connection, so layers below it only name servers.
@@ -117,6 +118,7 @@ impl Connection {
 
     fn merge(cluster: &Cluster, may_prompt: bool) -> Result<Self, UsageError> {
         let mut connection = Self { may_prompt, is_local: cluster.collector.is_none(), ..Self::default() };
+        connection.profile.clone_from(&cluster.profile_name);
         for layer in std::iter::once(&typed_layer(cluster)?).chain(&cluster.below) {
             connection.add_layer(layer)?;
         }
@@ -281,7 +283,8 @@ impl Connection {
         } else if value == "prompt" && self.may_prompt {
             let wrong =
                 |error| UsageError::Other(format!("property {key}: there is no terminal to ask for it: {error}"));
-            rpassword::prompt_password(format!("{}: ", safe(key))).map_err(wrong)?
+            let profile = self.profile.as_ref().map(|name| format!("profile {}, ", safe(name))).unwrap_or_default();
+            rpassword::prompt_password(format!("{profile}{}: ", safe(key))).map_err(wrong)?
         } else {
             value.strip_prefix("text:").unwrap_or(value).to_owned()
         })

@@ -10,8 +10,9 @@ use clap::error::ErrorKind;
 use clap::parser::ValueSource;
 use clap::{Arg, ArgMatches, Command};
 
+#[derive(Clone)]
 pub(super) struct CommandLine<'a> {
-    root: &'a Command,
+    pub root: &'a Command,
     /// The innermost command that was typed: `show` in `config show`.
     pub command: &'a Command,
     words: Vec<OsString>,

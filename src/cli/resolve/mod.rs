@@ -6,6 +6,7 @@
 mod command_line;
 mod environment;
 mod order;
+mod profiles;
 #[cfg(test)]
 mod tests;
 
@@ -24,6 +25,7 @@ use crate::health::Thresholds;
 use crate::model::Name;
 use crate::tui;
 use command_line::{CommandLine, innermost, is_incomplete};
+use profiles::Selected;
 
 /// These commands help to write a configuration, so a broken one must not stop them.
 const WITHOUT_CONFIG: [&str; 4] = ["themes", "completions", "man", "example"];
@@ -34,6 +36,10 @@ const WITH_SUBJECT: [&str; 2] = ["plan", "hash"];
 /// The commands that judge groups, and so have a use for `--state`. `lagtop` is the dashboard, and `show` lists its settings.
 const WITH_STATE: [&str; 10] =
     ["lagtop", "show", "check", "demo", "events", "exporter", "plan", "replay", "report", "snapshot"];
+
+/// The commands that show any number of groups, and so have a use for `--owner`.
+const WITH_OWNERS: [&str; 9] =
+    ["lagtop", "show", "check", "demo", "events", "exporter", "replay", "report", "snapshot"];
 
 #[derive(Debug, thiserror::Error)]
 enum ResolveError {
@@ -86,23 +92,53 @@ fn resolve(words: Vec<OsString>, environment: Environment<'_>) -> Result<Args, R
     if line.has("orders") {
         return Ok(Args::from_arg_matches(&line.parse()?)?);
     }
-    add_variables(&mut line, environment)?;
-    let explicit_reset = line.has("assume_reset");
     let name = line.command.get_name();
-    let mut config = if WITHOUT_CONFIG.contains(&name) {
-        Config::default()
-    } else {
-        let profile = typed.get_one::<String>("profile").cloned().or(environment::text("LAGTOP_PROFILE", environment)?);
-        let path = typed.get_one::<PathBuf>("config").map(PathBuf::as_path);
-        Config::load(path, profile.as_deref().filter(|_| name != "profiles"), environment)?
+    if line.has("owners") && !WITH_OWNERS.contains(&name) {
+        return Err(UsageError::Other(format!("--owner has no use with lagtop {name}; leave it out")).into());
+    }
+    add_variables(&mut line, environment)?;
+    if WITHOUT_CONFIG.contains(&name) {
+        return complete(line, Config::default(), environment);
+    }
+    let mut asked: Vec<String> = typed.get_many("profile").into_iter().flatten().cloned().collect();
+    if asked.is_empty() {
+        asked.extend(environment::text("LAGTOP_PROFILE", environment)?);
+    }
+    asked.retain(|_| name != "profiles");
+    let path = typed.get_one::<PathBuf>("config").map(PathBuf::as_path);
+    let load = |profile: Option<&str>| Config::load(path, profile, environment);
+    let names = match profiles::select(&asked, || load(None))? {
+        Selected::One(profile) => return complete(line, load(profile)?, environment),
+        Selected::Several(names) => names,
     };
+    profiles::check_several(&line, &names, environment)?;
+    // A mistake in one profile must not keep the other clusters from being watched.
+    let of_profile = |name: String| {
+        let args = load(Some(&name)).map_err(Into::into).and_then(|config| complete(line.clone(), config, environment));
+        (name, args.map_err(|error| first_line(&error)))
+    };
+    let by_profile = names.into_iter().map(of_profile).collect();
+    let mut args = complete(line, load(None)?, environment)?;
+    (args.provenance.profile, args.by_profile) = (Some(asked.join(" ")), by_profile);
+    Ok(args)
+}
+
+fn first_line(error: &impl std::fmt::Display) -> String {
+    error.to_string().lines().next().unwrap_or_default().trim_start_matches("error: ").to_owned()
+}
+
+/// Adds the configuration file to flags and variables.
+fn complete(mut line: CommandLine<'_>, mut config: Config, environment: Environment<'_>) -> Result<Args, ResolveError> {
+    let explicit_reset = line.has("assume_reset");
     config.provenance.is_limit_for_groups = line.has("time_lag") && line.has("groups");
     add_keys(&mut line, &config, environment)?;
     add_state(&mut line, &config, environment)?;
     config.provenance.is_default_timeout = !line.has("timeout");
     let matches = line.parse()?;
-    record_origins(&line, innermost(&root, &matches).1, &mut config.provenance);
+    record_origins(&line, innermost(line.root, &matches).1, &mut config.provenance);
     let mut args = Args::from_arg_matches(&matches)?;
+    // The variable is set for all commands.
+    args.owners.retain(|_| WITH_OWNERS.contains(&line.command.get_name()));
     add_tables(&mut args, config, explicit_reset, environment)?;
     Ok(args)
 }
@@ -114,9 +150,7 @@ fn add_variables(line: &mut CommandLine<'_>, environment: Environment<'_>) -> Re
         let name = environment::variable_name(arg.get_long().unwrap_or_default());
         line.add(arg, &values, name.clone());
         if let Some(error) = line.parse().err().filter(|error| !is_incomplete(error)) {
-            let text = error.to_string();
-            let first = text.lines().next().unwrap_or_default();
-            return Err(UsageError::Other(format!("{name}: {}", first.trim_start_matches("error: "))));
+            return Err(UsageError::Other(format!("{name}: {}", first_line(&error))));
         }
     }
     Ok(())
@@ -199,7 +233,8 @@ fn record_origins(line: &CommandLine<'_>, matches: &ArgMatches, provenance: &mut
         let times: Vec<&toml::Value> = match (setting.key.as_str(), setting.value.as_array()) {
             ("thresholds.abandoned-after", _) => vec![&setting.value],
             ("thresholds.group", Some(rules)) => {
-                rules.iter().flat_map(|rule| [rule.get("time-lag"), rule.get("abandoned-after")]).flatten().collect()
+                let keys = ["time-lag", "abandoned-after", "max-silence"];
+                rules.iter().flat_map(|rule| keys.map(|key| rule.get(key))).flatten().collect()
             }
             _ => continue,
         };
@@ -221,6 +256,7 @@ fn add_tables(
     if let Some(cluster) = flags.cluster {
         cluster.below = [vec![environment::connection(environment)?], config.connections].concat();
         cluster.last_resort = environment::kcat_default(environment);
+        cluster.profile_name.clone_from(&config.provenance.profile);
     }
     if let Some(judging) = flags.judging {
         judging.rules = rules.clone();
@@ -244,6 +280,7 @@ fn add_tables(
         arguments: file.iter().flatten().cloned().chain(["--profile".into(), name.into()]).collect(),
     };
     args.dashboard.profiles = config.provenance.profiles.keys().map(profile).collect();
+    args.other_rules = config.tables.thresholds.other_rules();
     args.provenance = config.provenance;
     Ok(())
 }

@@ -68,7 +68,7 @@ fn over(file: &str, words: &[&str], variables: &[(&str, &str)]) -> Args {
 }
 
 fn options(file: &str, words: &[&str], variables: &[(&str, &str)]) -> Settings {
-    Settings::of(&mut over(file, words, variables))
+    Settings::of(&mut over(file, words, variables)).unwrap()
 }
 
 fn cluster(file: &str, words: &[&str], variables: &[(&str, &str)]) -> Cluster {
@@ -101,7 +101,7 @@ fn the_file_is_over_the_defaults() {
     assert_eq!((preferences.keep.as_secs(), preferences.drain_within.as_secs()), (7200, 7200));
     assert_eq!((none.advice, preferences.advice), (true, false));
     let of = |group: &str| {
-        let Thresholds { lag, time_lag, abandoned_after } = preferences.thresholds.of(&Name::new(group));
+        let Thresholds { lag, time_lag, abandoned_after } = said.rules.of(&Name::new(group)).thresholds;
         (lag, time_lag.as_secs(), abandoned_after.as_secs())
     };
     assert_eq!(of("other"), (Some(10), 300, 1200));
@@ -128,9 +128,9 @@ fn flags_are_over_the_file() {
     let preferences = typed.preferences;
     let expected =
         Thresholds { lag: Some(4), time_lag: Duration::from_secs(5), abandoned_after: Duration::from_secs(1200) };
-    assert_eq!((preferences.keep.as_secs(), preferences.thresholds.of(&Name::new("o"))), (10800, expected));
+    assert_eq!((preferences.keep.as_secs(), typed.rules.of(&Name::new("o")).thresholds), (10800, expected));
     // The typed threshold is for all groups. The file's thresholds for some groups still apply to those.
-    assert_eq!(preferences.thresholds.of(&Name::new("b")).lag, Some(1000));
+    assert_eq!(typed.rules.of(&Name::new("b")).thresholds.lag, Some(1000));
     // A typed value wins even if it is the same as the default.
     assert_eq!(options(ALL, &["-i", "2s"], &[]).watch.interval, Some(Duration::from_secs(2)));
 }
@@ -194,7 +194,7 @@ fn each_command_takes_what_it_has_a_flag_for() {
 
 #[test]
 fn variables_yield_to_conflicting_flags_and_supply_required_ones() {
-    let settings = |words: &[&str], variables| Settings::of(&mut over("", words, variables));
+    let settings = |words: &[&str], variables| Settings::of(&mut over("", words, variables)).unwrap();
     let demo = &[("LAGTOP_DEMO", "true"), ("LAGTOP_SEED", "7"), ("LAGTOP_GROUP", "a* 'b c'")][..];
     let simulated = settings(&["snapshot"], demo);
     assert_eq!((simulated.simulation.unwrap().seed, simulated.watch.groups), (7, vec!["a*".into(), "b c".into()]));

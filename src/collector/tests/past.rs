@@ -73,6 +73,17 @@ async fn groups_that_keep_up_are_ok_after_a_short_search_and_only_the_others_get
 }
 
 #[tokio::test(start_paused = true)]
+async fn groups_that_have_caught_up_get_the_past_of_their_logs_if_those_are_few() {
+    for (partitions, with_past) in [(3, 3), (300, 0)] {
+        let reader = Reader { has_member: true, ..Reader::new("done", 1, "t", Pace::Behind(-60)) };
+        let mut cluster = Scripted::new(vec![reader], |_, _, _| Fate::default());
+        cluster.partitions = partitions;
+        let seen = watch_for(cluster, 5).await;
+        assert_eq!(pasts(&seen).flat_map(|past| past.ends["t"].keys()).count(), with_past);
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_group_without_a_commit_in_the_whole_history_is_stopped_at_once() {
     let verdict = async |log_base| {
         let readers =

@@ -23,6 +23,7 @@ mod unresolved;
 mod unused;
 
 use std::fmt;
+use std::time::Duration;
 
 use crate::model::Problem;
 pub use distance::Distance;
@@ -202,6 +203,11 @@ impl Judgement {
             self.reasons.retain(|finding| finding.reason != remark);
             self.reasons.insert(0, Finding::new(self.severity, self.verdict, remark));
         }
+    }
+
+    /// For how long there was no input, if that is one of its reasons.
+    pub(crate) fn silence(&self) -> Option<Duration> {
+        self.reasons.iter().find_map(|it| if let Reason::Remark(remark) = it.reason { remark.silence() } else { None })
     }
 
     /// Whether [`Self::doubt_if_starved`] decided it.

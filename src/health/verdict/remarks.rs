@@ -1,12 +1,14 @@
 //! Remarks on a group or a member. They do not change the verdict.
 
 use std::fmt;
+use std::time::Duration;
 
 use serde_json::{Value, json};
 
 use super::rules::{self, Rule, declare};
 use super::{Explains, GroupSigns};
-use crate::model::figures::plural;
+use crate::model::figures::{duration, plural};
+use crate::model::millis;
 
 declare! {
     OWNERS_UNKNOWN = "owners_unknown", "note",
@@ -15,6 +17,9 @@ declare! {
         "members without partitions, once the assignment is complete";
     NOTHING_ARRIVES = "nothing_arrives", "note",
         "members that only own partitions without new records, while other partitions receive some";
+    NO_INPUT = "no_input", "note; EMPTY, critical; or UNKNOWN",
+        "a topic has received nothing for a minute, and for twice as long as its longest pause of the last day. Critical \
+         if none of the group's topics has for longer than its `max-silence`, and UNKNOWN while lagtop has seen no input for less";
     UNEVEN = "uneven", "note",
         "one member owns twice its fair share of the partitions, and at least two more than that share";
     PROBLEMS = "problems", "note; or UNKNOWN, warn",
@@ -33,6 +38,8 @@ pub enum Remark {
         of: usize,
     },
     /// Members that have only partitions without new records. `first` is the place of the first of them in the group.
+    ///
+    /// With 0 members, it is about the group's topics, and `first` is the seconds since their last record.
     NothingArrives {
         members: usize,
         first: usize,
@@ -51,9 +58,21 @@ pub enum Remark {
 }
 
 impl Remark {
+    /// The remark that no records have arrived for this long. A released enum gets no new variant.
+    pub(crate) fn no_input(silence: Duration) -> Self {
+        Self::NothingArrives { members: 0, first: silence.as_secs() as usize }
+    }
+
+    /// The time of [`Self::no_input`].
+    pub(crate) fn silence(self) -> Option<Duration> {
+        let Self::NothingArrives { members: 0, first } = self else { return None };
+        Some(Duration::from_secs(first as u64))
+    }
+
     /// The index of the member that it is about.
     pub(crate) fn member(self) -> Option<usize> {
         match self {
+            _ if self.silence().is_some() => None,
             Self::NothingArrives { first: member, .. } | Self::Uneven { member, .. } => Some(member),
             Self::OwnersUnknown { .. } | Self::Idle { .. } | Self::Problems { .. } => None,
         }
@@ -80,6 +99,7 @@ impl Explains for Remark {
         match self {
             Self::OwnersUnknown { .. } => &rules::OWNERS_UNKNOWN,
             Self::Idle { .. } => &rules::IDLE,
+            _ if self.silence().is_some() => &rules::NO_INPUT,
             Self::NothingArrives { .. } => &rules::NOTHING_ARRIVES,
             Self::Uneven { .. } => &rules::UNEVEN,
             Self::Problems { .. } => &rules::PROBLEMS,
@@ -87,6 +107,9 @@ impl Explains for Remark {
     }
 
     fn figures(&self) -> Value {
+        if let Some(silence) = self.silence() {
+            return json!({ "silent_ms": millis(silence) });
+        }
         match *self {
             Self::OwnersUnknown { members } | Self::NothingArrives { members, .. } => json!({ "members": members }),
             Self::Idle { members, of } => json!({ "members": members, "of": of }),
@@ -100,6 +123,9 @@ impl Explains for Remark {
 
 impl fmt::Display for Remark {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Some(silence) = self.silence() {
+            return write!(f, "no input for {}", duration(silence));
+        }
         match self {
             Self::OwnersUnknown { members } => {
                 let members = plural(*members, "member");

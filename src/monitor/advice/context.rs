@@ -13,6 +13,7 @@ use super::frameworks::Framework;
 use super::{Found, Partition, Setting, Situation, longer_than};
 use crate::assign::client::Client;
 use crate::health::changes::Change;
+use crate::health::inflow::InputStop;
 use crate::health::lag_rise::LagRise;
 use crate::health::rebalances::MemberIdentity;
 use crate::health::shared_cause::SharedCause;
@@ -60,6 +61,7 @@ pub(crate) struct Context {
     pub stuck: Option<usize>,
     pub shared_cause: Option<Arc<SharedCause>>,
     pub what_changed: Arc<WhatChanged>,
+    pub input_stop: Option<InputStop>,
     /// The brokers that were lost or slow in the last hour, also outside an incident.
     pub brokers: Arc<Vec<BrokerTrouble>>,
     /// When it was in trouble for another reason than its rebalances.

@@ -13,8 +13,10 @@ use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::switch::Setup;
 use crate::health::evidence::Tracker;
+use crate::health::inflow::InputStop;
 use crate::health::learned::RaisedLimit;
 use crate::health::rebalances::MemberIdentity;
+use crate::health::rule_book::{GroupSettings, Ownership};
 use crate::health::shared_cause::SharedCause;
 use crate::health::what_changed::{BrokerHistory, BrokerTrouble, WhatChanged};
 use crate::health::{Direction, Drain, Incident, NoDrain, Severity, Verdict};
@@ -38,10 +40,12 @@ pub(in crate::monitor) fn is_new_cluster(view: &View) -> bool {
 pub struct LazyAdvice {
     /// `None` if no advice is given.
     basis: Option<AdviceBasis>,
-    /// These three are known also if no advice is given.
+    /// These five are known also if no advice is given.
     shared_cause: Option<Arc<SharedCause>>,
     raised_limit: Option<RaisedLimit>,
     what_changed: Option<Arc<WhatChanged>>,
+    input_stop: Option<Arc<InputStop>>,
+    ownership: Option<Arc<Ownership>>,
     made: OnceLock<Vec<Advice>>,
     options: OnceLock<Vec<PlanOption>>,
     /// The view with the recommended plan, if that is not its own.
@@ -80,7 +84,7 @@ impl LazyAdvice {
         tracker: &Tracker,
         topics: &BTreeMap<Name, Topic>,
         (view, brokers): (&View, &BrokerHistory),
-        preferences: &Preferences,
+        (preferences, settings): (&Preferences, &GroupSettings),
     ) -> Self {
         if group.is_dormant() || (group.judgement.severity == Severity::Ok && group.rebalances.frequency.per_hour == 0)
         {
@@ -92,8 +96,7 @@ impl LazyAdvice {
         let basis = AdviceBasis {
             now: view.wall(view.now).unwrap_or_default(),
             at: view.now,
-            may_pause: tracker.may_pause_for(group.thresholds.time_lag)
-                && !preferences.thresholds.has_own_limit(&group.id),
+            may_pause: tracker.may_pause_for(group.thresholds.time_lag) && !settings.has_own_limit,
             costly: tracker
                 .costly_partitions()
                 .map(|(topic, partition, speed)| (topic.clone(), partition, speed))
@@ -126,8 +129,9 @@ impl GroupView {
 
     /// Forgets the advice that was made without it.
     pub(in crate::monitor) fn set_shared_cause(&mut self, shared_cause: Option<Arc<SharedCause>>) {
-        let LazyAdvice { basis, raised_limit, what_changed, .. } = std::mem::take(&mut self.lazy_advice);
-        self.lazy_advice = LazyAdvice { basis, shared_cause, raised_limit, what_changed, ..LazyAdvice::default() };
+        let (made, options, recommending) = Default::default();
+        self.lazy_advice =
+            LazyAdvice { shared_cause, made, options, recommending, ..std::mem::take(&mut self.lazy_advice) };
         self.packed.iter_mut().for_each(|packed| packed.forget_unpacked());
     }
 
@@ -138,6 +142,27 @@ impl GroupView {
 
     pub(in crate::monitor) fn set_what_changed(&mut self, what_changed: Option<WhatChanged>) {
         self.lazy_advice.what_changed = what_changed.map(Arc::new);
+    }
+
+    /// That one of its topics receives nothing any more.
+    pub(crate) fn input_stop(&self) -> Option<&InputStop> {
+        self.lazy_advice.input_stop.as_deref()
+    }
+
+    pub(in crate::monitor) fn set_input_stop(&mut self, stop: Option<InputStop>) {
+        self.lazy_advice.input_stop = stop.map(Arc::new);
+    }
+
+    pub(crate) fn ownership(&self) -> Option<&Ownership> {
+        self.lazy_advice.ownership.as_deref()
+    }
+
+    pub(crate) fn owner(&self) -> Option<&Name> {
+        self.ownership()?.owner.as_ref()
+    }
+
+    pub(crate) fn set_ownership(&mut self, ownership: Option<Arc<Ownership>>) {
+        self.lazy_advice.ownership = ownership;
     }
 
     /// The learned limit that applies to its oldest record instead of `--time-lag`.
@@ -183,6 +208,17 @@ impl GroupView {
         // The plan finds the slowest member, and the diagnosis decides whether that is the cause.
         let (all, is_cause) = (self.simulated_options(), self.advice().iter().any(|advice| advice.is(&SLOW_MEMBER)));
         &all[if is_cause { 0 } else { all.iter().take_while(|option| option.change.is_of_one_member()).count() }..]
+    }
+
+    /// How many members would drain its lag within `--drain-within`: those that it has, or more. `None` if no number is
+    /// known to, as when they all wait for one database.
+    pub(crate) fn members_needed(&self) -> Option<usize> {
+        let within = self.lazy_advice.basis.as_ref()?.drain_within;
+        if matches!(self.drains?.group.drain, Drain::In(time) if time <= within) {
+            return Some(self.members_now());
+        }
+        let may_scale = !self.advice().iter().any(Advice::rules_out_scaling);
+        may_scale.then(|| Planner::needed(self, within)?.in_time).flatten()
     }
 
     fn simulated_options(&self) -> &[PlanOption] {
@@ -341,6 +377,7 @@ fn context(group: &GroupView, basis: &AdviceBasis) -> Context {
         }),
         may_pause: basis.may_pause && !was_prompt,
         shared_cause: group.shared_cause().cloned(),
+        input_stop: group.input_stop().cloned(),
         balanced_drain: balanced.map_or(Drain::Unknown, |plan| plan.drains.group.drain),
         changes: group.changes.clone(),
         lag_rise: group.lag_rise.clone(),

@@ -17,6 +17,7 @@ mod members;
 mod observed;
 mod offsets;
 mod partitions;
+mod producers;
 mod shared;
 mod situation;
 mod slowness;
@@ -48,6 +49,7 @@ use members::{SHARED_GROUP_ID, SURPLUS_MEMBERS};
 use observed::{BLOCKED_REBALANCE, BROKER_TROUBLE};
 use offsets::{COMMITS_NOTHING, FIRST_COMMIT, LEFT_BEHIND, NOT_SUBSCRIBED, PAST_END, SKIPPED_RECORDS, STUCK_RECORD};
 use partitions::{HOT_PARTITION, NO_LEADER, OPEN_TRANSACTION, RETENTION};
+pub(crate) use producers::NO_INPUT;
 pub(crate) use shared::SHARED_CAUSE;
 pub use situation::{Limit, Member, Needed, Partition, Plan, Planner, Retention, Situation};
 use slowness::{COSTLY_RECORDS, SHARED_LIMIT, SLOW_DEPLOYMENT, SLOW_MEMBER};
@@ -120,6 +122,7 @@ pub const REMEDIES: &[Remedy] = &[
     NO_LEADER,
     RETENTION,
     SKIPPED_RECORDS,
+    NO_INPUT,
     BROKER_TROUBLE,
     SLOW_POLL,
     BLOCKED_REBALANCE,

@@ -5,9 +5,11 @@ use std::time::Duration;
 
 use super::solver::Solver;
 use super::{Basis, Question};
-use crate::assign::{Assignor, TopicPartition};
+use crate::assign::{Assignor, Protocol, TopicPartition};
 use crate::health::Drain;
+use crate::model::{GroupKind, Name};
 use crate::monitor::advice::{Needed, USABLE_CAPACITY};
+use crate::monitor::view::GroupView;
 
 /// Under range, more members can be worse. So this many numbers of members are tried one by one.
 const TRIED_IN_TURN: usize = 16;
@@ -64,6 +66,26 @@ impl Basis {
     pub(super) fn question_for(&self, assignor: Assignor, members: usize) -> Option<Question> {
         let more = i32::try_from(members.checked_sub(self.input.members.len())?).ok()?;
         Some(Question { members: more, ..Question::of(assignor) })
+    }
+}
+
+impl GroupView {
+    /// [`Basis::most_owners`] for a group that may be packed, or scaled to zero. `None` if its members share partitions,
+    /// or get whole tasks.
+    pub(crate) fn max_members(&self) -> Option<usize> {
+        let name = self.assignor.as_ref().map(Name::raw);
+        let protocol = match self.kind {
+            GroupKind::Classic if name != Some("stream") => Protocol::Classic,
+            GroupKind::Consumer => Protocol::Consumer,
+            _ => return None,
+        };
+        let mut subscriptions: Vec<_> = self.member_summaries().map(|member| member.subscription).collect();
+        subscriptions.dedup();
+        let is_read = |topic: &Name| subscriptions.iter().any(|it| it.is_none_or(|topics| topics.contains(topic)));
+        let topics = self.topic_summaries();
+        let sizes = topics.iter().filter(|it| subscriptions.is_empty() || is_read(&it.name)).map(|it| it.partitions);
+        let is_range = name.and_then(|name| Assignor::of_group(protocol, name)).is_some_and(Assignor::is_range);
+        if is_range && subscriptions.len() <= 1 { sizes.max() } else { sizes.reduce(|a, b| a + b) }
     }
 }
 

@@ -6,6 +6,7 @@ mod advice;
 mod consumers;
 mod events;
 mod figures;
+mod input;
 mod invariance;
 mod members;
 mod records;

@@ -11,6 +11,7 @@ use super::summary::labelled;
 use super::{Incident, assignment, rebalances};
 use crate::health::lag_rise::{LagRise, RiseCause};
 use crate::health::rebalances::GroupEventKind;
+use crate::health::rule_book::Ownership;
 use crate::health::{Severity, Verdict};
 use crate::model::figures::{count, duration, plural};
 use crate::report::document::{Figure, Item, Part};
@@ -18,10 +19,14 @@ use crate::wording::advice;
 use crate::wording::group_summary::{self, NO_CAUSE, NO_CHANGE, Summary};
 
 pub(super) fn parts(incident: &Incident, story: &Story) -> Vec<Part> {
-    let items = match story.episodes.worst() {
+    let mut items = match story.episodes.worst() {
         Some(episode) => incident.account(story, episode),
         None => vec![labelled("Impact", "No trouble")],
     };
+    if let Some(Ownership { owner, runbook }) = story.last.group.ownership() {
+        items.extend(owner.iter().map(|owner| Item { about: Some("Owner:".to_owned()), text: owner.raw().to_owned() }));
+        items.extend(runbook.iter().map(|address| Item::runbook(address.raw())));
+    }
     let mut parts = vec![Part::List(items), lag(incident, story)];
     parts.extend(rates(incident, story));
     parts.extend(assignment::folded(incident, story));

@@ -5,6 +5,7 @@ use serde_json::{Map, Value};
 
 use super::{SCHEMA, rebalances};
 use crate::health::rebalances::{GroupEvent, GroupEventKind};
+use crate::health::rule_book::Ownership;
 use crate::model::name::safe_json;
 use crate::model::{Name, rfc3339};
 
@@ -13,6 +14,10 @@ struct Line<'a> {
     schema: u32,
     at: Option<String>,
     group: &'a Name,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    owner: Option<&'a Name>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    runbook: Option<&'a Name>,
     event: &'static str,
     text: String,
     #[serde(flatten)]
@@ -21,12 +26,14 @@ struct Line<'a> {
     rebalance: Option<rebalances::RebalanceRow>,
 }
 
-pub(crate) fn text(event: &GroupEvent) -> serde_json::Result<String> {
+pub(crate) fn text(event: &GroupEvent, ownership: &Ownership) -> serde_json::Result<String> {
     let GroupEvent { group, wall, what, .. } = event;
     let line = Line {
         schema: SCHEMA,
         at: rfc3339(*wall),
         group,
+        owner: ownership.owner.as_ref(),
+        runbook: ownership.runbook.as_ref(),
         event: what.name(),
         text: what.to_string(),
         figures: rebalances::figures(what),

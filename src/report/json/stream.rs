@@ -4,7 +4,8 @@ use std::io::{self, BufWriter, Write};
 
 use serde::ser::{Error, Serialize, SerializeSeq, Serializer};
 
-use super::{brief, document};
+use super::{SCHEMA, Snapshot, brief, document};
+use crate::model::Name;
 use crate::model::name::safe_json;
 use crate::monitor::view::View;
 use crate::report::Outcome;
@@ -15,6 +16,12 @@ const BUFFER_BYTES: usize = 64 << 10;
 pub(super) enum Form {
     Full,
     Brief,
+}
+
+impl Form {
+    fn of(is_full: bool) -> Self {
+        if is_full { Self::Full } else { Self::Brief }
+    }
 }
 
 /// An array whose rows exist only while they are serialized.
@@ -46,8 +53,37 @@ impl<T, Row: Serialize> Serialize for Rows<T, Row> {
 
 /// Writes the report. Without `full`, it leaves out what [`brief`] lists.
 pub(crate) fn write(out: &mut dyn Write, outcome: &Outcome, full: bool) -> io::Result<()> {
+    write_value(out, &document(outcome, Form::of(full)))
+}
+
+/// Writes the reports of several clusters. Each has its profile, its outcome if it was watched, and what went wrong.
+pub(crate) fn write_clusters<'a>(
+    out: &mut dyn Write,
+    clusters: impl Iterator<Item = (&'a Name, Option<&'a Outcome>, Option<String>)>,
+    full: bool,
+) -> io::Result<()> {
+    #[derive(serde::Serialize)]
+    struct Clusters<'a> {
+        schema: u32,
+        clusters: Vec<Cluster<'a>>,
+    }
+
+    #[derive(serde::Serialize)]
+    struct Cluster<'a> {
+        profile: &'a Name,
+        error: Option<String>,
+        snapshot: Option<Snapshot>,
+    }
+
+    let snapshot = |outcome| document(outcome, Form::of(full));
+    let clusters =
+        clusters.map(|(profile, outcome, error)| Cluster { profile, error, snapshot: outcome.map(snapshot) });
+    write_value(out, &Clusters { schema: SCHEMA, clusters: clusters.collect() })
+}
+
+fn write_value(out: &mut dyn Write, value: &impl Serialize) -> io::Result<()> {
     let mut out = BufWriter::with_capacity(BUFFER_BYTES, Escaping(out));
-    serde_json::to_writer_pretty(&mut out, &document(outcome, if full { Form::Full } else { Form::Brief }))?;
+    serde_json::to_writer_pretty(&mut out, value)?;
     out.write_all(b"\n")?;
     out.flush()
 }

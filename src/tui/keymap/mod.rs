@@ -257,8 +257,13 @@ pub(super) static BINDINGS: &[Binding] = &[
         .hint("events", &[Groups, Rebalances]),
     bind(Command::By(Breakdown::Topics), "topics", &[Char('t'), Char('6')], "all topics, and who reads them")
         .hint("topics", &[Groups]),
-    bind(Command::By(Breakdown::Hosts), "hosts", &[Char('H'), Char('7')], "all hosts, and the members on them")
-        .hint("hosts", &[Groups]),
+    bind(
+        Command::By(Breakdown::Hosts),
+        "hosts",
+        &[Char('H'), Char('7')],
+        "all hosts, and the members on them; again: the owners of the groups",
+    )
+    .hint("hosts", &[Groups]),
     bind(
         Command::By(Breakdown::Brokers),
         "brokers",

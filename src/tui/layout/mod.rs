@@ -13,6 +13,7 @@ use crate::look::text;
 use crate::monitor::view::Breakdown;
 use crate::tui::canvas::Frames;
 use crate::tui::pages;
+use crate::tui::state::clusters::Clusters;
 use crate::tui::state::{Focus, Screen, State};
 pub(super) use group::{GroupAreas, below_list, of_tab};
 
@@ -95,7 +96,7 @@ pub(super) fn of_list(state: &State, body: Rect) -> ListAreas {
     match state.screen() {
         Screen::By(breakdown) => {
             // Hosts and brokers have a sentence below the totals.
-            let has_sentence = *breakdown != Breakdown::Topics && body.height >= 12;
+            let has_sentence = *breakdown != Breakdown::Topics && !state.shows_owners() && body.height >= 12;
             let sentence = u16::from(has_sentence) * if body.width < 100 { 2 } else { 1 };
             list(state, body, tally + sentence, state.slices.1.len())
         }
@@ -108,6 +109,33 @@ pub(super) fn of_list(state: &State, body: Rect) -> ListAreas {
         }
         Screen::Groups | Screen::Group(_) | Screen::Rebalances(_) => list(state, body, tally, state.groups.len()),
     }
+}
+
+/// The areas of the overview.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(super) struct ClusterAreas {
+    pub header: Rect,
+    pub table: Rect,
+    /// The room in the table, from its column titles on.
+    pub inner: Rect,
+    /// The indexes of the clusters that have a row there.
+    pub listed: Vec<usize>,
+    /// The groups of the selected cluster.
+    pub below: Rect,
+    pub footer: Rect,
+}
+
+pub(super) fn of_clusters(clusters: &Clusters) -> ClusterAreas {
+    let (state, mut listed) = (clusters.state(), clusters.order());
+    let screen = Rect::new(0, 0, state.size.0, state.size.1);
+    let [header, body, footer] = Layout::vertical([Length(1), Fill(1), Length(1)]).areas(screen);
+    let ListAreas { table, below, .. } = list(state, body, 0, listed.len());
+    let inner = Frames::at(state.size).inner(table);
+    let (room, selected) = (usize::from(inner.height.saturating_sub(1)), clusters.selected());
+    let row = listed.iter().position(|index| *index == selected).unwrap_or(0);
+    listed.drain(..(row + 1).saturating_sub(room).min(listed.len()));
+    listed.truncate(room);
+    ClusterAreas { header: indented(header), table, inner, listed, below, footer: indented(footer) }
 }
 
 /// The areas of the group on screen.

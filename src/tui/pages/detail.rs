@@ -2,6 +2,7 @@
 
 use crate::assign::metrics::Metrics;
 use crate::health::AHEAD;
+use crate::health::rule_book::Ownership;
 use crate::look::Look;
 use crate::model::{At, Evidence, GroupKind, Name};
 use crate::monitor::plan::Change;
@@ -80,6 +81,9 @@ fn of_group(state: &State, group: &GroupView, look: &Look) -> Vec<Entry> {
     let coordinator = group.coordinator.map_or_else(|| "unknown".to_owned(), |id| format!("broker {id}"));
     let mut entries = if state.is_fresh_group(group) { detail_advice::first_step(group, look) } else { Vec::new() };
     entries.extend([Entry::title("Group"), Entry::new("id", group.id.to_string())]);
+    entries.extend(
+        group.ownership().into_iter().flat_map(Ownership::fields).map(|(key, it)| Entry::new(key, it.to_string())),
+    );
     let summary = group_summary::summary(group, state.is_fresh_group(group), state.wall(), look);
     entries.extend(summary.fields().map(|(label, text)| Entry::new(label.to_lowercase(), text)));
     entries.extend(detail_advice::what_changed(group, state.wall(), look));

@@ -102,7 +102,7 @@ const LEGEND: &[(&str, &str)] = &[
 /// The terms of a filter.
 const FILTER: &[(&str, &str)] = &[
     ("pay", "anywhere in the row: names, topics, members, hosts, verdict, state; smart case"),
-    ("topic:pay", "only in topics; also group: host: member: client: broker: assignor: verdict: state: type:"),
+    ("topic:pay", "only in topics; also group: owner: host: member: client: broker: assignor: verdict: state: type:"),
     ("billing*", "a whole name; * is any text, ? any character"),
     ("topic=pay", "exactly this name"),
     ("idle: storm:", "groups with idle members; groups that rebalance too often"),

@@ -11,6 +11,7 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
 use crate::health::Severity;
+use crate::health::rule_book::Ownership;
 use crate::look::{Look, text};
 use crate::model::Name;
 use crate::monitor::view::View;
@@ -173,7 +174,8 @@ pub(super) fn for_channel(state: &State, buffer: &Buffer) -> String {
         // Text has no colours.
         let severity =
             if shown.severity <= Severity::Warn { format!(" ({})", shown.severity.name()) } else { String::new() };
-        let _ = writeln!(head, "{}  {}{severity}", group.id, shown.verdict);
+        let owner = group.ownership().map(Ownership::suffix).unwrap_or_default();
+        let _ = writeln!(head, "{}  {}{severity}{owner}", group.id, shown.verdict);
         for (label, text) in summary(group, is_fresh, state.wall(), look).fields().filter(|(label, _)| *label != "Also")
         {
             let _ = writeln!(head, "{label:<5} {}", look.text(text));

@@ -27,7 +27,11 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
     let now = state.view.wall(state.view.now).filter(|_| lags.len() > 1 && !group.trend_span.is_zero());
     let Some(now) = now else {
         let inner = Panel::titled("Lag").draw(canvas, area);
-        let words = if group.kind.reads_partitions() { "No history yet" } else { "It commits no offsets" };
+        let words = match verdict::needs(&group.kind) {
+            Some(_) => "Unknown",
+            None if group.kind.reads_partitions() => "No history yet",
+            None => "It commits no offsets",
+        };
         return canvas.paragraph(inner, words, muted);
     };
     let rates = group.rates.written.zip(group.rates.consumed).filter(|_| state.is_fresh_group(group));

@@ -4,11 +4,12 @@ use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 use ratatui::text::{Line, Span};
 
-use crate::look::text;
 use crate::look::theme::Role;
+use crate::look::{Look, text};
 use crate::tui::canvas::{BOLD, Canvas};
 use crate::tui::keymap::key::Key;
-use crate::tui::keymap::{Binding, Command};
+use crate::tui::keymap::{Binding, Command, Place};
+use crate::tui::state::clusters::Overview;
 use crate::tui::state::{State, Tab};
 use crate::wording::{advice, plan_properties};
 
@@ -58,14 +59,15 @@ fn hints(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     let here =
         here.filter_map(|(keys, binding)| Some((binding.command, keys.first()?.to_string(), word(state, binding)?)));
     let (help, others): (Vec<_>, Vec<_>) = here.partition(|(command, ..)| *command == Command::Help);
-    let spans = |(key, word): (String, &'static str)| {
-        let key = Span::styled(canvas.look.text(&key).into_owned(), canvas.look.style(Role::Accent).patch(BOLD));
-        [key, Span::styled(format!(" {word}  "), canvas.look.style(Role::Muted))]
-    };
+    let spans = |(key, word): (String, &'static str)| hint(canvas.look, &key, word);
     let help: Line<'_> = help.into_iter().flat_map(|(_, key, word)| spans((key, word))).collect();
     let room = (usize::from(area.width) + 2).saturating_sub(help.width());
     let mut line = Line::default();
-    for hint in in_the_past(state).into_iter().chain(others.into_iter().map(|(_, key, word)| (key, word))).map(spans) {
+    let is_below_overview = state.overview != Overview::None && place == Place::Groups && state.screens.is_empty();
+    let up = (is_below_overview && !state.is_past()).then(|| (state.keymap.key(Command::Back), "all clusters"));
+    for hint in
+        up.into_iter().chain(in_the_past(state)).chain(others.into_iter().map(|(_, key, word)| (key, word))).map(spans)
+    {
         if line.width() + hint.iter().map(Span::width).sum::<usize>() > room {
             break;
         }
@@ -75,12 +77,18 @@ fn hints(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     canvas.widget(help, Rect { x: area.x + room as u16, width: area.width.saturating_sub(room as u16), ..area });
 }
 
+pub(super) fn hint(look: &Look, key: &str, word: &str) -> [Span<'static>; 2] {
+    let key = Span::styled(look.text(key).into_owned(), look.style(Role::Accent).patch(BOLD));
+    [key, Span::styled(format!(" {word}  "), look.style(Role::Muted))]
+}
+
 /// The hint of a command. `None` if it has nothing to work on.
 fn word(state: &State, binding: &Binding) -> Option<&'static str> {
     let tab = state.tab().map(|(tab, _)| tab);
     let group = state.tab().map_or_else(|| state.shown_group(), |(_, id)| state.group(id));
     let applies = match binding.command {
         Command::NextPane => tab.is_some(),
+        Command::Quit => state.overview == Overview::None,
         Command::Ask(_) => tab != Some(Tab::Partitions) && group.is_some_and(|group| group.basis.is_some()),
         Command::Copy if tab == Some(Tab::Assignment) => {
             return group.and_then(plan_properties::applicable).map(|_| "copy the plan");

@@ -74,8 +74,16 @@ fn title(canvas: &Canvas<'_>, area: Rect, group: &GroupView, what: &str) -> Opti
 fn facts(group: &GroupView, room: usize) -> String {
     let besides = Some(verdict::besides(&group.totals)).filter(|words| !words.is_empty());
     let gap = group.log_gap.map(|gap| detail_log::gap_word(gap).to_owned());
-    let facts: Vec<String> =
-        [Some(group.kind.to_string()), Some(group.state.to_string()), gap, besides].into_iter().flatten().collect();
+    let facts: Vec<String> = [
+        group.owner().map(|owner| format!("owner {owner}")),
+        Some(group.kind.to_string()),
+        Some(group.state.to_string()),
+        gap,
+        besides,
+    ]
+    .into_iter()
+    .flatten()
+    .collect();
     text::first_fitting((1..=facts.len()).rev().map(|shown| facts[..shown].join(", ")), room)
 }
 

@@ -48,7 +48,9 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, areas: &GroupAreas, state: &State, g
     if areas.partitions.is_empty() {
         return;
     }
-    let (table, title) = (table(state, group), plural(group.partitions.len(), "partition"));
+    let is_unread = group.partitions.is_empty() && !group.progress_read;
+    let title = if is_unread { "Partitions: unknown".to_owned() } else { plural(group.partitions.len(), "partition") };
+    let table = table(state, group);
     let by_topic = if areas.topics.is_empty() { lag_by_topic(state, areas.partitions.width) } else { String::new() };
     let panel = Panel { top_right: Label(by_topic, muted), ..Panel::titled(title) };
     let inner = table.frame(canvas, areas.partitions, panel, &state.partitions);

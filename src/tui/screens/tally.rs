@@ -4,6 +4,7 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use crate::look::theme::Role;
+use crate::monitor::view::Counts;
 use crate::tui::canvas::Canvas;
 use crate::tui::keymap::Command;
 use crate::tui::state::State;
@@ -24,8 +25,10 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
         (counts.ok, format!("{} ok", counts.ok), Role::Ok),
         (state.tally.dormant, format!("{} dormant", state.tally.dormant), Role::Muted),
     ];
-    let left: Line<'_> =
+    let was = (!is_fresh && counts != Counts::default()).then(|| Span::styled("was: ", canvas.look.style(Role::Muted)));
+    let mut left: Line<'_> =
         severities.into_iter().filter(|(count, ..)| *count > 0).map(|(_, words, role)| span((words, role))).collect();
+    left.spans.splice(0..0, was);
     // The short forms come first, and then the last notes go.
     let room = usize::from(area.width).saturating_sub(left.width()) + GAP.len();
     let forms = [false, true].map(|is_short| notes(state, is_short).into_iter().map(span).collect::<Vec<_>>());

@@ -56,12 +56,13 @@ impl State {
         let mut hold_slices = false;
         self.sum_inline();
         match self.screens.last() {
-            Some(Screen::By(breakdown)) if !self.awaits_slices() => {
+            Some(&Screen::By(breakdown)) if !self.awaits_slices() => {
+                let breakdown = self.dimension().unwrap_or(breakdown.into());
                 let (all, list) = &mut self.slices;
                 hold_slices = holds(list.holds(now));
-                let rows = all.iter().enumerate().filter(|(_, slice)| list.filter.accepts(&(*breakdown, *slice)));
+                let rows = all.iter().enumerate().filter(|(_, slice)| list.filter.accepts(&(breakdown, *slice)));
                 let rows =
-                    rows.map(|(index, it)| ((it.name.clone(), index), SliceRow::in_view(it, *breakdown, &self.view)));
+                    rows.map(|(index, it)| ((it.name.clone(), index), SliceRow::in_view(it, breakdown, &self.view)));
                 list.replace(self.slice_sort.sorted(rows), hold_slices);
             }
             Some(Screen::Rebalances(_)) => {

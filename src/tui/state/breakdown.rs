@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use crate::monitor::view::{Breakdown, GroupView, Slice, View};
+use crate::monitor::view::{Dimension, GroupView, Slice, View};
 use crate::tui::state::{Screen, State};
 
 /// The most partitions that are added up while a key waits.
@@ -21,12 +21,29 @@ pub(in crate::tui) enum Summing {
 
 /// A breakdown, and the groups that its rows refer to.
 pub(in crate::tui) struct Summed {
-    breakdown: Breakdown,
+    breakdown: Dimension,
     slices: Vec<Slice>,
     groups: Vec<Arc<GroupView>>,
 }
 
 impl State {
+    /// What the rows of the open breakdown stand for.
+    pub(in crate::tui) fn dimension(&self) -> Option<Dimension> {
+        let Screen::By(breakdown) = *self.screen() else { return None };
+        Some(match breakdown.into() {
+            Dimension::Hosts if self.is_by_owner => Dimension::Owners,
+            dimension => dimension,
+        })
+    }
+
+    pub(in crate::tui) fn shows_owners(&self) -> bool {
+        self.dimension() == Some(Dimension::Owners)
+    }
+
+    pub(in crate::tui) fn has_owners(&self) -> bool {
+        self.view.groups.iter().any(|group| group.owner().is_some())
+    }
+
     fn sums_inline(&self) -> bool {
         let partitions = || self.view.groups.iter().map(|group| group.partition_count()).sum::<usize>();
         self.summing == Summing::Inline || partitions() <= INLINE_PARTITIONS
@@ -59,28 +76,28 @@ impl State {
 
     /// Adds up the missing rows of a small view.
     pub(super) fn sum_inline(&mut self) {
-        if let Screen::By(breakdown) = *self.screen()
+        if let Some(breakdown) = self.dimension()
             && self.slices.0.is_empty()
             && self.sums_inline()
         {
-            self.slices.0 = self.view.by(breakdown);
+            self.slices.0 = self.view.slices(breakdown);
             self.set_summing(Summing::Done);
         }
     }
 
     /// The work for another thread, if any is due. Its result goes to [`Self::take_summed`].
     pub(in crate::tui) fn begin_summing(&mut self) -> Option<impl FnOnce() -> Summed + use<>> {
-        let (&Screen::By(breakdown), Summing::Due) = (self.screen(), self.summing) else { return None };
+        let (Some(breakdown), Summing::Due) = (self.dimension(), self.summing) else { return None };
         self.summing = Summing::Running;
         let view = self.view.clone();
-        Some(move || Summed { breakdown, slices: view.by(breakdown), groups: view.groups })
+        Some(move || Summed { breakdown, slices: view.slices(breakdown), groups: view.groups })
     }
 
     pub(in crate::tui) fn take_summed(&mut self, Summed { breakdown, mut slices, groups }: Summed) {
         match self.summing {
             // A smaller view was added up meanwhile.
             Summing::Inline | Summing::Done => return,
-            _ if *self.screen() != Screen::By(breakdown) => return self.forget_slices(),
+            _ if self.dimension() != Some(breakdown) => return self.forget_slices(),
             Summing::Running => self.summing = Summing::Done,
             Summing::Due => {}
         }

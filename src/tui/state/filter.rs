@@ -22,12 +22,12 @@ pub enum Field {
     Type,
     Idle,
     Storm,
-    /// Everything else in a row. No term names this field.
+    /// Everything else in a row. For a group, that is its owner.
     Words,
 }
 
 /// The names of the fields, in the order in which they are suggested.
-pub(crate) const FIELDS: [(&str, Field); 12] = [
+pub(crate) const FIELDS: [(&str, Field); 13] = [
     ("group", Field::Group),
     ("topic", Field::Topic),
     ("broker", Field::Broker),
@@ -40,6 +40,7 @@ pub(crate) const FIELDS: [(&str, Field); 12] = [
     ("type", Field::Type),
     ("idle", Field::Idle),
     ("storm", Field::Storm),
+    ("owner", Field::Words),
 ];
 
 /// A row that a filter can search.
@@ -53,7 +54,7 @@ pub trait Searched {
 
 /// The fields that a word without the name of a field searches. The numbers of brokers would match everywhere.
 fn anywhere() -> impl Iterator<Item = Field> {
-    FIELDS.iter().map(|(_, field)| *field).filter(|field| *field != Field::Broker).chain([Field::Words])
+    FIELDS.iter().map(|(_, field)| *field).filter(|field| *field != Field::Broker)
 }
 
 /// All texts of a row in lower case, in which a word is found quickly. `None` if one of them is not ASCII.

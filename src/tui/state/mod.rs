@@ -5,6 +5,7 @@
 
 pub(super) mod arrange;
 pub(super) mod breakdown;
+pub(super) mod clusters;
 pub(super) mod columns;
 pub(super) mod cursor;
 pub(super) mod event_rows;
@@ -191,6 +192,9 @@ pub struct State {
     /// The columns that the user has chosen, and which of them are on screen.
     pub columns: Columns,
     pub(in crate::tui) widths: Widths,
+    pub(in crate::tui) overview: clusters::Overview,
+    /// The breakdown by host shows owners instead. A released enum gets no new variant.
+    pub(in crate::tui) is_by_owner: bool,
     pub pane: Pane,
     /// The user has gone from one tab of the open group to another.
     pub(in crate::tui) has_switched_tabs: bool,
@@ -286,6 +290,8 @@ impl State {
             hash_outlook: Vec::new(),
             rebalance_causes: Vec::new(),
             former_members: 0,
+            overview: clusters::Overview::None,
+            is_by_owner: false,
             has_switched_tabs: false,
             seen_metadata: BTreeMap::new(),
             interval_ms,

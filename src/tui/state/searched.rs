@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use crate::health::Severity;
 use crate::health::rebalances::{DepartedMember, MemberIdentity};
 use crate::model::{GroupKind, Name, Problem, Scope};
-use crate::monitor::view::{Breakdown, GroupView, Slice};
+use crate::monitor::view::{Dimension, GroupView, Slice};
 use crate::table::members::MemberRow;
 use crate::table::partitions::PartitionRow;
 use crate::tui::state::filter::{Field, Searched};
@@ -17,11 +17,12 @@ const IDLE: &str = "idle";
 const STORM: &str = "storm";
 
 /// The field that has the names of a breakdown's rows.
-pub(crate) fn field_of(breakdown: Breakdown) -> Field {
+pub(crate) fn field_of(breakdown: Dimension) -> Field {
     match breakdown {
-        Breakdown::Topics => Field::Topic,
-        Breakdown::Hosts => Field::Host,
-        Breakdown::Brokers => Field::Broker,
+        Dimension::Topics => Field::Topic,
+        Dimension::Hosts => Field::Host,
+        Dimension::Brokers => Field::Broker,
+        Dimension::Owners => Field::Words,
     }
 }
 
@@ -42,7 +43,7 @@ impl Searched for GroupView {
             Field::Type => is(&kind(&self.kind)),
             Field::Idle => self.idle > 0 && is(IDLE),
             Field::Storm => self.rebalances.frequency.storm.is_some() && is(STORM),
-            Field::Words => false,
+            Field::Words => self.owner().is_some_and(|owner| is_name(owner, is)),
         }
     }
 
@@ -92,13 +93,13 @@ impl Searched for PartitionRow<'_> {
     }
 }
 
-impl Searched for (Breakdown, &Slice) {
+impl Searched for (Dimension, &Slice) {
     fn has(&self, field: Field, is: &dyn Fn(&str) -> bool) -> bool {
         let (breakdown, slice) = self;
         match field {
             Field::Verdict => is(slice.worst.1.word()),
             // A word looks for the number of a broker, too.
-            Field::Words => *breakdown == Breakdown::Brokers && is(&slice.name.safe()),
+            Field::Words => matches!(breakdown, Dimension::Brokers | Dimension::Owners) && is(&slice.name.safe()),
             field => field == field_of(*breakdown) && is(&slice.name.safe()),
         }
     }

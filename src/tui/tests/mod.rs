@@ -1,6 +1,7 @@
 //! Tests of the screens, as text and with their most important styles.
 
 mod breakdowns;
+mod clusters;
 mod columns;
 mod coordinator_log;
 pub(super) mod fixtures;

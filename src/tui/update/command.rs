@@ -7,13 +7,14 @@ use crate::monitor::metadata::FORMS;
 use crate::playback::{Control, Place};
 use crate::table::sorting::SortChange;
 use crate::tui::keymap::{Change, Command, SavedAs};
+use crate::tui::state::clusters::Overview;
 use crate::tui::state::cursor::{end, page, step};
 use crate::tui::state::narration::Narration;
 use crate::tui::state::palette::{INTERVALS, Palette, Run};
 use crate::tui::state::{Focus, Page, Screen, State, Tab};
 use crate::tui::update::go::{
-    back, follow_caption, leave_to_groups, open, open_group, open_rebalances, open_screen, open_selected, show,
-    show_metadata, switch_tab,
+    back, follow_caption, leave_to_groups, open, open_breakdown, open_group, open_rebalances, open_screen,
+    open_selected, show, show_metadata, switch_tab,
 };
 use crate::tui::update::{Effect, adopt, arrange, travel};
 use crate::wording::advice::pasted_commands;
@@ -104,7 +105,7 @@ pub(super) fn obey(state: &mut State, command: Command, effects: &mut Vec<Effect
                 open_group(state);
             }
         }
-        Command::By(breakdown) => open_screen(state, Screen::By(breakdown)),
+        Command::By(breakdown) => open_breakdown(state, breakdown),
         Command::Problems => open_screen(state, Screen::Problems),
         Command::Events => open_screen(state, Screen::Events),
         Command::Metadata => show_metadata(state),
@@ -118,7 +119,17 @@ pub(super) fn obey(state: &mut State, command: Command, effects: &mut Vec<Effect
         Command::PageDown => page(state, 1),
         Command::Top => end(state, false),
         Command::Bottom => end(state, true),
-        Command::Quit if state.page.is_none() && state.screens.is_empty() => effects.push(Effect::Quit),
+        Command::Back | Command::Quit if leaves_cluster(state) => {
+            // Its row must not show a screen that stands still.
+            travel::live(state, effects);
+            if state.paused {
+                pause(state);
+            }
+            state.overview = Overview::Wanted;
+        }
+        Command::Quit if state.page.is_none() && state.screens.is_empty() && state.overview == Overview::None => {
+            effects.push(Effect::Quit);
+        }
         Command::Back | Command::Quit => back(state),
         Command::Ask(change) => state.ask(change),
         Command::Open => open_selected(state),
@@ -142,6 +153,11 @@ pub(super) fn obey(state: &mut State, command: Command, effects: &mut Vec<Effect
         Command::MoreColumns => state.columns.page += 1,
         Command::BackColumns => state.columns.page = state.columns.page.saturating_sub(1),
     }
+}
+
+/// Whether one step back leads to the overview of all clusters.
+fn leaves_cluster(state: &State) -> bool {
+    state.overview != Overview::None && state.page.is_none() && state.screens.is_empty() && state.filter().is_empty()
 }
 
 fn next_theme(state: &mut State) {

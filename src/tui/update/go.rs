@@ -2,6 +2,7 @@
 
 use crate::model::Name;
 use crate::monitor::metadata::view::Change;
+use crate::monitor::view::{Breakdown, Dimension};
 use crate::tui::state::filter::Filter;
 use crate::tui::state::list::AnyList;
 use crate::tui::state::list::List;
@@ -163,13 +164,22 @@ pub(super) fn leave_to_groups(state: &mut State) {
 
 /// Lists the groups of the selected topic, host or broker.
 fn open_slice(state: &mut State) {
-    let Some((name, Screen::By(breakdown))) = state.selected_slice().map(|slice| &slice.name).zip(state.screens.last())
-    else {
-        return;
-    };
-    state.groups.filter = Filter::new(format!("{}={}", noun(*breakdown), term(name)));
+    let Some((slice, noun)) = state.selected_slice().zip(state.dimension().map(noun)) else { return };
+    state.groups.filter =
+        Filter::new(if slice.name.is_empty() { format!("!{noun}:") } else { format!("{noun}={}", term(&slice.name)) });
     state.screens.push(Screen::Groups);
     arrange(state, false);
+}
+
+/// Opens a breakdown. The key of the hosts goes on to the owners, if there are any.
+pub(super) fn open_breakdown(state: &mut State, breakdown: Breakdown) {
+    let is_next = breakdown == Breakdown::Hosts && state.dimension() == Some(Dimension::Hosts) && state.page.is_none();
+    let is_by_owner = is_next && state.has_owners();
+    if is_by_owner != state.is_by_owner {
+        state.screens.pop_if(|screen| matches!(screen, Screen::By(_)));
+    }
+    state.is_by_owner = is_by_owner;
+    open_screen(state, Screen::By(breakdown));
 }
 
 /// Opens a screen that does not belong to a group.

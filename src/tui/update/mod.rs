@@ -1,6 +1,7 @@
 //! The only place where the state changes. [`update`] takes an action and returns the effects that the event loop has
 //! to carry out. It is pure: the time is an argument.
 
+pub(super) mod clusters;
 mod command;
 mod go;
 mod travel;

@@ -96,7 +96,11 @@ fn each_layer_sets_each_setting_and_overrides_those_below() {
                 let mut args =
                     over(&text, &words, &[(&environment::variable_name(flag), variable.unwrap_or_default())]);
                 let expected = layers.into_iter().flatten().next() == set;
-                assert_eq!(holds(&Settings::of(&mut args)), expected, "{name} in `lagtop {command}`: {layers:?}");
+                assert_eq!(
+                    holds(&Settings::of(&mut args).unwrap()),
+                    expected,
+                    "{name} in `lagtop {command}`: {layers:?}"
+                );
             }
         }
     }

@@ -48,3 +48,11 @@ pub(super) fn of(group: &GroupEntry, state: &ClusterState) -> Vec<Backlog> {
     }
     backlogs
 }
+
+/// All partitions of a group's topics.
+pub(super) fn logs(group: &GroupEntry, state: &ClusterState) -> Vec<Log> {
+    let count = |topic: &Name| state.offsets(topic, OffsetSpec::Latest).map_or(0, |ends| ends.values.len());
+    let of_topic =
+        |topic: &Name| (0..).take(count(topic)).map(|partition| (topic.clone(), partition)).collect::<Vec<_>>();
+    group.topics().iter().flat_map(of_topic).collect()
+}

@@ -1,6 +1,6 @@
 //! What was before lagtop looked: where logs ended, from ListOffsets by time, and what groups committed, from the
 //! coordinator log. lagtop asks once for each group that is behind when it is first seen or begins to read a topic, and
-//! again after a time in which no broker answered. In between it watches.
+//! again after a time in which no broker answered. In between it watches. It also asks for a few groups that have caught up.
 //!
 //! All such logs are queued, those of the group with the largest backlog first. Each leader searches one batch at a time,
 //! and a group's results are reported together.
@@ -128,6 +128,7 @@ impl PastFacts {
         // A few groups get their past in any case: it shows an incident that has just ended.
         let are_few = new.iter().map(|(_, backlogs, _)| backlogs.len()).sum::<usize>() <= BATCH;
         new.sort_unstable_by(|a, b| a.0.cmp(&b.0));
+        self.want_caught_up(new.iter().filter(|(_, backlogs, _)| backlogs.is_empty()).map(|it| &it.0), configs, state);
         for (rank, backlogs, is_suspect) in new {
             state.groups.entry(&rank.1).is_past_queued = true;
             if are_few || is_suspect {
@@ -146,6 +147,18 @@ impl PastFacts {
                 self.want(log, rank, Some(from), configs);
             }
             self.want_moved(rank, configs, state);
+        }
+    }
+
+    /// A group whose producers have died has no backlog, and only the past shows since when. That is worth one batch.
+    fn want_caught_up<'a>(&mut self, ranks: impl Iterator<Item = &'a Rank>, configs: &Configs, state: &ClusterState) {
+        let logs: BTreeMap<Log, &Rank> = ranks
+            .filter_map(|rank| Some((rank, state.groups.get(&rank.1).filter(|group| group.has_members())?)))
+            .flat_map(|(rank, group)| backlog::logs(group, state).into_iter().map(move |log| (log, rank)))
+            .filter(|(log, _)| !self.asked.contains(log))
+            .collect();
+        if logs.len() <= BATCH {
+            logs.into_iter().for_each(|(log, rank)| self.want(log, rank, None, configs));
         }
     }
 

@@ -145,13 +145,29 @@ pub struct Scenario {
     /// The place in [`SCENES`], or `None` for the tour.
     scene: Option<usize>,
     pub(super) from: Duration,
+    /// It stands for the scenarios of [`CLUSTERS`].
+    has_clusters: bool,
 }
+
+/// The name of the scenario with several clusters, and what each of them plays.
+const OF_CLUSTERS: &str = "clusters";
+const CLUSTERS: [(&str, &str); 4] =
+    [("prod-ap", "migration@end"), ("prod-eu", "skew@end"), ("prod-sa", "access@end"), ("prod-us", "storm@end")];
 
 impl Scenario {
     /// Every scenario by name, with its length and a sentence about it.
     pub fn all() -> impl Iterator<Item = (&'static str, Duration, &'static str)> {
         let tour = (TOUR, Self::default().lasts(), ABOUT_TOUR);
         std::iter::once(tour).chain(SCENES.iter().map(|scene| (scene.name, seconds(scene.lasts), scene.about)))
+    }
+
+    /// The name of the scenario that [`Self::all`] leaves out because it has several clusters, and a sentence about it.
+    pub(crate) const SEVERAL: (&str, &str) = (OF_CLUSTERS, "Four clusters, as with several profiles: one row for each");
+
+    /// Its clusters by their names, if it has several.
+    pub(crate) fn clusters(self) -> impl Iterator<Item = (&'static str, Self)> {
+        let all = CLUSTERS.into_iter().filter(move |_| self.has_clusters);
+        all.filter_map(|(name, scenario)| Some((name, scenario.parse().ok()?)))
     }
 
     pub fn lasts(self) -> Duration {
@@ -209,13 +225,16 @@ impl FromStr for Scenario {
 
     /// `skew`, or `skew@30s` to begin 30 seconds later, or `skew@end`.
     fn from_str(text: &str) -> Result<Self, String> {
+        if text == OF_CLUSTERS {
+            return Ok(Self { has_clusters: true, ..Self::default() });
+        }
         let (name, from) = text.split_once('@').map_or((text, None), |(name, from)| (name, Some(from)));
         let scene = SCENES.iter().position(|scene| scene.name == name);
         if scene.is_none() && name != TOUR {
-            let names: Vec<&str> = Self::all().map(|(name, ..)| name).collect();
+            let names: Vec<&str> = Self::all().map(|(name, ..)| name).chain([OF_CLUSTERS]).collect();
             return Err(format!("no scenario \"{}\"; there are {}", safe(name), names.join(", ")));
         }
-        let whole = Self { scene, from: Duration::ZERO };
+        let whole = Self { scene, ..Self::default() };
         let from = match from {
             None => Duration::ZERO,
             Some("end") => whole.lasts(),
@@ -230,7 +249,7 @@ impl FromStr for Scenario {
 
 impl fmt::Display for Scenario {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.scene.map_or(TOUR, |scene| SCENES[scene].name))?;
+        f.write_str(self.scene.map_or(if self.has_clusters { OF_CLUSTERS } else { TOUR }, |scene| SCENES[scene].name))?;
         if self.from.is_zero() { Ok(()) } else { write!(f, "@{}", humantime::format_duration(self.from)) }
     }
 }
