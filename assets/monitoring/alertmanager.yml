@@ -5,9 +5,13 @@ route:
   routes:
     - matchers: [alertname = KafkaConsumerGroupFolded]
       receiver: nobody
+    # One route for each `owner` of the configuration file. Shared causes, and groups without an owner, go to on-call.
+    - matchers: [owner = payments]
+      receiver: payments
 
 receivers:
   - name: on-call
+  - name: payments
   - name: nobody
 
 inhibit_rules:

@@ -24,6 +24,7 @@ tests:
         exp_alerts:
           - exp_labels: { bootstrap: "b:9092", group: "a'$(id)", severity: critical }
             exp_annotations:
+              runbook_url: ""
               summary: "Consumer group a'$(id) is critical: stuck; remedy: stuck_record"
               command: lagtop -b 'b:9092' --group='a*id*'
       - eval_time: 12m
@@ -48,6 +49,7 @@ tests:
         exp_alerts:
           - exp_labels: { bootstrap: "b:9092", group: g, severity: critical }
             exp_annotations:
+              runbook_url: ""
               summary: Consumer group g is critical
               command: lagtop -b 'b:9092' --group='g'
       - { <<: *firing, eval_time: 7m }
@@ -82,7 +84,7 @@ tests:
         alertname: KafkaConsumerGroupCritical
         exp_alerts:
           - exp_labels: { instance: down, bootstrap: b, group: g, severity: critical }
-            exp_annotations: { summary: Consumer group g is critical, command: lagtop -b 'b' --group='g' }
+            exp_annotations: { runbook_url: "", summary: Consumer group g is critical, command: lagtop -b 'b' --group='g' }
 
   - name: a shared cause fires before its groups do, and folds only those
     interval: 1m
@@ -126,9 +128,9 @@ tests:
         alertname: KafkaConsumerGroupLostRecords
         exp_alerts:
           - exp_labels: { bootstrap: b, group: lost, severity: critical }
-            exp_annotations: { summary: Consumer group lost has lost or skipped records, command: lagtop -b 'b' --group='lost' }
+            exp_annotations: { runbook_url: "", summary: Consumer group lost has lost or skipped records, command: lagtop -b 'b' --group='lost' }
           - exp_labels: { bootstrap: b, group: reset, severity: critical }
-            exp_annotations: { summary: Consumer group reset has lost or skipped records, command: lagtop -b 'b' --group='reset' }
+            exp_annotations: { runbook_url: "", summary: Consumer group reset has lost or skipped records, command: lagtop -b 'b' --group='reset' }
 
   - name: an empty cluster answers at the same address
     interval: 1m
@@ -172,6 +174,7 @@ tests:
         exp_alerts:
           - exp_labels: { bootstrap: "b:9092", group: g, severity: warning }
             exp_annotations:
+              runbook_url: ""
               summary: lagtop has had no verdict on g for 15 minutes, so its other alerts cannot fire
               command: lagtop -b 'b:9092' --group='g'
 
@@ -190,6 +193,7 @@ tests:
         exp_alerts:
           - exp_labels: { bootstrap: "b:9092", group: g, severity: warning }
             exp_annotations:
+              runbook_url: ""
               summary: Consumer group g has been unhealthy for 15 minutes
               command: lagtop -b 'b:9092' --group='g'
 
@@ -208,6 +212,7 @@ tests:
         exp_alerts:
           - exp_labels: { bootstrap: "b:9092", group: g, severity: warning }
             exp_annotations:
+              runbook_url: ""
               summary: Members of g keep crashing or polling too slowly
               command: lagtop -b 'b:9092' --group='g'
 
@@ -357,6 +362,7 @@ tests:
         exp_alerts:
           - exp_labels: { bootstrap: b, group: g, severity: critical }
             exp_annotations:
+              runbook_url: ""
               summary: >-
                 Consumer group g vanished while it was critical: its offsets expired, or it was deleted.
                 Its consumers will start at their auto.offset.reset
@@ -368,3 +374,31 @@ tests:
             exp_annotations:
               summary: lagtop cannot write its state file, so a restart would forget open incidents
               command: journalctl --unit lagtop-exporter
+
+  - name: an alert has its group's owner through a lost scrape, and only a runbook on the web is a link
+    interval: 1m
+    input_series:
+      - series: lagtop_info{bootstrap="b:9092"}
+        values: 1x30
+      - series: lagtop_group_severity{group="billing",severity="critical"}
+        values: 1x30
+      - series: lagtop_group_severity{group="search",severity="critical"}
+        values: 1x30
+      - series: lagtop_group_owner_info{group="billing",owner="payments",runbook="https://wiki.example.com/a?b=1&c=2"}
+        values: 1x3 stale
+      - series: lagtop_group_owner_info{group="search",owner="web",runbook="javascript:alert(1)"}
+        values: 1x30
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: KafkaConsumerGroupCritical
+        exp_alerts:
+          - exp_labels: { bootstrap: "b:9092", group: billing, owner: payments, severity: critical }
+            exp_annotations:
+              summary: Consumer group billing is critical
+              command: lagtop -b 'b:9092' --group='billing'
+              runbook_url: https://wiki.example.com/a?b=1&c=2
+          - exp_labels: { bootstrap: "b:9092", group: search, owner: web, severity: critical }
+            exp_annotations:
+              runbook_url: ""
+              summary: Consumer group search is critical
+              command: lagtop -b 'b:9092' --group='search'

@@ -5,7 +5,8 @@
 # A failed scrape, a restart of lagtop or an unknown verdict is no recovery. The recording rules bridge two minutes of that,
 # so that an alert's wait does not start over, and `keep_firing_for` (Prometheus 2.42 or later) holds a firing one longer.
 #
-# A new label would restart an alert, so the cause is only in its text.
+# A new label would restart an alert, so the cause is only in its text. For the same reason, the owner is looked up a day
+# back, and not joined: it outlasts a lost scrape, and a group that vanishes. A group without an owner has no such label.
 groups:
   - name: lagtop
     rules:
@@ -106,7 +107,13 @@ groups:
         keep_firing_for: 5m
         labels:
           severity: critical
+          owner: &owner >-
+            {{ with printf "lagtop_group_owner_info{job=%[1]q,instance=%[2]q,group=%[3]q} or last_over_time(lagtop_group_owner_info{job=%[1]q,instance=%[2]q,group=%[3]q}[1d])" $labels.job $labels.instance $labels.group | query -}}
+            {{ (first .).Labels.owner }}{{ end }}
         annotations:
+          runbook_url: &runbook >-
+            {{ with printf "lagtop_group_owner_info{job=%[1]q,instance=%[2]q,group=%[3]q} or last_over_time(lagtop_group_owner_info{job=%[1]q,instance=%[2]q,group=%[3]q}[1d])" $labels.job $labels.instance $labels.group | query -}}
+            {{ with (first .).Labels.runbook }}{{ if match "^(?i)https?://" . }}{{ . }}{{ end }}{{ end }}{{ end }}
           summary: >-
             Consumer group {{ $labels.group }} is critical
             {{- with printf "lagtop:group_cause{job=%q,instance=%q,group=%q}" $labels.job $labels.instance $labels.group | query -}}
@@ -122,7 +129,9 @@ groups:
         keep_firing_for: 5m
         labels:
           severity: warning
+          owner: *owner
         annotations:
+          runbook_url: *runbook
           summary: Consumer group {{ $labels.group }} has been unhealthy for 15 minutes
           command: *open
 
@@ -134,7 +143,9 @@ groups:
         keep_firing_for: 5m
         labels:
           severity: warning
+          owner: *owner
         annotations:
+          runbook_url: *runbook
           summary: Members of {{ $labels.group }} keep crashing or polling too slowly
           command: *open
 
@@ -152,7 +163,9 @@ groups:
           * on (job, instance) group_left (bootstrap) lagtop:info
         labels:
           severity: critical
+          owner: *owner
         annotations:
+          runbook_url: *runbook
           summary: Consumer group {{ $labels.group }} has lost or skipped records
           command: *open
 
@@ -164,7 +177,9 @@ groups:
         keep_firing_for: 5m
         labels:
           severity: critical
+          owner: *owner
         annotations:
+          runbook_url: *runbook
           summary: >-
             Consumer group {{ $labels.group }} vanished while it was critical: its offsets expired, or it was deleted.
             Its consumers will start at their auto.offset.reset
@@ -207,7 +222,9 @@ groups:
         keep_firing_for: 5m
         labels:
           severity: warning
+          owner: *owner
         annotations:
+          runbook_url: *runbook
           summary: lagtop has had no verdict on {{ $labels.group }} for 15 minutes, so its other alerts cannot fire
           command: *open
 
@@ -254,3 +271,34 @@ groups:
         annotations:
           summary: Prometheus cannot scrape lagtop, so no group alert can fire
           command: systemctl status lagtop-exporter
+
+  # These read a day of samples, so they run once a minute.
+  - name: lagtop-input
+    interval: 1m
+    rules:
+      - record: lagtop:group_input:max5m
+        expr: >-
+          max_over_time(lagtop_group_written_records_per_second[5m])
+
+      # No input for 15 minutes, after a day without a gap of 5. It lasts until input arrives, also through a restart of lagtop.
+      - alert: KafkaConsumerGroupInputStopped
+        expr: >-
+          (
+            (
+              max_over_time(lagtop_group_written_records_per_second[15m]) == 0
+              and min_over_time(lagtop:group_input:max5m[1d] offset 15m) > 0
+              and lagtop:group_input:max5m offset 1d
+            )
+            or (
+              max_over_time(lagtop_group_written_records_per_second[15m]) == 0
+              and on (job, instance, group) ALERTS{alertname="KafkaConsumerGroupInputStopped",alertstate="firing"}
+            )
+          )
+          * on (job, instance) group_left (bootstrap) lagtop:info
+        labels:
+          severity: warning
+          owner: *owner
+        annotations:
+          runbook_url: *runbook
+          summary: Consumer group {{ $labels.group }} has had no input for 15 minutes, after a day without a gap
+          command: *open

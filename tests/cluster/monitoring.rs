@@ -60,9 +60,25 @@ fn promtool_accepts_the_metrics_and_the_rules() {
     let text = run(&mut lagtop(&["snapshot", "--demo", "--format", "prometheus", "--per-partition"])).out;
     assert!(text.contains("lagtop_partition_lag_records{"));
     fs::write(&metrics, text).unwrap();
-    for args in [&["check", "metrics"][..], &["test", "rules", "alerts.test.yml"]] {
+    for args in [&["check", "metrics"][..], &["test", "rules", "alerts.test.yml", "input.test.yml"]] {
         let ran = run(Command::new("promtool").args(args).current_dir(ASSETS).stdin(metrics.reopen().unwrap()));
         assert_eq!(ran.code, Some(0), "{ran:?}");
+    }
+}
+
+#[test]
+fn alertmanager_pages_the_owner_alone() {
+    for (labels, receiver) in [
+        (&["alertname=KafkaConsumerGroupCritical", "owner=payments"][..], "payments"),
+        (&["alertname=KafkaConsumerGroupCritical"], "on-call"),
+        (&["alertname=KafkaConsumerGroupFolded", "owner=payments"], "nobody"),
+    ] {
+        let mut amtool = Command::new("amtool");
+        let ran = run(amtool
+            .args(["config", "routes", "test", "--config.file=alertmanager.yml"])
+            .args(labels)
+            .current_dir(ASSETS));
+        assert_eq!(ran.out.trim(), receiver, "{ran:?}");
     }
 }
 
