@@ -158,7 +158,9 @@ impl PastFacts {
             .filter(|(log, _)| !self.asked.contains(log))
             .collect();
         if logs.len() <= BATCH {
-            logs.into_iter().for_each(|(log, rank)| self.want(log, rank, None, configs));
+            for (log, rank) in logs {
+                self.want(log, rank, None, configs);
+            }
         }
     }
 
