@@ -26,7 +26,7 @@ pub(crate) const WHERE_TO_LOOK: Remedy = Remedy {
     find: where_to_look,
     #[cfg(test)]
     docs: "The severity is warn or critical, and no other remedy answers the reason. It says where a cause may show, and \
-           what was seen if that is a commit which stands still and is not overdue yet. Figures: `cause`.",
+           what was seen if that is a commit which stands still and is not overdue yet. Figures: `cause`, `member`.",
 };
 
 fn where_to_look(case: &Case<'_>) -> Option<Found> {
@@ -54,5 +54,6 @@ fn silence(case: &Case<'_>) -> Option<Found> {
     let label = case.label(Some(member));
     let why = format!("{label} has committed nothing for {}", duration(lasting));
     let action = format!("Take a thread dump of {label}: it hangs, waits at a record, or is in a long batch");
-    Some(Found::because(why, action).either(&SILENT_MEMBERS, &STUCK_RECORD).naming([&label]))
+    let found = Found::because(why, action).either(&SILENT_MEMBERS, &STUCK_RECORD).naming([&label]);
+    Some(found.figures([("member", case.context.identities.get(member).map(|who| &who.id))]))
 }

@@ -261,6 +261,9 @@ fn without_capacities_the_advice_has_no_number() {
     assert!(scene.says("where_to_look").unwrap().starts_with("b has committed nothing for 4m50s."));
     scene.context.fetch_quotas = [crate::model::FetchQuota { client_id: None, bytes_per_second: 2000 }].into();
     assert!(scene.says("where_to_look").unwrap().ends_with("Or the default fetch quota of 2kB/s holds it back."));
+    scene.context.identities = vec![MemberIdentity::default(); 2];
+    assert!(scene.advice()[0].found.figures.iter().any(|(name, _)| *name == "member"));
+    scene.context.identities.clear();
 
     // The same owner keeps up with its other partition.
     scene.partitions[0].owner = Some(1);
