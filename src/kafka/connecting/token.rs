@@ -5,8 +5,8 @@
 mod msk;
 
 use std::fs::File;
-use std::io::Read;
-use std::process::{Command, ExitStatus, Stdio};
+use std::io::{ErrorKind, Read};
+use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::{Arc, Mutex, Weak, mpsc};
 use std::time::{Duration, Instant, SystemTime};
 
@@ -29,6 +29,8 @@ const RETRY_MS: i64 = 5000;
 /// A token in a file may be replaced long before it expires.
 const FILE_REFRESH_MS: i64 = 5000;
 const COMMAND_TIMEOUT: Duration = Duration::from_secs(30);
+/// What means more to a shell than text, quotes and spaces.
+const SHELL_SYNTAX: &[char] = &['|', '&', ';', '<', '>', '$', '`', '(', ')', '\n'];
 const MAX_OUTPUT_BYTES: u64 = 64 << 10;
 const MAX_FILE_BYTES: u64 = 1 << 20;
 
@@ -209,11 +211,27 @@ fn read(path: &str) -> Result<String, TokenError> {
     text.map_err(|cause| TokenError::Unreadable { path: path.into(), cause: cause.to_string().into() })
 }
 
+/// Starts the command in a shell. The container image has none, and there a program with plain arguments runs by itself.
+fn spawn(command: &str, shell: &str) -> Result<Child, TokenError> {
+    let start = |program: &str, arguments: &[String]| {
+        Command::new(program).args(arguments).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()
+    };
+    let not_started = |cause: String| TokenError::NotStarted(cause.into());
+    match start(shell, &["-c".to_owned(), command.to_owned()]) {
+        Err(error) if error.kind() == ErrorKind::NotFound => {
+            let words = shlex::split(command).filter(|_| !command.contains(SHELL_SYNTAX)).unwrap_or_default();
+            let Some((program, arguments)) = words.split_first() else {
+                return Err(not_started(format!("it needs a shell, and there is no {shell}. Name one program")));
+            };
+            start(program, arguments).map_err(|error| not_started(format!("its program: {error}")))
+        }
+        started => started.map_err(|error| not_started(error.to_string())),
+    }
+}
+
 /// What the command prints.
 fn run(command: &str) -> Result<String, TokenError> {
-    let mut shell = Command::new("sh");
-    shell.args(["-c", command]).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
-    let mut child = shell.spawn().map_err(|error| TokenError::NotStarted(error.to_string().into()))?;
+    let mut child = spawn(command, "sh")?;
     let (out, err) = (drain(child.stdout.take()), drain(child.stderr.take()));
     let started = Instant::now();
     let time_left = || COMMAND_TIMEOUT.saturating_sub(started.elapsed());
@@ -254,6 +272,14 @@ mod tests {
 
     fn of_command(command: &str) -> Arc<Tokens> {
         Tokens::shared(Properties(&[(TOKEN_COMMAND.to_owned(), command.to_owned())].into())).unwrap()
+    }
+
+    #[test]
+    fn without_a_shell_a_simple_command_runs_and_another_says_what_is_missing() {
+        let start = |command: &str| spawn(command, "no-such-shell");
+        assert_eq!(start("echo 'a  b'").unwrap().wait_with_output().unwrap().stdout, b"a  b\n");
+        assert!(start("echo $TOKEN | cut -c1").unwrap_err().to_string().contains("it needs a shell"));
+        assert!(start("no-such-program").unwrap_err().to_string().contains("its program: No such file"));
     }
 
     #[test]
