@@ -167,3 +167,19 @@ fn anonymize_true_means_a_random_key() {
     assert_ne!(name("true"), name("true"));
     assert_eq!(name("a key"), name("a key"));
 }
+
+/// Only the system's OpenSSL has its legacy ciphers in a module, which a machine with a copied binary may lack.
+#[test]
+fn an_old_key_store_opens_or_its_cipher_is_blamed_and_not_its_password() {
+    let folder = tempfile::tempdir().unwrap();
+    let show = |password: &str| {
+        let store = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/vectors/java8.p12");
+        let text =
+            format!("security.protocol=SSL\nssl.truststore.location={store}\nssl.truststore.password={password}");
+        std::fs::write(folder.path().join("c"), text).unwrap();
+        run(command(&["config", "show", "-c", "c"]).env("OPENSSL_MODULES", folder.path()).current_dir(&folder))
+    };
+    let ran = show("changeit");
+    assert!(ran.code == Some(0) || ran.err.contains("legacy module is missing"), "{ran:?}");
+    assert!(show("wrong").err.contains("the password is wrong"));
+}

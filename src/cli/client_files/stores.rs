@@ -35,6 +35,11 @@ pub(super) enum StoreError {
     NoPassword,
     #[error("cannot be opened: the password is wrong, or the file is damaged")]
     WrongPassword,
+    #[error(
+        "has a cipher of Java 8, and OpenSSL's legacy module is missing here. Convert it with a newer Java: \
+         keytool -importkeystore -srckeystore OLD -destkeystore NEW.p12"
+    )]
+    LegacyCipher,
     #[error("has no key that the password opens: check ssl.key.password")]
     WrongKeyPassword,
     #[error("is a JCEKS store with keys. Convert it: keytool -importkeystore -srckeystore OLD -destkeystore NEW.p12")]
@@ -124,11 +129,15 @@ fn read(path: &str, password: Option<&str>, key_password: Option<&str>) -> Resul
 }
 
 fn read_pkcs12(bytes: &[u8], password: Option<&str>, is_trust_store: bool) -> Result<Store, StoreError> {
-    LazyLock::force(&LEGACY_CIPHERS);
+    let has_legacy_ciphers = LEGACY_CIPHERS.is_some();
     let store = Pkcs12::from_der(bytes).map_err(|_| StoreError::UnknownFormat)?;
     let refused = if password.is_some() { StoreError::WrongPassword } else { StoreError::NoPassword };
     let password = password.filter(|password| !password.contains('\0')).unwrap_or_default();
-    let parsed = store.parse2(password).map_err(|_| refused)?;
+    // OpenSSL checks the password first, and only then looks for the cipher.
+    let lacks_cipher = |stack: &ErrorStack| stack.errors().iter().any(|error| error.reason() == Some("unsupported"));
+    let parsed = store.parse2(password).map_err(|stack| {
+        if !has_legacy_ciphers && lacks_cipher(&stack) { StoreError::LegacyCipher } else { refused }
+    })?;
     let entries = pkcs12_entries(&store, password)?;
     let mut certificates: Vec<X509> = parsed.cert.into_iter().chain(parsed.ca.into_iter().flatten()).collect();
     let mut keys: Vec<_> = parsed.pkey.into_iter().chain(entries.keys).collect();
