@@ -86,6 +86,7 @@ fn print(event: &GroupEvent, format: EventFormat, settings: &Settings) -> io::Re
 /// The next event may be hours away, and `lagtop events | head -1` should end before it.
 fn is_stdout_closed() -> bool {
     let stdout = io::stdout();
-    let mut fds = [PollFd::new(&stdout, PollFlags::empty())];
+    // macOS watches nothing unless an event is asked for.
+    let mut fds = [PollFd::new(&stdout, PollFlags::OUT)];
     poll(&mut fds, Some(&Timespec::default())).is_ok() && fds[0].revents().intersects(PollFlags::ERR | PollFlags::HUP)
 }

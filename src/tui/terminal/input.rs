@@ -2,8 +2,10 @@
 //! version 0.29 spins forever once the terminal is gone (crossterm-rs/crossterm#793).
 
 use std::os::fd::{AsFd, OwnedFd};
+use std::time::Duration;
 
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
+use rustix::io::ioctl_fionread;
 use tokio::sync::mpsc::UnboundedSender;
 
 use crate::tui::keymap::key::{Key, Mouse};
@@ -59,7 +61,16 @@ pub(crate) fn start(keys: OwnedFd, tell: UnboundedSender<Typed>) -> std::io::Res
 
 fn is_readable(keys: &OwnedFd, timeout: Option<&Timespec>) -> bool {
     let mut fds = [PollFd::from_borrowed_fd(keys.as_fd(), PollFlags::IN)];
-    poll(&mut fds, timeout).is_ok_and(|ready| ready > 0)
+    let is_ready = poll(&mut fds, timeout).is_ok_and(|ready| ready > 0);
+    if !fds[0].revents().contains(PollFlags::NVAL) {
+        return is_ready;
+    }
+    // macOS cannot poll /dev/tty, but it tells how many bytes wait there.
+    let has_bytes = || ioctl_fionread(keys).is_ok_and(|bytes| bytes > 0);
+    if !has_bytes() {
+        std::thread::sleep(Duration::try_from(*timeout.unwrap_or(&REST)).unwrap_or_default());
+    }
+    has_bytes()
 }
 
 /// Bytes that were read but not parsed yet.
