@@ -63,7 +63,7 @@
 // | `table` | the columns of screens and reports (pure) | health, look, model, monitor, wording |
 // | `tui` | screens | assign, clock, frame, health, journal, look, model, monitor, playback, recording, source, state_file, table, wording |
 // | `report` | table, JSON, reviews | assign, frame, health, look, metadata, model, monitor, playback, source, table, wording |
-// | `alerting` | check, metrics, exporter, event stream | clock, frame, health, metadata, model, monitor, source, state_file |
+// | `alerting` | check, metrics, exporter, event stream | clock, frame, health, metadata, model, monitor, playback, source, state_file |
 // | `cli` | the command line and the configuration file | all |
 //
 // tests/offline/arrows.rs compares this table with the `use crate::` lines. Pure modules have no clock, environment,

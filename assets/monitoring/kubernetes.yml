@@ -2,7 +2,7 @@
 #   kubectl create secret generic lagtop --from-file=config.toml
 #
 # A StatefulSet starts no new pod before the old one is gone. Two pods behind the Service would answer scrapes in turn, and
-# their counters would seem to jump. The pod also keeps its name and its state file.
+# their counters would seem to jump. The pod also keeps its name, its state file and its recording.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -26,7 +26,13 @@ spec:
       containers:
         - name: lagtop
           image: lagtop:0.4.0
-          args: [exporter, --config, /etc/lagtop/config.toml, --state, /var/lib/lagtop/state.json, --listen, "0.0.0.0:9308"]
+          args:
+            - exporter
+            - --config=/etc/lagtop/config.toml
+            - --listen=0.0.0.0:9308
+            - --state=/var/lib/lagtop/state.json
+            - --record=/var/lib/lagtop/night.lagtop
+            - --max-size=500MB
           ports:
             - {name: metrics, containerPort: 9308}
           # This one also passes while Kafka is down, which no restart would cure.

@@ -7,6 +7,7 @@ use crate::clock::Clock;
 use crate::frame::Frame;
 use crate::model::Name;
 use crate::monitor::Monitor;
+use crate::playback::BackgroundRecorder;
 use crate::source::availability::{Availability, Change};
 use crate::source::{Input, Source};
 use crate::state_file::StateFile;
@@ -20,6 +21,7 @@ pub(crate) struct Watcher {
     source: Source,
     monitor: Monitor,
     state_file: StateFile,
+    recorder: Option<BackgroundRecorder>,
     availability: Availability,
     since_last_view: Clock,
     collectors: u64,
@@ -31,10 +33,16 @@ impl Watcher {
             source,
             monitor,
             state_file,
+            recorder: None,
             availability: Availability::default(),
             since_last_view: Clock::start(),
             collectors: 0,
         }
+    }
+
+    /// Records every frame. Call it before the first one.
+    pub(crate) fn record(&mut self, recorder: BackgroundRecorder) {
+        self.recorder = Some(recorder);
     }
 
     /// From now on, groups are packed.
@@ -54,10 +62,12 @@ impl Watcher {
             };
             self.collectors += u64::from(matches!(frame, Frame::Hello(_)));
             let (is_shown, change) = (frame.is_shown(), self.availability.observe(&frame));
+            self.recorder.iter_mut().for_each(|recorder| recorder.keep(&frame));
             self.monitor.fold(frame);
             if is_shown {
                 self.since_last_view = Clock::start();
                 self.state_file.save_if_due(&self.monitor);
+                self.recorder.iter_mut().for_each(|recorder| recorder.look(&self.monitor));
                 return Ok(change);
             }
         }
@@ -73,12 +83,18 @@ impl Watcher {
         self.state_file.is_saved()
     }
 
+    /// Whether the last write of the recording succeeded. `None` without one.
+    pub(super) fn is_recorded(&self) -> Option<bool> {
+        self.recorder.as_ref().map(BackgroundRecorder::is_written)
+    }
+
     pub(super) fn collector_restarts(&self) -> u64 {
         self.collectors.saturating_sub(1)
     }
 
     pub(crate) async fn end(self) {
         self.state_file.close(&self.monitor);
+        self.recorder.into_iter().for_each(BackgroundRecorder::finish);
         self.source.end().await;
     }
 }

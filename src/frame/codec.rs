@@ -28,6 +28,8 @@ const EVENT: u8 = 4;
 const NOTE: u8 = 5;
 const INTERRUPTED: u8 = 6;
 const PAST: u8 = 7;
+/// What the writer's monitor had learned. It is no fact, and no [`Frame`]: only a reader that skips the past asks for it.
+const LEARNED: u8 = 8;
 
 #[derive(Debug, Error)]
 pub enum FrameError {
@@ -74,6 +76,11 @@ pub(crate) fn encode_snapshot(
     body(if extent == Extent::Full { FULL } else { PARTIAL }, snapshot, out)
 }
 
+/// Appends what a monitor has learned.
+pub(crate) fn encode_learned(state: &impl serde::Serialize, out: &mut Vec<u8>) -> Result<(), FrameError> {
+    body(LEARNED, state, out)
+}
+
 fn body<T: serde::Serialize>(kind: u8, value: &T, out: &mut Vec<u8>) -> Result<(), FrameError> {
     let start = out.len();
     out.extend_from_slice(&[0, 0, 0, 0, kind]);
@@ -92,6 +99,8 @@ pub struct Decoder {
     /// The number of bytes in the stream before `buffer`.
     before: u64,
     greeted: bool,
+    /// The payload of the last [`LEARNED`].
+    learned: Option<Vec<u8>>,
 }
 
 impl Decoder {
@@ -130,6 +139,10 @@ impl Decoder {
                 NOTE => Some(Frame::Note(self.read::<Stamped<Note>>(payload)?)),
                 INTERRUPTED => Some(Frame::Interrupted(self.read::<Stamped<Name>>(payload)?)),
                 PAST => Some(Frame::Past(self.read::<Stamped<Past>>(payload)?)),
+                LEARNED => {
+                    self.learned = Some(payload.to_vec());
+                    None
+                }
                 _ => None,
             };
             self.taken += 4 + length;
@@ -142,6 +155,11 @@ impl Decoder {
                 return Ok(Some(frame));
             }
         }
+    }
+
+    /// What the writer had learned, as of the frames so far. `None` if it saved nothing, or nothing that can be read.
+    pub(crate) fn learned<T: DeserializeOwned>(&self) -> Option<T> {
+        self.read(self.learned.as_deref()?).ok()
     }
 
     /// Checks the end of the stream, which must be between two frames.

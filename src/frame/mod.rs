@@ -18,7 +18,7 @@ use serde::{Deserialize, Serialize};
 use crate::model::{At, Event, Name, Past, Snapshot, Wall};
 
 pub use codec::{Decoder, FrameError, encode};
-pub(crate) use codec::{Extent, encode_snapshot};
+pub(crate) use codec::{Extent, encode_learned, encode_snapshot};
 pub use order::{Order, Settings};
 pub use pseudonyms::Pseudonyms;
 

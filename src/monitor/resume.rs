@@ -8,6 +8,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use serde::{Deserialize, Serialize};
+
 use super::Monitor;
 use super::memory::GroupMemory;
 use crate::health::incident::Incidents;
@@ -24,8 +26,8 @@ const MAX_VANISHED: usize = 1000;
 /// How far the clocks of two processes may differ. What was saved later than that belongs to the future of a recording.
 const CLOCK_TOLERANCE: Duration = Duration::from_secs(300);
 
-/// What lagtop knows about the groups of one cluster.
-#[derive(Debug, Clone, Default, PartialEq)]
+/// What lagtop knows about the groups of one cluster. Recordings store it, so its fields keep their names.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct SavedState {
     pub cluster_id: Option<Name>,
     pub groups: BTreeMap<Name, SavedGroup>,
@@ -66,6 +68,12 @@ impl Monitor {
     pub(crate) fn resuming(mut self, state: SavedState) -> Self {
         self.unlisted.awaited = Some(Arc::new(state));
         self
+    }
+
+    /// Replaces what it remembers of these groups, as if it had restarted with this state. The next snapshot must be full.
+    pub(crate) fn restart_groups(&mut self, state: SavedState) {
+        self.memory.retain(|id, _| !state.groups.contains_key(id));
+        self.unlisted.awaited = Some(Arc::new(state));
     }
 
     /// The groups that vanished within the last day while they were critical. Their offsets expired, or were deleted.

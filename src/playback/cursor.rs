@@ -17,8 +17,8 @@ pub(super) struct Cursor {
     before: Option<Reached>,
     reader: Option<Stream>,
     next: Option<Frame>,
-    /// The length of the last block when its end was reached. More may have been written since.
-    ended: Option<u64>,
+    /// The length of the block when it was last opened. More may have been written since.
+    opened: Option<u64>,
 }
 
 impl Clone for Cursor {
@@ -31,7 +31,7 @@ impl Clone for Cursor {
 impl Cursor {
     /// A monitor that has seen nothing, at the beginning of a block.
     pub(super) fn new(monitor: Monitor, block: usize) -> Self {
-        Self { monitor, seen: false, block, taken: 0, before: None, reader: None, next: None, ended: None }
+        Self { monitor, seen: false, block, taken: 0, before: None, reader: None, next: None, opened: None }
     }
 
     /// A monitor that has seen everything up to a frame within a block.
@@ -80,6 +80,37 @@ impl Cursor {
         }
     }
 
+    /// Leaves out everything up to a block. The monitor is told that events are missing.
+    pub(super) fn skip_to(&mut self, block: usize) {
+        *self = Self { seen: self.seen, ..Self::new(std::mem::take(&mut self.monitor), block) };
+    }
+
+    /// Takes in the full snapshot that opens each block after this one and before `end`, and stands at the beginning of
+    /// `end`. `look` sees the monitor after each of them.
+    pub(super) fn skim(
+        &mut self,
+        tape: &Tape,
+        end: usize,
+        adjust: &mut dyn FnMut(&mut Frame),
+        mut look: impl FnMut(&Monitor),
+    ) {
+        while self.block + 1 < end {
+            self.skip_to(self.block + 1);
+            while self.peek(tape).is_some()
+                && let Some(mut frame) = self.take()
+            {
+                let is_shown = frame.is_shown();
+                adjust(&mut frame);
+                self.monitor.fold(frame);
+                if is_shown {
+                    look(&self.monitor);
+                    break;
+                }
+            }
+        }
+        self.skip_to(end);
+    }
+
     /// Goes to a moment, and shows the monitor everything new at once.
     pub(super) fn leap(&mut self, tape: &Tape, at: At) {
         let mut news: Option<Frame> = None;
@@ -111,24 +142,22 @@ impl Cursor {
         while self.next.is_none() {
             let block = tape.block(self.block)?;
             let is_last = self.block + 1 == tape.numbers().end;
-            if is_last && self.ended == Some(block.size()) {
-                return None;
-            }
             let read = match &mut self.reader {
                 Some(reader) => reader.next_frame(),
-                None => self.open(tape, block).and_then(|reader| self.reader.insert(reader).next_frame()),
+                None if is_last && self.opened == Some(block.size()) => return None,
+                None => {
+                    self.opened = Some(block.size());
+                    self.open(tape, block).and_then(|reader| self.reader.insert(reader).next_frame())
+                }
             };
             match read {
                 Ok(Some(frame)) => self.next = Some(frame),
-                // More may follow.
-                _ if is_last => {
-                    (self.reader, self.ended) = (None, Some(block.size()));
-                    return None;
-                }
+                // More has followed, or may follow.
+                _ if is_last || self.opened != Some(block.size()) => self.reader = None,
                 // A block that was cut off or damaged costs only itself.
                 _ => {
                     self.before = self.reader.take().and_then(|reader| reader.reached());
-                    (self.block, self.taken) = (self.block + 1, 0);
+                    (self.block, self.taken, self.opened) = (self.block + 1, 0, None);
                 }
             }
         }

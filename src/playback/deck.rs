@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 
 use super::live::{between_copies, is_large};
-use super::{News, Player, Timeline};
+use super::{News, Player, Timeline, learned_frame};
 use crate::frame::Frame;
 use crate::model::{At, Name};
 use crate::monitor::view::View;
@@ -17,6 +17,8 @@ use crate::recording::{EncodedFrame, Keep, Recorder, Status, Target};
 /// The least time between two views while it plays, and between two timelines.
 const REDRAW: Duration = Duration::from_millis(100);
 const TIMELINE: Duration = Duration::from_millis(500);
+/// The time between two looks at a file that may still be written.
+const FOLLOW: Duration = Duration::from_secs(1);
 /// How long the end waits for a recording.
 const LAST_WRITES: Duration = Duration::from_secs(4);
 /// How long a live dashboard waits for a busy player to free a view.
@@ -220,6 +222,13 @@ impl Deck {
         }
     }
 
+    /// Keeps what a monitor has learned, right after a full snapshot.
+    pub(crate) fn keep_learned(&self, monitor: &Monitor) {
+        if let Some(learned) = (self.records || self.has_past()).then(|| learned_frame(monitor)).flatten() {
+            self.ask(Request::Frame(learned));
+        }
+    }
+
     /// Takes in the view after a frame that is shown, and sometimes a copy of its monitor.
     pub fn look(&mut self, monitor: &Monitor) {
         if self.kept.is_zero() {
@@ -271,6 +280,7 @@ impl Runner {
                 // Work ahead only while no request waits and nothing is due.
                 _ if !idle => Duration::ZERO,
                 Some(due) => due.saturating_duration_since(Instant::now()),
+                None if self.player.follower.is_some() => FOLLOW,
                 None => Duration::from_secs(3600),
             };
             match requests.recv_timeout(wait) {
@@ -285,6 +295,10 @@ impl Runner {
             if due.is_some_and(|due| due <= Instant::now()) {
                 self.play();
                 continue;
+            }
+            if idle && due.is_none() && self.player.follow() {
+                // The moment on screen is no longer the last one.
+                self.show();
             }
             // A live dashboard shows nothing of this.
             let news = self.shown.and_then(|_| self.player.improve());

@@ -54,7 +54,7 @@ impl Player {
     }
 
     pub(super) fn live_with(blank: Monitor, keep: Keep) -> Self {
-        Self { live: Some(Live { keep, ..Live::default() }), ..Self::starting_with(Tape::default(), blank) }
+        Self { live: Some(Live { keep, ..Live::default() }), ..Self::starting_with(Tape::default(), blank, None) }
     }
 
     /// Appends the next frame. Returns what a recording appends, too.

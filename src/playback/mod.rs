@@ -4,8 +4,10 @@
 //! before it, from the nearest copy of a monitor on. The result is the same view as after playing up to there. If that
 //! takes long, the last minute before the moment has to do for a start.
 
+mod background;
 mod cursor;
 mod deck;
+mod distant_past;
 mod live;
 mod moments;
 #[cfg(test)]
@@ -19,9 +21,11 @@ use std::time::{Duration, Instant};
 use crate::model::At;
 use crate::monitor::view::View;
 use crate::monitor::{Monitor, Preferences};
-use crate::recording::Tape;
+use crate::recording::{Follower, Tape};
+use background::learned_frame;
 use cursor::Cursor;
 
+pub(crate) use background::BackgroundRecorder;
 pub use deck::{Answer, Control, Deck, Moment, Place, Speed};
 pub(crate) use moments::{Found, Query};
 pub use through::play_through;
@@ -64,6 +68,9 @@ pub struct Player {
     coming: Option<Run>,
     /// Reads the tape once from its beginning, for the timeline. `None` at the end, and if a live dashboard provides it.
     scout: Option<Cursor>,
+    /// The scout at the end of the tape, while a file may make that longer.
+    waiting_scout: Option<Cursor>,
+    follower: Option<Follower>,
     /// The time of which the scout takes in all polls at once, so that it is done soon. Zero: it takes in each of them.
     leap: Duration,
     /// Places to start from, oldest first.
@@ -103,11 +110,11 @@ impl Run {
 impl Player {
     /// A player at the first moment of the tape.
     pub fn new(tape: Tape, preferences: Preferences) -> Self {
-        Self::starting_with(tape, Monitor::new(preferences))
+        Self::starting_with(tape, Monitor::new(preferences), None)
     }
 
-    /// The same with a monitor that has seen no frame yet.
-    pub(crate) fn starting_with(tape: Tape, blank: Monitor) -> Self {
+    /// The same with a monitor that has seen no frame yet, and with the file that may make the tape longer.
+    pub(crate) fn starting_with(tape: Tape, blank: Monitor, follower: Option<Follower>) -> Self {
         let first = Cursor::new(blank.clone(), tape.numbers().start);
         let mut player = Self {
             blank,
@@ -120,6 +127,8 @@ impl Player {
             coming: None,
             copies: vec![first.clone()],
             scout: Some(first),
+            waiting_scout: None,
+            follower,
             leap: Duration::ZERO,
             distance: DISTANCE,
             live: None,
@@ -293,10 +302,22 @@ impl Player {
         self.scout.is_none()
     }
 
+    /// Takes in what was written to the file since. Returns whether there is anything.
+    fn follow(&mut self) -> bool {
+        let has_grown = self.follower.as_mut().is_some_and(|follower| follower.catch_up(&mut self.tape));
+        if has_grown {
+            self.scout = self.scout.take().or(self.waiting_scout.take());
+        }
+        has_grown
+    }
+
     /// Reads on for the timeline. Returns false at the end of the tape.
     fn explore(&mut self) -> bool {
         let Some(mut scout) = self.scout.take() else { return false };
-        let Some(next) = scout.next_at(&self.tape) else { return false };
+        let Some(next) = scout.next_at(&self.tape) else {
+            self.waiting_scout = self.follower.as_ref().map(|_| scout);
+            return false;
+        };
         if self.leap.is_zero() {
             scout.step(&self.tape);
             self.remember(&scout);

@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::cursor::Cursor;
+use super::distant_past::{self, SMALL_PAST_BYTES};
+use crate::frame::Frame;
 use crate::model::{At, Name};
 use crate::monitor::Monitor;
 use crate::monitor::view::{GroupView, View};
@@ -29,13 +30,18 @@ pub(crate) struct Found {
 }
 
 impl Query<'_> {
-    /// Judges the other groups only if the selected ones may depend on them.
     pub(crate) fn run(&self) -> Found {
+        self.run_leaving_out(SMALL_PAST_BYTES)
+    }
+
+    /// Leaves out most of a distant past of more than `small` bytes. Judges the other groups only if the selected ones may
+    /// depend on them.
+    fn run_leaving_out(&self, small: u64) -> Found {
         let mut others = BTreeSet::new();
         let (mut views, mut last, need_others) =
-            self.play(|id| !others.contains(id) && ((self.is_selected)(id) || !others.insert(id.clone())));
+            self.play(small, |id| !others.contains(id) && ((self.is_selected)(id) || !others.insert(id.clone())));
         if need_others && !others.is_empty() {
-            (views, last, _) = self.play(|_| true);
+            (views, last, _) = self.play(small, |_| true);
         }
         let selected = |at: &At| {
             let view = &views[at];
@@ -46,18 +52,23 @@ impl Query<'_> {
     }
 
     /// Also returns the monitor at the end, and whether other groups could change any of the views.
-    fn play(&self, mut is_judged: impl FnMut(&Name) -> bool) -> (BTreeMap<At, View>, Monitor, bool) {
-        let monitor = self.monitor.clone().packing();
-        let (mut cursor, mut need_others) = (Cursor::new(monitor, self.tape.numbers().start), false);
+    fn play(&self, small: u64, mut is_judged: impl FnMut(&Name) -> bool) -> (BTreeMap<At, View>, Monitor, bool) {
+        let (monitor, mut need_others) = (self.monitor.clone().packing(), false);
+        let adjust = &mut |frame: &mut Frame| {
+            frame.at().into_iter().for_each(self.progress);
+            frame.retain_groups(&mut is_judged);
+        };
+        let first = self.moments.iter().copied().min().unwrap_or_default();
+        let mut cursor = distant_past::cross(self.tape, &monitor, first, small, adjust);
         let mut views: BTreeMap<At, View> = self.moments.iter().map(|at| (*at, View::default())).collect();
         for (at, view) in &mut views {
-            cursor.play_until(self.tape, *at, &mut |frame| {
-                frame.at().into_iter().for_each(self.progress);
-                frame.retain_groups(&mut is_judged);
-            });
+            cursor.play_until(self.tape, *at, adjust);
             *view = cursor.monitor.view();
             need_others |= cursor.monitor.may_depend_on_other_groups();
         }
         (views, cursor.monitor, need_others)
     }
 }
+
+#[cfg(test)]
+mod tests;

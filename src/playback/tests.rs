@@ -183,3 +183,30 @@ fn where_nothing_is_kept_a_recording_begins_with_what_is_known() {
     assert!(matches!(note.body.gap, Some(Gap::Before { .. })), "{note:?}");
     assert!(read == told, "{} of {} frames", read.len(), told.len());
 }
+
+#[test]
+fn a_file_that_is_being_written_is_followed_to_its_end_and_through_a_rotation() {
+    let folder = tempfile::tempdir().unwrap();
+    let (path, mut encoder, mut player) = (folder.path().join("night"), Encoder::default(), None);
+    for (number, frames) in FRAMES.chunks(25).enumerate() {
+        for piece in frames.iter().flat_map(|frame| encoder.push(frame).unwrap()) {
+            if piece.begins == Some(At(600_000)) {
+                std::fs::rename(&path, folder.path().join("night.1")).unwrap();
+            }
+            let mut file = std::fs::File::options().create(true).append(true).open(&path).unwrap();
+            std::io::Write::write_all(&mut file, &piece.bytes).unwrap();
+        }
+        let player: &mut Player = player.get_or_insert_with(|| {
+            let blocks = crate::recording::blocks(std::fs::File::open(&path).unwrap()).unwrap().unwrap();
+            Player::starting_with(Tape::of(blocks), Monitor::default(), Some(Follower::new(path.clone())))
+        });
+        assert_eq!((player.follow(), player.follow()), (number > 0, false));
+        // It stays in the middle of a block while that grows, and the next one begins.
+        (0..10).for_each(|_| _ = player.forward());
+        while player.improve().is_some() {}
+    }
+    let (mut player, last) = (player.unwrap(), PLAYED.last().unwrap());
+    while player.forward() {}
+    assert!(player.view() == *last, "another view at {:?}", player.at());
+    assert_eq!(player.timeline().range, Some((At(0), last.now)));
+}

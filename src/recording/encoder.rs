@@ -7,7 +7,7 @@ use xxhash_rust::xxh3::{Xxh3Default, xxh3_64};
 use super::columns::Columns;
 use super::zstd::Compressor;
 use super::{Head, VERSION};
-use crate::frame::{Frame, Hello, encode};
+use crate::frame::{Frame, Hello, encode, encode_learned};
 use crate::model::{At, Wall};
 
 /// zstd's level. Higher ones take much longer and save a few percent, since little is left to find.
@@ -35,7 +35,13 @@ impl Piece {
 /// A frame on its way to an [`Encoder`]. A snapshot travels as bytes, which are much cheaper than a copy of its maps.
 pub(crate) enum EncodedFrame {
     Hello(Box<Hello>),
-    Stamped { at: At, kind: FrameKind, bytes: Vec<u8> },
+    Stamped {
+        at: At,
+        kind: FrameKind,
+        bytes: Vec<u8>,
+    },
+    /// What a monitor has learned up to the full snapshot before it.
+    Learned(Vec<u8>),
 }
 
 /// What a frame means for blocks and views.
@@ -59,6 +65,12 @@ impl EncodedFrame {
         let mut bytes = Vec::new();
         encode(frame, &mut bytes).map_err(io::Error::other)?;
         Ok(Self::Stamped { at: frame.at().unwrap_or_default(), kind, bytes })
+    }
+
+    pub(crate) fn learned(state: &impl serde::Serialize) -> io::Result<Self> {
+        let mut bytes = Vec::new();
+        encode_learned(state, &mut bytes).map_err(io::Error::other)?;
+        Ok(Self::Learned(bytes))
     }
 }
 
@@ -101,6 +113,12 @@ impl Encoder {
                 // A new collector says hello with its own clock, but the source goes on with the clock of the first one.
                 let started = self.started().unwrap_or(hello.started);
                 self.hello = Some(Hello { started, ..*hello });
+                return Ok(Vec::new());
+            }
+            EncodedFrame::Learned(bytes) => {
+                if let Some(block) = &mut self.block {
+                    block.waiting.extend(bytes);
+                }
                 return Ok(Vec::new());
             }
             EncodedFrame::Stamped { at, kind, bytes } => (at, kind, bytes),

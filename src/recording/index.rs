@@ -77,6 +77,22 @@ impl Block {
         }
     }
 
+    /// What its writer had learned when it began, if it saved that. It lies between the first two snapshots.
+    pub(crate) fn learned<T: serde::de::DeserializeOwned>(&self) -> Option<T> {
+        let mut stream = self.open(None).ok()?;
+        std::iter::from_fn(|| stream.next_frame().ok().flatten()).filter(Frame::is_shown).nth(1);
+        stream.learned()
+    }
+
+    /// Takes in what was appended to its file, if it is the last block there.
+    pub(super) fn grow(&mut self) {
+        if let Data::File { file, to, .. } = &mut self.data
+            && let Ok(about) = file.metadata()
+        {
+            (*to, self.until) = (about.len().max(*to), None);
+        }
+    }
+
     /// The XXH3 of its bytes.
     pub(super) fn checksum(&self) -> io::Result<u64> {
         let mut part = match &self.data {

@@ -15,6 +15,7 @@
 mod columns;
 mod encoder;
 mod files;
+mod follow;
 mod index;
 mod load;
 mod parts;
@@ -32,6 +33,7 @@ use crate::model::{At, Wall};
 
 pub(crate) use encoder::EncodedFrame;
 pub use encoder::{Encoder, Piece};
+pub(crate) use follow::Follower;
 pub use index::{Block, blocks};
 pub(crate) use load::{Loaded, Verify, anonymize, group_ids, load, load_stream};
 pub use recorder::{Recorder, Status, Target};

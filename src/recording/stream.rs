@@ -149,6 +149,11 @@ impl Stream {
         self.reached
     }
 
+    /// What its writer had learned, if that was among the frames so far.
+    pub(super) fn learned<T: serde::de::DeserializeOwned>(&self) -> Option<T> {
+        self.decoder.learned()
+    }
+
     /// The next frame; `None` at the end. After an error, the stream has ended.
     pub fn next_frame(&mut self) -> Result<Option<Frame>, RecordingError> {
         if let Some(next) = self.next.take() {

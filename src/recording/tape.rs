@@ -64,6 +64,21 @@ impl Tape {
         }
     }
 
+    /// Continues with the blocks that the file of its last one has now. After a rotation, that is another file.
+    pub(super) fn continue_with(&mut self, blocks: Vec<Block>) {
+        let Some(last) = self.blocks.back_mut() else { return };
+        let known = blocks.iter().position(|block| block.is_same(last));
+        if known.is_none() {
+            last.grow();
+        }
+        let begins = last.started.at(last.at);
+        if known.is_some() {
+            self.blocks.pop_back();
+        }
+        let is_later = |block: &Block| block.started.at(block.at) >= begins;
+        self.blocks.extend(blocks.into_iter().skip(known.unwrap_or(0)).filter(is_later));
+    }
+
     /// All that it has in memory, as it was appended.
     pub fn pieces(&self) -> impl Iterator<Item = Piece> {
         self.blocks.iter().filter_map(Block::piece)

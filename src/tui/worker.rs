@@ -132,7 +132,7 @@ impl Task {
 
     fn fold(&mut self, frame: Frame) {
         self.deck.keep(&frame);
-        let (is_shown, mut batch) = (frame.is_shown(), Vec::new());
+        let (is_shown, is_full, mut batch) = (frame.is_shown(), matches!(frame, Frame::Full(_)), Vec::new());
         self.monitor.fold_streaming(frame, &mut |group| {
             // A large group waits for the view, so that only the last of several waiting polls is planned for.
             if !(is_large(group) && has_backlog(group)) {
@@ -142,6 +142,9 @@ impl Task {
                 let _ = self.updates.blocking_send(Update::Groups(std::mem::take(&mut batch)));
             }
         });
+        if is_full {
+            self.deck.keep_learned(&self.monitor);
+        }
         if is_shown {
             self.deck.look(&self.monitor);
             self.state_file.save_if_due(&self.monitor);

@@ -1,4 +1,5 @@
-//! `--state` on the command line: which commands read and write the file, and what trouble with it does.
+//! `--state` on the command line: which commands read and write the file, and what trouble with it does. The exporter's
+//! recording follows the same rules.
 #![allow(clippy::unwrap_used)]
 
 use std::fs;
@@ -7,7 +8,7 @@ use std::process::Command;
 use serde_json::Value;
 
 use crate::support::exporter::Exporter;
-use crate::support::{LAGTOP, lagtop, run};
+use crate::support::{DEADLINE, LAGTOP, lagtop, run, wait_until};
 
 /// Its group `nightly` is critical.
 const RECORDING: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/released/266deeb.lagtop");
@@ -60,4 +61,24 @@ fn a_metric_says_whether_the_exporter_saves_its_state() {
     let exporter = start("no/such/folder/state.json");
     assert!(exporter.wait_for("lagtop_state_saved", 0).contains("lagtop_up 1"));
     assert!(exporter.stderr().contains("is not written"), "{}", exporter.stderr());
+}
+
+#[test]
+fn the_exporter_records_and_goes_on_if_it_cannot() {
+    let folder = tempfile::tempdir().unwrap();
+    let start = |file: &str| Exporter::start(lagtop(&["exporter", "--demo", "--record", file]).current_dir(&folder));
+    let exporter = start("night.lagtop");
+    exporter.wait_for("lagtop_recording_written", 1);
+    let snapshot = || run(lagtop(&["snapshot", "night.lagtop"]).current_dir(&folder));
+    wait_until("the groups in the recording", DEADLINE, || {
+        let ran = snapshot();
+        if ran.out.contains("billing") { Ok(()) } else { Err(ran.err) }
+    });
+
+    fs::write(folder.path().join("thesis"), "my thesis").unwrap();
+    let exporter = start("thesis");
+    exporter.wait_for("lagtop_up", 1);
+    exporter.wait_for("lagtop_recording_written", 0);
+    assert!(exporter.stderr().contains("is not a recording"), "{}", exporter.stderr());
+    assert_eq!(fs::read(folder.path().join("thesis")).unwrap(), b"my thesis");
 }

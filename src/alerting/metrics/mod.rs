@@ -40,6 +40,8 @@ pub(super) struct Scrape {
     pub collector_restarts: Option<u64>,
     /// `None` without a state file.
     pub is_state_saved: Option<bool>,
+    /// `None` without a recording.
+    pub is_recorded: Option<bool>,
     pub extras: Extras,
 }
 
@@ -55,6 +57,7 @@ pub(crate) fn render_once(view: View, extras: Extras) -> Result<String, fmt::Err
         suggestions,
         collector_restarts: None,
         is_state_saved: None,
+        is_recorded: None,
         extras,
     }
     .render()
@@ -103,6 +106,8 @@ impl Scrape {
         )?;
         let is_saved = self.is_state_saved.map(f64::from);
         out.scalar("lagtop_state_saved", "Whether the last write of the state file succeeded.", is_saved)?;
+        let is_recorded = self.is_recorded.map(f64::from);
+        out.scalar("lagtop_recording_written", "Whether the last write of the recording succeeded.", is_recorded)?;
         let vanished = reading.vanished.iter().map(|group| ([("group", group.into())], Some(1.0)));
         out.gauge("lagtop_group_vanished", "It vanished while it was critical, within the last day.", vanished)?;
         let restarts = self.collector_restarts.map(|restarts| ([], restarts));

@@ -8,7 +8,7 @@ use clap::{Args as ClapArgs, ValueEnum};
 use super::common::{CLUSTER, Cluster, Judging, Log, Watch};
 use super::demo::Simulation;
 use crate::alerting::metrics::Extras;
-use crate::cli::parse::{longer_than, records, wait};
+use crate::cli::parse::{bytes, longer_than, records, wait};
 
 /// The flags of [`Watched`] that a recording has already decided.
 const POLLING: [&str; 7] = ["topics", "interval", "coordinator_log", "log_history", "past", "isolation", "demo"];
@@ -101,6 +101,13 @@ pub struct Exporter {
     /// The address of /metrics, /healthz and /readyz. There is no TLS and no login.
     #[arg(long, value_name = "HOST:PORT", default_value = "127.0.0.1:9308")]
     pub(in crate::cli) listen: String,
+    /// Also record to this file, for `replay` and `report` after a page. An existing recording is continued.
+    #[arg(long, value_name = "FILE")]
+    pub(in crate::cli) record: Option<PathBuf>,
+    /// The most space for the recording, such as 500MB. When half of it is used, the file is renamed to FILE.1 and a new
+    /// one begins.
+    #[arg(long, value_name = "SIZE", value_parser = bytes)]
+    pub(in crate::cli) max_size: Option<u64>,
     #[command(flatten)]
     pub(in crate::cli) series: Series,
     #[command(flatten)]

@@ -12,11 +12,16 @@ use crate::cli::logging::say;
 use crate::cli::settings::Settings;
 use crate::cli::sources;
 use crate::collector::matchers;
+use crate::playback::BackgroundRecorder;
+use crate::recording::Target;
 
 pub(in crate::cli) fn run(args: &Exporter, settings: &Settings) -> anyhow::Result<ExitCode> {
     let topics = matchers(&settings.watch.topics)?;
     sources::watch::<()>(settings, async |watcher| {
         let listener = listen(&args.listen).await?;
+        if let Some(path) = args.record.clone() {
+            watcher.record(BackgroundRecorder::start(Target { path, max_size: args.max_size }, say));
+        }
         say(&format!("serving http://{}/metrics", listener.local_addr()?));
         Err(exporter::run(watcher, listener, args.series.extras(), topics, say).await.into())
     })?;

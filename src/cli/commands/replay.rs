@@ -14,7 +14,7 @@ use crate::journal::Journal;
 use crate::model::name::safe;
 use crate::model::{At, Name};
 use crate::playback::{Deck, Place, Player};
-use crate::recording::Verify;
+use crate::recording::{Follower, Verify};
 use crate::source::{Source, recording};
 use crate::state_file::StateFile;
 use crate::tui;
@@ -51,7 +51,9 @@ pub(in crate::cli) fn run(args: &Replay, settings: &Settings, journal: Journal) 
         Some("start") => Place::Time(At::default()),
         Some(time) => Place::Time(moment(&tape, time, &options.zone)?),
     };
-    let deck = Deck::play(Player::starting_with(tape, monitor), from)?;
+    // With pseudonyms, the tape is a copy, and what follows has real names.
+    let follower = settings.files.last().filter(|_| pseudonyms.is_none()).cloned().map(Follower::new);
+    let deck = Deck::play(Player::starting_with(tape, monitor, follower), from)?;
     for warning in &damage {
         tracing::warn!("{warning}");
     }

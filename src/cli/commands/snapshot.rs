@@ -86,7 +86,7 @@ fn of_recording(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode
     let outcome = Outcome::of_past(views.last().cloned().unwrap_or_default());
     let screen = args.shown(pseudonyms.as_ref());
     print(&outcome, args, settings, || {
-        let mut player = Player::starting_with(tape, settings.blank_monitor());
+        let mut player = Player::starting_with(tape, settings.blank_monitor(), None);
         while player.improve().is_some() {}
         draw(views, screen, Some(Arc::new(player.timeline().clone())), args, settings)
     })

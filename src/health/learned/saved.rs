@@ -121,6 +121,11 @@ impl SavedGroup {
         lowest.map(|index| self.waits.remove(index)).is_some()
     }
 
+    /// Whether it has anything that could raise the group's limit.
+    pub(crate) fn has_waits(&self) -> bool {
+        self.rhythm.is_some() || !self.waits.is_empty()
+    }
+
     pub(crate) fn is_expired(&self, now: Wall) -> bool {
         now.since(self.seen) > USUAL_FOR
     }

@@ -1,0 +1,124 @@
+//! A moment that is reached over the shortcut must be judged as after every poll.
+
+use std::cell::Cell;
+
+use super::*;
+use crate::frame::{FORMAT, Hello, Stamped};
+use crate::health::{Severity, Verdict};
+use crate::model::{
+    Cluster, Column, Commit, Commits, Description, Group, GroupKind, GroupState, Listing, Member, Partition, Presence,
+    Progress, Snapshot, Topic, TopicOffsets, Wall,
+};
+use crate::playback::learned_frame;
+use crate::recording::Encoder;
+
+const STARTED: Wall = Wall(1_700_000_000_000);
+const HOUR: i64 = 3600;
+const INTERVAL: i64 = 20;
+const FAULT: i64 = 5 * HOUR + 600;
+
+/// Up to which second of its topic a group has read at a second, and whether it has a member then.
+type Reader = fn(i64) -> (i64, bool);
+
+fn hourly(second: i64) -> (i64, bool) {
+    if second % HOUR < 120 { (second, true) } else { (second - second % HOUR + 100, false) }
+}
+
+const GROUPS: [(&str, Reader); 5] = [
+    ("dies", |second| (second.min(FAULT), second < FAULT)),
+    ("job", hourly),
+    ("job-that-fails", |second| hourly(second.min(FAULT))),
+    ("service", |second| (second - 2, true)),
+    ("sink", |second| (second - second % 1260, true)),
+];
+
+fn snapshot(groups: &[(&str, Reader)], second: i64) -> Frame {
+    let (at, offset) = (At(1000 * second), |second: i64| 100 * (second + 10));
+    let polls = 1 + (second / INTERVAL) as u64;
+    let mut body = Snapshot {
+        cluster: Some(Cluster { id: Some("c".into()), ..Cluster::default() }),
+        listing: Some(Listing { observed_at: at, total: groups.len(), complete: true }),
+        progress: Some(Progress { polls, all_seen: true, interval_ms: 1000 * INTERVAL as u64, ..Progress::default() }),
+        ..Snapshot::default()
+    };
+    for &(id, reader) in groups {
+        let (id, (read, is_running)) = (Name::new(id), reader(second));
+        let (subscription, assignment) = (Some(vec![id.clone()].into()), Some([(id.clone(), [0].into())].into()));
+        let member = is_running.then(|| Member { id: "m".into(), subscription, assignment, ..Member::default() });
+        let state = if is_running { GroupState::Stable } else { GroupState::Empty };
+        let commit = Commit { offset: offset(read), ..Commit::default() };
+        let group = Group {
+            kind: GroupKind::Classic,
+            described_at: Some(at),
+            description: Some(Description { state, members: member.into_iter().collect(), ..Description::default() }),
+            commits_at: Some(at),
+            commits: Some(Commits { topics: [(id.clone(), [(0, commit)].into())].into() }),
+            ..Group::default()
+        };
+        let end = Some(Column { at, asked: Some(at), values: vec![Some(offset(second))], ..Column::default() });
+        let partitions = vec![Partition { leader: Some(1), ..Partition::default() }];
+        body.topics.insert(id.clone(), Topic { presence: Presence::Present, partitions, ..Topic::default() });
+        body.offsets.insert(id.clone(), TopicOffsets { end, ..TopicOffsets::default() });
+        body.groups.insert(id, group);
+    }
+    let snapshot = Stamped { at, body };
+    if second % 300 == 0 { Frame::Full(snapshot) } else { Frame::Partial(snapshot) }
+}
+
+/// Eight hours, as `lagtop record` writes them, or a recorder that judges.
+fn tape(groups: &[(&str, Reader)], is_judged: bool) -> Tape {
+    let (mut encoder, mut tape, mut monitor) = (Encoder::default(), Tape::default(), Monitor::default());
+    let hello = Frame::Hello(Hello { format: FORMAT, started: STARTED, ..Hello::default() });
+    for frame in [hello].into_iter().chain((0..8 * HOUR / INTERVAL).map(|poll| snapshot(groups, poll * INTERVAL))) {
+        encoder.push(&frame).unwrap().iter().for_each(|piece| tape.append(piece, None));
+        if is_judged {
+            let is_full = matches!(frame, Frame::Full(_));
+            monitor.fold(frame);
+            if is_full {
+                encoder.push_encoded(learned_frame(&monitor).unwrap().unwrap()).unwrap();
+            }
+        }
+    }
+    tape
+}
+
+type Judged = (Name, Severity, Verdict, Option<&'static str>);
+
+/// The groups at each moment, and how many frames were read for that.
+fn judged(tape: &Tape, moments: &[At], small: u64) -> (Vec<Vec<Judged>>, usize) {
+    let frames = Cell::new(0);
+    let (monitor, progress) = (&Monitor::default(), &|_| frames.set(frames.get() + 1));
+    let found = Query { tape, monitor, moments, is_selected: &|_| true, progress }.run_leaving_out(small);
+    let of_group = |group: &GroupView| {
+        let remedy = group.advice().first().map(|advice| advice.remedy);
+        (group.id.clone(), group.judgement.severity, group.judgement.verdict, remedy)
+    };
+    let of_view = |view: &View| view.groups.iter().map(|group| of_group(group)).collect();
+    (found.views.iter().map(of_view).collect(), frames.get())
+}
+
+#[test]
+fn jobs_sinks_and_faults_are_judged_as_after_every_poll() {
+    let moments = [4 * HOUR + 3000, 5 * HOUR + 2500, 7 * HOUR + 3300].map(|second| At(1000 * second));
+    let (plain, with_state) = (tape(&GROUPS, false), tape(&GROUPS, true));
+    let (expected, all_frames) = judged(&plain, &moments, u64::MAX);
+    let critical = |groups: &Vec<Judged>| {
+        groups.iter().filter(|it| it.1 == Severity::Critical).map(|it| it.0.raw()).collect::<Vec<_>>().join(" ")
+    };
+    assert_eq!(expected.iter().map(critical).collect::<Vec<_>>(), ["", "dies", "dies job-that-fails"]);
+    for (moment, expected) in moments.iter().zip(expected) {
+        assert_eq!(judged(&plain, &[*moment], 0).0[0], expected, "at {moment:?}");
+        let (groups, frames) = judged(&with_state, &[*moment], 0);
+        assert_eq!(groups[0], expected, "at {moment:?}, with what the recorder had learned");
+        assert!(frames < all_frames / 4, "{frames} of {all_frames} frames were read");
+    }
+}
+
+#[test]
+fn every_poll_of_an_incident_with_consumers_is_judged() {
+    let (tape, moment) =
+        (tape(&[("slows", |second| (second.min(FAULT.midpoint(second)), true))], true), At(28_000_000));
+    let ((expected, all_frames), (groups, frames)) = (judged(&tape, &[moment], u64::MAX), judged(&tape, &[moment], 0));
+    assert_eq!((groups[0][0].2, &groups), (Verdict::Lagging, &expected));
+    assert!((((28_000 - FAULT) / INTERVAL) as usize..all_frames).contains(&frames), "{frames} of {all_frames} frames");
+}
