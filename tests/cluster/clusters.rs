@@ -48,7 +48,8 @@ fn each_cluster_has_its_own_login_and_one_that_fails_hides_no_other() {
     let mut terminal = Terminal::start(&[&config[..], &["-P", "a-plain,refused,typed"]].concat(), (120, 30), &[]);
     terminal.shows("profile typed, sasl.password: ");
     terminal.press("right\r");
-    let row = |text: &str, name: &str| text.lines().find(|line| line.contains(name)).unwrap_or_default().to_owned();
+    // The header names the profiles, too.
+    let row = |text: &str, name: &str| text.lines().skip(1).find(|it| it.contains(name)).unwrap_or_default().to_owned();
     terminal.wait("a row for each", |text| {
         row(text, "refused ").contains("ERROR") && ["a-plain ", "typed "].iter().all(|it| row(text, it).contains(" 0 "))
     });
@@ -58,5 +59,7 @@ fn each_cluster_has_its_own_login_and_one_that_fails_hides_no_other() {
     terminal.shows("3 clusters");
     terminal.press("q");
     assert_eq!(terminal.ended(), 1, "one cluster was never read");
-    terminal.restored();
+    terminal.wait("the earlier screen, and the cause below it", |text| {
+        text.contains("profile typed, ") && text.replace('\n', "").contains("sasl.password)")
+    });
 }
