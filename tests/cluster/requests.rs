@@ -41,6 +41,8 @@ fn run_every_command(proxy: &Proxy) {
     let help = run(&mut lagtop(&["help"])).out;
     let lines = help.lines().skip_while(|line| *line != "Commands:").skip(1).take_while(|line| !line.is_empty());
     let names = lines.filter(|line| !line.starts_with("   ")).filter_map(|line| line.split_whitespace().next());
+    // The help hides this one.
+    let names = names.chain(["collect"]);
     let names: Vec<_> = names.filter(|name| run(&mut lagtop(&["help", name])).out.contains("  -b, --")).collect();
     assert!(names.contains(&"snapshot") && names.contains(&"collect"), "{names:?}");
     let count = |key: i16| proxy.requests().get(&key).copied().unwrap_or(0);
