@@ -77,15 +77,9 @@ impl Search {
         Self { just_before: Some(time), ..self }
     }
 
-    /// What to ask for first. If all commits are older than the last seconds, one answer shows that.
+    /// What to ask for first. All questions go out at once, since most groups keep up and would need each of them.
     pub(super) fn first(&self) -> Vec<Timed> {
         let (ages, time) = self.just_before.map_or((&AGES[..], self.now), |time| (&RECENT_AGES[..], time));
-        let oldest = time.minus(ages[ages.len() - 1]);
-        let first_recent = self.found.get(&oldest).copied().flatten();
-        let may_be_young = first_recent.is_some_and(|it| self.commits.iter().any(|commit| *commit >= it.offset));
-        if self.just_before.is_some() && !may_be_young {
-            return vec![Timed::Since(oldest)];
-        }
         ages.iter().map(|age| Timed::Since(time.minus(*age))).chain([Timed::Newest]).collect()
     }
 
@@ -291,15 +285,13 @@ mod tests {
     }
 
     #[test]
-    fn one_answer_shows_that_no_reader_keeps_up() {
+    fn one_round_shows_whether_readers_keep_up() {
         let log = Log((0..100).rev().map(|second| 1000 * second).collect());
-        let questions = [80, 95].map(|commit| {
+        for commit in [80, 95] {
             let mut search = Search::new(NOW, (0, 100), vec![10, commit], true).only_just_before(NOW);
-            let [first] = search.first()[..] else { panic!("{search:?}") };
-            search.take(first, log.find(first));
-            1 + search.next().len()
-        });
-        assert_eq!(questions, [1, 4]);
+            search.first().into_iter().for_each(|timed| search.take(timed, log.find(timed)));
+            assert_eq!((search.is_answered(), search.next()), (true, vec![]), "{commit}");
+        }
     }
 
     #[test]

@@ -1,5 +1,5 @@
 //! Sorts out the groups that evidently keep up. In a healthy cluster nearly every partition has records in flight, and
-//! replaying an hour for each would delay all verdicts. Two rounds of requests show how old those records are.
+//! replaying an hour for each would delay all verdicts. One round of requests shows how old those records are.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
