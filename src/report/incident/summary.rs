@@ -2,6 +2,7 @@
 //! groups, and what is missing.
 
 use super::episode::Count;
+use super::table::keep_links;
 use super::{Incident, chart, group};
 use crate::health::tuning::PAGES_AFTER;
 use crate::model::At;
@@ -24,8 +25,8 @@ impl Incident {
         parts.extend([Part::Text(self.about()), Part::Text(self.lead())]);
         let (timeline, missing) = (self.overview(), self.missing(notes));
         let mut room = MAX_WORDS.saturating_sub(RESERVED_WORDS + words(&parts) + words(&timeline) + words(&missing));
-        // The table comes first on the page, but only links to the sections that fit.
-        room = room.saturating_sub(words(&self.table(&[])));
+        let mut table = self.table();
+        room = room.saturating_sub(words(&table));
         let numbers = self.own_stories();
         let sections = numbers.iter().map_while(|&number| {
             let story = &self.stories[number];
@@ -36,7 +37,8 @@ impl Incident {
             fits.then_some(section)
         });
         let sections: Vec<Vec<Part>> = sections.collect();
-        parts.extend(self.table(&numbers[..sections.len()]).into_iter().chain(timeline));
+        keep_links(&mut table, &numbers[..sections.len()]);
+        parts.extend(table.into_iter().chain(timeline));
         let rest = self.stories.len() - sections.len();
         if rest > 0 {
             let text = format!("No section for {}. For any of them, add --group NAME.", plural(rest, "more group"));

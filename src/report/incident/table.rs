@@ -17,9 +17,21 @@ struct Row<'a> {
     others: Vec<&'a Episode>,
 }
 
+/// Turns the links to all other stories than these into plain text.
+pub(super) fn keep_links(parts: &mut [Part], sections: &[usize]) {
+    let tables = parts.iter_mut().filter_map(|part| if let Part::Table(table) = part { Some(table) } else { None });
+    for cell in tables.flat_map(|table| &mut table.rows).flatten() {
+        if let Cell::Link(text, number) = cell
+            && !sections.contains(number)
+        {
+            *cell = Cell::Text(std::mem::take(text));
+        }
+    }
+}
+
 impl Incident {
-    /// `sections` has the indexes of the stories that have a section to link to.
-    pub(super) fn table(&self, sections: &[usize]) -> Vec<Part> {
+    /// Each row links to its group's section, until [`keep_links`] says which sections fit.
+    pub(super) fn table(&self) -> Vec<Part> {
         let stories = self.stories.iter().enumerate();
         let all = stories.flat_map(|(number, story)| story.episodes.list().iter().map(move |it| (number, story, it)));
         let mut all: Vec<_> = all.collect();
@@ -50,7 +62,7 @@ impl Incident {
             let is_cut = first.or_earlier || last.end.is_none();
             let ending = if last.end.is_none() { self.ending(story, last) } else { self.ending(story, episode) };
             vec![
-                if sections.contains(&number) { Cell::Link(id, number) } else { Cell::Text(id) },
+                Cell::Link(id, number),
                 format!("{}{}", if first.or_earlier { "≤" } else { "" }, self.time(first.began)).into(),
                 format!("{}{}", if is_cut { "≥" } else { "" }, duration(last.until().since(first.began))).into(),
                 Cell::Word(verdict.to_string(), severity),

@@ -1,6 +1,8 @@
 //! Finds the moment that explains a group's trouble. The highest lag does not: it often comes just after the fix, when
 //! the cause is gone.
 
+use std::sync::OnceLock;
+
 use super::story::Moment;
 use crate::health::Severity;
 
@@ -16,6 +18,8 @@ pub(super) struct Trouble {
     seen: u64,
     /// How often every second sample was dropped.
     halvings: u32,
+    /// The report asks for it in each of a group's rows and sentences.
+    typical: OnceLock<Option<Moment>>,
 }
 
 impl Trouble {
@@ -25,6 +29,7 @@ impl Trouble {
         if severity > so_far {
             return;
         }
+        self.typical.take();
         if severity < so_far {
             *self = Self::default();
         }
@@ -48,6 +53,10 @@ impl Trouble {
 
     /// The worst moment among those with the most frequent first advice and number of members.
     pub(super) fn typical(&self) -> Option<&Moment> {
+        self.typical.get_or_init(|| self.find_typical().cloned()).as_ref()
+    }
+
+    fn find_typical(&self) -> Option<&Moment> {
         let remedy = |moment: &Moment| moment.group.advice().first().map(|advice| advice.remedy);
         let advised = || self.samples.iter().chain(&self.worst).filter(|moment| remedy(moment).is_some());
         let frequency = |moment: &Moment| {
