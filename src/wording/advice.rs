@@ -143,7 +143,7 @@ fn of_plan(group: &GroupView, plan: &PlanView, look: &Look) -> String {
 
 /// The change that a plan is about, such as `1 more member` or `Roundrobin with 1 more member`.
 fn subject(group: &GroupView, plan: &PlanView) -> String {
-    let is_own = group.basis.as_ref().and_then(|basis| basis.own_assignor()) == Some(plan.assignor);
+    let is_own = group.own_assignor() == Some(plan.assignor);
     let assignor = capital(plan.assignor.name());
     match (plan::members(&plan.question), plan.question.max_moves) {
         (None, Some(most)) => format!("{assignor} with at most {}", plural(most as usize, "move")),

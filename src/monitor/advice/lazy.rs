@@ -194,6 +194,11 @@ impl GroupView {
         Setup { client: self.client(), ..setup }
     }
 
+    /// The assignor that it uses, if lagtop knows that one.
+    pub(crate) fn own_assignor(&self) -> Option<Assignor> {
+        self.basis.as_ref()?.own_assignor()
+    }
+
     /// How to make a change, if it takes a setting.
     pub(crate) fn instruction(&self, change: &Change) -> Option<String> {
         let bootstrap = self.lazy_advice.basis.as_ref().and_then(|basis| basis.bootstrap.as_ref());

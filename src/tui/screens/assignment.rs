@@ -103,7 +103,7 @@ fn current(canvas: &Canvas<'_>, group: &GroupView, is_fresh: bool) -> Panel {
 
 fn planned(canvas: &Canvas<'_>, area: Rect, group: &GroupView, plan: &PlanView, is_fresh: bool) -> Panel {
     let (room, question) = (canvas.frames.label_room(area), plan::question(&plan.question));
-    let is_own = group.basis.as_ref().and_then(|basis| basis.own_assignor()) == Some(plan.assignor);
+    let is_own = group.own_assignor() == Some(plan.assignor);
     let change = plan::members(&plan.question).filter(|_| is_own && plan.assignor != Assignor::LagBalanced);
     let subject = match change {
         Some(members) => format!("with {members}"),

@@ -129,8 +129,7 @@ impl State {
         let was_chosen = self.asked.as_ref().is_some_and(|asked| asked.is_assignor_chosen);
         let changes_members = matches!(change, Change::More | Change::Fewer);
         if changes_members && self.asked.is_none() {
-            question =
-                Question::of(group.basis.as_ref().and_then(|basis| basis.own_assignor()).unwrap_or(plan.assignor));
+            question = Question::of(group.own_assignor().unwrap_or(plan.assignor));
         }
         let shows_balanced = shown_plan(group).is_some_and(|_| question.assignor == Assignor::LagBalanced);
         match change {
