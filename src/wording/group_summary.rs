@@ -105,7 +105,7 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
     let no_advice = match verdict {
         _ if is_quiet => "Nothing",
         Verdict::CatchingUp => "Wait: it is catching up",
-        Verdict::Ok => "Watch it: it reads less than it receives",
+        Verdict::Ok if group.is_falling_behind() => "Watch it: it reads less than it receives",
         _ if group.judgement.completeness < 1.0 => "No advice yet",
         _ => "No advice",
     };
