@@ -4,6 +4,7 @@
 //! Every field of the facts is listed here, so that a new one cannot be forgotten. Figures and times stay. Topic ids
 //! and group hashes become others, too.
 
+mod group_id;
 mod text;
 
 use std::cmp::Reverse;
@@ -74,7 +75,7 @@ impl Pseudonyms {
 
     /// The code of a group.
     pub fn of_group(&self, name: &Name) -> Name {
-        Name::new(self.code("group", name.raw()))
+        Name::new(self.group_code(name))
     }
 
     /// The codes of the groups whose names `selected` accepts, among all names so far.
@@ -101,7 +102,7 @@ impl Pseudonyms {
         if name.is_empty() || name.raw() == "__consumer_offsets" {
             return;
         }
-        let code = self.code(kind, name.raw());
+        let code = if kind == "group" { self.group_code(name) } else { self.code(kind, name.raw()) };
         // Texts name a host without its slash.
         self.remember(name.raw().trim_start_matches('/'), &code);
         *name = Name::new(code);

@@ -1,39 +1,12 @@
-//! What the comings and goings of members show: a job that runs on a schedule, owners that all stop at one offset, and
-//! a group that nobody uses any more.
+//! What the comings and goings of members show: a job that runs on a schedule, and owners that all stop at one offset.
 
 use std::sync::Arc;
 use std::time::Duration;
-
-use uuid::Uuid;
-use uuid::fmt::Hyphenated;
 
 use super::rebalances::{DepartedMember, DepartureCause, Move, Rebalance};
 use super::tuning::{CRASH_LOOP_OWNERS, CRASH_LOOP_TIME, MIN_ABSENCE, MIN_POLL_INTERVAL};
 use crate::assign::client::Client;
 use crate::model::{Name, Wall};
-
-/// How the group ids begin that tools generate for one run.
-const THROWAWAY_PREFIXES: [&str; 5] =
-    ["console-consumer-", "perf-consumer-", "spark-kafka-source-", "spark-kafka-relation-", "anonymous."];
-
-/// Whether a tool generated this group id, so that no consumer will come back to it.
-pub(crate) fn is_throwaway(group: &Name) -> bool {
-    let id = group.raw();
-    let generated = |rest: &str| {
-        let first = rest.split('-').next().unwrap_or_default();
-        !first.is_empty() && first.bytes().all(|byte| byte.is_ascii_hexdigit())
-    };
-    THROWAWAY_PREFIXES.iter().any(|prefix| id.strip_prefix(prefix).is_some_and(generated))
-        || (id.starts_with("_confluent-ksql-") && id.contains("transient_"))
-}
-
-/// The parts of a group id before and after its UUID, if it has one.
-pub(crate) fn around_uuid(group: &Name) -> Option<(&str, &str)> {
-    let id = group.raw();
-    let is_uuid = |text: &[u8]| text[8] == b'-' && Uuid::try_parse_ascii(text).is_ok();
-    let start = id.as_bytes().windows(Hyphenated::LENGTH).position(is_uuid)?;
-    Some((&id[..start], &id[start + Hyphenated::LENGTH..]))
-}
 
 /// The time from run to run of a job that has come back at least twice at similar intervals, is away for most of
 /// the time, and is not overdue. `rebalances` are newest first.

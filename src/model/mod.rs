@@ -7,6 +7,7 @@ pub mod event;
 pub mod figures;
 mod flat;
 pub mod group;
+pub(crate) mod group_id;
 pub(crate) mod if_known;
 mod interner;
 pub mod name;

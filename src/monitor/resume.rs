@@ -14,9 +14,9 @@ use super::Monitor;
 use super::memory::GroupMemory;
 use crate::health::incident::Incidents;
 use crate::health::learned::saved::{SavedGroup, SavedPartition};
-use crate::health::membership::is_throwaway;
 use crate::health::tuning::{COMPLETE, PAGES_AFTER, VANISHED_FOR};
 use crate::health::{Severity, TimeLag};
+use crate::model::group_id::is_throwaway;
 use crate::model::{At, Name, Wall};
 
 /// The most partitions that are saved of a group. The worst decide its verdict, and the rules find the others again.

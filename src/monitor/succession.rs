@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::Monitor;
 use super::group_facts::GroupFacts;
 use crate::health::evidence::Usage;
-use crate::health::membership::around_uuid;
+use crate::model::group_id::around_uuid;
 use crate::model::{At, GroupState, Name};
 
 const MAX_EXPIRED: usize = 1000;

@@ -12,7 +12,7 @@ use std::time::Duration;
 use super::cursor::Cursor;
 use crate::frame::Frame;
 use crate::health::Verdict;
-use crate::health::membership::is_throwaway;
+use crate::model::group_id::is_throwaway;
 use crate::model::{At, GroupState, Name};
 use crate::monitor::view::GroupView;
 use crate::monitor::{Monitor, SavedState};
@@ -36,18 +36,24 @@ pub(super) fn cross(tape: &Tape, blank: &Monitor, at: At, small: u64, adjust: &m
     reached.map_or_else(|| Cursor::new(blank.clone(), tape.numbers().start), |(cursor, _)| cursor)
 }
 
+/// Whether more than `small` bytes of a tape lie between `from` and the last stretch before a moment.
+pub(super) fn is_far(tape: &Tape, from: At, at: At, small: u64) -> bool {
+    let left_out = tape.block_at(from) + 1..tape.block_at(at.minus(STRETCH));
+    left_out.filter_map(|number| tape.block(number)).map(Block::size).sum::<u64>() > small
+}
+
 /// The way over the distant past of a tape.
 struct Shortcut<'a> {
     tape: &'a Tape,
+    moment: At,
     /// The number of the first block of the last stretch.
     stretch: usize,
 }
 
 impl<'a> Shortcut<'a> {
     fn to(at: At, tape: &'a Tape, small: u64) -> Option<Self> {
-        let (first, stretch) = (tape.block_at(tape.range().0.plus(FIRST_LOOK)), tape.block_at(at.minus(STRETCH)));
-        let left_out: u64 = (first + 1..stretch).filter_map(|number| tape.block(number)).map(Block::size).sum();
-        (left_out > small).then_some(Self { tape, stretch })
+        let is_worth_it = is_far(tape, tape.range().0.plus(FIRST_LOOK), at, small);
+        is_worth_it.then(|| Self { tape, moment: at, stretch: tape.block_at(at.minus(STRETCH)) })
     }
 
     /// Also returns when the oldest trouble began that goes on at the end of the shortcut, and whose cause is not plain.
@@ -65,6 +71,7 @@ impl<'a> Shortcut<'a> {
         }
         let trouble_began = cursor.monitor.view().groups.iter().filter_map(|group| self.trouble(group, &state)).min();
         cursor.monitor.restart_groups(state);
+        cursor.settled_at = Some(cursor.at().plus(STRETCH).min(self.moment));
         (cursor, trouble_began)
     }
 

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use super::track::Reading;
 use super::{Context, Dormancy, GroupPoll, Tracker};
-use crate::health::membership;
 use crate::health::tuning::{CHANGE_LEAD, DORMANT_AFTER};
+use crate::model::group_id::is_throwaway;
 use crate::model::{GroupState, Name, Wall};
 
 #[derive(Debug, Clone, Default)]
@@ -69,7 +69,7 @@ impl Tracker {
             return Some(Dormancy::Unused(unused_for));
         }
         // No consumer comes back to a generated id, so there is nothing that could end its incident.
-        (self.usage.is_superseded || membership::is_throwaway(poll.id)).then_some(Dormancy::Throwaway)
+        (self.usage.is_superseded || is_throwaway(poll.id)).then_some(Dormancy::Throwaway)
     }
 
     /// Whether a group that appeared at this time may have come in its place. One that ran beside it for long has not.
