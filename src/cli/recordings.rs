@@ -122,7 +122,8 @@ pub(super) fn readings_at(
     let last = moments.iter().copied().max().unwrap_or(ends);
     let progress = &|at| progress::of_recording(at, (begins, last));
     let (state_file, monitor) = settings.monitor(say)?;
-    let query = Query { tape: &tape, monitor: &monitor, moments: &moments, is_selected, progress };
+    let some: Option<&dyn Fn(&Name) -> bool> = if selection.has_all_groups() { None } else { Some(is_selected) };
+    let query = Query { tape: &tape, monitor: &monitor, moments: &moments, is_selected: some, progress };
     let Found { views, others, last: monitor } = query.run();
     state_file.close(&monitor);
     let reading = |(mut view, now): (View, At)| {

@@ -273,10 +273,12 @@ impl Monitor {
         }
     }
 
-    /// Whether groups that it has not seen could change the view of its own: as their successors, or by sharing a cause.
-    pub(crate) fn may_depend_on_other_groups(&self) -> bool {
-        self.shared_causes.may_be_shared()
-            || self.groups.iter().any(|(id, group)| succession::may_have_successor(id, group))
+    /// Whether other groups could change the view of the selected ones: as their successors, or by sharing a cause. Every
+    /// cause that depends on other groups needs two with symptoms.
+    pub(crate) fn may_depend_on_other_groups(&self, is_selected: &dyn Fn(&Name) -> bool) -> bool {
+        let unwell = || self.view.groups.iter().filter(|group| symptoms::may_have_any(group));
+        (unwell().any(|group| is_selected(&group.id)) && unwell().count() > 1)
+            || self.groups.iter().any(|(id, group)| succession::may_have_successor(id, group) && is_selected(id))
     }
 
     /// Whether some commit is past the end of its log. Only another poll shows if that lasts.

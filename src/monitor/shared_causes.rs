@@ -72,10 +72,6 @@ impl SharedCauses {
         Some((1 + others.count(), *first))
     }
 
-    pub(super) fn may_be_shared(&self) -> bool {
-        self.symptoms.values().any(Symptoms::may_be_shared)
-    }
-
     /// Searches, and updates the groups of the view. Returns the events.
     pub(super) fn search(&mut self, view: &mut View) -> Vec<GroupEvent> {
         let index = |view: &View, id: &Name| view.groups.binary_search_by(|group| group.id.cmp(id)).ok();

@@ -61,6 +61,12 @@ pub(super) fn of(group: &GroupView, now: At, started: Option<Wall>) -> Option<Sy
     })
 }
 
+/// Whether a monitor that has watched for longer could find symptoms in a group.
+pub(super) fn may_have_any(group: &GroupView) -> bool {
+    let is_young = group.time_lag.at_least().is_some_and(|age| age < OVERTAKEN_BY);
+    !is_young || group.totals.no_leader > 0 || group.judgement.is_starved()
+}
+
 /// Whether records are being read. A first look has no rates, but a young lag shows it, too.
 pub(super) fn is_read(consumed: Option<Rate>, age: TimeLag) -> bool {
     consumed.is_some_and(|rate| rate.per_second > 0.0)

@@ -1,15 +1,25 @@
 //! A monitor at a place of a tape.
 
+use std::sync::mpsc::{self, Receiver};
+use std::time::Duration;
+
 use crate::frame::Frame;
 use crate::model::At;
 use crate::monitor::Monitor;
 use crate::recording::{Block, Reached, RecordingError, Stream, Tape};
+
+/// A preview has the snapshots so many seconds before its moment. That shows rates, and ages of up to a minute.
+const PREVIEW: [u64; 3] = [60, 30, 0];
+/// How many decoded frames may wait for the monitor. One takes about 2 MB for 1,000 groups.
+const READ_AHEAD: usize = 16;
 
 /// A monitor, and the next frame that it reads.
 pub(super) struct Cursor {
     pub monitor: Monitor,
     /// Whether the monitor has seen a snapshot, so that it has a view.
     pub seen: bool,
+    /// If polls were left out: the first moment before which it has judged enough of them to be trusted.
+    pub settled_at: Option<At>,
     /// The number of the block that it reads, and how many frames it has taken from it.
     block: usize,
     taken: usize,
@@ -19,19 +29,58 @@ pub(super) struct Cursor {
     next: Option<Frame>,
     /// The length of the block when it was last opened. More may have been written since.
     opened: Option<u64>,
+    /// The frames, if another thread decodes them.
+    decoded: Option<Receiver<Frame>>,
 }
 
 impl Clone for Cursor {
     fn clone(&self) -> Self {
-        let (monitor, before) = (self.monitor.clone(), self.before);
-        Self { monitor, seen: self.seen, taken: self.taken, before, ..Self::new(Monitor::default(), self.block) }
+        let Self { seen, settled_at, taken, before, .. } = *self;
+        Self { seen, settled_at, taken, before, ..Self::new(self.monitor.clone(), self.block) }
     }
 }
 
 impl Cursor {
     /// A monitor that has seen nothing, at the beginning of a block.
     pub(super) fn new(monitor: Monitor, block: usize) -> Self {
-        Self { monitor, seen: false, block, taken: 0, before: None, reader: None, next: None, opened: None }
+        Self {
+            monitor,
+            seen: false,
+            settled_at: None,
+            block,
+            taken: 0,
+            before: None,
+            reader: None,
+            next: None,
+            opened: None,
+            decoded: None,
+        }
+    }
+
+    /// Brings a monitor that has seen nothing to a moment at once, with little of what was before.
+    pub(super) fn preview(blank: Monitor, tape: &Tape, at: At) -> Self {
+        let places = PREVIEW.map(|before| at.minus(Duration::from_secs(before)));
+        let mut cursor = Self::new(blank, tape.block_at(places[0]));
+        for place in places {
+            cursor.leap(tape, place);
+        }
+        cursor
+    }
+
+    /// Gives `play` a cursor at the beginning of a tape, whose frames another thread decodes meanwhile. It can only go
+    /// forward, frame by frame.
+    pub(super) fn reading_ahead<T>(tape: &Tape, monitor: Monitor, play: impl FnOnce(Self) -> T) -> T {
+        let (frames, decoded) = mpsc::sync_channel(READ_AHEAD);
+        let first = tape.numbers().start;
+        std::thread::scope(|scope| {
+            let decode = move || {
+                let mut reader = Self::new(Monitor::default(), first);
+                while reader.peek(tape).is_some() && reader.take().is_some_and(|frame| frames.send(frame).is_ok()) {}
+            };
+            // Where no thread can be started, the cursor decodes by itself.
+            let thread = std::thread::Builder::new().name("decoder".into()).spawn_scoped(scope, decode);
+            play(Self { decoded: thread.is_ok().then_some(decoded), ..Self::new(monitor, first) })
+        })
     }
 
     /// A monitor that has seen everything up to a frame within a block.
@@ -139,6 +188,10 @@ impl Cursor {
     }
 
     fn peek(&mut self, tape: &Tape) -> Option<&Frame> {
+        if let Some(decoded) = &self.decoded {
+            self.next = self.next.take().or_else(|| decoded.recv().ok());
+            return self.next.as_ref();
+        }
         while self.next.is_none() {
             let block = tape.block(self.block)?;
             let is_last = self.block + 1 == tape.numbers().end;

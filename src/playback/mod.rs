@@ -1,21 +1,24 @@
 //! Going back and forth in time: in recordings, and in what a live dashboard has kept.
 //!
-//! A view depends on everything that happened before it, so a [`Player`] makes the view of a moment by folding the frames
-//! before it, from the nearest copy of a monitor on. The result is the same view as after playing up to there. If that
-//! takes long, the last minute before the moment has to do for a start.
+//! A view depends on everything that happened before it, so the view of a moment is made by folding the frames before it.
+//! That begins at the nearest copy of a monitor, or else at the end of the shortcut over the `distant_past`. A [`Player`] and
+//! a command that prints one moment take the same way. If it takes long, the player previews the moment from its last minute.
 
 mod background;
+mod crossing;
 mod cursor;
 mod deck;
 mod distant_past;
 mod live;
 mod moments;
+mod relevance;
 #[cfg(test)]
 mod tests;
 mod through;
 mod timeline;
 
 use std::collections::VecDeque;
+use std::sync::mpsc::RecvTimeoutError;
 use std::time::{Duration, Instant};
 
 use crate::model::At;
@@ -23,6 +26,7 @@ use crate::monitor::view::View;
 use crate::monitor::{Monitor, Preferences};
 use crate::recording::{Follower, Tape};
 use background::learned_frame;
+use crossing::Crossing;
 use cursor::Cursor;
 
 pub(crate) use background::BackgroundRecorder;
@@ -45,8 +49,6 @@ const VIEWED: usize = 30_000;
 const PATIENCE: Duration = Duration::from_millis(80);
 /// No recording can be folded faster than this many times its own speed, so a longer part is not worth trying.
 const FASTEST: u32 = 4000;
-/// If that is too long, the monitor sees only the snapshots so many seconds before the moment.
-const GLANCE: [u64; 3] = [60, 30, 0];
 /// How many partitions are judged for the timeline. For a longer tape, some polls are left out, but not more than this.
 const JUDGED: usize = 1_000_000;
 const LONGEST_LEAP: Duration = Duration::from_secs(60);
@@ -66,6 +68,9 @@ pub struct Player {
     whole: bool,
     /// On the way to a whole view.
     coming: Option<Run>,
+    crossing: Option<Crossing>,
+    /// Every poll of a distant past of so many bytes is judged.
+    small_past: u64,
     /// Reads the tape once from its beginning, for the timeline. `None` at the end, and if a live dashboard provides it.
     scout: Option<Cursor>,
     /// The scout at the end of the tape, while a file may make that longer.
@@ -125,6 +130,8 @@ impl Player {
             goal: At::default(),
             whole: true,
             coming: None,
+            crossing: None,
+            small_past: distant_past::SMALL_PAST_BYTES,
             copies: vec![first.clone()],
             scout: Some(first),
             waiting_scout: None,
@@ -248,12 +255,7 @@ impl Player {
                 return;
             }
         }
-        let places = GLANCE.map(|before| at.minus(Duration::from_secs(before)));
-        let mut cursor = Cursor::new(self.blank.clone(), self.tape.block_at(places[0]));
-        for place in places {
-            cursor.leap(&self.tape, place);
-        }
-        self.show(cursor.into(), false);
+        self.show(Cursor::preview(self.blank.clone(), &self.tape, at).into(), false);
     }
 
     /// Whether the scout is on the way to the whole view of a moment.
@@ -272,10 +274,37 @@ impl Player {
             return self.explore().then_some(News::Timeline);
         }
         if self.coming.is_none() {
-            self.coming = self.nearest(self.goal).map(Run::from);
+            let nearest = self.nearest(self.goal)?;
+            // A live dashboard's tape is short, and loses its beginning meanwhile.
+            if self.live.is_none() && self.is_far(nearest.at()) {
+                return Some(self.cross());
+            }
+            self.coming = Some(nearest.into());
         }
-        self.coming.as_ref()?;
         Some(if self.approach() { News::View } else { News::Nothing })
+    }
+
+    /// Whether the shortcut is a quicker way to the goal than every poll from this time on.
+    fn is_far(&self, from: At) -> bool {
+        distant_past::is_far(&self.tape, from, self.goal, self.small_past)
+    }
+
+    /// Waits a little for the shortcut to the goal, or works on the timeline meanwhile.
+    fn cross(&mut self) -> News {
+        let patience = if self.is_explored() { PATIENCE } else { Duration::ZERO };
+        let start = || Crossing::start(&self.tape, &self.blank, self.goal, self.small_past);
+        let crossing = self.crossing.take().unwrap_or_else(start);
+        match crossing.wait(patience) {
+            // The user may have gone elsewhere since.
+            Ok(cursor) if cursor.settled_at > Some(self.goal) || self.is_far(crossing.goal) => {}
+            Ok(cursor) => self.coming = Some(cursor.into()),
+            Err(RecvTimeoutError::Disconnected) => self.small_past = u64::MAX,
+            Err(RecvTimeoutError::Timeout) => {
+                self.crossing = Some(crossing);
+                return if self.explore() { News::Timeline } else { News::Nothing };
+            }
+        }
+        News::Nothing
     }
 
     /// Goes one view further on the way to the whole one. Returns true when that is on screen.
@@ -351,7 +380,7 @@ impl Player {
         let scout = self.scout.as_ref().filter(|_| self.leap.is_zero());
         let all = self.copies.iter().chain(shown).chain(scout).filter(|cursor| !cursor.is_behind(&self.tape));
         // One that has seen nothing is at the beginning.
-        let before = all.filter(|cursor| !cursor.seen || cursor.at() <= at);
+        let before = all.filter(|cursor| !cursor.seen || (cursor.at() <= at && cursor.settled_at <= Some(at)));
         before.max_by_key(|cursor| (cursor.seen, cursor.at())).cloned()
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::distant_past::{self, SMALL_PAST_BYTES};
+use super::relevance::OnTheirOwn;
 use crate::frame::Frame;
 use crate::model::{At, Name};
 use crate::monitor::Monitor;
@@ -15,7 +16,8 @@ pub(crate) struct Query<'a> {
     /// It has seen no frame yet.
     pub monitor: &'a Monitor,
     pub moments: &'a [At],
-    pub is_selected: &'a dyn Fn(&Name) -> bool,
+    /// `None` selects all groups.
+    pub is_selected: Option<&'a dyn Fn(&Name) -> bool>,
     /// Is told how far the tape was played.
     pub progress: &'a dyn Fn(At),
 }
@@ -34,39 +36,36 @@ impl Query<'_> {
         self.run_leaving_out(SMALL_PAST_BYTES)
     }
 
-    /// Leaves out most of a distant past of more than `small` bytes. Judges the other groups only if the selected ones may
-    /// depend on them.
+    /// Leaves out most of a distant past of more than `small` bytes.
     fn run_leaving_out(&self, small: u64) -> Found {
+        let blank = self.monitor.clone().packing();
+        let mut on_their_own = self.is_selected.and_then(|it| OnTheirOwn::at(self.moments, self.tape, &blank, it));
         let mut others = BTreeSet::new();
-        let (mut views, mut last, need_others) =
-            self.play(small, |id| !others.contains(id) && ((self.is_selected)(id) || !others.insert(id.clone())));
-        if need_others && !others.is_empty() {
-            (views, last, _) = self.play(small, |_| true);
+        let adjust = &mut |frame: &mut Frame| {
+            frame.at().into_iter().for_each(self.progress);
+            let Some(is_selected) = self.is_selected else { return };
+            // Matching a name against the selection is slow, so each of the others is matched once.
+            frame.retain_groups(|id| {
+                let is_other = others.contains(id) || (!is_selected(id) && others.insert(id.clone()));
+                !is_other || on_their_own.is_none()
+            });
+            if let Some(on_their_own) = &mut on_their_own {
+                on_their_own.leave_out_other_topics(frame);
+            }
+        };
+        let first = self.moments.iter().copied().min().unwrap_or_default();
+        let mut cursor = distant_past::cross(self.tape, &blank, first, small, adjust);
+        let mut views: BTreeMap<At, View> = self.moments.iter().map(|at| (*at, View::default())).collect();
+        for (at, view) in &mut views {
+            cursor.play_until(self.tape, *at, adjust);
+            *view = cursor.monitor.view();
         }
         let selected = |at: &At| {
             let view = &views[at];
             let groups = view.groups.iter().filter(|group| !others.contains(&group.id)).map(GroupView::to_unpacked);
             View { groups: groups.collect(), ..view.clone() }
         };
-        Found { views: self.moments.iter().map(selected).collect(), others, last }
-    }
-
-    /// Also returns the monitor at the end, and whether other groups could change any of the views.
-    fn play(&self, small: u64, mut is_judged: impl FnMut(&Name) -> bool) -> (BTreeMap<At, View>, Monitor, bool) {
-        let (monitor, mut need_others) = (self.monitor.clone().packing(), false);
-        let adjust = &mut |frame: &mut Frame| {
-            frame.at().into_iter().for_each(self.progress);
-            frame.retain_groups(&mut is_judged);
-        };
-        let first = self.moments.iter().copied().min().unwrap_or_default();
-        let mut cursor = distant_past::cross(self.tape, &monitor, first, small, adjust);
-        let mut views: BTreeMap<At, View> = self.moments.iter().map(|at| (*at, View::default())).collect();
-        for (at, view) in &mut views {
-            cursor.play_until(self.tape, *at, adjust);
-            *view = cursor.monitor.view();
-            need_others |= cursor.monitor.may_depend_on_other_groups();
-        }
-        (views, cursor.monitor, need_others)
+        Found { views: self.moments.iter().map(selected).collect(), others, last: cursor.monitor }
     }
 }
 

@@ -20,11 +20,12 @@ pub(crate) fn play_every_poll<E>(
     monitor: Monitor,
     mut look: impl FnMut(&Monitor) -> Result<(), E>,
 ) -> Result<Monitor, E> {
-    let mut cursor = Cursor::new(monitor, tape.numbers().start);
-    while cursor.step(tape) {
-        look(&cursor.monitor)?;
-    }
-    Ok(cursor.monitor)
+    Cursor::reading_ahead(tape, monitor, |mut cursor| {
+        while cursor.step(tape) {
+            look(&cursor.monitor)?;
+        }
+        Ok(cursor.monitor)
+    })
 }
 
 /// [`play_through`] with a monitor that has seen no frame yet. Returns it at the end.
@@ -34,24 +35,25 @@ pub(crate) fn play_between(
     (from, to): (At, At),
     mut look: impl FnMut(&Monitor, Duration),
 ) -> Monitor {
-    let mut cursor = Cursor::new(monitor, tape.numbers().start);
-    let mut step = Duration::ZERO;
-    while let Some(next) = cursor.next_at(tape)
-        && (next <= to || !cursor.seen)
-    {
-        let is_first = !cursor.seen;
-        if step.is_zero() {
-            cursor.step(tape);
-        } else {
-            let end = if cursor.at() < from { from } else { to };
-            cursor.leap(tape, cursor.at().plus(step).min(end).max(next));
+    Cursor::reading_ahead(tape, monitor, |mut cursor| {
+        let mut step = Duration::ZERO;
+        while let Some(next) = cursor.next_at(tape)
+            && (next <= to || !cursor.seen)
+        {
+            let is_first = !cursor.seen;
+            if step.is_zero() {
+                cursor.step(tape);
+            } else {
+                let end = if cursor.at() < from { from } else { to };
+                cursor.leap(tape, cursor.at().plus(step).min(end).max(next));
+            }
+            if is_first {
+                step = leap(tape, &cursor.monitor.view());
+            }
+            if cursor.next_at(tape).is_none_or(|next| next > from) {
+                look(&cursor.monitor, step);
+            }
         }
-        if is_first {
-            step = leap(tape, &cursor.monitor.view());
-        }
-        if cursor.next_at(tape).is_none_or(|next| next > from) {
-            look(&cursor.monitor, step);
-        }
-    }
-    cursor.monitor
+        cursor.monitor
+    })
 }

@@ -297,12 +297,6 @@ fn distinct<'a>(partitions: impl Iterator<Item = &'a Affected>) -> usize {
 }
 
 impl Symptoms {
-    /// No rule finds a cause for a group that reads everywhere, and whose trouble has no known beginning.
-    pub(crate) fn may_be_shared(&self) -> bool {
-        let is_blocked = |it: &Affected| it.leader.is_none() || it.stopped_at.is_some();
-        self.onset.is_some() || self.commits != Commits::Move || self.partitions.iter().any(is_blocked)
-    }
-
     fn led_by(&self, broker: i32) -> impl Iterator<Item = &Affected> {
         self.partitions.iter().filter(move |it| it.leader == Some(broker))
     }

@@ -1,6 +1,7 @@
 //! A moment that is reached over the shortcut must be judged as after every poll.
 
 use std::cell::Cell;
+use std::time::Duration;
 
 use super::*;
 use crate::frame::{FORMAT, Hello, Stamped};
@@ -9,8 +10,9 @@ use crate::model::{
     Cluster, Column, Commit, Commits, Description, Group, GroupKind, GroupState, Listing, Member, Partition, Presence,
     Progress, Snapshot, Topic, TopicOffsets, Wall,
 };
-use crate::playback::learned_frame;
-use crate::recording::Encoder;
+use crate::monitor::SavedState;
+use crate::playback::{Player, learned_frame};
+use crate::recording::{Block, Encoder};
 
 const STARTED: Wall = Wall(1_700_000_000_000);
 const HOUR: i64 = 3600;
@@ -88,7 +90,7 @@ type Judged = (Name, Severity, Verdict, Option<&'static str>);
 fn judged(tape: &Tape, moments: &[At], small: u64) -> (Vec<Vec<Judged>>, usize) {
     let frames = Cell::new(0);
     let (monitor, progress) = (&Monitor::default(), &|_| frames.set(frames.get() + 1));
-    let found = Query { tape, monitor, moments, is_selected: &|_| true, progress }.run_leaving_out(small);
+    let found = Query { tape, monitor, moments, is_selected: None, progress }.run_leaving_out(small);
     let of_group = |group: &GroupView| {
         let remedy = group.advice().first().map(|advice| advice.remedy);
         (group.id.clone(), group.judgement.severity, group.judgement.verdict, remedy)
@@ -121,4 +123,52 @@ fn every_poll_of_an_incident_with_consumers_is_judged() {
     let ((expected, all_frames), (groups, frames)) = (judged(&tape, &[moment], u64::MAX), judged(&tape, &[moment], 0));
     assert_eq!((groups[0][0].2, &groups), (Verdict::Lagging, &expected));
     assert!((((28_000 - FAULT) / INTERVAL) as usize..all_frames).contains(&frames), "{frames} of {all_frames} frames");
+}
+
+#[test]
+fn the_player_takes_the_same_shortcut_and_never_starts_from_a_copy_that_has_seen_too_little() {
+    let tape = tape(&GROUPS, true);
+    let of_command = |at: At| {
+        let (monitor, moments) = (&Monitor::default(), &[at]);
+        Query { tape: &tape, monitor, moments, is_selected: None, progress: &|_| {} }.run_leaving_out(0).views
+    };
+    let verdicts = |view: &View| view.groups.iter().map(|it| it.judgement.clone()).collect::<Vec<_>>();
+    let player = Player::starting_with(tape.clone(), Monitor::default(), None);
+    // Without a scout, as on a tape that is too long for one to judge every poll.
+    let mut player = Player { small_past: 0, patience: Duration::ZERO, scout: None, ..player };
+    // The second moment lies at the beginning of the stretch before the first.
+    for at in [7 * HOUR + 3300, 7 * HOUR + 1600].map(|second| At(1000 * second)) {
+        player.seek(at);
+        assert!(!player.is_whole() && player.at() == at);
+        while player.improve().is_some() {}
+        assert!(player.is_whole() && verdicts(&player.view()) == verdicts(&of_command(at)[0]), "at {at:?}");
+        let settled_at = player.shown.cursor.as_ref().and_then(|cursor| cursor.settled_at);
+        assert!(settled_at.is_some_and(|settled_at| settled_at <= at), "{settled_at:?} for {at:?}");
+    }
+}
+
+#[test]
+fn the_first_format_of_what_a_recorder_has_learned_is_read() {
+    let file = std::fs::File::open(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/learned-1.lagtop")).unwrap();
+    let blocks = crate::recording::blocks(file).unwrap().unwrap();
+    let state = blocks.iter().find_map(Block::learned::<SavedState>).unwrap();
+    assert!(state.cluster_id.is_some());
+    assert_eq!(state.groups.keys().map(Name::raw).collect::<Vec<_>>(), ["pay-billing", "search", "web-clicks"]);
+}
+
+#[test]
+fn the_others_are_judged_only_if_one_of_them_may_share_the_trouble_and_the_tape_is_played_once() {
+    let at = At(1000 * (FAULT + 600));
+    let [dies, _, _, service, _] = GROUPS;
+    for (other, is_judged) in [(service, false), (("dies-too", dies.1), true)] {
+        let (tape, frames) = (tape(&[dies, other], true), Cell::new(0));
+        let (monitor, progress) = (&Monitor::default(), &|_| frames.set(frames.get() + 1));
+        let is_selected: Option<&dyn Fn(&Name) -> bool> = Some(&|id| id.raw() == "dies");
+        let found = Query { tape: &tape, monitor, moments: &[at], is_selected, progress }.run_leaving_out(0);
+        let (among_all, frames_for_all) = judged(&tape, &[at], 0);
+        let [group] = &found.views[0].groups[..] else { panic!("{:?}", found.views) };
+        assert_eq!((group.judgement.severity, group.judgement.verdict), (among_all[0][0].1, Verdict::Stopped));
+        assert_eq!((found.last.view().groups.len() == 2, frames.get()), (is_judged, frames_for_all), "{}", other.0);
+        assert_eq!(found.others, [Name::new(other.0)].into());
+    }
 }
