@@ -6,11 +6,9 @@ use std::process::ExitCode;
 
 use lagtop::cli::{Args, harden, run};
 
-/// Each poll replaces the views of all groups, and other threads free them. The allocators of glibc and musl are slow at
-/// that, and keep more memory. `.cargo/config.toml` has the settings.
-#[cfg(all(target_os = "linux", feature = "jemalloc"))]
-#[global_allocator]
-static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
+#[cfg(all(target_os = "linux", feature = "jemalloc", optimized))]
+#[path = "kafka/librdkafka/allocator.rs"]
+mod allocator;
 
 fn main() -> ExitCode {
     let words: Vec<_> = std::env::args_os().collect();
