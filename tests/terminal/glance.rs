@@ -4,7 +4,8 @@ use crate::support::terminal::Terminal;
 
 #[test]
 fn a_storm_reads_whole_at_80_by_24() {
-    let mut terminal = Terminal::start(&["demo", "--scenario", "storm@end", "--no-captions"], (80, 24), &[("TZ", "Etc/UTC")]);
+    let mut terminal =
+        Terminal::start(&["demo", "--scenario", "storm@end", "--no-captions"], (80, 24), &[("TZ", "Etc/UTC")]);
     terminal.shows("fraud-check");
     terminal.press("/fraud\r");
     terminal.shows("1 shown");

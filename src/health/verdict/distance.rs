@@ -27,7 +27,7 @@ declare! {
         "late, and the lag falls. It is a warning until each late partition has lost a tenth, and while the rest takes \
          longer than `--drain-within`";
     STEADILY_BEHIND = "steadily_behind", "LAGGING, warn",
-        "older than `--time-lag`, and the age has been the same for as long as it took to get there (2 to 15 min)";
+        "older than `--time-lag`, and the age is [steady](#growing-and-draining)";
     BEHIND = "behind", "LAGGING, warn; critical once it has grown",
         "late. See [growing and draining](#growing-and-draining). Only a warning while a learned limit delays its page, or \
          while only lag ÷ input says that it is late";

@@ -15,7 +15,7 @@ declare! {
     NOT_READ = "not_read", "UNKNOWN",
         "the end, the commit or the members were not read yet, or cannot be read";
     STALE = "stale", "UNKNOWN",
-        "they were not read recently, or not so that they can be compared. It decides for a group after 30 s";
+        "they were not read recently, or the commit and the log end were read too far apart. It decides for a group after 30 s";
     NO_LEADER = "no_leader", "UNKNOWN, critical",
         "the partition has no leader";
     NO_OFFSETS = "no_offsets", "UNKNOWN",

@@ -49,7 +49,7 @@ pub(crate) const SKEWED_LAG: Remedy = Remedy {
     find: skewed_lag,
     #[cfg(test)]
     docs: "Members receive more than they read, and the recommended [option](#options) is another assignor or a plan, perhaps \
-           with more members. Not while the effect of the last new members is unknown. \
+           with more members. lagtop does not advise this until the last scale-out is measured. \
            Figures: `assignor`, `moves`, `more_members`, `largest_lag`, `planned_largest_lag`, \
            `nearest_largest_lag` (under the best built-in assignor). Settings: `partition.assignment.strategy`, \
            `group.remote.assignor`.",

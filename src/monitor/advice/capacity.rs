@@ -20,9 +20,9 @@ pub(crate) const MORE_MEMBERS: Remedy = Remedy {
     docs: "Members receive more than they read, and no cheaper [option](#options) clears the lag within \
            `--drain-within`. lagtop simulates each number of members with the group's own assignor. A new member gets \
            the median capacity, and the numbers plan with 85 % of each. More than twice the members is advised in a \
-           first step that shows whether the group scales. Without capacities, there is no number. Not while the \
-           effect of the last new members is unknown, or none although all are busy, or while another assignor would use \
-           idle members. If members left when the lag began, it says to bring those back. Figures: `members`, `most`, \
+           first step that shows whether the group scales. Without capacities, there is no number. lagtop does \
+           not advise more members if the last scale-out is not measured yet, or did not help, or if another assignor would \
+           use idle members. If members left when the lag began, it says to bring those back. Figures: `members`, `most`, \
            `drain_within_ms`, `to_fall` and `in_time` (the members that shrink the lag, and that clear it in time), \
            `first_step`. Settings: `tasks.max`, `num.stream.threads`.",
 };

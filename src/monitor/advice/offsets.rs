@@ -26,9 +26,9 @@ pub(crate) const STUCK_RECORD: Remedy = Remedy {
     #[cfg(test)]
     docs: "A running consumer does not get past an offset, or successive owners stop there. The commit is where the \
            failing batch begins, so the bad record may be a later one: take its offset from the consumer's log. If \
-           several partitions stand still, up to three are named. Then there is no reset, nor if the owner \
-           may hang. Silences advice on capacity and \
-           restarts. Figures: `topic`, `partition`, `offset`, `partitions`.",
+           several partitions stand still, up to three are named. No reset is offered for several partitions, or if \
+           the member may hang. Silences advice on capacity and restarts. \
+           Figures: `topic`, `partition`, `offset`, `partitions`.",
 };
 
 fn stuck_record(case: &Case<'_>) -> Option<Found> {
@@ -103,8 +103,8 @@ pub(crate) const LEFT_BEHIND: Remedy = Remedy {
     answers: TOO_SLOW,
     find: left_behind,
     #[cfg(test)]
-    docs: "The partition with the oldest record has not moved for `--time-lag`, and is that much further behind than \
-           the others of its owner, which has time to spare and could read all its input. Or three new owners have not \
+    docs: "The partition with the oldest record has not moved for `--time-lag`, and is at least that far behind its \
+           owner's other partitions. That owner has time to spare, and could read all its input. Or three new owners have not \
            moved it. Its commit is not overdue yet, so it is only a suspect, and no reset is offered. Figures: \
            `cause`, `topic`, `partition`, `offset`.",
 };
