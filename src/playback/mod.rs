@@ -107,6 +107,8 @@ impl Run {
         if (!self.views.is_empty() && cursor.next_at(tape).is_none_or(|next| next > at)) || !cursor.step(tape) {
             return true;
         }
+        // Such views have seen too little to be gone back to.
+        self.views.retain(|view| cursor.settled_at <= Some(view.now));
         keep(&mut self.views, cursor.monitor.view(), VIEWED);
         false
     }
