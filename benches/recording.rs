@@ -2,6 +2,7 @@
 //! docs/benchmarks.md has its figures.
 //!
 //! The cluster has 100 groups of 5 members with 20 partitions each. Every member commits every 5 s, lagtop polls every 2 s.
+//! `group-0` hangs for the last ten minutes.
 //! A number is the hours to record; without one it is a day. Other arguments are paths of lagtop binaries, whose commands are
 //! then timed on the recording.
 #![allow(clippy::print_stdout, clippy::expect_used)]
@@ -26,6 +27,7 @@ const PARTITIONS: usize = 20;
 const MEMBERS: usize = 5;
 const INTERVAL_MS: u64 = 2000;
 const COMMIT_MS: u64 = 5000;
+const HANG_MS: u64 = 600_000;
 const FULL_EVERY: u64 = 150;
 const STARTED: Wall = Wall(1_700_000_000_000);
 
@@ -33,7 +35,7 @@ fn main() {
     let hours = std::env::args().skip(1).find_map(|argument| argument.parse().ok()).unwrap_or(24u64);
     let mut file = tempfile::NamedTempFile::new().expect("a file");
     let polls = hours * 3_600_000 / INTERVAL_MS;
-    let (mut load, mut encoder, mut length) = (Load::new(), Encoder::default(), 0);
+    let (mut load, mut encoder, mut length) = (Load::new(hours * 3_600_000), Encoder::default(), 0);
     let mut encoding = Duration::ZERO;
     for poll in 0..=polls {
         for frame in load.poll(poll) {
@@ -65,7 +67,7 @@ fn main() {
     println!("go to another time: {:.0?} half of the time, {:.0?} at most", times[25], times[49]);
 
     for binary in std::env::args().skip(1).filter(|argument| Path::new(argument).is_file()) {
-        for command in ["snapshot", "snapshot -g group-1", "check", "report -g group-1"] {
+        for command in ["snapshot --at +1h", "snapshot", "snapshot -g group-0", "snapshot -g group-1", "report"] {
             let began = Instant::now();
             let ran = Command::new(&binary).args(command.split(' ')).arg(file.path()).output().expect("a lagtop");
             assert!(!ran.stdout.is_empty(), "{ran:?}");
@@ -79,12 +81,18 @@ struct Load {
     random: u64,
     ends: Vec<i64>,
     commits: Vec<Commit>,
+    hangs_from_ms: u64,
 }
 
 impl Load {
-    fn new() -> Self {
+    fn new(length_ms: u64) -> Self {
         let all = GROUPS * PARTITIONS;
-        let mut load = Self { random: 1, ends: Vec::new(), commits: vec![Commit::default(); all] };
+        let mut load = Self {
+            random: 1,
+            ends: Vec::new(),
+            commits: vec![Commit::default(); all],
+            hangs_from_ms: length_ms - HANG_MS,
+        };
         load.ends = (0..all).map(|_| load.random(1_000_000_000)).collect();
         load
     }
@@ -129,7 +137,8 @@ impl Load {
                 self.ends[place] += written + self.random(written / 4 + 2) - written / 8;
                 let phase = (group * 37 + partition * MEMBERS / PARTITIONS * 811) as u64 % COMMIT_MS;
                 let last = now.saturating_sub(phase) / COMMIT_MS * COMMIT_MS + phase;
-                if poll == 0 || last + INTERVAL_MS > now {
+                let hangs = group == 0 && now >= self.hangs_from_ms;
+                if !hangs && (poll == 0 || last + INTERVAL_MS > now) {
                     let offset =
                         self.ends[place] - rate * now.saturating_sub(last) as i64 / 1000 - self.random(rate / 8 + 1);
                     let committed_at = Some(Wall(STARTED.0 + last as i64 + (group % 7) as i64));
