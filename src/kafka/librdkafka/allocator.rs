@@ -11,7 +11,7 @@ static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
 /// Threads take turns in a poll, so they share one arena and have small caches. Free pages go back to the system within
 /// about a poll. Huge pages would round every part of the heap up to 2 MB.
-const OPTIONS: &CStr = c"narenas:1,dirty_decay_ms:1000,tcache_max:4096,tcache_nslots_small_max:64,thp:never";
+const OPTIONS: &CStr = c"narenas:1,dirty_decay_ms:1000,tcache_max:4096,thp:never";
 
 /// jemalloc reads this before `main`. Settings in `.cargo/config.toml` would not reach `cargo install --git`.
 #[allow(unsafe_code)]
