@@ -61,10 +61,10 @@ pub(super) fn of(group: &GroupView, now: At, started: Option<Wall>) -> Option<Sy
     })
 }
 
-/// Whether a monitor that has watched for longer could find symptoms in a group.
+/// Whether a monitor that has watched for longer could find symptoms in a group. In a preview, the age of records that arrived
+/// since its last sample is unknown. Those are young, so only an unknown lag counts.
 pub(super) fn may_have_any(group: &GroupView) -> bool {
-    let is_young = group.time_lag.at_least().is_some_and(|age| age < OVERTAKEN_BY);
-    !is_young || group.totals.no_leader > 0 || group.judgement.is_starved()
+    group.time_lag.at_least() >= Some(OVERTAKEN_BY) || group.totals.at_least() || group.judgement.is_starved()
 }
 
 /// Whether records are being read. A first look has no rates, but a young lag shows it, too.

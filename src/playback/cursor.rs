@@ -8,7 +8,8 @@ use crate::model::At;
 use crate::monitor::Monitor;
 use crate::recording::{Block, Reached, RecordingError, Stream, Tape};
 
-/// A preview has the snapshots so many seconds before its moment. That shows rates, and ages of up to a minute.
+/// A preview has the snapshots so many seconds before its moment. That shows the input, and which records are older
+/// than half a minute.
 const PREVIEW: [u64; 3] = [60, 30, 0];
 /// How many decoded frames may wait for the monitor. One takes about 2 MB for 1,000 groups.
 const READ_AHEAD: usize = 16;

@@ -172,3 +172,20 @@ fn the_others_are_judged_only_if_one_of_them_may_share_the_trouble_and_the_tape_
         assert_eq!(found.others, [Name::new(other.0)].into());
     }
 }
+
+#[test]
+fn groups_that_keep_up_are_no_suspects_although_a_preview_leaves_out_most_polls() {
+    let groups: [(&str, Reader); 3] = [("dies", |second| (second.min(100), true)), GROUPS[3], ("too", GROUPS[3].1)];
+    let (mut encoder, mut tape) = (Encoder::default(), Tape::default());
+    let hello = Frame::Hello(Hello { format: FORMAT, started: STARTED, ..Hello::default() });
+    for mut frame in [hello].into_iter().chain((0..100).map(|poll| snapshot(&groups, 2 * poll))) {
+        if let Frame::Full(snapshot) | Frame::Partial(snapshot) = &mut frame {
+            snapshot.body.progress.as_mut().unwrap().interval_ms = 2000;
+        }
+        encoder.push(&frame).unwrap().iter().for_each(|piece| tape.append(piece, None));
+    }
+    for (selected, _) in groups {
+        let alone = OnTheirOwn::at(&[At(190_000)], &tape, &Monitor::default(), &|id| id.raw() == selected);
+        assert!(alone.is_some(), "{selected}");
+    }
+}
