@@ -6,7 +6,8 @@ use std::process::ExitCode;
 
 use lagtop::cli::{Args, harden, run};
 
-#[cfg(all(target_os = "linux", feature = "jemalloc", optimized))]
+// Other builds have an empty jemalloc, which is enough for clippy.
+#[cfg(all(target_os = "linux", feature = "jemalloc", any(optimized, clippy)))]
 #[path = "kafka/librdkafka/allocator.rs"]
 mod allocator;
 
