@@ -9,13 +9,17 @@ use crate::model::group_id::{around_uuid, throwaway_prefix};
 
 impl Pseudonyms {
     pub(super) fn group_code(&self, id: &Name) -> String {
-        let mut bytes = [0; 16];
-        bytes.copy_from_slice(&self.hash("group", id.raw().as_bytes())[..16]);
-        let uuid = Uuid::from_bytes(bytes);
+        // Every frame names every group, and most need no UUID.
+        let uuid = || {
+            let hash = self.hash("group", id.raw().as_bytes());
+            Uuid::from_bytes(std::array::from_fn(|index| hash[index]))
+        };
         match (throwaway_prefix(id), around_uuid(id)) {
-            (Some(of_tool), _) => format!("{of_tool}{uuid}"),
+            (Some(of_tool), _) => format!("{of_tool}{}", uuid()),
             // Ids that differ only in their UUID succeed each other, so their codes must, too.
-            (None, Some((before, after))) => format!("{}-{uuid}", self.code("group", &format!("{before}\0{after}"))),
+            (None, Some((before, after))) => {
+                format!("{}-{}", self.code("group", &format!("{before}\0{after}")), uuid())
+            }
             (None, None) => self.code("group", id.raw()),
         }
     }
