@@ -67,7 +67,7 @@ impl Watcher {
             if is_shown {
                 self.since_last_view = Clock::start();
                 self.state_file.save_if_due(&self.monitor);
-                self.recorder.iter_mut().for_each(|recorder| recorder.look(&self.monitor));
+                self.recorder.iter_mut().for_each(|recorder| recorder.observe(&self.monitor));
                 return Ok(change);
             }
         }

@@ -46,13 +46,13 @@ impl BackgroundRecorder {
     }
 
     /// Sees the monitor after each snapshot.
-    pub(crate) fn look(&mut self, monitor: &Monitor) {
+    pub(crate) fn observe(&mut self, monitor: &Monitor) {
         if let Some(learned) = std::mem::take(&mut self.is_state_due).then(|| learned_frame(monitor)).flatten() {
             self.write(learned);
         }
         let Some(failure) = self.recorder.as_ref().map(|recorder| recorder.status().failure) else { return };
         if failure != self.failure {
-            self.tell(&failure.as_ref().map_or_else(
+            self.warn_of_file(&failure.as_ref().map_or_else(
                 || "is written again".to_owned(),
                 |cause| format!("cannot be written: {cause}. Trying again."),
             ));
@@ -82,10 +82,10 @@ impl BackgroundRecorder {
 
     fn give_up(&mut self, error: &io::Error) {
         self.recorder = None;
-        self.tell(&format!("cannot be written: {error}. Nothing is recorded until a restart."));
+        self.warn_of_file(&format!("cannot be written: {error}. Nothing is recorded until a restart."));
     }
 
-    fn tell(&self, news: &str) {
-        (self.warn)(&format!("the recording {} {news}", safe(&self.path.to_string_lossy())));
+    fn warn_of_file(&self, state: &str) {
+        (self.warn)(&format!("the recording {} {state}", safe(&self.path.to_string_lossy())));
     }
 }

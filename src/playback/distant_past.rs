@@ -61,8 +61,8 @@ impl<'a> Shortcut<'a> {
         let tape = self.tape;
         let (mut cursor, mut comebacks) = (Cursor::new(blank.clone(), tape.numbers().start), Comebacks::default());
         cursor.play_until(tape, tape.range().0.plus(FIRST_LOOK), adjust);
-        comebacks.look(&cursor.monitor);
-        cursor.skim(tape, self.stretch, adjust, |monitor| comebacks.look(monitor));
+        comebacks.observe(&cursor.monitor);
+        cursor.skim(tape, self.stretch, adjust, |monitor| comebacks.observe(monitor));
 
         let mut state = self.saved(&cursor.monitor, &comebacks.groups);
         comebacks.groups.retain(|id| !state.groups.contains_key(id));
@@ -113,13 +113,13 @@ impl<'a> Shortcut<'a> {
 /// Finds the groups that were late at one snapshot, and less so at a later one. Only those can have learned a wait.
 #[derive(Default)]
 struct Comebacks {
-    /// The age of the oldest record of each group that was late at the last look.
+    /// The age of the oldest record of each group that was late at the last snapshot.
     late: BTreeMap<Name, Duration>,
     groups: BTreeSet<Name>,
 }
 
 impl Comebacks {
-    fn look(&mut self, monitor: &Monitor) {
+    fn observe(&mut self, monitor: &Monitor) {
         // Nothing is saved of a generated id.
         for group in monitor.view().groups.iter().filter(|group| !is_throwaway(&group.id)) {
             let Some(age) = group.time_lag.at_least() else { continue };
