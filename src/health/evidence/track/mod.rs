@@ -252,7 +252,9 @@ impl Track {
         let time = commit_time(commit, stalled_for, context)?;
         let written = if is_repeated { None } else { log.written(from).filter(|written| written.earliest.is_some()) };
         let waited = written.map(|it| time.at.since(it.estimate));
-        let pause = waited.unwrap_or(stalled_for);
+        // A pause that lagtop has watched in full is measured like every later one, or it would excuse more than they do.
+        let is_watched = !context.poll.is_past && written.is_some_and(|it| it.earliest >= self.since);
+        let pause = waited.filter(|_| !is_watched).unwrap_or(stalled_for);
         let pause = commit.since.map_or(pause, |since| pause.min(since.pause));
         let is_whole_pause = is_repeated || waited.is_some();
         Some(Advance {

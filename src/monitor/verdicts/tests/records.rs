@@ -60,6 +60,22 @@ fn a_record_that_lagtop_has_read_is_no_marker() {
     assert_eq!((verdict(&group), group.totals.at_most()), ((Verdict::Stalled, Severity::Warn), false));
 }
 
+#[test]
+fn the_first_pause_that_lagtop_watches_counts_like_the_later_ones() {
+    let mut scene = Scene::new(&[&[0]]);
+    scene.for_seconds(20, |_, _| {});
+    let patience = [1000, 1001, 1002].map(|commit| {
+        scene.ends = vec![commit + 1];
+        // Until lagtop has read it, a single record may be a transaction marker, for which nobody waits.
+        scene.for_seconds(40, |_, _| {});
+        scene.no_records = Some((commit, commit));
+        scene.for_seconds(40, |_, _| {});
+        scene.read_all();
+        scene.for_seconds(20, |_, _| {}).partitions[0].signs.patience
+    });
+    assert_eq!(patience, [Duration::from_secs(240); 3]);
+}
+
 /// A consumer that reads only committed records gets none of an aborted transaction, so it has nothing to commit.
 #[test]
 fn who_has_nothing_to_read_has_not_stopped() {
