@@ -182,7 +182,8 @@ impl Monitor {
         partitions
             .sort_by_key(|it| (it.trouble.is_none(), it.trouble, Reverse(it.written.map(|(wall, _)| Reverse(wall)))));
         partitions.truncate(MAX_SAVED_PARTITIONS);
-        let mut saved = SavedGroup::new(&tracker.learned, tracker.open_wait(), started.at(seen));
+        let saved = SavedGroup::new(&tracker.learned, tracker.open_wait(), started.at(seen));
+        let mut saved = saved.with_speeds(tracker.kept_up_with());
         (saved.incident, saved.partitions) = (incidents.save(started), partitions);
         Some(saved)
     }

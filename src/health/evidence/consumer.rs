@@ -36,7 +36,7 @@ pub(super) struct Consumer {
     /// Its highest throughput so far, in records per second.
     fastest: f64,
     /// The highest input that its lag stayed level under.
-    kept_up_with: Option<f64>,
+    pub kept_up_with: Option<f64>,
 }
 
 #[derive(Debug, Clone)]

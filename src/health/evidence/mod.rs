@@ -11,10 +11,12 @@
 //! | `waits` | why a partition's records wait, and which learned limit applies to that |
 //! | `comparison` | what only several partitions together show |
 //! | `usage` | dormant groups, and expired offsets |
+//! | `carry_over` | what outlasts a replay of the past or a restart |
 //! | `signs` | the values that the rules read |
 
 mod ages;
 mod backlog;
+mod carry_over;
 mod comparison;
 mod consumer;
 mod lateness;
@@ -171,8 +173,6 @@ pub(crate) struct Tracker {
     pub learned: Learned,
     pub usage: Usage,
     has_committed: bool,
-    /// A member has committed the end of a log, so its commits are not one too low.
-    has_reached_end: bool,
     /// Since when polls lack a topic that it has tracks of.
     lacks_topic: Option<At>,
     looks: Looks,
@@ -233,8 +233,9 @@ impl Tracker {
         let (mut confirmed_pause, mut has_backlog) = (None, false);
         for owned in readings.chunk_by_mut(|a, b| owner(a) == owner(b)) {
             let member = owner(&owned[0]).and_then(|index| poll.description.members.get(index));
-            let kept_up_with = self.slowed_from.filter(|_| poll.description.members.len() == 1);
-            let new = || Consumer::new(self.cycle, kept_up_with, self.fastest);
+            let slowed_from = self.slowed_from.filter(|_| poll.description.members.len() == 1);
+            let saved = || self.learned.resumed.as_ref()?.kept_up_with(&member?.id);
+            let new = || Consumer::new(self.cycle, slowed_from.or_else(saved), self.fastest);
             let consumer = match member.zip(owner(&owned[0])) {
                 Some((member, index)) => entry(&mut self.members, &member.id, index, new),
                 None => self.unassigned.get_or_insert_with(|| Box::new(new())),
@@ -261,7 +262,7 @@ impl Tracker {
             self.learned.waits.observe(is_waiting, has_advanced, time_lag, wall);
         }
         let is_at_end = |it: &Reading<'_>| it.advance.and(it.poll.owner).is_some() && it.lag.records() == Some(0);
-        self.has_reached_end = self.has_reached_end || (!poll.is_past && readings.iter().any(is_at_end));
+        self.learned.has_reached_end = context.has_reached_end || (!poll.is_past && readings.iter().any(is_at_end));
         self.has_unconfirmed = readings.iter().any(|reading| reading.track.may_be_past_end());
         self.skipped = readings.iter().fold(self.skipped, |sum, reading| sum.saturating_add(reading.skipped));
         let unmoved = readings.iter().map(|reading| reading.track.unmoved_for(poll.now)).min();
@@ -306,7 +307,7 @@ impl Tracker {
             usual: UsualWaits::of(&self.learned, poll),
             resumed_wait: resumed
                 .and_then(|saved| Some((saved.open_wait()?, poll.started.unwrap_or_default().when(saved.seen)))),
-            has_reached_end: self.has_reached_end,
+            has_reached_end: self.learned.has_reached_end,
             has_committed: self.has_committed,
             schedule: self.learned.usual(WaitKind::Absence),
             rebalanced_at: poll.since_rebalance().map(|ago| poll.now.minus(ago)),
@@ -338,54 +339,9 @@ impl Tracker {
         speeds.into_iter().map(Option::unwrap_or_default).collect()
     }
 
-    /// A tracker for a replay of the past. Without what was learned, the replay would take a job's pause for an outage.
-    pub(crate) fn for_replay(&self) -> Self {
-        Self { learned: self.learned.clone(), ..Self::default() }
-    }
-
-    /// Keeps what a replay of the past cannot know from the tracker that it replaces: capacities, waits, leaps, and
-    /// that the brokers were away just now, so that nobody could commit.
-    pub(crate) fn inherit(&mut self, earlier: &Self, now: At) {
-        self.has_committed |= earlier.has_committed;
-        self.has_reached_end = earlier.has_reached_end;
-        self.usage = earlier.usage.clone();
-        self.broker_outage = earlier.broker_outage.filter(|_| earlier.brokers_were_away(now));
-        for (topic, tracks) in &mut self.topics {
-            let before = position(&earlier.topics, topic, 0).map_or(&[][..], |index| &earlier.topics[index].1);
-            for (index, track) in tracks.iter_mut().enumerate() {
-                if let Some((since, until)) = self.broker_outage {
-                    track.discount_outage(until.since(since), now);
-                    track.trouble.to_mut().backlog.after_outage(true);
-                }
-                track.inherit(before.get(index));
-            }
-        }
-        for (id, consumer) in &earlier.members {
-            entry(&mut self.members, id, 0, Consumer::default).progress.inherit_capacity(&consumer.progress);
-        }
-    }
-
     /// Whether it may be a job or a sink whose records wait this long: it has not committed on time for as long.
     pub(crate) fn may_pause_for(&self, time: Duration) -> bool {
         self.learned.waits.may_pause_for(time)
-    }
-
-    /// When its commits were last read.
-    pub(crate) fn last_read(&self) -> Option<At> {
-        self.seen
-    }
-
-    /// Each partition with its committed offset.
-    pub(crate) fn commits(&self) -> impl Iterator<Item = (&Name, i32, Option<i64>)> {
-        self.topics.iter().flat_map(|(topic, tracks)| {
-            (0..).zip(tracks).map(move |(partition, track)| (topic, partition, track.offset()))
-        })
-    }
-
-    /// The waits of all its partitions as one.
-    pub(crate) fn open_wait(&self) -> Option<Wait> {
-        let tracks = self.topics.iter().flat_map(|(_, tracks)| tracks);
-        tracks.filter_map(|track| track.trouble.wait).reduce(Wait::join)
     }
 
     /// The partitions whose records cost their owner more than its others.

@@ -24,6 +24,8 @@ pub(crate) struct Learned {
     pub run_period: Option<Duration>,
     /// When the group last had members, or a consumer that assigns itself.
     pub alive: Option<Wall>,
+    /// A member has committed the end of a log, so its commits are not one too low.
+    pub has_reached_end: bool,
     /// What the process before this one knew at its end, with the incident that was open then.
     pub resumed: Option<Box<SavedGroup>>,
 }

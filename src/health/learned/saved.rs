@@ -6,6 +6,7 @@
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
+use xxhash_rust::xxh3::xxh3_64;
 
 use super::waits::PastWait;
 use super::{Learned, Rhythm, Wait, WaitHistory, WaitKind};
@@ -13,12 +14,17 @@ use crate::health::tuning::{LONG_CYCLE, USUAL_FOR};
 use crate::health::{Severity, Verdict};
 use crate::model::{Name, Wall};
 
+/// The most members whose speed is saved. A few show whether all have slowed down.
+const MAX_SAVED_MEMBERS: usize = 8;
+
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct SavedGroup {
     /// When lagtop last read the group.
     pub seen: Wall,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     alive: Option<Wall>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    reached_end: bool,
     /// The pause, and when a commit last confirmed it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     rhythm: Option<(Seconds, Wall)>,
@@ -27,6 +33,10 @@ pub(crate) struct SavedGroup {
     /// The kind, the peak and the end of each wait that it has come back from.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     waits: Vec<(WaitKind, Seconds, Wall)>,
+    /// The highest input that each member has kept up with, in records per second. A slowdown over days shows only
+    /// against that.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    kept_up_with: Vec<(MemberHash, f32)>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     open_wait: Option<SavedWait>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -41,6 +51,10 @@ pub(crate) struct SavedGroup {
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 struct Seconds(u32);
+
+/// Stands for the id of a member, which is long and may name a host.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+struct MemberHash(u32);
 
 /// See [`Wait`].
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
@@ -90,6 +104,12 @@ impl From<Seconds> for Duration {
     }
 }
 
+impl From<&Name> for MemberHash {
+    fn from(id: &Name) -> Self {
+        Self(xxh3_64(id.raw().as_bytes()) as u32)
+    }
+}
+
 impl SavedGroup {
     /// What was learned until `seen`, with the wait that was open then.
     pub(crate) fn new(learned: &Learned, open_wait: Option<Wait>, seen: Wall) -> Self {
@@ -98,6 +118,7 @@ impl SavedGroup {
         Self {
             seen,
             alive: learned.alive,
+            reached_end: learned.has_reached_end,
             rhythm: rhythm.map(|rhythm| (rhythm.pause.into(), rhythm.confirmed)),
             on_time: learned.waits.on_time.into(),
             waits: learned.waits.waits.iter().map(|wait| (wait.kind, wait.peak.into(), wait.ended)).collect(),
@@ -112,8 +133,23 @@ impl SavedGroup {
         }
     }
 
+    /// The same with the highest input that each member has kept up with.
+    pub(crate) fn with_speeds<'a>(self, members: impl Iterator<Item = (&'a Name, f64)>) -> Self {
+        // JSON has no infinity.
+        let speeds = members.map(|(id, rate)| (id.into(), rate as f32)).filter(|(_, rate)| rate.is_finite());
+        Self { kept_up_with: speeds.take(MAX_SAVED_MEMBERS).collect(), ..self }
+    }
+
+    pub(crate) fn kept_up_with(&self, member: &Name) -> Option<f64> {
+        let member = MemberHash::from(member);
+        self.kept_up_with.iter().find(|(id, _)| *id == member).map(|(_, rate)| f64::from(*rate))
+    }
+
     /// Makes it smaller. The worst partition goes last, since it keeps the page. Returns false if nothing can go.
     pub(crate) fn drop_least_important(&mut self) -> bool {
+        if self.kept_up_with.pop().is_some() {
+            return true;
+        }
         if self.partitions.len() > 1 {
             return self.partitions.pop().is_some();
         }
@@ -152,6 +188,7 @@ impl From<SavedGroup> for Learned {
             waits,
             run_period: None,
             alive: saved.alive,
+            has_reached_end: saved.reached_end,
             resumed: Some(Box::new(saved)),
         }
     }

@@ -107,6 +107,25 @@ fn a_job_and_a_sink_keep_their_limits_at_any_poll() {
     }
 }
 
+#[test]
+fn what_a_member_has_kept_up_with_holds_after_a_restart_but_not_for_another_member() {
+    let mut simulation = small_group(0);
+    simulation.watch(10 * MINUTE);
+    let (mut same, mut other) = (restarted(&simulation.observer), restarted(&simulation.observer));
+    let kept_up_with = |observer: &mut Observer, simulation: &Simulation| {
+        observer.poll(simulation, false).members[0].kept_up_with.map(f64::round)
+    };
+    simulation.run(20);
+    let expected = kept_up_with(&mut simulation.observer.clone(), &simulation);
+    assert_eq!(expected, Some(4.0));
+    assert_eq!(kept_up_with(&mut same, &simulation), expected);
+    simulation.running = false;
+    simulation.run(20);
+    simulation.start();
+    simulation.run(20);
+    assert_eq!(kept_up_with(&mut other, &simulation), None);
+}
+
 /// A service that was seen to die, and the state of that process.
 fn dead_service() -> (Simulation, SavedState) {
     let mut simulation = small_group(0);
