@@ -75,6 +75,8 @@ pub struct Monitor {
     memory: HashMap<Name, Box<GroupMemory>>,
     expired: succession::ExpiredGroups,
     unlisted: resume::Unlisted,
+    /// See [`Self::adopt_at`].
+    to_adopt: Option<(At, Arc<SavedState>)>,
     shared_causes: shared_causes::SharedCauses,
     logs: logs::Logs,
     /// What is known of the past and not taken in yet. It waits for the snapshot that it belongs to.
@@ -289,6 +291,7 @@ impl Monitor {
     /// Takes in what is known of the past, as of `now`. Returns the groups that it is about.
     fn apply_history(&mut self, now: At) -> BTreeSet<Name> {
         self.resume_groups(now);
+        self.adopt_if_due(now);
         let mut past = std::mem::take(&mut self.past);
         past.ends.retain(|topic, _| self.no_past.get(topic) != Some(&NoPast::Older));
         let disproved = self.timestamps.review(&mut past, &self.logs, now);

@@ -70,10 +70,27 @@ impl Monitor {
         self
     }
 
-    /// Replaces what it remembers of these groups, as if it had restarted with this state. The next snapshot must be full.
+    /// Prepares for every poll, after it has seen only a few. The groups of this state start again from it. The others keep
+    /// their ages and incidents, but not the pace that those polls suggested. The next snapshot must be full.
     pub(crate) fn restart_groups(&mut self, state: SavedState) {
         self.memory.retain(|id, _| !state.groups.contains_key(id));
+        self.memory.values_mut().for_each(|memory| memory.tracker.forget_pace());
         self.unlisted.awaited = Some(Arc::new(state));
+    }
+
+    /// At this time, it replaces what it has learned with what a monitor had learned by then that saw every poll.
+    pub(crate) fn adopt_at(&mut self, at: At, state: SavedState) {
+        self.to_adopt = Some((at, Arc::new(state)));
+    }
+
+    pub(super) fn adopt_if_due(&mut self, now: At) {
+        let Some((_, state)) = self.to_adopt.take_if(|(at, _)| *at <= now) else { return };
+        for (id, saved) in &state.groups {
+            if let Some(memory) = self.memory.get_mut(id) {
+                memory.tracker.adopt(saved);
+                memory.rest = None;
+            }
+        }
     }
 
     /// The groups that vanished within the last day while they were critical. Their offsets expired, or were deleted.

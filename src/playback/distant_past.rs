@@ -2,9 +2,11 @@
 //!
 //! A verdict needs little of the distant past: how old the waiting records are, and since when a group is in trouble.
 //! The full snapshot that opens each block shows both. It does not show the waits of a job or a sink well enough to learn
-//! from them. Such a group starts again with what the recorder had learned, or else with what all its polls teach.
+//! from them. Such a group starts again with what the recorder had learned, or else with what all its polls teach. What it
+//! learns from there may differ a little, so it gets that knowledge once more, just before the moment.
 //!
-//! A cause needs more: what changed when the trouble began. So the last stretch begins before any trouble that goes on.
+//! Two things need more, and the last stretch begins before both. A cause needs what changed when the trouble began. And
+//! whether a learned limit excuses a wait depends on how all of that wait went: a backlog that has grown is not excused.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -12,9 +14,11 @@ use std::time::Duration;
 use super::cursor::Cursor;
 use crate::frame::Frame;
 use crate::health::Verdict;
+use crate::health::learned::WaitKind;
+use crate::health::learned::saved::SavedGroup;
 use crate::model::group_id::is_throwaway;
 use crate::model::{At, GroupState, Name};
-use crate::monitor::view::GroupView;
+use crate::monitor::view::{GroupView, View};
 use crate::monitor::{Monitor, SavedState};
 use crate::recording::{Block, Tape};
 
@@ -28,9 +32,9 @@ pub(super) const SMALL_PAST_BYTES: u64 = 1 << 20;
 /// Brings a monitor that has seen nothing to the beginning of the last stretch before a moment. It stays at the beginning of
 /// the tape if the past before that stretch has at most `small` bytes. `adjust` sees each frame first.
 pub(super) fn cross(tape: &Tape, blank: &Monitor, at: At, small: u64, adjust: &mut dyn FnMut(&mut Frame)) -> Cursor {
-    let mut before = |at: At| Shortcut::to(at, tape, small).map(|shortcut| shortcut.take(blank, adjust));
+    let mut before = |first: At| Shortcut::to(at, first, tape, small).map(|shortcut| shortcut.take(blank, adjust));
     let reached = match before(at) {
-        Some((_, Some(trouble_began))) => before(trouble_began),
+        Some((_, Some(began))) => before(began),
         reached => reached,
     };
     reached.map_or_else(|| Cursor::new(blank.clone(), tape.numbers().start), |(cursor, _)| cursor)
@@ -51,83 +55,129 @@ struct Shortcut<'a> {
 }
 
 impl<'a> Shortcut<'a> {
-    fn to(at: At, tape: &'a Tape, small: u64) -> Option<Self> {
-        let is_worth_it = is_far(tape, tape.range().0.plus(FIRST_LOOK), at, small);
-        is_worth_it.then(|| Self { tape, moment: at, stretch: tape.block_at(at.minus(STRETCH)) })
+    /// Its last stretch begins well before `first`. `None` if that leaves out too little.
+    fn to(moment: At, first: At, tape: &'a Tape, small: u64) -> Option<Self> {
+        let is_worth_it = is_far(tape, tape.range().0.plus(FIRST_LOOK), first, small);
+        is_worth_it.then(|| Self { tape, moment, stretch: tape.block_at(first.minus(STRETCH)) })
     }
 
-    /// Also returns when the oldest trouble began that goes on at the end of the shortcut, and whose cause is not plain.
+    /// Also returns when the oldest trouble or wait began of which the last stretch would show only a part.
     fn take(&self, blank: &Monitor, adjust: &mut dyn FnMut(&mut Frame)) -> (Cursor, Option<At>) {
         let tape = self.tape;
-        let (mut cursor, mut comebacks) = (Cursor::new(blank.clone(), tape.numbers().start), Comebacks::default());
+        let (mut cursor, mut sightings) = (Cursor::new(blank.clone(), tape.numbers().start), Sightings::default());
         cursor.play_until(tape, tape.range().0.plus(FIRST_LOOK), adjust);
-        comebacks.observe(&cursor.monitor);
-        cursor.skim(tape, self.stretch, adjust, |monitor| comebacks.observe(monitor));
+        sightings.observe(&cursor.monitor);
+        cursor.skim(tape, self.stretch, adjust, |monitor| sightings.observe(monitor));
 
-        let mut state = self.saved(&cursor.monitor, &comebacks.groups);
-        comebacks.groups.retain(|id| !state.groups.contains_key(id));
-        if let Some(learned) = self.learn(blank, &comebacks.groups, adjust) {
-            state.groups.extend(learned.groups);
+        let (view, blocks) = (cursor.monitor.view(), [self.stretch, tape.block_at(self.moment)]);
+        let [mut state, mut at_moment] = blocks.map(|number| self.saved(number, &view));
+        let came_back = &mut sightings.came_back;
+        state.groups.retain(|id, it| view.group(id).is_some() && (it.has_waits() || came_back.contains(id)));
+        came_back.retain(|id| !state.groups.contains_key(id));
+        if let Some([first, last]) = self.learn(blank, &sightings.came_back, blocks, adjust) {
+            state.groups.extend(first.groups);
+            at_moment.groups.extend(last.groups);
         }
-        let trouble_began = cursor.monitor.view().groups.iter().filter_map(|group| self.trouble(group, &state)).min();
+        let unfinished = view.groups.iter().flat_map(|group| {
+            let saved = state.groups.get(&group.id);
+            let latest = saved.map(|saved| at_moment.groups.get(&group.id).unwrap_or(saved));
+            [self.trouble(group, saved), latest.and_then(|latest| self.wait(group, latest, &sightings))]
+        });
+        let began = unfinished.flatten().min();
         cursor.monitor.restart_groups(state);
+        if let Some(at) = self.beginning(blocks[1]) {
+            cursor.monitor.adopt_at(at, at_moment);
+        }
         cursor.settled_at = Some(cursor.at().plus(STRETCH).min(self.moment));
-        (cursor, trouble_began)
+        (cursor, began)
     }
 
     /// When a group's open incident began, unless it is only that its consumers are gone. That may last for days.
-    fn trouble(&self, group: &GroupView, state: &SavedState) -> Option<At> {
-        let (began, verdict) = match state.groups.get(&group.id) {
+    fn trouble(&self, group: &GroupView, saved: Option<&SavedGroup>) -> Option<At> {
+        let (began, verdict) = match saved {
             Some(saved) => saved.incident.map(|it| (self.tape.started().when(it.began), it.latest.1))?,
             None => (group.incident()?.began, group.judgement.verdict),
         };
         (verdict != Verdict::Stopped || group.state != GroupState::Empty).then_some(began)
     }
 
-    /// What the recorder knew of those groups of a monitor that have waits.
-    fn saved(&self, monitor: &Monitor, with_waits: &BTreeSet<Name>) -> SavedState {
-        let (view, block) = (monitor.view(), self.tape.block(self.stretch));
+    /// When the wait began that a group is in at the moment, if that is before the last stretch.
+    fn wait(&self, group: &GroupView, at_moment: &SavedGroup, sightings: &Sightings) -> Option<At> {
+        let wait = at_moment.open_wait()?;
+        // Its first record was on time until then.
+        let mut began = self.tape.started().when(wait.began).minus(group.thresholds.time_lag);
+        // Nothing happens until the next run of a job, which may be a day later.
+        if wait.kind == WaitKind::Absence {
+            began = *sightings.before_work.get(&group.id)?.iter().find(|at| **at >= began)?;
+        }
+        (self.tape.block_at(began) < self.stretch).then_some(began)
+    }
+
+    fn beginning(&self, number: usize) -> Option<At> {
+        self.tape.block(number).map(|block| self.tape.started().when(block.started.at(block.at)))
+    }
+
+    /// What the recorder knew at the beginning of a block, about the cluster of a view.
+    fn saved(&self, number: usize, view: &View) -> SavedState {
+        let block = self.tape.block(number);
         let saved = block.and_then(Block::learned::<SavedState>).filter(|state| state.cluster_id == view.cluster.id);
-        // A recorder that began later than the tape may not have seen their waits.
+        // A recorder that began later than the tape may not have seen the waits of a group.
         let has_seen_all = block.is_some_and(|block| block.started == self.tape.started());
         let mut groups = saved.unwrap_or_default().groups;
-        groups.retain(|id, it| view.group(id).is_some() && (it.has_waits() || has_seen_all && with_waits.contains(id)));
-        SavedState { cluster_id: view.cluster.id, groups }
+        groups.retain(|_, it| has_seen_all || it.has_waits());
+        SavedState { cluster_id: view.cluster.id.clone(), groups }
     }
 
-    /// Judges every poll of these groups, up to the last stretch.
-    fn learn(&self, blank: &Monitor, ids: &BTreeSet<Name>, adjust: &mut dyn FnMut(&mut Frame)) -> Option<SavedState> {
-        let block = self.tape.block(self.stretch).filter(|_| !ids.is_empty())?;
+    /// Judges every poll of these groups. Returns what they have taught by the beginning of each of two blocks.
+    fn learn(
+        &self,
+        blank: &Monitor,
+        ids: &BTreeSet<Name>,
+        blocks: [usize; 2],
+        adjust: &mut dyn FnMut(&mut Frame),
+    ) -> Option<[SavedState; 2]> {
         let mut cursor = Cursor::new(blank.clone(), self.tape.numbers().start);
-        cursor.play_until(self.tape, self.tape.started().when(block.started.at(block.at)), &mut |frame| {
-            adjust(frame);
-            frame.retain_groups(|id| ids.contains(id));
-        });
-        let mut state = cursor.monitor.saved_state()?;
-        // To this monitor, the other groups of a state file have vanished.
-        state.groups.retain(|id, _| ids.contains(id));
-        Some(state)
+        let mut until = |number: usize| {
+            let at = self.beginning(number).filter(|_| !ids.is_empty())?;
+            cursor.play_until(self.tape, at, &mut |frame| {
+                adjust(frame);
+                frame.retain_groups(|id| ids.contains(id));
+            });
+            let mut state = cursor.monitor.saved_state()?;
+            // To this monitor, the other groups of a state file have vanished.
+            state.groups.retain(|id, _| ids.contains(id));
+            Some(state)
+        };
+        Some([until(blocks[0])?, until(blocks[1])?])
     }
 }
 
-/// Finds the groups that were late at one snapshot, and less so at a later one. Only those can have learned a wait.
+/// What the snapshots of the distant past show of the groups.
 #[derive(Default)]
-struct Comebacks {
-    /// The age of the oldest record of each group that was late at the last snapshot.
-    late: BTreeMap<Name, Duration>,
-    groups: BTreeSet<Name>,
+struct Sightings {
+    /// The time of the last snapshot, and the age of the oldest record, for each group that was late then.
+    late: BTreeMap<Name, (At, Duration)>,
+    /// The groups that were late at one snapshot, and less so at a later one. Only those can have learned a wait.
+    came_back: BTreeSet<Name>,
+    /// The snapshots at which a group was late, and after which it had members or had read something.
+    before_work: BTreeMap<Name, Vec<At>>,
 }
 
-impl Comebacks {
+impl Sightings {
     fn observe(&mut self, monitor: &Monitor) {
         // Nothing is saved of a generated id.
         for group in monitor.view().groups.iter().filter(|group| !is_throwaway(&group.id)) {
             let Some(age) = group.time_lag.at_least() else { continue };
-            if self.late.remove(&group.id).is_some_and(|before| age < before) {
-                self.groups.insert(group.id.clone());
+            if let Some((at, age_before)) = self.late.remove(&group.id) {
+                if age < age_before {
+                    self.came_back.insert(group.id.clone());
+                }
+                if age < age_before || group.state != GroupState::Empty {
+                    self.before_work.entry(group.id.clone()).or_default().push(at);
+                }
             }
             if age > group.thresholds.time_lag {
-                self.late.insert(group.id.clone(), age);
+                self.late.insert(group.id.clone(), (monitor.now(), age));
             }
         }
     }

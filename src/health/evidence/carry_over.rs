@@ -1,8 +1,10 @@
 //! What of a tracker outlasts a replay of the past, a restart, or polls that were left out.
 
 use super::consumer::Consumer;
+use super::track::Track;
 use super::{Tracker, entry, position};
 use crate::health::learned::Wait;
+use crate::health::learned::saved::SavedGroup;
 use crate::model::{At, Name};
 
 impl Tracker {
@@ -30,6 +32,22 @@ impl Tracker {
         }
         for (id, consumer) in &earlier.members {
             entry(&mut self.members, id, 0, Consumer::default).progress.inherit_capacity(&consumer.progress);
+        }
+    }
+
+    /// Forgets its rates and the time between its commits. If polls were minutes apart, every consumer has seemed to commit
+    /// that rarely, which would excuse one that hangs.
+    pub(crate) fn forget_pace(&mut self) {
+        (self.members, self.unassigned, self.cycle, self.slowed_from, self.fastest) = Default::default();
+        self.learned.forget_rhythm();
+        self.topics.iter_mut().flat_map(|(_, tracks)| tracks).for_each(Track::forget_pauses);
+    }
+
+    /// Takes over what a tracker has learned that saw more of the same group.
+    pub(crate) fn adopt(&mut self, saved: &SavedGroup) {
+        self.learned.adopt(saved.clone().into());
+        for (id, consumer) in &mut self.members {
+            consumer.kept_up_with = saved.kept_up_with(id).or(consumer.kept_up_with);
         }
     }
 

@@ -54,6 +54,16 @@ impl Learned {
         self.rhythm = Some(Rhythm { pause, confirmed: now, is_of_polls: is_polled && pause <= elapsed });
     }
 
+    /// Takes over the limits of the same group at the same time. What is under way stays its own.
+    pub(super) fn adopt(&mut self, other: Self) {
+        (self.rhythm, self.waits.waits, self.waits.on_time) = (other.rhythm, other.waits.waits, other.waits.on_time);
+        self.has_reached_end |= other.has_reached_end;
+    }
+
+    pub(super) fn forget_rhythm(&mut self) {
+        self.rhythm = None;
+    }
+
     /// Forgets what the group has not shown for a week.
     pub(super) fn expire(&mut self, now: Wall) {
         self.rhythm.take_if(|rhythm| now.since(rhythm.confirmed) > USUAL_FOR);

@@ -7,8 +7,8 @@ use super::*;
 use crate::frame::{FORMAT, Hello, Stamped};
 use crate::health::{Severity, Verdict};
 use crate::model::{
-    Cluster, Column, Commit, Commits, Description, Group, GroupKind, GroupState, Listing, Member, Partition, Presence,
-    Progress, Snapshot, Topic, TopicOffsets, Wall,
+    Cluster, Column, Commit, Commits, Description, Group, GroupKind, GroupState, Listing, Member, NoRecords, Partition,
+    Presence, Progress, Snapshot, Topic, TopicOffsets, Wall,
 };
 use crate::monitor::SavedState;
 use crate::playback::{Player, learned_frame};
@@ -18,6 +18,8 @@ const STARTED: Wall = Wall(1_700_000_000_000);
 const HOUR: i64 = 3600;
 const INTERVAL: i64 = 20;
 const FAULT: i64 = 5 * HOUR + 600;
+/// The seconds between two records, for the group `sparse`.
+const SPARSE: i64 = 3000;
 
 /// Up to which second of its topic a group has read at a second, and whether it has a member then.
 type Reader = fn(i64) -> (i64, bool);
@@ -35,7 +37,7 @@ const GROUPS: [(&str, Reader); 5] = [
 ];
 
 fn snapshot(groups: &[(&str, Reader)], second: i64) -> Frame {
-    let (at, offset) = (At(1000 * second), |second: i64| 100 * (second + 10));
+    let at = At(1000 * second);
     let polls = 1 + (second / INTERVAL) as u64;
     let mut body = Snapshot {
         cluster: Some(Cluster { id: Some("c".into()), ..Cluster::default() }),
@@ -44,12 +46,21 @@ fn snapshot(groups: &[(&str, Reader)], second: i64) -> Frame {
         ..Snapshot::default()
     };
     for &(id, reader) in groups {
+        let is_sparse = id == "sparse";
+        let offset = |second: i64| match id {
+            "sparse" => 10 + second / SPARSE,
+            "busy-at-first" => 100 * (second + 10) + 400 * second.clamp(0, HOUR),
+            _ => 100 * (second + 10),
+        };
         let (id, (read, is_running)) = (Name::new(id), reader(second));
         let (subscription, assignment) = (Some(vec![id.clone()].into()), Some([(id.clone(), [0].into())].into()));
         let member = is_running.then(|| Member { id: "m".into(), subscription, assignment, ..Member::default() });
         let state = if is_running { GroupState::Stable } else { GroupState::Empty };
         let commit = Commit { offset: offset(read), ..Commit::default() };
+        // A record at the commit was read, so it is no transaction marker.
+        let found = NoRecords { from: commit.offset, until: commit.offset };
         let group = Group {
+            no_records: is_sparse.then(|| [(id.clone(), [(0, found)].into())].into()),
             kind: GroupKind::Classic,
             described_at: Some(at),
             description: Some(Description { state, members: member.into_iter().collect(), ..Description::default() }),
@@ -113,6 +124,58 @@ fn jobs_sinks_and_faults_are_judged_as_after_every_poll() {
         let (groups, frames) = judged(&with_state, &[*moment], 0);
         assert_eq!(groups[0], expected, "at {moment:?}, with what the recorder had learned");
         assert!(frames < all_frames / 4, "{frames} of {all_frames} frames were read");
+    }
+}
+
+/// Compares a group with the full fold at these seconds, with and without what a recorder had learned. Returns its worst
+/// severity.
+fn assert_same_as_after_every_poll(group: (&str, Reader), seconds: impl Iterator<Item = i64>) -> Severity {
+    let moments: Vec<At> = seconds.map(|second| At(1000 * second)).collect();
+    let tapes = [tape(&[group], false), tape(&[group], true)];
+    let (expected, _) = judged(&tapes[0], &moments, u64::MAX);
+    for (moment, expected) in moments.iter().zip(&expected) {
+        for (index, tape) in tapes.iter().enumerate() {
+            assert_eq!(&judged(tape, &[*moment], 0).0[0], expected, "at {moment:?} on tape {index}");
+        }
+    }
+    expected.iter().map(|groups| groups[0].1).min().unwrap()
+}
+
+#[test]
+fn a_sink_whose_pause_is_longer_than_the_last_stretch_is_judged_from_its_last_commit() {
+    let sink: Reader = |second| (second - second % 3000, true);
+    assert_eq!(assert_same_as_after_every_poll(("sink", sink), (24_100..27_000).step_by(700)), Severity::Ok);
+}
+
+#[test]
+fn a_job_whose_runs_are_cut_off_is_judged_from_the_first_of_them() {
+    let job: Reader = |second| match (second / HOUR - 4, second % HOUR) {
+        (..0, _) => hourly(second),
+        (runs, into) => (3 * HOUR + 100 + 2400 * runs + 20 * into.min(120), into < 120),
+    };
+    // At its first commit, the backlog is still within the usual wait. Only the run before shows that it grows.
+    let seconds = [20, 120, 1500].into_iter().map(|into| 5 * HOUR + into);
+    assert_eq!(assert_same_as_after_every_poll(("job", job), seconds), Severity::Critical);
+}
+
+#[test]
+fn a_consumer_with_few_records_gets_no_more_patience_when_it_hangs() {
+    let after_next_record = |seconds: [i64; 2]| seconds.into_iter().map(|later| 7 * SPARSE + later);
+    let quick: Reader = |second| ((second - 20).min(FAULT), true);
+    assert_eq!(assert_same_as_after_every_poll(("sparse", quick), after_next_record([400, 700])), Severity::Critical);
+    // This one has learned waits, so it starts again from a saved state.
+    let slow: Reader = |second| ((second - 400).min(FAULT), true);
+    assert_eq!(assert_same_as_after_every_poll(("sparse", slow), after_next_record([900, 1300])), Severity::Critical);
+}
+
+#[test]
+fn a_group_without_waits_also_gets_what_the_recorder_has_learned() {
+    let tape = tape(&[("busy-at-first", GROUPS[3].1)], true);
+    // The first moment is the beginning of a block.
+    for second in [7 * HOUR, 7 * HOUR + 100] {
+        let (monitor, moments) = (&Monitor::default(), &[At(1000 * second)]);
+        let found = Query { tape: &tape, monitor, moments, is_selected: None, progress: &|_| {} }.run_leaving_out(0);
+        assert_eq!(found.views[0].groups[0].members[0].kept_up_with.map(f64::round), Some(500.0), "at {second}");
     }
 }
 

@@ -405,6 +405,10 @@ impl Track {
         self.pauses.map(|_| Duration::from_secs_f32(self.counted[0].max(self.counted[1])))
     }
 
+    pub(super) fn forget_pauses(&mut self) {
+        (self.pauses, self.counted, self.left) = Default::default();
+    }
+
     /// Whether the last commit left only records that a consumer with this pause would: young ones.
     pub(super) fn had_caught_up(&self, pause: Duration, time_lag: Duration) -> bool {
         self.left.is_some_and(|left| left <= (time_lag / 2).max(pause / CHECKPOINT_SHARE).as_secs_f32())
