@@ -253,7 +253,8 @@ impl Track {
         let written = if is_repeated { None } else { log.written(from).filter(|written| written.earliest.is_some()) };
         let waited = written.map(|it| time.at.since(it.estimate));
         // A pause that lagtop has watched in full is measured like every later one, or it would excuse more than they do.
-        let is_watched = !context.poll.is_past && written.is_some_and(|it| it.earliest >= self.since);
+        // Before a partition's first commit, no standstill is counted.
+        let is_watched = last.is_some() && !context.poll.is_past && written.is_some_and(|it| it.earliest >= self.since);
         let pause = waited.filter(|_| !is_watched).unwrap_or(stalled_for);
         let pause = commit.since.map_or(pause, |since| pause.min(since.pause));
         let is_whole_pause = is_repeated || waited.is_some();
