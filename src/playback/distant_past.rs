@@ -114,7 +114,7 @@ impl<'a> Shortcut<'a> {
     }
 
     fn beginning(&self, number: usize) -> Option<At> {
-        self.tape.block(number).map(|block| self.tape.started().when(block.started.at(block.at)))
+        self.tape.block(number).map(|block| self.tape.time(block))
     }
 
     /// What the recorder knew at the beginning of a block, about the cluster of a view.

@@ -145,7 +145,7 @@ impl Tape {
     }
 
     /// When a block begins.
-    fn time(&self, block: &Block) -> At {
+    pub(crate) fn time(&self, block: &Block) -> At {
         block.at.plus(block.started.since(self.started))
     }
 }
