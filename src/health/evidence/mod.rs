@@ -257,9 +257,10 @@ impl Tracker {
             self.learned.confirm_pause(pause, elapsed, !poll.is_past, wall);
         }
         if !poll.is_past {
-            let is_waiting = readings.iter().any(|reading| reading.track.trouble.wait.is_some());
+            let open_wait = readings.iter().filter_map(|reading| reading.track.trouble.wait).reduce(Wait::join);
             let has_advanced = readings.iter().any(|reading| reading.advance.is_some());
-            self.learned.waits.observe(is_waiting, has_advanced, time_lag, wall);
+            let on_time = time_lag.max(RaisedLimit::Rhythm(context.rhythm).time());
+            self.learned.waits.observe(open_wait, has_advanced, on_time, wall);
         }
         let is_at_end = |it: &Reading<'_>| it.advance.and(it.poll.owner).is_some() && it.lag.records() == Some(0);
         self.learned.has_reached_end = context.has_reached_end || (!poll.is_past && readings.iter().any(is_at_end));
@@ -341,7 +342,7 @@ impl Tracker {
 
     /// Whether it may be a job or a sink whose records wait this long: it has not committed on time for as long.
     pub(crate) fn may_pause_for(&self, time: Duration) -> bool {
-        self.learned.waits.may_pause_for(time)
+        [WaitKind::Pause, WaitKind::Absence].into_iter().any(|kind| self.learned.waits.may_be_by_design(kind, time))
     }
 
     /// The partitions whose records cost their owner more than its others.

@@ -56,7 +56,9 @@ impl Learned {
 
     /// Takes over the limits of the same group at the same time. What is under way stays its own.
     pub(super) fn adopt(&mut self, other: Self) {
-        (self.rhythm, self.waits.waits, self.waits.on_time) = (other.rhythm, other.waits.waits, other.waits.on_time);
+        (self.rhythm, self.waits.waits) = (other.rhythm, other.waits.waits);
+        self.waits.since_pause.time = other.waits.since_pause.time;
+        self.waits.since_absence.time = other.waits.since_absence.time;
         self.has_reached_end |= other.has_reached_end;
     }
 
@@ -72,7 +74,8 @@ impl Learned {
 
     /// The wait of this kind that is usual for the group.
     pub(crate) fn usual(&self, kind: WaitKind) -> Option<Duration> {
-        let period = self.run_period.filter(|period| kind == WaitKind::Absence && self.waits.may_pause_for(*period));
+        let period =
+            self.run_period.filter(|period| kind == WaitKind::Absence && self.waits.may_be_by_design(kind, *period));
         self.waits.usual(kind).max(period)
     }
 }
@@ -103,7 +106,8 @@ impl fmt::Display for RaisedLimit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
             Self::Usual(WaitKind::Backlog, peak) => write!(f, "it has twice caught up from {} behind", duration(peak)),
-            Self::Usual(WaitKind::Absence, peak) => write!(f, "it runs about every {}", duration(peak)),
+            // The length of an absence does not show how often it comes.
+            Self::Usual(WaitKind::Absence, peak) => write!(f, "it has twice come back after about {}", duration(peak)),
             Self::Usual(WaitKind::Pause, pause) | Self::Rhythm(pause) => {
                 write!(f, "its commits are up to {} apart", duration(pause))
             }

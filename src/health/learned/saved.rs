@@ -28,8 +28,11 @@ pub(crate) struct SavedGroup {
     /// The pause, and when a commit last confirmed it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     rhythm: Option<(Seconds, Wall)>,
+    /// How long it has run since its pauses, and since its absences if that differs.
     #[serde(default)]
     on_time: Seconds,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    present: Option<Seconds>,
     /// The kind, the peak and the end of each wait that it has come back from.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     waits: Vec<(WaitKind, Seconds, Wall)>,
@@ -115,12 +118,14 @@ impl SavedGroup {
     pub(crate) fn new(learned: &Learned, open_wait: Option<Wait>, seen: Wall) -> Self {
         // A short rhythm excuses nothing, and the next two commits show it again.
         let rhythm = learned.rhythm.filter(|rhythm| rhythm.pause >= LONG_CYCLE && !rhythm.is_of_polls);
+        let (on_time, present) = (learned.waits.since_pause.time.into(), learned.waits.since_absence.time.into());
         Self {
             seen,
             alive: learned.alive,
             reached_end: learned.has_reached_end,
             rhythm: rhythm.map(|rhythm| (rhythm.pause.into(), rhythm.confirmed)),
-            on_time: learned.waits.on_time.into(),
+            on_time,
+            present: (present != on_time).then_some(present),
             waits: learned.waits.waits.iter().map(|wait| (wait.kind, wait.peak.into(), wait.ended)).collect(),
             open_wait: open_wait.map(|Wait { kind, began, peak, silence, watched }| SavedWait {
                 kind,
@@ -176,7 +181,8 @@ impl SavedGroup {
 impl From<SavedGroup> for Learned {
     fn from(saved: SavedGroup) -> Self {
         let mut waits = WaitHistory::default();
-        waits.on_time = saved.on_time.into();
+        waits.since_pause.time = saved.on_time.into();
+        waits.since_absence.time = saved.present.unwrap_or(saved.on_time).into();
         waits.waits =
             saved.waits.iter().map(|&(kind, peak, ended)| PastWait { kind, peak: peak.into(), ended }).collect();
         Self {

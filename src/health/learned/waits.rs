@@ -22,6 +22,10 @@ pub(crate) enum WaitKind {
     Absence,
 }
 
+impl WaitKind {
+    pub(crate) const ALL: [Self; 3] = [Self::Backlog, Self::Pause, Self::Absence];
+}
+
 /// A time in which the records of a partition are older than `--time-lag`. It ends when its consumer has caught up.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Wait {
@@ -36,6 +40,15 @@ pub(crate) struct Wait {
 }
 
 impl Wait {
+    /// How long it has been a wait of this kind.
+    fn length_as(self, kind: WaitKind) -> Option<Duration> {
+        match (self.kind, kind) {
+            // A job may also take long to its first commit. That is a pause, and only a pause excuses the next one.
+            (WaitKind::Absence, WaitKind::Pause) => Some(self.silence),
+            _ => (self.kind == kind).then_some(self.peak),
+        }
+    }
+
     /// Two partitions that wait at the same time.
     pub(crate) fn join(self, other: Self) -> Self {
         Self {
@@ -60,22 +73,54 @@ pub(super) struct PastWait {
 pub(crate) struct WaitHistory {
     /// Oldest first. One that two later ones of its kind reach can never decide, and is dropped.
     pub(super) waits: Vec<PastWait>,
-    /// How long the group has committed on time since its last wait.
-    pub(super) on_time: Duration,
-    /// When it last did.
+    /// One for each kind of stop, so that no wait of another kind makes an outage look like a schedule.
+    pub(super) since_pause: Uptime,
+    pub(super) since_absence: Uptime,
+    /// When it last committed outside a stop.
     committed: Option<Wall>,
-    is_waiting: bool,
+    /// Commits up to this far apart are in its rhythm.
+    cycle: Duration,
+}
+
+/// How long a group has run since its stops of one kind. A job is stopped for most of its time, and a service is not.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Uptime {
+    pub time: Duration,
+    /// The length so far of the stop that is under way.
+    open_stop: Option<Duration>,
+}
+
+impl Uptime {
+    /// Takes in the stop that is under way. `longest` is the longest one of this kind that is remembered.
+    fn follow(&mut self, stop: Option<Duration>, longest: Option<Duration>) {
+        if stop.is_some() {
+            self.open_stop = self.open_stop.max(stop);
+        } else if let Some(ended) = self.open_stop.take() {
+            // A restart of 2 min each hour must not keep an outage of 2 h usual, so it only takes back its own length.
+            self.time = if longest > Some(ended) { self.time.saturating_sub(ended) } else { Duration::ZERO };
+        }
+    }
 }
 
 impl WaitHistory {
-    /// Takes in a poll: whether any records are late, and whether a commit moved.
-    pub(crate) fn observe(&mut self, is_waiting: bool, has_advanced: bool, limit: Duration, now: Wall) {
-        if std::mem::replace(&mut self.is_waiting, is_waiting) && !is_waiting {
-            (self.on_time, self.committed) = (Duration::ZERO, None);
-        } else if has_advanced && !is_waiting {
-            self.on_time += self.committed.replace(now).map_or(Duration::ZERO, |last| now.since(last).min(limit));
+    /// Takes in a poll: the wait that is open, and whether a commit moved. Commits up to `on_time` apart are in rhythm.
+    pub(crate) fn observe(&mut self, open: Option<Wait>, has_advanced: bool, on_time: Duration, now: Wall) {
+        self.cycle = on_time;
+        let absence = open.and_then(|wait| wait.length_as(WaitKind::Absence));
+        // Each commit cycle of a sink is a wait, but no stop.
+        let pause = open.and_then(|wait| wait.length_as(WaitKind::Pause)).filter(|pause| *pause > on_time);
+        self.since_absence.follow(absence, self.peaks(WaitKind::Absence).max());
+        self.since_pause.follow(pause, self.peaks(WaitKind::Pause).max());
+        if absence.or(pause).is_some() {
+            self.committed = None;
+        } else if has_advanced {
+            let ran_for = self.committed.replace(now).map_or(Duration::ZERO, |last| now.since(last).min(on_time));
+            self.since_absence.time += ran_for;
+            self.since_pause.time += ran_for;
             // Three outages on one afternoon look like a schedule, until the service runs for longer than they lasted.
-            self.waits.retain(|wait| wait.kind == WaitKind::Backlog || self.on_time < wait.peak);
+            let mut waits = std::mem::take(&mut self.waits);
+            waits.retain(|wait| self.may_be_by_design(wait.kind, wait.peak));
+            self.waits = waits;
         }
     }
 
@@ -83,19 +128,23 @@ impl WaitHistory {
         self.waits.retain(|wait| now.since(wait.ended) <= USUAL_FOR);
     }
 
-    /// Whether a stop of this length may be by design. A service that is down each night still runs most of the time.
-    pub(crate) fn may_pause_for(&self, time: Duration) -> bool {
-        self.on_time < time
+    /// Whether a wait of this length may be by design. A service that is down each night still runs most of the time.
+    pub(crate) fn may_be_by_design(&self, kind: WaitKind, length: Duration) -> bool {
+        match kind {
+            WaitKind::Backlog => true,
+            // The cycles of a sink stay usual. After a restart, nothing else shows that its last commit caught up.
+            WaitKind::Pause => length <= self.cycle || self.since_pause.time < length,
+            WaitKind::Absence => self.since_absence.time < length,
+        }
     }
 
     /// Learns from a wait that has ended. Its records became late at the age `limit`.
     pub(crate) fn came_back(&mut self, wait: Wait, limit: Duration, now: Wall) {
         // Nobody knows what the group did while lagtop was not watching, so that time teaches nothing.
-        let peak = wait.peak.min(wait.watched + limit);
-        // A job may also take long to its first commit. That is a pause, and only a pause excuses the next one.
-        let first_commit = (wait.kind == WaitKind::Absence).then_some((WaitKind::Pause, wait.silence.min(peak)));
-        for (kind, peak) in [(wait.kind, peak)].into_iter().chain(first_commit) {
-            if peak > limit && (kind == WaitKind::Backlog || self.may_pause_for(peak)) {
+        let watched = wait.peak.min(wait.watched + limit);
+        for kind in WaitKind::ALL {
+            let Some(peak) = wait.length_as(kind).map(|length| length.min(watched)) else { continue };
+            if peak > limit && self.may_be_by_design(kind, peak) {
                 self.add(PastWait { kind, peak, ended: now }, wait.began);
             }
         }
@@ -123,9 +172,13 @@ impl WaitHistory {
         }
     }
 
+    fn peaks(&self, kind: WaitKind) -> impl Iterator<Item = Duration> {
+        self.waits.iter().filter(move |wait| wait.kind == kind).map(|wait| wait.peak)
+    }
+
     /// The second highest wait of a kind.
     pub(super) fn usual(&self, kind: WaitKind) -> Option<Duration> {
-        let peaks = self.waits.iter().filter(|wait| wait.kind == kind).map(|wait| Some(wait.peak));
+        let peaks = self.peaks(kind).map(Some);
         let (_, second) =
             peaks.fold((None, None), |(highest, second), peak| (peak.max(highest), second.max(peak.min(highest))));
         second
@@ -150,14 +203,14 @@ mod tests {
     /// Adds a wait that ends at a minute, and returns the usual one of its kind in minutes.
     fn add(history: &mut WaitHistory, wait: Wait, until: u32) -> Option<u64> {
         history.expire(minute(until));
-        history.observe(true, false, MINUTE, wait.began);
+        history.observe(Some(wait), false, MINUTE, wait.began);
         history.came_back(wait, MINUTE, minute(until));
-        history.observe(false, true, MINUTE, minute(until));
+        history.observe(None, true, MINUTE, minute(until));
         history.usual(wait.kind).map(|usual| usual.as_secs() / 60)
     }
 
     fn run(history: &mut WaitHistory, minutes: std::ops::Range<u32>) {
-        minutes.for_each(|now| history.observe(false, true, MINUTE, minute(now)));
+        minutes.for_each(|now| history.observe(None, true, MINUTE, minute(now)));
     }
 
     #[test]

@@ -44,7 +44,7 @@ pub enum Readers {
     NotSubscribed { lag: Records },
     /// The group has no members, but commits move: a standalone consumer.
     Standalone,
-    /// A job that runs once per `period` has no members now, and its next run is not overdue.
+    /// A job has no members now, and its next run is not overdue. `period` is the usual wait for a run.
     BetweenRuns { period: Duration },
     /// Nobody uses the group any more. `unused_for` is `None` if its name shows that a tool made it for one run.
     Dormant { lag: Records, unused_for: Option<Duration> },
@@ -162,7 +162,7 @@ impl fmt::Display for Readers {
             Self::NoOwner { lag } => write!(f, "unassigned although the group is Stable; backlog {lag}"),
             Self::NotSubscribed { lag: Records { count: 0, .. } } => f.write_str("no member subscribes to its topic"),
             Self::NotSubscribed { lag } => write!(f, "no member subscribes to its topic; backlog {lag}"),
-            Self::BetweenRuns { period } => write!(f, "between runs; it runs about every {}", duration(*period)),
+            Self::BetweenRuns { period } => write!(f, "between runs; waits of {} are usual", duration(*period)),
             Self::Dormant { lag, unused_for: None } => write!(f, "dormant: a generated id; backlog {lag}"),
             Self::Dormant { lag, unused_for: Some(time) } => {
                 write!(f, "dormant: no members or commits for {}; backlog {lag}", duration(*time))

@@ -103,6 +103,83 @@ fn a_group_that_has_since_run_for_longer_than_it_stopped_has_no_schedule() {
     }
 }
 
+/// What a healthy group does in each quarter of an hour.
+#[derive(Debug, Clone, Copy, PartialEq)]
+enum Routine {
+    Service,
+    Sink,
+    Job,
+    /// A batch makes it late for a minute or two.
+    BurstyService,
+    /// It is away, or hangs, for two minutes.
+    RestartingService,
+    RetryingService,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+enum Outage {
+    Dead,
+    Hung,
+}
+
+impl Outage {
+    fn begin(self, simulation: &mut Simulation) {
+        (simulation.running, simulation.consumers[0].hangs) = (self == Self::Hung, self == Self::Hung);
+    }
+
+    fn last(self, simulation: &mut Simulation, seconds: i64) {
+        self.begin(simulation);
+        simulation.watch(seconds);
+        simulation.consumers[0].hangs = false;
+        if self == Self::Dead {
+            simulation.start();
+        }
+    }
+}
+
+impl Routine {
+    fn run(self, simulation: &mut Simulation, quarters: i64) {
+        for _ in 0..quarters {
+            let end = simulation.seconds() + 15 * MINUTE;
+            simulation.watch(4 * MINUTE);
+            match self {
+                Self::Service | Self::Sink => {}
+                Self::Job => Outage::Dead.last(simulation, 9 * MINUTE),
+                Self::BurstyService => simulation.write(HOUR as f64),
+                Self::RestartingService => Outage::Dead.last(simulation, 2 * MINUTE),
+                Self::RetryingService => Outage::Hung.last(simulation, 2 * MINUTE),
+            }
+            simulation.watch(end - simulation.seconds());
+        }
+    }
+}
+
+#[test]
+fn a_wait_excuses_only_its_own_kind() {
+    use Routine::{BurstyService, Job, RestartingService, RetryingService, Service, Sink};
+    let routines = [Service, Sink, Job, BurstyService, RestartingService, RetryingService];
+    let pairs = routines.into_iter().flat_map(|routine| [(routine, Outage::Dead), (routine, Outage::Hung)]);
+    // Absences are a job's own kind.
+    let pairs = pairs.filter(|pair| *pair != (Job, Outage::Dead));
+    for (seed, (routine, outage)) in seeds(11).zip(pairs.cycle()) {
+        let mut simulation = group(seed, 30.0);
+        if routine == Sink {
+            simulation.style = CommitStyle::All(simulation.rng.i64(2..6) * MINUTE);
+        }
+        let length = simulation.rng.i64(30..45) * MINUTE;
+        routine.run(&mut simulation, 2);
+        for _ in 0..2 {
+            outage.last(&mut simulation, length);
+            routine.run(&mut simulation, if routine == Job { 12 } else { 7 });
+        }
+        outage.begin(&mut simulation);
+        simulation.watch(20 * MINUTE);
+        for group in simulation.watch(length) {
+            assert!(is_critical(&group), "seed {seed}, {routine:?}, {outage:?}: {}", describe(&group));
+        }
+    }
+}
+
 #[test]
 fn commits_that_are_ahead_of_the_work_teach_nothing() {
     for seed in seeds(6) {
