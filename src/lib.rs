@@ -65,6 +65,7 @@
 // | `report` | table, JSON, reviews | assign, frame, health, look, metadata, model, monitor, playback, source, table, wording |
 // | `alerting` | check, metrics, exporter, event stream | clock, frame, health, metadata, model, monitor, playback, source, state_file |
 // | `cli` | the command line and the configuration file | all |
+// | `released` | what only programs written against a release need; others only re-export it | all |
 //
 // tests/offline/arrows.rs compares this table with the `use crate::` lines. Pure modules have no clock, environment,
 // randomness or I/O: time is an argument.
@@ -105,6 +106,7 @@ pub mod monitor;
 pub mod playback;
 #[doc(hidden)]
 pub mod recording;
+mod released;
 #[doc(hidden)]
 pub mod report;
 #[doc(hidden)]

@@ -2,7 +2,6 @@
 //! the values of the one before: [`evidence`], the rules in [`verdict`], and [`incident`]. [`tuning`] has their numbers.
 
 pub(crate) mod changes;
-mod compat;
 mod course;
 pub(crate) mod evidence;
 pub mod forecast;
@@ -34,9 +33,9 @@ pub(crate) mod tuning;
 pub mod verdict;
 pub(crate) mod what_changed;
 
+pub use crate::released::advice;
+pub use crate::released::partition_history::{self, PartitionHistory};
 pub use changes::Change;
-pub use compat::advice;
-pub use compat::partition_history::{self, PartitionHistory};
 pub use evidence::{AgeTrend, Away, Between, Committed, Dormancy, Rewound, Skip, SkipCause};
 pub use forecast::{Drain, Forecast, MemberForecast, NoDrain, Pace};
 pub use idle::IdleReason;

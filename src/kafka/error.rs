@@ -49,7 +49,7 @@ pub enum ErrorKind {
 
 impl ErrorKind {
     /// Classifies an error code. Codes of the Kafka protocol are positive, those of librdkafka negative.
-    pub(super) fn of(code: i32) -> Self {
+    pub(crate) fn of(code: i32) -> Self {
         match code {
             // _TIMED_OUT, _TIMED_OUT_QUEUE
             -185 | -166 => Self::Timeout,

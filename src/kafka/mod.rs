@@ -62,18 +62,6 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 
 #[doc(hidden)]
 pub use OffsetSpec as Spec;
-#[doc(hidden)]
-#[deprecated(note = "use `ResourceConfigs`")]
-pub type Configs = ResourceConfigs;
-#[doc(hidden)]
-#[deprecated(note = "use `GroupKind`")]
-pub type Protocol = crate::model::GroupKind;
-#[doc(hidden)]
-#[deprecated(note = "use `OldListRow`")]
-pub type TypedName = OldListRow;
 
-#[doc(hidden)]
-#[deprecated(note = "use `ErrorKind::is_login`")]
-pub fn is_login(code: i32) -> bool {
-    ErrorKind::of(code).is_login()
-}
+#[allow(deprecated)]
+pub use crate::released::names::{Configs, Protocol, TypedName, is_login};

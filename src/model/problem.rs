@@ -129,8 +129,13 @@ impl ReplicaProblem {
     }
 }
 
-/// How the cause of a throttle begins. Stored frames have nothing else that sets it apart from a slow broker.
-pub(crate) const THROTTLED_BY: &str = "throttled by broker";
+/// Why a broker's answers come late.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum BrokerDelay {
+    Slow,
+    /// A quota holds back lagtop's own requests (KIP-219), which says nothing about the broker.
+    Throttled,
+}
 
 impl Problem {
     /// The topic whose readers get no new records, because it is under `min.insync.replicas`.
@@ -141,12 +146,10 @@ impl Problem {
         }
     }
 
-    /// The broker that answers late. A quota that holds back lagtop's own requests says nothing about the broker.
+    /// The broker that is slow for all its clients.
     pub(crate) fn slow_broker(&self) -> Option<i32> {
-        match (&self.scope, &self.missing) {
-            (Scope::Broker(id), Missing::TimelyAnswers) if !self.cause.raw().starts_with(THROTTLED_BY) => Some(*id),
-            _ => None,
-        }
+        let Scope::Broker(id) = self.scope else { return None };
+        (BrokerDelay::of(self)? == BrokerDelay::Slow).then_some(id)
     }
 }
 

@@ -116,16 +116,14 @@ fn rooms_use_what_their_arrows_name() {
         if place.ends_with("/tests") || place.contains("/tests/") || place == "lib" || place == "main" {
             continue;
         }
-        // What has moved leaves a re-export.
-        if place == "health/compat/advice" {
-            continue;
-        }
         let inside = |room: &str| place == room || place.starts_with(&format!("{room}/"));
         let room = rooms.iter().filter(|room| inside(&room.place)).max_by_key(|room| room.place.len());
         let Room { place: room, may_use, .. } = room.unwrap_or_else(|| panic!("{place} belongs to no room"));
         let own = room.split('/').next().unwrap();
         let Some(allowed) = may_use else { continue };
-        for other in used(&fs::read_to_string(&file).unwrap(), "crate::") {
+        // What has moved leaves a re-export.
+        let text = fs::read_to_string(&file).unwrap().replace("pub use crate::released::", "");
+        for other in used(&text, "crate::") {
             if other != own && !allowed.contains(&other) && !other.is_empty() {
                 wrong.push(format!("{place} uses {other}, which is no arrow of {room}"));
             }

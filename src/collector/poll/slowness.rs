@@ -7,8 +7,7 @@ use super::calls::{Call, Calls, SlowCall};
 use super::state::ClusterState;
 use crate::collector::causes::Cause;
 use crate::kafka::OffsetSpec;
-use crate::model::figures::duration;
-use crate::model::{Missing, Name, Scope, THROTTLED_BY};
+use crate::model::{BrokerDelay, Missing, Name, Scope};
 
 /// A call that takes this long shows a slow broker at once. A shorter delay must happen twice in a row.
 const CLEARLY_SLOW: Duration = Duration::from_secs(3);
@@ -76,7 +75,7 @@ fn of_slow(scope: Scope, request: &str, slow: &SlowCall<'_>) -> (Scope, Cause) {
 }
 
 fn of_throttle(broker: i32, pause: Duration) -> (Scope, Cause) {
-    let text = format!("{THROTTLED_BY} {broker}: a quota holds requests back for up to {}", duration(pause));
+    let text = BrokerDelay::throttle_cause(broker, pause);
     let remedy = "raise request_percentage for lagtop's user or client id, or raise --interval".to_owned();
     (Scope::Broker(broker), Cause { text: Name::from(text), remedy: Some(remedy), lasting: false })
 }

@@ -54,18 +54,6 @@ pub use restart::RollingRestart;
 // Released names. Enums are re-exported, because variants cannot be imported through an alias.
 #[doc(hidden)]
 pub use self::{DepartureCause as Departed, GroupEventKind as Happened, HistoryGap as Missing};
-#[doc(hidden)]
-#[deprecated(note = "use `DepartedMember`")]
-pub type Gone = DepartedMember;
-#[doc(hidden)]
-#[deprecated(note = "use `GroupEvent`")]
-pub type Happening = GroupEvent;
-#[doc(hidden)]
-#[deprecated(note = "use `ReadAt`")]
-pub type Seen = ReadAt;
-#[doc(hidden)]
-#[deprecated(note = "use `MemberIdentity`")]
-pub type Who = MemberIdentity;
-#[doc(hidden)]
-#[deprecated(note = "use `DepartureEvidence`")]
-pub type Why = DepartureEvidence;
+
+#[allow(deprecated)]
+pub use crate::released::names::{Gone, Happening, Seen, Who, Why};

@@ -342,26 +342,7 @@ pub enum GroupEventKind {
     },
 }
 
-/// How the subject of a shared cause's event begins, at the start of the cause and at its end. No topic has such a name.
-const SHARED_CAUSE: [&str; 2] = ["shared cause ", "end of shared cause "];
-
 impl GroupEventKind {
-    /// The start or the end of a shared cause. This enum is released and cannot grow, so it is a `Metadata` event with a
-    /// reserved subject.
-    pub(crate) fn of_shared_cause(name: &str, text: &str, has_ended: bool) -> Self {
-        let text = if has_ended { format!("over: {text}") } else { text.to_owned() };
-        Self::Metadata { subject: format!("{}{name}", SHARED_CAUSE[usize::from(has_ended)]).into(), text }
-    }
-
-    /// The name of the shared cause that it is about, and whether that has ended.
-    pub(crate) fn shared_cause(&self) -> Option<(&str, bool)> {
-        let Self::Metadata { subject, .. } = self else { return None };
-        SHARED_CAUSE
-            .into_iter()
-            .zip([false, true])
-            .find_map(|(head, end)| Some((subject.raw().strip_prefix(head)?, end)))
-    }
-
     /// Whether it belongs to no group.
     pub(crate) fn is_of_cluster(&self) -> bool {
         matches!(self, Self::OtherCluster { .. }) || self.shared_cause().is_some()

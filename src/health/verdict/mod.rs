@@ -44,10 +44,10 @@ pub use unreadable::Unreadable;
 pub use unresolved::Unresolved;
 pub use unused::Unused;
 
-#[allow(deprecated)]
-pub use super::compat::{CommitPast, Held, compare_held};
 pub use super::evidence::CommitSigns;
 pub use super::tuning::{ARRIVES, COMPLETE};
+#[allow(deprecated)]
+pub use crate::released::commit_signs::{CommitPast, Held, compare_held};
 
 /// The state of a partition, a member or a group. The worst comes first.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]

@@ -1,7 +1,6 @@
 //! Remarks on a group or a member. They do not change the verdict.
 
 use std::fmt;
-use std::time::Duration;
 
 use serde_json::{Value, json};
 
@@ -58,17 +57,6 @@ pub enum Remark {
 }
 
 impl Remark {
-    /// The remark that no records have arrived for this long. A released enum gets no new variant.
-    pub(crate) fn no_input(silence: Duration) -> Self {
-        Self::NothingArrives { members: 0, first: silence.as_secs() as usize }
-    }
-
-    /// The time of [`Self::no_input`].
-    pub(crate) fn silence(self) -> Option<Duration> {
-        let Self::NothingArrives { members: 0, first } = self else { return None };
-        Some(Duration::from_secs(first as u64))
-    }
-
     /// The index of the member that it is about.
     pub(crate) fn member(self) -> Option<usize> {
         match self {

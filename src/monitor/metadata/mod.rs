@@ -326,6 +326,6 @@ mod tests;
 
 #[doc(hidden)]
 pub use crate::metadata::has_hash;
-#[doc(hidden)]
-#[deprecated(note = "use `MetadataWatch`")]
-pub type Watch = MetadataWatch;
+
+#[allow(deprecated)]
+pub use crate::released::names::Watch;

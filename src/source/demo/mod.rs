@@ -16,7 +16,6 @@
 mod cast;
 mod classic;
 mod cluster;
-mod deprecated;
 mod epochs;
 mod facts;
 mod frames;
@@ -42,7 +41,7 @@ use crate::frame::{Frame, Order};
 use crate::model::{Name, Problem, Wall, millis};
 
 #[allow(deprecated)]
-pub use deprecated::Simulation;
+pub use crate::released::simulation::Simulation;
 pub use frames::Frames;
 pub use scenes::Scenario;
 

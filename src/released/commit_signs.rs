@@ -1,15 +1,12 @@
-//! Released items that the program no longer uses. They keep working for programs that were written against them.
-
-pub mod advice;
-pub mod partition_history;
+//! The signs of a commit from the history of a single partition.
 
 use std::time::Duration;
 
-use super::evidence::{CommitSigns, Rewound};
-use super::tuning::ARRIVES;
-use super::{LogHistory, Rate, TimeLag};
+use super::partition_history::PartitionHistory;
+use crate::health::evidence::{CommitSigns, Rewound};
+use crate::health::tuning::ARRIVES;
+use crate::health::{LogHistory, Rate, TimeLag};
 use crate::model::At;
-use partition_history::PartitionHistory;
 
 /// What [`CommitSigns`] are computed from: the history of a partition and of its log, as of `now`.
 #[derive(Debug, Clone, Copy)]

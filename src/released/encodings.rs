@@ -1,0 +1,58 @@
+//! How newer facts are written into released types and stored frames, which get no new fields or variants. Each has one
+//! function that writes it and one that reads it, and no other code knows the form.
+
+use std::time::Duration;
+
+use crate::health::rebalances::GroupEventKind;
+use crate::health::verdict::Remark;
+use crate::model::figures::duration;
+use crate::model::{BrokerDelay, Missing, Problem};
+
+impl Remark {
+    /// The remark that no records have arrived for this long. A released enum gets no new variant.
+    pub(crate) fn no_input(silence: Duration) -> Self {
+        Self::NothingArrives { members: 0, first: silence.as_secs() as usize }
+    }
+
+    /// The time of [`Self::no_input`].
+    pub(crate) fn silence(self) -> Option<Duration> {
+        let Self::NothingArrives { members: 0, first } = self else { return None };
+        Some(Duration::from_secs(first as u64))
+    }
+}
+
+/// How the subject of a shared cause's event begins, at the start of the cause and at its end. No topic has such a name.
+const SHARED_CAUSE: [&str; 2] = ["shared cause ", "end of shared cause "];
+
+impl GroupEventKind {
+    /// The start or the end of a shared cause. This enum is released and cannot grow, so it is a `Metadata` event with a
+    /// reserved subject.
+    pub(crate) fn of_shared_cause(name: &str, text: &str, has_ended: bool) -> Self {
+        let text = if has_ended { format!("over: {text}") } else { text.to_owned() };
+        Self::Metadata { subject: format!("{}{name}", SHARED_CAUSE[usize::from(has_ended)]).into(), text }
+    }
+
+    /// The name of the shared cause that it is about, and whether that has ended.
+    pub(crate) fn shared_cause(&self) -> Option<(&str, bool)> {
+        let Self::Metadata { subject, .. } = self else { return None };
+        SHARED_CAUSE
+            .into_iter()
+            .zip([false, true])
+            .find_map(|(head, end)| Some((subject.raw().strip_prefix(head)?, end)))
+    }
+}
+
+/// How the cause of a throttle begins. Stored frames have nothing else that sets it apart, so it must not be reworded.
+const THROTTLED_BY: &str = "throttled by broker";
+
+impl BrokerDelay {
+    /// The cause of the problem that stands for [`Self::Throttled`].
+    pub(crate) fn throttle_cause(broker: i32, pause: Duration) -> String {
+        format!("{THROTTLED_BY} {broker}: a quota holds requests back for up to {}", duration(pause))
+    }
+
+    pub(crate) fn of(problem: &Problem) -> Option<Self> {
+        let delay = if problem.cause.raw().starts_with(THROTTLED_BY) { Self::Throttled } else { Self::Slow };
+        (problem.missing == Missing::TimelyAnswers).then_some(delay)
+    }
+}
