@@ -217,24 +217,9 @@ impl Incidents {
         carried
     }
 
-    /// The verdict on the group, from the one that its partitions lead to. `time` is the age of its oldest record.
-    pub(crate) fn review_group(&self, mut judgement: Judgement, time: TimeLag, now: At) -> Judgement {
-        if judgement.verdict != Verdict::Unknown {
-            return judgement;
-        }
-        let worst = self.partitions.iter().map(|open| open.severity).min().filter(|it| *it < judgement.severity);
-        if let Some((severity, incident)) = worst.zip(self.open()) {
-            judgement.carry(Unresolved {
-                verdict: Verdict::Unknown,
-                severity,
-                lasting: now.since(incident.began),
-                time,
-            });
-        } else if judgement.awaits_trend() {
-            // A group that is late lags until something shows that it drains.
-            judgement.amend(Severity::Warn, Verdict::Lagging);
-        }
-        judgement
+    /// The gravest trouble that a partition has not recovered from.
+    pub(crate) fn worst_partition(&self) -> Option<Severity> {
+        self.partitions.iter().map(|open| open.severity).min()
     }
 
     /// Notes a moment without a verdict. The next incident may have begun in it.

@@ -7,6 +7,7 @@ use std::time::Duration;
 use foldhash::HashMap;
 use globset::Glob;
 
+use super::evidence::Limit;
 use super::{Reset, Rule, Rules, Thresholds};
 use crate::model::Name;
 use crate::model::pattern::{LazyGlob, Pattern};
@@ -81,6 +82,13 @@ pub(crate) struct GroupSettings {
     /// Its `time_lag` is its own, and so exact.
     pub has_own_limit: bool,
     pub ownership: Option<Arc<Ownership>>,
+}
+
+impl GroupSettings {
+    pub(crate) fn limit(&self) -> Limit {
+        let time = self.thresholds.time_lag;
+        if self.has_own_limit { Limit::Own(time) } else { Limit::General(time) }
+    }
 }
 
 #[derive(Debug, Default)]

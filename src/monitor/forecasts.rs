@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::view::{DrainView, GroupView, MemberView, PartitionView};
 use crate::health::evidence::Speed;
-use crate::health::{Direction, Drain, Judgement, LagTotals, MemberForecast, NoDrain, PartitionLag, Severity, Verdict};
+use crate::health::{Direction, Drain, LagTotals, MemberForecast, NoDrain, PartitionLag, Severity, Verdict};
 
 /// The least relative error of a drain time, and the largest that still helps: a range from 0.67 to 2 times the figure.
 const MIN_ERROR: f64 = 0.05;
@@ -14,20 +14,20 @@ const MAX_ERROR: f64 = 0.5;
 const ASSUMED_ERROR: f64 = 0.4;
 
 /// Sets the trends and the ranges of drain times in a group that was just judged, and removes drain times without a basis.
-pub(super) fn finish(group: &mut GroupView) {
+pub(super) fn finish(group: &mut GroupView, verdict: Verdict) {
     let partitions = &group.partitions;
     group.direction = trend(partitions.iter());
     let mut uncertain = false;
     for member in &mut group.members {
         let held = member.partitions.iter().flatten().filter_map(|index| partitions.get(*index));
         member.direction = trend(held.clone());
-        member.drain = member.drain.withheld(no_drain(&member.judgement, &member.totals, held));
+        member.drain = member.drain.withheld(no_drain(member.judgement.verdict, &member.totals, held));
         let too_wide = matches!(member.drain.drain, Drain::In(_)) && relative_error(member) > MAX_ERROR;
         member.drain = checked(member.drain, member.direction, too_wide);
         member.drain_range = range(member.drain.drain, relative_error(member));
         uncertain |= member.drain.drain == Drain::None(NoDrain::Uncertain);
     }
-    let why = no_drain(&group.judgement, &group.totals, partitions.iter());
+    let why = no_drain(verdict, &group.totals, partitions.iter());
     if let Some(drains) = &mut group.drains {
         let too_wide = uncertain && matches!(drains.group.drain, Drain::In(_));
         drains.group = checked(drains.group.withheld(why), group.direction, too_wide);
@@ -104,7 +104,7 @@ fn range(drain: Drain, error: f64) -> Option<(Duration, Duration)> {
 
 /// Why there is no drain time. It needs a known lag and a consumer that makes progress.
 fn no_drain<'a>(
-    judgement: &Judgement,
+    verdict: Verdict,
     totals: &LagTotals,
     mut partitions: impl Iterator<Item = &'a PartitionView> + Clone,
 ) -> Option<NoDrain> {
@@ -113,7 +113,7 @@ fn no_drain<'a>(
         |it: &PartitionView| matches!(it.lag, PartitionLag::NoCommit { held: None | Some(1..) }) && it.signs.in_turn;
     let unstarted = partitions.clone().any(is_unstarted) && partitions.clone().any(|it| it.signs.owner_trend.is_some());
     let rewound = partitions.any(|partition| partition.signs.rewound.is_some() && partition.rates.consumed.is_none());
-    match judgement.verdict {
+    match verdict {
         Verdict::Stopped => Some(NoDrain::Stopped),
         Verdict::Stalled => Some(NoDrain::Stalled),
         _ if rewound => Some(NoDrain::Rewound),

@@ -11,12 +11,11 @@ use super::memory::GroupMemory;
 use super::partitions::PolledPartitions;
 use super::plan::{Answered, Basis, Facts, LazyPlan, Question};
 use super::verdicts::JudgedAt;
-use super::view::{GroupView, MemberView, PartitionView, RebalanceView};
-use super::{forecasts, hidden, keeping_up, progress, verdicts};
+use super::view::{GroupView, MemberView, PartitionView, RebalanceView, VerdictSince};
+use super::{assessment, forecasts, hidden, keeping_up, progress, verdicts};
 use crate::health::evidence::Speed;
 use crate::health::idle::AssignmentState;
-use crate::health::learned::RaisedLimit;
-use crate::health::{IdleReason, LagTotals, Reset, Verdict};
+use crate::health::{IdleReason, LagTotals, Reset, TimeLag, Verdict};
 use crate::model::{Evidence, FlatGroup, GroupKind, GroupState, Name, Problem, Scope, Snapshot};
 
 /// How much of a view is wanted.
@@ -32,8 +31,6 @@ pub(super) struct Built {
     pub view: GroupView,
     pub speeds: Vec<Speed>,
     pub judged_at: JudgedAt,
-    /// The learned limit that applies to its oldest record.
-    pub raised_limit: Option<RaisedLimit>,
 }
 
 /// What the input of a plan is made from, besides the group.
@@ -63,6 +60,11 @@ pub(super) fn build(
     super::lag_rise::record(&mut memory.flow, &partitions, memory.tracker.skipped, preferences.keep);
     // Nothing shows the curves of the past.
     let trend = if context.past.is_some() { Trend::default() } else { memory.lags.trend() };
+    let time_lag = match progress::time_lag(partitions.iter()) {
+        // A partition that was not read may have older records.
+        TimeLag::Known { time, .. } if totals.at_least() => TimeLag::MoreThan(time),
+        time_lag => time_lag,
+    };
     let mut view = GroupView {
         id: id.clone(),
         kind: group.kind.clone(),
@@ -84,6 +86,7 @@ pub(super) fn build(
         probes: group.probes.clone(),
         configs: group.configs.clone(),
         totals,
+        time_lag,
         trend: trend.values,
         trend_gaps: trend.gaps,
         lived_since: memory.lived_since,
@@ -112,15 +115,24 @@ pub(super) fn build(
     if membership.count == 0 {
         forecasts::of_standalone(&mut view, evidence.standalone);
     }
-    let judged_at = verdicts::judge_all(&mut view, membership, &evidence.partitions, memory, context);
+    let judged_at = verdicts::begin(&mut view, membership, context);
+    let is_estimate = context.past.is_some() && verdicts::is_only_interpolated(&view, &evidence.partitions);
+    if is_estimate && memory.incidents.open().is_none() {
+        // An estimate opens no incident, so this moment stays UNKNOWN.
+        memory.standing = VerdictSince::default();
+        memory.incidents.lose_sight();
+    } else {
+        assessment::assess(&mut view, &evidence.partitions, judged_at, memory, context);
+        memory.incidents.record(&view.judgement, view.time_lag, context.now, preferences.keep);
+        view.incident_list = memory.incidents.list();
+    }
     if keeps_up && view.judgement.verdict != Verdict::Ok {
         complete(&mut view, &group.described, &speeds, inputs, judged_at);
     }
     let span = view.incident().and_then(|incident| incident.verdicts.last());
     memory.standing = memory.standing.then(view.judgement.verdict, span.map_or(context.now, |span| span.at));
     view.standing = memory.standing;
-    let oldest = evidence.partitions.iter().max_by_key(|partition| partition.time_lag.at_least());
-    Built { view, speeds, judged_at, raised_limit: oldest.and_then(|partition| partition.raised_limit) }
+    Built { view, speeds, judged_at }
 }
 
 /// Gives a group that was judged before its members, the input of its plan, and the verdicts on its rows.

@@ -2,6 +2,7 @@
 //! view.
 
 pub(crate) mod advice;
+pub(crate) mod assessment;
 mod breakdown;
 mod context;
 mod delta;
@@ -10,7 +11,6 @@ mod forecasts;
 mod group;
 mod group_facts;
 mod hidden;
-mod input;
 mod keeping_up;
 mod lag_curve;
 mod lag_rise;

@@ -9,7 +9,6 @@ use super::plan::rounded;
 use super::view::{MemberView, PartitionView, Rates, RebalanceView, seen_at};
 use crate::health::evidence::{GroupEvidence, GroupPoll, PartitionPoll, Speed};
 use crate::health::rebalances::Took;
-use crate::health::rule_book::GroupSettings;
 use crate::health::{PartitionLag, Rate, TimeLag};
 use crate::model::{At, GroupKind, Member, Name, Snapshot};
 
@@ -22,7 +21,7 @@ pub(super) fn observe(
     context: &BuildContext<'_>,
 ) -> GroupEvidence {
     let BuildContext { facts, now, started, fresh, preferences, rules, past, .. } = *context;
-    let GroupSettings { thresholds, is_named, has_own_limit, .. } = rules.of(id);
+    let settings = rules.of(id);
     let seen = commits_seen_at(group, facts);
     if past.is_none() {
         memory.first_watched.get_or_insert(now);
@@ -42,9 +41,9 @@ pub(super) fn observe(
         rebalances_now: started.map(|zero| zero.at(now).plus(rebalances.clock_ahead.unwrap_or_default())),
         is_deploying: rebalances.restart.is_some(),
         is_past: past.is_some(),
-        thresholds,
-        is_named,
-        has_own_limit,
+        thresholds: settings.thresholds,
+        limit: settings.limit(),
+        is_named: settings.is_named,
         has_lasting_incident: memory.has_lasting_incident(now),
         keep: preferences.keep,
     };

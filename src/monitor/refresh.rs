@@ -7,7 +7,7 @@ use std::vec;
 
 use foldhash::HashMap;
 
-use super::advice::{self, LazyAdvice};
+use super::advice;
 use super::context::BuildContext;
 use super::group::{self, Built, Detail};
 use super::group_facts::{GroupFacts, GroupTable};
@@ -22,7 +22,7 @@ use super::resume::Unlisted;
 use super::shared_causes::SharedCauses;
 use super::succession::ExpiredGroups;
 use super::view::{GroupView, View};
-use super::{input, lag_rise, past, what_changed};
+use super::{lag_rise, past, what_changed};
 use crate::health::Verdict;
 use crate::health::rebalances::{GroupEvent, History, Reach};
 use crate::model::{Name, NoPast, Snapshot};
@@ -168,7 +168,7 @@ impl Refresh<'_> {
         );
         let packing = self.packing.filter(|_| (1..=packed::MAX_PARTITIONS).contains(&rows.polls.len()));
         let detail = if packing.is_some() { Detail::Figures } else { Detail::Whole };
-        let Built { mut view, speeds, judged_at, raised_limit } =
+        let Built { mut view, speeds, judged_at } =
             group::build((id, group), rows, summary, memory, (&context, detail));
         view.no_past = past::unknown(self.no_past, &view.partitions);
         view.metadata = self.watch.of(id).cloned().unwrap_or_default();
@@ -180,10 +180,8 @@ impl Refresh<'_> {
         if preferences.advice && !advice::is_new_cluster(self.view) && !is_healthy_job {
             let brokers = &self.shared_causes.brokers;
             let wishes = (preferences, &settings);
-            view.lazy_advice = LazyAdvice::of(&view, &memory.tracker, &facts.topics, (self.view, brokers), wishes);
+            view.enable_advice(&memory.tracker, &facts.topics, (self.view, brokers), wishes);
         }
-        view.set_raised_limit(raised_limit);
-        view.set_input_stop(input::stop(&view, &context));
         view.set_ownership(settings.ownership.clone());
         if let Some(started) = started {
             view.lag_rise = lag_rise::explain(&memory.flow, &view, started);

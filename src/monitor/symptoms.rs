@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use super::assessment::Ground;
 use super::view::{GroupView, PartitionView};
 use crate::health::lag_rise::RiseCause;
 use crate::health::shared_cause::{Affected, Commits, Symptoms};
@@ -11,7 +12,7 @@ use crate::model::{At, Name, Wall};
 
 /// `None` for a group that is well. `started` is our wall clock at the stream's time 0.
 pub(super) fn of(group: &GroupView, now: At, started: Option<Wall>) -> Option<Symptoms> {
-    if group.judgement.is_starved() {
+    if group.assessment().ground == Ground::Starved {
         return Some(Symptoms { is_starved: true, ..Symptoms::default() });
     }
     let may_wait = group.time_lag.at_least() >= Some(OVERTAKEN_BY) || group.totals.no_leader > 0;
@@ -64,7 +65,9 @@ pub(super) fn of(group: &GroupView, now: At, started: Option<Wall>) -> Option<Sy
 /// Whether a monitor that has watched for longer could find symptoms in a group. In a preview, the age of records that arrived
 /// since its last sample is unknown. Those are young, so only an unknown lag counts.
 pub(super) fn may_have_any(group: &GroupView) -> bool {
-    group.time_lag.at_least() >= Some(OVERTAKEN_BY) || group.totals.at_least() || group.judgement.is_starved()
+    group.time_lag.at_least() >= Some(OVERTAKEN_BY)
+        || group.totals.at_least()
+        || group.assessment().ground == Ground::Starved
 }
 
 /// Whether records are being read. A first look has no rates, but a young lag shows it, too.

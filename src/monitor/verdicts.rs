@@ -1,37 +1,28 @@
-//! From a group's view to the verdicts on its partitions, its members and itself.
+//! Hands a group's view to the rules, which rate its partitions and members. `assessment` decides on the group.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use super::context::BuildContext;
+use super::forecasts;
 use super::members::Membership;
-use super::memory::GroupMemory;
-use super::standing::VerdictSince;
 use super::view::{GroupView, MemberView, PartitionView};
-use super::{forecasts, input, progress};
 use crate::assign::client::is_cooperative;
-use crate::health::evidence::{PartitionEvidence, Recovery};
-use crate::health::incident::Judged;
+use crate::health::evidence::PartitionEvidence;
+use crate::health::incident::{Incidents, Judged};
 use crate::health::tuning::{COMPLETE, SECOND_ROUND_WITHIN};
 use crate::health::verdict::{
     GroupSigns, Grouped, Hidden, Owner, PartitionSigns, Rebalancing, Remark, Unread, is_quiet, judge, judge_group,
     judge_member,
 };
-use crate::health::{Judgement, Reason, Severity, TimeLag, Verdict};
+use crate::health::{Judgement, Reason, Severity, Verdict};
 use crate::model::{At, GroupKind, GroupState, Name, Wall};
 
 /// How long a rebalance has lasted, and whether it may have lasted longer.
 type Lasting = Option<(Duration, bool)>;
 
-/// Judges a group whose rows have their evidence: its partitions, then its members, then the whole group. Earlier
-/// trouble stays at each level until something shows a recovery.
-pub(super) fn judge_all(
-    group: &mut GroupView,
-    membership: Membership,
-    evidence: &[PartitionEvidence],
-    GroupMemory { incidents, standing, .. }: &mut GroupMemory,
-    context: &BuildContext<'_>,
-) -> JudgedAt {
+/// Lets the rules rate the partitions of a group whose rows have their evidence.
+pub(super) fn begin(group: &mut GroupView, membership: Membership, context: &BuildContext<'_>) -> JudgedAt {
     let now = context.now;
     let wall = context.started.map(|zero| zero.at(now).plus(group.rebalances.clock_ahead.unwrap_or_default()));
     if group.runs_on_schedule() {
@@ -41,59 +32,35 @@ pub(super) fn judge_all(
     let is_calm = group.rebalances.frequency.storm.is_some() && wall.is_some_and(|wall| is_calm(group, wall));
     let at = JudgedAt { now, rebalancing: rebalancing(group), between_rounds, is_calm, membership };
     judge_partitions(group, at);
-    if context.past.is_some() && incidents.open().is_none() && is_only_interpolated(group, evidence) {
-        (group.judgement, *standing) = (Judgement::unknown(Unread::NotRead), VerdictSince::default());
-        incidents.lose_sight();
-        return at;
-    }
-    // A new collector may not have read the commits yet.
-    if group.progress_read {
-        let judged = group.partitions.iter().zip(evidence).map(|(it, evidence)| Judged {
-            topic: &it.topic,
-            partition: it.partition,
-            commit: it.commit,
-            evidence,
-            judgement: &it.judgement,
-        });
-        for (index, unresolved) in incidents.review_partitions(judged, now) {
-            group.partitions[index].unresolved = Some(unresolved);
-            group.partitions[index].judgement.carry(unresolved);
-        }
-    }
-    let mut judgement = judge_members(group, at);
-    if judgement.severity == Severity::Note && !drains_in_time(group, evidence, context.preferences.drain_within) {
-        judgement.amend(Severity::Warn, judgement.verdict);
-    }
-    // The log ends that lagtop reads stand still, too, so a lag of 0 says nothing. When the fault began is not known.
-    let has_readers = membership.count > 0 || (group.simple && judgement.verdict == Verdict::Ok);
-    if has_readers && context.past.is_none() && judgement.severity > Severity::Warn {
-        judgement.doubt_if_starved(&group.problems);
-    }
-    group.time_lag = progress::time_lag(group.partitions.iter());
-    if let (TimeLag::Known { time, .. }, true) = (group.time_lag, group.totals.at_least()) {
-        group.time_lag = TimeLag::MoreThan(time);
-    }
-    group.judgement = incidents.review_group(judgement, group.time_lag, now);
-    input::judge(group, has_readers, context);
-    incidents.record(&group.judgement, group.time_lag, now, context.preferences.keep);
-    group.incident_list = incidents.list();
-    forecasts::finish(group);
-    // Nothing is late yet, but it will be. That must not look like a group that keeps up.
-    if group.is_falling_behind() {
-        group.judgement.amend(Severity::Note, Verdict::Ok);
-    }
     at
 }
 
-/// Whether each partition that catches up has turned, and is drained within this time.
-fn drains_in_time(group: &GroupView, evidence: &[PartitionEvidence], within: Duration) -> bool {
-    let mut draining =
-        group.partitions.iter().zip(evidence).filter(|(it, _)| it.judgement.verdict == Verdict::CatchingUp);
-    draining.all(|(_, it)| matches!(it.recovery, Recovery::Within(time) if time <= within))
+/// Gives each partition the trouble that it has not recovered from.
+pub(super) fn carry_unresolved(
+    group: &mut GroupView,
+    evidence: &[PartitionEvidence],
+    incidents: &mut Incidents,
+    now: At,
+) {
+    // A new collector may not have read the commits yet.
+    if !group.progress_read {
+        return;
+    }
+    let judged = group.partitions.iter().zip(evidence).map(|(row, evidence)| Judged {
+        topic: &row.topic,
+        partition: row.partition,
+        commit: row.commit,
+        evidence,
+        judgement: &row.judgement,
+    });
+    for (index, unresolved) in incidents.review_partitions(judged, now) {
+        group.partitions[index].unresolved = Some(unresolved);
+        group.partitions[index].judgement.carry(unresolved);
+    }
 }
 
 /// Whether partitions seem to be late at a moment of the past, and no sample of a log shows that any was.
-fn is_only_interpolated(group: &GroupView, evidence: &[PartitionEvidence]) -> bool {
+pub(super) fn is_only_interpolated(group: &GroupView, evidence: &[PartitionEvidence]) -> bool {
     let is_troubled = |it: &Judgement| it.severity <= Severity::Warn || it.verdict == Verdict::CatchingUp;
     let mut troubled = group.partitions.iter().zip(evidence).filter(|(it, _)| is_troubled(&it.judgement)).peekable();
     troubled.peek().is_some() && troubled.all(|(_, it)| it.is_interpolated)
@@ -127,7 +94,7 @@ impl JudgedAt {
 pub(super) fn judge_rows(group: &mut GroupView, at: JudgedAt) {
     judge_partitions(group, at);
     judge_members(group, at);
-    forecasts::finish(group);
+    forecasts::finish(group, group.judgement.verdict);
 }
 
 fn judge_partitions(group: &mut GroupView, at: JudgedAt) {
@@ -138,8 +105,8 @@ fn judge_partitions(group: &mut GroupView, at: JudgedAt) {
     }
 }
 
-/// Judges the members, and returns the verdict that the rules give the whole group.
-fn judge_members(group: &mut GroupView, at: JudgedAt) -> Judgement {
+/// Judges the members, and returns the findings about the whole group.
+pub(super) fn judge_members(group: &mut GroupView, at: JudgedAt) -> Judgement {
     if at.between_rounds.is_some() {
         group.idle = 0;
         group.members.iter_mut().for_each(|member| member.idle = None);

@@ -258,8 +258,11 @@ impl GroupView {
 
     /// Whether the group is OK but will not stay so: its lag grows, and it receives more than its capacity.
     pub fn is_falling_behind(&self) -> bool {
-        let never = self.drains.is_some_and(|drains| drains.group.drain == Drain::Never);
-        never && self.judgement.verdict == Verdict::Ok && self.direction == Direction::Rising
+        self.judgement.verdict == Verdict::Ok && self.is_overloaded()
+    }
+
+    pub(super) fn is_overloaded(&self) -> bool {
+        self.direction == Direction::Rising && self.drains.is_some_and(|drains| drains.group.drain == Drain::Never)
     }
 
     /// [`Self::trend`], with `None` for its gaps.

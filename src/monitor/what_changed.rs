@@ -37,7 +37,7 @@ pub(super) fn of(
         brokers: &shared.brokers.troubles,
         coordinators,
         leaders: &leaders(group, metadata),
-        input_stop: group.input_stop().map(|stop| (started.at(stop.since), stop.before)),
+        input_stop: group.assessment().input_stop.as_ref().map(|stop| (started.at(stop.since), stop.before)),
         other_groups: shared.others_in_same_minute(&group.id).map(|(groups, first)| (groups, started.at(first))),
         name_of: &|who| group.name_of(who),
     }))

@@ -78,7 +78,7 @@ fn notes(GroupRow { group, has_metadata_news, .. }: GroupRow<'_>, cx: &Context<'
     let hash = has_metadata_news.then(|| hash_note(group, cx));
     let cause = (is_in_trouble && !cx.is_print).then(|| cause(group)).flatten().map(|it| Note::new(Role::Text, it));
     let grows = (group.is_falling_behind() && !cx.is_print).then(|| Note::new(Role::Text, "lag grows"));
-    let silence = group.judgement.silence().map(|time| Note {
+    let silence = group.assessment().silence().map(|time| Note {
         role,
         full: format!("no input for {}", round_time(time)),
         short: "no input".to_owned(),

@@ -3,13 +3,15 @@
 
 use std::fmt::Write as _;
 
+use crate::health::evidence::Limit;
 use crate::health::lag_rise::RiseCause;
 use crate::health::verdict::COMPLETE;
-use crate::health::verdict::{Distance, Position, Remark, Silence, Unused};
+use crate::health::verdict::{Distance, Position, Remark, Silence, Unused, rules};
 use crate::health::{Drain, Finding, Reason, Severity, SkipCause, Verdict};
 use crate::look::Look;
 use crate::model::{Problem, Wall};
 use crate::monitor::advice::{DRAINING, MORE_MEMBERS, NO_INPUT, place_to_look};
+use crate::monitor::assessment::Ground;
 use crate::monitor::view::GroupView;
 use crate::wording::advice;
 use crate::wording::figures::{and_more, capital, count, duration, plural, rate};
@@ -168,7 +170,7 @@ fn unseen_members(group: &GroupView) -> Option<String> {
 
 /// That lagtop allows its records to wait for longer than `--time-lag`, and why.
 fn raised_limit(group: &GroupView) -> Option<String> {
-    let limit = group.raised_limit()?;
+    let Limit::Raised(limit) = group.assessment().limit else { return None };
     let (from, to) = (duration(group.thresholds.time_lag), duration(limit.time()));
     Some(format!("Its limit is raised from {from} to {to}: {limit}"))
 }
@@ -220,7 +222,8 @@ fn what(group: &GroupView, fresh: bool, look: &Look) -> String {
 
 /// The reason for a group's verdict.
 pub(crate) fn reason(group: &GroupView, look: &Look) -> Option<String> {
-    if let Some(topic) = group.problems.iter().find_map(Problem::starved_topic).filter(|_| group.judgement.is_starved())
+    if let Some(topic) =
+        group.problems.iter().find_map(Problem::starved_topic).filter(|_| group.assessment().ground == Ground::Starved)
     {
         return Some(format!("gets no new records from {}", look.name(topic, PART)));
     }
@@ -279,7 +282,9 @@ fn others(group: &GroupView, lead: Option<&Finding>, past: bool, look: &Look) ->
     let told = |reason: &Reason| match reason {
         // The summary has its own sentences for idle members and for problems.
         Reason::Remark(Remark::Idle { .. } | Remark::Problems { .. }) => true,
-        Reason::Remark(remark) if remark.silence().is_some() => group.advice().iter().any(|it| it.is(&NO_INPUT)),
+        Reason::Remark(_) if *reason.declaration() == rules::NO_INPUT => {
+            group.advice().iter().any(|it| it.is(&NO_INPUT))
+        }
         Reason::Rebalancing(_) => past,
         Reason::Position(Position::Skipped { cause, .. }) => {
             *cause != SkipCause::Leap && group.lost_records().is_some()

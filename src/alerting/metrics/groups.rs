@@ -23,7 +23,7 @@ const GAUGES: [GroupGauge; 17] = [
     (
         "lagtop_group_time_lag_limit_seconds",
         "The limit in force: --time-lag, or a higher one that was learned.",
-        |group| Some(group.view.limit_in_force().as_secs_f64()),
+        |group| Some(group.view.assessment().limit.time().as_secs_f64()),
     ),
     ("lagtop_group_dormant", "Whether nobody uses the group any more.", |group| Some(group.view.is_dormant().into())),
     ("lagtop_group_lag_age_seconds", "Time since the oldest part of the lag was read.", |group| {

@@ -6,9 +6,9 @@ use std::time::Duration;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::consumer::{ConsumerState, Frontier, Reader};
+use super::limit::Standstill;
 use super::track::Reading;
-use super::{AgeTrend, CommitSigns, Context, PartitionEvidence, PartitionRates, waits};
-use crate::health::learned::{RaisedLimit, WaitKind};
+use super::{AgeTrend, CommitSigns, Context, PartitionEvidence};
 use crate::health::membership::{self, StalledPartition};
 use crate::health::tuning::{
     ARRIVES, COMMIT_GRACE, CRASH_LOOP_OWNERS, CRASH_LOOP_TIME, DRAINS_FOR, FIRST_PATIENCE, LEAST_PATIENCE, LONG_CYCLE,
@@ -146,7 +146,7 @@ impl Backlog {
 
 /// How long a commit may take before it is overdue.
 fn patience(reading: &Reading<'_>, owner: &ConsumerState<'_>, rhythm: Duration, context: &Context<'_>) -> Duration {
-    let (group, now) = (context.poll, context.poll.now);
+    let now = context.poll.now;
     let usual = match (reading.track.rhythm(), owner.reader) {
         (Some(_), _) => (rhythm * PAUSE_SPREAD).clamp(LEAST_PATIENCE, PATIENCE).max(2 * rhythm),
         (None, Reader::Group) if owner.moved_alone_ago.is_some() && owner.late_after.is_none() => LONGEST_CYCLE,
@@ -155,42 +155,7 @@ fn patience(reading: &Reading<'_>, owner: &ConsumerState<'_>, rhythm: Duration, 
         (None, _) => PATIENCE.max(2 * rhythm),
     };
     let batch = (2 * reading.track.trouble.backlog.longest_batch).min(LONGEST_CYCLE);
-    // A job's absence is no reason to wait for a member that hangs.
-    let pause = context.usual.limit(WaitKind::Pause).map(RaisedLimit::time);
-    let learned = usual.max(batch).max(owner.late_after.max(pause).unwrap_or_default());
-    if group.has_own_limit { learned.min(group.thresholds.time_lag.max(FIRST_PATIENCE)) } else { learned }
-}
-
-/// Records are in flight while they are young, or while they wait for a commit that catches up as it usually does.
-/// Returns the limit that its rhythm sets, if it is on time by that.
-fn find_in_flight(
-    reading: &Reading<'_>,
-    rates: &mut PartitionRates,
-    owner: &ConsumerState<'_>,
-    (stalled_for, rhythm): (Duration, Duration),
-    context: &Context<'_>,
-) -> Option<RaisedLimit> {
-    let (group, now) = (context.poll, context.poll.now);
-    let age = reading.age.map_or(Duration::ZERO, |age| age.time);
-    let is_exact = matches!(reading.time_lag, TimeLag::Known { .. });
-    let time_lag = group.thresholds.time_lag;
-    let on_time = RaisedLimit::Rhythm(rhythm).time();
-    let awaits_commit = rhythm >= LONG_CYCLE
-        && reading.offset.is_some()
-        && (owner.reader != Reader::Nobody || reading.track.unassigned_for(now) <= time_lag)
-        && stalled_for <= on_time;
-    // An outage is no silence, but it hides what commits did meanwhile. Only the age shows that they kept up.
-    let is_vouched = age <= on_time + time_lag / 2 || reading.track.away_within(age, now).is_none();
-    let is_allowed = age <= time_lag || !group.has_own_limit;
-    let in_rhythm = awaits_commit && is_vouched && is_allowed && reading.track.had_caught_up(rhythm, time_lag);
-    rates.awaits_commit = awaits_commit;
-    if rhythm >= LONG_CYCLE {
-        rates.since_commit = reading.written_after_commit(rhythm.mul_f64(RHYTHM_MARGIN), now).unwrap_or(0);
-    }
-    // A lower bound does not show that records are young. Their number may show that they are not.
-    rates.in_flight =
-        in_rhythm || (rates.in_flight && age <= time_lag && (is_exact || !reading.outlasts_any_cycle(now)));
-    (in_rhythm && on_time > time_lag && !group.has_own_limit).then_some(RaisedLimit::Rhythm(rhythm))
+    context.limits.patience(usual.max(batch).max(owner.late_after.unwrap_or_default()))
 }
 
 /// Notes whether the owner's last commit passed the partition over.
@@ -238,9 +203,6 @@ pub(super) fn conclude(
     let rhythm = reading.track.rhythm().unwrap_or_default().max(context.rhythm);
     let patience = patience(reading, owner, rhythm, context);
 
-    let by_rhythm = find_in_flight(reading, &mut rates, owner, (stalled_for, rhythm), context);
-    let has_backlog = reading.records() > 0 && !rates.in_flight;
-
     follow_turn(reading, owner, (stalled_for, patience), context);
     let backlog @ Backlog { turn, in_turn_at, .. } = reading.track.trouble.backlog;
     let is_overtaken = backlog.is_overtaken();
@@ -261,15 +223,25 @@ pub(super) fn conclude(
         && !stalled_for.is_zero()
         && reading.track.unmoved_for(now) > owner.standstill;
 
-    let raised_limit = by_rhythm.or_else(|| waits::limit(reading, owner, (stalled_for, in_turn), context));
-    let limit = raised_limit.map_or(group.thresholds.time_lag, RaisedLimit::time);
+    let out_of_turn = backlog.out_of_turn(stalled_for, now);
+    let standstill = Standstill { lasting: stalled_for, out_of_turn, in_turn, rhythm };
+    let allowance = context.limits.apply(reading, owner, standstill, context);
+
+    // A lower bound does not show that records are young. Their number may show that they are not.
+    let is_young = || age <= group.thresholds.time_lag && (is_exact || !reading.outlasts_any_cycle(now));
+    rates.in_flight = allowance.in_rhythm || (rates.in_flight && is_young());
+    rates.awaits_commit = allowance.awaits_commit;
+    if rhythm >= LONG_CYCLE {
+        rates.since_commit = reading.written_after_commit(rhythm.mul_f64(RHYTHM_MARGIN), now).unwrap_or(0);
+    }
+    let has_backlog = reading.records() > 0 && !rates.in_flight;
 
     let arrives = rates.written.is_some_and(|rate| rate.per_second > 0.0);
     let unread = if arrives { Direction::Rising } else { Direction::Flat };
     let watched = reading.track.since.map_or(Duration::ZERO, |since| now.since(since));
     let has_moved = reading.track.moved.is_some();
     let (direction, trends) = if has_backlog {
-        let (trend, age_trend) = trends(reading, owner, limit, now);
+        let (trend, age_trend) = trends(reading, owner, allowance.limit.time(), now);
         let (direction, trend) = match (turn, trend) {
             _ if is_stuck || owner.stands_still => (unread, unread),
             (Turn::Passed(_), Direction::Falling) if !has_moved && age > 2 * stalled_for => {
@@ -302,7 +274,6 @@ pub(super) fn conclude(
     let is_safe = rates.in_flight || reading.track.purge.follows_commit() || group.is_past;
     let moves = within(reading.track.moved.map(|at| now.since(at)));
     let alone = reading.is_read_alone(context);
-    let out_of_turn = backlog.out_of_turn(stalled_for, now);
     let (track, log) = (&*reading.track, reading.log);
     let signs = CommitSigns {
         watched,
@@ -325,10 +296,7 @@ pub(super) fn conclude(
         stalled_for: out_of_turn,
         new_owners: track.anomalies.handover.map_or(0, |handover| handover.owners),
         crash_loop: (!rates.in_flight).then(|| crash_loop(reading, owner, out_of_turn, context)).flatten(),
-        // Runs that commit nothing are failed starts.
-        run_period: context
-            .schedule
-            .filter(|period| out_of_turn <= RaisedLimit::Usual(WaitKind::Absence, *period).time()),
+        run_period: allowance.run_period,
         dormancy: None,
         group_committed: context.has_committed,
         record_found: reading.poll.without_records == Some(0) && !(context.has_reached_end && reading.records() == 1),
@@ -354,7 +322,7 @@ pub(super) fn conclude(
         direction,
         rates,
         signs,
-        raised_limit,
+        limit: allowance.limit,
         is_interpolated: reading.is_late_by_interpolation(context),
         ..PartitionEvidence::default()
     }

@@ -1,5 +1,4 @@
-//! The partitions of one consumer against the limit. This feeds their backlog to [`course`](crate::health::course), and
-//! decides whether a learned limit excuses it.
+//! The partitions of one consumer against the limit. This feeds their backlog to [`course`](crate::health::course).
 
 use std::time::Duration;
 
@@ -8,8 +7,7 @@ use super::consumer::ConsumerState;
 use super::track::Reading;
 use super::{AgeTrend, Context, PartitionEvidence};
 use crate::health::course::{Course, Marks, Sample};
-use crate::health::learned::{RaisedLimit, WaitKind};
-use crate::health::tuning::{LONGEST_CYCLE, LONGEST_EXCUSED_BACKLOG, RATE_NOISE, SHORTEST};
+use crate::health::tuning::{LONGEST_CYCLE, RATE_NOISE, SHORTEST};
 use crate::health::{Direction, TimeLag};
 use crate::model::At;
 
@@ -77,33 +75,16 @@ pub(super) fn follow_course(
             && reading.time_lag.at_least() > Some(LONGEST_CYCLE)
             && signs.silent >= 2 * SHORTEST;
         let age = reading.time_lag.at_least().unwrap_or_default();
-        let usual = match evidence.raised_limit {
-            // A lower bound within the limit does not show that a backlog is.
-            Some(limit @ RaisedLimit::Usual(WaitKind::Backlog, _)) if likely_age > limit.time() => None,
-            Some(limit @ RaisedLimit::Usual(kind, peak)) if age <= limit.time() && !is_over_lag(reading, context) => {
-                Some((kind, peak))
-            }
-            _ => None,
-        };
-        if course != Some(Course::Growing) {
-            match usual {
-                // The marks need a few commits to show growth. Until then, the rates must rule it out.
-                Some((WaitKind::Backlog, _))
-                    if !matches!(signs.owner_trend, Some(Direction::Falling | Direction::Flat)) =>
-                {
-                    continue;
-                }
-                Some((_, peak)) => {
-                    signs.age_trend = Some(AgeTrend::Usual(peak));
-                    continue;
-                }
-                None if !hangs => continue,
-                None => {}
-            }
-        }
-        // A usual wait only delays the page for a backlog that grows. Without the trend `Growing`, it is a warning.
-        if usual.is_none() || age > LONGEST_EXCUSED_BACKLOG {
-            signs.age_trend = Some(AgeTrend::Growing);
+        // Nothing that was learned excuses more records than `--lag`.
+        let excuse = evidence.limit.excuse(age, likely_age).filter(|_| !is_over_lag(reading, context));
+        let has_grown = course == Some(Course::Growing) || (hangs && excuse.is_none());
+        signs.age_trend = Some(match excuse {
+            Some(excuse) => excuse.age_trend(has_grown, signs.owner_trend, age),
+            None if has_grown => AgeTrend::Growing,
+            None => AgeTrend::Unsettled,
+        });
+        if !has_grown {
+            continue;
         }
         reading.track.trouble.to_mut().ages.iter_mut().for_each(|ages| ages.has_grown = true);
         let has_stopped_growing = |trend: &Direction| match trend {
@@ -141,7 +122,7 @@ fn move_marks(
     let unsteady = || readings().filter(|it| !matches!(evidence[it.index].signs.age_trend, Some(AgeTrend::Steady(_))));
     // An age that swings around the limit keeps its marks. A group's own limit is the point at which its owner wants a
     // page, so the rise that led up to it counts. Otherwise a slow one would have to go on for hours beyond it.
-    let late_from = if before.was_late() || context.poll.has_own_limit { limit / 2 } else { limit };
+    let late_from = if before.was_late() || context.poll.limit.is_own() { limit / 2 } else { limit };
     let is_late =
         |it: &Reading<'_>| age(it, &evidence[it.index]).max(it.waited()) > late_from || is_over_lag(it, context);
     // A sink commits its partitions one by one, each up to its end. Their sum says nothing.

@@ -8,7 +8,8 @@
 //! | `consumer` | one member's rates and trend, by the model in `progress` |
 //! | `backlog` | a partition beside its owner: in turn or passed over |
 //! | `lateness` | a member's backlog against the limit: growing or draining |
-//! | `waits` | why a partition's records wait, and which learned limit applies to that |
+//! | `waits` | why a partition's records wait, and what that teaches |
+//! | `limit` | the limit in force, and what it excuses |
 //! | `comparison` | what only several partitions together show |
 //! | `usage` | dormant groups, and expired offsets |
 //! | `carry_over` | what outlasts a replay of the past or a restart |
@@ -20,6 +21,7 @@ mod carry_over;
 mod comparison;
 mod consumer;
 mod lateness;
+mod limit;
 mod signs;
 mod track;
 mod usage;
@@ -41,9 +43,10 @@ use comparison::{compare_partitions, share_steady_levels};
 use consumer::Consumer;
 pub(crate) use consumer::input_rate;
 pub(crate) use lateness::Recovery;
+pub(crate) use limit::Limit;
+use limit::Limits;
 use track::{Reading, Track};
 pub(crate) use usage::Usage;
-use waits::UsualWaits;
 
 /// A poll of a group.
 #[allow(clippy::struct_excessive_bools)] // each is a fact of its own
@@ -70,9 +73,10 @@ pub(crate) struct GroupPoll<'a> {
     /// This is a moment before lagtop watched. Logs are known beyond it.
     pub is_past: bool,
     pub thresholds: Thresholds,
-    /// The user has named the group, and has set its `time_lag`.
+    /// The limit that the user gave it, or all groups.
+    pub limit: Limit,
+    /// The user has named the group.
     pub is_named: bool,
-    pub has_own_limit: bool,
     /// An incident has been open for long enough to have paged.
     pub has_lasting_incident: bool,
     pub keep: Duration,
@@ -127,8 +131,7 @@ pub(crate) struct PartitionEvidence {
     pub rates: PartitionRates,
     pub signs: CommitSigns,
     pub recovery: Recovery,
-    /// The learned limit that applies to its records now.
-    pub raised_limit: Option<RaisedLimit>,
+    pub limit: Limit,
     /// It seems late at a moment of the past, but no sample of its log shows that.
     pub is_interpolated: bool,
 }
@@ -205,13 +208,11 @@ struct Context<'a> {
     /// The newest timestamp of a commit, by the coordinator's clock. It is only compared with other such timestamps.
     newest_commit: Option<Wall>,
     rhythm: Duration,
-    usual: UsualWaits,
+    limits: Limits,
     /// The wait that was open when the process before this one last read the group, and when that was.
     resumed_wait: Option<(Wait, At)>,
     has_reached_end: bool,
     has_committed: bool,
-    /// The wait for its next run, if it is a job. Unlike `usual`, it is also known under the user's own limit.
-    schedule: Option<Duration>,
     /// When the last rebalance ended.
     rebalanced_at: Option<At>,
 }
@@ -305,12 +306,11 @@ impl Tracker {
             stale_since,
             newest_commit: partitions.iter().filter_map(|partition| partition.commit?.recorded).max(),
             rhythm: self.learned.rhythm(),
-            usual: UsualWaits::of(&self.learned, poll),
+            limits: Limits::of(&self.learned, poll),
             resumed_wait: resumed
                 .and_then(|saved| Some((saved.open_wait()?, poll.started.unwrap_or_default().when(saved.seen)))),
             has_reached_end: self.learned.has_reached_end,
             has_committed: self.has_committed,
-            schedule: self.learned.usual(WaitKind::Absence),
             rebalanced_at: poll.since_rebalance().map(|ago| poll.now.minus(ago)),
         }
     }

@@ -5,55 +5,11 @@ use std::time::Duration;
 
 use super::consumer::{ConsumerState, Reader};
 use super::track::Reading;
-use super::{Context, GroupPoll, PartitionEvidence};
-use crate::health::learned::{Learned, RaisedLimit, Wait, WaitKind};
-
-/// The usual wait of each kind, if it raises the group's limit.
-#[derive(Clone, Copy, Default)]
-pub(super) struct UsualWaits([Option<Duration>; 3]);
-
-impl UsualWaits {
-    pub(super) fn of(learned: &Learned, poll: &GroupPoll<'_>) -> Self {
-        // The user's own limit is exact.
-        if poll.has_own_limit {
-            return Self::default();
-        }
-        Self([WaitKind::Backlog, WaitKind::Pause, WaitKind::Absence].map(|kind| {
-            learned.usual(kind).filter(|peak| RaisedLimit::Usual(kind, *peak).time() > poll.thresholds.time_lag)
-        }))
-    }
-
-    pub(super) fn limit(self, kind: WaitKind) -> Option<RaisedLimit> {
-        self.0[kind as usize].map(|peak| RaisedLimit::Usual(kind, peak))
-    }
-}
-
-/// The learned limit for a partition's records. Each usual wait excuses only its own kind.
-pub(super) fn limit(
-    reading: &Reading<'_>,
-    owner: &ConsumerState<'_>,
-    (stalled_for, in_turn): (Duration, bool),
-    context: &Context<'_>,
-) -> Option<RaisedLimit> {
-    let age = reading.time_lag.at_least().unwrap_or_default();
-    // At a first look, a commit that has not moved yet may be that of a sink.
-    let is_paused = !in_turn && (reading.track.moved.is_none() || stalled_for > age / 2);
-    // The drain after a stop belongs to that stop.
-    let wait = open_wait(reading, context);
-    let so_far = wait.map(|wait| wait.kind);
-    let kinds = [
-        (WaitKind::Backlog, !owner.stands_still && !context.poll.is_absent()),
-        (WaitKind::Pause, (is_paused || so_far == Some(WaitKind::Pause)) && owner.reader != Reader::Nobody),
-        (WaitKind::Absence, context.poll.is_absent() || so_far == Some(WaitKind::Absence)),
-    ];
-    let limits = kinds.into_iter().filter(|(_, applies)| *applies).filter_map(|(kind, _)| context.usual.limit(kind));
-    // A wait that has exceeded its limit is a fault until it ends. A run that leaves a part of it does not cure it.
-    let peak = wait.map_or(Duration::ZERO, |wait| wait.peak);
-    limits.max_by_key(|limit| limit.time()).filter(|limit| peak <= limit.time())
-}
+use super::{Context, PartitionEvidence};
+use crate::health::learned::{Learned, Wait, WaitKind};
 
 /// The wait that a partition is in. It may have begun under the process before this one.
-fn open_wait(reading: &Reading<'_>, context: &Context<'_>) -> Option<Wait> {
+pub(super) fn open_wait(reading: &Reading<'_>, context: &Context<'_>) -> Option<Wait> {
     reading.track.trouble.wait.or_else(|| {
         let (wait, last_read) = context.resumed_wait?;
         let written = reading.log.written(reading.offset?)?;

@@ -7,7 +7,8 @@ use serde_json::{Value, json};
 
 use super::rules::{self, Rule, declare};
 use super::{Explains, Finding, PartitionSigns, Records, Severity, Verdict, number};
-use crate::health::tuning::{AGE_MARGIN, PEAK_SPREAD, SHORTEST};
+use crate::health::evidence::Limit;
+use crate::health::tuning::{AGE_MARGIN, SHORTEST};
 use crate::health::{AgeTrend, Away, Direction, PartitionLag, Thresholds, TimeLag};
 use crate::model::figures::{count, duration};
 use crate::model::millis;
@@ -132,7 +133,7 @@ pub(super) fn find(signs: &PartitionSigns) -> Finding {
                 Finding::new(Severity::Warn, Verdict::Lagging, Distance::Steady { level, threshold: longest })
             }
             // A lower bound within the learned limit does not show that the age is.
-            (Some(AgeTrend::Usual(peak)), _) if estimate > Some(peak.mul_f64(PEAK_SPREAD)) => {
+            (Some(AgeTrend::Usual(peak)), _) if !Limit::usual_stop_covers(peak, estimate.unwrap_or_default()) => {
                 watched_shortly(signs.commit.watched)
             }
             (Some(AgeTrend::Usual(peak)), _) => {

@@ -23,9 +23,7 @@ mod unresolved;
 mod unused;
 
 use std::fmt;
-use std::time::Duration;
 
-use crate::model::Problem;
 pub use distance::Distance;
 pub use group::{GroupSigns, Grouped, judge_group, judge_member};
 pub use partition::judge;
@@ -181,40 +179,6 @@ impl Judgement {
     /// Adds a remark. It turns the severity OK into a note, but does not change the verdict.
     pub fn note(&mut self, remark: Remark) {
         self.add_note(remark.into());
-    }
-
-    /// Gives it, and the findings that decide it, another severity and verdict.
-    pub(crate) fn amend(&mut self, severity: Severity, verdict: Verdict) {
-        let rank = self.rank();
-        let deciding = self
-            .reasons
-            .iter_mut()
-            .filter(|it| (it.severity, it.verdict) == rank && !matches!(it.reason, Reason::Remark(_)));
-        deciding.for_each(|it| (it.severity, it.verdict) = (severity, verdict));
-        (self.severity, self.verdict) = (severity, verdict);
-    }
-
-    /// Makes it UNKNOWN and a warning if one of the group's topics is under `min.insync.replicas`. Kafka then holds the
-    /// high watermark: consumers get nothing, and look caught up.
-    pub(crate) fn doubt_if_starved(&mut self, problems: &[Problem]) {
-        if problems.iter().any(|problem| problem.starved_topic().is_some()) {
-            let remark = Reason::Remark(Remark::Problems { count: problems.len() });
-            (self.severity, self.verdict) = (Severity::Warn, Verdict::Unknown);
-            self.reasons.retain(|finding| finding.reason != remark);
-            self.reasons.insert(0, Finding::new(self.severity, self.verdict, remark));
-        }
-    }
-
-    /// For how long there was no input, if that is one of its reasons.
-    pub(crate) fn silence(&self) -> Option<Duration> {
-        self.reasons.iter().find_map(|it| if let Reason::Remark(remark) = it.reason { remark.silence() } else { None })
-    }
-
-    /// Whether [`Self::doubt_if_starved`] decided it.
-    pub(crate) fn is_starved(&self) -> bool {
-        self.lead().is_some_and(|lead| {
-            lead.severity == Severity::Warn && matches!(lead.reason, Reason::Remark(Remark::Problems { .. }))
-        })
     }
 
     pub(crate) fn add_note(&mut self, reason: Reason) {

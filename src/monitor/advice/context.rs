@@ -13,7 +13,6 @@ use super::frameworks::Framework;
 use super::{Found, Partition, Setting, Situation, longer_than};
 use crate::assign::client::Client;
 use crate::health::changes::Change;
-use crate::health::inflow::InputStop;
 use crate::health::lag_rise::LagRise;
 use crate::health::rebalances::MemberIdentity;
 use crate::health::shared_cause::SharedCause;
@@ -23,6 +22,7 @@ use crate::health::what_changed::{BrokerTrouble, Observation, Observed, WhatChan
 use crate::health::{Drain, Reason, Verdict};
 use crate::model::figures::count;
 use crate::model::{FetchQuota, Name, TopicSet, Wall};
+use crate::monitor::assessment::Assessment;
 
 /// Without a context, advice has neutral words and no commands.
 #[derive(Debug, Clone, Default)]
@@ -61,7 +61,7 @@ pub(crate) struct Context {
     pub stuck: Option<usize>,
     pub shared_cause: Option<Arc<SharedCause>>,
     pub what_changed: Arc<WhatChanged>,
-    pub input_stop: Option<InputStop>,
+    pub assessment: Assessment,
     /// The brokers that were lost or slow in the last hour, also outside an incident.
     pub brokers: Arc<Vec<BrokerTrouble>>,
     /// When it was in trouble for another reason than its rebalances.

@@ -13,14 +13,13 @@ use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::switch::Setup;
 use crate::health::evidence::Tracker;
-use crate::health::inflow::InputStop;
-use crate::health::learned::RaisedLimit;
 use crate::health::rebalances::MemberIdentity;
 use crate::health::rule_book::{GroupSettings, Ownership};
 use crate::health::shared_cause::SharedCause;
 use crate::health::what_changed::{BrokerHistory, BrokerTrouble, WhatChanged};
 use crate::health::{Direction, Drain, Incident, NoDrain, Severity, Verdict};
 use crate::model::{At, FetchQuota, MemberLog, Name, Topic, Wall};
+use crate::monitor::assessment::Assessment;
 use crate::monitor::parallel;
 use crate::monitor::plan::{Change, PlanOption, Question, Terms, recommending};
 use crate::monitor::preferences::Preferences;
@@ -40,11 +39,10 @@ pub(in crate::monitor) fn is_new_cluster(view: &View) -> bool {
 pub struct LazyAdvice {
     /// `None` if no advice is given.
     basis: Option<AdviceBasis>,
-    /// These five are known also if no advice is given.
+    /// These four are known also if no advice is given.
     shared_cause: Option<Arc<SharedCause>>,
-    raised_limit: Option<RaisedLimit>,
+    pub(in crate::monitor) assessment: Assessment,
     what_changed: Option<Arc<WhatChanged>>,
-    input_stop: Option<Arc<InputStop>>,
     ownership: Option<Arc<Ownership>>,
     made: OnceLock<Vec<Advice>>,
     options: OnceLock<Vec<PlanOption>>,
@@ -77,26 +75,25 @@ impl PartialEq for LazyAdvice {
     }
 }
 
-impl LazyAdvice {
-    /// The advice for a group that was just judged.
-    pub(in crate::monitor) fn of(
-        group: &GroupView,
+impl GroupView {
+    /// Notes what the advice for a group that was just judged will need.
+    pub(in crate::monitor) fn enable_advice(
+        &mut self,
         tracker: &Tracker,
         topics: &BTreeMap<Name, Topic>,
         (view, brokers): (&View, &BrokerHistory),
         (preferences, settings): (&Preferences, &GroupSettings),
-    ) -> Self {
-        if group.is_dormant() || (group.judgement.severity == Severity::Ok && group.rebalances.frequency.per_hour == 0)
-        {
-            return Self::default();
+    ) {
+        if self.is_dormant() || (self.judgement.severity == Severity::Ok && self.rebalances.frequency.per_hour == 0) {
+            return;
         }
-        let read = group.partitions.chunk_by(|a, b| a.topic == b.topic).filter_map(|same| same.first());
+        let read = self.partitions.chunk_by(|a, b| a.topic == b.topic).filter_map(|same| same.first());
         let retention =
             read.filter_map(|partition| Some((partition.topic.clone(), retention(topics.get(&partition.topic)?))));
         let basis = AdviceBasis {
             now: view.wall(view.now).unwrap_or_default(),
             at: view.now,
-            may_pause: tracker.may_pause_for(group.thresholds.time_lag) && !settings.has_own_limit,
+            may_pause: tracker.may_pause_for(self.thresholds.time_lag) && !settings.has_own_limit,
             costly: tracker
                 .costly_partitions()
                 .map(|(topic, partition, speed)| (topic.clone(), partition, speed))
@@ -107,7 +104,7 @@ impl LazyAdvice {
             drain_within: preferences.drain_within,
             retention: retention.collect(),
         };
-        Self { basis: Some(basis), ..Self::default() }
+        self.lazy_advice.basis = Some(basis);
     }
 }
 
@@ -144,15 +141,6 @@ impl GroupView {
         self.lazy_advice.what_changed = what_changed.map(Arc::new);
     }
 
-    /// That one of its topics receives nothing any more.
-    pub(crate) fn input_stop(&self) -> Option<&InputStop> {
-        self.lazy_advice.input_stop.as_deref()
-    }
-
-    pub(in crate::monitor) fn set_input_stop(&mut self, stop: Option<InputStop>) {
-        self.lazy_advice.input_stop = stop.map(Arc::new);
-    }
-
     pub(crate) fn ownership(&self) -> Option<&Ownership> {
         self.lazy_advice.ownership.as_deref()
     }
@@ -163,20 +151,6 @@ impl GroupView {
 
     pub(crate) fn set_ownership(&mut self, ownership: Option<Arc<Ownership>>) {
         self.lazy_advice.ownership = ownership;
-    }
-
-    /// The learned limit that applies to its oldest record instead of `--time-lag`.
-    pub(crate) fn raised_limit(&self) -> Option<RaisedLimit> {
-        self.lazy_advice.raised_limit
-    }
-
-    pub(in crate::monitor) fn set_raised_limit(&mut self, limit: Option<RaisedLimit>) {
-        self.lazy_advice.raised_limit = limit;
-    }
-
-    /// The age from which its records are late now.
-    pub(crate) fn limit_in_force(&self) -> Duration {
-        self.raised_limit().map_or(self.thresholds.time_lag, RaisedLimit::time)
     }
 
     /// The client library of its members or, while it has none, of the last ones.
@@ -382,7 +356,7 @@ fn context(group: &GroupView, basis: &AdviceBasis) -> Context {
         }),
         may_pause: basis.may_pause && !was_prompt,
         shared_cause: group.shared_cause().cloned(),
-        input_stop: group.input_stop().cloned(),
+        assessment: group.assessment().clone(),
         balanced_drain: balanced.map_or(Drain::Unknown, |plan| plan.drains.group.drain),
         changes: group.changes.clone(),
         lag_rise: group.lag_rise.clone(),

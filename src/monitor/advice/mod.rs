@@ -212,11 +212,6 @@ pub struct Setting {
     pub now: Option<String>,
 }
 
-/// The advice for a group whose client is not known, the root cause first.
-pub fn advise(situation: &Situation<'_>) -> Vec<Advice> {
-    advise_in(situation, &Context::default())
-}
-
 /// The advice for a group, the root cause first. If it is behind or in trouble, only advice that answers the reason for
 /// its verdict is primary.
 pub(crate) fn advise_in(situation: &Situation<'_>, context: &Context) -> Vec<Advice> {

@@ -17,7 +17,7 @@ pub(crate) const NO_INPUT: Remedy = Remedy {
 };
 
 fn no_input(case: &Case<'_>) -> Option<Found> {
-    let silence = duration(case.judgement.silence()?);
+    let silence = duration(case.context.assessment.silence()?);
     if case.judgement.verdict == Verdict::Unknown {
         let why =
             format!("No input for at least {silence}. lagtop cannot tell yet whether that is over its max-silence");
@@ -25,7 +25,7 @@ fn no_input(case: &Case<'_>) -> Option<Found> {
     }
     let is_limited = case.judgement.severity == Severity::Critical;
     let unless = if is_limited { "" } else { ", unless they are meant to pause" };
-    let Some(stop) = &case.context.input_stop else {
+    let Some(stop) = &case.context.assessment.input_stop else {
         let why = format!("No input for at least {silence}, which is over its max-silence");
         return Some(Found::because(why, "Check the producers of its topics"));
     };

@@ -9,6 +9,7 @@ use crate::monitor::plan::Change;
 use crate::monitor::view::{DrainView, Fit, GroupView, MemberView, PartitionRates, PartitionView, PlanView, Rates};
 use crate::tui::pages::Entry;
 use crate::tui::pages::detail_advice;
+use crate::tui::pages::detail_assessment;
 use crate::tui::pages::detail_event;
 use crate::tui::pages::detail_log;
 use crate::tui::pages::detail_metadata;
@@ -87,6 +88,10 @@ fn of_group(state: &State, group: &GroupView, look: &Look) -> Vec<Entry> {
     let summary = group_summary::summary(group, state.is_fresh_group(group), state.wall(), look);
     entries.extend(summary.fields().map(|(label, text)| Entry::new(label.to_lowercase(), text)));
     entries.extend(detail_advice::what_changed(group, state.wall(), look));
+    // Old figures must not read as an answer.
+    if state.is_fresh_group(group) {
+        entries.extend(detail_assessment::of_group(group, look));
+    }
     entries.extend(detail_verdict::of_judgement(group, &group.judgement, state.is_fresh_group(group), look));
     entries.extend(detail_verdict::of_incidents(group, state.view.now));
     entries.extend(detail_verdict::of_history(group, state.view.now));

@@ -2,6 +2,7 @@
 
 mod detail;
 mod detail_advice;
+mod detail_assessment;
 mod detail_event;
 pub(super) mod detail_log;
 mod detail_metadata;

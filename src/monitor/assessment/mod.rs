@@ -1,0 +1,207 @@
+//! How bad it is. [`assess`] decides that once for each group and poll, in the steps of docs/health-rules.md. No other file
+//! sets a group's severity: rules rate single findings, and screens, alerts and advice read the result.
+
+mod input;
+mod lateness;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::context::BuildContext;
+use super::forecasts;
+use super::memory::GroupMemory;
+use super::verdicts::{self, JudgedAt};
+use super::view::GroupView;
+use crate::health::evidence::{Limit, PartitionEvidence, Recovery};
+use crate::health::incident::Incidents;
+use crate::health::inflow::InputStop;
+use crate::health::verdict::{Remark, Unresolved};
+use crate::health::{Finding, Judgement, Reason, Severity, Verdict};
+use input::InputSilence;
+pub(crate) use lateness::{Lateness, Trend};
+
+#[derive(Debug, Clone, Default, PartialEq)]
+pub(crate) struct Assessment {
+    /// The index of the partition that is worst off. The limit and the lateness are its.
+    pub partition: Option<usize>,
+    pub limit: Limit,
+    pub lateness: Lateness,
+    pub ground: Ground,
+    /// One of its topics receives nothing any more, whether or not that decides.
+    pub input_stop: Option<Arc<InputStop>>,
+}
+
+/// What a group's severity rests on.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Ground {
+    /// The gravest finding about it or its partitions.
+    #[default]
+    Finding,
+    /// It cannot be judged now, and an incident has been open for this long.
+    OpenIncident(Duration),
+    /// Its input is, or may be, silent for longer than its `max-silence`.
+    Silence(InputSilence),
+    NoTrend,
+    /// It catches up, but is not known to be done within this time.
+    SlowDrain(Duration),
+    /// A topic is under `min.insync.replicas`.
+    Starved,
+    /// A busy topic has received nothing for this long.
+    InputStopped(Duration),
+    FallingBehind,
+}
+
+impl Assessment {
+    /// For how long there was no input, if that is the ground.
+    pub(crate) fn silence(&self) -> Option<Duration> {
+        match self.ground {
+            Ground::Silence(InputSilence { lasting, .. }) | Ground::InputStopped(lasting) => Some(lasting),
+            _ => None,
+        }
+    }
+}
+
+impl GroupView {
+    /// A released struct gets no new field, so it is kept beside the advice.
+    pub(crate) fn assessment(&self) -> &Assessment {
+        &self.lazy_advice.assessment
+    }
+}
+
+/// Assesses a group whose partitions have their findings, and gives it its judgement.
+pub(super) fn assess(
+    group: &mut GroupView,
+    evidence: &[PartitionEvidence],
+    at: JudgedAt,
+    memory: &mut GroupMemory,
+    context: &BuildContext<'_>,
+) {
+    // 1 and 2. The limit in force, and whether records are late. Each partition has the limit for its kind of wait.
+    let lateness_of = |index: usize| Lateness::of(&group.partitions[index], evidence[index].limit);
+    let partition = (0..evidence.len()).max_by_key(|index| (lateness_of(*index), evidence[*index].time_lag.at_least()));
+    let limit = partition.map_or_else(|| context.rules.of(&group.id).limit(), |index| evidence[index].limit);
+    let lateness = partition.map(lateness_of).unwrap_or_default();
+
+    // 3. The severity. A partition's earlier trouble stays until something shows a recovery.
+    verdicts::carry_unresolved(group, evidence, &mut memory.incidents, context.now);
+    let findings = verdicts::judge_members(group, at);
+    forecasts::finish(group, findings.verdict);
+    // Logs and replicas are only known as they are now.
+    let is_present = context.past.is_none();
+    let input_stop = is_present.then(|| input::stop(group, context)).flatten().map(Arc::new);
+    let has_readers = at.membership.count > 0 || (group.simple && findings.verdict == Verdict::Ok);
+    let signs = Signs {
+        findings: &findings,
+        silence: is_present.then(|| input::silence(group, context)).flatten(),
+        input_stop: input_stop.as_deref().filter(|_| has_readers),
+        is_starved: is_present && has_readers && group.problems.iter().any(|problem| problem.starved_topic().is_some()),
+        incidents: &memory.incidents,
+    };
+    let (severity, verdict, ground) = signs.decide(group, evidence, context);
+
+    group.judgement = ground.word(severity, verdict, findings, group);
+    group.lazy_advice.assessment = Assessment { partition, limit, lateness, ground, input_stop };
+}
+
+/// What the severity follows from.
+struct Signs<'a> {
+    /// What the rules found, with the rank of the gravest finding.
+    findings: &'a Judgement,
+    silence: Option<InputSilence>,
+    input_stop: Option<&'a InputStop>,
+    is_starved: bool,
+    incidents: &'a Incidents,
+}
+
+impl Signs<'_> {
+    /// The first ground that holds. The gravest come first, so none needs to correct another.
+    fn decide(
+        &self,
+        group: &GroupView,
+        evidence: &[PartitionEvidence],
+        context: &BuildContext<'_>,
+    ) -> (Severity, Verdict, Ground) {
+        let (found, verdict) = self.findings.rank();
+        if found == Severity::Critical {
+            return (found, verdict, Ground::Finding);
+        }
+        if let Some(silence) = self.silence.filter(|silence| silence.lasting > silence.max_silence) {
+            return (Severity::Critical, Verdict::Empty, Ground::Silence(silence));
+        }
+        // That a coordinator or lagtop restarts must not resolve a page.
+        if verdict == Verdict::Unknown
+            && let Some((severity, open)) = self.incidents.worst_partition().zip(self.incidents.open())
+            && severity < found
+        {
+            return (severity, verdict, Ground::OpenIncident(context.now.since(open.began)));
+        }
+        // A group that is late lags until something shows that it drains.
+        if verdict == Verdict::Unknown && self.findings.awaits_trend() {
+            return (Severity::Warn, Verdict::Lagging, Ground::NoTrend);
+        }
+        if found == Severity::Warn {
+            return (found, verdict, Ground::Finding);
+        }
+        let within = context.preferences.drain_within;
+        if found == Severity::Note && !drains_within(group, evidence, within) {
+            return (Severity::Warn, verdict, Ground::SlowDrain(within));
+        }
+        // Kafka holds the high watermark of such a topic: consumers get nothing, and look caught up.
+        if self.is_starved {
+            return (Severity::Warn, Verdict::Unknown, Ground::Starved);
+        }
+        if verdict != Verdict::Ok {
+            return (found, verdict, Ground::Finding);
+        }
+        // Records that wait for a healthy group are young. Without any, `max-silence` may have passed before lagtop looked.
+        if let Some(silence) = self.silence.filter(|silence| silence.at_least && group.totals.lag == 0) {
+            return (Severity::Unknown, Verdict::Unknown, Ground::Silence(silence));
+        }
+        // lagtop cannot know whether the producers are meant to pause.
+        if let Some(stop) = self.input_stop {
+            return (Severity::Note, verdict, Ground::InputStopped(stop.lasting));
+        }
+        // Nothing is late yet, but it will be. That must not look like a group that keeps up.
+        if group.is_overloaded() {
+            return (Severity::Note, verdict, Ground::FallingBehind);
+        }
+        (found, verdict, Ground::Finding)
+    }
+}
+
+/// Whether each partition that catches up has turned, and is drained within this time.
+fn drains_within(group: &GroupView, evidence: &[PartitionEvidence], within: Duration) -> bool {
+    let mut draining =
+        group.partitions.iter().zip(evidence).filter(|(row, _)| row.judgement.verdict == Verdict::CatchingUp);
+    draining.all(|(_, evidence)| matches!(evidence.recovery, Recovery::Within(time) if time <= within))
+}
+
+impl Ground {
+    /// The released form of a decision: the findings, with this ground among them.
+    fn word(self, severity: Severity, verdict: Verdict, findings: Judgement, group: &GroupView) -> Judgement {
+        let gravest = findings.rank();
+        let Judgement { mut reasons, completeness, .. } = findings;
+        let mut lead_with = |reason: Reason| {
+            reasons.retain(|finding| finding.reason != reason);
+            reasons.insert(0, Finding::new(severity, verdict, reason));
+        };
+        match self {
+            Self::Finding => {}
+            Self::OpenIncident(lasting) => {
+                lead_with(Unresolved { verdict, severity, lasting, time: group.time_lag }.into())
+            }
+            Self::Silence(silence) => lead_with(Remark::no_input(silence.lasting).into()),
+            Self::Starved => lead_with(Remark::Problems { count: group.problems.len() }.into()),
+            Self::InputStopped(lasting) => reasons.push(Finding::new(severity, verdict, Remark::no_input(lasting))),
+            // These have no rule of their own, so the gravest findings stand for them.
+            Self::NoTrend | Self::SlowDrain(_) | Self::FallingBehind => {
+                for finding in &mut reasons {
+                    if (finding.severity, finding.verdict) == gravest && !matches!(finding.reason, Reason::Remark(_)) {
+                        (finding.severity, finding.verdict) = (severity, verdict);
+                    }
+                }
+            }
+        }
+        Judgement { verdict, severity, completeness, reasons }
+    }
+}

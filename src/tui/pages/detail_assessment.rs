@@ -1,0 +1,87 @@
+//! The steps that led to a group's severity, with their figures. They say why it is OK as well as why it is critical.
+
+use crate::health::evidence::Limit;
+use crate::look::Look;
+use crate::monitor::assessment::{Ground, Lateness, Trend};
+use crate::monitor::view::GroupView;
+use crate::tui::pages::Entry;
+use crate::wording::figures::{duration, rate};
+use crate::wording::verdict;
+
+pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
+    vec![
+        Entry::title("Assessment"),
+        Entry::new("1 limit", limit(group)),
+        Entry::new("2 late", lateness(group, look)),
+        Entry::new("3 severity", format!("{}: {}", group.judgement.severity.name(), ground(group))),
+    ]
+}
+
+fn limit(group: &GroupView) -> String {
+    let (limit, thresholds) = (group.assessment().limit, group.thresholds);
+    let source = match limit {
+        Limit::General(_) => "the general --time-lag".to_owned(),
+        Limit::Own(_) => "the group's own, which nothing raises".to_owned(),
+        Limit::Raised(raised) => format!("raised from {} because {raised}", duration(thresholds.time_lag)),
+    };
+    let records = thresholds.lag.map(|lag| format!("; and {lag} records in a partition")).unwrap_or_default();
+    format!("{}, {source}{records}", duration(limit.time()))
+}
+
+fn lateness(group: &GroupView, look: &Look) -> String {
+    let assessment = group.assessment();
+    let Some(row) = assessment.partition.and_then(|index| group.partitions.get(index)) else {
+        return "not known: no partition is known".to_owned();
+    };
+    let place = format!("{}-{}", row.topic, row.partition);
+    let age = match row.time_lag.at_least() {
+        Some(_) => format!("{place} is {} behind", verdict::behind(row.time_lag, true, look)),
+        None => format!("the records of {place} have no known age"),
+    };
+    let answer = match assessment.lateness {
+        Lateness::NothingWaits => "no: no readable record is known to wait".to_owned(),
+        Lateness::OnTime => format!("no: {age}"),
+        Lateness::Unknown => format!("not known: {age}"),
+        Lateness::Late(Trend::Draining) => format!("yes: {age}, and the backlog drains"),
+        Lateness::Late(Trend::Steady) => format!("yes: {age}, and that age is steady"),
+        Lateness::Late(Trend::Undecided) => format!("yes: {age}, with no clear trend"),
+        Lateness::Late(Trend::Growing) => format!("yes: {age}, and the backlog has grown"),
+        Lateness::Late(Trend::Stopped) => format!("yes: {age}, and its commit does not move"),
+    };
+    match (group.rates.consumed, group.rates.written) {
+        (read @ Some(_), input @ Some(_)) => {
+            format!("{answer}. The group reads {}/s; {}/s arrive", rate(read), rate(input))
+        }
+        _ => answer,
+    }
+}
+
+fn ground(group: &GroupView) -> String {
+    match group.assessment().ground {
+        Ground::Finding => {
+            // A remark does not lead, but it makes a note of a group that is OK.
+            let judgement = &group.judgement;
+            let gravest = judgement.reasons.iter().find(|finding| finding.severity == judgement.severity);
+            gravest.or(judgement.lead()).map_or_else(
+                || "nothing was found".to_owned(),
+                |finding| format!("{} (rule {})", finding.reason, finding.reason.rule()),
+            )
+        }
+        Ground::OpenIncident(lasting) => {
+            format!("it cannot be judged now, and its incident has been open for {}", duration(lasting))
+        }
+        Ground::Silence(silence) => {
+            let at_least = if silence.at_least { "at least " } else { "" };
+            format!(
+                "no input for {at_least}{}; its max-silence is {}",
+                duration(silence.lasting),
+                duration(silence.max_silence)
+            )
+        }
+        Ground::NoTrend => "nothing shows yet that the backlog drains".to_owned(),
+        Ground::SlowDrain(within) => format!("it catches up, but is not known to be done within {}", duration(within)),
+        Ground::Starved => "a topic is under min.insync.replicas, so its lag says nothing".to_owned(),
+        Ground::InputStopped(lasting) => format!("a busy topic has had no input for {}", duration(lasting)),
+        Ground::FallingBehind => "it receives more than it can read, so it will be late".to_owned(),
+    }
+}
