@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::evidence::{PartitionEvidence, Recovery};
+use super::evidence::{OnTimeSoon, PartitionEvidence, Recovery};
 use super::learned::saved::{SavedGroup, SavedIncident};
 use super::tuning::{COMPLETE, PAGES_AFTER, PATIENCE, REOPENS_WITHIN};
 use super::verdict::{Position, Silence, Unresolved};
@@ -200,7 +200,7 @@ impl Incidents {
                 carried.push((index, unresolved));
             } else if let Some(finding) = judged.judgement.reasons.iter().find(|finding| is_trouble(finding)) {
                 self.partitions.push(OpenPartition {
-                    verdict: if finding.verdict == Verdict::Rebalancing { Verdict::Lagging } else { finding.verdict },
+                    verdict: finding.verdict.min(Verdict::Lagging),
                     severity: finding.severity,
                     since: open.map_or(now, |open| open.since),
                     is_stuck: matches!(
@@ -319,7 +319,7 @@ fn is_trouble(finding: &Finding) -> bool {
         && match finding.verdict {
             Verdict::Stalled | Verdict::Stopped => true,
             Verdict::Lagging => !matches!(finding.reason, Reason::Position(Position::Skipped { .. })),
-            Verdict::Rebalancing => finding.severity == Severity::Critical,
+            Verdict::Rebalancing | Verdict::CatchingUp => finding.severity == Severity::Critical,
             _ => false,
         }
 }
@@ -330,12 +330,15 @@ impl OpenPartition {
         let (new, evidence, has_moved) = (judged.judgement, judged.evidence, judged.commit != self.commit);
         // A stop ends with the owner's first commit, and a stuck record with its own.
         let stands_still = self.verdict < Verdict::Lagging && !has_moved && (self.is_stuck || !evidence.signs.in_turn);
-        let has_recovered = match self.severity {
+        let has_turned = match self.severity {
             Severity::Critical => evidence.recovery != Recovery::None && backlog != BacklogFate::Relapsed,
             _ => new.verdict == Verdict::CatchingUp,
         };
+        // Beyond the user's own limit, it is no recovery that a backlog has turned or is steady.
+        let is_strict = evidence.limit.is_own() && self.severity == Severity::Critical;
+        let has_recovered = has_turned && (!is_strict || evidence.on_time_soon == OnTimeSoon::Surely);
         // A limit that lagtop learns in the middle of a stop must not end its page. It may end the doubt of a first look.
-        let is_limit_trusted = has_moved || self.severity != Severity::Critical;
+        let is_limit_trusted = !is_strict && (has_moved || self.severity != Severity::Critical);
         let verdict = match new.verdict {
             _ if new.severity < self.severity => return None,
             _ if new.is_unread() => Verdict::Unknown,
@@ -343,6 +346,7 @@ impl OpenPartition {
             Verdict::Stalled | Verdict::Stopped | Verdict::Rewound => new.verdict,
             Verdict::Rebalancing if new.severity == self.severity => new.verdict,
             _ if stands_still => self.verdict,
+            Verdict::CatchingUp if has_turned => new.verdict,
             _ => Verdict::Lagging,
         };
         let unresolved =

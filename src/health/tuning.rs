@@ -93,6 +93,9 @@ pub(crate) const LONGEST_EXCUSED_BACKLOG: Duration = seconds(1800);
 pub(crate) const USUAL_FOR: Duration = seconds(7 * 24 * 3600);
 /// A backlog that has drained counts as draining for this much longer: one window of the rates.
 pub(crate) const DRAINS_FOR: Duration = seconds(30);
+/// A page for a group's own limit ends early only if this share of its throughput would do. With 3 % to spare, the forecast
+/// is mostly noise.
+pub(crate) const SURE_THROUGHPUT: f64 = 0.95;
 /// How soon retention must reach the commit for a warning: the time to react to a page.
 pub(crate) const NEAR_LOSS: Duration = seconds(900);
 

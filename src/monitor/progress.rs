@@ -46,6 +46,7 @@ pub(super) fn observe(
         is_named: settings.is_named,
         has_lasting_incident: memory.has_lasting_incident(now),
         keep: preferences.keep,
+        drain_within: preferences.drain_within,
     };
     memory.tracker.observe(&poll, partitions)
 }

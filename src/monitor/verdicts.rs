@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use super::assessment::{Assessment, Ground, mark_late_rows};
 use super::context::BuildContext;
 use super::forecasts;
 use super::members::Membership;
@@ -93,15 +94,19 @@ impl JudgedAt {
 /// Restores the verdicts on the rows of a group that was judged before.
 pub(super) fn judge_rows(group: &mut GroupView, at: JudgedAt) {
     judge_partitions(group, at);
+    if let Assessment { ground: Ground::OwnLimit, limit, .. } = *group.assessment() {
+        mark_late_rows(&mut group.partitions, limit);
+    }
+    for row in &mut group.partitions {
+        row.unresolved.into_iter().for_each(|unresolved| row.judgement.carry(unresolved));
+    }
     judge_members(group, at);
     forecasts::finish(group, group.judgement.verdict);
 }
 
 fn judge_partitions(group: &mut GroupView, at: JudgedAt) {
     for index in 0..group.partitions.len() {
-        let mut judgement = judge(&partition_signs(group, &group.partitions[index], at));
-        group.partitions[index].unresolved.into_iter().for_each(|unresolved| judgement.carry(unresolved));
-        group.partitions[index].judgement = judgement;
+        group.partitions[index].judgement = judge(&partition_signs(group, &group.partitions[index], at));
     }
 }
 

@@ -89,7 +89,7 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
     facts.extend(unseen_members(group));
     // In a healthy group, advice is about its idle members, a remark or its rebalances.
     let explains = if is_quiet { step.is_some() } else { !facts.is_empty() };
-    facts.extend(raised_limit(group));
+    facts.extend(limit(group));
     facts.extend(idle(group).into_iter().chain(others).chain(rebalances).chain(problem));
     facts.extend(group.no_plan().filter(|_| !is_quiet).map(capital));
     // Housekeeping comes last, unless there is nothing else to do.
@@ -168,11 +168,16 @@ fn unseen_members(group: &GroupView) -> Option<String> {
     }
 }
 
-/// That lagtop allows its records to wait for longer than `--time-lag`, and why.
-fn raised_limit(group: &GroupView) -> Option<String> {
-    let Limit::Raised(limit) = group.assessment().limit else { return None };
-    let (from, to) = (duration(group.thresholds.time_lag), duration(limit.time()));
-    Some(format!("Its limit is raised from {from} to {to}: {limit}"))
+/// Its limit, if that is why it is milder or graver than other groups would be.
+fn limit(group: &GroupView) -> Option<String> {
+    let given = duration(group.thresholds.time_lag);
+    match (group.assessment().limit, group.assessment().ground) {
+        (Limit::Raised(limit), _) => {
+            Some(format!("Its limit is raised from {given} to {}: {limit}", duration(limit.time())))
+        }
+        (_, Ground::OwnLimit) => Some(format!("It is beyond its own limit of {given}")),
+        _ => None,
+    }
 }
 
 /// How many members are idle, and why.

@@ -7,7 +7,7 @@ use super::consumer::ConsumerState;
 use super::track::Reading;
 use super::{AgeTrend, Context, PartitionEvidence};
 use crate::health::course::{Course, Marks, Sample};
-use crate::health::tuning::{LONGEST_CYCLE, RATE_NOISE, SHORTEST};
+use crate::health::tuning::{LONGEST_CYCLE, RATE_NOISE, SHORTEST, SURE_THROUGHPUT};
 use crate::health::{Direction, TimeLag};
 use crate::model::At;
 
@@ -20,6 +20,16 @@ pub(crate) enum Recovery {
     OfOwner,
     /// So is a tenth of its own, and the owner's rates clear the rest in this time.
     Within(Duration),
+}
+
+/// Whether a consumer's records will be within the user's limit by the end of `--drain-within`.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum OnTimeSoon {
+    /// Also if that is not known.
+    #[default]
+    No,
+    Narrowly,
+    Surely,
 }
 
 /// The age of its oldest record. If only a lower bound is known, lag ÷ input counts, too: it shows a trend, although the
@@ -51,8 +61,10 @@ pub(super) fn follow_course(
     let gain = gain(assigned, evidence);
     let records: f64 = assigned.iter().map(|it| it.records() as f64).sum();
     let drains_in = gain.and_then(|gain| Duration::try_from_secs_f64(records / gain).ok()).unwrap_or(Duration::MAX);
+    let on_time_soon = on_time_soon(assigned, evidence, context);
     for reading in assigned {
         let evidence = &mut evidence[reading.index];
+        evidence.on_time_soon = on_time_soon;
         let gains = reading.track.trouble.marks.is_some_and(|marks| marks.has_fallen_to(reading.records()));
         if course == Some(Course::Draining) {
             let signs = &mut evidence.signs;
@@ -120,9 +132,8 @@ fn move_marks(
     let total = parts.iter().fold(0_u64, |sum, (_, records, _)| sum.saturating_add(*records));
     let readings = || parts.iter().map(|(.., reading)| &**reading);
     let unsteady = || readings().filter(|it| !matches!(evidence[it.index].signs.age_trend, Some(AgeTrend::Steady(_))));
-    // An age that swings around the limit keeps its marks. A group's own limit is the point at which its owner wants a
-    // page, so the rise that led up to it counts. Otherwise a slow one would have to go on for hours beyond it.
-    let late_from = if before.was_late() || context.poll.limit.is_own() { limit / 2 } else { limit };
+    // An age that swings around the limit keeps its marks.
+    let late_from = if before.was_late() { limit / 2 } else { limit };
     let is_late =
         |it: &Reading<'_>| age(it, &evidence[it.index]).max(it.waited()) > late_from || is_over_lag(it, context);
     // A sink commits its partitions one by one, each up to its end. Their sum says nothing.
@@ -147,6 +158,26 @@ fn move_marks(
     let after = if committed.is_some() { before.at_commit(sample) } else { before.at_standstill(total) };
     for (marks, records, reading) in parts {
         reading.track.trouble.to_mut().marks = Some(marks.as_part(records, after, total));
+    }
+}
+
+/// To be on time in 30 min under a limit of 3 h, a consumer must by then have read what is 150 min old now. Under a limit
+/// of 10 min, it must also read what arrives in the next 20.
+fn on_time_soon(assigned: &[Reading<'_>], evidence: &[PartitionEvidence], context: &Context<'_>) -> OnTimeSoon {
+    let (now, limit, within) = (context.poll.now, context.poll.limit.time(), context.poll.drain_within);
+    let (mut due, mut read) = (0.0, 0.0);
+    for reading in assigned {
+        let rates = &evidence[reading.index].rates;
+        due += reading.backlog_at(now.minus(limit.saturating_sub(within)), now) as f64;
+        due += rates.written.unwrap_or_default().per_second * within.saturating_sub(limit).as_secs_f64();
+        read += rates.consumed.unwrap_or_default().per_second * within.as_secs_f64();
+    }
+    if due < SURE_THROUGHPUT * read {
+        OnTimeSoon::Surely
+    } else if due < read {
+        OnTimeSoon::Narrowly
+    } else {
+        OnTimeSoon::No
     }
 }
 

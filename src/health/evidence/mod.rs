@@ -42,7 +42,7 @@ use crate::model::{At, Description, GroupKind, Member, Name, Wall};
 use comparison::{compare_partitions, share_steady_levels};
 use consumer::Consumer;
 pub(crate) use consumer::input_rate;
-pub(crate) use lateness::Recovery;
+pub(crate) use lateness::{OnTimeSoon, Recovery};
 pub(crate) use limit::Limit;
 use limit::Limits;
 use track::{Reading, Track};
@@ -80,6 +80,7 @@ pub(crate) struct GroupPoll<'a> {
     /// An incident has been open for long enough to have paged.
     pub has_lasting_incident: bool,
     pub keep: Duration,
+    pub drain_within: Duration,
 }
 
 impl GroupPoll<'_> {
@@ -131,6 +132,7 @@ pub(crate) struct PartitionEvidence {
     pub rates: PartitionRates,
     pub signs: CommitSigns,
     pub recovery: Recovery,
+    pub on_time_soon: OnTimeSoon,
     pub limit: Limit,
     /// It seems late at a moment of the past, but no sample of its log shows that.
     pub is_interpolated: bool,

@@ -189,7 +189,7 @@ impl Judgement {
     }
 
     /// The judgement that follows from these findings. The most severe one decides.
-    pub(super) fn of(mut reasons: Vec<Finding>, completeness: f64) -> Self {
+    pub(crate) fn of(mut reasons: Vec<Finding>, completeness: f64) -> Self {
         reasons.sort_by_key(|finding| (finding.severity, finding.verdict, !finding.is_loss()));
         let first = reasons.first().map(|finding| (finding.severity, finding.verdict));
         let (severity, verdict) = first.unwrap_or_default();

@@ -29,6 +29,10 @@ pub(crate) enum Trend {
 }
 
 impl Lateness {
+    pub(super) fn is_late(self) -> bool {
+        matches!(self, Self::Late(_))
+    }
+
     /// `row` has the findings of the rules, which know what an offset may hold instead of a record.
     pub(super) fn of(row: &PartitionView, limit: Limit) -> Self {
         let has_no_record = row.judgement.reasons.iter().any(|finding| match finding.reason {

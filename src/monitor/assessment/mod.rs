@@ -11,11 +11,11 @@ use super::context::BuildContext;
 use super::forecasts;
 use super::memory::GroupMemory;
 use super::verdicts::{self, JudgedAt};
-use super::view::GroupView;
-use crate::health::evidence::{Limit, PartitionEvidence, Recovery};
+use super::view::{GroupView, PartitionView};
+use crate::health::evidence::{Limit, OnTimeSoon, PartitionEvidence, Recovery};
 use crate::health::incident::Incidents;
 use crate::health::inflow::InputStop;
-use crate::health::verdict::{Remark, Unresolved};
+use crate::health::verdict::{Distance, Remark, Unresolved};
 use crate::health::{Finding, Judgement, Reason, Severity, Verdict};
 use input::InputSilence;
 pub(crate) use lateness::{Lateness, Trend};
@@ -37,6 +37,8 @@ pub(crate) enum Ground {
     /// The gravest finding about it or its partitions.
     #[default]
     Finding,
+    /// It is beyond the limit that the user gave it, and will not be on time within `--drain-within`.
+    OwnLimit,
     /// It cannot be judged now, and an incident has been open for this long.
     OpenIncident(Duration),
     /// Its input is, or may be, silent for longer than its `max-silence`.
@@ -82,7 +84,12 @@ pub(super) fn assess(
     let limit = partition.map_or_else(|| context.rules.of(&group.id).limit(), |index| evidence[index].limit);
     let lateness = partition.map(lateness_of).unwrap_or_default();
 
-    // 3. The severity. A partition's earlier trouble stays until something shows a recovery.
+    // 3. The severity. The user's own limit comes first, and makes each late partition critical.
+    let misses_own_limit = group.partitions.iter().zip(evidence).any(|(row, evidence)| misses_own_limit(row, evidence));
+    if misses_own_limit {
+        mark_late_rows(&mut group.partitions, limit);
+    }
+    // A partition's earlier trouble stays until something shows a recovery.
     verdicts::carry_unresolved(group, evidence, &mut memory.incidents, context.now);
     let findings = verdicts::judge_members(group, at);
     forecasts::finish(group, findings.verdict);
@@ -92,6 +99,7 @@ pub(super) fn assess(
     let has_readers = at.membership.count > 0 || (group.simple && findings.verdict == Verdict::Ok);
     let signs = Signs {
         findings: &findings,
+        misses_own_limit,
         silence: is_present.then(|| input::silence(group, context)).flatten(),
         input_stop: input_stop.as_deref().filter(|_| has_readers),
         is_starved: is_present && has_readers && group.problems.iter().any(|problem| problem.starved_topic().is_some()),
@@ -107,6 +115,7 @@ pub(super) fn assess(
 struct Signs<'a> {
     /// What the rules found, with the rank of the gravest finding.
     findings: &'a Judgement,
+    misses_own_limit: bool,
     silence: Option<InputSilence>,
     input_stop: Option<&'a InputStop>,
     is_starved: bool,
@@ -122,6 +131,9 @@ impl Signs<'_> {
         context: &BuildContext<'_>,
     ) -> (Severity, Verdict, Ground) {
         let (found, verdict) = self.findings.rank();
+        if self.misses_own_limit {
+            return (Severity::Critical, verdict, Ground::OwnLimit);
+        }
         if found == Severity::Critical {
             return (found, verdict, Ground::Finding);
         }
@@ -169,6 +181,41 @@ impl Signs<'_> {
     }
 }
 
+fn misses_own_limit(row: &PartitionView, evidence: &PartitionEvidence) -> bool {
+    // A dormant group pages for nothing.
+    if !evidence.limit.is_own() || row.signs.dormancy.is_some() {
+        return false;
+    }
+    // A partition that its owner passes over does not share that owner's forecast.
+    let catches_up = row.judgement.reasons.iter().any(|finding| finding.verdict == Verdict::CatchingUp);
+    let is_excepted = catches_up && evidence.on_time_soon != OnTimeSoon::No;
+    Lateness::of(row, evidence.limit).is_late() && !is_excepted
+}
+
+/// Makes the late partitions of a group with [`Ground::OwnLimit`] critical. Their members and the incident follow them.
+pub(super) fn mark_late_rows(rows: &mut [PartitionView], limit: Limit) {
+    for row in rows {
+        if row.judgement.severity == Severity::Critical || !Lateness::of(row, limit).is_late() {
+            continue;
+        }
+        let Judgement { mut reasons, completeness, .. } = std::mem::take(&mut row.judgement);
+        // The age is enough, so it does not matter that a trend is missing.
+        reasons.retain(|finding| finding.verdict != Verdict::Unknown);
+        let symptom = reasons.iter_mut().find(|finding| {
+            matches!(finding.verdict, Verdict::Stopped | Verdict::Stalled)
+                || matches!(finding.reason, Reason::Distance(_))
+        });
+        if let Some(symptom) = symptom {
+            symptom.severity = Severity::Critical;
+        } else {
+            let behind =
+                Distance::Behind { time: row.time_lag, estimate: None, threshold: limit.time(), growing: false };
+            reasons.push(Finding::new(Severity::Critical, Verdict::Lagging, behind));
+        }
+        row.judgement = Judgement::of(reasons, completeness);
+    }
+}
+
 /// Whether each partition that catches up has turned, and is drained within this time.
 fn drains_within(group: &GroupView, evidence: &[PartitionEvidence], within: Duration) -> bool {
     let mut draining =
@@ -186,7 +233,7 @@ impl Ground {
             reasons.insert(0, Finding::new(severity, verdict, reason));
         };
         match self {
-            Self::Finding => {}
+            Self::Finding | Self::OwnLimit => {}
             Self::OpenIncident(lasting) => {
                 lead_with(Unresolved { verdict, severity, lasting, time: group.time_lag }.into())
             }

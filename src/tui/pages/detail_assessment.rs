@@ -78,6 +78,7 @@ fn ground(group: &GroupView) -> String {
                 duration(silence.max_silence)
             )
         }
+        Ground::OwnLimit => "it is beyond its own limit, and not known to be on time within --drain-within".to_owned(),
         Ground::NoTrend => "nothing shows yet that the backlog drains".to_owned(),
         Ground::SlowDrain(within) => format!("it catches up, but is not known to be done within {}", duration(within)),
         Ground::Starved => "a topic is under min.insync.replicas, so its lag says nothing".to_owned(),

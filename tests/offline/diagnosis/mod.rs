@@ -11,6 +11,7 @@ mod production;
 mod recovery;
 mod remedies;
 mod replay;
+mod severity;
 mod simulator;
 mod workloads;
 

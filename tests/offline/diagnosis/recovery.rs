@@ -85,7 +85,7 @@ fn only_a_limit_for_named_groups_is_exact() {
     let check = ["check", &path("recovery/warehouse"), "--at", "05:19:00 UTC"];
     let code = |flags: &[&str]| run(lagtop(&check).args(flags)).code;
     assert_eq!([code(&["--time-lag", "30s"]), code(&["-g", "warehouse"])], [Some(0); 2]);
-    assert_eq!(code(&["-g", "warehouse", "--time-lag", "30s"]), Some(1));
+    assert_eq!(code(&["-g", "warehouse", "--time-lag", "30s"]), Some(2));
 }
 
 #[test]

@@ -1,0 +1,62 @@
+//! What the user's own limit means, and what does not ease an incident. The right answers are model-labelled.
+
+use fastrand::Rng;
+use lagtop::health::{Severity, Verdict};
+
+use super::describe;
+use super::invariants::seeds;
+use super::production::is_critical;
+use super::replay::is_calm;
+use super::simulator::Simulation;
+use super::workloads::always;
+
+const MINUTE: i64 = 60;
+const INPUT: f64 = 100.0;
+
+/// A service with its own limit of ten minutes.
+fn service(seed: u64, headroom: f64) -> Simulation {
+    let mut simulation = Simulation::of(Rng::with_seed(seed), vec![INPUT * headroom], 2, INPUT);
+    (simulation.poll_seconds, simulation.fetch_records) = (10, 200);
+    simulation.set_own_limit(600);
+    simulation.watch(3 * MINUTE);
+    simulation
+}
+
+#[test]
+fn beyond_its_own_limit_a_steady_or_slowly_draining_group_is_critical() {
+    for (seed, headroom) in seeds(3).zip([1.0, 1.03, 1.2].into_iter().cycle()) {
+        let mut simulation = service(seed, headroom);
+        simulation.running = false;
+        simulation.watch(40 * MINUTE);
+        simulation.start();
+        always(&mut simulation, 100 * MINUTE, |group| {
+            is_critical(group) && group.members[0].judgement.severity == Severity::Critical
+        });
+    }
+}
+
+#[test]
+fn a_burst_beyond_its_own_limit_is_critical_until_it_will_be_on_time_within_the_drain_time() {
+    for seed in seeds(3) {
+        let mut simulation = service(seed, 2.0);
+        // It gains a minute of input each minute, and is on time when ten are left: after 80 min.
+        simulation.write(90.0 * MINUTE as f64);
+        simulation.watch(11 * MINUTE);
+        always(&mut simulation, 36 * MINUTE, is_critical);
+        simulation.watch(9 * MINUTE);
+        always(&mut simulation, 22 * MINUTE, |group| {
+            !is_critical(group) && group.judgement.verdict == Verdict::CatchingUp
+        });
+        let group = simulation.watch(5 * MINUTE).pop().expect("a poll");
+        assert!(is_calm(&group), "{}", describe(&group));
+    }
+}
+
+#[test]
+fn a_burst_that_will_soon_be_on_time_never_pages() {
+    for seed in seeds(3) {
+        let mut simulation = service(seed, 2.0);
+        simulation.write(35.0 * MINUTE as f64);
+        always(&mut simulation, 40 * MINUTE, |group| !is_critical(group));
+    }
+}
