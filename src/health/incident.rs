@@ -94,6 +94,9 @@ struct OpenPartition {
     since: At,
     /// The rules found that this commit is stuck.
     is_stuck: bool,
+    /// It had the oldest record when its owner stopped. A member that blocks at one record stops all its partitions, and
+    /// may read the others for a moment after a restart.
+    stopped_first: bool,
 }
 
 /// What is remembered about the trouble of a group.
@@ -125,7 +128,7 @@ impl Incidents {
     pub(crate) fn resume(saved: &SavedGroup, started: Wall) -> Option<Self> {
         let SavedIncident { began, or_earlier, worst, latest: (severity, verdict), since, relapsed } = saved.incident?;
         let began = started.when(began);
-        let troubled = saved.partitions.iter().filter_map(|partition| {
+        let troubled = saved.partitions.iter().enumerate().filter_map(|(rank, partition)| {
             let (severity, verdict) = partition.trouble?;
             Some(OpenPartition {
                 topic: partition.topic.clone(),
@@ -135,6 +138,7 @@ impl Incidents {
                 severity,
                 since: began,
                 is_stuck: verdict == Verdict::Stalled,
+                stopped_first: rank == 0,
             })
         });
         let mut partitions: Vec<OpenPartition> = troubled.collect();
@@ -188,6 +192,7 @@ impl Incidents {
     ) -> Vec<(usize, Unresolved)> {
         let (before, mut carried) = (std::mem::take(&mut self.partitions), Vec::new());
         self.partitions.reserve_exact(before.len());
+        let mut oldest_silent = None;
         for (index, judged) in partitions.enumerate() {
             let found =
                 before.binary_search_by(|open| (&open.topic, open.partition).cmp(&(judged.topic, judged.partition)));
@@ -199,6 +204,10 @@ impl Incidents {
                 self.partitions.push(OpenPartition { verdict, ..open.clone() });
                 carried.push((index, unresolved));
             } else if let Some(finding) = judged.judgement.reasons.iter().find(|finding| is_trouble(finding)) {
+                if matches!(finding.reason, Reason::Silence(_)) {
+                    oldest_silent =
+                        oldest_silent.max(Some((judged.evidence.time_lag.at_least(), self.partitions.len())));
+                }
                 self.partitions.push(OpenPartition {
                     verdict: finding.verdict.min(Verdict::Lagging),
                     severity: finding.severity,
@@ -207,11 +216,15 @@ impl Incidents {
                         finding.reason,
                         Reason::Silence(Silence::Stuck { .. } | Silence::CrashLoop { .. })
                     ),
+                    stopped_first: open.is_some_and(|open| open.stopped_first && open.commit == judged.commit),
                     topic: judged.topic.clone(),
                     partition: judged.partition,
                     commit: judged.commit,
                 });
             }
+        }
+        if let Some((_, index)) = oldest_silent {
+            self.partitions[index].stopped_first = true;
         }
         self.partitions.shrink_to_fit();
         carried
@@ -328,8 +341,9 @@ impl OpenPartition {
     /// What stays of this trouble, if the new verdict would say less. Nothing here depends on time.
     fn unresolved(&self, judged: &Judged<'_>, backlog: BacklogFate, now: At) -> Option<Unresolved> {
         let (new, evidence, has_moved) = (judged.judgement, judged.evidence, judged.commit != self.commit);
-        // A stop ends with the owner's first commit, and a stuck record with its own.
-        let stands_still = self.verdict < Verdict::Lagging && !has_moved && (self.is_stuck || !evidence.signs.in_turn);
+        // A stop ends with the owner's first commit, and a record that is or may be stuck with its own.
+        let awaits_turn = evidence.signs.in_turn && !self.is_stuck && !self.stopped_first;
+        let stands_still = self.verdict < Verdict::Lagging && !has_moved && !awaits_turn;
         let has_turned = match self.severity {
             Severity::Critical => evidence.recovery != Recovery::None && backlog != BacklogFate::Relapsed,
             _ => new.verdict == Verdict::CatchingUp,

@@ -6,7 +6,7 @@ use lagtop::health::{Severity, Verdict};
 use super::describe;
 use super::invariants::seeds;
 use super::production::is_critical;
-use super::replay::is_calm;
+use super::replay::{is_calm, throughout};
 use super::simulator::Simulation;
 use super::workloads::always;
 
@@ -59,4 +59,10 @@ fn a_burst_that_will_soon_be_on_time_never_pages() {
         simulation.write(35.0 * MINUTE as f64);
         always(&mut simulation, 40 * MINUTE, |group| !is_critical(group));
     }
+}
+
+#[test]
+fn an_incident_does_not_ease_while_the_partition_that_opened_it_is_stuck() {
+    // Spring retries one record for ever. After a restart, the member reads its other partition first.
+    throughout("common/endless-retry/payout-booker", "12:05:40", "12:16:00", is_critical);
 }
