@@ -96,6 +96,8 @@ pub(crate) const DRAINS_FOR: Duration = seconds(30);
 /// A page for a group's own limit ends early only if this share of its throughput would do. With 3 % to spare, the forecast
 /// is mostly noise.
 pub(crate) const SURE_THROUGHPUT: f64 = 0.95;
+/// A transaction that holds a reader for longer is a warning. Producers time out after 1 min by default.
+pub(crate) const LONG_TRANSACTION: Duration = seconds(300);
 /// How soon retention must reach the commit for a warning: the time to react to a page.
 pub(crate) const NEAR_LOSS: Duration = seconds(900);
 

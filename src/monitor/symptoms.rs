@@ -7,6 +7,7 @@ use super::view::{GroupView, PartitionView};
 use crate::health::lag_rise::RiseCause;
 use crate::health::shared_cause::{Affected, Commits, Symptoms};
 use crate::health::tuning::OVERTAKEN_BY;
+use crate::health::verdict::rules;
 use crate::health::{PartitionLag, Rate, Severity, TimeLag, Verdict};
 use crate::model::{At, Name, Wall};
 
@@ -81,6 +82,10 @@ fn stands_still(partition: &PartitionView) -> bool {
 }
 
 fn is_affected(partition: &PartitionView) -> bool {
+    // All readers stop at an open transaction, and neither that record nor its broker is at fault.
+    if partition.judgement.lead().is_some_and(|lead| *lead.reason.declaration() == rules::OPEN_TRANSACTION) {
+        return false;
+    }
     let (severity, verdict) = partition.judgement.rank();
     let is_late = severity <= Severity::Warn
         && verdict != Verdict::Rewound

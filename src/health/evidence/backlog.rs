@@ -181,7 +181,10 @@ fn follow_turn(
                 backlog.turn = Turn::Stuck;
             }
         }
-        _ if reading.track.moved == Some(context.seen) || reading.time_lag == TimeLag::None => {
+        _ if reading.track.moved == Some(context.seen)
+            || reading.track.anomalies.held_at == Some(now)
+            || reading.time_lag == TimeLag::None =>
+        {
             reading.track.trouble.resolve(|it| (it.backlog.turn, it.backlog.in_turn_at) = (Turn::Waits, None));
         }
         _ => {}
@@ -203,7 +206,11 @@ pub(super) fn conclude(
     let rhythm = reading.track.rhythm().unwrap_or_default().max(context.rhythm);
     let patience = patience(reading, owner, rhythm, context);
 
-    follow_turn(reading, owner, (stalled_for, patience), context);
+    let open_transaction = if group.is_past { 0 } else { reading.log.open_transaction(group.fresh) };
+    let held_at = reading.follow_transaction(open_transaction, context);
+    // An owner does not pass over what it cannot read.
+    let readable_for = held_at.map_or(stalled_for, |at| stalled_for.min(now.since(at)));
+    follow_turn(reading, owner, (readable_for, patience), context);
     let backlog @ Backlog { turn, in_turn_at, .. } = reading.track.trouble.backlog;
     let is_overtaken = backlog.is_overtaken();
 
@@ -212,7 +219,7 @@ pub(super) fn conclude(
     let within = |ago: Option<Duration>| ago.is_some_and(|ago| ago <= patience);
     let handover = reading.track.anomalies.handover.map(|handover| handover.first);
     let excused = handover.max(owner.shrunk_at.filter(|_| !within(owner.moved_ago))).filter(|_| turn != Turn::Stuck);
-    let silent = excused.map_or(stalled_for, |since| stalled_for.min(now.since(since)));
+    let silent = excused.map_or(readable_for, |since| readable_for.min(now.since(since)));
     let is_stuck = is_overtaken && silent > patience;
     let lately = |ago: Option<Duration>| within(ago.map(|ago| ago + COMMIT_GRACE));
     let is_handed_over =
@@ -306,7 +313,6 @@ pub(super) fn conclude(
         skipped: track.anomalies.skip,
         time_to_loss: if is_safe { None } else { time_to_loss(reading, pace) },
     };
-    let open_transaction = if group.is_past { 0 } else { log.open_transaction(group.fresh) };
     PartitionEvidence {
         lag: reading.lag,
         measured: reading.measured,
@@ -319,6 +325,7 @@ pub(super) fn conclude(
         time_lag: reading.time_lag,
         open_transaction,
         open_for: if open_transaction > 0 { log.open_for(now, group.fresh) } else { TimeLag::None },
+        awaits_transaction: within(held_at.map(|at| now.since(at))),
         direction,
         rates,
         signs,

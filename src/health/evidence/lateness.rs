@@ -123,10 +123,12 @@ fn move_marks(
     }
     let (now, limit) = (context.poll.now, context.poll.thresholds.time_lag);
     let at = committed.unwrap_or(now);
-    let parts = assigned.iter_mut().filter(|it| it.offset.is_some()).map(|reading| {
-        let records = reading.backlog_at(at, now);
-        (reading.track.trouble.marks.unwrap_or(Marks::at(records)), records, reading)
-    });
+    // What piles up behind a transaction says nothing about the consumer.
+    let parts =
+        assigned.iter_mut().filter(|it| it.offset.is_some() && !evidence[it.index].awaits_transaction).map(|reading| {
+            let records = reading.backlog_at(at, now);
+            (reading.track.trouble.marks.unwrap_or(Marks::at(records)), records, reading)
+        });
     let parts: Vec<_> = parts.collect();
     let Some(before) = parts.iter().map(|(marks, ..)| *marks).reduce(Marks::join) else { return };
     let total = parts.iter().fold(0_u64, |sum, (_, records, _)| sum.saturating_add(*records));

@@ -10,6 +10,7 @@
 //! | `lateness` | a member's backlog against the limit: growing or draining |
 //! | `waits` | why a partition's records wait, and what that teaches |
 //! | `limit` | the limit in force, and what it excuses |
+//! | `transaction` | a commit that an open transaction holds |
 //! | `comparison` | what only several partitions together show |
 //! | `usage` | dormant groups, and expired offsets |
 //! | `carry_over` | what outlasts a replay of the past or a restart |
@@ -24,6 +25,7 @@ mod lateness;
 mod limit;
 mod signs;
 mod track;
+mod transaction;
 mod usage;
 mod waits;
 
@@ -46,6 +48,7 @@ pub(crate) use lateness::{OnTimeSoon, Recovery};
 pub(crate) use limit::Limit;
 use limit::Limits;
 use track::{Reading, Track};
+pub(crate) use transaction::is_held;
 pub(crate) use usage::Usage;
 
 /// A poll of a group.
@@ -118,6 +121,7 @@ pub(crate) struct PartitionPoll<'a> {
 
 /// What the polls so far show about a partition. Most fields are those of the monitor's `PartitionView`.
 #[derive(Debug, Clone, Copy, Default)]
+#[allow(clippy::struct_excessive_bools)] // independent facts
 pub(crate) struct PartitionEvidence {
     pub lag: PartitionLag,
     /// If a call was slow: as of when the lag holds, and whether it counts from an older commit than the newest.
@@ -127,6 +131,8 @@ pub(crate) struct PartitionEvidence {
     pub time_lag: TimeLag,
     pub open_transaction: u64,
     pub open_for: TimeLag,
+    /// A transaction holds its commit, or did so lately that the next one is not overdue.
+    pub awaits_transaction: bool,
     pub direction: Direction,
     pub may_wait: bool,
     pub rates: PartitionRates,

@@ -240,6 +240,11 @@ fn what_cannot_be_read_is_no_lag() {
     assert_eq!(of(&PartitionSigns { control_record: false, ..marker }).0, Verdict::Stopped);
     let open = PartitionSigns { to_end: 1000, open_transaction: 1000, open_for: known(61), ..at_rest };
     assert_eq!(of(&open), (Verdict::Ok, Severity::Note, "open_transaction"), "it is open for long");
+    assert_eq!(
+        of(&PartitionSigns { open_for: known(301), ..open }),
+        (Verdict::Stalled, Severity::Warn, "open_transaction")
+    );
+    assert_eq!(of(&PartitionSigns { open_transaction: 1001, ..open }).2, "silent", "it reads uncommitted records");
     let lately = PartitionSigns { open_for: known(60), ..open };
     assert_eq!(of(&lately), (Verdict::Ok, Severity::Ok, "open_transaction"));
     assert_eq!(of(&PartitionSigns { open_transaction: 999, ..open }).0, Verdict::Stopped);

@@ -6,7 +6,9 @@ use serde_json::{Value, json};
 
 use super::rules::{self, Rule, declare};
 use super::{Explains, Finding, PartitionSigns, Records, Severity, Verdict, number};
-use crate::health::TimeLag;
+use crate::health::evidence::is_held;
+use crate::health::tuning::LONG_TRANSACTION;
+use crate::health::{AgeTrend, TimeLag};
 use crate::model::figures::count;
 
 declare! {
@@ -14,8 +16,9 @@ declare! {
         "the lag is one record and nothing was written for 10 s: it may be a transaction marker";
     NO_RECORDS = "no_records", "OK",
         "lagtop read at the commit and found no committed record up to the end, as after aborted transactions";
-    OPEN_TRANSACTION = "open_transaction", "OK; note after `--time-lag`",
-        "an open transaction holds back all of the lag. With `--isolation read_committed`: everything after the lag";
+    OPEN_TRANSACTION = "open_transaction", "OK; note after `--time-lag`; STALLED, warn after 5 min",
+        "an open transaction holds back all of the lag. With `--isolation read_committed`: everything after the lag. \
+         It is no warning within [the limit](#the-limit). When it ends, the members get their usual time to commit";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -38,8 +41,8 @@ pub(super) fn find(signs: &PartitionSigns) -> Option<Finding> {
     if u128::from(signs.without_records) >= lag.count {
         return Some(Finding::new(Severity::Ok, Verdict::Ok, Unreadable::NoRecords { lag }));
     }
-    // It is not known whether the group may read beyond the open transaction.
-    open_transaction(signs).filter(|_| signs.open_transaction + signs.without_records >= signs.to_end)
+    // No API shows a group's isolation level. But one whose commit is beyond the open transaction does not wait for it.
+    open_transaction(signs).filter(|_| is_held(signs.to_end, signs.open_transaction, signs.without_records))
 }
 
 /// The finding for an open transaction. If it stays open for long, that is not the consumer's fault, but it holds the
@@ -47,9 +50,20 @@ pub(super) fn find(signs: &PartitionSigns) -> Option<Finding> {
 pub(super) fn open_transaction(signs: &PartitionSigns) -> Option<Finding> {
     let (to_end, open_for) = (signs.open_transaction, signs.open_for);
     let long = open_for.at_least().is_some_and(|time| time > signs.thresholds.time_lag);
-    let severity = if long { Severity::Note } else { Severity::Ok };
+    // The reader of a producer that always commits rarely has learned a limit for that.
+    let is_usual = signs.waiting().count > 0
+        && (signs.in_flight.is_some() || matches!(signs.commit.age_trend, Some(AgeTrend::Usual(_))));
+    let blocks = signs.to_end >= to_end
+        && open_for.at_least() > Some(LONG_TRANSACTION)
+        && !is_usual
+        && signs.commit.dormancy.is_none();
+    let (severity, verdict) = match (long, blocks) {
+        (true, true) => (Severity::Warn, Verdict::Stalled),
+        (true, false) => (Severity::Note, Verdict::Ok),
+        (false, _) => (Severity::Ok, Verdict::Ok),
+    };
     let reason = Unreadable::OpenTransaction { to_end: to_end.into(), open_for };
-    (to_end > 0).then(|| Finding::new(severity, Verdict::Ok, reason))
+    (to_end > 0).then(|| Finding::new(severity, verdict, reason))
 }
 
 impl Explains for Unreadable {

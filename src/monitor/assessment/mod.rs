@@ -182,8 +182,8 @@ impl Signs<'_> {
 }
 
 fn misses_own_limit(row: &PartitionView, evidence: &PartitionEvidence) -> bool {
-    // A dormant group pages for nothing.
-    if !evidence.limit.is_own() || row.signs.dormancy.is_some() {
+    // A dormant group pages for nothing, and records that a transaction has just released were not readable before.
+    if !evidence.limit.is_own() || row.signs.dormancy.is_some() || evidence.awaits_transaction {
         return false;
     }
     // A partition that its owner passes over does not share that owner's forecast.

@@ -3,12 +3,12 @@
 use fastrand::Rng;
 use lagtop::health::{Severity, Verdict};
 
-use super::describe;
 use super::invariants::seeds;
 use super::production::is_critical;
 use super::replay::{is_calm, throughout};
 use super::simulator::Simulation;
 use super::workloads::always;
+use super::{describe, rule};
 
 const MINUTE: i64 = 60;
 const INPUT: f64 = 100.0;
@@ -65,4 +65,15 @@ fn a_burst_that_will_soon_be_on_time_never_pages() {
 fn an_incident_does_not_ease_while_the_partition_that_opened_it_is_stuck() {
     // Spring retries one record for ever. After a restart, the member reads its other partition first.
     throughout("common/endless-retry/payout-booker", "12:05:40", "12:16:00", is_critical);
+}
+
+#[test]
+fn a_long_transaction_is_a_warning_and_its_end_is_no_hang() {
+    let group = "common/open-transaction-some/ledger-view";
+    throughout(group, "12:04:00", "12:09:20", is_calm);
+    throughout(group, "12:09:40", "12:11:30", |it| {
+        (it.judgement.severity, rule(it)) == (Severity::Warn, "open_transaction")
+    });
+    throughout(group, "12:11:30", "12:12:00", |group| !is_critical(group));
+    throughout(group, "12:12:00", "12:15:00", is_calm);
 }

@@ -228,7 +228,7 @@ impl Track {
         let is_new_owner = self.anomalies.handover.is_some();
         let returned = self.anomalies.handover.filter(|handover| handover.follows_absence);
         let after_absence = returned.map(|handover| commit.seen.since(handover.first));
-        self.anomalies.resolve(|it| it.handover = None);
+        self.anomalies.resolve(|it| (it.handover, it.held_at) = (None, None));
         if commit.offset < from {
             // A share group's start offset is only a lower bound while it is not known which records above it are done.
             if poll.facts.share.is_some_and(|share| share.unread_from.is_none() && share.done > Some(0)) {

@@ -43,6 +43,8 @@ impl Empty for Trouble {
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(in super::super) struct Anomalies {
     pub handover: Option<Handover>,
+    /// When an open transaction last held this commit.
+    pub held_at: Option<At>,
     pub(super) past_end: Option<PastEnd>,
     pub rewound: Option<Rewound>,
     pub skip: Option<Skip>,
@@ -53,8 +55,15 @@ pub(in super::super) struct Anomalies {
 }
 
 impl Empty for Anomalies {
-    const EMPTY: &'static Self =
-        &Self { handover: None, past_end: None, rewound: None, skip: None, away: None, uncommitted_from: None };
+    const EMPTY: &'static Self = &Self {
+        handover: None,
+        held_at: None,
+        past_end: None,
+        rewound: None,
+        skip: None,
+        away: None,
+        uncommitted_from: None,
+    };
 }
 
 /// The new owners of a partition since its commit last moved.

@@ -111,12 +111,12 @@ fn an_open_transaction_is_not_the_consumers_fault() {
         (group.totals.lag, group.partitions[0].raw(), group.partitions[0].open_transaction),
         (0, Some(1463), 1463)
     );
-    // A transaction that is open for so long is worth a note.
-    assert_eq!((verdict(&group), rules(&group)), ((Verdict::Ok, Severity::Note), vec!["open_transaction"]));
+    // A transaction that is open for so long is a warning.
+    assert_eq!((verdict(&group), rules(&group)), ((Verdict::Stalled, Severity::Warn), vec!["open_transaction"]));
     // No API reports the group's isolation level. So the lag counts up to the log end, but the verdict does not blame
     // the group.
     let group = open(false);
-    assert_eq!((group.totals.lag, verdict(&group)), (1463, (Verdict::Ok, Severity::Note)));
+    assert_eq!((group.totals.lag, verdict(&group)), (1463, (Verdict::Stalled, Severity::Warn)));
 }
 
 #[test]
