@@ -68,6 +68,10 @@ impl Inflow {
             // Another log has taken the name.
             *self = Self::new((at, records));
         } else if records > self.last_growth.1 {
+            if self.last_growth.1 == 0 {
+                // The time before a topic's first record is no pause of its producers, and no part of their rate.
+                *self = Self { first_read: self.first_read, ..Self::new((self.last_read, 0)) };
+            }
             let (longest, ended) = self.longest_pause;
             if self.silence() >= longest || at.since(ended) > PAUSES_COUNT_FOR {
                 self.longest_pause = (self.silence(), at);

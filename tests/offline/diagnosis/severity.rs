@@ -5,7 +5,7 @@ use lagtop::health::{Severity, Verdict};
 
 use super::invariants::seeds;
 use super::production::is_critical;
-use super::replay::{is_calm, throughout};
+use super::replay::{advises, is_calm, throughout};
 use super::simulator::Simulation;
 use super::workloads::always;
 use super::{describe, rule};
@@ -76,4 +76,9 @@ fn a_long_transaction_is_a_warning_and_its_end_is_no_hang() {
     });
     throughout(group, "12:11:30", "12:12:00", |group| !is_critical(group));
     throughout(group, "12:12:00", "12:15:00", is_calm);
+}
+
+#[test]
+fn the_time_before_a_first_record_is_no_pause_of_the_input() {
+    throughout("second-event/beacons/beacons", "12:26:37", "12:32:57", |group| advises(group, "no_input"));
 }
