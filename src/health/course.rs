@@ -29,6 +29,8 @@ pub(crate) struct Sample {
     pub within_limit: Option<u64>,
     /// Records arrive more slowly now than those in the backlog did.
     pub is_lull: bool,
+    /// It began before a restart of lagtop, which no longer knows whether it grew, or at what input.
+    pub is_resumed: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -75,7 +77,7 @@ impl Marks {
         Self { course: self.course.min(Course::Undecided), high: records, ..self }
     }
 
-    pub(crate) fn at_commit(self, Sample { records, error, age, within_limit, is_lull }: Sample) -> Self {
+    pub(crate) fn at_commit(self, Sample { records, error, age, within_limit, is_lull, is_resumed }: Sample) -> Self {
         let high = self.high.max(records);
         let at_low = |course| Self { course, high, low: records, youngest: age.map(|(_, most)| most) };
         let Some((youngest, (least, most))) = self.youngest.zip(age) else {
@@ -86,7 +88,7 @@ impl Marks {
         let (tenth, is_older) = (self.low / TURN, least > youngest + AGE_MARGIN);
         let at_high = |course| Self { course, high: records, ..self };
         let first_rise = (self.low / FIRST_RISE).min(within_limit.unwrap_or(u64::MAX)).max(error.min(tenth));
-        let turn = if is_lull && self.course == Course::Growing { TURN_IN_LULL } else { TURN };
+        let turn = if is_resumed || (is_lull && self.course == Course::Growing) { TURN_IN_LULL } else { TURN };
         let has_turned = high - records >= high / turn && high - records > error.max(by_chance(high));
         match self.course {
             Course::Draining if has_risen_by(tenth.max(error)) => {

@@ -230,9 +230,16 @@ impl Incidents {
         carried
     }
 
-    /// The gravest trouble that a partition has not recovered from.
-    pub(crate) fn worst_partition(&self) -> Option<Severity> {
-        self.partitions.iter().map(|open| open.severity).min()
+    /// The gravest trouble that a partition has not recovered from. While nothing of the group is read, trouble of the whole
+    /// counts, too, such as a silence or a storm.
+    pub(crate) fn unresolved_severity(&self, is_unread: bool) -> Option<Severity> {
+        // A broker that restarts may show no leader in one poll, and nothing in the next. That is no trouble of the group.
+        let is_established = |open: &&Incident| {
+            open.began < At::default() || open.verdicts.iter().any(|span| span.verdict != Verdict::Unknown)
+        };
+        let latest = self.open().filter(is_established).and_then(|open| open.verdicts.last()).map(|span| span.severity);
+        let of_whole = latest.filter(|severity| is_unread && *severity <= Severity::Warn);
+        self.partitions.iter().map(|open| open.severity).chain(of_whole).min()
     }
 
     /// Notes a moment without a verdict. The next incident may have begun in it.

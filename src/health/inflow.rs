@@ -50,9 +50,18 @@ impl Inflow {
         self.first_read
     }
 
+    pub(crate) fn last_read(&self) -> At {
+        self.last_read
+    }
+
     /// Whether a record is known to have arrived. If not, the silence may be longer than it seems.
     pub(crate) fn has_grown(&self) -> bool {
         self.last_growth.0 > self.first_read
+    }
+
+    /// The sum of its log end offsets.
+    pub(crate) fn records(&self) -> i128 {
+        self.last_growth.1
     }
 
     /// The samples that it has kept, oldest first.

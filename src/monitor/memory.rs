@@ -9,6 +9,7 @@ use super::standing::VerdictSince;
 use crate::health::evidence::Tracker;
 use crate::health::incident::Incidents;
 use crate::health::lag_rise::FlowHistory;
+use crate::health::learned::saved::LastInput;
 use crate::health::tuning::PAGES_AFTER;
 use crate::health::what_changed::Coordinators;
 use crate::model::{At, Wall};
@@ -25,6 +26,7 @@ pub(super) struct GroupMemory {
     pub late: LatePartitions,
     pub tracker: Tracker,
     pub incidents: Incidents,
+    pub last_input: Option<LastInput>,
     /// Where a backfill began.
     pub lived_since: Option<At>,
     pub standing: VerdictSince,

@@ -135,6 +135,7 @@ impl Monitor {
             if let Some(incidents) = Incidents::resume(&saved, started) {
                 memory.incidents = incidents;
             }
+            memory.last_input = saved.last_input;
             memory.tracker.learned = saved.into();
             self.unlisted.undated.push(id);
         }
@@ -201,6 +202,7 @@ impl Monitor {
         partitions.truncate(MAX_SAVED_PARTITIONS);
         let saved = SavedGroup::new(&tracker.learned, tracker.open_wait(), started.at(seen));
         let mut saved = saved.with_speeds(tracker.kept_up_with());
+        saved.last_input = memory.last_input;
         (saved.incident, saved.partitions) = (incidents.save(started), partitions);
         Some(saved)
     }

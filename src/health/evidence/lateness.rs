@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::ages::Age;
 use super::consumer::ConsumerState;
 use super::track::Reading;
-use super::{AgeTrend, Context, PartitionEvidence};
+use super::{AgeTrend, Context, PartitionEvidence, waits};
 use crate::health::course::{Course, Marks, Sample};
 use crate::health::tuning::{LONGEST_CYCLE, RATE_NOISE, SHORTEST, SURE_THROUGHPUT};
 use crate::health::{Direction, TimeLag};
@@ -152,6 +152,7 @@ fn move_marks(
     let oldest = readings().map(|it| age(it, &evidence[it.index])).max().unwrap_or_default();
     let sample = Sample {
         is_lull: input.is_some_and(|input| input * oldest.as_secs_f64() < (1.0 - RATE_NOISE) * total as f64),
+        is_resumed: readings().any(|reading| waits::is_resumed(reading, context)),
         records: total,
         error: owner.commit_lead(),
         age: ages.map(Age::range).reduce(|a, b| (a.0.max(b.0), a.1.max(b.1))).filter(|_| is_late),

@@ -17,6 +17,11 @@ pub(super) fn open_wait(reading: &Reading<'_>, context: &Context<'_>) -> Option<
     })
 }
 
+/// Whether its wait began under the process before this one.
+pub(super) fn is_resumed(reading: &Reading<'_>, context: &Context<'_>) -> bool {
+    context.resumed_wait.zip(open_wait(reading, context)).is_some_and(|((saved, _), wait)| saved.began == wait.began)
+}
+
 /// Follows the waits of a consumer's partitions, and learns from those that it has come back from.
 pub(super) fn follow(
     assigned: &mut [Reading<'_>],

@@ -47,6 +47,9 @@ pub(crate) struct SavedGroup {
     /// The partitions that are worst off, the worst first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub partitions: Vec<SavedPartition>,
+    /// Only for a group with a `max-silence`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_input: Option<LastInput>,
     /// At `seen`, it vanished while it was critical.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub vanished: bool,
@@ -67,6 +70,15 @@ struct SavedWait {
     peak: Seconds,
     silence: Seconds,
     watched: Seconds,
+}
+
+/// When a group's topics last received a record. If their logs end at the same offsets later, none has arrived since.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct LastInput {
+    pub at: Wall,
+    pub or_earlier: bool,
+    /// The sum of the log end offsets.
+    pub log_ends: u64,
 }
 
 /// An incident that is open.

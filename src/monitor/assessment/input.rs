@@ -3,8 +3,11 @@
 use std::time::Duration;
 
 use crate::health::inflow::{Inflow, InputStop};
+use crate::health::learned::saved::LastInput;
+use crate::health::{Severity, Verdict};
 use crate::model::Name;
 use crate::monitor::context::BuildContext;
+use crate::monitor::memory::GroupMemory;
 use crate::monitor::view::GroupView;
 
 /// The time in which none of a group's topics has received a record. A retry topic alone is silent for weeks.
@@ -26,10 +29,35 @@ pub(super) fn stop(group: &GroupView, context: &BuildContext<'_>) -> Option<Inpu
     stops.max_by(|a, b| a.before.total_cmp(&b.before))
 }
 
-/// `None` unless the group has a `max-silence`.
-pub(super) fn silence(group: &GroupView, context: &BuildContext<'_>) -> Option<InputSilence> {
+/// Follows the input of a group with a `max-silence`. The silence outlasts a restart, unlike the history of the logs.
+pub(super) fn follow_silence(
+    group: &GroupView,
+    memory: &mut GroupMemory,
+    context: &BuildContext<'_>,
+) -> Option<InputSilence> {
     let max_silence = context.rules.of(&group.id).max_silence?;
+    let started = context.started.unwrap_or_default();
     let inflows = || topics(group).filter_map(|topic| context.logs.inflow(topic));
-    let lasting = inflows().map(Inflow::silence).min()?;
-    Some(InputSilence { lasting, at_least: !inflows().any(Inflow::has_grown), max_silence })
+    // A time in which the log ends could not be read is no silence.
+    let read = started.at(inflows().map(Inflow::last_read).min()?);
+    let watched = LastInput {
+        at: started.at(inflows().map(|inflow| inflow.last_read().minus(inflow.silence())).max()?),
+        or_earlier: !inflows().any(Inflow::has_grown),
+        log_ends: inflows().map(Inflow::records).sum::<i128>() as u64,
+    };
+    let lacks_topics = watched.or_earlier && inflows().count() < topics(group).count();
+    let resumed = memory.tracker.learned.resumed.as_ref().and_then(|saved| saved.incident);
+    let page = resumed.filter(|incident| incident.latest == (Severity::Critical, Verdict::Empty));
+    let last = match (memory.last_input, page) {
+        (Some(known), _) if known.log_ends == watched.log_ends => {
+            LastInput { at: known.at.min(watched.at), or_earlier: known.or_earlier && watched.or_earlier, ..known }
+        }
+        // The first polls of a process may not have read all topics.
+        (Some(known), _) if known.log_ends > watched.log_ends && lacks_topics => known,
+        // A state file of 0.5.0 has only the incident, which opened one `max-silence` after the last record.
+        (None, Some(page)) if watched.or_earlier => LastInput { at: page.since.minus(max_silence), ..watched },
+        _ => watched,
+    };
+    memory.last_input = Some(last);
+    Some(InputSilence { lasting: read.since(last.at), at_least: last.or_earlier, max_silence })
 }

@@ -100,7 +100,7 @@ pub(super) fn assess(
     let signs = Signs {
         findings: &findings,
         misses_own_limit,
-        silence: is_present.then(|| input::silence(group, context)).flatten(),
+        silence: is_present.then(|| input::follow_silence(group, memory, context)).flatten(),
         input_stop: input_stop.as_deref().filter(|_| has_readers),
         is_starved: is_present && has_readers && group.problems.iter().any(|problem| problem.starved_topic().is_some()),
         incidents: &memory.incidents,
@@ -141,8 +141,10 @@ impl Signs<'_> {
             return (Severity::Critical, Verdict::Empty, Ground::Silence(silence));
         }
         // That a coordinator or lagtop restarts must not resolve a page.
+        let is_unread = self.findings.is_unread() && !group.totals.has_known();
         if verdict == Verdict::Unknown
-            && let Some((severity, open)) = self.incidents.worst_partition().zip(self.incidents.open())
+            && let Some(open) = self.incidents.open()
+            && let Some(severity) = self.incidents.unresolved_severity(is_unread)
             && severity < found
         {
             return (severity, verdict, Ground::OpenIncident(context.now.since(open.began)));
@@ -235,7 +237,7 @@ impl Ground {
         match self {
             Self::Finding | Self::OwnLimit => {}
             Self::OpenIncident(lasting) => {
-                lead_with(Unresolved { verdict, severity, lasting, time: group.time_lag }.into())
+                lead_with(Unresolved { verdict, severity, lasting, time: group.time_lag }.into());
             }
             Self::Silence(silence) => lead_with(Remark::no_input(silence.lasting).into()),
             Self::Starved => lead_with(Remark::Problems { count: group.problems.len() }.into()),

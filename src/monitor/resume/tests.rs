@@ -26,23 +26,31 @@ fn alert_level(severity: Severity) -> Severity {
 #[derive(Default)]
 struct Restarts {
     whole: Observer,
-    pending: Vec<(i64, Observer)>,
+    /// When each is compared, and the mildest severity of the old process since its start.
+    pending: Vec<(i64, Severity, Observer)>,
     polls: usize,
     /// The severities without and with the restart.
     results: Vec<(Severity, Severity)>,
+    /// The polls at which a new process eased trouble that the old one has had ever since the restart.
+    eased: Vec<String>,
 }
 
 impl Restarts {
     fn poll(&mut self, simulation: &Simulation, stride: usize) {
         let expected = self.whole.poll(simulation, simulation.reads_log).judgement.severity;
-        self.pending.retain_mut(|(due, observer)| {
-            let severity = observer.poll(simulation, simulation.reads_log).judgement.severity;
+        self.pending.retain_mut(|(due, lasting, observer)| {
+            let judgement = &observer.poll(simulation, simulation.reads_log).judgement;
+            let severity = judgement.severity;
+            *lasting = expected.max(*lasting);
+            if alert_level(severity) > alert_level(*lasting) {
+                self.eased.push(format!("{}: {lasting:?} became {:?}", simulation.setup(), judgement.lead()));
+            }
             self.results.extend((simulation.seconds() >= *due).then_some((expected, severity)));
             simulation.seconds() < *due
         });
         self.polls += 1;
         if self.polls.is_multiple_of(stride) {
-            self.pending.push((simulation.seconds() + MINUTE, restarted(&self.whole)));
+            self.pending.push((simulation.seconds() + MINUTE, expected, restarted(&self.whole)));
         }
     }
 
@@ -51,7 +59,7 @@ impl Restarts {
     }
 }
 
-/// Trends and rates are not saved, so the two may change between warn and critical some polls apart. The new process has
+/// Trends and rates are not saved, so new trouble may become critical some polls later. The new process has
 /// also replayed the past, which shows some faults sooner.
 #[test]
 fn a_restart_loses_no_page_and_seldom_changes_the_severity() {
@@ -71,12 +79,14 @@ fn a_restart_loses_no_page_and_seldom_changes_the_severity() {
             }
         }
         all.results.extend(restarts.results);
+        all.eased.extend(restarts.eased);
     }
     let critical = all.count(|expected, _| expected == Severity::Critical);
     let lost = all.count(|expected, severity| expected == Severity::Critical && severity > Severity::Warn);
     let same = all.count(|expected, severity| alert_level(expected) == alert_level(severity));
     let figures = format!("{same} of {} are the same; {lost} of {critical} critical ones look fine", all.results.len());
     println!("{figures}");
+    assert!(all.eased.is_empty(), "{:#?}", all.eased);
     assert!(critical > 50 && lost == 0 && 100 * same >= 90 * all.results.len(), "{figures}");
 }
 

@@ -18,10 +18,13 @@ fn busy(max_silence: Option<Duration>) -> Simulation {
     let mut simulation = Simulation::new(1, 1.0);
     simulation.consumers.iter_mut().for_each(|consumer| consumer.capacity = 10_000.0);
     simulation.input = input(&simulation);
-    let rule = GroupRule { max_silence, ..GroupRule::naming(globset::Glob::new("g").unwrap()) };
-    let rules = RuleBook::new(Thresholds::default(), vec![rule], Vec::new());
-    simulation.observer = Observer::with(Monitor::with_rules(Preferences::default(), Arc::new(rules)));
+    simulation.observer = Observer::with(monitor(max_silence));
     simulation
+}
+
+fn monitor(max_silence: Option<Duration>) -> Monitor {
+    let rule = GroupRule { max_silence, ..GroupRule::naming(globset::Glob::new("g").unwrap()) };
+    Monitor::with_rules(Preferences::default(), Arc::new(RuleBook::new(Thresholds::default(), vec![rule], Vec::new())))
 }
 
 fn after(simulation: &mut Simulation, seconds: i64) -> Arc<GroupView> {
@@ -76,4 +79,27 @@ fn a_group_with_a_limit_is_not_ok_before_any_input_was_seen() {
     assert_eq!((group.judgement.verdict, group.advice()[0].remedy), (Verdict::Unknown, "no_input"));
     simulation.input = input(&simulation);
     assert_eq!(after(&mut simulation, 20).judgement.rank(), (Severity::Ok, Verdict::Ok));
+}
+
+#[test]
+fn a_silence_outlasts_a_restart_unless_records_arrived_meanwhile() {
+    let limit = Some(Duration::from_secs(600));
+    // The seconds of silence at the restart, whether the file is of 0.5.0, and the seconds of input after it.
+    for (silent, is_old_file, written) in [(700, false, 0.0), (700, true, 0.0), (500, false, 0.0), (700, false, 1.0)] {
+        let mut simulation = busy(limit);
+        simulation.watch(60);
+        simulation.input = 0.0;
+        simulation.watch(silent);
+        let mut state = simulation.observer.monitor.saved_state().unwrap();
+        state.groups.values_mut().for_each(|group| _ = group.last_input.take_if(|_| is_old_file));
+        simulation.input = 100.0;
+        simulation.write(written);
+        simulation.input = 0.0;
+        simulation.run(120);
+        simulation.observer = Observer::with(monitor(limit).resuming(state));
+        simulation.observer.lacks_history = true;
+        for group in simulation.watch(60) {
+            assert_eq!(group.judgement.severity == Severity::Critical, written == 0.0, "{silent} s, {is_old_file}");
+        }
+    }
 }
