@@ -1,5 +1,6 @@
 //! What the monitor remembers about a group between snapshots.
 
+use super::advice::Disturbance;
 use super::events::Reported;
 use super::lag_curve::LagCurve;
 use super::pairing::LatePartitions;
@@ -26,6 +27,7 @@ pub(super) struct GroupMemory {
     pub late: LatePartitions,
     pub tracker: Tracker,
     pub incidents: Incidents,
+    pub disturbed: Option<(Wall, Disturbance)>,
     pub last_input: Option<LastInput>,
     /// Where a backfill began.
     pub lived_since: Option<At>,

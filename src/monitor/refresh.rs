@@ -7,7 +7,7 @@ use std::vec;
 
 use foldhash::HashMap;
 
-use super::advice;
+use super::advice::{self, Disturbance};
 use super::context::BuildContext;
 use super::group::{self, Built, Detail};
 use super::group_facts::{GroupFacts, GroupTable};
@@ -176,12 +176,6 @@ impl Refresh<'_> {
             self.history.pace(id, pace);
         }
         memory.plan = HeldFigures::after(memory.plan.take(), &mut view, now, preferences.drain_within);
-        let is_healthy_job = view.runs_on_schedule() && view.judgement.verdict == Verdict::Ok;
-        if preferences.advice && !advice::is_new_cluster(self.view) && !is_healthy_job {
-            let brokers = &self.shared_causes.brokers;
-            let wishes = (preferences, &settings);
-            view.enable_advice(&memory.tracker, &facts.topics, (self.view, brokers), wishes);
-        }
         view.set_ownership(settings.ownership.clone());
         if let Some(started) = started {
             view.lag_rise = lag_rise::explain(&memory.flow, &view, started);
@@ -189,6 +183,13 @@ impl Refresh<'_> {
             self.events.extend(memory.events.look(&view, group.layout(facts).subscribed.as_ref(), now, started));
         }
         self.shared_causes.observe(&mut view, now, started);
+        memory.disturbed = self.view.wall(now).zip(Disturbance::of(&view)).or(memory.disturbed);
+        let is_healthy_job = view.runs_on_schedule() && view.judgement.verdict == Verdict::Ok;
+        if !advice::is_new_cluster(self.view) && !is_healthy_job {
+            let brokers = &self.shared_causes.brokers;
+            let wishes = (preferences, &settings);
+            view.enable_advice(memory, &facts.topics, (self.view, brokers), wishes);
+        }
         if let Some(started) = started {
             memory.coordinators.observe(view.coordinator, started.at(now));
             let changed = what_changed::of(&view, memory.coordinators, (self.shared_causes, facts), started, now);

@@ -1,23 +1,177 @@
-//! The released path of `monitor::advice`.
+//! The released interface of `monitor::advice`. It describes a group in types of its own.
 
-use crate::health::Reason;
-pub use crate::monitor::advice::{
-    Advice, Figure, Found, Limit, Member, Needed, Partition, Plan, Planner, REMEDIES, Remedy, Retention, Setting,
-    Situation, UNSEEN,
-};
-use crate::monitor::advice::{Context, advise_in};
+use std::time::Duration;
+
+use crate::health::rebalances::Summary;
+use crate::health::{Drain, IdleReason, Judgement, LagTotals, PartitionLag, Rate, Reason, TimeLag};
+use crate::model::{GroupKind, Name, Wall};
+use crate::monitor::advice::{self, Case, Predictions, Surroundings};
+pub use crate::monitor::advice::{Advice, Figure, Found, Limit, Needed, Plan, Planner, Remedy, Retention, Setting};
 use crate::monitor::assessment::Ground;
+use crate::monitor::view::{CommitSigns, GroupView, MemberView, PartitionRates, PartitionView};
+
+/// Every remedy. The order decides nothing.
+pub const REMEDIES: &[Remedy] = &[
+    advice::shared::SHARED_CAUSE,
+    advice::partitions::NO_LEADER,
+    advice::partitions::RETENTION,
+    advice::offsets::SKIPPED_RECORDS,
+    advice::producers::NO_INPUT,
+    advice::observed::BROKER_TROUBLE,
+    advice::departures::SLOW_POLL,
+    advice::observed::BLOCKED_REBALANCE,
+    advice::departures::LONG_BATCH,
+    advice::waiting::HANDOVER,
+    advice::stopped::FETCH_QUOTA,
+    advice::offsets::STUCK_RECORD,
+    advice::offsets::PAST_END,
+    advice::partitions::OPEN_TRANSACTION,
+    advice::stopped::SILENT_MEMBERS,
+    advice::members::SHARED_GROUP_ID,
+    advice::stopped::NO_CONSUMERS,
+    advice::offsets::LEFT_BEHIND,
+    advice::waiting::WAITS_ON_PURPOSE,
+    advice::waiting::DRAINING,
+    advice::settling::AWAIT_EFFECT,
+    advice::slowness::SLOW_DEPLOYMENT,
+    advice::slowness::SHARED_LIMIT,
+    advice::slowness::COSTLY_RECORDS,
+    advice::slowness::SLOW_MEMBER,
+    advice::partitions::HOT_PARTITION,
+    advice::assignment::SKEWED_LAG,
+    advice::capacity::MORE_MEMBERS,
+    advice::departures::SESSION_TIMEOUT,
+    advice::departures::RESTARTS,
+    advice::assignment::EAGER_PROTOCOL,
+    advice::assignment::SMALL_TOPICS,
+    advice::members::SURPLUS_MEMBERS,
+    advice::offsets::COMMITS_NOTHING,
+    advice::offsets::FIRST_COMMIT,
+    advice::offsets::NOT_SUBSCRIBED,
+    advice::unexplained::WHERE_TO_LOOK,
+];
+
+/// Settings that no API and no record shows. Advice names them, and never claims to know their value.
+pub const UNSEEN: [&str; 3] = ["auto.offset.reset", "enable.auto.commit", "max.poll.records"];
+
+pub struct Situation<'a> {
+    pub kind: &'a GroupKind,
+    /// The group's name for its assignor.
+    pub assignor: Option<&'a Name>,
+    pub judgement: &'a Judgement,
+    pub totals: &'a LagTotals,
+    pub rebalances: &'a Summary,
+    pub now: Wall,
+    pub members: Vec<Member>,
+    /// In the same order as in the findings of [`Self::judgement`].
+    pub partitions: Vec<Partition<'a>>,
+    /// When the lag is gone under the current assignment.
+    pub drain: Drain,
+    /// The time within which the lag should be gone.
+    pub drain_within: Duration,
+    pub plan: Option<Plan>,
+    pub planner: &'a dyn Planner,
+}
+
+/// A member.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Member {
+    /// What the member is called on screens.
+    pub label: Name,
+    /// Why it has no partitions, if it has none.
+    pub idle: Option<IdleReason>,
+    /// Whether that assumes that all members subscribe to the same topics.
+    pub idle_assumed: bool,
+    /// Its throughput while it had a backlog, in records per second.
+    pub capacity: Option<f64>,
+}
+
+/// A partition.
+#[derive(Debug, Clone, Default)]
+pub struct Partition<'a> {
+    pub topic: Name,
+    pub number: i32,
+    pub lag: PartitionLag,
+    /// The index of the member that has it.
+    pub owner: Option<usize>,
+    pub commit: Option<i64>,
+    pub start: Option<i64>,
+    pub end: Option<i64>,
+    /// Last stable offset.
+    pub stable: Option<i64>,
+    /// How long a transaction has been open.
+    pub open_for: TimeLag,
+    /// Records per second.
+    pub written: Option<f64>,
+    pub consumed: Option<f64>,
+    pub time_to_loss: Option<Duration>,
+    pub retention: Retention,
+    pub judgement: Option<&'a Judgement>,
+}
 
 /// The advice for a group whose client is not known, the root cause first.
 pub fn advise(situation: &Situation<'_>) -> Vec<Advice> {
-    let mut context = Context::default();
-    // Without an assessment, only the findings say that the input has stopped.
-    for finding in &situation.judgement.reasons {
-        if let Reason::Remark(remark) = finding.reason
-            && let Some(lasting) = remark.silence()
-        {
-            context.assessment.ground = Ground::InputStopped(lasting);
+    let predicted = Predictions { drain: situation.drain, plan: situation.plan.clone(), ..Predictions::default() };
+    let group = situation.to_view();
+    Case::new(&group, &situation.surroundings(), group.client(), predicted, situation.planner).advise()
+}
+
+impl Situation<'_> {
+    pub(crate) fn surroundings(&self) -> Surroundings {
+        let retention =
+            self.partitions.iter().map(|partition| (partition.topic.clone(), partition.retention)).collect();
+        Surroundings { now: self.now, drain_within: self.drain_within, retention, ..Surroundings::default() }
+    }
+
+    pub(crate) fn to_view(&self) -> GroupView {
+        let members = self.members.iter().map(|&Member { ref label, idle, idle_assumed, capacity }| MemberView {
+            id: label.clone(),
+            idle,
+            idle_assumed,
+            capacity,
+            ..MemberView::default()
+        });
+        let mut group = GroupView {
+            kind: self.kind.clone(),
+            assignor: self.assignor.cloned(),
+            judgement: self.judgement.clone(),
+            totals: *self.totals,
+            rebalances: self.rebalances.clone(),
+            members: members.collect(),
+            partitions: self.partitions.iter().map(Partition::to_view).collect(),
+            ..GroupView::default()
+        };
+        // Without an assessment, only the findings say that the input has stopped.
+        for finding in &self.judgement.reasons {
+            if let Reason::Remark(remark) = finding.reason
+                && let Some(lasting) = remark.silence()
+            {
+                group.lazy_advice.assessment.ground = Ground::InputStopped(lasting);
+            }
+        }
+        group
+    }
+}
+
+impl Partition<'_> {
+    fn to_view(&self) -> PartitionView {
+        let Self { number: partition, lag, owner, commit, start, end, stable, open_for, time_to_loss, .. } = *self;
+        let [written, consumed] =
+            [self.written, self.consumed].map(|rate| Some(Rate { per_second: rate?, ..Rate::default() }));
+        PartitionView {
+            topic: self.topic.clone(),
+            partition,
+            lag,
+            owner,
+            commit,
+            start,
+            end,
+            stable,
+            open_for,
+            signs: CommitSigns { time_to_loss, ..CommitSigns::default() },
+            rates: PartitionRates { written, consumed, ..PartitionRates::default() },
+            judgement: self.judgement.cloned().unwrap_or(Judgement { completeness: 1.0, ..Judgement::default() }),
+            ..PartitionView::default()
         }
     }
-    advise_in(situation, &context)
 }

@@ -351,7 +351,9 @@ fn group_row(group: &GroupView, view: &View) -> Group {
         health: health::verdict(&group.judgement, group),
         advice: group.advice().iter().map(advice::row).collect(),
         changes: group.changes.iter().map(advice::change).collect(),
-        what_changed: group.what_changed().map(|it| it.list.iter().map(advice::observation).collect()),
+        what_changed: group
+            .what_changed()
+            .map(|it| it.list.iter().map(|seen| advice::observation(seen, group.is_explained_by(seen))).collect()),
         lag_rise: group.lag_rise.as_ref().map(advice::lag_rise),
         basis: health::basis(group, view),
         time_lag: health::time_lag(group.time_lag),

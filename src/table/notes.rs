@@ -94,14 +94,14 @@ fn hash_note(group: &GroupView, cx: &Context<'_>) -> Note {
 }
 
 fn cause(group: &GroupView) -> Option<&'static str> {
-    let first = group.advice().first().filter(|advice| !advice.is_secondary())?;
+    let first = group.cause()?;
     CAUSES.iter().find(|(remedy, _)| *remedy == first.remedy).map(|(_, words)| *words)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::monitor::advice::REMEDIES;
+    use crate::health::advice::REMEDIES;
 
     #[test]
     fn each_cause_belongs_to_a_remedy_and_fits() {

@@ -16,8 +16,6 @@ const PART: usize = 40;
 
 /// The first thing to do for a group.
 pub(crate) struct NextStep {
-    /// The cause that it removes, if the advice names one.
-    pub cause: Option<String>,
     pub action: String,
     /// How many more pieces of advice there are.
     pub more: usize,
@@ -62,12 +60,11 @@ pub(crate) fn last_change(group: &GroupView, now: Option<Wall>, look: &Look) -> 
 /// The answer to a what-if question, or else the most urgent advice.
 pub(crate) fn next_step(group: &GroupView, look: &Look) -> Option<NextStep> {
     let (all, more) = (split(group).0, group.advice().len());
-    let (cause, action) = all.first().map(|advice| advice.brief(|name| look.name(name, PART))).unzip();
-    let cause = cause.flatten();
+    let action = all.first().map(|advice| advice.brief(|name| look.name(name, PART)).1);
     if let Some(plan) = group.plan().filter(|_| group.is_plan_requested() && !(is_blocked(group) && action.is_some())) {
-        return Some(NextStep { cause, action: of_plan(group, plan, look), more });
+        return Some(NextStep { action: of_plan(group, plan, look), more });
     }
-    Some(NextStep { cause, action: action?, more: more - 1 })
+    Some(NextStep { action: action?, more: more - 1 })
 }
 
 /// Whether the next step is to apply the lag-balanced plan.
@@ -109,6 +106,11 @@ pub(crate) fn pasted_commands(group: &GroupView) -> Option<String> {
     let is_checked = commands.iter().any(|(label, _)| *label == "check first");
     let line = |(label, text)| if is_checked && label == "command" { format!("# {text}") } else { text };
     commands.into_iter().map(line).reduce(|lines, next| format!("{lines}\n{next}"))
+}
+
+/// The cause that a piece of advice names.
+pub(crate) fn why(advice: &Advice, look: &Look) -> Option<String> {
+    advice.brief(|name| look.name(name, PART)).0
 }
 
 /// One piece of advice.

@@ -22,7 +22,12 @@ pub(crate) fn recent(group: &GroupView, limit: usize, now: Wall, look: &Look) ->
     let mut changes: Vec<Change> = match group.what_changed() {
         Some(changed) if !changed.list.is_empty() => {
             let all = changed.list.iter();
-            all.map(|it| Change { at: it.at, words: advice::observed(&it.what, look), explains: it.explains }).collect()
+            all.map(|it| Change {
+                at: it.at,
+                words: advice::observed(&it.what, look),
+                explains: group.is_explained_by(it),
+            })
+            .collect()
         }
         _ => {
             let rebalances = rebalance::since_start(&group.rebalances).iter().take(limit);

@@ -4,13 +4,12 @@
 use std::fmt::Write as _;
 
 use crate::health::evidence::Limit;
-use crate::health::lag_rise::RiseCause;
 use crate::health::verdict::COMPLETE;
 use crate::health::verdict::{Distance, Position, Remark, Silence, Unused, rules};
 use crate::health::{Drain, Finding, Reason, Severity, SkipCause, Verdict};
 use crate::look::Look;
 use crate::model::{Problem, Wall};
-use crate::monitor::advice::{DRAINING, MORE_MEMBERS, NO_INPUT, place_to_look};
+use crate::monitor::advice::{Advice, NO_INPUT, Provenance, Subject, place_to_look};
 use crate::monitor::assessment::Ground;
 use crate::monitor::view::GroupView;
 use crate::wording::advice;
@@ -48,8 +47,7 @@ impl Summary {
     }
 }
 
-pub(crate) const NO_CAUSE: &str = "No cause found";
-pub(crate) const NO_CHANGE: &str = "No change was seen in its members, its input or the brokers";
+pub(crate) const NO_CAUSE: &str = "Cause unknown";
 /// A member with this many times the mean lag explains the lag of its group.
 const SKEWED: f64 = 1.5;
 
@@ -57,52 +55,15 @@ const SKEWED: f64 = 1.5;
 pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &Look) -> Summary {
     let verdict = group.judgement.verdict;
     let step = fresh.then(|| advice::next_step(group, look)).flatten();
-    let diagnosis = step.as_ref().and_then(|step| step.cause.clone());
     let is_rebalancing = group.rebalances.frequency.storm.is_some() || verdict == Verdict::Rebalancing;
     let is_quiet = verdict::is_quiet(group) && !is_rebalancing;
-    let mut rebalances = rebalance::sentence(group, now, look);
-    let mut largest = largest(group, look);
-    let mut problem = problem(group);
-    let others = others(group, group.judgement.lead(), rebalances.is_some(), look);
-
-    // Possible causes, the most telling first.
-    let mut facts: Vec<String> = diagnosis.into_iter().collect();
-    facts.extend(advice::last_change(group, now, look).filter(|_| fresh));
-    facts.extend(problem.take_if(|_| verdict == Verdict::Unknown));
-    facts.extend(rebalances.take_if(|_| is_rebalancing || (verdict == Verdict::Stopped && group.members.is_empty())));
-    let lacks_capacity = || group.advice().first().is_some_and(|advice| advice.is(&MORE_MEMBERS));
-    // An uneven load is no cause of a backlog that drains.
-    if group.would_gain() && !group.advice().first().is_some_and(|advice| advice.is(&DRAINING)) {
-        facts.extend(uneven_load(group, look).or_else(|| largest.take_if(|_| !lacks_capacity())));
-    }
-    // That the output fell is the trouble, and no cause of it.
-    let has_only_fallen =
-        group.lag_rise.as_ref().is_some_and(|it| it.cause == RiseCause::OutputDown && it.event.is_none());
-    if facts.is_empty() && has_only_fallen && group.what_changed().is_some_and(|changed| changed.list.is_empty()) {
-        facts.push(NO_CHANGE.to_owned());
-    }
-    facts.extend(group.lag_rise.as_ref().map(|rise| rise.describe(&look.zone, now)));
-    if facts.is_empty() && !is_quiet {
-        facts.extend(flow(group));
-    }
-    facts.extend(largest);
-    facts.extend(unseen_members(group));
-    // In a healthy group, advice is about its idle members, a remark or its rebalances.
-    let explains = if is_quiet { step.is_some() } else { !facts.is_empty() };
-    facts.extend(limit(group));
-    facts.extend(idle(group).into_iter().chain(others).chain(rebalances).chain(problem));
-    facts.extend(group.no_plan().filter(|_| !is_quiet).map(capital));
+    let mut facts = facts(group, fresh, now, look);
+    let why = if fresh && (step.is_some() || !is_quiet) { take_why(group, &mut facts, look) } else { None };
+    let mut also: Vec<String> = facts.into_iter().map(|(_, fact)| fact).collect();
     // Housekeeping comes last, unless there is nothing else to do.
     let housekeeping = advice::split(group).1.iter().filter(|_| fresh).map(|it| advice::sentence(it, look));
-    let place = if step.is_some() { facts.len() } else { usize::from(explains) };
-    facts.splice(place..place, housekeeping);
-
-    let mut facts = facts.iter().map(|fact| without_stop(fact));
-    let why = match (fresh, explains) {
-        (true, true) => facts.next(),
-        (true, false) if !is_quiet && group.judgement.severity <= Severity::Warn => Some(NO_CAUSE.to_owned()),
-        _ => None,
-    };
+    let place = if step.is_some() { also.len() } else { 0 };
+    also.splice(place..place, housekeeping);
     let action = step.as_ref().map(|step| without_stop(&step.action)).or_else(|| first_aid(group)).filter(|_| fresh);
     let no_advice = match verdict {
         _ if is_quiet => "Nothing",
@@ -113,11 +74,55 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
     };
     Summary {
         what: what(group, fresh, look),
-        why,
+        why: why.as_deref().map(without_stop),
         is_actionable: action.is_some(),
         action: action.or_else(|| (fresh && verdict != Verdict::Unknown).then(|| no_advice.to_owned())),
         more_advice: step.map_or(0, |step| step.more),
-        also: facts.collect(),
+        also: also.iter().map(|fact| without_stop(fact)).collect(),
+    }
+}
+
+/// All that is worth saying about a group, in the order of Also.
+fn facts(group: &GroupView, fresh: bool, now: Option<Wall>, look: &Look) -> Vec<(Subject, String)> {
+    let rebalances = rebalance::sentence(group, now, look);
+    let others = others(group, group.judgement.lead(), rebalances.is_some(), look);
+    let first = [
+        (Subject::Other, advice::last_change(group, now, look).filter(|_| fresh)),
+        (Subject::Backlog, group.lag_rise.as_ref().map(|rise| rise.describe(&look.zone, now))),
+        (Subject::Load, largest(group, look)),
+        (Subject::Access, unseen_members(group)),
+        (Subject::Other, limit(group)),
+        (Subject::IdleMembers, idle(group)),
+    ];
+    let no_plan = group.no_plan().filter(|_| !verdict::is_quiet(group)).map(capital);
+    let last = [(Subject::Rebalances, rebalances), (Subject::Access, problem(group)), (Subject::Other, no_plan)];
+    let all = first.into_iter().chain(others.into_iter().map(|fact| (Subject::Other, Some(fact)))).chain(last);
+    all.filter_map(|(subject, fact)| Some((subject, fact?))).collect()
+}
+
+/// Words the group's cause: in that cause's own sentence, or by the fact that it is about.
+fn take_why(group: &GroupView, facts: &mut Vec<(Subject, String)>, look: &Look) -> Option<String> {
+    let cause = group.cause().or(advice::split(group).0.first());
+    let is_unknown = cause.and_then(Advice::provenance) == Some(Provenance::Unknown);
+    let subject = match (cause.filter(|_| !is_unknown).map(Advice::subject), group.judgement.verdict) {
+        (Some(Subject::Backlog), _) if verdict::is_quiet(group) => Subject::Other,
+        (Some(subject), _) => subject,
+        // Without a cause, what was seen of the verdict takes its place.
+        (None, Verdict::Unknown) => Subject::Access,
+        (None, verdict) if verdict == Verdict::Rebalancing || group.storm_count().is_some() => Subject::Rebalances,
+        (None, Verdict::Stopped) if group.members.is_empty() => Subject::Rebalances,
+        (None, _) => Subject::Backlog,
+    };
+    let mut take = |subject| Some(facts.remove(facts.iter().position(|(other, _)| *other == subject)?).1);
+    let seen = cause.and_then(|cause| advice::why(cause, look)).or_else(|| match subject {
+        Subject::Load if !group.would_gain() => None,
+        Subject::Load => uneven_load(group, look),
+        _ => take(subject),
+    });
+    match seen.or_else(|| take(Subject::Backlog)).or_else(|| flow(group)).or_else(|| take(Subject::Load)) {
+        Some(seen) if is_unknown => Some(format!("{NO_CAUSE}. {seen}")),
+        None if group.judgement.severity <= Severity::Warn => Some(NO_CAUSE.to_owned()),
+        seen => seen,
     }
 }
 
@@ -151,7 +156,7 @@ fn problem(group: &GroupView) -> Option<String> {
 
 fn flow(group: &GroupView) -> Option<String> {
     let (written, consumed) = group.rates.written.filter(|rate| rate.per_second >= 0.1).zip(group.rates.consumed)?;
-    Some(format!("It reads {}/s of the {}/s that arrive", rate(Some(consumed)), rate(Some(written))))
+    Some(format!("It reads {}/s; {}/s arrive", rate(Some(consumed)), rate(Some(written))))
 }
 
 /// Why no members with partitions are shown, unless the verdict says so.
@@ -351,9 +356,7 @@ pub(crate) fn partition(group: &GroupView, finding: &Finding, look: &Look) -> Op
 
 /// That a member receives more than it can read, if the plan for the same members overloads none.
 fn uneven_load(group: &GroupView, look: &Look) -> Option<String> {
-    // Advice waits for as much data and for the end of a rebalance, and would point elsewhere until then.
-    let is_settled = group.judgement.completeness >= 1.0 && group.rebalances.ongoing.is_none();
-    group.plan().filter(|plan| is_settled && plan.question.members == 0 && !group.is_plan_requested())?;
+    group.plan().filter(|plan| plan.question.members == 0 && !group.is_plan_requested())?;
     let ((member, now), (_, planned)) = (group.loads().highest()?, group.planned_loads()?.highest()?);
     let name = look.name(&member::label_at(group, Some(member))?, PART);
     let about = if now.is_assumed { "about " } else { "" };

@@ -1,6 +1,6 @@
-//! What changed around an open incident: one list of observations, and the one that explains the trouble.
+//! What changed around an open incident: one list of observations.
 //!
-//! Nothing here is inferred from speeds. Advice asks this stage first, and only guesses a cause if it has no explanation.
+//! Nothing here is inferred from speeds, and nothing decides the cause.
 //! It reads the results of `rebalances`, `changes` and `lag_rise`, and the history in `brokers`.
 
 mod brokers;
@@ -26,6 +26,8 @@ pub(crate) use brokers::{BrokerHistory, BrokerState, BrokerTrouble, Coordinators
 const MAX_OBSERVATIONS: usize = 8;
 /// A frozen broker is fenced after 9 s, its clients give up after 30 to 45 s, and lagtop notices both a poll later.
 pub(crate) const FAILOVER_TIME: Duration = Duration::from_secs(60);
+/// A broker that is slow for less may just have collected its garbage.
+const LONGEST_BLIP: Duration = Duration::from_secs(30);
 /// The members that remain take over a small backlog first, and the lag needs some commits to show a rise.
 const RISE_AFTER_DEPARTURE: Duration = Duration::from_secs(180);
 
@@ -41,8 +43,8 @@ pub(crate) struct WhatChanged {
 pub(crate) struct Observation {
     pub at: Wall,
     pub what: Observed,
-    /// It is the change that explains the trouble. One observation has this at most.
-    pub explains: bool,
+    /// By its kind and its time, it could account for the trouble as it is now.
+    pub fits: bool,
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -115,37 +117,24 @@ impl WhatChanged {
     pub(crate) fn of(evidence: &Evidence<'_>) -> Self {
         let mut list = evidence.observations();
         list.sort_by_key(|observation| observation.at);
-        // Of two that rank alike, the later one has had less time to be undone.
-        let ranked = list.iter_mut().rev().filter_map(|it| Some((evidence.rank_as_explanation(it)?, it)));
-        if let Some((_, explanation)) = ranked.min_by_key(|(rank, _)| *rank) {
-            explanation.explains = true;
-        }
         let mut surplus = list.len().saturating_sub(MAX_OBSERVATIONS);
         list.retain(|observation| {
-            let is_dropped = surplus > 0 && !observation.explains;
+            let is_dropped = surplus > 0 && !observation.fits;
             surplus -= usize::from(is_dropped);
             !is_dropped
         });
         Self { list, lost: evidence.lost() }
     }
 
-    pub(crate) fn explanation(&self) -> Option<&Observation> {
-        self.list.iter().find(|observation| observation.explains)
+    /// The last coordinator that it lost.
+    pub(crate) fn lost_coordinator(&self) -> Option<BrokerTrouble> {
+        self.list.iter().rev().find_map(|observation| match observation.what {
+            Observed::Broker { trouble, role: Some(BrokerRole::Coordinator) } if trouble.state == BrokerState::Lost => {
+                Some(trouble)
+            }
+            _ => None,
+        })
     }
-
-    /// Whether more records arrived than usual. That may have begun the trouble although something else explains it now.
-    pub(crate) fn has_more_input(&self) -> bool {
-        self.list.iter().any(|it| matches!(it.what, Observed::Burst { .. } | Observed::InputRose { .. }))
-    }
-}
-
-/// The kinds of explanation. An earlier one can cause a later one, but not the other way round.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Rank {
-    Broker,
-    Rebalance,
-    FewerMembers,
-    MoreInput,
 }
 
 impl Evidence<'_> {
@@ -160,7 +149,7 @@ impl Evidence<'_> {
         let stop = self.input_stop.map(|(at, before)| (at, Observed::InputStopped { before }));
         let single = [self.rebalance(), self.evictions(since), self.input(), stop, others].into_iter().flatten();
         let all = members.chain(brokers).chain(single).chain(self.events(since));
-        all.map(|(at, what)| Observation { at, what, explains: false }).collect()
+        all.map(|(at, what)| Observation { at, fits: self.fits(&what), what }).collect()
     }
 
     fn lost(&self) -> u64 {
@@ -232,19 +221,17 @@ impl Evidence<'_> {
         self.leaders.contains(&trouble.broker).then_some(BrokerRole::Leader)
     }
 
-    /// `None` if the observation does not account for the trouble as it is now.
-    fn rank_as_explanation(&self, observation: &Observation) -> Option<Rank> {
-        match &observation.what {
-            Observed::Broker { trouble, role } => self.is_due_to(trouble, (*role)?).then_some(Rank::Broker),
-            Observed::Rebalancing { .. } => Some(Rank::Rebalance),
-            Observed::Members { change, .. } => self.lacks_members_since(change).then_some(Rank::FewerMembers),
-            Observed::Burst { .. } | Observed::InputRose { .. } => Some(Rank::MoreInput),
+    fn fits(&self, what: &Observed) -> bool {
+        match what {
+            Observed::Broker { trouble, role } => role.is_some_and(|role| self.is_due_to(trouble, role)),
+            Observed::Members { change, .. } => self.lacks_members_since(change),
+            Observed::Rebalancing { .. } | Observed::Burst { .. } | Observed::InputRose { .. } => true,
             // Each of these has a rule of its own, whose advice names it.
             // No input makes no lag. It is listed because the producers may suffer from the same fault.
             Observed::InputStopped { .. }
             | Observed::Evicted { .. }
             | Observed::Event(_)
-            | Observed::OtherGroups(_) => None,
+            | Observed::OtherGroups(_) => false,
         }
     }
 
@@ -255,27 +242,32 @@ impl Evidence<'_> {
             // Another replica leads within seconds. Only a lost coordinator costs sessions and a rebalance. A group that
             // ran well for a while after the loss has got over it.
             BrokerState::Lost => {
-                role == BrokerRole::Coordinator
-                    && self.onset <= trouble.began.plus(FAILOVER_TIME)
-                    && began_within(FAILOVER_TIME)
-                    && was_seen_within(FAILOVER_TIME)
+                let is_at_onset = self.onset <= trouble.began.plus(FAILOVER_TIME) && began_within(FAILOVER_TIME);
+                // A group that was in trouble before has a new cause if the loss costs it sessions.
+                let ongoing = self.rebalances.ongoing.as_ref().map(|ongoing| self.now.minus(ongoing.lasting));
+                let mut starts = self.rebalances.list.iter().map(|rebalance| rebalance.began).chain(ongoing);
+                let has_cost_sessions = self.now.since(trouble.began) <= 3 * FAILOVER_TIME
+                    && starts.any(|began| (trouble.began..=trouble.began.plus(FAILOVER_TIME)).contains(&began));
+                role == BrokerRole::Coordinator && was_seen_within(FAILOVER_TIME) && (is_at_onset || has_cost_sessions)
             }
             // A consumer that commits each record feels a slow broker before lagtop's own requests take seconds.
             BrokerState::Slow => {
+                // But a blip of seconds explains nothing that began minutes before it.
+                let is_blip = trouble.last_seen.since(trouble.began) < LONGEST_BLIP;
                 self.lag_rise.is_some_and(|rise| rise.cause == RiseCause::OutputDown)
-                    && began_within(SLOW_BROKER_PAUSE)
+                    && began_within(if is_blip { FAILOVER_TIME } else { SLOW_BROKER_PAUSE })
                     && was_seen_within(SLOW_BROKER_PAUSE)
             }
         }
     }
 
     /// Whether members left as the lag began to rise, and are still missing. Those that leave later are an effect of the
-    /// trouble, or were stopped to cure it.
+    /// trouble, or were stopped to cure it, unless none is left.
     fn lacks_members_since(&self, change: &Change) -> bool {
         let (before, after) = change.members;
         let is_input = self.lag_rise.is_some_and(|rise| matches!(rise.cause, RiseCause::Burst | RiseCause::InputUp));
         let is_at_onset = change.began <= self.opened && self.onset <= change.ended.plus(RISE_AFTER_DEPARTURE);
-        after < before && (1..=after).contains(&self.members) && is_at_onset && !is_input
+        after < before && self.members <= after && (self.members == 0 || (is_at_onset && !is_input))
     }
 }
 

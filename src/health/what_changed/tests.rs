@@ -51,7 +51,11 @@ impl Scene {
     }
 
     fn explanation(&self) -> Option<String> {
-        self.what_changed().explanation().map(|observation| observation.what.to_string())
+        self.what_changed()
+            .list
+            .iter()
+            .find(|observation| observation.fits)
+            .map(|observation| observation.what.to_string())
     }
 }
 
@@ -82,6 +86,7 @@ fn a_broker_explains_trouble_that_began_with_its_own_and_only_while_that_lasts()
     assert_eq!(explanation(3, BrokerState::Lost, 200, 300), None, "the trouble is older");
     assert_eq!(explanation(4, BrokerState::Lost, 12, 300), None);
     assert!(explanation(1, BrokerState::Slow, 80, 250).is_some_and(|text| text.contains("a leader")));
+    assert_eq!(explanation(1, BrokerState::Slow, 125, 130), None, "a blip after the trouble began");
     assert_eq!(explanation(4, BrokerState::Slow, 80, 250), None);
 }
 
@@ -90,7 +95,7 @@ fn a_long_list_keeps_its_explanation_and_its_newest_entries() {
     let later = (0..20).map(|step| members(130 + step, (2, 2)));
     let scene = Scene { changes: std::iter::once(members(-20, (4, 2))).chain(later).collect(), ..Scene::default() };
     let list = scene.what_changed().list;
-    assert_eq!((list.len(), list[0].explains, list[7].at), (MAX_OBSERVATIONS, true, second(149)));
+    assert_eq!((list.len(), list[0].fits, list[7].at), (MAX_OBSERVATIONS, true, second(149)));
 }
 
 #[test]

@@ -4,10 +4,10 @@
 use std::collections::HashMap;
 use std::time::Duration;
 
-use super::Situation;
 use crate::assign::client::Client;
 use crate::health::rebalances::{CauseKind, DepartedMember, DepartureCause, Rebalance};
 use crate::model::{Name, Wall};
+use crate::monitor::view::GroupView;
 
 pub(super) const HOUR: Duration = Duration::from_secs(3600);
 /// The longest absence that counts as a return, unless the rebalance history knows of a longer one.
@@ -41,10 +41,10 @@ pub(super) struct Absence<'a> {
 }
 
 /// The absences of the last hour, oldest first.
-pub(super) fn of<'a>(situation: &Situation<'a>, client: Client) -> Vec<Absence<'a>> {
-    let mut absences = pair_up(situation);
-    let stands_still = situation.partitions.iter().all(|partition| partition.consumed.unwrap_or(0.0) <= 0.0);
-    let needed = |absence: &Absence<'_>| absence.repeats_needed(client, stands_still, situation.members.len());
+pub(super) fn of(group: &GroupView, client: Client, now: Wall) -> Vec<Absence<'_>> {
+    let mut absences = pair_up(group, now);
+    let stands_still = group.partitions.iter().all(|partition| partition.output().unwrap_or(0.0) <= 0.0);
+    let needed = |absence: &Absence<'_>| absence.repeats_needed(client, stands_still, group.members.len());
     let suspects = absences.iter().filter_map(needed).count();
     for absence in &mut absences {
         absence.suspect = needed(absence).is_some();
@@ -54,11 +54,11 @@ pub(super) fn of<'a>(situation: &Situation<'a>, client: Client) -> Vec<Absence<'
 }
 
 /// Matches each departure with the next arrival of the same member id, or else of the same client id on the same host.
-fn pair_up<'a>(situation: &Situation<'a>) -> Vec<Absence<'a>> {
+fn pair_up<'a>(group: &'a GroupView, now: Wall) -> Vec<Absence<'a>> {
     let mut departures: Vec<(Absence<'a>, Option<Duration>)> = Vec::new();
     let mut joined: HashMap<&Name, Wall> = HashMap::new();
     let mut away: HashMap<(&Name, &Name), Vec<usize>> = HashMap::new();
-    let recent = situation.rebalances.list.iter().rev().filter(|rebalance| situation.now.since(rebalance.began) < HOUR);
+    let recent = group.rebalances.list.iter().rev().filter(|rebalance| now.since(rebalance.began) < HOUR);
     for rebalance in recent {
         let (left, arrived) = times(rebalance);
         for gone in &rebalance.gone.list {

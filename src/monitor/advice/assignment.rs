@@ -1,8 +1,8 @@
 //! Other assignors: for skewed lag, for frequent rebalances, and for several small topics.
 
 use super::absences::HOUR;
-use super::diagnosis::Cause;
-use super::{Case, Evidence, Found, Remedy, Setting, TOO_SLOW, plan_command};
+use super::speeds::is_overloaded;
+use super::{Case, Evidence, Found, Remedy, Setting, Subject, TOO_SLOW, plan_command};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::switch::Setup;
@@ -10,6 +10,7 @@ use crate::health::verdict::rules;
 use crate::health::{Drain, IdleReason, Severity};
 use crate::model::figures::{count, plural};
 use crate::model::{GroupKind, Name};
+use crate::monitor::view::MemberView;
 
 /// This many rebalances an hour are frequent.
 const FREQUENT: usize = 5;
@@ -17,17 +18,17 @@ const FREQUENT: usize = 5;
 /// Adds the setting that selects an assignor, and what the switch needs. An unknown client gets no value, since each
 /// library refuses the others' spelling.
 fn switching(case: &Case<'_>, found: Found, to: Assignor) -> Found {
-    let client = case.context.client;
+    let client = case.client;
     let found = found.figure("assignor", &Name::new(to.kafka_name()));
     let topics = case.partitions.chunk_by(|a, b| a.topic == b.topic).count();
     // The framework renames the setting later.
     let setup = Setup { client, assignor: case.assignor(), is_connect: false, topics };
     let Some(((name, _), value)) = client.setting(to).zip(setup.value(to)) else { return found };
     let setting = if client.knows_value(to) { Setting::is(name, &value) } else { Setting::named(name) };
-    let found = setup.cautions(to).fold(found.setting(setting.now(case.assignor)), Found::adding);
+    let found = setup.cautions(to).fold(found.setting(setting.now(case.assignor.as_ref())), Found::adding);
     let found = match (client, to) {
         (Client::Java, Assignor::LagBalanced) => found,
-        (_, Assignor::LagBalanced) => match &case.context.without_java {
+        (_, Assignor::LagBalanced) => match &case.predicted.without_java {
             Some(other) => found.adding(&format!("Clients other than Java: {other}.")),
             None => found,
         },
@@ -46,7 +47,6 @@ pub(crate) const SKEWED_LAG: Remedy = Remedy {
     source: "KAFKA-5337",
     evidence: Evidence::Rates,
     answers: TOO_SLOW,
-    find: skewed_lag,
     #[cfg(test)]
     docs: "Members receive more than they read, and the recommended [option](#options) is another assignor or a plan, perhaps \
            with more members. lagtop does not advise this until the last scale-out is measured. \
@@ -55,35 +55,33 @@ pub(crate) const SKEWED_LAG: Remedy = Remedy {
            `group.remote.assignor`.",
 };
 
-fn skewed_lag(case: &Case<'_>) -> Option<Found> {
-    let plan = case.plan.as_ref().filter(|plan| plan.gains && case.judgement.severity <= Severity::Warn)?;
-    // An assignment that is being handed over only looks skewed.
-    if case.cause()? != Cause::Overload || case.rebalances.ongoing.is_some() || case.has_unmeasured_scale_out() {
+pub(super) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
+    let plan = case.predicted.plan.as_ref().filter(|plan| plan.gains && case.judgement.severity <= Severity::Warn)?;
+    if !is_overloaded(case) || case.has_unmeasured_scale_out() {
         return None;
     }
     let (now, then) = plan.largest;
-    let effect = match (case.drain, plan.drain) {
+    let effect = match (case.predicted.drain, plan.drain) {
         (before @ (Drain::In(_) | Drain::Never), after @ Drain::In(_)) => format!("drains in {after} (now {before})"),
         (_, after @ Drain::In(_)) => format!("drains in {after}"),
         _ => format!("largest member lag {} (now {})", count(then), count(now)),
     };
-    let (adds, moves) = (case.context.plan_adds, plural(plan.moves, "move"));
+    let (adds, moves) = (case.predicted.plan_adds, plural(plan.moves, "move"));
     let more = if adds > 0 { format!(" and add {}", plural(adds, "member")) } else { String::new() };
     // The screen has the drain time under the plan, so Do leaves it out.
     let partitions = plural(plan.moves, "partition");
     let found = if plan.assignor == Assignor::LagBalanced {
         let text = format!("Apply the lag-balanced plan with lagtop's Java assignor{more}: {effect}, {moves}.");
         Found { action: format!("Move {partitions} with the lag-balanced plan{more}"), ..Found::new(text) }
-            .command(plan_command(case.context.bootstrap.as_ref(), &case.context.group, adds))
+            .command(plan_command(case.around.bootstrap.as_ref(), &case.id, adds))
     } else {
         let action = format!("Switch to the {} assignor{more}", plan.assignor.kafka_name());
         let text = format!("{action}: {effect}, {moves}.");
         Found { action: format!("{action}; that moves {partitions}"), ..Found::new(text) }
     };
-    // A group can have one assignor.
-    let found = found.silencing(&[SMALL_TOPICS, EAGER_PROTOCOL]);
+    let found = found.about(Subject::Load).explained_by(case.more_input());
     let mut found = found.figure("moves", plan.moves).figure("more_members", adds);
-    if case.context.plan_is_approximate {
+    if case.predicted.plan_is_approximate {
         found = found.adding("This is approximate: the client assigns differently than Java.");
     }
     let found = switching(case, found.figure("largest_lag", now).figure("planned_largest_lag", then), plan.assignor);
@@ -98,7 +96,6 @@ pub(crate) const EAGER_PROTOCOL: Remedy = Remedy {
     source: "KIP-429",
     evidence: Evidence::Facts,
     answers: &[&rules::REBALANCING],
-    find: eager_protocol,
     #[cfg(test)]
     docs: "There were at least 5 rebalances in the last hour, under range, roundrobin or sticky. One rolling \
            restart adds the cooperative assignor to the list, and a second removes the old one. Java clients since \
@@ -107,10 +104,10 @@ pub(crate) const EAGER_PROTOCOL: Remedy = Remedy {
            `partition.assignment.strategy`.",
 };
 
-fn eager_protocol(case: &Case<'_>) -> Option<Found> {
+pub(super) fn eager_protocol(case: &Case<'_>) -> Option<Found> {
     let eager = [Assignor::Range, Assignor::RoundRobin, Assignor::Sticky];
-    case.assignor().filter(|own| *case.kind == GroupKind::Classic && eager.contains(own))?;
-    case.context.client.setting(Assignor::CooperativeSticky)?;
+    case.assignor().filter(|own| case.kind == GroupKind::Classic && eager.contains(own))?;
+    case.client.setting(Assignor::CooperativeSticky)?;
     // Rebalances up to the last slow poll or crash loop had another cure.
     let cured = case
         .absences
@@ -118,7 +115,9 @@ fn eager_protocol(case: &Case<'_>) -> Option<Found> {
         .rfind(|absence| absence.slow_poll || absence.is_crash_loop())
         .map(|last| last.left.plus(last.back_after));
     let began = case.rebalances.list.iter().map(|rebalance| rebalance.began);
-    let explained = began.filter(|began| case.now.since(*began) < HOUR && Some(*began) <= cured).count();
+    let explained = began
+        .filter(|began| case.now.since(*began) < HOUR && (Some(*began) <= cured || case.may_be_cure(*began)))
+        .count();
     let (rebalances, members) = (case.rebalances.frequency.per_hour, case.members.len());
     if rebalances < FREQUENT + explained || members < 2 {
         return None;
@@ -135,7 +134,7 @@ fn eager_protocol(case: &Case<'_>) -> Option<Found> {
             "Switch to the cooperative-sticky assignor: it pauses only the partitions that move, not all {members} members."
         )),
     };
-    let found = found.figure("rebalances", rebalances).figure("members", members);
+    let found = found.figure("rebalances", rebalances).figure("members", members).about(Subject::Rebalances);
     // `group.protocol=consumer` helps too, but clients refuse it beside this setting.
     Some(switching(case, found, Assignor::CooperativeSticky))
 }
@@ -144,17 +143,21 @@ pub(crate) const SMALL_TOPICS: Remedy = Remedy {
     name: "small_topics",
     source: "Kafka documentation, RangeAssignor",
     evidence: Evidence::Facts,
-    answers: &[&rules::IDLE, &rules::BEHIND, &rules::BEHIND_BY, &rules::NO_TREND, &rules::CATCHING_UP],
-    find: small_topics,
+    answers: TOO_SLOW,
     #[cfg(test)]
     docs: "Range leaves members idle that another assignor would use. Do not follow this if the application joins \
            topics by partition number, which needs range. Figures: `assignor`, `idle`, `members`, `partitions`. \
            Settings: `partition.assignment.strategy`, `group.remote.assignor`.",
 };
 
-fn small_topics(case: &Case<'_>) -> Option<Found> {
-    let (own, client) = (case.assignor()?, case.context.client);
-    let left_out = |member: &&super::Member| member.idle == Some(IdleReason::LeftOut) && !member.idle_assumed;
+/// Members that are there and idle cost nothing, and partitions cannot be removed again.
+pub(super) fn idle_despite_overload(case: &Case<'_>) -> Option<Found> {
+    small_topics(case).filter(|_| is_overloaded(case))
+}
+
+pub(super) fn small_topics(case: &Case<'_>) -> Option<Found> {
+    let (own, client) = (case.assignor()?, case.client);
+    let left_out = |member: &&MemberView| member.idle == Some(IdleReason::LeftOut) && !member.idle_assumed;
     let idle = Some(case.members.iter().filter(left_out).count()).filter(|idle| *idle > 0)?;
     let better = match own {
         _ if client == Client::KafkaGo => None,
@@ -178,5 +181,6 @@ fn small_topics(case: &Case<'_>) -> Option<Found> {
             "Use one group per topic: kafka-go's balancers deal each topic by itself and leave {members} idle."
         )),
     };
+    let found = found.about(Subject::IdleMembers);
     Some(found.figure("idle", idle).figure("members", case.members.len()).figure("partitions", case.partitions.len()))
 }

@@ -1,10 +1,11 @@
 //! Groups whose members are as fast as ever, and too few.
 
-use super::diagnosis::{Cause, is_late, lacks_capacity};
+use super::speeds::{is_late, is_overloaded, lacks_capacity};
 use super::{
-    CONSUMER_GROUPS, Case, Evidence, Found, HOT_PARTITION, Needed, Remedy, SHARED_LIMIT, SMALL_TOPICS, Setting,
+    CONSUMER_GROUPS, Case, Evidence, Found, HOT_PARTITION, Needed, Provenance, Remedy, SHARED_LIMIT, Setting, Subject,
     TOO_SLOW,
 };
+use crate::health::what_changed::Observed;
 use crate::health::{Drain, Severity};
 use crate::model::figures::{duration, plural};
 
@@ -15,7 +16,6 @@ pub(crate) const MORE_MEMBERS: Remedy = Remedy {
     source: CONSUMER_GROUPS,
     evidence: Evidence::Rates,
     answers: TOO_SLOW,
-    find: more_members,
     #[cfg(test)]
     docs: "Members receive more than they read, and no cheaper [option](#options) clears the lag within \
            `--drain-within`. lagtop simulates each number of members with the group's own assignor. A new member gets \
@@ -27,56 +27,57 @@ pub(crate) const MORE_MEMBERS: Remedy = Remedy {
            `first_step`. Settings: `tasks.max`, `num.stream.threads`.",
 };
 
-fn more_members(case: &Case<'_>) -> Option<Found> {
-    case.cause().filter(|cause| *cause == Cause::Overload)?;
-    let better = case.plan.as_ref().filter(|plan| plan.gains).map(|plan| plan.drain);
-    let has_better_plan = better.is_some_and(|drain| matches!(drain, Drain::In(_)) && !is_late(case, drain));
-    let are_all_busy = case.owners(|_, backlog| backlog.exists) == case.owners(|_, _| true);
+pub(super) fn more_members(case: &Case<'_>) -> Option<Found> {
+    let are_all_busy = case.owners(|row| row.has_backlog()) == case.owners(|_| true);
     let has_added_nothing = |it| case.owners_added(it).is_some() && are_all_busy && it.after <= it.before;
-    if has_better_plan || case.scale_out().is_some_and(has_added_nothing) || case.has_unmeasured_scale_out() {
+    if !is_overloaded(case) || case.scale_out().is_some_and(has_added_nothing) || case.has_unmeasured_scale_out() {
         return None;
     }
-    // Members that are there and idle cost nothing, and partitions cannot be removed again.
-    if (SMALL_TOPICS.find)(case).is_some() {
-        return None;
-    }
-    let found = match lacks_capacity(case).then(|| case.planner.needed(case.drain_within)).flatten() {
+    let found = match lacks_capacity(case).then(|| case.planner.needed(case.around.drain_within)).flatten() {
         Some(needed) => by_number(case, needed),
-        None if case.judgement.severity > Severity::Warn || better.is_some() => return None,
+        None if case.judgement.severity > Severity::Warn => return None,
         None if case.members.len() >= case.partitions.len() => Found::new(
             "Add partitions and members, or speed up the consumers: no partition is left for another member.",
         ),
         None => Found::new("Add a member: more records arrive than are read.").adding(IF_SHARED).or_else(&SHARED_LIMIT),
     };
-    let found = match case.context.balanced_drain {
-        drain @ Drain::In(_) if case.drain == Drain::Never && !is_late(case, drain) => found.adding(&format!(
+    let found = match case.predicted.balanced_drain {
+        drain @ Drain::In(_) if case.predicted.drain == Drain::Never && !is_late(case, drain) => found.adding(&format!(
             "The load is uneven: balanced, its present members would clear the lag in {drain}, but no assignor of this group does that."
         )),
         _ => found,
     };
-    let found = found.figure("members", case.members.len());
-    // Asking for more members does nothing if those that are asked for have failed.
-    if let Some(change) = case.loss_of_members() {
-        let (before, ago) = (change.members.0, duration(case.now.since(change.ended)));
-        let left = before.saturating_sub(case.members.len());
-        let why = format!("{left} of {before} members left {ago} ago, when the lag began");
-        let action = format!("Bring them back: check {} for failures", case.log("their logs"));
-        let text = format!("{why}. {action}. If they were stopped on purpose: {}", found.text);
-        return Some(Found { text, ..found }.brief(why, action));
-    }
+    let found = found.figure("members", case.members.len()).about(Subject::Load).explained_by(case.more_input());
     Some(match case.framework.member_count {
         Some(setting) => found.adding(&format!("Members are added with {setting}.")).setting(Setting::named(setting)),
         None => found,
     })
 }
 
+/// Asking for more members does nothing if those that are asked for have failed. The ones that remain get unequal shares,
+/// so some seem slow beside the others.
+pub(super) fn lost_members(case: &Case<'_>) -> Option<Found> {
+    let loss = case.loss_of_members().filter(|_| case.speeds.is_too_slow && case.judgement.severity <= Severity::Warn);
+    let Observed::Members { change, .. } = &loss?.what else { return None };
+    let (before, ago) = (change.members.0, duration(case.now.since(change.ended)));
+    let why = format!("{} of {before} members left {ago} ago", before.saturating_sub(case.members.len()));
+    let found = Found::because(why, format!("Bring them back: check {} for failures", case.log("their logs")));
+    let found = Found { provenance: Some(Provenance::Observed), ..found.explained_by(loss) };
+    Some(match more_members(case) {
+        Some(Found { text, figures, .. }) => {
+            Found { figures, ..found }.adding(&format!("If they were stopped on purpose: {text}"))
+        }
+        None => found.figure("members", case.members.len()),
+    })
+}
+
 fn by_number(case: &Case<'_>, Needed { to_fall, in_time, most }: Needed) -> Found {
-    let (now, within) = (case.members.len(), duration(case.drain_within));
-    let to_shrink = to_fall.filter(|_| case.drain == Drain::Never);
+    let (now, within) = (case.members.len(), duration(case.around.drain_within));
+    let to_shrink = to_fall.filter(|_| case.predicted.drain == Drain::Never);
     let step = Some((2 * now).min(most));
     let step = step.filter(|step| now < *step && Some(*step) < in_time.or(to_shrink) && case.scale_out().is_none());
     // The option has the newest forecast for its number of members.
-    let effect = |members| match case.context.scaled {
+    let effect = |members| match case.predicted.scaled {
         Some((scaled, drain @ Drain::In(_))) if scaled == members => format!("clear the lag in {drain}"),
         _ if in_time.is_some() => format!("clear the lag within {within}"),
         _ => "shrink the lag".to_owned(),
@@ -89,7 +90,7 @@ fn by_number(case: &Case<'_>, Needed { to_fall, in_time, most }: Needed) -> Foun
                 .or_else(&SHARED_LIMIT)
         }
         (Some(goal), None) => Found::new(format!("Scale from {now} to {goal} members, to {}.", effect(goal))),
-        (None, _) if case.drain == Drain::Never => Found::new(format!(
+        (None, _) if case.predicted.drain == Drain::Never => Found::new(format!(
             "Add partitions and members, or speed up the consumers: with {}, no number of members keeps up.",
             plural(most, "partition")
         ))
@@ -103,5 +104,5 @@ fn by_number(case: &Case<'_>, Needed { to_fall, in_time, most }: Needed) -> Foun
         _ => found,
     };
     let figures = [("to_fall", to_fall), ("in_time", in_time), ("first_step", step)];
-    found.figure("most", most).figure("drain_within_ms", case.drain_within).figures(figures)
+    found.figure("most", most).figure("drain_within_ms", case.around.drain_within).figures(figures)
 }

@@ -3,18 +3,15 @@
 use std::time::Duration;
 
 use super::absences::{Absence, RETURN_WINDOW};
-use super::{
-    CAPACITY, CHURN, COMMITS_NOTHING, Case, Evidence, FETCH_QUOTA, FIRST_COMMIT, Found, LEFT_BEHIND, NO_CONSUMERS,
-    Remedy, SILENT_MEMBERS, STUCK_RECORD, Setting, longer_than,
-};
+use super::{Case, Evidence, Found, Remedy, Setting, Subject, longer_than};
 use crate::assign::client::Client;
 use crate::health::Verdict;
-use crate::health::member_name::NameParts;
 use crate::health::rebalances::{DepartedMember, DepartureCause};
 use crate::health::verdict::rules;
 use crate::health::what_changed::{BrokerState, FAILOVER_TIME};
 use crate::model::figures::{and_more, duration};
 use crate::model::{GroupKind, Name, millis};
+use crate::monitor::view::PartitionView;
 
 /// The longest absence that a session timeout should bridge. While a member that is gone for good keeps its partitions,
 /// nobody reads them.
@@ -28,10 +25,6 @@ const CRASHES: usize = 3;
 
 fn names(gone: &DepartedMember) -> [&Name; 2] {
     [&gone.who.client_id, &gone.who.host]
-}
-
-fn member_name(case: &Case<'_>, gone: &DepartedMember) -> Name {
-    NameParts::of(&gone.who).name_among(case.context.identities.iter().map(NameParts::of))
 }
 
 /// Whether a timeout is longer now than when a member left. Then the advice was followed.
@@ -61,21 +54,20 @@ pub(crate) const SLOW_POLL: Remedy = Remedy {
         &rules::CATCHING_UP,
         &rules::UNRESOLVED,
     ],
-    find: slow_poll,
     #[cfg(test)]
-    docs: "Members exceeded their poll interval in the last hour. While that goes on, it silences advice on \
-           records, commits and capacity. It is not given for one departure that also fits a crash, or after a \
+    docs: "Members exceeded their poll interval in the last hour. It is the cause while that goes on. \
+           It is not given for one departure that also fits a crash, or after a \
            series has paused for three times its longest gap. A KIP-848 group gets time for two batches. If all \
            members went at once without more input, they were blocked, and no setting is advised. Figures: \
            `removed`, `longest_ms`, `limit_ms`. Settings: `max.poll.interval.ms`, `max.poll.records`.",
 };
 
-fn slow_poll(case: &Case<'_>) -> Option<Found> {
-    let client = case.context.client;
+pub(super) fn slow_poll(case: &Case<'_>) -> Option<Found> {
+    let client = case.client;
     // aiokafka's rebalance timeout is not its poll interval.
     let limit_of = |absence: &Absence<'_>| absence.gone.why.rebalance_timeout.filter(|_| client != Client::Aiokafka);
     let unfixed =
-        |absence: &&Absence<'_>| absence.slow_poll && !was_raised(limit_of(absence), case.context.rebalance_timeout);
+        |absence: &&Absence<'_>| absence.slow_poll && !was_raised(limit_of(absence), case.rebalance_timeout());
     let removed: Vec<&Absence<'_>> = case.absences.iter().filter(unfixed).collect();
     let worst = removed.iter().max_by_key(|absence| absence.batch_time())?;
     let (gone, busy, limit) = (worst.gone, worst.batch_time(), limit_of(worst));
@@ -86,13 +78,13 @@ fn slow_poll(case: &Case<'_>) -> Option<Found> {
         return None;
     }
     // A KIP-848 member may need two polls to give up a partition, and the same timeout limits that.
-    let value = longer_than(if *case.kind == GroupKind::Consumer { 2 * busy } else { busy });
+    let value = longer_than(if case.kind == GroupKind::Consumer { 2 * busy } else { busy });
     let dialect = client.dialect();
     let (name, who) =
-        (dialect.poll_interval, format!("{}{}", member_name(case, gone), and_more(distinct(&removed) - 1)));
+        (dialect.poll_interval, format!("{}{}", case.name_of(&gone.who), and_more(distinct(&removed) - 1)));
     let less = dialect.poll_records.map_or_else(|| "do less work per poll".to_owned(), |name| format!("lower {name}"));
     // Batches do not grow too large for all members at the same moment, unless a burst fills them all.
-    let follows_input = case.context.what_changed.has_more_input();
+    let follows_input = case.more_input().is_some();
     let is_outage = !follows_input
         && distinct(&removed) > 1
         && removed.iter().all(|it| it.left.since(removed[0].left) <= SHORTEST_CALM)
@@ -128,24 +120,13 @@ fn slow_poll(case: &Case<'_>) -> Option<Found> {
         )
         .setting(Setting::named(name))
     };
-    let mut found = found.naming(names(gone)).figure("removed", removed.len()).silencing(CHURN);
+    let mut found = found.naming(names(gone)).figure("removed", removed.len());
     found.settings.extend(dialect.poll_records.filter(|_| !is_outage).map(Setting::named));
     // One eviction may be an accident. But after a burst, the next owner gets the same full batch.
     let is_series = removed.len() > 1
         || (follows_input && matches!(case.judgement.verdict, Verdict::Stopped | Verdict::Rebalancing));
-    Some(if is_series && calm <= SHORTEST_CALM.max(3 * busy) {
-        // An evicted member cannot commit, so its partitions look stuck and its rates mean nothing.
-        found.silencing(CAPACITY).silencing(&[
-            FETCH_QUOTA,
-            STUCK_RECORD,
-            SILENT_MEMBERS,
-            NO_CONSUMERS,
-            COMMITS_NOTHING,
-            FIRST_COMMIT,
-        ])
-    } else {
-        Found { secondary: true, ..found }
-    })
+    let goes_on = is_series && calm <= SHORTEST_CALM.max(3 * busy);
+    Some(Found { secondary: !goes_on, ..found }.explained_by(case.more_input()))
 }
 
 pub(crate) const LONG_BATCH: Remedy = Remedy {
@@ -153,22 +134,21 @@ pub(crate) const LONG_BATCH: Remedy = Remedy {
     source: "KIP-62",
     evidence: Evidence::Facts,
     answers: &[&rules::SILENT, &rules::STUCK, &rules::REPEATS, &rules::UNRESOLVED],
-    find: long_batch,
     #[cfg(test)]
     docs: "Members were evicted for slow polls, their poll interval was raised, and the last commit or rebalance is more \
-           recent than the new interval. Silences advice on stuck records and hanging members. Figures: `longest_ms`, \
+           recent than the new interval. Figures: `longest_ms`, \
            `limit_ms`.",
 };
 
-fn long_batch(case: &Case<'_>) -> Option<Found> {
-    let limit = case.context.rebalance_timeout?;
+pub(super) fn long_batch(case: &Case<'_>) -> Option<Found> {
+    let limit = case.rebalance_timeout()?;
     let cured =
         case.absences.iter().filter(|it| it.slow_poll && was_raised(it.gone.why.rebalance_timeout, Some(limit)));
     let longest = cured.map(Absence::batch_time).max()?;
     // A member's batch began with its last commit in any partition, or when it got its partitions.
     let silence_of =
-        |member: usize| case.backlogs().filter(|(it, _)| it.owner == Some(member)).map(|(_, it)| it.silent).min();
-    let silent = case.owners(|_, backlog| backlog.exists).into_iter().filter_map(silence_of).max()?;
+        |member: usize| case.partitions.iter().filter(|it| it.owner == Some(member)).map(|it| it.signs.silent).min();
+    let silent = case.owners(PartitionView::has_backlog).into_iter().filter_map(silence_of).max()?;
     let batch = silent.min(case.now.since(case.rebalances.list.first()?.ended));
     if batch > limit || !matches!(case.judgement.verdict, Verdict::Stopped | Verdict::Stalled) {
         return None;
@@ -176,7 +156,7 @@ fn long_batch(case: &Case<'_>) -> Option<Found> {
     let why = format!("Its batches took up to {}, and the poll interval is now {}", duration(longest), duration(limit));
     let found = Found::because(why, "Wait for the next commit: a restart would begin the batch again");
     let found = found.figure("longest_ms", longest).figure("limit_ms", limit);
-    Some(found.silencing(&[FETCH_QUOTA, STUCK_RECORD, SILENT_MEMBERS, LEFT_BEHIND]).silencing(CAPACITY))
+    Some(found)
 }
 
 /// How many different clients these absences are about.
@@ -189,17 +169,15 @@ fn bridgeable<'a>(case: &Case<'a>, reason: DepartureCause) -> Vec<(&'a DepartedM
     let explained = |absence: &Absence<'_>| {
         let was_done = absence.rebalance.ends_a_run(Some(absence.back_after));
         // A frozen coordinator answers no heartbeat, whatever the session timeout is.
-        let is_due_to_broker = case.context.brokers.iter().any(|trouble| {
+        let is_due_to_broker = case.around.brokers.iter().any(|trouble| {
             let span = trouble.began.minus(FAILOVER_TIME)..=trouble.began.plus(2 * FAILOVER_TIME);
             trouble.state == BrokerState::Lost && span.contains(&absence.left)
         });
-        // Most advice takes a restart to follow.
-        let is_cure = case.context.backlog_incidents.iter().any(|incident| incident.contains(&absence.left));
+        let is_cure = case.may_be_cure(absence.left);
         absence.slow_poll
             || if reason == DepartureCause::Crashed { absence.suspect || is_due_to_broker } else { was_done || is_cure }
     };
-    let absences =
-        case.absences.iter().filter(|absence| absence.cause(case.context.client) == reason && !explained(absence));
+    let absences = case.absences.iter().filter(|absence| absence.cause(case.client) == reason && !explained(absence));
     let silent = absences.map(|absence| {
         let unnoticed = absence.gone.why.session_timeout.filter(|_| reason == DepartureCause::Crashed);
         (absence.gone, unnoticed.unwrap_or_default() + absence.back_after)
@@ -212,7 +190,6 @@ pub(crate) const SESSION_TIMEOUT: Remedy = Remedy {
     source: "KIP-345",
     evidence: Evidence::Facts,
     answers: &[&rules::STORM, &rules::REBALANCING],
-    find: session_timeout,
     #[cfg(test)]
     docs: "Members lost their session in the last hour, and were back within 5 min. Until a session ends, its \
            partitions are not read. A client that lost it three times keeps crashing, and gets no setting. \
@@ -224,20 +201,20 @@ pub(crate) const SESSION_TIMEOUT: Remedy = Remedy {
            `group.streams.max.session.timeout.ms`.",
 };
 
-fn session_timeout(case: &Case<'_>) -> Option<Found> {
+pub(super) fn session_timeout(case: &Case<'_>) -> Option<Found> {
     let mut expired = bridgeable(case, DepartureCause::Crashed);
-    expired.retain(|(gone, _)| !was_raised(gone.why.session_timeout, case.context.session_timeout));
+    expired.retain(|(gone, _)| !was_raised(gone.why.session_timeout, case.session_timeout()));
     let (gone, absence) = expired.iter().copied().max_by_key(|(_, absence)| *absence)?;
     let losses = |gone: &DepartedMember| expired.iter().filter(|(other, _)| names(other) == names(gone)).count();
     let is_named = |gone: &&DepartedMember| !Client::is_default_id(gone.who.client_id.raw());
     if let Some(gone) = expired.iter().map(|(gone, _)| *gone).filter(is_named).find(|gone| losses(gone) >= CRASHES) {
-        let who = member_name(case, gone);
+        let who = case.name_of(&gone.who);
         let why = format!("{who} lost its session {} times in the last hour", losses(gone));
         let found = Found::because(why, format!("Check the log of {who} for crashes, memory limits or long pauses"));
         return Some(found.naming(names(gone)).figure("expired", expired.len()));
     }
     let (session, (name, _)) = (gone.why.session_timeout?, session_setting(case)?);
-    let (value, client) = (longer_than(absence), case.context.client);
+    let (value, client) = (longer_than(absence), case.client);
     // Share and streams groups have no static members.
     let dynamic = gone.who.instance_id.is_none() && case.kind.is_consumer();
     let instance_id = client.dialect().instance_id.filter(|_| dynamic && !case.framework.hides_failures);
@@ -246,11 +223,11 @@ fn session_timeout(case: &Case<'_>) -> Option<Found> {
         None if client == Client::KafkaJs => Some("kafkajs sends no heartbeat while a handler runs.".to_owned()),
         None => dynamic.then(|| "This does not help a member that restarted.".to_owned()),
     };
-    let (who, more) = (member_name(case, gone), and_more(expired.len() - 1));
+    let (who, more) = (case.name_of(&gone.who), and_more(expired.len() - 1));
     let (to, now, back) = (duration(value), duration(session), duration(absence));
     let found = Found::new(format!("Raise {name} to {to} (now {now}): {who}{more} came back after {back}."));
     let found = caveat.iter().fold(found, |found, caveat| found.adding(caveat));
-    let found = found.naming(names(gone)).figure("expired", expired.len());
+    let found = found.naming(names(gone)).figure("expired", expired.len()).about(Subject::Rebalances);
     let mut found =
         longer_session(case, found.figure("longest_ms", absence).figure("session_ms", session), gone, value)?;
     found.settings.extend(instance_id.map(Setting::named));
@@ -261,7 +238,7 @@ fn session_timeout(case: &Case<'_>) -> Option<Found> {
 /// choose their timeout, and the others get it from their group.
 fn session_setting(case: &Case<'_>) -> Option<(&'static str, Option<&'static str>)> {
     match case.kind {
-        GroupKind::Classic | GroupKind::Other(_) => Some((case.context.client.dialect().session_timeout, None)),
+        GroupKind::Classic | GroupKind::Other(_) => Some((case.client.dialect().session_timeout, None)),
         GroupKind::Consumer => Some(("consumer.session.timeout.ms", Some("group.consumer.max.session.timeout.ms"))),
         GroupKind::Share => Some(("share.session.timeout.ms", Some("group.share.max.session.timeout.ms"))),
         GroupKind::Streams => Some(("streams.session.timeout.ms", Some("group.streams.max.session.timeout.ms"))),
@@ -273,7 +250,7 @@ fn session_setting(case: &Case<'_>) -> Option<(&'static str, Option<&'static str
 fn longer_session(case: &Case<'_>, found: Found, gone: &DepartedMember, value: Duration) -> Option<Found> {
     let (name, cap) = session_setting(case)?;
     let found = found.setting(Setting::longer(name, value).now(gone.why.session_timeout.map(millis)));
-    let client = case.context.client;
+    let client = case.client;
     let poll_interval = gone.why.rebalance_timeout.filter(|_| matches!(client, Client::Librdkafka | Client::Unknown));
     Some(match (cap, poll_interval) {
         (Some(cap), _) if value > LONGEST_SESSION => found
@@ -294,7 +271,6 @@ pub(crate) const RESTARTS: Remedy = Remedy {
     source: "KIP-345",
     evidence: Evidence::Facts,
     answers: &[&rules::STORM, &rules::REBALANCING],
-    find: restarts,
     #[cfg(test)]
     docs: "At least two members shut down in the last hour, and were back within 5 min. A static member would keep \
            its partitions until its session ends. Not for one stop of the whole group, a job that was done, a \
@@ -302,9 +278,9 @@ pub(crate) const RESTARTS: Remedy = Remedy {
            `session.timeout.ms`, `consumer.session.timeout.ms`.",
 };
 
-fn restarts(case: &Case<'_>) -> Option<Found> {
-    let instance_id = case.context.client.dialect().instance_id.filter(|_| case.kind.is_consumer())?;
-    let is_static = case.context.identities.iter().any(|member| member.instance_id.is_some());
+pub(super) fn restarts(case: &Case<'_>) -> Option<Found> {
+    let instance_id = case.client.dialect().instance_id.filter(|_| case.kind.is_consumer())?;
+    let is_static = case.members.iter().any(|member| member.instance_id.is_some());
     // One stop of the whole group is no habit, and an instance id would only hide a crash loop.
     let (first, last) = case.absences.first().zip(case.absences.last())?;
     let emptied = case.rebalances.list.iter().any(|rebalance| rebalance.emptied && rebalance.ended >= first.left);
@@ -329,6 +305,6 @@ fn restarts(case: &Case<'_>) -> Option<Found> {
         restarted.len()
     );
     let found = Found::new(text).figure("restarts", restarted.len()).figure("longest_ms", absence);
-    let found = found.setting(Setting::named(instance_id));
+    let found = found.setting(Setting::named(instance_id)).about(Subject::Rebalances);
     if longer { longer_session(case, found, gone, value) } else { Some(found) }
 }

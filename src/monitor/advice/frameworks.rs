@@ -4,9 +4,10 @@ use std::sync::LazyLock;
 
 use regex::RegexSet;
 
-use super::{Context, Found, Situation};
+use super::Found;
 use crate::health::verdict::rules;
 use crate::model::Name;
+use crate::monitor::view::GroupView;
 
 #[derive(Debug)]
 pub(super) struct Framework {
@@ -80,17 +81,19 @@ static FRAMEWORKS: &[Framework] = &[
 ];
 
 /// The framework that runs a group.
-pub(super) fn of(situation: &Situation<'_>, context: &Context) -> &'static Framework {
+pub(super) fn of(group: &GroupView) -> &'static Framework {
     #[expect(clippy::expect_used, reason = "the patterns are constants, and every test of advice compiles them")]
     static PATTERNS: LazyLock<RegexSet> =
         LazyLock::new(|| RegexSet::new(FRAMEWORKS.iter().map(|it| it.pattern)).expect("valid patterns"));
-    let reasons = &situation.judgement.reasons;
-    let worst = reasons.iter().find_map(|finding| situation.partitions.get(finding.partition?));
+    let reasons = &group.judgement.reasons;
+    let worst = reasons.iter().find_map(|finding| group.partitions.get(finding.partition?));
     // The client ids of members say more than a name that anybody may choose.
-    let id = context.identities.first().map_or(("group", &context.group), |member| ("client", &member.client_id));
-    let names = [Some(id), situation.assignor.map(|it| ("assignor", it)), worst.map(|it| ("topic", &it.topic))];
+    let client = group.members.first().map(|member| &member.client_id).filter(|id| !id.is_empty());
+    let id = client.map_or(("group", &group.id), |id| ("client", id));
+    let names = [Some(id), group.assignor.as_ref().map(|it| ("assignor", it)), worst.map(|it| ("topic", &it.topic))];
     let signs = names.into_iter().flatten().map(|(kind, name)| format!("{kind} {}", name.raw()));
-    let signs = signs.chain(situation.finding(&rules::STANDALONE).map(|_| "standalone".to_owned()));
+    let is_standalone = reasons.iter().any(|finding| *finding.reason.declaration() == rules::STANDALONE);
+    let signs = signs.chain(is_standalone.then(|| "standalone".to_owned()));
     signs.filter_map(|sign| PATTERNS.matches(&sign).iter().next()).min().map_or(&PLAIN, |index| &FRAMEWORKS[index])
 }
 

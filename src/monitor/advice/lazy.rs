@@ -5,25 +5,22 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use super::{
-    Advice, Backlog, Context, Limit, Member, Needed, Partition, Plan, Planner, Retention, SKEWED_LAG, SLOW_MEMBER,
-    Situation, advise_in, plan_command,
-};
+use super::{Advice, Case, Limit, Needed, Planner, Predictions, Retention, SKEWED_LAG, SLOW_MEMBER};
+use super::{Surroundings, plan_command};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::switch::Setup;
-use crate::health::evidence::Tracker;
-use crate::health::rebalances::MemberIdentity;
 use crate::health::rule_book::{GroupSettings, Ownership};
 use crate::health::shared_cause::SharedCause;
-use crate::health::what_changed::{BrokerHistory, BrokerTrouble, WhatChanged};
-use crate::health::{Direction, Drain, Incident, NoDrain, Severity, Verdict};
-use crate::model::{At, FetchQuota, MemberLog, Name, Topic, Wall};
+use crate::health::what_changed::{BrokerHistory, Observation, WhatChanged};
+use crate::health::{Drain, Severity};
+use crate::model::{Name, Topic};
 use crate::monitor::assessment::Assessment;
+use crate::monitor::memory::GroupMemory;
 use crate::monitor::parallel;
 use crate::monitor::plan::{Change, PlanOption, Question, Terms, recommending};
 use crate::monitor::preferences::Preferences;
-use crate::monitor::view::{GroupView, PartitionView, View};
+use crate::monitor::view::{GroupView, View};
 
 /// How long after a switch to another cluster no advice is given. Offsets that came from the old cluster, and consumers
 /// that have not followed yet, look like faults.
@@ -38,34 +35,18 @@ pub(in crate::monitor) fn is_new_cluster(view: &View) -> bool {
 #[derive(Debug, Clone, Default)]
 pub struct LazyAdvice {
     /// `None` if no advice is given.
-    basis: Option<AdviceBasis>,
+    basis: Option<Surroundings>,
+    /// With `--advice=false`, the cause is still found.
+    is_hidden: bool,
     /// These four are known also if no advice is given.
     shared_cause: Option<Arc<SharedCause>>,
-    pub(in crate::monitor) assessment: Assessment,
+    pub(crate) assessment: Assessment,
     what_changed: Option<Arc<WhatChanged>>,
     ownership: Option<Arc<Ownership>>,
     made: OnceLock<Vec<Advice>>,
     options: OnceLock<Vec<PlanOption>>,
     /// The view with the recommended plan, if that is not its own.
     recommending: OnceLock<Option<Arc<GroupView>>>,
-}
-
-/// What advice depends on besides the group's view.
-#[derive(Debug, Clone)]
-struct AdviceBasis {
-    now: Wall,
-    /// The same moment on the clock of the stream.
-    at: At,
-    drain_within: Duration,
-    /// See [`Context::may_pause`].
-    may_pause: bool,
-    /// The partitions with a [`Backlog::costly_speed`].
-    costly: Box<[(Name, i32, f64)]>,
-    bootstrap: Option<Name>,
-    fetch_quotas: Arc<[FetchQuota]>,
-    brokers: Arc<Vec<BrokerTrouble>>,
-    /// What the group's topics keep, sorted by name.
-    retention: Box<[(Name, Retention)]>,
 }
 
 /// The advice follows from the group's other fields.
@@ -79,7 +60,7 @@ impl GroupView {
     /// Notes what the advice for a group that was just judged will need.
     pub(in crate::monitor) fn enable_advice(
         &mut self,
-        tracker: &Tracker,
+        GroupMemory { tracker, disturbed, .. }: &GroupMemory,
         topics: &BTreeMap<Name, Topic>,
         (view, brokers): (&View, &BrokerHistory),
         (preferences, settings): (&Preferences, &GroupSettings),
@@ -90,9 +71,10 @@ impl GroupView {
         let read = self.partitions.chunk_by(|a, b| a.topic == b.topic).filter_map(|same| same.first());
         let retention =
             read.filter_map(|partition| Some((partition.topic.clone(), retention(topics.get(&partition.topic)?))));
-        let basis = AdviceBasis {
+        let basis = Surroundings {
             now: view.wall(view.now).unwrap_or_default(),
             at: view.now,
+            disturbed: *disturbed,
             may_pause: tracker.may_pause_for(self.thresholds.time_lag) && !settings.has_own_limit,
             costly: tracker
                 .costly_partitions()
@@ -104,7 +86,7 @@ impl GroupView {
             drain_within: preferences.drain_within,
             retention: retention.collect(),
         };
-        self.lazy_advice.basis = Some(basis);
+        (self.lazy_advice.basis, self.lazy_advice.is_hidden) = (Some(basis), !preferences.advice);
     }
 }
 
@@ -179,9 +161,15 @@ impl GroupView {
         change.instruction(self.setup(), |more_members| plan_command(bootstrap, &self.id, more_members))
     }
 
+    /// Whether its cause leaves room for another assignment or more members.
+    fn may_scale(&self) -> bool {
+        let is_cleared = self.shared_cause().is_some_and(|cause| cause.clears_consumers());
+        !self.lazy_advice.is_hidden && !is_cleared && !self.advice().iter().any(Advice::rules_out_scaling)
+    }
+
     /// The changes that would drain its lag sooner, the recommended one first.
     pub(crate) fn options(&self) -> &[PlanOption] {
-        if self.advice().iter().any(Advice::rules_out_scaling) {
+        if !self.may_scale() {
             return &[];
         }
         // The plan finds the slowest member, and the diagnosis decides whether that is the cause.
@@ -196,11 +184,10 @@ impl GroupView {
         if matches!(self.drains?.group.drain, Drain::In(time) if time <= within) {
             return Some(self.members_now());
         }
-        let may_scale = !self.advice().iter().any(Advice::rules_out_scaling);
-        may_scale.then(|| Planner::needed(self, within)?.in_time).flatten()
+        self.may_scale().then(|| Planner::needed(self, within)?.in_time).flatten()
     }
 
-    fn simulated_options(&self) -> &[PlanOption] {
+    pub(super) fn simulated_options(&self) -> &[PlanOption] {
         self.lazy_advice.options.get_or_init(|| {
             let (Some(basis), Some(advice)) = (&self.basis, &self.lazy_advice.basis) else { return Vec::new() };
             let (terms, errors) =
@@ -210,7 +197,7 @@ impl GroupView {
     }
 
     /// The options that change the assignor or the number of members.
-    fn scaling_options(&self) -> impl Iterator<Item = &PlanOption> {
+    pub(super) fn scaling_options(&self) -> impl Iterator<Item = &PlanOption> {
         self.simulated_options().iter().filter(|it| matches!(it.change, Change::Assignor(..) | Change::Members(_)))
     }
 
@@ -242,8 +229,24 @@ impl GroupView {
 
     /// What would help, the root cause first.
     pub fn advice(&self) -> &[Advice] {
-        let LazyAdvice { basis, made, .. } = &self.lazy_advice;
-        made.get_or_init(|| basis.as_ref().map(|basis| make(self, basis)).unwrap_or_default())
+        if self.lazy_advice.is_hidden { &[] } else { self.diagnosis() }
+    }
+
+    fn diagnosis(&self) -> &[Advice] {
+        let advise = |around| Case::new(self, around, self.client(), Predictions::of(self), self).advise();
+        self.lazy_advice.made.get_or_init(|| self.lazy_advice.basis.as_ref().map(advise).unwrap_or_default())
+    }
+
+    /// Step 4 of its assessment. It takes plans to find, so that waits until something shows it.
+    pub(crate) fn cause(&self) -> Option<&Advice> {
+        let primary = || self.diagnosis().iter().filter(|advice| !advice.is_secondary());
+        // A loss, or restarts that make a storm, may be all that is wrong.
+        primary().find(|advice| advice.provenance().is_some()).or_else(|| primary().next())
+    }
+
+    /// Whether this is the change that brought its cause about.
+    pub(crate) fn is_explained_by(&self, observation: &Observation) -> bool {
+        self.cause().is_some_and(|cause| cause.found.explained_by.as_ref() == Some(observation))
     }
 }
 
@@ -255,160 +258,11 @@ impl View {
     }
 }
 
-fn make(group: &GroupView, basis: &AdviceBasis) -> Vec<Advice> {
-    let members = group.members.iter().map(|member| Member {
-        label: member.name(),
-        idle: member.idle,
-        idle_assumed: member.idle_assumed,
-        capacity: member.capacity,
-    });
-    let best = group.scaling_options().next().and_then(|option| Some((option.change.reassignment()?, option)));
-    let plan = best.as_ref().zip(group.metrics.as_ref()).map(|((question, option), metrics)| Plan {
-        assignor: question.assignor,
-        moves: option.moves,
-        largest: (metrics.largest_lag, option.largest_lag),
-        drain: option.drain.drain,
-        // Without capacities, a skew cannot be told from a slow member.
-        gains: matches!(option.drain.drain, Drain::In(_)),
-    });
-    let mut context = context(group, basis);
-    if let Some((question, option)) = best {
-        (context.plan_is_approximate, context.plan_adds) =
-            (option.approximate, question.members.unsigned_abs() as usize);
-        let without_java = group.scaling_options().find(|option| !option.change.needs_java());
-        context.without_java = without_java.map(|option| format!("{} ({})", option.change, option.effect()));
-    }
-    let situation = Situation {
-        kind: &group.kind,
-        assignor: group.assignor.as_ref(),
-        judgement: &group.judgement,
-        totals: &group.totals,
-        rebalances: &group.rebalances,
-        now: basis.now,
-        members: members.collect(),
-        partitions: group.partitions.iter().map(|partition| self::partition(partition, &basis.retention)).collect(),
-        drain: drain(group),
-        drain_within: basis.drain_within,
-        plan,
-        planner: group,
-    };
-    advise_in(&situation, &context)
-}
-
-/// The current drain time. A group whose capacity about equals its input has none that could be shown, and still needs
-/// advice.
-fn drain(group: &GroupView) -> Drain {
-    let shown = group.drains.unwrap_or_default().group.drain;
-    let stagnates = shown == Drain::None(NoDrain::Uncertain) && group.direction == Direction::Flat;
-    if stagnates { group.drain_at_present_rates() } else { shown }
-}
-
-fn context(group: &GroupView, basis: &AdviceBasis) -> Context {
-    let shortest = |timeout: fn(&MemberLog) -> Option<i32>| {
-        let all = group.members.iter().filter_map(|member| timeout(member.log.as_ref()?));
-        all.filter_map(|millis| u64::try_from(millis).ok()).min()
-    };
-    let configured = group.configs.iter().flatten().find(|(key, _)| key.raw().ends_with(".session.timeout.ms"));
-    let session = shortest(|log| log.session_timeout_ms).or_else(|| configured?.1.raw().parse().ok());
-    let identities = group.members.iter().map(|member| MemberIdentity {
-        id: member.id.clone(),
-        instance_id: member.instance_id.clone(),
-        client_id: member.client_id.clone(),
-        host: member.host.clone(),
-    });
-    let without = group.simulated_options().iter().find(|option| matches!(option.change, Change::Without(_)));
-    let balanced = group.held().and_then(|_| group.plan()).filter(|plan| plan.question == Question::default());
-    // A consumer that was fine under traffic until its lag rose does not wait on purpose.
-    let was_prompt = group.lag_rise.as_ref().zip(group.incident()).is_some_and(|(rise, incident)| {
-        let opened = basis.now.minus(basis.at.since(incident.began));
-        !incident.or_earlier && rise.began <= opened && rise.before.is_some_and(|before| before.output > 0.0)
-    });
-    let wall = |at: At| basis.now.minus(basis.at.since(at));
-    // An incident that began with rebalances is the restarts' own.
-    let began_with_backlog =
-        |incident: &&Incident| incident.verdicts.first().is_some_and(|it| it.verdict != Verdict::Rebalancing);
-    let backlog_incidents = group.incidents().iter().filter(began_with_backlog);
-    Context {
-        what_changed: group.lazy_advice.what_changed.clone().unwrap_or_default(),
-        brokers: Arc::clone(&basis.brokers),
-        backlog_incidents: backlog_incidents.map(|it| wall(it.began)..=it.ended.map_or(basis.now, wall)).collect(),
-        group: group.id.clone(),
-        bootstrap: basis.bootstrap.clone(),
-        client: group.client(),
-        identities: identities.collect(),
-        rebalance_timeout: shortest(|log| log.rebalance_timeout_ms).map(Duration::from_millis),
-        session_timeout: session.map(Duration::from_millis),
-        slow_member: group.basis.as_ref().and_then(|basis| basis.slow_member(&group.capacity_errors())),
-        scaled: group.scaling_options().find_map(|option| match option.change {
-            Change::Members(members) => Some((members, option.drain.drain)),
-            _ => None,
-        }),
-        drain_without_slow: without.map_or(Drain::Unknown, |option| option.drain.drain),
-        subscriptions: group.members.iter().map(|member| member.subscription.clone()).collect(),
-        kept_up_with: group.members.iter().map(|member| member.kept_up_with).collect(),
-        backlogs: group.partitions.iter().map(|partition| backlog(partition, was_prompt, basis)).collect(),
-        time_lag: group.thresholds.time_lag,
-        stuck: group.incident().into_iter().flat_map(|incident| &incident.stuck).find_map(|stuck| {
-            let is_it = |it: &PartitionView| {
-                (&it.topic, it.partition, it.commit) == (&stuck.topic, stuck.partition, Some(stuck.offset))
-            };
-            group.partitions.iter().position(is_it)
-        }),
-        may_pause: basis.may_pause && !was_prompt,
-        shared_cause: group.shared_cause().cloned(),
-        assessment: group.assessment().clone(),
-        balanced_drain: balanced.map_or(Drain::Unknown, |plan| plan.drains.group.drain),
-        changes: group.changes.clone(),
-        lag_rise: group.lag_rise.clone(),
-        fetch_quotas: Arc::clone(&basis.fetch_quotas),
-        ..Context::default()
-    }
-}
-
-fn backlog(partition: &PartitionView, was_prompt: bool, basis: &AdviceBasis) -> Backlog {
-    let costly =
-        basis.costly.iter().find(|(topic, number, _)| (topic, *number) == (&partition.topic, partition.partition));
-    Backlog {
-        costly_speed: costly.map(|(.., speed)| *speed),
-        exists: partition.signs.owner_trend.is_some(),
-        age: partition.time_lag.at_least().unwrap_or_default(),
-        may_wait: partition.may_wait && !was_prompt,
-        silent: partition.signs.silent,
-        stalled_for: partition.signs.stalled_for,
-        new_owners: partition.signs.new_owners,
-        slowest: partition.rates.slowest,
-        slowest_before: partition.rates.slowest_before,
-    }
-}
-
 fn retention(topic: &Topic) -> Retention {
     Retention {
         time: Limit::of(topic.retention_ms),
         size: Limit::of(topic.retention_bytes),
         segment: Limit::of(topic.segment_bytes),
-    }
-}
-
-fn partition<'a>(partition: &'a PartitionView, retention: &[(Name, Retention)]) -> Partition<'a> {
-    Partition {
-        topic: partition.topic.clone(),
-        number: partition.partition,
-        lag: partition.lag,
-        owner: partition.owner,
-        commit: partition.commit,
-        start: partition.start,
-        end: partition.end,
-        stable: partition.stable,
-        open_for: partition.open_for,
-        written: partition.rates.written.map(|rate| rate.per_second),
-        consumed: partition.rates.consumed.map(|rate| rate.per_second),
-        time_to_loss: partition.signs.time_to_loss,
-        // Without the topic's configuration, each limit is unknown.
-        retention: retention
-            .binary_search_by(|(topic, _)| topic.cmp(&partition.topic))
-            .map(|index| retention[index].1)
-            .unwrap_or_default(),
-        judgement: Some(&partition.judgement),
     }
 }
 

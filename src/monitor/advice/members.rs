@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use super::{CONSUMER_GROUPS, Case, Evidence, Found, Remedy, Setting};
+use super::{CONSUMER_GROUPS, Case, Evidence, Found, Remedy, Setting, Subject};
 use crate::health::IdleReason;
 use crate::health::rebalances::GroupEventKind;
 use crate::health::tuning::LEAST_PATIENCE;
@@ -19,7 +19,6 @@ pub(crate) const SURPLUS_MEMBERS: Remedy = Remedy {
     source: CONSUMER_GROUPS,
     evidence: Evidence::Facts,
     answers: &[&rules::IDLE],
-    find: surplus_members,
     #[cfg(test)]
     docs: "There are more members than partitions or tasks, and the subscriptions are known. Not for Kafka Streams \
            on the classic protocol, where an idle member may hold a standby. Spare members take over at once when \
@@ -27,8 +26,8 @@ pub(crate) const SURPLUS_MEMBERS: Remedy = Remedy {
            `members`, `most`. Settings: `partitions`.",
 };
 
-fn surplus_members(case: &Case<'_>) -> Option<Found> {
-    if case.framework.has_standbys && *case.kind != GroupKind::Streams {
+pub(super) fn surplus_members(case: &Case<'_>) -> Option<Found> {
+    if case.framework.has_standbys && case.kind != GroupKind::Streams {
         return None;
     }
     let idle = case.members.iter().filter(|member| !member.idle_assumed).filter_map(|member| member.idle);
@@ -49,7 +48,7 @@ fn surplus_members(case: &Case<'_>) -> Option<Found> {
         plural(surplus, thing)
     );
     let found = Found::new(text).figure("surplus", surplus).figure("members", members).figure("most", most);
-    Some(found.setting(Setting::at_least("partitions", &members).now(Some(most))))
+    Some(found.setting(Setting::at_least("partitions", &members).now(Some(most))).about(Subject::IdleMembers))
 }
 
 pub(crate) const SHARED_GROUP_ID: Remedy = Remedy {
@@ -57,22 +56,22 @@ pub(crate) const SHARED_GROUP_ID: Remedy = Remedy {
     source: CONSUMER_GROUPS,
     evidence: Evidence::Facts,
     answers: &[&rules::NO_OWNER, &rules::NOT_SUBSCRIBED, &rules::REWOUND, &rules::STORM],
-    find: shared_group_id,
     #[cfg(test)]
     docs: "Two members subscribe to no common topic, and run on different hosts or leave partitions without an owner: one \
            application may have a listener for each topic. Or commits moved back three times in 10 min, away from any \
            rebalance. Figures: `topic`, `other_topic`, `rewinds`.",
 };
 
-fn shared_group_id(case: &Case<'_>) -> Option<Found> {
+pub(super) fn shared_group_id(case: &Case<'_>) -> Option<Found> {
     let action = "Give each application its own group id";
-    let mut subscriptions = case.context.subscriptions.iter().flatten().filter(|_| case.kind.is_consumer());
+    let mut subscriptions =
+        case.members.iter().filter_map(|member| member.subscription.as_ref()).filter(|_| case.kind.is_consumer());
     let first = subscriptions.find(|topics| !topics.is_empty());
     let other =
         first.and_then(|first| subscriptions.find(|it| !it.is_empty() && !it.iter().any(|it| first.contains(it))));
     let hosts = |topics| {
-        let members = case.context.subscriptions.iter().zip(&case.context.identities);
-        members.filter(|(own, _)| own.as_ref() == Some(topics)).map(|(_, who)| &who.host).collect::<BTreeSet<_>>()
+        let members = case.members.iter().filter(|member| member.subscription.as_ref() == Some(topics));
+        members.map(|member| &member.host).collect::<BTreeSet<_>>()
     };
     let leaves_partitions = case.finding(&rules::NO_OWNER).is_some();
     if let Some((first, other)) =

@@ -1,63 +1,61 @@
 //! What would help a group, with the figures that this follows from. docs/advice.md lists every remedy.
 //!
-//! [`REMEDIES`] is the table. The other files have one family of remedies each: the rules that a remedy answers, when it
-//! is given, what it says, and its section of the manual. To add one, declare it there and name it in the table.
-//! What changed is asked first. Only then does `diagnosis` infer why a group is too slow.
-//! `lazy` hands a group's view to all of this.
+//! `causes` has the one ordered list that decides why a group is in trouble. The other files have one family of remedies
+//! each: the rules that a remedy answers, when it is given, what it says, and its section of the manual. They read the
+//! group's view through a [`Case`].
 
 mod absences;
-mod assignment;
-mod capacity;
-mod context;
-mod departures;
-mod diagnosis;
+pub(crate) mod assignment;
+pub(crate) mod capacity;
+mod case;
+mod causes;
+pub(crate) mod departures;
 mod frameworks;
 mod lazy;
-mod members;
-mod observed;
-mod offsets;
-mod partitions;
-mod producers;
-mod shared;
-mod situation;
-mod slowness;
-mod stopped;
+pub(crate) mod members;
+pub(crate) mod observed;
+pub(crate) mod offsets;
+pub(crate) mod partitions;
+mod predictions;
+pub(crate) mod producers;
+pub(crate) mod settling;
+pub(crate) mod shared;
+pub(crate) mod slowness;
+mod speeds;
+pub(crate) mod stopped;
 #[cfg(test)]
 mod tests;
-mod unexplained;
-mod waiting;
+pub(crate) mod unexplained;
+pub(crate) mod waiting;
 
-use std::cell::OnceCell;
 use std::time::Duration;
 
 use crate::assign::client::Client;
 use crate::assign::switch::CONNECT_PREFIX;
 use crate::health::verdict::rules::{self, Rule};
-use crate::health::{Severity, Verdict};
+use crate::health::what_changed::Observation;
 use crate::model::figures::rate;
 use crate::model::{Name, millis};
 
 pub(crate) use assignment::SKEWED_LAG;
-use assignment::{EAGER_PROTOCOL, SMALL_TOPICS};
-pub(crate) use capacity::MORE_MEMBERS;
-use context::Case;
-pub(crate) use context::{Backlog, Context, SlowMember, plan_command};
-use departures::{LONG_BATCH, RESTARTS, SESSION_TIMEOUT, SLOW_POLL};
+use assignment::SMALL_TOPICS;
+use capacity::MORE_MEMBERS;
+pub(crate) use case::{Case, Surroundings, plan_command};
+pub(crate) use causes::Provenance;
+use departures::RESTARTS;
 pub use lazy::LazyAdvice;
 pub(super) use lazy::is_new_cluster;
-use members::{SHARED_GROUP_ID, SURPLUS_MEMBERS};
-use observed::{BLOCKED_REBALANCE, BROKER_TROUBLE};
-use offsets::{COMMITS_NOTHING, FIRST_COMMIT, LEFT_BEHIND, NOT_SUBSCRIBED, PAST_END, SKIPPED_RECORDS, STUCK_RECORD};
-use partitions::{HOT_PARTITION, NO_LEADER, OPEN_TRANSACTION, RETENTION};
+use offsets::STUCK_RECORD;
+use partitions::HOT_PARTITION;
+pub use partitions::{Limit, Retention};
+pub use predictions::{Needed, Plan, Planner};
+pub(crate) use predictions::{Predictions, SlowMember};
 pub(crate) use producers::NO_INPUT;
+pub(crate) use settling::Disturbance;
 pub(crate) use shared::SHARED_CAUSE;
-pub use situation::{Limit, Member, Needed, Partition, Plan, Planner, Retention, Situation};
 use slowness::{COSTLY_RECORDS, SHARED_LIMIT, SLOW_DEPLOYMENT, SLOW_MEMBER};
-use stopped::{FETCH_QUOTA, NO_CONSUMERS, SILENT_MEMBERS};
-use unexplained::WHERE_TO_LOOK;
+use stopped::{NO_CONSUMERS, SILENT_MEMBERS};
 pub(crate) use unexplained::place_to_look;
-pub(crate) use waiting::DRAINING;
-use waiting::{AWAIT_EFFECT, HANDOVER, WAITS_ON_PURPOSE};
 
 /// A kind of advice.
 #[derive(Debug)]
@@ -69,7 +67,6 @@ pub struct Remedy {
     evidence: Evidence,
     /// The reasons for a verdict that it addresses. Under any other, it is secondary. If there are none, it answers all.
     answers: &'static [&'static Rule],
-    find: fn(&Case<'_>) -> Option<Found>,
     /// When it is given, how to follow it, and its figures and settings, in Markdown.
     #[cfg(test)]
     docs: &'static str,
@@ -100,65 +97,6 @@ const TOO_SLOW: &[&Rule] = &[
     &rules::NEAR_LOSS,
     &rules::LOST,
 ];
-/// Remedies that assume that members work at full speed.
-const CAPACITY: &[Remedy] = &[
-    WAITS_ON_PURPOSE,
-    DRAINING,
-    AWAIT_EFFECT,
-    SLOW_DEPLOYMENT,
-    SHARED_LIMIT,
-    COSTLY_RECORDS,
-    SLOW_MEMBER,
-    HOT_PARTITION,
-    SKEWED_LAG,
-    MORE_MEMBERS,
-];
-/// Remedies that make departures cheaper, and do not end them.
-const CHURN: &[Remedy] = &[SESSION_TIMEOUT, RESTARTS, EAGER_PROTOCOL];
-
-/// Every remedy: a shared cause, what loses records, then causes before their symptoms. A remedy can silence later ones.
-pub const REMEDIES: &[Remedy] = &[
-    SHARED_CAUSE,
-    NO_LEADER,
-    RETENTION,
-    SKIPPED_RECORDS,
-    NO_INPUT,
-    BROKER_TROUBLE,
-    SLOW_POLL,
-    BLOCKED_REBALANCE,
-    LONG_BATCH,
-    HANDOVER,
-    FETCH_QUOTA,
-    STUCK_RECORD,
-    PAST_END,
-    OPEN_TRANSACTION,
-    SILENT_MEMBERS,
-    SHARED_GROUP_ID,
-    NO_CONSUMERS,
-    LEFT_BEHIND,
-    WAITS_ON_PURPOSE,
-    DRAINING,
-    AWAIT_EFFECT,
-    SLOW_DEPLOYMENT,
-    SHARED_LIMIT,
-    COSTLY_RECORDS,
-    SLOW_MEMBER,
-    HOT_PARTITION,
-    SKEWED_LAG,
-    MORE_MEMBERS,
-    SESSION_TIMEOUT,
-    RESTARTS,
-    EAGER_PROTOCOL,
-    SMALL_TOPICS,
-    SURPLUS_MEMBERS,
-    COMMITS_NOTHING,
-    FIRST_COMMIT,
-    NOT_SUBSCRIBED,
-    WHERE_TO_LOOK,
-];
-
-/// Settings that no API and no record shows. Advice names them, and never claims to know their value.
-pub const UNSEEN: [&str; 3] = ["auto.offset.reset", "enable.auto.commit", "max.poll.records"];
 
 /// Advice for one group.
 #[derive(Debug, Clone, PartialEq)]
@@ -184,10 +122,29 @@ pub struct Found {
     command: Option<String>,
     check_command: Option<String>,
     configuration: Option<String>,
-    /// The later remedies that this one makes pointless.
-    silences: Vec<&'static str>,
+    /// The facts that are Why, if it has no sentence for that.
+    subject: Subject,
+    /// Set if it is the cause of the group's trouble.
+    provenance: Option<Provenance>,
+    /// The change that brought that cause about.
+    explained_by: Option<Observation>,
     /// It does not explain what is wrong now, so it comes last.
     secondary: bool,
+}
+
+/// A kind of fact in the summary of a group.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Subject {
+    /// How its lag rose.
+    #[default]
+    Backlog,
+    /// How its input is spread over its members.
+    Load,
+    Rebalances,
+    IdleMembers,
+    /// Something that could not be read.
+    Access,
+    Other,
 }
 
 /// A figure in JSON. Durations are milliseconds, and their names end in `_ms`.
@@ -212,35 +169,6 @@ pub struct Setting {
     pub now: Option<String>,
 }
 
-/// The advice for a group, the root cause first. If it is behind or in trouble, only advice that answers the reason for
-/// its verdict is primary.
-pub(crate) fn advise_in(situation: &Situation<'_>, context: &Context) -> Vec<Advice> {
-    let framework = frameworks::of(situation, context);
-    let absences = absences::of(situation, context.client);
-    let case = Case { situation, context, framework, absences, cause: OnceCell::new() };
-    let (watched, judgement) = (situation.is_watched(), situation.judgement);
-    let needs_answer = judgement.severity <= Severity::Warn || judgement.verdict == Verdict::CatchingUp;
-    let (reason, mut given) = (situation.reason().filter(|_| needs_answer), Vec::<Advice>::new());
-    let explaining = REMEDIES.iter().filter(|remedy| remedy.name != WHERE_TO_LOOK.name);
-    for remedy in explaining.filter(|remedy| watched || remedy.evidence == Evidence::Facts) {
-        if given.iter().any(|advice| advice.found.silences.contains(&remedy.name)) {
-            continue;
-        }
-        let Some(found) = (remedy.find)(&case) else { continue };
-        let mut found = shared::beside_guess(&case, remedy, found);
-        found.secondary |= reason.is_some_and(|reason| !remedy.answers.is_empty() && !remedy.answers.contains(&reason));
-        given.push(Advice { remedy: remedy.name, source: remedy.source, found: framework.renaming(found) });
-    }
-    // While a cause may still show, only housekeeping needs something to come before it.
-    let is_settled = watched && judgement.verdict != Verdict::Unknown;
-    if given.iter().all(Advice::is_secondary) && (is_settled || !given.is_empty()) {
-        let Remedy { name, source, find, .. } = WHERE_TO_LOOK;
-        given.extend(find(&case).map(|found| Advice { remedy: name, source, found }));
-    }
-    given.sort_by_key(Advice::is_secondary);
-    given
-}
-
 impl Advice {
     /// A command that carries the advice out, quoted for a POSIX shell. lagtop never runs it.
     pub fn command(&self) -> Option<&str> {
@@ -261,9 +189,20 @@ impl Advice {
         self.remedy == remedy.name
     }
 
-    /// Whether it names a cause that no change of members or assignor cures.
+    /// How lagtop knows that it is the cause. `None` for other advice.
+    pub(crate) fn provenance(&self) -> Option<Provenance> {
+        self.found.provenance
+    }
+
+    pub(crate) fn subject(&self) -> Subject {
+        self.found.subject
+    }
+
+    /// Whether it names a cause that no change of members or assignor is known to cure.
     pub(crate) fn rules_out_scaling(&self) -> bool {
-        self.found.silences.contains(&MORE_MEMBERS.name)
+        let leave_room = [waiting::DRAINING, SLOW_MEMBER, SKEWED_LAG, SMALL_TOPICS, MORE_MEMBERS];
+        let is_own_cause = self.provenance().is_some_and(|provenance| provenance != Provenance::Shared);
+        is_own_cause && !leave_room.iter().any(|remedy| self.is(remedy))
     }
 
     /// Whether its cause is the one of the backlog, and stays under any other assignment.
@@ -336,13 +275,16 @@ impl Found {
         figures.into_iter().fold(self, |found, (name, value)| value.into_iter().fold(found, |it, v| it.figure(name, v)))
     }
 
-    fn checked_by(self, check_command: Option<String>) -> Self {
-        Self { check_command, ..self }
+    fn about(self, subject: Subject) -> Self {
+        Self { subject, ..self }
     }
 
-    fn silencing(mut self, remedies: &[Remedy]) -> Self {
-        self.silences.extend(remedies.iter().map(|remedy| remedy.name));
-        self
+    fn explained_by(self, observation: Option<&Observation>) -> Self {
+        Self { explained_by: observation.cloned(), ..self }
+    }
+
+    fn checked_by(self, check_command: Option<String>) -> Self {
+        Self { check_command, ..self }
     }
 
     fn command(self, command: Option<String>) -> Self {

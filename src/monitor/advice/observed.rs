@@ -1,7 +1,7 @@
 //! Trouble that an observed change explains: a broker, or a rebalance that does not end. These come before any cause that
 //! is inferred from speeds, because speeds mean little while either lasts.
 
-use super::{CAPACITY, CHURN, CONSUMER_GROUPS, Case, Evidence, Found, LEFT_BEHIND, Remedy, SHARED_LIMIT};
+use super::{CONSUMER_GROUPS, Case, Evidence, Found, Remedy, SHARED_LIMIT};
 use crate::health::verdict::rules::{self, Rule};
 use crate::health::what_changed::{BrokerState, Observed};
 use crate::health::{Severity, Verdict};
@@ -23,20 +23,20 @@ pub(crate) const BROKER_TROUBLE: Remedy = Remedy {
     source: "Kafka documentation, Operations",
     evidence: Evidence::Facts,
     answers: SLOW_OR_REBALANCING,
-    find: broker_trouble,
     #[cfg(test)]
-    docs: "The group fell behind within a minute of losing its coordinator, which is still away. Or its throughput fell \
-           while its coordinator or a leader of its partitions took seconds to answer lagtop. Silences advice on \
-           capacity and restarts. Figures: `broker`.",
+    docs: "The group fell behind or rebalanced within a minute of losing its coordinator, which is still away. Or its throughput fell \
+           while its coordinator or a leader of its partitions took seconds to answer lagtop. Figures: `broker`.",
 };
 
-fn broker_trouble(case: &Case<'_>) -> Option<Found> {
-    let what @ Observed::Broker { trouble, .. } = &case.explanation()?.what else { return None };
+pub(super) fn broker_trouble(case: &Case<'_>) -> Option<Found> {
+    let seen = case.observed(|what| matches!(what, Observed::Broker { .. }));
+    let what @ Observed::Broker { trouble, .. } = &seen?.what else { return None };
     // A group that gains on its backlog has got over it.
     if case.judgement.severity > Severity::Warn || case.judgement.verdict == Verdict::CatchingUp {
         return None;
     }
-    let (why, broker) = (format!("{} when it fell behind", capital(&what.to_string())), trouble.broker);
+    let (why, broker) =
+        (format!("{} {} ago", capital(&what.to_string()), duration(case.now.since(trouble.began))), trouble.broker);
     let found = match trouble.state {
         BrokerState::Lost => Found::because(
             why,
@@ -48,7 +48,7 @@ fn broker_trouble(case: &Case<'_>) -> Option<Found> {
                 .or_else(&SHARED_LIMIT)
         }
     };
-    Some(found.figure("broker", broker).silencing(CAPACITY).silencing(CHURN).silencing(&[LEFT_BEHIND]))
+    Some(found.figure("broker", broker).explained_by(seen))
 }
 
 pub(crate) const BLOCKED_REBALANCE: Remedy = Remedy {
@@ -56,22 +56,21 @@ pub(crate) const BLOCKED_REBALANCE: Remedy = Remedy {
     source: CONSUMER_GROUPS,
     evidence: Evidence::Facts,
     answers: SLOW_OR_REBALANCING,
-    find: blocked_rebalance,
     #[cfg(test)]
     docs: "A classic group has been rebalancing for more than 30 s. Its coordinator waits for every member to join again, \
-           and a member does that only when it polls. No API shows which one is missing. Silences advice on capacity. \
-           Figures: `lasting_ms`.",
+           and a member does that only when it polls. No API shows which one is missing. Figures: `lasting_ms`.",
 };
 
-fn blocked_rebalance(case: &Case<'_>) -> Option<Found> {
-    let what @ Observed::Rebalancing { lasting, .. } = &case.explanation()?.what else { return None };
+pub(super) fn blocked_rebalance(case: &Case<'_>) -> Option<Found> {
+    let seen = case.observed(|what| matches!(what, Observed::Rebalancing { .. }));
+    let what @ Observed::Rebalancing { lasting, .. } = &seen?.what else { return None };
     // KIP-848 members go on reading while they wait for each other.
-    if *case.kind != GroupKind::Classic || case.judgement.severity > Severity::Warn {
+    if case.kind != GroupKind::Classic || case.judgement.severity > Severity::Warn {
         return None;
     }
-    let limit = case.context.rebalance_timeout.map_or_else(|| "its poll interval".to_owned(), duration);
+    let limit = case.rebalance_timeout().map_or_else(|| "its poll interval".to_owned(), duration);
     let action = format!("Find the member that is gone or does not poll: the others wait for it up to {limit}");
     let found = Found::because(capital(&what.to_string()), action)
         .adding("Thread dumps show it: the others wait inside poll. Restarting them does not help.");
-    Some(found.figure("lasting_ms", *lasting).silencing(CAPACITY).silencing(&[LEFT_BEHIND]))
+    Some(found.figure("lasting_ms", *lasting).explained_by(seen))
 }

@@ -4,15 +4,16 @@
 
 use std::time::Duration;
 
-use super::unexplained::owners_in_a_row;
+use super::settling::{self, Disturbance};
 use super::{
-    Backlog, CAPACITY, CHURN, CONSUMER_CONFIGS, COSTLY_RECORDS, Case, Evidence, Found, MANAGING_GROUPS, Partition,
-    Remedy, SILENT_MEMBERS, Setting, TOO_SLOW,
+    CONSUMER_CONFIGS, COSTLY_RECORDS, Case, Evidence, Found, MANAGING_GROUPS, RESTARTS, Remedy, SILENT_MEMBERS,
+    Setting, TOO_SLOW,
 };
 use crate::health::tuning::CRASH_LOOP_OWNERS;
 use crate::health::verdict::{Position, rules};
 use crate::health::{PartitionLag, Reason, Severity, SkipCause, Verdict};
 use crate::model::figures::{and_more, capital, count, duration};
+use crate::monitor::view::PartitionView;
 
 /// How long a new group may take for its first commit.
 const FIRST_COMMIT_WITHIN: Duration = Duration::from_secs(180);
@@ -22,52 +23,66 @@ pub(crate) const STUCK_RECORD: Remedy = Remedy {
     source: MANAGING_GROUPS,
     evidence: Evidence::Facts,
     answers: &[&rules::CRASH_LOOP, &rules::REPEATS, &rules::STUCK, &rules::SILENT],
-    find: stuck_record,
     #[cfg(test)]
     docs: "A running consumer does not get past an offset, or successive owners stop there. The commit is where the \
            failing batch begins, so the bad record may be a later one: take its offset from the consumer's log. If \
            several partitions stand still, up to three are named. No reset is offered for several partitions, or if \
-           the member may hang. Silences advice on capacity and restarts. \
-           Figures: `topic`, `partition`, `offset`, `partitions`.",
+           the member may hang. Figures: `topic`, `partition`, `offset`, `partitions`.",
 };
 
-fn stuck_record(case: &Case<'_>) -> Option<Found> {
+/// A partition whose commit is still the one that the incident proved to be stuck.
+fn proven_stuck<'a>(case: &'a Case<'_>) -> Option<&'a PartitionView> {
+    let incident = case.incident().filter(|_| case.judgement.verdict == Verdict::Stalled)?;
+    incident.stuck.iter().find_map(|stuck| {
+        let place = (&stuck.topic, stuck.partition, Some(stuck.offset));
+        case.partitions.iter().find(|row| (&row.topic, row.partition, row.commit) == place)
+    })
+}
+
+/// Owner after owner at one offset needs no settled group. Nor does a rebalance take back what was proven before it.
+pub(super) fn stuck_again(case: &Case<'_>) -> Option<Found> {
+    let was_proven = settling::unsettled(case).zip(proven_stuck(case)).is_some_and(|((ago, by), row)| {
+        by != Disturbance::SharedCause && row.signs.stalled_for > ago + row.signs.patience
+    });
+    stuck_record(case).filter(|_| was_proven || case.finding(&rules::CRASH_LOOP).is_some())
+}
+
+pub(super) fn stuck_record(case: &Case<'_>) -> Option<Found> {
     let crashes = case.finding(&rules::CRASH_LOOP);
     // The next owner of a silent member's partitions has stopped there too, while other members go on.
     let stopped_again = case.finding(&rules::SILENT).filter(|(_, worst)| {
         let was_replaced = case.tried().any(|change| change.replaced > 0 && !change.is_deployment());
-        let again = case.owners(|it, backlog| it.has(&rules::SILENT) && (backlog.new_owners > 0 || was_replaced));
+        let again = case.owners(|it| it.has(&rules::SILENT) && (it.signs.new_owners > 0 || was_replaced));
         again.len() == 1
-            && case.silent_partition().is_some()
             && again.first().copied() == worst.owner
-            && case.owners(|it, _| it.has(&rules::SILENT)) == again
-            && case.owners(|_, _| true).len() > 1
+            && case.owners(|it| it.has(&rules::SILENT)) == again
+            && case.owners(|_| true).len() > 1
     });
     let found =
         crashes.or_else(|| case.finding(&rules::REPEATS)).or_else(|| case.finding(&rules::STUCK)).or(stopped_again);
-    let proven = case.context.stuck.filter(|_| case.judgement.verdict == Verdict::Stalled);
     let (rule, count, partition) = found
         .map(|(finding, partition)| (finding.reason.declaration(), finding.count, partition))
-        .or_else(|| Some((&rules::STUCK, 1, case.partitions.get(proven?)?)))?;
+        .or_else(|| Some((&rules::STUCK, 1, proven_stuck(case)?)))?;
     let (name, offset, label) = (partition.name(), partition.commit?, case.label(partition.owner));
     let log = case.log("the consumer's log");
     let who = if crashes.is_some() { "every owner stops at".to_owned() } else { format!("{label} does not get past") };
-    let found = Found::new(format!("Check {log}: {who} offset {offset} of {name}.")).silencing(&[SILENT_MEMBERS]);
+    let why = format!("{} offset {offset} of {name}", if crashes.is_some() { capital(&who) } else { who.clone() });
+    let found = Found::new(format!("Check {log}: {who} offset {offset} of {name}."));
+    let found = found.brief(why, format!("Search {log} for offset {offset}"));
     let found = found.naming([&partition.topic, &label]).figure("topic", &partition.topic);
-    let found =
-        found.figure("partition", partition.number).figure("offset", offset).silencing(CAPACITY).silencing(CHURN);
+    let found = found.figure("partition", partition.partition).figure("offset", offset);
     let found = found.figure("partitions", count);
-    let (number, at) = (partition.number.to_string(), offset.to_string());
+    let (number, at) = (partition.partition.to_string(), offset.to_string());
     let place = ["--topic", partition.topic.raw(), "--partition", &number, "--offset", &at];
     let found =
         found.checked_by(case.command("kafka-console-consumer.sh", &[&place[..], &["--max-messages", "1"]].concat()));
     // Only an owner that still commits shows that it does not hang.
-    let commits = |(it, backlog): (&Partition<'_>, &Backlog)| {
+    let commits = |it: &PartitionView| {
         it.owner == partition.owner
-            && it.consumed > Some(0.0)
-            && (!backlog.exists || backlog.silent < case.context.time_lag)
+            && it.output() > Some(0.0)
+            && (!it.has_backlog() || it.signs.silent < case.thresholds.time_lag)
     };
-    let may_hang = *rule == rules::SILENT || (*rule == rules::STUCK && !case.backlogs().any(commits));
+    let may_hang = *rule == rules::SILENT || (*rule == rules::STUCK && !case.partitions.iter().any(commits));
     let found = if may_hang { found.adding("Or that member hangs.").or_else(&SILENT_MEMBERS) } else { found };
     if count > 1 {
         // A consumer that dies at one record also stops its other partitions, so each of them may have that record.
@@ -84,15 +99,12 @@ fn stuck_record(case: &Case<'_>) -> Option<Found> {
     }
     // A consumer commits whole batches, so the record that fails may be a later one.
     let next = offset.saturating_add(1).to_string();
-    let found = found
+    let mut found = found
         .adding(&format!("Only if the log blames that record, stop the group and skip it with a reset to {next}."));
-    let (who, found, otherwise) = if crashes.is_some() {
-        (capital(&who), found, "")
-    } else {
-        (who, found.adding("If it shows no error, restart that member."), "; if it shows no error, restart the member")
-    };
-    let found =
-        found.brief(format!("{who} offset {offset} of {name}"), format!("Search {log} for offset {offset}{otherwise}"));
+    if crashes.is_none() {
+        found = found.adding("If it shows no error, restart that member.");
+        found.action.push_str("; if it shows no error, restart the member");
+    }
     Some(found.command(reset_command(case, partition, &["--to-offset", &next])))
 }
 
@@ -101,7 +113,6 @@ pub(crate) const LEFT_BEHIND: Remedy = Remedy {
     source: MANAGING_GROUPS,
     evidence: Evidence::Facts,
     answers: TOO_SLOW,
-    find: left_behind,
     #[cfg(test)]
     docs: "The partition with the oldest record has not moved for `--time-lag`, and is at least that far behind its \
            owner's other partitions. That owner has time to spare, and could read all its input. Or three new owners have not \
@@ -109,34 +120,47 @@ pub(crate) const LEFT_BEHIND: Remedy = Remedy {
            `cause`, `topic`, `partition`, `offset`.",
 };
 
-fn left_behind(case: &Case<'_>) -> Option<Found> {
-    let is_trouble = case.is_behind() && case.judgement.severity <= Severity::Warn;
+/// A commit that several new owners have not moved. It may not be overdue yet.
+pub(super) fn left_by_each_owner(case: &Case<'_>) -> Option<Found> {
+    let late = case.partitions.iter().filter(|row| row.age() > case.thresholds.time_lag);
+    let row = late.max_by_key(|row| (row.signs.new_owners, row.age()))?;
     // Owners that were evicted in mid-batch, or restarted in turn, had no chance to commit.
     let had_no_chance = case.rebalances.restart.is_some() || case.absences.iter().any(|absence| absence.slow_poll);
-    if let Some(found) = owners_in_a_row(case, CRASH_LOOP_OWNERS).filter(|_| is_trouble && !had_no_chance) {
-        return Some(found);
+    if usize::from(row.signs.new_owners) < CRASH_LOOP_OWNERS
+        || had_no_chance
+        || case.judgement.severity > Severity::Warn
+    {
+        return None;
     }
-    let (partition, backlog) = case.backlogs().max_by_key(|(_, backlog)| backlog.age)?;
-    let (owner, offset, time_lag) = (partition.owner?, partition.commit?, case.context.time_lag);
-    let others = || case.backlogs().filter(|(it, _)| it.owner == Some(owner) && !std::ptr::eq(*it, partition));
-    let is_hot = case.members.get(owner)?.capacity.is_some_and(|capacity| partition.written > Some(capacity));
+    let why = format!("{} new owners have not moved {} past offset {}", row.signs.new_owners, row.name(), row.commit?);
+    let action = "Read the logs of the members that left: they fail at a record, or are restarted";
+    Some(Found::because(why, action).either(&STUCK_RECORD, &RESTARTS).naming([&row.topic]))
+}
+
+pub(super) fn left_behind(case: &Case<'_>) -> Option<Found> {
+    let is_trouble = case.is_behind() && case.judgement.severity <= Severity::Warn;
+    let partition = case.partitions.iter().max_by_key(|row| row.age())?;
+    let (owner, offset, time_lag) = (partition.owner?, partition.commit?, case.thresholds.time_lag);
+    let others = || case.partitions.iter().filter(|it| it.owner == Some(owner) && !std::ptr::eq(*it, partition));
+    let is_hot = case.members.get(owner)?.capacity.is_some_and(|capacity| partition.input() > Some(capacity));
     let has_time = !is_hot
-        && others().all(|(_, other)| !other.is_unusual(time_lag))
-        && others().any(|(it, other)| it.consumed > Some(0.0) && other.silent < backlog.silent);
-    let lead = backlog
-        .age
-        .saturating_sub(others().filter(|(_, it)| it.exists).map(|(_, it)| it.age).max().unwrap_or_default());
-    let is_suspect = backlog.exists && has_time && lead.min(backlog.silent) > time_lag;
+        && others().all(|other| !case.is_unusual(other))
+        && others().any(|other| other.output() > Some(0.0) && other.signs.silent < partition.signs.silent);
+    let lead = partition
+        .age()
+        .saturating_sub(others().filter(|it| it.has_backlog()).map(PartitionView::age).max().unwrap_or_default());
+    let is_suspect = partition.has_backlog() && has_time && lead.min(partition.signs.silent) > time_lag;
     let name = (is_suspect && is_trouble).then(|| partition.name())?;
-    let why = format!("{name} has not moved for {}, while its owner keeps up elsewhere", duration(backlog.silent));
+    let why =
+        format!("{name} has not moved for {}, while its owner keeps up elsewhere", duration(partition.signs.silent));
     let action =
         format!("Search {} for offset {offset}: a record is stuck, or the records are slow", case.log("its log"));
     let found = Found::because(why, action).either(&STUCK_RECORD, &COSTLY_RECORDS).naming([&partition.topic]);
-    Some(found.figure("topic", &partition.topic).figure("partition", partition.number).figure("offset", offset))
+    Some(found.figure("topic", &partition.topic).figure("partition", partition.partition).figure("offset", offset))
 }
 
-fn reset_command(case: &Case<'_>, partition: &Partition<'_>, target: &[&str]) -> Option<String> {
-    let topic = format!("{}:{}", partition.topic.raw(), partition.number);
+fn reset_command(case: &Case<'_>, partition: &PartitionView, target: &[&str]) -> Option<String> {
+    let topic = format!("{}:{}", partition.topic.raw(), partition.partition);
     case.group_command(&[&["--reset-offsets", "--topic", &topic], target, &["--execute"]].concat())
 }
 
@@ -145,13 +169,12 @@ pub(crate) const PAST_END: Remedy = Remedy {
     source: CONSUMER_CONFIGS,
     evidence: Evidence::Facts,
     answers: &[&rules::PAST_END],
-    find: past_end,
     #[cfg(test)]
     docs: "A commit is past the end of its log. A reset needs a stopped group. Figures: `partitions`, `held` (the \
            records in the log). Settings: `auto.offset.reset`.",
 };
 
-fn past_end(case: &Case<'_>) -> Option<Found> {
+pub(super) fn past_end(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) = case.finding(&rules::PAST_END)?;
     let held = retained_records(partition)?;
     let name = partition.name();
@@ -164,11 +187,11 @@ fn past_end(case: &Case<'_>) -> Option<Found> {
     };
     let found = Found::new(text).naming([&partition.topic]).figure("partitions", finding.count);
     let found = found.figure("held", held).command(reset_command(case, partition, &["--to-earliest"]));
-    Some(found.setting(Setting::named(case.context.client.dialect().offset_reset)))
+    Some(found.setting(Setting::named(case.client.dialect().offset_reset)))
 }
 
 /// Records in the log.
-pub(super) fn retained_records(partition: &Partition<'_>) -> Option<u128> {
+pub(super) fn retained_records(partition: &PartitionView) -> Option<u128> {
     u128::try_from(partition.end?.checked_sub(partition.start?)?).ok()
 }
 
@@ -182,19 +205,18 @@ pub(crate) const COMMITS_NOTHING: Remedy = Remedy {
     source: CONSUMER_CONFIGS,
     evidence: Evidence::Rates,
     answers: &[&rules::COMMITS_NOTHING],
-    find: commits_nothing,
     #[cfg(test)]
     docs: "Records arrive, and a group that is known for 3 min has members but no commit. Figures: `partitions`. \
            Settings: `enable.auto.commit`.",
 };
 
-fn commits_nothing(case: &Case<'_>) -> Option<Found> {
+pub(super) fn commits_nothing(case: &Case<'_>) -> Option<Found> {
     let (finding, _) = case.finding(&rules::COMMITS_NOTHING)?;
-    let written: f64 = case.partitions.iter().filter_map(|partition| partition.written).sum();
+    let written: f64 = case.partitions.iter().filter_map(PartitionView::input).sum();
     if case.members.is_empty() || is_new(case) || written <= 0.0 {
         return None;
     }
-    let auto_commit = case.context.client.dialect().auto_commit;
+    let auto_commit = case.client.dialect().auto_commit;
     let check = auto_commit.unwrap_or("how the application commits");
     let mut found = Found::new(format!("Check {check}: no member commits, so the group's progress is unknown."));
     found.settings.extend(auto_commit.map(|name| Setting::is(name, &true)));
@@ -206,21 +228,20 @@ pub(crate) const FIRST_COMMIT: Remedy = Remedy {
     source: CONSUMER_CONFIGS,
     evidence: Evidence::Rates,
     answers: &[&rules::NO_COMMIT],
-    find: first_commit,
     #[cfg(test)]
     docs: "Some partitions with records and an owner have no commit, in a group that is known for 3 min. Figures: \
            `partitions`, `held`. Settings: `auto.offset.reset`.",
 };
 
-fn first_commit(case: &Case<'_>) -> Option<Found> {
-    let waits = |partition: &&Partition<'_>| {
+pub(super) fn first_commit(case: &Case<'_>) -> Option<Found> {
+    let waits = |partition: &&PartitionView| {
         let held = matches!(partition.lag, PartitionLag::NoCommit { held: Some(held) } if held > 0);
         held && partition.owner.is_some()
     };
-    let waiting: Vec<&Partition<'_>> = case.partitions.iter().filter(waits).collect();
+    let waiting: Vec<&PartitionView> = case.partitions.iter().filter(waits).collect();
     let first = waiting.first().filter(|_| waiting.len() < case.partitions.len() && !is_new(case))?;
     let records: u128 = waiting.iter().filter_map(|partition| retained_records(partition)).sum();
-    let reset = case.context.client.dialect().offset_reset;
+    let reset = case.client.dialect().offset_reset;
     let text = format!(
         "Check {reset}: {}{} has no commit, so latest skips {} records, and earliest reads them.",
         first.name(),
@@ -236,13 +257,12 @@ pub(crate) const NOT_SUBSCRIBED: Remedy = Remedy {
     source: "KIP-496",
     evidence: Evidence::Rates,
     answers: &[&rules::ABANDONED],
-    find: not_subscribed,
     #[cfg(test)]
     docs: "A topic is `abandoned`: it has had no subscriber and no commit for `abandoned-after`. Figures: \
            `partitions`.",
 };
 
-fn not_subscribed(case: &Case<'_>) -> Option<Found> {
+pub(super) fn not_subscribed(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) = case.finding(&rules::ABANDONED)?;
     let text = format!("Delete its offsets in {}, if the group no longer needs that topic.", partition.topic);
     let command = case.group_command(&["--delete-offsets", "--topic", partition.topic.raw()]);
@@ -255,13 +275,12 @@ pub(crate) const SKIPPED_RECORDS: Remedy = Remedy {
     source: MANAGING_GROUPS,
     evidence: Evidence::Facts,
     answers: &[&rules::SKIPPED],
-    find: skipped_records,
     #[cfg(test)]
     docs: "A commit leapt over records in the last 5 min. Figures: `topic`, `partition`, `records`. Settings: \
            `retention.ms`, `auto.offset.reset`.",
 };
 
-fn skipped_records(case: &Case<'_>) -> Option<Found> {
+pub(super) fn skipped_records(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) = case.finding(&rules::SKIPPED).filter(|(it, _)| it.severity <= Severity::Warn)?;
     let Reason::Position(Position::Skipped { records, cause, .. }) = finding.reason else { return None };
     let again = "If they matter, stop the group and reset its offsets to before them.";
@@ -269,12 +288,17 @@ fn skipped_records(case: &Case<'_>) -> Option<Found> {
         SkipCause::Retention => Found::new("Tell the owners of the data: only its producers can send it again.")
             .adding("Raise retention.ms.")
             .setting(Setting::named("retention.ms"))
-            .setting(Setting::named(case.context.client.dialect().offset_reset)),
+            .setting(Setting::named(case.client.dialect().offset_reset)),
         SkipCause::Reset => Found::new("Find out who skipped these records.").adding(again),
         SkipCause::Leap => {
             Found::new(format!("Check {} for a seek, an offset reset or dropped records.", case.log("its log")))
                 .adding(again)
         }
     };
-    Some(found.figure("topic", &partition.topic).figure("partition", partition.number).figure("records", records.count))
+    Some(
+        found
+            .figure("topic", &partition.topic)
+            .figure("partition", partition.partition)
+            .figure("records", records.count),
+    )
 }

@@ -3,14 +3,13 @@
 
 use std::time::Duration;
 
-use super::diagnosis::Cause;
-use super::{
-    CAPACITY, CONSUMER_GROUPS, Case, Evidence, Found, Limit, Partition, Remedy, Retention, SILENT_MEMBERS, Setting,
-    TOO_SLOW, longer_than, rate,
-};
+use super::offsets::retained_records;
+use super::{CONSUMER_GROUPS, Case, Evidence, Found, Remedy, Setting, TOO_SLOW, longer_than, rate};
+use crate::health::tuning::{HOT, HOT_LAG_SHARE};
 use crate::health::verdict::rules;
 use crate::health::{Drain, Severity};
 use crate::model::figures::{count, duration};
+use crate::monitor::view::PartitionView;
 
 /// The default of the broker's `transaction.max.timeout.ms`. A transaction that is open for longer may hang. But clusters
 /// that serve Flink raise it to an hour, and only the transaction coordinator knows whether one is still alive.
@@ -23,12 +22,11 @@ pub(crate) const NO_LEADER: Remedy = Remedy {
     source: "Kafka documentation, Unclean leader election",
     evidence: Evidence::Facts,
     answers: &[&rules::NO_LEADER],
-    find: no_leader,
     #[cfg(test)]
     docs: "A partition has no leader. Figures: `partitions`.",
 };
 
-fn no_leader(case: &Case<'_>) -> Option<Found> {
+pub(super) fn no_leader(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) = case.finding(&rules::NO_LEADER)?;
     let found = Found::new(format!("Bring back a broker with an in-sync replica of {}.", partition.name()));
     let found = found.adding("An unclean leader election would lose records.");
@@ -40,23 +38,68 @@ pub(crate) const HOT_PARTITION: Remedy = Remedy {
     source: CONSUMER_GROUPS,
     evidence: Evidence::Rates,
     answers: TOO_SLOW,
-    find: hot_partition,
     #[cfg(test)]
     docs: "One partition has at least a fifth of the lag, and receives more than any member reads and 1.5 \
            times the mean of the others of its topic. No assignment and no number of members helps. Figures: `topic`, \
            `partition`, `share_of_lag`, `written`, `capacity`, `spread_over` (the partitions that its keys need).",
 };
 
-fn hot_partition(case: &Case<'_>) -> Option<Found> {
-    let Cause::HotPartition { partition, input, speed } = case.cause()? else { return None };
-    let hot = &case.partitions[partition];
-    let share = hot.lag.readable()? as f64 / case.totals.lag as f64;
+pub(super) fn hot_partition(case: &Case<'_>) -> Option<Found> {
+    // If some member could keep up with a partition alone, another assignment may help. A member without a backlog has
+    // no measured speed, but reads at least what it reads now.
+    let (owners, totals) = (&case.speeds.owners, &case.totals);
+    let measured = owners.iter().filter_map(|owner| owner.speed).reduce(f64::max)?;
+    let speed = owners.iter().filter(|owner| !owner.is_behind).map(|owner| owner.output).fold(measured, f64::max);
+    let overloaded = case.partitions.iter().filter(|row| row.owner.is_some() && row.input() > Some(speed));
+    let hot = overloaded.max_by_key(|row| row.lag.readable())?;
+    // Keys can only be spread within a topic, and every partition stands out beside a quiet topic.
+    let is_alone = case.partitions.iter().filter(|row| row.topic == hot.topic).count() == 1;
+    let compared = || case.partitions.iter().filter(|row| is_alone || row.topic == hot.topic);
+    let (input, total) = (hot.input()?, compared().filter_map(PartitionView::input).sum::<f64>());
+    let stands_out = input * (compared().count() - 1) as f64 > HOT * (total - input);
+    let share = hot.lag.readable()? as f64 / totals.lag.max(1) as f64;
+    // New keys or partitions cannot be undone, so this advice needs real trouble and an exact lag.
+    let is_certain = case.judgement.severity <= Severity::Warn && !totals.at_least() && !totals.at_most();
+    if !stands_out || share < HOT_LAG_SHARE || !is_certain {
+        return None;
+    }
     let spread = (input / (speed * super::USABLE_CAPACITY)).ceil() as usize;
     let why = format!("Hot partition: {} receives {}, and a member reads {}", hot.name(), rate(input), rate(speed));
     let action = format!("Spread its keys over {spread} partitions: no assignment helps");
     let found = Found::because(why, action).naming([&hot.topic]).figure("topic", &hot.topic);
-    let found = found.figure("partition", hot.number).figure("share_of_lag", share).silencing(CAPACITY);
+    let found = found.figure("partition", hot.partition).figure("share_of_lag", share).explained_by(case.more_input());
     Some(found.figure("written", input).figure("capacity", speed).figure("spread_over", spread))
+}
+
+/// What a topic keeps of a partition.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Retention {
+    /// `retention.ms`
+    pub time: Limit,
+    /// `retention.bytes`
+    pub size: Limit,
+    /// `segment.bytes`: how much more than its limit a partition may hold.
+    pub segment: Limit,
+}
+
+/// A limit in milliseconds or bytes.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum Limit {
+    #[default]
+    Unknown,
+    Unlimited,
+    At(u64),
+}
+
+impl Limit {
+    /// The limit that a topic's configuration sets. −1 means that there is none.
+    pub fn of(value: Option<i64>) -> Self {
+        value.map_or(Self::Unknown, |value| u64::try_from(value).map_or(Self::Unlimited, Self::At))
+    }
+
+    pub(super) fn value(self) -> Option<u64> {
+        if let Self::At(value) = self { Some(value) } else { None }
+    }
 }
 
 pub(crate) const RETENTION: Remedy = Remedy {
@@ -64,7 +107,6 @@ pub(crate) const RETENTION: Remedy = Remedy {
     source: "Kafka documentation, Topic Configs",
     evidence: Evidence::Rates,
     answers: &[],
-    find: retention,
     #[cfg(test)]
     docs: "Retention reaches unread records within 15 min, or has deleted some. That comes first, whatever the \
            verdict. Figures: `topic`, `partition`, \
@@ -73,15 +115,15 @@ pub(crate) const RETENTION: Remedy = Remedy {
            lag is gone.",
 };
 
-fn retention(case: &Case<'_>) -> Option<Found> {
+pub(super) fn retention(case: &Case<'_>) -> Option<Found> {
     let near = case.finding(&rules::NEAR_LOSS);
     let (_, partition) = near.or_else(|| case.finding(&rules::LOST))?;
     let name = partition.name();
-    let consumed = partition.consumed.unwrap_or(0.0);
-    let limits = limits(partition, case.drain);
+    let consumed = partition.output().unwrap_or(0.0);
+    let limits = limits(case, partition);
     let raised: Vec<&str> = limits.iter().map(|(words, _)| words.as_str()).collect();
     let raised = raised.join(" and ");
-    let time = near.and(partition.time_to_loss).filter(|time| time.as_secs() > 0);
+    let time = near.and(partition.signs.time_to_loss).filter(|time| time.as_secs() > 0);
     let needed = time.map(|time| {
         let left = partition.commit.zip(partition.start).map_or(0, |(commit, start)| commit.saturating_sub(start));
         consumed + left.max(0) as f64 / time.as_secs_f64().max(1.0)
@@ -103,7 +145,7 @@ fn retention(case: &Case<'_>) -> Option<Found> {
         found
     };
     let found = found.naming([&partition.topic]).figure("topic", &partition.topic);
-    let found = found.figure("partition", partition.number).figure("consumed", consumed);
+    let found = found.figure("partition", partition.partition).figure("consumed", consumed);
     let found = time.into_iter().fold(found, |found, time| found.figure("time_to_loss_ms", time));
     let found = needed.into_iter().fold(found, |found, needed| found.figure("needed", needed));
     Some(limits.into_iter().fold(found, |found, (_, setting)| found.setting(setting)))
@@ -111,9 +153,11 @@ fn retention(case: &Case<'_>) -> Option<Found> {
 
 /// The settings that may delete records of this partition, with the values that would keep them until the lag is gone.
 /// Each comes with its words. A setting without a limit deletes nothing, so raising it would not help.
-fn limits(partition: &Partition<'_>, drain: Drain) -> Vec<(String, Setting)> {
-    let wait = if let Drain::In(time) = drain { Some(time) } else { None };
-    let Retention { time, size, segment } = partition.retention;
+fn limits(case: &Case<'_>, partition: &PartitionView) -> Vec<(String, Setting)> {
+    let wait = if let Drain::In(time) = case.predicted.drain { Some(time) } else { None };
+    // Without the topic's configuration, each limit is unknown.
+    let known = case.around.retention.iter().find(|(topic, _)| *topic == partition.topic);
+    let Retention { time, size, segment } = known.map(|(_, retention)| *retention).unwrap_or_default();
     let mut limits = Vec::new();
     if time != Limit::Unlimited {
         // The oldest unread record is as old as retention allows, and waits until the lag is gone.
@@ -124,7 +168,9 @@ fn limits(partition: &Partition<'_>, drain: Drain) -> Vec<(String, Setting)> {
     }
     if size != Limit::Unlimited {
         let now = size.value();
-        let more = wait.and_then(|wait| partition.grows_by(wait));
+        // How many times as many records the log would hold by then.
+        let held = retained_records(partition).filter(|held| *held > 0);
+        let more = wait.and_then(|wait| Some(1.0 + partition.input()? * wait.as_secs_f64() / held? as f64));
         let value =
             now.zip(segment.value()).zip(more).map(|((now, segment), more)| round(1.2 * more * (now + segment) as f64));
         let setting =
@@ -152,16 +198,7 @@ pub(crate) const OPEN_TRANSACTION: Remedy = Remedy {
     name: "open_transaction",
     source: "KIP-664",
     evidence: Evidence::Facts,
-    answers: &[
-        &rules::OPEN_TRANSACTION,
-        &rules::BEHIND,
-        &rules::BEHIND_BY,
-        &rules::NO_TREND,
-        &rules::SILENT,
-        &rules::STUCK,
-        &rules::REPEATS,
-    ],
-    find: open_transaction,
+    answers: &[&rules::OPEN_TRANSACTION],
     #[cfg(test)]
     docs: "A transaction has been open for longer than `--time-lag`. The coordinator ends it after the producer's \
            timeout, by default 15 min at most. Until then the command shows the producer. Later it aborts the \
@@ -169,14 +206,14 @@ pub(crate) const OPEN_TRANSACTION: Remedy = Remedy {
            Figures: `topic`, `partition`, `open_ms`, `start_offset`. Settings: `transaction.timeout.ms`.",
 };
 
-fn open_transaction(case: &Case<'_>) -> Option<Found> {
+pub(super) fn open_transaction(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) = case.finding(&rules::OPEN_TRANSACTION)?;
     let (open_for, offset) = (partition.open_for.at_least()?, partition.stable?);
     if finding.severity == Severity::Ok {
         return None;
     }
     let name = partition.name();
-    let (number, start) = (partition.number.to_string(), offset.to_string());
+    let (number, start) = (partition.partition.to_string(), offset.to_string());
     let place = ["--topic", partition.topic.raw(), "--partition", &number];
     let tool =
         |arguments: &[&str], more: &[&str]| case.command("kafka-transactions.sh", &[arguments, &place, more].concat());
@@ -193,11 +230,10 @@ fn open_transaction(case: &Case<'_>) -> Option<Found> {
         first_command.as_ref().map_or_else(|| format!("{text}{caution}."), |it| format!("{text}{caution}: {it}"));
     let (check_command, command) =
         if may_hang { (first_command, tool(&["abort"], &["--start-offset", &start])) } else { (None, first_command) };
-    let blocks = partition.commit.is_none_or(|commit| commit <= offset) && finding.severity <= Severity::Warn;
-    let found = Found { secondary: !blocks, text, ..Found::new(action) };
-    let found = if blocks { found.silencing(CAPACITY).silencing(&[SILENT_MEMBERS]) } else { found };
+    let why = Some(format!("A transaction has been open at offset {offset} of {name} for {}", duration(open_for)));
+    let found = Found { secondary: finding.severity > Severity::Warn, why, text, ..Found::new(action) };
     let found = found.checked_by(check_command).command(command).figure("topic", &partition.topic);
-    let found = found.figure("partition", partition.number).figure("open_ms", open_for);
+    let found = found.figure("partition", partition.partition).figure("open_ms", open_for);
     let found = found.figure("start_offset", offset);
     Some(found.setting(Setting::named("transaction.timeout.ms")))
 }

@@ -10,14 +10,13 @@ pub(crate) const NO_INPUT: Remedy = Remedy {
     source: CONSUMER_GROUPS,
     evidence: Evidence::Facts,
     answers: &[&rules::NO_INPUT],
-    find: no_input,
     #[cfg(test)]
     docs: "A topic that was busy receives nothing, or the group has had no input for longer than its `max-silence`. \
            Figures: `topic`, `before` (records per second), if lagtop saw the input stop.",
 };
 
-fn no_input(case: &Case<'_>) -> Option<Found> {
-    let silence = duration(case.context.assessment.silence()?);
+pub(super) fn no_input(case: &Case<'_>) -> Option<Found> {
+    let silence = duration(case.assessment().silence()?);
     if case.judgement.verdict == Verdict::Unknown {
         let why =
             format!("No input for at least {silence}. lagtop cannot tell yet whether that is over its max-silence");
@@ -25,7 +24,7 @@ fn no_input(case: &Case<'_>) -> Option<Found> {
     }
     let is_limited = case.judgement.severity == Severity::Critical;
     let unless = if is_limited { "" } else { ", unless they are meant to pause" };
-    let Some(stop) = &case.context.assessment.input_stop else {
+    let Some(stop) = &case.assessment().input_stop else {
         let why = format!("No input for at least {silence}, which is over its max-silence");
         return Some(Found::because(why, "Check the producers of its topics"));
     };

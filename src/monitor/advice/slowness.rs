@@ -1,9 +1,11 @@
 //! Members that got slower: all of them, since a deployment, one of them, or at some records.
 
-use super::diagnosis::{Cause, Reference, Shift};
-use super::{CAPACITY, CONSUMER_GROUPS, Case, Evidence, Found, MORE_MEMBERS, Remedy, TOO_SLOW, rate};
-use crate::health::Drain;
-use crate::health::tuning::RATE_ROSE;
+use std::collections::BTreeSet;
+
+use super::speeds::{Reference, Shift, Slowdown, lacks_capacity};
+use super::{CONSUMER_GROUPS, Case, Evidence, Found, MORE_MEMBERS, Remedy, TOO_SLOW, rate};
+use crate::health::tuning::{MEASURABLE_GROWTH, OUTPUT_FELL_CLEARLY, RATE_ROSE, SCALES, SLOWER};
+use crate::health::{Change, Drain};
 use crate::model::figures::{and_more, duration};
 
 fn fell(Shift { before, now }: Shift) -> String {
@@ -19,16 +21,28 @@ pub(crate) const SLOW_DEPLOYMENT: Remedy = Remedy {
     source: CONSUMER_GROUPS,
     evidence: Evidence::Rates,
     answers: TOO_SLOW,
-    find: slow_deployment,
     #[cfg(test)]
     docs: "All members were replaced within 15 min before the incident, or during it with a clear fall of the \
            throughput. Not if they have been faster since, or if the throughput rose with the input. A rollback is \
            only advised if the throughput fell. Figures: `ago_ms`, `output_before`, `output`.",
 };
 
-fn slow_deployment(case: &Case<'_>) -> Option<Found> {
-    let Cause::Deployment { change, output } = case.cause()? else { return None };
-    let ago = case.now.since(case.context.changes[change].ended);
+pub(super) fn slow_deployment(case: &Case<'_>) -> Option<Found> {
+    let speeds = &case.speeds;
+    let last = case.changes.iter().rfind(|change| change.is_deployment()).filter(|_| speeds.is_too_slow)?;
+    let output = last.before.zip(last.after).map(|(before, now)| Shift { before, now });
+    let output = output.filter(|output| output.now < OUTPUT_FELL_CLEARLY * output.before);
+    // A deployment during the incident did not begin it, and is only blamed for making it worse.
+    let fits =
+        if last.is_in_open_incident { output.is_some() } else { last.precedes_open_incident && !speeds.follows_input };
+    // Members that have been faster since they were deployed clear their version.
+    let were_faster = 2 * speeds.behind().filter(|owner| owner.has_slowed()).count() > speeds.behind().count();
+    // All members run the new version, so it cannot be what sets one of them apart.
+    let is_one_of_many = speeds.alone_behind().is_some() && case.predicted.slow_member.is_some();
+    if !fits || were_faster || is_one_of_many {
+        return None;
+    }
+    let (output, ago) = (output.or(speeds.fall), case.now.since(last.ended));
     let found = match output {
         Some(output) => Found::because(
             format!("Throughput {} with the deployment {} ago", fell(output), duration(ago)),
@@ -43,7 +57,7 @@ fn slow_deployment(case: &Case<'_>) -> Option<Found> {
         .adding("If it is the same, add members.")
         .or_else(&MORE_MEMBERS),
     };
-    Some(with_output(found.figure("ago_ms", ago), output).silencing(CAPACITY))
+    Some(with_output(found.figure("ago_ms", ago), output))
 }
 
 pub(crate) const SHARED_LIMIT: Remedy = Remedy {
@@ -51,33 +65,53 @@ pub(crate) const SHARED_LIMIT: Remedy = Remedy {
     source: CONSUMER_GROUPS,
     evidence: Evidence::Rates,
     answers: TOO_SLOW,
-    find: shared_limit,
     #[cfg(test)]
     docs: "Several members got slower together, or a new member is as slow as the one that it replaced. Or the members \
            grew by a third or more, each got slower, and the total followed by less than a third of that growth. \
            Figures: `members_before`, `members`, `output_before`, `output`.",
 };
 
-fn shared_limit(case: &Case<'_>) -> Option<Found> {
+fn shared_limit(case: &Case<'_>, evidence: &str, output: Option<Shift>) -> Found {
     let action = format!("Check the database or API behind the group, or {}", case.quota());
-    let (found, output) = match case.cause()? {
-        Cause::DoesNotScale { members: (from, to), output } => {
-            let more = if output.now > RATE_ROSE * output.before { "little more" } else { "no more" };
-            let why =
-                format!("Probably a shared limit: {to} members read {more} than {from} did ({})", rate(output.now));
-            let found = Found::because(why, action).figure("members_before", from).figure("members", to);
-            (found.adding("If those are fine, its records cost more.").or_else(&COSTLY_RECORDS), Some(output))
+    let found = Found::because(format!("Probably a shared limit: {evidence}"), action);
+    with_output(found, output).checked_by(case.quota_command())
+}
+
+pub(super) fn does_not_scale(case: &Case<'_>) -> Option<Found> {
+    // An autoscaler reacts to the lag before records are late, so before the incident opens.
+    let rise = case.lag_rise.as_ref();
+    let is_under_backlog =
+        |change: &&Change| change.is_in_open_incident || rise.is_some_and(|rise| rise.began < change.began);
+    let mut tried = case.changes.iter().rev().take_while(is_under_backlog).filter(|change| change.members.0 > 0);
+    let (change, (from, to)) = tried.find_map(|change| Some((change, case.owners_added(change)?)))?;
+    let (output, growth) = (Shift { before: change.before?, now: change.after? }, to as f64 / from as f64 - 1.0);
+    // A member that is as fast as before, beside others with little to do, shows a skew.
+    let fastest = case.speeds.owners.iter().filter_map(|owner| owner.speed).fold(0.0, f64::max);
+    let is_slower = fastest < f64::midpoint(output.before / from as f64, output.before / to as f64);
+    let busy = case.owners(|row| row.has_backlog() && !case.may_wait(row)).len();
+    // Members without a backlog read no more than arrives, so their number proves nothing.
+    let are_busy = busy > from || (is_slower && busy > 1 && 2 * busy >= from);
+    let has_scaled = output.now >= output.before * (1.0 + SCALES * growth);
+    if growth < MEASURABLE_GROWTH - f64::EPSILON || has_scaled || !are_busy || !lacks_capacity(case) {
+        return None;
+    }
+    let more = if output.now > RATE_ROSE * output.before { "little more" } else { "no more" };
+    let evidence = format!("{to} members read {more} than {from} did ({})", rate(output.now));
+    let found = shared_limit(case, &evidence, Some(output)).figure("members_before", from).figure("members", to);
+    Some(found.adding("If those are fine, its records cost more.").or_else(&COSTLY_RECORDS))
+}
+
+pub(super) fn slower_for_all(case: &Case<'_>) -> Option<Found> {
+    let found = match case.speeds.slowdown(case.predicted.slow_member)? {
+        Slowdown::All(output) => {
+            shared_limit(case, &format!("throughput {}, and not for one member", fell(output)), Some(output))
         }
-        Cause::SlowerForAll { output } => {
-            let why = match output {
-                Some(output) => format!("Probably a shared limit: throughput {}, and not for one member", fell(output)),
-                None => "Probably a shared limit: a new member is as slow as the one that it replaced".to_owned(),
-            };
-            (Found::because(why, action).adding("If those are fine, add members.").or_else(&MORE_MEMBERS), output)
+        // `slow_member` comes first, and declines only after a replacement.
+        Slowdown::One { .. } => {
+            shared_limit(case, "a new member is as slow as the one that it replaced", case.speeds.fall)
         }
-        _ => return None,
     };
-    Some(with_output(found, output).checked_by(case.quota_command()).silencing(CAPACITY))
+    Some(found.adding("If those are fine, add members.").or_else(&MORE_MEMBERS))
 }
 
 pub(crate) const COSTLY_RECORDS: Remedy = Remedy {
@@ -85,37 +119,44 @@ pub(crate) const COSTLY_RECORDS: Remedy = Remedy {
     source: CONSUMER_GROUPS,
     evidence: Evidence::Rates,
     answers: TOO_SLOW,
-    find: costly_records,
     #[cfg(test)]
     docs: "A member is slow, and the time between its commits shows that one partition's records take twice as long as \
            its others, or the former owner of that partition was as slow. Or the owners of one topic are all behind \
            and slow, and the other members keep up. Figures: `topic`, `partition`, `capacity`.",
 };
 
-fn costly_records(case: &Case<'_>) -> Option<Found> {
-    let (found, partition, speed) = match case.cause()? {
-        Cause::CostlyPartition { partition, speed } => {
-            let partition = &case.partitions[partition];
-            let why = format!(
-                "Records of {} probably cost more than others: they are read at {}",
-                partition.name(),
-                rate(speed)
-            );
-            let found = Found::because(why, "Find what makes those records slow, or spread their keys");
-            let found = found.adding("If they cost as much as ever, replace their consumer.").or_else(&SLOW_MEMBER);
-            (found.figure("partition", partition.number), partition, speed)
-        }
-        Cause::CostlyTopic { partition, speed, others } => {
-            let partition = &case.partitions[partition];
-            let (topic, own, others) = (&partition.topic, rate(speed), rate(others));
-            let why = format!("Records of {topic} probably cost more: its owners slow to {own}, others read {others}");
-            let action = "Give that topic consumers of its own, or find what makes its records slow";
-            (Found::because(why, action), partition, speed)
-        }
-        _ => return None,
-    };
-    let found = found.naming([&partition.topic]).figure("topic", &partition.topic);
-    Some(found.figure("capacity", speed).silencing(CAPACITY))
+/// Several members are not slow by chance if they are exactly the owners of one topic.
+pub(super) fn costly_topic(case: &Case<'_>) -> Option<Found> {
+    let late = case.owners(|row| row.has_backlog() && row.age() > case.thresholds.time_lag);
+    let others = case.speeds.owners.iter().filter(|owner| late.len() > 1 && !late.contains(&owner.member));
+    let others = others.map(|owner| owner.output).reduce(f64::max)?;
+    let mut topics = case.partitions.chunk_by(|a, b| a.topic == b.topic);
+    let rows = topics.find(|rows| rows.iter().filter_map(|row| row.owner).collect::<BTreeSet<_>>() == late)?;
+    let (topic, speed) = (&rows[0].topic, f64::from(rows.iter().filter_map(|row| row.rates.slowest).reduce(f32::max)?));
+    let why = format!(
+        "Records of {topic} probably cost more: its owners slow to {}, others read {}",
+        rate(speed),
+        rate(others)
+    );
+    let found = Found::because(why, "Give that topic consumers of its own, or find what makes its records slow");
+    (speed < SLOWER * others).then(|| found.naming([topic]).figure("topic", topic).figure("capacity", speed))
+}
+
+/// A member that is slow because of what it reads.
+pub(super) fn costly_partition(case: &Case<'_>) -> Option<Found> {
+    let Slowdown::One { member, speed, .. } = case.speeds.slowdown(case.predicted.slow_member)? else { return None };
+    let owned = || case.partitions.iter().filter(|row| row.owner == Some(member) && row.has_backlog());
+    let measured = case.around.costly.iter().filter_map(|(topic, partition, speed)| {
+        Some((owned().find(|row| (&row.topic, row.partition) == (topic, *partition))?, *speed))
+    });
+    // A partition that was slow under its former owner, too, has taken the slowness with it.
+    let was_as_slow = |before: f32| case.speeds.owners.len() > 1 && SLOWER * f64::from(before) <= speed;
+    let moved = owned().filter(|row| row.rates.slowest_before.is_some_and(was_as_slow)).max_by_key(|row| row.age());
+    let (row, speed) = measured.min_by(|a, b| a.1.total_cmp(&b.1)).or(moved.map(|row| (row, speed)))?;
+    let why = format!("Records of {} probably cost more than others: they are read at {}", row.name(), rate(speed));
+    let found = Found::because(why, "Find what makes those records slow, or spread their keys").naming([&row.topic]);
+    let found = found.adding("If they cost as much as ever, replace their consumer.").or_else(&SLOW_MEMBER);
+    Some(found.figure("partition", row.partition).figure("topic", &row.topic).figure("capacity", speed))
 }
 
 pub(crate) const SLOW_MEMBER: Remedy = Remedy {
@@ -123,7 +164,6 @@ pub(crate) const SLOW_MEMBER: Remedy = Remedy {
     source: CONSUMER_GROUPS,
     evidence: Evidence::Rates,
     answers: TOO_SLOW,
-    find: slow_member,
     #[cfg(test)]
     docs: "One member is slow beside its peers or its own past, or it alone is behind since the throughput fell. Not \
            for a member that has just replaced another. Look at its host first. Stop it without a replacement only if \
@@ -131,9 +171,20 @@ pub(crate) const SLOW_MEMBER: Remedy = Remedy {
            `drain_without_ms`.",
 };
 
-fn slow_member(case: &Case<'_>) -> Option<Found> {
-    let Cause::SlowMember { member, speed, reference } = case.cause()? else { return None };
+pub(super) fn slow_member(case: &Case<'_>) -> Option<Found> {
+    let Slowdown::One { member, speed, reference } = case.speeds.slowdown(case.predicted.slow_member)? else {
+        return None;
+    };
     let (label, peers) = (case.label(Some(member)), if let Reference::Peers(it) = reference { Some(it) } else { None });
+    // Another replacement only helps if it is of another member, and the rest can handle their input.
+    let is_spent = |change: &Change| {
+        let rebalances = case.rebalances.list.iter().filter(|it| (change.began..=change.ended).contains(&it.began));
+        let is_newcomer = rebalances.flat_map(|it| &it.joined.list).any(|new| new.id == case.members[member].id);
+        change.replaced == 1 && (is_newcomer || !peers.is_some_and(|slow| slow.peers_keep_up))
+    };
+    if case.tried().any(is_spent) {
+        return None;
+    }
     let beside = match reference {
         Reference::Peers(it) if it.peer_measured => format!("the others {}", rate(it.peer_rate)),
         Reference::Peers(it) => format!("the others at least {}", rate(it.peer_rate)),
@@ -152,13 +203,13 @@ fn slow_member(case: &Case<'_>) -> Option<Found> {
             .adding("If its replacement is as slow, the cause is in the records.")
             .or_else(&COSTLY_RECORDS)
     };
-    let (id, host) = (case.context.identities.get(member), case.host(member));
+    let (id, host) = (case.members.get(member), case.host(member));
     let found = found
         .naming([&label])
         .figures([("member", id.map(|it| &it.id)), ("client_id", id.map(|it| &it.client_id)), ("host", host.as_ref())])
         .figures([("capacity", Some(speed)), ("peer_rate", peers.map(|it| it.peer_rate))]);
-    Some(match case.context.drain_without_slow {
-        drain @ Drain::In(time) if !matches!(case.drain, Drain::In(now) if now <= time) => {
+    Some(match case.predicted.drain_without_slow {
+        drain @ Drain::In(time) if !matches!(case.predicted.drain, Drain::In(now) if now <= time) => {
             found.adding(&format!("Without it, the lag drains in {drain}.")).figure("drain_without_ms", time)
         }
         _ => found,

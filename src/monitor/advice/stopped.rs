@@ -4,13 +4,13 @@ use std::time::Duration;
 
 use super::offsets::retained_records;
 use super::{
-    Backlog, CAPACITY, CHURN, CONSUMER_GROUPS, COSTLY_RECORDS, Case, Evidence, Found, Partition, Remedy, SHARED_LIMIT,
-    STUCK_RECORD, Setting,
+    CONSUMER_GROUPS, COSTLY_RECORDS, Case, Evidence, Found, Remedy, SHARED_LIMIT, STUCK_RECORD, Setting, Subject,
 };
 use crate::health::Severity;
 use crate::health::tuning::OVERTAKEN_BY;
 use crate::health::verdict::rules;
 use crate::model::figures::{and_more, count, duration};
+use crate::monitor::view::PartitionView;
 
 /// Single records do not stop at least this many partitions, and one in so many, at once.
 const MANY: usize = 3;
@@ -20,7 +20,6 @@ pub(crate) const FETCH_QUOTA: Remedy = Remedy {
     source: "Kafka documentation, Quotas",
     evidence: Evidence::Facts,
     answers: &[&rules::STUCK, &rules::REPEATS],
-    find: fetch_quota,
     #[cfg(test)]
     docs: "At least three partitions, and a third of all, stand still under live owners while others go on, and no single \
            member explains it. A broker that throttles a client serves only some fetches. The client's metric \
@@ -28,19 +27,19 @@ pub(crate) const FETCH_QUOTA: Remedy = Remedy {
            `partition`, `offset`.",
 };
 
-fn fetch_quota(case: &Case<'_>) -> Option<Found> {
+pub(super) fn fetch_quota(case: &Case<'_>) -> Option<Found> {
     let (_, first) = case.finding(&rules::STUCK).or_else(|| case.finding(&rules::REPEATS))?;
-    let stands_still = |partition: &Partition<'_>, backlog: &Backlog| {
-        backlog.stalled_for >= OVERTAKEN_BY && partition.owner.is_some() && !partition.has(&rules::SILENT)
+    let stands_still = |partition: &PartitionView| {
+        partition.signs.stalled_for >= OVERTAKEN_BY && partition.owner.is_some() && !partition.has(&rules::SILENT)
     };
-    let going_on = case.owners(|it, backlog| !stands_still(it, backlog) && it.consumed.is_some_and(|rate| rate > 0.0));
+    let going_on = case.owners(|it| !stands_still(it) && it.output().is_some_and(|rate| rate > 0.0));
     // One record can stop a whole member, but not several.
     let held_back = case.owners(stands_still);
     let is_one_member = held_back.len() < 2 && held_back.is_disjoint(&going_on);
-    let waiting = case.backlogs().filter(|(partition, backlog)| stands_still(partition, backlog)).count();
+    let waiting = case.partitions.iter().filter(|row| stands_still(row)).count();
     let (all, offset) = (case.partitions.len(), first.commit?);
     let is_many = waiting >= MANY && MANY * waiting >= all;
-    if !is_many || going_on.is_empty() || is_one_member || case.finding(&rules::CRASH_LOOP).is_some() {
+    if !is_many || going_on.is_empty() || is_one_member {
         return None;
     }
     let why = format!("{waiting} of {all} partitions wait while the others go on");
@@ -51,8 +50,8 @@ fn fetch_quota(case: &Case<'_>) -> Option<Found> {
         .or_else(&STUCK_RECORD)
         .naming([&first.topic])
         .figure("partitions", waiting);
-    let found = found.figure("topic", &first.topic).figure("partition", first.number).figure("offset", offset);
-    Some(found.checked_by(case.quota_command()).silencing(&[STUCK_RECORD]).silencing(CAPACITY).silencing(CHURN))
+    let found = found.figure("topic", &first.topic).figure("partition", first.partition).figure("offset", offset);
+    Some(found.checked_by(case.quota_command()))
 }
 
 pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
@@ -60,7 +59,6 @@ pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
     source: CONSUMER_GROUPS,
     evidence: Evidence::Facts,
     answers: &[&rules::SILENT],
-    find: silent_members,
     #[cfg(test)]
     docs: "Members are in the group, and commit nothing although records wait. One member hangs, or waits at a record. \
            If several do, they probably wait for the same thing, or fail at a record if they keep rejoining. \
@@ -68,18 +66,23 @@ pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
            of a new owner. Figures: `cause`, `members`, `member`, `host`. Settings: `time-lag`, if it may be a sink.",
 };
 
-fn silent_members(case: &Case<'_>) -> Option<Found> {
-    let worst = case.silent_partition().filter(|_| case.judgement.severity <= Severity::Warn)?;
-    let (member, silent) = (worst.owner?, case.owners(|partition, _| partition.has(&rules::SILENT)).len().max(1));
+/// A group in a storm never settles, but commits that so many rebalances have not moved are evidence.
+pub(super) fn silent_despite_rebalances(case: &Case<'_>) -> Option<Found> {
+    let ((_, worst), rebalances) = case.finding(&rules::SILENT).zip(case.rebalances.frequency.storm)?;
+    let (silent, place) = (case.owners(|row| row.has(&rules::SILENT)).len(), case.log("their logs"));
+    let why = format!("{rebalances} rebalances have not moved the commits of {silent} members");
+    let action =
+        format!("Search {place} for a record that fails, from offset {} of {} on", worst.commit?, worst.name());
+    let found = Found::because(why, action).naming([&worst.topic]).either(&STUCK_RECORD, &SHARED_LIMIT);
+    (silent > 1).then(|| found.figure("members", silent))
+}
+
+pub(super) fn silent_members(case: &Case<'_>) -> Option<Found> {
+    let (_, worst) = case.finding(&rules::SILENT).filter(|_| case.judgement.severity <= Severity::Warn)?;
+    let (member, silent) = (worst.owner?, case.owners(|partition| partition.has(&rules::SILENT)).len().max(1));
     let (label, who) = (case.label(Some(member)), format!("{}{}", case.located(member), and_more(silent - 1)));
-    let storm = case.rebalances.frequency.storm.zip(worst.commit).filter(|_| silent > 1);
-    let found = if let Some((rebalances, offset)) = storm {
-        let why = format!("{rebalances} rebalances have not moved the commits of {silent} members");
-        let place = case.log("their logs");
-        let action = format!("Search {place} for a record that fails, from offset {offset} of {} on", worst.name());
-        Found::because(why, action).naming([&worst.topic]).either(&STUCK_RECORD, &SHARED_LIMIT)
-    } else if silent > 1 {
-        let all = if silent == case.owners(|_, _| true).len() { "all " } else { "" };
+    let mut found = if silent > 1 {
+        let all = if silent == case.owners(|_| true).len() { "all " } else { "" };
         let text = format!("Check what {all}{silent} members wait for: a database, an API, or the brokers.");
         let place = case.log(&format!("the logs of {who}"));
         Found::new(text).adding(&format!("Look at {place}.")).naming([&label]).or_else(&SHARED_LIMIT)
@@ -98,18 +101,19 @@ fn silent_members(case: &Case<'_>) -> Option<Found> {
         };
         found.naming([&label]).or_else(&STUCK_RECORD)
     };
+    found.why.get_or_insert_with(|| format!("{label}{} stopped committing, but did not leave", and_more(silent - 1)));
     let found = if_static(case, member).iter().fold(found, |found, hint| found.adding(hint));
-    let id = case.context.identities.get(member).map(|who| &who.id);
+    let id = case.members.get(member).map(|who| &who.id);
     let found = found.figure("members", silent).figures([("member", id), ("host", case.host(member).as_ref())]);
-    let is_whole_group = silent == case.owners(|_, _| true).len();
+    let is_whole_group = silent == case.owners(|_| true).len();
     let found = if is_whole_group { case.unless_by_design(found, "sink") } else { found };
-    Some(case.unless_throttled(found).silencing(CAPACITY))
+    Some(case.unless_throttled(found))
 }
 
 /// A static member of a classic group sends nothing when it stops, so it looks like one that hangs.
 fn if_static(case: &Case<'_>, member: usize) -> Option<String> {
-    case.context.identities.get(member)?.instance_id.as_ref()?;
-    let timeout = case.context.session_timeout.map_or_else(String::new, |timeout| format!(" of {}", duration(timeout)));
+    case.members.get(member)?.instance_id.as_ref()?;
+    let timeout = case.session_timeout().map_or_else(String::new, |timeout| format!(" of {}", duration(timeout)));
     Some(format!("It is static: if it was stopped, it keeps its partitions until its session{timeout} ends."))
 }
 
@@ -118,7 +122,6 @@ pub(crate) const NO_CONSUMERS: Remedy = Remedy {
     source: CONSUMER_GROUPS,
     evidence: Evidence::Facts,
     answers: &[&rules::NO_MEMBERS, &rules::NO_OWNER, &rules::NOT_SUBSCRIBED],
-    find: no_consumers,
     #[cfg(test)]
     docs: "Records have waited too long in partitions without an owner: the group has no members, no member \
            subscribes to their topic any more, or the assignor left them out. If they have no commit, it warns of the \
@@ -126,7 +129,7 @@ pub(crate) const NO_CONSUMERS: Remedy = Remedy {
            Settings: `auto.offset.reset`, or `time-lag` if it may be a job.",
 };
 
-fn no_consumers(case: &Case<'_>) -> Option<Found> {
+pub(super) fn no_consumers(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) = NO_CONSUMERS
         .answers
         .iter()
@@ -152,14 +155,15 @@ fn no_consumers(case: &Case<'_>) -> Option<Found> {
         Found::new("Check whether its consumers should be running.")
     };
     let found = found.naming([topic]).figure("partitions", finding.count).figure("topic", topic);
+    let found = found.about(Subject::Rebalances).explained_by(case.loss_of_members());
     Some(if *rule == rules::NO_MEMBERS { case.unless_by_design(found, "job") } else { found })
 }
 
 /// New partitions have no commit, so their first owner begins where `auto.offset.reset` says. By default that is the end.
 fn unassigned_without_commit(case: &Case<'_>) -> Option<Found> {
-    let is_new = |partition: &&Partition<'_>| partition.has(&rules::NO_OWNER) && partition.commit.is_none();
-    let new: Vec<&Partition<'_>> = case.partitions.iter().filter(is_new).collect();
-    let (first, reset) = (new.first()?, case.context.client.dialect().offset_reset);
+    let is_new = |partition: &&PartitionView| partition.has(&rules::NO_OWNER) && partition.commit.is_none();
+    let new: Vec<&PartitionView> = case.partitions.iter().filter(is_new).collect();
+    let (first, reset) = (new.first()?, case.client.dialect().offset_reset);
     let records: u128 = new.iter().filter_map(|partition| retained_records(partition)).sum();
     let why = format!("{}{} has no owner and no commit: it is probably new", first.name(), and_more(new.len() - 1));
     let action =
@@ -176,6 +180,6 @@ fn unassigned_without_commit(case: &Case<'_>) -> Option<Found> {
 /// down commits last.
 fn silence_before_leaving(case: &Case<'_>) -> Option<Duration> {
     let left = case.rebalances.list.first().filter(|it| it.emptied)?;
-    let silent = case.backlogs().filter(|(_, it)| it.exists).map(|(_, it)| it.silent.min(it.age)).min()?;
-    silent.checked_sub(case.now.since(left.began)).filter(|before| *before > 2 * case.context.time_lag)
+    let silent = case.partitions.iter().filter(|it| it.has_backlog()).map(|it| it.signs.silent.min(it.age())).min()?;
+    silent.checked_sub(case.now.since(left.began)).filter(|before| *before > 2 * case.thresholds.time_lag)
 }

@@ -15,12 +15,17 @@ use clap::Parser;
 
 use super::*;
 use crate::assign::Assignor;
+use crate::health::advice::{Member, Partition, REMEDIES, Situation, UNSEEN};
+use crate::health::lag_rise::LagRise;
 use crate::health::rebalances::{
     DepartedMember, DepartureCause, DepartureEvidence, MemberIdentity, Members, Rebalance, Summary,
 };
 use crate::health::verdict::COMPLETE;
+use crate::health::{Change, Direction, TimeLag};
 use crate::health::{Drain, Finding, Judgement, LagTotals, PartitionLag, Reason, Severity, Verdict};
+use crate::model::{FetchQuota, MemberLog, TopicSet};
 use crate::model::{GroupKind, Wall};
+use crate::monitor::view::GroupView;
 
 const NOW: i64 = 100 * 3_600_000;
 
@@ -41,7 +46,61 @@ struct Scene {
     plan: Option<Plan>,
     nearest: Option<(&'static str, &'static str, Assignor, u128)>,
     needed: Option<Needed>,
+    predicted: Predictions,
     context: Context,
+}
+
+/// What a scene sets in the view, beyond a [`Situation`]. Lists are in the order of the members or the partitions.
+#[derive(Default)]
+struct Context {
+    group: Name,
+    client: Client,
+    identities: Vec<MemberIdentity>,
+    subscriptions: Vec<Option<TopicSet>>,
+    kept_up_with: Vec<Option<f64>>,
+    rebalance_timeout: Option<Duration>,
+    session_timeout: Option<Duration>,
+    backlogs: Vec<Backlog>,
+    changes: Vec<Change>,
+    lag_rise: Option<LagRise>,
+    fetch_quotas: Arc<[FetchQuota]>,
+}
+
+#[derive(Clone, Default)]
+struct Backlog {
+    exists: bool,
+    age: Duration,
+    may_wait: bool,
+    silent: Duration,
+    new_owners: u8,
+    slowest_before: Option<f32>,
+    costly_speed: Option<f64>,
+}
+
+impl Context {
+    fn apply(&self, group: &mut GroupView, around: &mut Surroundings) {
+        (group.id, group.changes, group.lag_rise) = (self.group.clone(), self.changes.clone(), self.lag_rise.clone());
+        (around.bootstrap, around.fetch_quotas) = (Some("b:9092".into()), Arc::clone(&self.fetch_quotas));
+        let [rebalance_timeout_ms, session_timeout_ms] =
+            [self.rebalance_timeout, self.session_timeout].map(|time| Some(millis(time?) as i32));
+        for (index, member) in group.members.iter_mut().enumerate() {
+            member.log = Some(Box::new(MemberLog { rebalance_timeout_ms, session_timeout_ms, ..MemberLog::default() }));
+            member.subscription = self.subscriptions.get(index).cloned().flatten();
+            member.kept_up_with = self.kept_up_with.get(index).copied().flatten();
+            if let Some(who) = self.identities.get(index) {
+                (member.client_id, member.host) = (who.client_id.clone(), who.host.clone());
+            }
+        }
+        for (row, backlog) in group.partitions.iter_mut().zip(&self.backlogs) {
+            row.signs.owner_trend = backlog.exists.then_some(Direction::Unknown);
+            (row.time_lag, row.may_wait) = (TimeLag::MoreThan(backlog.age), backlog.may_wait);
+            (row.signs.silent, row.signs.new_owners) = (backlog.silent, backlog.new_owners);
+            row.rates.slowest_before = backlog.slowest_before;
+            if let Some(speed) = backlog.costly_speed {
+                around.costly = [(row.topic.clone(), row.partition, speed)].into();
+            }
+        }
+    }
 }
 
 impl Planner for Scene {
@@ -82,12 +141,8 @@ impl Scene {
             plan: None,
             nearest: None,
             needed: None,
-            context: Context {
-                group: "my group".into(),
-                bootstrap: Some("b:9092".into()),
-                client: Client::Java,
-                ..Context::default()
-            },
+            predicted: Predictions::default(),
+            context: Context { group: "my group".into(), client: Client::Java, ..Context::default() },
         }
     }
 
@@ -131,7 +186,10 @@ impl Scene {
             plan: self.plan.clone(),
             planner: self,
         };
-        let all = advise_in(&situation, &self.context);
+        let (mut group, mut around) = (situation.to_view(), situation.surroundings());
+        self.context.apply(&mut group, &mut around);
+        let predicted = Predictions { drain: self.drain, plan: self.plan.clone(), ..self.predicted.clone() };
+        let all = Case::new(&group, &around, self.context.client, predicted, self).advise();
         for (_, action) in all.iter().map(|advice| advice.brief(ToString::to_string)) {
             assert!(!action.contains(". ") && action.len() <= 2 * 74, "not one sentence of two lines: {action}");
         }

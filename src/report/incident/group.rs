@@ -16,7 +16,7 @@ use crate::health::{Severity, Verdict};
 use crate::model::figures::{count, duration, plural};
 use crate::report::document::{Figure, Item, Part};
 use crate::wording::advice;
-use crate::wording::group_summary::{self, NO_CAUSE, NO_CHANGE, Summary};
+use crate::wording::group_summary::{self, NO_CAUSE, Summary};
 
 pub(super) fn parts(incident: &Incident, story: &Story) -> Vec<Part> {
     let mut items = match story.episodes.worst() {
@@ -49,7 +49,8 @@ impl Incident {
         let describe = |rise: &LagRise, now| rise.describe(&self.look.zone, Some(self.wall(now)));
         // The episode knows the whole rise, and the moment only its beginning.
         let begun = moment.group.lag_rise.as_ref().map(|rise| describe(rise, moment.at)).unwrap_or_default();
-        let why = why.filter(|why| ![NO_CAUSE, NO_CHANGE].contains(&why.as_str()) && !begun.starts_with(why.as_str()));
+        let why = why.map(|why| if why.starts_with(NO_CAUSE) { NO_CAUSE.to_owned() } else { why });
+        let why = why.filter(|why| !begun.starts_with(why.as_str()));
         let rise = episode.rise.as_ref().filter(|rise| why.is_none() || rise.cause != RiseCause::Deficit);
         let rise = rise.map(|rise| describe(rise, self.last.now).trim_end_matches('.').to_owned());
         // That a group is behind is the impact, and no cause.

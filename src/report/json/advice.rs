@@ -133,6 +133,6 @@ pub(super) struct ObservationRow {
     explains: bool,
 }
 
-pub(super) fn observation(Observation { at, what, explains }: &Observation) -> ObservationRow {
-    ObservationRow { at: rfc3339(*at), kind: what.name(), text: what.to_string(), explains: *explains }
+pub(super) fn observation(Observation { at, what, .. }: &Observation, explains: bool) -> ObservationRow {
+    ObservationRow { at: rfc3339(*at), kind: what.name(), text: what.to_string(), explains }
 }

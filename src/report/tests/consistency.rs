@@ -16,7 +16,7 @@ use crate::monitor::plan::Change;
 use crate::monitor::view::GroupView;
 use crate::recording::Stream;
 use crate::source::demo::{Frames, Options, Scenario};
-use crate::wording::group_summary::{NO_CAUSE, NO_CHANGE, Summary, summary};
+use crate::wording::group_summary::{NO_CAUSE, Summary, summary};
 
 /// Advice takes several plans, so not every poll is looked at.
 const SAMPLE_EVERY: Duration = Duration::from_secs(45);
@@ -92,8 +92,7 @@ impl Findings {
                 self.screens += 1;
                 if group.judgement.severity <= Severity::Warn && group.judgement.verdict == Verdict::Lagging {
                     self.in_trouble += 1;
-                    self.without_cause +=
-                        usize::from([None, Some(NO_CAUSE), Some(NO_CHANGE)].contains(&said.why.as_deref()));
+                    self.without_cause += usize::from(said.why.as_ref().is_none_or(|why| why.starts_with(NO_CAUSE)));
                 }
                 if let Some(kind) = contradiction(group, &said) {
                     let example = format!("at {:?}: {:?} {said:?}", view.now, group.judgement.rank());

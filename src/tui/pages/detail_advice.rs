@@ -40,7 +40,7 @@ pub(super) fn what_changed(group: &GroupView, now: Option<Wall>, look: &Look) ->
     let Some(changed) = group.what_changed() else { return Vec::new() };
     let mut entries = vec![Entry::title("What changed")];
     entries.extend(changed.list.iter().map(|observation| {
-        let label = if observation.explains { "explains it" } else { "seen" };
+        let label = if group.is_explained_by(observation) { "explains it" } else { "seen" };
         Entry::new(label, advice::observation(observation, now, look))
     }));
     if changed.list.is_empty() {

@@ -2,6 +2,7 @@
 
 use crate::health::evidence::Limit;
 use crate::look::Look;
+use crate::monitor::advice::Provenance;
 use crate::monitor::assessment::{Ground, Lateness, Trend};
 use crate::monitor::view::GroupView;
 use crate::tui::pages::Entry;
@@ -9,12 +10,24 @@ use crate::wording::figures::{duration, rate};
 use crate::wording::verdict;
 
 pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
-    vec![
+    let steps = [
         Entry::title("Assessment"),
         Entry::new("1 limit", limit(group)),
         Entry::new("2 late", lateness(group, look)),
         Entry::new("3 severity", format!("{}: {}", group.judgement.severity.name(), ground(group))),
-    ]
+    ];
+    steps.into_iter().chain(cause(group).map(|cause| Entry::new("4 cause", cause))).collect()
+}
+
+fn cause(group: &GroupView) -> Option<String> {
+    let cause = group.cause()?;
+    let how = match cause.provenance()? {
+        Provenance::Shared => "shared with other groups",
+        Provenance::Observed => "observed",
+        Provenance::Inferred => "inferred from offsets and speeds",
+        Provenance::Unknown => "unknown",
+    };
+    Some(format!("{how} (remedy {})", cause.remedy))
 }
 
 fn limit(group: &GroupView) -> String {

@@ -70,7 +70,7 @@ fn settings_work_with_the_groups_client() {
         let advice = group.advice().iter().find(|advice| advice.remedy == "slow_poll");
         advice.and_then(|advice| advice.found.settings[0].value.as_ref()?.parse::<u64>().ok()) >= Some(30_000)
     });
-    at("leave-and-crash/c-rd-range", END, |it| says(it, "cooperative-sticky") && !says(it, "org.apache.kafka"));
+    at("idle-members/c-rd-range", END, |it| says(it, "cooperative-sticky") && !says(it, "org.apache.kafka"));
     at("leave-and-crash/c-kafkago-rr", END, |group| !says(group, "CooperativeSticky"));
     at("slow-rd-watched/slow-rd", END, |group| says(group, "max.poll.interval.ms"));
 }

@@ -22,13 +22,13 @@ fn a_skewed_lag_needs_another_assignment() {
         Some("org.apache.kafka.clients.consumer.RoundRobinAssignor,org.apache.kafka.clients.consumer.RangeAssignor")
     );
     scene.plan.iter_mut().for_each(|plan| plan.assignor = Assignor::LagBalanced);
-    scene.context.plan_adds = 1;
+    scene.predicted.plan_adds = 1;
     let expected = "Apply the lag-balanced plan with lagtop's Java assignor and add 1 member: drains in 2m40s (now never), \
                     2 moves.";
     assert_eq!(scene.says("skewed_lag").unwrap(), expected);
     let command = "lagtop plan -b b:9092 -g 'my group' --members +1 --format properties";
     assert_eq!(scene.advice()[0].command(), Some(command));
-    (scene.context.client, scene.context.without_java) = (Client::Unknown, Some("12 members".into()));
+    (scene.context.client, scene.predicted.without_java) = (Client::Unknown, Some("12 members".into()));
     assert!(scene.says("skewed_lag").unwrap().ends_with("Clients other than Java: 12 members."));
     scene.judgement.severity = Severity::Note;
     assert_eq!(scene.says("skewed_lag"), None, "moving partitions of a group that is fine helps nobody");
@@ -42,7 +42,7 @@ fn frequent_rebalances_need_another_protocol() {
     assert!(said.contains("it pauses only the partitions that move, not all 2 members."), "{said}");
     let cost = HourlyCost { moved: 20, paused: 48, would_move: Some([20, 30, 8, 9, 8]), ..HourlyCost::default() };
     scene.rebalances.cost = Some(cost);
-    assert!(scene.says("eager_protocol").unwrap().contains("9 partitions would have paused in the last hour, not 48"));
+    assert!(scene.says("eager_protocol").unwrap().contains("81% fewer pauses"));
     scene.assignor = Some("cooperative-sticky".into());
     assert_eq!(scene.says("eager_protocol"), None);
     scene.assignor = Some("stream".into());

@@ -64,7 +64,7 @@ fn a_scale_out_is_tried_awaited_and_judged() {
 fn a_group_that_cannot_apply_the_plan_is_told_that_its_load_is_uneven() {
     let mut scene = overloaded();
     let is_told = [Drain::Never, Drain::In(seconds(120))].map(|drain| {
-        scene.context.balanced_drain = drain;
+        scene.predicted.balanced_drain = drain;
         scene.advice()[0].text().contains("The load is uneven")
     });
     assert_eq!(is_told, [false, true]);
@@ -188,15 +188,14 @@ fn a_scale_out_is_not_advised_again_until_it_has_helped() {
 fn a_replacement_is_not_replaced_but_another_slow_member_is() {
     let mut scene = overloaded();
     let who = |id: &str| MemberIdentity { id: id.into(), ..MemberIdentity::default() };
-    scene.context.identities = vec![who("old"), who("new")];
     scene.context.changes = vec![change((2, 2), 1, 1000.0, Some(1000.0))];
-    let joined = Members { count: 1, list: vec![Arc::new(who("new"))] };
+    let joined = Members { count: 1, list: vec![Arc::new(who("b"))] };
     let rebalance = Rebalance { began: scene.context.changes[0].began, joined, ..Rebalance::default() };
     Arc::make_mut(&mut scene.rebalances.list).push(Arc::new(rebalance));
     let is_blamed = [0, 1].map(|member| {
         let slow =
             SlowMember { member, capacity: 50.0, peer_rate: 500.0, peers_keep_up: true, ..SlowMember::default() };
-        scene.context.slow_member = Some(slow);
+        scene.predicted.slow_member = Some(slow);
         scene.says("slow_member").is_some()
     });
     assert_eq!(is_blamed, [true, false]);
@@ -224,11 +223,11 @@ fn a_new_owner_is_not_blamed_for_the_silence_before_it() {
     let silent = Silence::Silent { silent: seconds(300), patience: seconds(60) };
     scene.finds(Verdict::Stopped, Severity::Critical, silent, 0);
     scene.context.backlogs[0].new_owners = 1;
-    let first_remedies = [15_000, 90_000].map(|ago| {
+    let first_remedies = [90_000, 130_000].map(|ago| {
         scene.rebalances.list = Arc::new(vec![Arc::new(Rebalance { ended: Wall(NOW - ago), ..Rebalance::default() })]);
         scene.remedies()[0]
     });
-    assert_eq!(first_remedies, ["where_to_look", "silent_members"]);
+    assert_eq!(first_remedies, ["await_effect", "silent_members"]);
 }
 
 /// The cause and its alternative in the first piece of advice.

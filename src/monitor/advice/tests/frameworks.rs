@@ -40,6 +40,7 @@ fn retry_topics_wait_and_dead_letter_topics_do_not() {
 fn two_applications_share_a_group_id() {
     let topics = |names: &[&str]| Some(names.iter().map(|name| Name::new(*name)).collect());
     let mut scene = Scene::new();
+    scene.context.identities = ["x", "y"].map(|host| MemberIdentity { host: host.into(), ..Default::default() }).into();
     // A deployment adds a topic.
     scene.context.subscriptions = vec![topics(&["a"]), topics(&["a", "b"])];
     assert_eq!(scene.advice(), []);

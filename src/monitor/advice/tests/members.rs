@@ -41,7 +41,7 @@ fn a_lag_that_grows_needs_more_members() {
     scene.drain = Drain::In(seconds(7200));
     scene.needed = Some(Needed { to_fall: Some(3), in_time: Some(4), most: 6 });
     assert_eq!(scene.says("more_members").unwrap(), "Scale from 2 to 4 members, to clear the lag within 30m.");
-    scene.context.scaled = Some((4, Drain::In(seconds(2880))));
+    scene.predicted.scaled = Some((4, Drain::In(seconds(2880))));
     assert!(scene.says("more_members").unwrap().ends_with("to clear the lag in 48m."), "as the option says");
     scene.partitions[0].lag = PartitionLag::Known(6);
     assert_eq!(scene.says("more_members"), None, "a retry topic that is read with a delay");
@@ -55,7 +55,7 @@ fn a_slow_member_is_named_instead_of_asking_for_more() {
     (scene.drain, scene.needed) = (Drain::Never, Some(Needed { to_fall: Some(6), in_time: Some(12), most: 12 }));
     scene.context.identities = vec![MemberIdentity { host: "/10.0.0.7".into(), ..MemberIdentity::default() }];
     let slow = SlowMember { capacity: 4.0, peer_rate: 8.0, peers_keep_up: true, ..SlowMember::default() };
-    scene.context.slow_member = Some(slow);
+    scene.predicted.slow_member = Some(slow);
     assert_eq!(
         scene.says("slow_member").unwrap(),
         "Probably a slow member: a reads 4/s, the others at least 8/s. Check or replace a on 10.0.0.7. If its replacement is as slow, the cause is in the records."

@@ -1,0 +1,156 @@
+//! Step 4 of the assessment: why a group is in trouble. The first cause that fits is the cause: a shared one, an observed
+//! one, an inferred one, or else it is unknown. To add a cause, give it a row.
+
+use super::{Advice, Case, Evidence, Found, Remedy, Subject};
+use super::{assignment, capacity, departures, members, observed, offsets, partitions, producers};
+use super::{settling, shared, slowness, stopped, unexplained, waiting};
+use crate::health::{Severity, Verdict};
+
+/// How lagtop knows a cause.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Provenance {
+    Shared,
+    Observed,
+    Inferred,
+    Unknown,
+}
+
+/// A remedy, and one way to find that it applies.
+type Row = (&'static Remedy, fn(&Case<'_>) -> Option<Found>);
+
+/// Records that are lost or out of reach. That is told first, whatever else is wrong.
+const LOSSES: &[Row] = &[
+    (&partitions::NO_LEADER, partitions::no_leader),
+    (&partitions::RETENTION, partitions::retention),
+    (&offsets::SKIPPED_RECORDS, offsets::skipped_records),
+];
+
+/// What was seen, or has happened again and again. An earlier one can bring about a later one: an evicted member cannot
+/// commit, so its partitions look stuck.
+const OBSERVED: &[Row] = &[
+    (&producers::NO_INPUT, producers::no_input),
+    (&partitions::OPEN_TRANSACTION, partitions::open_transaction),
+    (&observed::BROKER_TROUBLE, observed::broker_trouble),
+    (&departures::SLOW_POLL, departures::slow_poll),
+    (&observed::BLOCKED_REBALANCE, observed::blocked_rebalance),
+    (&departures::LONG_BATCH, departures::long_batch),
+    (&waiting::HANDOVER, waiting::handover),
+    (&offsets::STUCK_RECORD, offsets::stuck_again),
+    (&stopped::SILENT_MEMBERS, stopped::silent_despite_rebalances),
+    (&offsets::LEFT_BEHIND, offsets::left_by_each_owner),
+    (&offsets::PAST_END, offsets::past_end),
+    (&members::SHARED_GROUP_ID, members::shared_group_id),
+    (&stopped::NO_CONSUMERS, stopped::no_consumers),
+];
+
+/// What offsets and speeds suggest.
+const INFERRED: &[Row] = &[
+    (&stopped::FETCH_QUOTA, stopped::fetch_quota),
+    (&offsets::STUCK_RECORD, offsets::stuck_record),
+    (&stopped::SILENT_MEMBERS, stopped::silent_members),
+    (&offsets::LEFT_BEHIND, offsets::left_behind),
+    // What needs no action comes next, because a needless restart or rebalance slows a group down.
+    (&waiting::WAITS_ON_PURPOSE, waiting::waits_on_purpose),
+    (&waiting::DRAINING, waiting::draining),
+    (&settling::AWAIT_EFFECT, settling::await_effect),
+    (&unexplained::WHERE_TO_LOOK, unexplained::silence),
+    // Then what more members would not cure, unless members were seen to go.
+    (&slowness::SHARED_LIMIT, slowness::does_not_scale),
+    (&capacity::MORE_MEMBERS, capacity::lost_members),
+    (&slowness::COSTLY_RECORDS, slowness::costly_topic),
+    (&slowness::SLOW_DEPLOYMENT, slowness::slow_deployment),
+    (&slowness::COSTLY_RECORDS, slowness::costly_partition),
+    (&slowness::SLOW_MEMBER, slowness::slow_member),
+    (&slowness::SHARED_LIMIT, slowness::slower_for_all),
+    (&partitions::HOT_PARTITION, partitions::hot_partition),
+    // An overload, with the cheapest cure first.
+    (&assignment::SKEWED_LAG, assignment::skewed_lag),
+    (&assignment::SMALL_TOPICS, assignment::idle_despite_overload),
+    (&capacity::MORE_MEMBERS, capacity::more_members),
+];
+
+/// These take their place until the group has [settled](settling). None asks for a change.
+const UNSETTLED: &[Row] = &[
+    (&waiting::WAITS_ON_PURPOSE, waiting::waits_on_purpose),
+    (&waiting::DRAINING, waiting::draining),
+    (&settling::AWAIT_EFFECT, settling::await_effect),
+    (&settling::AWAIT_EFFECT, settling::await_commits),
+];
+
+/// What makes rebalances cheaper. It would only distract from a cause.
+const TUNING: &[Row] = &[
+    (&departures::SLOW_POLL, departures::slow_poll),
+    (&departures::SESSION_TIMEOUT, departures::session_timeout),
+    (&departures::RESTARTS, departures::restarts),
+    (&assignment::EAGER_PROTOCOL, assignment::eager_protocol),
+];
+
+/// What is worth doing in any case.
+const HOUSEKEEPING: &[Row] = &[
+    (&producers::NO_INPUT, producers::no_input),
+    (&offsets::PAST_END, offsets::past_end),
+    (&partitions::OPEN_TRANSACTION, partitions::open_transaction),
+    (&members::SHARED_GROUP_ID, members::shared_group_id),
+    (&assignment::SMALL_TOPICS, assignment::small_topics),
+    (&members::SURPLUS_MEMBERS, members::surplus_members),
+    (&offsets::COMMITS_NOTHING, offsets::commits_nothing),
+    (&offsets::FIRST_COMMIT, offsets::first_commit),
+    (&offsets::NOT_SUBSCRIBED, offsets::not_subscribed),
+];
+
+impl Case<'_> {
+    /// All advice, the cause first.
+    pub(crate) fn advise(&self) -> Vec<Advice> {
+        let shared = self.first_cause(&[(&shared::SHARED_CAUSE, shared::shared_cause)], Provenance::Shared);
+        let own = self.first_cause(OBSERVED, Provenance::Observed).or_else(|| {
+            self.first_cause(
+                if settling::unsettled(self).is_some() { UNSETTLED } else { INFERRED },
+                Provenance::Inferred,
+            )
+        });
+        let has_cause = shared.is_some() || own.is_some();
+        let mut given: Vec<Advice> = shared.into_iter().chain(self.find(LOSSES)).chain(own).collect();
+        for mut advice in self.find(if has_cause { &[] } else { TUNING }).chain(self.find(HOUSEKEEPING)) {
+            advice.found.secondary |= has_cause;
+            if !given.iter().any(|earlier| covers(earlier, &advice)) {
+                given.push(advice);
+            }
+        }
+        // While a cause may still show, only housekeeping needs something to come before it.
+        let may_still_show = !self.is_watched || self.judgement.verdict == Verdict::Unknown;
+        if given.iter().all(Advice::is_secondary) && !(may_still_show && given.is_empty()) {
+            given.extend(
+                self.first_cause(&[(&unexplained::WHERE_TO_LOOK, unexplained::where_to_look)], Provenance::Unknown),
+            );
+        }
+        given.sort_by_key(Advice::is_secondary);
+        given
+    }
+
+    fn first_cause(&self, rows: &[Row], provenance: Provenance) -> Option<Advice> {
+        let mut cause = self.find(rows).find(|advice| !advice.is_secondary())?;
+        cause.found.provenance.get_or_insert(provenance);
+        Some(cause)
+    }
+
+    /// The advice of the rows that apply. In a group that is behind or in trouble, it is secondary unless it answers the
+    /// reason for the verdict.
+    fn find(&self, rows: &[Row]) -> impl Iterator<Item = Advice> {
+        let needs_answer = self.judgement.severity <= Severity::Warn || self.judgement.verdict == Verdict::CatchingUp;
+        let reason = self.reason().filter(|_| needs_answer);
+        let ready = rows.iter().filter(|(remedy, _)| self.is_watched || remedy.evidence == Evidence::Facts);
+        ready.filter_map(move |(remedy, find)| {
+            let mut found = shared::beside_shared_cause(self, remedy, find(self)?)?;
+            found.secondary |=
+                reason.is_some_and(|reason| !remedy.answers.is_empty() && !remedy.answers.contains(&reason));
+            Some(Advice { remedy: remedy.name, source: remedy.source, found: self.framework.renaming(found) })
+        })
+    }
+}
+
+/// No remedy is given twice, a group can have only one assignor, and no tuning of rebalances ends evictions.
+fn covers(earlier: &Advice, later: &Advice) -> bool {
+    earlier.remedy == later.remedy
+        || (earlier.is(&departures::SLOW_POLL) && later.subject() == Subject::Rebalances)
+        || (earlier.is(&assignment::SKEWED_LAG) && later.is(&assignment::SMALL_TOPICS))
+}

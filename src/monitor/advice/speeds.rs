@@ -1,0 +1,198 @@
+//! How fast the members of a group read, beside each other and beside their own past.
+
+use super::{Case, SlowMember};
+use crate::health::Drain;
+use crate::health::lag_rise::RiseCause;
+use crate::health::tuning::{RATE_ROSE, SLOWER, SMALLEST_BACKLOG};
+use crate::health::verdict::rules;
+
+/// A rate before and now, in records per second.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(super) struct Shift {
+    pub before: f64,
+    pub now: f64,
+}
+
+/// Whose speed fell. Speeds are records per second.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(super) enum Slowdown {
+    One { member: usize, speed: f64, reference: Reference },
+    All(Shift),
+}
+
+/// What shows that a member is slow.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(super) enum Reference {
+    Peers(SlowMember),
+    /// The input that it has kept up with.
+    Past(f64),
+    /// It alone is behind since the group's output fell.
+    Output(Shift),
+}
+
+/// A member with partitions.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Owner {
+    pub member: usize,
+    pub is_behind: bool,
+    pub input: f64,
+    pub output: f64,
+    /// What it reads under a backlog.
+    pub speed: Option<f64>,
+    /// The highest input that it has kept up with.
+    pub speed_before: Option<f64>,
+}
+
+impl Owner {
+    pub(super) fn has_slowed(&self) -> bool {
+        self.speed.zip(self.speed_before).is_some_and(|(now, before)| now < SLOWER * before)
+    }
+}
+
+fn owners(case: &Case<'_>) -> Vec<Owner> {
+    let behind = case.owners(|row| case.is_unusual(row));
+    let mut assigned = vec![Vec::new(); case.members.len()];
+    for partition in &case.partitions {
+        if let Some(of_owner) = partition.owner.and_then(|owner| assigned.get_mut(owner)) {
+            of_owner.push(partition);
+        }
+    }
+    let owners = assigned.iter().enumerate().filter(|(_, partitions)| !partitions.is_empty());
+    let owners = owners.map(|(member, partitions)| {
+        let is_behind = behind.contains(&member);
+        let output = partitions.iter().map(|partition| partition.output()).sum::<Option<f64>>();
+        // A member that keeps up reads only what arrives, so its output is no measure of its speed.
+        let speed = case.members[member].capacity.or(output.filter(|_| is_behind));
+        Owner {
+            member,
+            is_behind,
+            input: partitions.iter().filter_map(|partition| partition.input()).sum(),
+            output: output.unwrap_or(0.0),
+            speed: speed.filter(|speed| *speed > 0.0),
+            speed_before: case.members[member].kept_up_with,
+        }
+    });
+    owners.collect()
+}
+
+/// Empty unless the group is too slow.
+#[derive(Default)]
+pub(super) struct Speeds {
+    pub is_too_slow: bool,
+    pub owners: Vec<Owner>,
+    /// The group reads more than before its lag rose, because it receives more. So it has not slowed down.
+    pub follows_input: bool,
+    pub has_more_input: bool,
+    /// Set if the group reads less than before, although it has no more input and no fewer members.
+    pub fall: Option<Shift>,
+}
+
+impl Speeds {
+    pub(super) fn of(case: &Case<'_>) -> Self {
+        // A slow member commits seldom, so the trend of its backlog may be unknown.
+        if !case.is_behind() && case.finding(&rules::NO_TREND).is_none() {
+            return Self::default();
+        }
+        let owners = owners(case);
+        let rise = case.lag_rise.as_ref();
+        let before = rise.and_then(|rise| rise.before);
+        let input: f64 = owners.iter().map(|owner| owner.input).sum();
+        let output_now = case.partitions.iter().map(|it| it.output()).sum::<Option<f64>>().filter(|rate| *rate > 0.0);
+        // A burst lasts seconds, and few commits fall into it.
+        let output_during = rise.filter(|rise| rise.cause != RiseCause::Burst).map(|rise| rise.during.output);
+        let has_more_input = before.is_some_and(|before| input > RATE_ROSE * before.input);
+        let has_more_output =
+            before.zip(output_during.or(output_now)).is_some_and(|(before, now)| now > RATE_ROSE * before.output);
+        // Fewer members read less, and none of them is slower for it.
+        let has_shrunk = case.changes.last().is_some_and(|change| change.members.1 < change.members.0);
+        let has_fallen = rise.is_some_and(|rise| matches!(rise.cause, RiseCause::OutputDown | RiseCause::Both));
+        let fall = match before.zip(output_now.or(output_during)) {
+            // An output of 0 is a stop, which has rules of its own.
+            Some((before, now)) if has_fallen && !has_more_input && !has_shrunk && 0.0 < now && now < before.output => {
+                Some(Shift { before: before.output, now })
+            }
+            _ => None,
+        };
+        Self { is_too_slow: true, owners, follows_input: has_more_input && has_more_output, has_more_input, fall }
+    }
+
+    pub(super) fn behind(&self) -> impl Iterator<Item = &Owner> + Clone {
+        self.owners.iter().filter(|it| it.is_behind)
+    }
+
+    pub(super) fn alone_behind(&self) -> Option<&Owner> {
+        self.behind().next().filter(|_| self.behind().count() == 1)
+    }
+
+    /// Did the speed fall? If so: for one member, or all? `slowest` is slow beside its peers.
+    pub(super) fn slowdown(&self, slowest: Option<SlowMember>) -> Option<Slowdown> {
+        let compared = self.behind().filter(|owner| owner.speed.and(owner.speed_before).is_some()).count();
+        let slowed: Vec<&Owner> = self.behind().filter(|owner| owner.has_slowed()).collect();
+        // Members that got more input also seem slower than ever, if they had never been busy before.
+        let has_fallen = self.fall.is_some() || (2 * slowed.len() > compared && !self.follows_input);
+        if let Some(slow) = slowest.filter(|slow| self.is_too_slow && self.stands_out(slow, &slowed, has_fallen)) {
+            return Some(Slowdown::One {
+                member: slow.member,
+                speed: slow.capacity,
+                reference: Reference::Peers(slow),
+            });
+        }
+        if !has_fallen {
+            return None;
+        }
+        let suspect = match slowed[..] {
+            // One that slowed only stands out if others were measured, too.
+            [only] if compared > 1 => Some(only),
+            _ => self.alone_behind(),
+        };
+        let of_suspect = suspect.and_then(|suspect| {
+            let past = suspect.speed_before.filter(|_| suspect.has_slowed()).map(Reference::Past);
+            let reference = past.or(self.fall.map(Reference::Output))?;
+            Some(Slowdown::One { member: suspect.member, speed: suspect.speed?, reference })
+        });
+        let sum = |of: fn(&Owner) -> Option<f64>| slowed.iter().filter_map(|owner| of(owner)).sum();
+        let of_slowed = Shift { before: sum(|owner| owner.speed_before), now: sum(|owner| owner.speed) };
+        Some(of_suspect.unwrap_or(Slowdown::All(self.fall.unwrap_or(of_slowed))))
+    }
+
+    /// Whether a member that is slow beside its peers is the cause, and not just the slowest.
+    fn stands_out(&self, slow: &SlowMember, slowed: &[&Owner], has_fallen: bool) -> bool {
+        // When a shared database slows down, some member is always the slowest. Two that slowed point to such a cause.
+        if slowed.len() >= 2 {
+            return false;
+        }
+        let is_alone = self.alone_behind().is_some();
+        // The group's output fell, and other members are behind too.
+        if has_fallen && !slow.peers_keep_up && !is_alone {
+            return false;
+        }
+        if !self.follows_input || slowed.iter().any(|owner| owner.member == slow.member) {
+            return true;
+        }
+        // After the input rose, members fall behind at their old speeds, the slowest first. It is only at fault if a
+        // member like its peers would keep up in its place: it reads 60/s of 100/s, and they read their 100/s.
+        let input = self.owners.iter().find(|owner| owner.member == slow.member).map_or(0.0, |owner| owner.input);
+        is_alone && slow.peers_keep_up && input <= RATE_ROSE * slow.peer_rate
+    }
+}
+
+pub(super) fn is_late(case: &Case<'_>, drain: Drain) -> bool {
+    match drain {
+        Drain::Never => true,
+        Drain::In(time) => time > case.around.drain_within,
+        _ => false,
+    }
+}
+
+/// Whether a backlog is known not to drain in time.
+pub(super) fn lacks_capacity(case: &Case<'_>) -> bool {
+    case.totals.lag >= SMALLEST_BACKLOG && case.is_behind() && is_late(case, case.predicted.drain)
+}
+
+/// Whether members receive more than they read.
+pub(super) fn is_overloaded(case: &Case<'_>) -> bool {
+    // Without a measured speed, only more input shows that a member which is behind has too much to read.
+    let loses = |owner: &Owner| owner.speed.map_or(case.speeds.has_more_input, |speed| speed < owner.input);
+    let has_better_plan = case.predicted.plan.as_ref().is_some_and(|plan| plan.gains);
+    case.speeds.is_too_slow && (lacks_capacity(case) || has_better_plan || case.speeds.behind().any(loses))
+}
