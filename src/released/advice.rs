@@ -20,6 +20,8 @@ pub const REMEDIES: &[Remedy] = &[
     advice::observed::BROKER_TROUBLE,
     advice::departures::SLOW_POLL,
     advice::observed::BLOCKED_REBALANCE,
+    advice::restarted::SHARED_INSTANCE_ID,
+    advice::restarted::RESTORING,
     advice::departures::LONG_BATCH,
     advice::waiting::HANDOVER,
     advice::stopped::FETCH_QUOTA,

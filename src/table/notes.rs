@@ -13,13 +13,15 @@ use crate::wording::{hash_changes, metadata, rebalance};
 pub(super) const LEAST_WIDTH: usize = 18;
 
 /// The cause that a remedy answers. Those with `?` are inferred from speeds.
-const CAUSES: [(&str, &str); 21] = [
+const CAUSES: [(&str, &str); 23] = [
     ("shared_cause", "shared cause"),
     ("no_leader", "no leader"),
     ("retention", "retention"),
     ("broker_trouble", "broker trouble"),
     ("slow_poll", "slow polls?"),
     ("blocked_rebalance", "rebalance blocked"),
+    ("shared_instance_id", "same instance id?"),
+    ("restoring", "restoring?"),
     ("fetch_quota", "fetch quota?"),
     ("stuck_record", "stuck offset"),
     ("left_behind", "stuck offset?"),

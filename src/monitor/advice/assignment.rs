@@ -157,6 +157,10 @@ pub(super) fn idle_despite_overload(case: &Case<'_>) -> Option<Found> {
 
 pub(super) fn small_topics(case: &Case<'_>) -> Option<Found> {
     let (own, client) = (case.assignor()?, case.client);
+    // Range has left nobody out of partitions that it has not dealt yet.
+    if case.partitions.iter().any(|row| row.owner.is_none() && row.subscribed == Some(true)) {
+        return None;
+    }
     let left_out = |member: &&MemberView| member.idle == Some(IdleReason::LeftOut) && !member.idle_assumed;
     let idle = Some(case.members.iter().filter(left_out).count()).filter(|idle| *idle > 0)?;
     let better = match own {

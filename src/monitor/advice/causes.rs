@@ -3,7 +3,7 @@
 
 use super::{Advice, Case, Evidence, Found, Remedy, Subject};
 use super::{assignment, capacity, departures, members, observed, offsets, partitions, producers};
-use super::{settling, shared, slowness, stopped, unexplained, waiting};
+use super::{restarted, settling, shared, slowness, stopped, unexplained, waiting};
 use crate::health::{Severity, Verdict};
 
 /// How lagtop knows a cause.
@@ -33,6 +33,8 @@ const OBSERVED: &[Row] = &[
     (&observed::BROKER_TROUBLE, observed::broker_trouble),
     (&departures::SLOW_POLL, departures::slow_poll),
     (&observed::BLOCKED_REBALANCE, observed::blocked_rebalance),
+    (&restarted::SHARED_INSTANCE_ID, restarted::shared_instance_id),
+    (&restarted::RESTORING, restarted::restoring),
     (&departures::LONG_BATCH, departures::long_batch),
     (&waiting::HANDOVER, waiting::handover),
     (&offsets::STUCK_RECORD, offsets::stuck_again),

@@ -18,6 +18,7 @@ pub(crate) mod offsets;
 pub(crate) mod partitions;
 mod predictions;
 pub(crate) mod producers;
+pub(crate) mod restarted;
 pub(crate) mod settling;
 pub(crate) mod shared;
 pub(crate) mod slowness;

@@ -6,12 +6,15 @@ use super::offsets::retained_records;
 use super::{
     CONSUMER_GROUPS, COSTLY_RECORDS, Case, Evidence, Found, Remedy, SHARED_LIMIT, STUCK_RECORD, Setting, Subject,
 };
+use crate::assign::client::Client;
 use crate::health::Severity;
 use crate::health::tuning::OVERTAKEN_BY;
 use crate::health::verdict::rules;
 use crate::model::figures::{and_more, count, duration};
 use crate::monitor::view::PartitionView;
 
+/// The default of `metadata.max.age.ms`. Members that have not found a partition by then do not look for it.
+const METADATA_REFRESH: Duration = Duration::from_secs(300);
 /// Single records do not stop at least this many partitions, and one in so many, at once.
 const MANY: usize = 3;
 
@@ -125,7 +128,8 @@ pub(crate) const NO_CONSUMERS: Remedy = Remedy {
     #[cfg(test)]
     docs: "Records have waited too long in partitions without an owner: the group has no members, no member \
            subscribes to their topic any more, or the assignor left them out. If they have no commit, it warns of the \
-           records that their first owner may skip. Figures: `partitions`, `topic`, `held`. \
+           records that their first owner may skip. Members that have not found them after 5 min must rejoin, and those of \
+           kafka-go at once. Figures: `partitions`, `topic`, `held`. \
            Settings: `auto.offset.reset`, or `time-lag` if it may be a job.",
 };
 
@@ -166,13 +170,19 @@ fn unassigned_without_commit(case: &Case<'_>) -> Option<Found> {
     let (first, reset) = (new.first()?, case.client.dialect().offset_reset);
     let records: u128 = new.iter().filter_map(|partition| retained_records(partition)).sum();
     let why = format!("{}{} has no owner and no commit: it is probably new", first.name(), and_more(new.len() - 1));
-    let action =
-        format!("Before any restart, set {reset} to the oldest record, or {} records may be skipped", count(records));
+    // kafka-go looks only with `WatchPartitionChanges`. It and franz-go start at the oldest record.
+    let needs_rejoin = case.client == Client::KafkaGo || new.iter().any(|row| row.age() > METADATA_REFRESH);
+    let may_skip = !matches!(case.client, Client::KafkaGo | Client::FranzGo);
+    let precaution = format!("{reset} to the oldest record, or {} records may be skipped", count(records));
+    let action = match (needs_rejoin, may_skip) {
+        (true, true) => format!("Set {precaution}; then restart the members"),
+        (true, false) => "Restart a member: they find it only when they rejoin".to_owned(),
+        (false, true) => format!("Before any restart, set {precaution}"),
+        (false, false) => "Wait: members find new partitions within 5 min".to_owned(),
+    };
     let found = Found::because(why, action).adding(
-        "That happens with auto.offset.reset=latest, the default of most clients. Members also find new partitions by \
-         themselves, usually within 5 min. If one has skipped the records, stop the group and reset those partitions with \
-         --to-earliest.",
-    );
+"Most clients look for new partitions every 5 min, and start at their end. If one has skipped the records, stop the \
+         group and reset those partitions with --to-earliest.");
     Some(found.figure("held", records).setting(Setting::named(reset)))
 }
 
