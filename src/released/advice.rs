@@ -47,6 +47,7 @@ pub const REMEDIES: &[Remedy] = &[
     advice::assignment::EAGER_PROTOCOL,
     advice::assignment::SMALL_TOPICS,
     advice::members::SURPLUS_MEMBERS,
+    advice::members::NEW_TOPICS,
     advice::offsets::COMMITS_NOTHING,
     advice::offsets::FIRST_COMMIT,
     advice::offsets::NOT_SUBSCRIBED,
@@ -120,8 +121,8 @@ pub fn advise(situation: &Situation<'_>) -> Vec<Advice> {
 
 impl Situation<'_> {
     pub(crate) fn surroundings(&self) -> Surroundings {
-        let retention =
-            self.partitions.iter().map(|partition| (partition.topic.clone(), partition.retention)).collect();
+        let known = self.partitions.iter().filter(|partition| partition.retention != Retention::default());
+        let retention = known.map(|partition| (partition.topic.clone(), partition.retention)).collect();
         Surroundings { now: self.now, drain_within: self.drain_within, retention, ..Surroundings::default() }
     }
 

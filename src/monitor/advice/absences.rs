@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use crate::assign::client::Client;
 use crate::health::rebalances::{CauseKind, DepartedMember, DepartureCause, Rebalance};
+use crate::health::verdict::rules;
 use crate::model::{Name, Wall};
 use crate::monitor::view::GroupView;
 
@@ -42,9 +43,15 @@ pub(super) struct Absence<'a> {
 
 /// The absences of the last hour, oldest first.
 pub(super) fn of(group: &GroupView, client: Client, now: Wall) -> Vec<Absence<'_>> {
-    let mut absences = pair_up(group, now);
-    let stands_still = group.partitions.iter().all(|partition| partition.output().unwrap_or(0.0) <= 0.0);
+    let (mut absences, still_away) = pair_up(group, now);
+    // Rebalances leave no rates. But a partition is only stuck beside others that are committed.
+    let stands_still = group.partitions.iter().all(|row| row.output().unwrap_or(0.0) <= 0.0 && !row.has(&rules::STUCK));
     let needed = |absence: &Absence<'_>| absence.repeats_needed(client, stands_still, group.members.len());
+    // An evicted member is away until its batch is done. Once one has come back, the next need not be waited for.
+    if absences.iter().any(|absence| needed(absence).is_some() && now.since(absence.left) <= RETURN_WINDOW) {
+        absences.extend(still_away.into_iter().filter(|absence| needed(absence).is_some()));
+        absences.sort_by_key(|absence| absence.left);
+    }
     let suspects = absences.iter().filter_map(needed).count();
     for absence in &mut absences {
         absence.suspect = needed(absence).is_some();
@@ -54,7 +61,8 @@ pub(super) fn of(group: &GroupView, client: Client, now: Wall) -> Vec<Absence<'_
 }
 
 /// Matches each departure with the next arrival of the same member id, or else of the same client id on the same host.
-fn pair_up<'a>(group: &'a GroupView, now: Wall) -> Vec<Absence<'a>> {
+/// Returns those that came back, and those that still may.
+fn pair_up<'a>(group: &'a GroupView, now: Wall) -> (Vec<Absence<'a>>, Vec<Absence<'a>>) {
     let mut departures: Vec<(Absence<'a>, Option<Duration>)> = Vec::new();
     let mut joined: HashMap<&Name, Wall> = HashMap::new();
     let mut away: HashMap<(&Name, &Name), Vec<usize>> = HashMap::new();
@@ -90,7 +98,10 @@ fn pair_up<'a>(group: &'a GroupView, now: Wall) -> Vec<Absence<'a>> {
             }
         }
     }
-    departures.into_iter().filter_map(|(absence, back)| Some(Absence { back_after: back?, ..absence })).collect()
+    let returned = departures.iter().filter_map(|&(absence, back)| Some(Absence { back_after: back?, ..absence }));
+    let still_away =
+        departures.iter().filter(|(absence, back)| back.is_none() && now.since(absence.left) <= RETURN_WINDOW);
+    (returned.collect(), still_away.map(|(absence, _)| *absence).collect())
 }
 
 /// When members left in a rebalance, and when members joined. Polls only know when it began and ended.

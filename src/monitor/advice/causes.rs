@@ -43,6 +43,8 @@ const OBSERVED: &[Row] = &[
     (&offsets::PAST_END, offsets::past_end),
     (&members::SHARED_GROUP_ID, members::shared_group_id),
     (&stopped::NO_CONSUMERS, stopped::no_consumers),
+    (&members::SURPLUS_MEMBERS, members::surplus_restarts),
+    (&members::NEW_TOPICS, members::new_topics),
 ];
 
 /// What offsets and speeds suggest.
@@ -105,8 +107,9 @@ impl Case<'_> {
     pub(crate) fn advise(&self) -> Vec<Advice> {
         let shared = self.first_cause(&[(&shared::SHARED_CAUSE, shared::shared_cause)], Provenance::Shared);
         let own = self.first_cause(OBSERVED, Provenance::Observed).or_else(|| {
+            let needs_no_cure = self.judgement.severity > Severity::Warn && waiting::drains(self);
             self.first_cause(
-                if settling::unsettled(self).is_some() { UNSETTLED } else { INFERRED },
+                if needs_no_cure || settling::unsettled(self).is_some() { UNSETTLED } else { INFERRED },
                 Provenance::Inferred,
             )
         });
@@ -150,9 +153,10 @@ impl Case<'_> {
     }
 }
 
-/// No remedy is given twice, a group can have only one assignor, and no tuning of rebalances ends evictions.
+/// No remedy is given twice, a group can have only one assignor, and no tuning of rebalances or commits ends evictions.
 fn covers(earlier: &Advice, later: &Advice) -> bool {
     earlier.remedy == later.remedy
-        || (earlier.is(&departures::SLOW_POLL) && later.subject() == Subject::Rebalances)
+        || (earlier.is(&departures::SLOW_POLL)
+            && (later.subject() == Subject::Rebalances || later.is(&offsets::COMMITS_NOTHING)))
         || (earlier.is(&assignment::SKEWED_LAG) && later.is(&assignment::SMALL_TOPICS))
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::{CONSUMER_GROUPS, Case, Evidence, Found, Remedy, Setting, Subject};
 use crate::health::IdleReason;
-use crate::health::rebalances::GroupEventKind;
+use crate::health::rebalances::{CauseKind, GroupEventKind, Rebalance};
 use crate::health::tuning::LEAST_PATIENCE;
 use crate::health::verdict::rules;
 use crate::model::GroupKind;
@@ -18,11 +18,12 @@ pub(crate) const SURPLUS_MEMBERS: Remedy = Remedy {
     name: "surplus_members",
     source: CONSUMER_GROUPS,
     evidence: Evidence::Facts,
-    answers: &[&rules::IDLE],
+    answers: &[&rules::IDLE, &rules::STORM],
     #[cfg(test)]
     docs: "There are more members than partitions or tasks, and the subscriptions are known. Not for Kafka Streams \
            on the classic protocol, where an idle member may hold a standby. Spare members take over at once when \
-           another one fails. Kafka cannot remove partitions, and adding some moves keys. Figures: `surplus`, \
+           another one fails. Kafka cannot remove partitions, and adding some moves keys. It is the cause of rebalances \
+           in which only members without partitions leave. Figures: `surplus`, \
            `members`, `most`. Settings: `partitions`.",
 };
 
@@ -47,8 +48,52 @@ pub(super) fn surplus_members(case: &Case<'_>) -> Option<Found> {
         capital(&fewer),
         plural(surplus, thing)
     );
-    let found = Found::new(text).figure("surplus", surplus).figure("members", members).figure("most", most);
+    let found = Found { secondary: case.storm_count().is_some(), ..Found::new(text) }
+        .figure("surplus", surplus)
+        .figure("members", members)
+        .figure("most", most);
     Some(found.setting(Setting::at_least("partitions", &members).now(Some(most))).about(Subject::IdleMembers))
+}
+
+/// The rebalances that count towards a storm.
+fn recent<'a>(case: &'a Case<'_>) -> impl Iterator<Item = &'a Rebalance> + Clone {
+    let all =
+        case.rebalances.list.iter().map(AsRef::as_ref).filter(|rebalance: &&Rebalance| !rebalance.is_second_round());
+    all.take_while(|rebalance| case.now.since(rebalance.ended) <= case.storm.window)
+}
+
+/// A liveness probe that expects records restarts whichever member has no partition.
+pub(super) fn surplus_restarts(case: &Case<'_>) -> Option<Found> {
+    let mut gone = recent(case).flat_map(|rebalance| &rebalance.gone.list);
+    let (left, most) = (gone.clone().count(), case.owners(|_| true).len());
+    let came_back = case.absences.iter().filter(|absence| absence.gone.why.idle).count();
+    let why = format!(
+        "{left} members left within {}, and each was surplus: it had no partition",
+        duration(case.storm.window)
+    );
+    let found = Found::because(why, "Stop the surplus members, or what restarts them")
+        .figures([("most", Some(most).filter(|most| *most > 0))]);
+    (left.min(came_back) > 1 && gone.all(|gone| gone.why.idle)).then_some(found)
+}
+
+pub(crate) const NEW_TOPICS: Remedy = Remedy {
+    name: "new_topics",
+    source: CONSUMER_GROUPS,
+    evidence: Evidence::Facts,
+    answers: &[&rules::STORM],
+    #[cfg(test)]
+    docs: "Most rebalances of a storm follow a change of the group's topics, as under a pattern subscription, and no \
+           member has left. Figures: `rebalances`.",
+};
+
+pub(super) fn new_topics(case: &Case<'_>) -> Option<Found> {
+    use CauseKind::{Metadata, Partitions, Subscription};
+    case.storm_count().filter(|_| recent(case).all(|rebalance| rebalance.gone.count == 0))?;
+    let is_of_topics = |kind: &CauseKind| matches!(kind, Metadata { .. } | Partitions { .. } | Subscription { .. });
+    let count = recent(case).filter(|rebalance| rebalance.causes.iter().any(|cause| is_of_topics(&cause.kind))).count();
+    let why = format!("{count} rebalances followed a change of its topics, and no member left");
+    let found = Found::because(why, "Nothing, if those changes are intended").figure("rebalances", count);
+    (2 * count > recent(case).count()).then_some(found)
 }
 
 pub(crate) const SHARED_GROUP_ID: Remedy = Remedy {
