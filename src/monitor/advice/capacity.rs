@@ -8,6 +8,7 @@ use super::{
 use crate::health::what_changed::Observed;
 use crate::health::{Drain, Severity};
 use crate::model::figures::{duration, plural};
+use crate::monitor::view::PartitionView;
 
 const IF_SHARED: &str = "If the throughput does not rise, look for a slow database or a quota.";
 
@@ -20,7 +21,8 @@ pub(crate) const MORE_MEMBERS: Remedy = Remedy {
     docs: "Members receive more than they read, and no cheaper [option](#options) clears the lag within \
            `--drain-within`. lagtop simulates each number of members with the group's own assignor. A new member gets \
            the median capacity, and the numbers plan with 85 % of each. More than twice the members is advised in a \
-           first step that shows whether the group scales. Without capacities, there is no number. lagtop does \
+           first step that shows whether the group scales. That step gives the busiest member fewer partitions. \
+           Without capacities, it is the only number. lagtop does \
            not advise more members if the last scale-out is not measured yet, or did not help, or if another assignor would \
            use idle members. If members left when the lag began, it says to bring those back. Figures: `members`, `most`, \
            `drain_within_ms`, `to_fall` and `in_time` (the members that shrink the lag, and that clear it in time), \
@@ -28,7 +30,7 @@ pub(crate) const MORE_MEMBERS: Remedy = Remedy {
 };
 
 pub(super) fn more_members(case: &Case<'_>) -> Option<Found> {
-    let are_all_busy = case.owners(|row| row.has_backlog()) == case.owners(|_| true);
+    let are_all_busy = case.owners(PartitionView::has_backlog) == case.owners(|_| true);
     let has_added_nothing = |it| case.owners_added(it).is_some() && are_all_busy && it.after <= it.before;
     if !is_overloaded(case) || case.scale_out().is_some_and(has_added_nothing) || case.has_unmeasured_scale_out() {
         return None;
@@ -36,10 +38,18 @@ pub(super) fn more_members(case: &Case<'_>) -> Option<Found> {
     let found = match lacks_capacity(case).then(|| case.planner.needed(case.around.drain_within)).flatten() {
         Some(needed) => by_number(case, needed),
         None if case.judgement.severity > Severity::Warn => return None,
-        None if case.members.len() >= case.partitions.len() => Found::new(
-            "Add partitions and members, or speed up the consumers: no partition is left for another member.",
-        ),
-        None => Found::new("Add a member: more records arrive than are read.").adding(IF_SHARED).or_else(&SHARED_LIMIT),
+        None => match first_step(case.members.len(), case.max_members().unwrap_or(case.partitions.len())) {
+            Some(step) => {
+                let text = format!(
+                    "Scale from {} to {step} members first: more records arrive than are read.",
+                    case.members.len()
+                );
+                Found::new(text).adding(IF_SHARED).or_else(&SHARED_LIMIT).figure("first_step", step)
+            }
+            None => Found::new(
+                "Add partitions and members, or speed up the consumers: no partition is left for another member.",
+            ),
+        },
     };
     let found = match case.predicted.balanced_drain {
         drain @ Drain::In(_) if case.predicted.drain == Drain::Never && !is_late(case, drain) => found.adding(&format!(
@@ -71,11 +81,17 @@ pub(super) fn lost_members(case: &Case<'_>) -> Option<Found> {
     })
 }
 
+/// At most twice the members, and no more than it takes to give the busiest one that few partitions. With 12 partitions,
+/// 10 members are no better than 6.
+fn first_step(members: usize, partitions: usize) -> Option<usize> {
+    (1..partitions).contains(&members).then(|| partitions.div_ceil(partitions.div_ceil(2 * members)))
+}
+
 fn by_number(case: &Case<'_>, Needed { to_fall, in_time, most }: Needed) -> Found {
     let (now, within) = (case.members.len(), duration(case.around.drain_within));
     let to_shrink = to_fall.filter(|_| case.predicted.drain == Drain::Never);
-    let step = Some((2 * now).min(most));
-    let step = step.filter(|step| now < *step && Some(*step) < in_time.or(to_shrink) && case.scale_out().is_none());
+    let step = first_step(now, case.max_members().filter(|max| *max > now).unwrap_or(most));
+    let step = step.filter(|_| Some(2 * now) < in_time.or(to_shrink) && case.scale_out().is_none());
     // The option has the newest forecast for its number of members.
     let effect = |members| match case.predicted.scaled {
         Some((scaled, drain @ Drain::In(_))) if scaled == members => format!("clear the lag in {drain}"),

@@ -92,16 +92,12 @@ fn the_cause_follows_from_whose_speed_fell() {
         scene.context.kept_up_with = kept_up_with.map(Some).into();
         causes(&scene)
     };
-    assert_eq!(causes_with([570.0, 570.0])[0], "more_members", "so small a fall may be an error of either figure");
+    assert_eq!(causes_with([570.0, 570.0])[0], "where_to_look", "it may be a slowdown or an overload");
+    assert_eq!(causes_with([540.0, 540.0])[0], "more_members", "so small a fall may be an error of either figure");
     assert_eq!(causes_with([900.0, 900.0]), ["shared_limit", "more_members"]);
     scene.context.backlogs[0] = Backlog::default();
-    assert_eq!(causes(&scene), ["slow_member", "costly_records"]);
-    assert!(
-        scene
-            .says("slow_member")
-            .unwrap()
-            .starts_with("Probably a slow member: b reads 500/s, and has kept up with 900/s before.")
-    );
+    assert_eq!(scene.remedies(), ["where_to_look"], "no peer is known to be faster");
+    assert!(scene.says("where_to_look").unwrap().starts_with("b reads 500/s, and has kept up with 900/s before."));
     scene.context.backlogs[1].costly_speed = Some(20.0);
     assert!(scene.says("costly_records").unwrap().starts_with("Records of t-1 probably cost more than others"));
     (scene.context.backlogs[1].costly_speed, scene.context.backlogs[1].slowest_before) = (None, Some(520.0));
@@ -131,7 +127,7 @@ fn a_steady_age_gets_the_configuration_that_accepts_it() {
         Some("[[thresholds.group]]\nmatch = \"mail[[]eu[]]\"\ntime-lag = \"3m\"")
     );
     scene.context.changes = vec![change((1, 2), 0, 1000.0, Some(1000.0))];
-    assert!(scene.says("waits_on_purpose").unwrap().starts_with("The age is the same with 2 members as with 1"));
+    assert!(scene.says("waits_on_purpose").unwrap().starts_with("Going from 1 to 2 members did not cut the delay"));
 }
 
 #[test]
@@ -241,7 +237,7 @@ fn causes(scene: &Scene) -> [String; 2] {
 }
 
 #[test]
-fn without_capacities_the_advice_has_no_number() {
+fn without_capacities_the_advice_has_only_a_first_step() {
     let mut scene = overloaded();
     (scene.drain, scene.needed) = (Drain::Unknown, None);
     scene.members.iter_mut().for_each(|member| member.capacity = None);
@@ -251,7 +247,7 @@ fn without_capacities_the_advice_has_no_number() {
     scene.partitions.iter_mut().for_each(|partition| partition.written = Some(200.0));
     assert!(scene.says("more_members").unwrap().starts_with("Add partitions and members"));
     scene.partitions.push(Partition { number: 2, owner: Some(0), ..scene.partitions[1].clone() });
-    assert!(scene.says("more_members").unwrap().starts_with("Add a member"));
+    assert!(scene.says("more_members").unwrap().starts_with("Scale from 2 to 3 members first"));
 
     scene.partitions.pop();
     scene.context.backlogs[0] = Backlog::default();

@@ -24,7 +24,7 @@ fn a_lag_that_grows_needs_more_members() {
     let said = scene.says("more_members").unwrap();
     assert!(
         said.starts_with(
-            "Scale from 2 to 4 members first; if the throughput rises too, 5 would clear the lag within 30m."
+            "Scale from 2 to 3 members first; if the throughput rises too, 5 would clear the lag within 30m."
         ),
         "{said}"
     );
