@@ -209,5 +209,7 @@ pub(crate) const JITTER: (usize, f64) = (16, 1.5);
 pub(crate) const MIN_RATE_ERROR: f64 = 0.01;
 /// A plan counts on an unmeasured member to be as fast as the slowest measured one, within these shares of the median.
 pub(crate) const UNMEASURED: (f64, f64) = (0.75, 0.9);
+/// Commits that may be a batch ahead show a capacity only over this many batches. The error is then at most a fifth.
+pub(crate) const BATCHES_FOR_CAPACITY: f64 = 5.0;
 /// How long a capacity counts after the backlog that showed it.
 pub(crate) const CAPACITY_LIFETIME: Duration = seconds(1800);

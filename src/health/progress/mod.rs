@@ -78,6 +78,9 @@ impl ConsumerProgress {
         self.behind = self.series.newest().is_some_and(|sample| sample.behind);
         self.window = Window::choose(self.series.samples(), self.commit_lead());
         let Some(window) = self.window else { return };
+        if !window.output_span.outweighs(self.commit_lead(), self.series.samples()) {
+            return;
+        }
         if window.saturated && !self.is_partial {
             // A surplus within the noise would give a drain time to a lag that does not fall.
             let level = window.direction() == Direction::Flat && window.throughput < (1.0 + RATE_NOISE) * window.input;

@@ -8,8 +8,8 @@ use std::time::Duration;
 use super::series::Sample;
 use crate::health::Direction;
 use crate::health::tuning::{
-    BURST, BURST_EDGE, CHANCE, CHANGE_OF_PACE, FALLS_WITHIN, JITTER, LONGEST_WINDOW, MIN_BURSTS, MIN_COMMITS,
-    MIN_PAUSES, MIN_RATE_ERROR, RECENT_WINDOW, SHORTEST,
+    BATCHES_FOR_CAPACITY, BURST, BURST_EDGE, CHANCE, CHANGE_OF_PACE, FALLS_WITHIN, JITTER, LONGEST_WINDOW, MIN_BURSTS,
+    MIN_COMMITS, MIN_PAUSES, MIN_RATE_ERROR, RECENT_WINDOW, SHORTEST,
 };
 
 /// A range of samples, by index.
@@ -47,6 +47,11 @@ impl Span {
 
     fn commits(self, samples: &[Sample]) -> u32 {
         samples[self.last].commits.wrapping_sub(samples[self.first].commits)
+    }
+
+    /// Whether it has so many records that a commit which is `lead` ahead hardly changes its throughput.
+    pub(super) fn outweighs(self, lead: f64, samples: &[Sample]) -> bool {
+        samples[self.last].consumed - samples[self.first].consumed >= BATCHES_FOR_CAPACITY * lead
     }
 
     fn is_enough(self, samples: &[Sample]) -> bool {
@@ -150,7 +155,8 @@ fn steady_span(samples: &[Sample], with_input: bool, commit_lead: f64) -> Option
     let last = samples.len().checked_sub(1)?;
     let mut span = Span::new(samples, last, last);
     let (mut recent, jitter) = (None, commit_jitter(samples).max(commit_lead));
-    while span.first > 0 && span.length < LONGEST_WINDOW && !samples[span.first].after_pause {
+    let is_short = |span: Span| span.length < LONGEST_WINDOW || !span.outweighs(commit_lead, samples);
+    while span.first > 0 && is_short(span) && !samples[span.first].after_pause {
         let (longer, added) =
             (Span::new(samples, span.first - 1, last), Span::new(samples, span.first - 1, span.first));
         let backlog_began = samples[last].saturated && !samples[span.first].saturated;

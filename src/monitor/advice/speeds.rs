@@ -5,6 +5,8 @@ use crate::health::Drain;
 use crate::health::lag_rise::RiseCause;
 use crate::health::tuning::{RATE_ROSE, SLOWER, SMALLEST_BACKLOG};
 use crate::health::verdict::rules;
+use crate::model::GroupKind;
+use crate::monitor::view::PartitionView;
 
 /// A rate before and now, in records per second.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -62,7 +64,8 @@ fn owners(case: &Case<'_>) -> Vec<Owner> {
         let is_behind = behind.contains(&member);
         let output = partitions.iter().map(|partition| partition.output()).sum::<Option<f64>>();
         // A member that keeps up reads only what arrives, so its output is no measure of its speed.
-        let speed = case.members[member].capacity.or(output.filter(|_| is_behind));
+        // Nor is that of a KIP-848 member, whose commits may be a batch ahead of its work.
+        let speed = case.members[member].capacity.or(output.filter(|_| is_behind && case.kind != GroupKind::Consumer));
         Owner {
             member,
             is_behind,
@@ -97,7 +100,8 @@ impl Speeds {
         let rise = case.lag_rise.as_ref();
         let before = rise.and_then(|rise| rise.before);
         let input: f64 = owners.iter().map(|owner| owner.input).sum();
-        let output_now = case.partitions.iter().map(|it| it.output()).sum::<Option<f64>>().filter(|rate| *rate > 0.0);
+        let output_now =
+            case.partitions.iter().map(PartitionView::output).sum::<Option<f64>>().filter(|rate| *rate > 0.0);
         // A burst lasts seconds, and few commits fall into it.
         let output_during = rise.filter(|rise| rise.cause != RiseCause::Burst).map(|rise| rise.during.output);
         let has_more_input = before.is_some_and(|before| input > RATE_ROSE * before.input);
