@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::view::{DrainView, GroupView, MemberView, PartitionView};
+use super::view::{DrainView, GroupView, MemberView, PartitionView, Rates};
 use crate::health::evidence::Speed;
 use crate::health::{Direction, Drain, LagTotals, MemberForecast, NoDrain, PartitionLag, Severity, Verdict};
 
@@ -12,6 +12,9 @@ const MIN_ERROR: f64 = 0.05;
 const MAX_ERROR: f64 = 0.5;
 /// The relative error of a drain time that rests on another member's capacity, or on an earlier one.
 const ASSUMED_ERROR: f64 = 0.4;
+
+/// Real input wanders by this share while a backlog drains, however steady it was while it was measured.
+const INPUT_WANDER: f64 = 0.1;
 
 /// Sets the trends and the ranges of drain times in a group that was just judged, and removes drain times without a basis.
 pub(super) fn finish(group: &mut GroupView, verdict: Verdict) {
@@ -24,16 +27,17 @@ pub(super) fn finish(group: &mut GroupView, verdict: Verdict) {
         member.drain = member.drain.withheld(no_drain(member.judgement.verdict, &member.totals, held));
         let too_wide = matches!(member.drain.drain, Drain::In(_)) && relative_error(member) > MAX_ERROR;
         member.drain = checked(member.drain, member.direction, too_wide);
-        member.drain_range = range(member.drain.drain, relative_error(member));
+        member.drain_range = range(member.drain.drain, relative_error(member), member.rates);
         uncertain |= member.drain.drain == Drain::None(NoDrain::Uncertain);
     }
     let why = no_drain(verdict, &group.totals, partitions.iter());
     if let Some(drains) = &mut group.drains {
         let too_wide = uncertain && matches!(drains.group.drain, Drain::In(_));
         drains.group = checked(drains.group.withheld(why), group.direction, too_wide);
-        let ranges = group.members.iter().filter_map(|member| member.drain_range);
-        let slowest = ranges.reduce(|a, b| (a.0.max(b.0), a.1.max(b.1))).or(group.drain_range);
-        group.drain_range = slowest.filter(|_| matches!(drains.group.drain, Drain::In(_)));
+        let draining = group.members.iter().filter(|member| matches!(member.drain.drain, Drain::In(_)));
+        // A member without a range may be the last to finish.
+        let slowest = draining.map(|member| member.drain_range).reduce(|a, b| Some((a?.0.max(b?.0), a?.1.max(b?.1))));
+        group.drain_range = slowest.unwrap_or(group.drain_range).filter(|_| matches!(drains.group.drain, Drain::In(_)));
     }
     // This is for the plan and for what-if questions.
     if let Some(basis) = group.basis.as_mut().filter(|_| why.is_some()) {
@@ -63,7 +67,7 @@ pub(super) fn of_standalone(group: &mut GroupView, speed: Speed) {
         drain => drain,
     };
     group.drains = Some(DrainView { group: MemberForecast { drain, assumed: false }, ..DrainView::default() });
-    group.drain_range = range(drain, error);
+    group.drain_range = range(drain, error, group.rates);
 }
 
 /// The trend of the consumer that is worst off. One that catches up does not make up for one that falls behind.
@@ -97,9 +101,12 @@ fn relative_error(member: &MemberView) -> f64 {
     member.drain_error.unwrap_or(ASSUMED_ERROR).max(MIN_ERROR)
 }
 
-fn range(drain: Drain, error: f64) -> Option<(Duration, Duration)> {
+/// `None` if it would be too wide to help. With a quarter to spare, a tenth more input takes 40 % of the gain.
+fn range(drain: Drain, error: f64, rates: Rates) -> Option<(Duration, Duration)> {
     let Drain::In(time) = drain else { return None };
-    Some((time.div_f64(1.0 + error), time.div_f64(1.0 - error)))
+    let (input, output) = (rates.written?.per_second, rates.consumed?.per_second);
+    let error = error + INPUT_WANDER * input / (output - input).max(f64::EPSILON);
+    (error <= MAX_ERROR).then(|| (time.div_f64(1.0 + error), time.div_f64(1.0 - error)))
 }
 
 /// Why there is no drain time. It needs a known lag and a consumer that makes progress.

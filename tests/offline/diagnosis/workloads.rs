@@ -66,6 +66,23 @@ fn a_backlog_drains_when_it_was_said_to() {
 }
 
 #[test]
+fn a_drain_range_holds_four_times_in_five_if_the_input_wanders() {
+    let (mut all, mut given, mut held) = (0, 0, 0);
+    for mut simulation in [1.25, 1.5, 2.0].into_iter().flat_map(cases) {
+        simulation.write(300.0);
+        let range = simulation.watch(110).pop().and_then(|group| group.drain_range);
+        simulation.input *= if simulation.rng.bool() { 0.9 } else { 1.1 };
+        all += 1;
+        if let Some((low, high)) = range {
+            given += 1;
+            held += usize::from((low.as_secs_f64()..=high.as_secs_f64()).contains(&simulation.run_until_drained()));
+        }
+    }
+    eprintln!("of {all} ranges, {given} are given, and {held} hold");
+    assert!(2 * given >= all && 5 * held >= 4 * given);
+}
+
+#[test]
 fn an_overloaded_group_never_drains_and_no_partition_is_stuck() {
     for mut simulation in cases(0.6) {
         simulation.write(600.0);

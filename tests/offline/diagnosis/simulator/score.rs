@@ -189,9 +189,7 @@ pub(crate) fn assert_consistent(group: &GroupView) {
             _ => judgement.verdict != Verdict::CatchingUp || trend == Direction::Falling,
         };
         let drain_agrees = match drain {
-            Drain::In(time) => {
-                trend == Direction::Falling && range.is_some_and(|(low, high)| low < time && time < high)
-            }
+            Drain::In(time) => trend == Direction::Falling && range.is_none_or(|(low, high)| low < time && time < high),
             Drain::Never => trend != Direction::Falling,
             _ => range.is_none(),
         };
