@@ -255,7 +255,9 @@ fn is_sudden(stopped: &[Patient<'_>]) -> bool {
 fn is_one_host(groups: &[Patient<'_>]) -> bool {
     let hosts: BTreeSet<&Name> = groups.iter().flat_map(|(_, group)| &group.hosts).collect();
     let well: BTreeSet<&Name> = groups.iter().flat_map(|(_, group)| &group.well_hosts).collect();
-    hosts.len() == 1 && !well.is_empty() && hosts.is_disjoint(&well)
+    // Behind a NAT address, all members seem to be on one host. One member of each group may still be one pod.
+    let is_one_member = |(_, group): &Patient<'_>| group.hosts.len() == 1 && !group.well_hosts.is_empty();
+    hosts.len() == 1 && !well.is_empty() && (hosts.is_disjoint(&well) || groups.iter().all(is_one_member))
 }
 
 /// The place that the trouble of a wave follows.

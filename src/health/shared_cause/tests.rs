@@ -107,6 +107,19 @@ fn one_host_means_nothing_behind_a_nat() {
 }
 
 #[test]
+fn one_member_of_each_group_is_no_proof_against_a_leader_behind_a_nat() {
+    let with_members = |affected| {
+        groups(4, |it| Symptoms {
+            hosts: vec!["x".into(); affected],
+            well_hosts: vec!["x".into()],
+            ..stalled(it, 500, 2)
+        })
+    };
+    assert_eq!(causes(&with_members(1), &well(12, &[1, 2, 3], &["x"])), NONE);
+    assert_eq!(causes(&with_members(2), &well(12, &[1, 2, 3], &["x"])), ["leader broker 2 4"]);
+}
+
+#[test]
 fn a_standstill_needs_most_groups_at_one_time_or_many_within_seconds() {
     let at = |second: fn(usize) -> i64| groups(5, |it| stopped(it, second(it), &[1, 2, 3]));
     assert_eq!(causes(&at(|_| 500), &well(3, &[1, 2, 3], &["a"])), ["standstill  5"]);
