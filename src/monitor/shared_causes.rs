@@ -35,6 +35,8 @@ pub(super) struct SharedCauses {
 struct Known {
     cause: Arc<SharedCause>,
     first_seen: At,
+    /// As it was when the most groups suffered from it.
+    peak: Arc<SharedCause>,
     /// The first search that did not find it any more.
     missing_since: Option<At>,
     /// Its name in the last event.
@@ -119,7 +121,7 @@ impl SharedCauses {
             let what = GroupEventKind::of_shared_cause(cause.name(), &cause.to_string(), has_ended);
             events.extend(view.wall(at).map(|wall| GroupEvent { group: Name::default(), wall, log: None, what }));
         };
-        self.known.retain_mut(|Known { cause, first_seen, missing_since, reported }| {
+        self.known.retain_mut(|Known { cause, first_seen, missing_since, reported, .. }| {
             let has_held = |since: &At| view.now.since(*since) >= EVENT_AFTER;
             let ended = missing_since.filter(has_held);
             if let Some(at) = ended.filter(|_| reported.is_some()) {
@@ -139,11 +141,29 @@ fn remember(known: &mut Vec<Known>, mut cause: SharedCause, now: At) -> Arc<Shar
     if let Some(known) = known.iter_mut().find(|known| cause.continues(&known.cause)) {
         cause.began = known.cause.began.or(cause.began);
         (known.cause, known.missing_since) = (Arc::new(cause), None);
+        if known.cause.groups > known.peak.groups {
+            known.peak = Arc::clone(&known.cause);
+        }
         return Arc::clone(&known.cause);
     }
     let cause = Arc::new(cause);
-    known.push(Known { cause: Arc::clone(&cause), first_seen: now, missing_since: None, reported: None });
+    known.push(Known {
+        cause: Arc::clone(&cause),
+        first_seen: now,
+        peak: Arc::clone(&cause),
+        missing_since: None,
+        reported: None,
+    });
     cause
+}
+
+impl super::Monitor {
+    /// The shared causes that hold and have lasted for long enough to be an event, each with when it was first seen.
+    pub(crate) fn confirmed_causes(&self) -> impl Iterator<Item = (At, &Arc<SharedCause>)> {
+        let confirmed =
+            self.shared_causes.known.iter().filter(|known| known.reported.is_some() && known.missing_since.is_none());
+        confirmed.map(|known| (known.first_seen, &known.peak))
+    }
 }
 
 struct WellGroups<'a> {

@@ -85,6 +85,7 @@ fn events_and_the_report_have_its_start_and_its_end() {
     let report = on_faults("report", &["--format", "markdown"]).out;
     let first = report.lines().filter(|line| !line.is_empty()).nth(1).unwrap();
     assert!(first.contains("Shared cause, 04:57") && first.contains("Probably broker 2"), "{report}");
+    assert!(!report.contains("groups stop at offset"), "that partition was offline: {report}");
     assert!(
         report.contains("Another cluster answers") && report.contains("13 of 13 groups were in trouble"),
         "{report}"

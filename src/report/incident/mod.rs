@@ -77,7 +77,7 @@ pub(crate) fn review_among(
     play(&mut |monitor, leap| {
         let mut view = monitor.view();
         view.groups.retain(|group| is_included(&group.id));
-        causes::follow(&mut causes, &view, last.now);
+        causes::keep(&mut causes, monitor, &view);
         timeline.look(&view, leap);
         let started = view.started.unwrap_or_default();
         for group in &view.groups {
