@@ -5,8 +5,8 @@ use std::fmt::Write as _;
 
 use crate::health::evidence::Limit;
 use crate::health::verdict::COMPLETE;
-use crate::health::verdict::{Distance, Position, Remark, Silence, Unused, rules};
-use crate::health::{Drain, Finding, Reason, Severity, SkipCause, Verdict};
+use crate::health::verdict::{Distance, Position, Remark, Silence, Unresolved, Unused, rules};
+use crate::health::{Drain, Finding, Reason, Severity, SkipCause, TimeLag, Verdict};
 use crate::look::Look;
 use crate::model::{Problem, Wall};
 use crate::monitor::advice::{Advice, NO_INPUT, Provenance, Subject, place_to_look};
@@ -262,13 +262,20 @@ fn overall_lag(group: &GroupView, bound: &str) -> Option<String> {
         _ if group.drains.is_some_and(|drains| drains.group.drain == Drain::Done) => {
             format!("keeping up: {lag} in flight")
         }
-        Some(within) => format!("lag {lag}, {within}"),
-        None => format!("lag {lag}, within its limits"),
+        Some(within) if group.time_lag.at_least() <= Some(group.thresholds.time_lag) => {
+            format!("lag {lag}, {}", with_age(*within, group.time_lag))
+        }
+        _ => format!("lag {lag}, within its limits"),
     })
 }
 
 /// The reason for the verdict, and where it is worst.
 fn main_reason(group: &GroupView, lead: &Finding, look: &Look) -> String {
+    let of_group = with_age(lead.reason, group.time_lag);
+    // The worst partition need not be the oldest, and must not be named beside the age of another.
+    if of_group.to_string() != lead.reason.to_string() {
+        return of_group.to_string();
+    }
     let reason = reason_with_member(group, &lead.reason, look).unwrap_or_else(|| lead.reason.to_string());
     let hanging = group.members.iter().filter(|member| member.judgement.verdict == Verdict::Stopped).count();
     match lead.reason {
@@ -285,6 +292,23 @@ fn main_reason(group: &GroupView, lead: &Finding, look: &Look) -> String {
         Reason::Rebalancing(_) | Reason::Distance(Distance::CaughtUp) | Reason::Unused(Unused::Nothing) => reason,
         _ => placed(group, lead, &reason, look),
     }
+}
+
+/// A reason with the age of the whole group, which its row shows.
+fn with_age(mut reason: Reason, age: TimeLag) -> Reason {
+    use Distance::{Behind, CatchingUp, NoTrend, UsualPeak, Within};
+    if let Reason::Distance(
+        Behind { time, .. }
+        | CatchingUp { time, .. }
+        | NoTrend { time, .. }
+        | UsualPeak { time, .. }
+        | Within { time, .. },
+    )
+    | Reason::Unresolved(Unresolved { time, .. }) = &mut reason
+    {
+        *time = age;
+    }
+    reason
 }
 
 /// The other findings that matter.

@@ -10,6 +10,7 @@ use crate::frame::Frame;
 use crate::health::{Drain, Severity, Verdict};
 use crate::look::theme::Theme;
 use crate::look::{Charset, Look};
+use crate::model::figures::duration;
 use crate::model::{Wall, Zone};
 use crate::monitor::Monitor;
 use crate::monitor::plan::Change;
@@ -20,7 +21,8 @@ use crate::wording::group_summary::{NO_CAUSE, Summary, summary};
 
 /// Advice takes several plans, so not every poll is looked at.
 const SAMPLE_EVERY: Duration = Duration::from_secs(45);
-const FOLDERS: [&str; 6] = ["drill", "everyday", "guesses", "incidents", "production", "recovery"];
+const FOLDERS: [&str; 8] =
+    ["common", "second-event", "drill", "everyday", "guesses", "incidents", "production", "recovery"];
 
 /// The first pair of statements that disagree.
 fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
@@ -35,7 +37,33 @@ fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
     let first_option = group.options().first().map(|option| &option.change);
     let grows = said.what.contains("grow") || said.what.contains("further behind");
     let drains_soon = matches!(drain, Drain::In(time) if time <= crate::monitor::DRAIN_WITHIN);
+    // A steady level is rounded, and is no age of this moment.
+    let told_age = said
+        .what
+        .split_once(" behind")
+        .and_then(|(before, _)| before.rsplit(' ').next())
+        .filter(|word| word.starts_with(|first: char| first.is_ascii_digit()) && !said.what.contains("teadily"));
+    let explaining =
+        group.what_changed().into_iter().flat_map(|changed| &changed.list).filter(|seen| group.is_explained_by(seen));
+    let is_answered = |kind| {
+        count(match kind {
+            "burst" | "input_up" => {
+                &["draining", "more_members", "skewed_lag", "hot_partition", "slow_poll", "shared_cause"]
+            }
+            "members" => &["draining", "more_members", "no_consumers"],
+            "rebalancing" => &["draining", "blocked_rebalance"],
+            _ => &["draining", "broker_trouble"],
+        }) > 0
+    };
     let rules = [
+        (
+            told_age.is_some_and(|age| age != duration(group.time_lag.at_least().unwrap_or_default())),
+            "its title and its row have different ages",
+        ),
+        (
+            explaining.clone().count() > 1 || !explaining.map(|seen| seen.what.name()).all(is_answered),
+            "another change explains it",
+        ),
         (severity == Severity::Ok && grows, "it looks fine, and grows"),
         (severity <= Severity::Warn && ["Nothing", "No advice"].contains(&action), "trouble without a step"),
         (verdict == Verdict::CatchingUp && (grows || drain == Drain::Never), "it catches up, and grows"),

@@ -62,7 +62,7 @@ fn members_of_the_last_generation_are_called_so() {
     let mut view = coordinator_log::view();
     let group = view.groups.iter_mut().find(|group| group.id.raw() == "billing").unwrap();
     std::sync::Arc::make_mut(group).last_generation = true;
-    let mut bench = Bench::with(view, (120, 60));
+    let mut bench = Bench::with(view, (160, 80));
     bench.open("billing");
     assert!(bench.text().contains("members of the last generation"), "{}", bench.text());
     bench.press("d");

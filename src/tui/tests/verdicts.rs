@@ -181,6 +181,7 @@ fn ok_and_never_drained_is_said_in_one_sentence() {
         judged(Verdict::Ok, Severity::Ok, 1.0, vec![finding(Verdict::Ok, Severity::Ok, within, Some(0), 1)]);
     let never = MemberForecast { drain: Drain::Never, assumed: false };
     group.drains = Some(DrainView { group: never, ..DrainView::default() });
+    group.time_lag = TimeLag::MoreThan(MINUTE / 2);
     group.direction = Direction::Rising;
     assert!(say(&group).starts_with("Not late yet, but its lag of 1.99M grows"), "{}", say(&group));
     group.direction = Direction::Flat;
@@ -200,6 +201,7 @@ fn a_sentence_says_nothing_twice() {
             vec![finding(Verdict::Rebalancing, Severity::Warn, rebalancing, None, 1)]
         }),
     ];
+    groups[0].time_lag = time;
     assert!(say(&groups[0]).starts_with("2m behind, catching up (payments-0). "), "{}", say(&groups[0]));
     assert!(say(&groups[1]).starts_with("Rebalancing for at least 1m. "), "{}", say(&groups[1]));
     groups.extend(views().iter().flat_map(|view| &view.groups).map(|group| GroupView::clone(group)));
