@@ -78,8 +78,10 @@ fn verdicts(watch: Watch, first: u64, count: u64) {
 fn advice(first: u64, count: u64) {
     heading("Advice", first, count);
     let followed: Vec<Followed> = for_seeds(first, count, Followed::of).into_iter().flatten().collect();
-    let checks: [Named<Followed>; 5] = [
+    let checks: [Named<Followed>; 7] = [
         ("the cause that is named first is right", |it| it.is_first_right),
+        ("it is unknown", |it| it.is_first_unknown),
+        ("it is wrong", |it| !it.is_first_right && !it.is_first_unknown),
         ("the first advice names the cause, as one of two", |it| it.named_by == Some(1)),
         ("the first or the second does", |it| it.named_by.is_some()),
         ("advice is harmful", |it| it.is_harmful),

@@ -2,6 +2,7 @@
 
 #![allow(clippy::expect_used)]
 
+mod causes;
 mod days;
 mod incidents;
 mod invariants;

@@ -10,26 +10,26 @@ use super::remedies;
 use super::replay::{END, advises, at, is, path, throughout};
 use crate::support::{lagtop, run};
 
-fn begins_with(remedy: &'static str) -> impl Fn(&GroupView) -> bool {
+pub(super) fn begins_with(remedy: &'static str) -> impl Fn(&GroupView) -> bool {
     move |group| remedies(group).first() == Some(&remedy)
 }
 
-fn says(words: &'static str) -> impl Fn(&GroupView) -> bool {
+pub(super) fn says(words: &'static str) -> impl Fn(&GroupView) -> bool {
     move |group| group.advice().first().is_some_and(|advice| advice.text().contains(words))
 }
 
-fn lacks(remedy: &'static str) -> impl Fn(&GroupView) -> bool {
+pub(super) fn lacks(remedy: &'static str) -> impl Fn(&GroupView) -> bool {
     move |group| !advises(group, remedy)
 }
 
 /// All groups of a recording, at its end or at a time. Shared causes need the other groups.
-fn snapshot(recording: &str, time: Option<&str>) -> Value {
+pub(super) fn snapshot(recording: &str, time: Option<&str>) -> Value {
     let mut command = lagtop(&["snapshot", &path(recording), "--format", "json", "--full", "--utc"]);
     let ran = run(command.args(time.into_iter().flat_map(|time| ["--at", time])));
     serde_json::from_str(&ran.out).expect("JSON")
 }
 
-fn group<'a>(snapshot: &'a Value, id: &str) -> &'a Value {
+pub(super) fn group<'a>(snapshot: &'a Value, id: &str) -> &'a Value {
     snapshot["groups"].as_array().and_then(|all| all.iter().find(|it| it["group"] == id)).expect("the group")
 }
 

@@ -13,6 +13,7 @@ const WAIT: i64 = 300;
 
 /// How one fault went.
 #[derive(Debug, Clone)]
+#[allow(clippy::struct_excessive_bools)] // each is a score of its own
 pub(crate) struct Followed {
     pub seed: u64,
     pub fault: Fault,
@@ -22,6 +23,8 @@ pub(crate) struct Followed {
     pub named_by: Option<usize>,
     /// The first step named the true cause first.
     pub is_first_right: bool,
+    /// It said that the cause is unknown.
+    pub is_first_unknown: bool,
     /// It offered to skip or delete although nothing was stuck, or to stop members that were needed.
     pub is_harmful: bool,
     /// A step that had failed was advised again.
@@ -96,6 +99,7 @@ impl Followed {
             steps: Vec::new(),
             named_by: None,
             is_first_right: false,
+            is_first_unknown: false,
             is_harmful: false,
             is_repeated: false,
         };
@@ -118,7 +122,10 @@ impl Followed {
                 followed.named_by = Some(followed.steps.len());
             }
             let step = named[0].unwrap_or(advice.remedy).to_owned();
-            followed.is_first_right |= followed.steps.len() == 1 && causes.contains(&step.as_str());
+            if followed.steps.len() == 1 {
+                followed.is_first_unknown = advice.remedy == "where_to_look";
+                followed.is_first_right = !followed.is_first_unknown && causes.contains(&step.as_str());
+            }
             let changes_offsets = advice.command().is_some_and(|command| command.starts_with("kafka-"));
             followed.is_harmful |=
                 (changes_offsets && !causes.contains(&advice.remedy)) || advice.remedy == "surplus_members";
