@@ -23,10 +23,10 @@
 //!   the trend of the member that is worst off.
 //! - **capacity**: the throughput in the latest window that the member spent on a backlog. It expires after 30 min, or
 //!   when the member exceeds it. A member that keeps up, or may wait on purpose, has only a lower bound. Commits of
-//!   Java's KIP-848 client may be a batch ahead, so lagtop takes their median pace.
+//!   Java's KIP-848 client may be a batch ahead, so lagtop takes their median pace over at least five.
 //! - **drain range**: the drain time at both ends of the trend's error: at least 5 %, and 40 % for a capacity that is
 //!   not measured now. The time is withheld beyond 50 %, if the trend contradicts it, and while a partition without a
-//!   commit waits its turn.
+//!   commit waits its turn. The range also allows for input that wanders by a tenth.
 
 use std::time::Duration;
 
