@@ -82,6 +82,10 @@ impl Setup {
             (breaks_joins, "Do not switch if the application joins topics by partition number, which needs range."),
             (self.needs_stop(to), stop),
             (
+                self.assignor == Some(Assignor::CooperativeSticky) && to != Assignor::CooperativeSticky,
+                "Rebalances become eager: each one pauses all partitions.",
+            ),
+            (
                 needs_second_restart,
                 "It becomes cooperative only after a second rolling restart, without the old assignor.",
             ),

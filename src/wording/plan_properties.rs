@@ -8,10 +8,10 @@ use crate::assign::client::{Client, PLANNED_CLASS, without_uuid};
 use crate::assign::switch::Setup;
 use crate::assign::{Assignor, TopicPartition};
 use crate::model::Name;
-use crate::model::figures::plural;
+use crate::model::figures::{capital, plural};
 use crate::model::name::safe;
 use crate::monitor::plan::Basis;
-use crate::monitor::view::{GroupView, MemberChange, MemberView, PlanView};
+use crate::monitor::view::{GroupView, MemberChange, PlanView};
 use crate::wording::figures::likely_time;
 use crate::wording::{plan, plan_effect};
 
@@ -24,6 +24,7 @@ pub(crate) struct Planned<'a> {
     pub basis: &'a Basis,
     pub plan: &'a PlanView,
     pub drain_range: Option<(Duration, Duration)>,
+    pub drawbacks: Vec<String>,
     /// Each partition with its owner, as an index into [`PlanView::members`].
     pub owners: Vec<(TopicPartition, usize)>,
     /// A member's name on screens, by its id.
@@ -45,14 +46,15 @@ pub(crate) fn of_shown(group: &GroupView) -> Option<String> {
     let owners = partitions.enumerate().filter_map(|(index, (topic, partition))| {
         Some((TopicPartition { topic, partition: partition.try_into().ok()? }, group.planned_owner(index)?))
     });
-    let name_of = |id: &Name| group.members.iter().find(|it| it.id == *id).map_or_else(|| id.clone(), MemberView::name);
+
     Some(properties(&Planned {
         group: &group.id,
         basis,
         plan,
         drain_range: group.planned_drain_range(),
         owners: owners.collect(),
-        name_of: &name_of,
+        name_of: &|id| group.name_by_id(id),
+        drawbacks: group.plan_drawbacks(),
     }))
 }
 
@@ -73,6 +75,11 @@ pub(crate) fn properties(planned: &Planned<'_>) -> String {
     }
     let (setup, prefix) = (basis.setup(), basis.setup().prefix());
     comments.extend(setup.cautions(Assignor::LagBalanced).map(str::to_owned));
+    comments.extend(planned.drawbacks.iter().map(|drawback| format!("{}.", capital(drawback))));
+    // The old assignor stays in the list, so one rolling restart leads back to it.
+    comments.push(
+        "To go back, remove the first class and the lagtop settings, and restart the members in turn.".to_owned(),
+    );
     // Writing to a string cannot fail.
     let mut out = String::new();
     for comment in comments {

@@ -18,6 +18,8 @@ pub(crate) use search::{Outcome, USABLE};
 
 /// The most pairs of member and topic for which the search keeps each topic spread.
 const MAX_SPREAD: usize = 1_000_000;
+/// A plan that also holds under even traffic may take this many times as long as the quickest one.
+const LASTING_SLOWDOWN: f64 = 2.0;
 
 /// How fast a group's partitions fill, and its members read.
 pub(crate) struct Rates<'a> {
@@ -27,6 +29,8 @@ pub(crate) struct Rates<'a> {
     /// A record of one topic may cost more than one of another, by an unknown factor. So a member that has more than its
     /// share of a topic gets no more of it.
     pub spreads_topics: bool,
+    /// The longest drain time that is accepted for a plan that lasts, in seconds.
+    pub drain_within: f64,
 }
 
 /// The plan with at most `max_moves` moves. Forced moves count first, and the plan makes them even if there are more.
@@ -36,9 +40,29 @@ pub(crate) fn plan(group: &GroupInput, rates: &Rates<'_>, max_moves: Option<u32>
         return (Assignment::empty(group.members.len()), Outcome::Drains);
     }
     let reads = |member, topic| problem.reads(member, topic);
-    let instance = instance(&problem, rates, &reads, max_moves);
-    let best = instance.best();
-    (problem.assignment(&best.simplest().owners), best.outcome)
+    let quick = instance(&problem, rates, &reads, max_moves);
+    let best = quick.best();
+    let (simplest, even_inputs) = (best.simplest(), even_inputs(&problem, &quick.demands));
+    let deadline = rates.drain_within.min(LASTING_SLOWDOWN * best.packing.drain_time());
+    // Hot keys come and go, and an assignment stays. A member with many quiet partitions would be the next to fall behind.
+    let has_choice = best.outcome == Outcome::Drains && max_moves.is_none() && best.packing.drain_time() <= deadline;
+    if has_choice && !simplest.keeps_up_with(&even_inputs) {
+        let lasting = Instance { even_inputs, ..instance(&problem, rates, &reads, None) };
+        if let Some(best) = lasting.best_lasting(deadline) {
+            return (problem.assignment(&best.simplest().owners), best.outcome);
+        }
+    }
+    (problem.assignment(&simplest.owners), best.outcome)
+}
+
+/// For each partition, the mean input of its topic. Keys move between partitions, but never between topics.
+fn even_inputs(problem: &Problem, demands: &[Demand]) -> Vec<f64> {
+    let mean = |topic: u32| {
+        let inputs = problem.flat.of_topic(topic).map(|number| demands[number as usize].input);
+        inputs.clone().sum::<f64>() / inputs.count().max(1) as f64
+    };
+    let means: Vec<f64> = (0..problem.topics as u32).map(mean).collect();
+    (0..demands.len() as u32).map(|number| means[problem.flat.topic(number) as usize]).collect()
 }
 
 fn instance<'a>(
@@ -59,6 +83,7 @@ fn instance<'a>(
     Instance {
         shares: if spreads { (0..problem.topics as u32).map(share).collect() } else { Vec::new() },
         demands,
+        even_inputs: Vec::new(),
         homes: &problem.homes,
         topics: numbers.map(|number| problem.flat.topic(number)).collect(),
         capacities,

@@ -94,6 +94,9 @@ pub(super) struct Instance<'a> {
     /// Each topic's input ÷ the capacity of its subscribers. A member that has more than this share of a topic takes no
     /// more of it. Empty if topics need not be spread.
     pub shares: Vec<f64>,
+    /// The input of each partition if its topic's traffic evens out. No member takes more of that than it can read. Empty
+    /// if the assignment need not last.
+    pub even_inputs: Vec<f64>,
     /// The most partitions that may be away from their homes.
     pub max_moves: usize,
 }
@@ -114,6 +117,8 @@ pub(super) struct Packing<'a> {
     loads: Vec<Demand>,
     /// The input of each topic on each member, if topics are spread.
     topic_loads: Vec<f64>,
+    /// The sum of [`Instance::even_inputs`] on each member.
+    even_loads: Vec<f64>,
     /// Members that own something now, and so must keep something.
     is_working: Vec<bool>,
     pub moves: usize,
@@ -132,6 +137,7 @@ impl<'a> Packing<'a> {
             held: vec![Vec::new(); members],
             loads: vec![Demand::default(); members],
             topic_loads: vec![0.0; members * of.shares.len()],
+            even_loads: vec![0.0; members],
             is_working: vec![false; members],
             moves: 0,
             max_moves: of.max_moves,
@@ -140,7 +146,11 @@ impl<'a> Packing<'a> {
         of.homes.iter().filter(|home| **home != NOBODY).for_each(|home| packing.is_working[*home as usize] = true);
         let mut orphans = Vec::new();
         for (partition, &owner) in (0..).zip(owners) {
-            if owner == NOBODY { orphans.push(partition) } else { packing.put(partition, owner) }
+            if owner == NOBODY || !packing.lasts_with(owner, partition, None) {
+                orphans.push(partition);
+            } else {
+                packing.put(partition, owner);
+            }
         }
         let weight = |partition: &u32| goal.shortfall(of.demands[*partition as usize], 0.0);
         orphans.sort_by(|a, b| weight(b).total_cmp(&weight(a)));
@@ -148,7 +158,10 @@ impl<'a> Packing<'a> {
             let count = |member: &u32| packing.held[*member as usize].len();
             let need = |member: &u32| if weight(&partition) > 0.0 { packing.shortfall(*member, goal) } else { 0.0 };
             let subscribers = (0..members as u32).filter(|member| packing.reads(*member, partition));
-            let best = subscribers.min_by(|a, b| need(a).total_cmp(&need(b)).then(count(a).cmp(&count(b))));
+            let is_full = |member: &u32| !packing.lasts_with(*member, partition, None);
+            let best = subscribers.min_by(|a, b| {
+                is_full(a).cmp(&is_full(b)).then(need(a).total_cmp(&need(b))).then(count(a).cmp(&count(b)))
+            });
             packing.put(partition, best.unwrap_or(0));
         }
         packing
@@ -186,6 +199,19 @@ impl<'a> Packing<'a> {
         self.of.reads.is_none_or(|reads| reads(member, self.of.topics[partition as usize]))
     }
 
+    /// Whether no member is overloaded if the partitions receive these inputs.
+    pub(super) fn keeps_up_with(&self, inputs: &[f64]) -> bool {
+        let input = |held: &Vec<u32>| held.iter().map(|partition| inputs[*partition as usize]).sum::<f64>();
+        self.held.iter().zip(&self.of.capacities).all(|(held, capacity)| input(held) < *capacity)
+    }
+
+    /// Whether a member could also read a partition under even traffic, if it gives up `given` for it.
+    fn lasts_with(&self, member: u32, partition: u32, given: Option<u32>) -> bool {
+        let Some(taken) = self.of.even_inputs.get(partition as usize) else { return true };
+        let given = given.map_or(0.0, |given| self.of.even_inputs[given as usize]);
+        self.even_loads[member as usize] + taken - given < self.of.capacities[member as usize]
+    }
+
     /// Whether a member may take a partition, if it gives up `given` for it.
     fn may_take(&self, member: u32, partition: u32, given: Option<u32>) -> bool {
         let Instance { homes, topics, shares, demands, capacities, .. } = self.of;
@@ -196,7 +222,9 @@ impl<'a> Packing<'a> {
             load - given.map_or(0.0, |given| demands[given as usize].input)
                 <= shares[topic as usize] * capacities[member as usize] + 1e-9
         };
-        self.reads(member, partition) && (shares.is_empty() || homes[partition as usize] == member || is_below_share())
+        self.reads(member, partition)
+            && self.lasts_with(member, partition, given)
+            && (shares.is_empty() || homes[partition as usize] == member || is_below_share())
     }
 
     fn is_allowed(&self, step @ Step { partition, to, back }: Step) -> bool {
@@ -231,7 +259,10 @@ impl<'a> Packing<'a> {
         self.moves = self.moves + usize::from(self.is_away(partition, to)) - usize::from(self.is_away(partition, from));
         self.owners[partition as usize] = to;
         let (topic, topics) = (self.of.topics[partition as usize] as usize, self.of.shares.len());
+        let even_input = self.of.even_inputs.get(partition as usize).unwrap_or(&0.0);
+        self.even_loads[to as usize] += even_input;
         if from != NOBODY {
+            self.even_loads[from as usize] -= even_input;
             self.held[from as usize].retain(|held| *held != partition);
             self.loads[from as usize] = self.loads[from as usize] - demand;
             if topics > 0 {

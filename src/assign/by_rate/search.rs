@@ -34,6 +34,8 @@ pub(super) struct Best<'a> {
     pub outcome: Outcome,
     start: Packing<'a>,
     idle_steps: usize,
+    /// No saved move is worth a longer drain time than this, in seconds.
+    deadline: f64,
 }
 
 impl Outcome {
@@ -82,7 +84,7 @@ impl Instance<'_> {
     }
 
     /// The packing with the shortest drain time that was found, or else with the slowest growth.
-    pub(super) fn best<'a>(&'a self) -> Best<'a> {
+    pub(super) fn best(&self) -> Best<'_> {
         let (start, idle_steps) = (self.start(), self.idle_steps());
         let mut packing = start.clone();
         let outcome = [Outcome::Drains, Outcome::Tight].into_iter().find(|outcome| {
@@ -91,8 +93,29 @@ impl Instance<'_> {
         });
         let Some(outcome) = outcome else {
             packing.repair(Outcome::Grows.goal(f64::INFINITY), PRECISION * self.least_excess(1.0), idle_steps);
-            return Best { packing, outcome: Outcome::Grows, start, idle_steps };
+            return Best { packing, outcome: Outcome::Grows, start, idle_steps, deadline: f64::INFINITY };
         };
+        self.shortened(packing, outcome, start, f64::INFINITY)
+    }
+
+    /// The best packing that also holds under [`Self::even_inputs`], if one drains within `deadline` seconds.
+    pub(super) fn best_lasting(&self, deadline: f64) -> Option<Best<'_>> {
+        let start = self.start();
+        let mut packing = start.clone();
+        let is_found = start.keeps_up_with(&self.even_inputs)
+            && packing.repair(Outcome::Drains.goal(deadline), 0.0, 4 * self.idle_steps());
+        is_found.then(|| self.shortened(packing, Outcome::Drains, start, deadline))
+    }
+
+    /// Bisects the drain time, from that of a packing which drains.
+    fn shortened<'a>(
+        &'a self,
+        mut packing: Packing<'a>,
+        outcome: Outcome,
+        start: Packing<'a>,
+        deadline: f64,
+    ) -> Best<'a> {
+        let idle_steps = self.idle_steps();
         let mut too_short = self.least_time().max(1e-3);
         let mut tried = packing.clone();
         let mut improve = |packing: &mut Packing<'a>, seconds: f64, idle_steps| {
@@ -117,7 +140,7 @@ impl Instance<'_> {
                 break;
             }
         }
-        Best { packing, outcome, start, idle_steps }
+        Best { packing, outcome, start, idle_steps, deadline }
     }
 }
 
@@ -132,7 +155,7 @@ impl<'a> Best<'a> {
 
     /// Of the packings within [`TOLERANCE`], the one with the fewest moves, and then the most even counts.
     pub(super) fn simplest(&self) -> Packing<'a> {
-        let limit = TOLERANCE * self.score(&self.packing);
+        let limit = (TOLERANCE * self.score(&self.packing)).min(self.deadline);
         let (goal, enough) = match self.outcome {
             Outcome::Grows => (self.outcome.goal(f64::INFINITY), limit),
             Outcome::Drains | Outcome::Tight => (self.outcome.goal(limit), 0.0),

@@ -59,7 +59,7 @@ impl Incident {
 
     fn with_rates<T>(&self, run: impl FnOnce(&Rates<'_>) -> T) -> T {
         let demand = |tp: TopicPartition| self.demands[tp.partition as usize];
-        run(&Rates { demand: &demand, capacities: &self.capacities, spreads_topics: false })
+        run(&Rates { demand: &demand, drain_within: 0.0, capacities: &self.capacities, spreads_topics: false })
     }
 
     fn plan(&self, max_moves: Option<u32>) -> (Assignment, Outcome) {
@@ -153,8 +153,11 @@ fn a_topic_of_unknown_cost_is_not_piled_on_one_member() {
         _ => Demand { input: 70.0, backlog: 0.0 },
     };
     let most_of_topic = |spreads_topics| {
-        let (plan, _) =
-            plan(&group, &Rates { demand: &demand, capacities: &[30.0, 110.0, 95.0], spreads_topics }, Some(1));
+        let (plan, _) = plan(
+            &group,
+            &Rates { demand: &demand, drain_within: 0.0, capacities: &[30.0, 110.0, 95.0], spreads_topics },
+            Some(1),
+        );
         let of_topic =
             |held: &Vec<TopicPartition>| held.iter().filter(|it| it.topic == 0).map(|it| demand(*it).input).sum();
         plan.members.iter().map(of_topic).fold(0.0, f64::max)
@@ -170,7 +173,8 @@ fn every_plan_is_sound_and_keeps_to_its_limit_of_moves() {
         let group = dice.group(members, partitions, case % 2 == 0);
         let capacities: Vec<f64> = (0..members).map(|_| dice.below(40) as f64).collect();
         let demand = |tp| Demand { input: (group.lag(tp) % 11) as f64, backlog: group.lag(tp) as f64 };
-        let rates = Rates { demand: &demand, capacities: &capacities, spreads_topics: case % 3 == 0 };
+        let rates =
+            Rates { demand: &demand, drain_within: 0.0, capacities: &capacities, spreads_topics: case % 3 == 0 };
         let limit = Some(dice.below(8) as u32).filter(|_| case % 5 < 2);
         let (planned, _) = plan(&group, &rates, limit);
         crate::assign::dice::check_sound(Assignor::LagBalanced, &group, &planned);
@@ -246,4 +250,32 @@ fn it_drains_more_groups_than_the_other_assignors() {
         drained
     });
     assert!(drained[..4].iter().all(|others| 2 * others < drained[4]), "{drained:?}");
+}
+
+#[test]
+fn a_plan_that_lasts_is_preferred_if_it_is_quick_enough() {
+    let (mut dice, mut preferred) = (Dice(5), 0);
+    for _ in 0..40 {
+        let incident = Incident::random(&mut dice, 4, 3);
+        let quickest = incident.plan(None).0;
+        let (chosen, _) =
+            incident.with_rates(|rates| plan(&incident.group, &Rates { drain_within: 1800.0, ..*rates }, None));
+        if chosen == quickest {
+            continue;
+        }
+        preferred += 1;
+        let seconds = |plan| {
+            incident.loads(plan).map(|(load, capacity)| load.backlog / (capacity - load.input)).fold(0.0, f64::max)
+        };
+        assert!(seconds(&chosen) <= (2.0 * seconds(&quickest)).min(1800.0) + 1e-6);
+        let mean = incident.demands.iter().map(|demand| demand.input).sum::<f64>() / 12.0;
+        assert!(
+            chosen
+                .members
+                .iter()
+                .zip(&incident.capacities)
+                .all(|(held, capacity)| held.len() as f64 * mean < *capacity)
+        );
+    }
+    assert!(preferred >= 4, "{preferred}");
 }

@@ -6,7 +6,7 @@ use super::load::{DrainRange, Loads, MemberLoad};
 use super::pauses::Pauses;
 use super::solver::{Solved, Solver};
 use super::view::{DrainView, Fit, MemberChange, PlanView, PlannedMember};
-use super::{Basis, Held, Question, QuestionError, ways};
+use super::{Basis, Drawbacks, Held, Question, QuestionError, ways};
 use crate::assign::by_rate::USABLE;
 use crate::assign::metrics::Metrics;
 use crate::assign::moves::{Moves, Owner};
@@ -22,6 +22,7 @@ pub struct Answer {
     owners: Vec<Vec<Option<u32>>>,
     /// In the order of [`PlanView::members`].
     pub(super) loads: Vec<Option<MemberLoad>>,
+    pub(crate) drawbacks: Drawbacks,
 }
 
 impl Answer {
@@ -83,6 +84,7 @@ impl Basis {
         let result = solver.solve(question)?;
         let (remarks, cost_assumption) = (solver.remarks(&result), solver.cost_assumption(&result));
         let asked_loads = self.member_loads(solver.pace_for(&result), &result.asked, &result.assignment);
+        let drawbacks = Drawbacks::of(&solver, &result);
         let Solved { asked, assignment, frontier, moves, forecast, .. } = result;
         let metrics = Metrics::of(&asked, &assignment);
         let members = self.members(&asked, &metrics, &forecast, &moves);
@@ -132,7 +134,7 @@ impl Basis {
             drains,
             frontier,
         };
-        Ok(Answer { plan, owners, loads })
+        Ok(Answer { plan, owners, loads, drawbacks })
     }
 
     /// Whether the group could use an assignor.

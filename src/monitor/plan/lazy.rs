@@ -6,10 +6,11 @@ use std::sync::{Arc, OnceLock};
 use super::answer::Answer;
 use super::load::{DrainRange, Loads};
 use super::view::{PlanView, Way};
-use super::{Basis, Held, HeldFigures, Question};
+use super::{Basis, Drawbacks, Held, HeldFigures, Question};
 use crate::assign::Assignor;
 use crate::health::Verdict;
-use crate::monitor::view::{GroupView, PartitionView};
+use crate::model::Name;
+use crate::monitor::view::{GroupView, MemberView, PartitionView};
 
 /// A plan that is made on demand.
 #[derive(Debug, Clone, Default)]
@@ -41,6 +42,7 @@ struct Placed {
     /// By place in [`GroupView::partitions`].
     owners: Vec<Option<usize>>,
     loads: Loads,
+    drawbacks: Drawbacks,
 }
 
 impl Placed {
@@ -49,7 +51,12 @@ impl Placed {
         let topics = partitions.chunk_by(|a, b| a.topic == b.topic).enumerate();
         let owners = topics.flat_map(|(topic, same)| same.iter().map(move |partition| (topic, partition.partition)));
         let owners = owners.map(|(topic, partition)| answer.owner(topic, partition)).collect();
-        Box::new(Self { plan: answer.plan, owners, loads: answer.loads.into_iter().collect() })
+        Box::new(Self {
+            plan: answer.plan,
+            owners,
+            loads: answer.loads.into_iter().collect(),
+            drawbacks: answer.drawbacks,
+        })
     }
 }
 
@@ -98,7 +105,13 @@ impl From<PlanView> for LazyPlan {
         let question = plan.question.clone();
         Self {
             question,
-            made: Some(Box::new(Placed { plan, owners: Vec::new(), loads: Loads::default() })).into(),
+            made: Some(Box::new(Placed {
+                plan,
+                owners: Vec::new(),
+                loads: Loads::default(),
+                drawbacks: Drawbacks::default(),
+            }))
+            .into(),
             ..Self::default()
         }
     }
@@ -135,6 +148,15 @@ impl GroupView {
     /// The same under the plan, by index into [`PlanView::members`].
     pub(crate) fn planned_loads(&self) -> Option<&Loads> {
         self.placed().map(|placed| &placed.loads)
+    }
+
+    /// What the plan costs in the long run, in sentences.
+    pub(crate) fn plan_drawbacks(&self) -> Vec<String> {
+        self.placed().map(|placed| placed.drawbacks.sentences(&|id| self.name_by_id(id))).unwrap_or_default()
+    }
+
+    pub(crate) fn name_by_id(&self, id: &Name) -> Name {
+        self.members.iter().find(|member| member.id == *id).map_or_else(|| id.clone(), MemberView::name)
     }
 
     /// The plans and the recommendation that hold for a group with a backlog and known rates.

@@ -7,6 +7,7 @@
 mod answer;
 mod basis;
 mod costs;
+mod drawbacks;
 mod holding;
 mod lazy;
 mod load;
@@ -33,6 +34,7 @@ use view::DrainView;
 pub use crate::health::Reset;
 pub use answer::{Answer, Answered};
 pub use basis::{Facts, rounded};
+pub(crate) use drawbacks::Drawbacks;
 pub(super) use holding::HeldFigures;
 pub use lazy::LazyPlan;
 pub(crate) use load::{Loads, MemberLoad};

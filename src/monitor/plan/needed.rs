@@ -25,7 +25,8 @@ impl Basis {
             let by_range = Self { assignor: Some(Assignor::Range.name().into()), ..self.clone() };
             return by_range.needed(within).filter(|needed| needed.to_fall.is_some());
         }
-        let (solver, assignor) = (Solver::new(self, None), self.own_assignor().unwrap_or_default());
+        let (solver, assignor) =
+            (Solver::new(self, None).draining_within(within), self.own_assignor().unwrap_or_default());
         let cautious = solver.with_capacity(USABLE_CAPACITY).needed(assignor, within)?;
         if cautious.in_time.is_some() {
             return Some(cautious);

@@ -37,6 +37,9 @@ pub(crate) struct Held {
     pub(super) choices: Vec<Choice>,
     /// How many members the group's own assignor needs.
     pub needed: Option<Needed>,
+    /// Its `--drain-within`, for what-if questions. Saved plans do not have it.
+    #[serde(skip)]
+    pub(super) within: Option<Duration>,
 }
 
 impl Choice {
@@ -102,11 +105,11 @@ impl Basis {
     /// Chooses the plan and the recommendation.
     pub(crate) fn review(&self, terms: Terms) -> Held {
         let review = Review::of(self, terms);
-        let mut held = Held::default();
+        let mut held = Held { within: Some(terms.within), ..Held::default() };
         if review.now.0 == Drain::Done || self.is_blocked() || self.current().is_empty() {
             return held;
         }
-        let (fresh, mut candidates) = (Solver::new(self, None), Vec::<Candidate>::new());
+        let (fresh, mut candidates) = (Solver::new(self, None).draining_within(terms.within), Vec::<Candidate>::new());
         held.plans.extend(fresh.solve(&Choice::BALANCED.question()).ok().map(|best| (0, best.assignment.members)));
         held.needed = self.needed(terms.within);
         let solver = Solver::new(self, Some(&held));

@@ -1,6 +1,7 @@
 //! [`Solver`]: runs an assignor on a group as a [`Question`] wants it, and says when the lag would be gone.
 
 use std::borrow::Cow;
+use std::time::Duration;
 
 use super::{Basis, Held, Question, QuestionError};
 use crate::assign::by_rate::{self, Demand, Outcome, Rates};
@@ -16,6 +17,8 @@ pub(super) struct Solver<'a> {
     /// The basis's pace, weighted by `costs` if there are any.
     pub pace: Cow<'a, Pace>,
     pub costs: Option<Vec<f64>>,
+    /// A plan that lasts is preferred only if it drains within this time.
+    within: Duration,
     /// Its plans are the answers to their questions.
     held: Option<&'a Held>,
 }
@@ -87,7 +90,12 @@ impl<'a> Solver<'a> {
         let is_by_rate = basis.is_planned_by_rate();
         let costs = is_by_rate.then(|| basis.topic_costs()).flatten();
         let pace = costs.as_ref().map_or(Cow::Borrowed(&basis.pace), |costs| Cow::Owned(basis.weighted_pace(costs)));
-        Self { basis, pace, costs, held: held.filter(|_| is_by_rate) }
+        let within = held.and_then(|held| held.within).unwrap_or(crate::monitor::DRAIN_WITHIN);
+        Self { basis, pace, costs, within, held: held.filter(|_| is_by_rate) }
+    }
+
+    pub(super) fn draining_within(self, within: Duration) -> Self {
+        Self { within, ..self }
     }
 
     /// The same group with only this share of each measured capacity.
@@ -168,7 +176,12 @@ impl<'a> Solver<'a> {
         let plan = |capacities: &[f64]| {
             by_rate::plan(
                 &asked,
-                &Rates { demand: &demand, capacities, spreads_topics: self.costs.is_none() },
+                &Rates {
+                    demand: &demand,
+                    capacities,
+                    spreads_topics: self.costs.is_none(),
+                    drain_within: self.within.as_secs_f64() - pause,
+                },
                 max_moves,
             )
         };

@@ -73,7 +73,8 @@ impl<'a> PlanReport<'a> {
         question: &Question,
     ) -> Result<Self, QuestionError> {
         let basis = &saved.basis;
-        let answer = basis.answer_holding(question, members.held.as_ref())?;
+        let mut answer = basis.answer_holding(question, members.held.as_ref())?;
+        answer.plan.notes.extend(answer.drawbacks.sentences(&|id| members.names.name(id).clone()));
         let by_itself = saved.metadata.as_ref().and_then(|(observation, reader)| {
             let count = |(topic, count): &(Name, u32)| Edit::Partitions {
                 topic: topic.clone(),
@@ -125,6 +126,7 @@ impl<'a> PlanReport<'a> {
             plan: self.plan(),
             drain_range: self.answer.drain_range(),
             owners,
+            drawbacks: self.answer.drawbacks.sentences(&name_of),
             name_of: &name_of,
         })
     }
