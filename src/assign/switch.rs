@@ -65,6 +65,23 @@ impl Setup {
         })
     }
 
+    /// The same as lines of a properties file, with the way back.
+    pub(crate) fn settings(self, to: Assignor) -> Vec<String> {
+        let Some(((name, _), value)) = self.client.setting(to).zip(self.value(to)) else { return Vec::new() };
+        let mut lines: Vec<String> = self.cautions(to).map(|caution| format!("# {caution}")).collect();
+        if !self.client.knows_value(to) {
+            lines.extend(
+                Self { client: Client::Librdkafka, ..self }
+                    .value(to)
+                    .map(|other| format!("# For librdkafka, the value is {other}")),
+            );
+        }
+        lines.push(format!("{}{name}={value}", self.prefix()));
+        let back = self.assignor.and_then(|from| Self { assignor: Some(to), ..self }.value(from));
+        lines.extend(back.map(|back| format!("# To go back: {back}")));
+        lines
+    }
+
     /// What the switch needs or breaks, in sentences.
     pub(crate) fn cautions(self, to: Assignor) -> impl Iterator<Item = &'static str> {
         let breaks_joins = self.assignor.is_some_and(Assignor::is_range) && !to.is_range() && self.topics > 1;
@@ -134,5 +151,15 @@ mod tests {
         let connect = Setup { client: Client::Java, assignor: Some(Assignor::Range), is_connect: true, topics: 2 };
         assert!(connect.instruction(Assignor::RoundRobin).unwrap().starts_with("consumer.override.partition."));
         assert!(connect.cautions(Assignor::RoundRobin).any(|it| it.contains("joins topics")));
+    }
+
+    #[test]
+    fn settings_have_the_way_back_and_the_price_of_leaving_a_cooperative_assignor() {
+        let setup = |from| Setup { client: Client::Librdkafka, assignor: Some(from), ..Setup::default() };
+        assert_eq!(
+            setup(Assignor::Range).settings(Assignor::RoundRobin),
+            ["partition.assignment.strategy=roundrobin,range", "# To go back: range,roundrobin"]
+        );
+        assert!(setup(Assignor::CooperativeSticky).settings(Assignor::RoundRobin)[1].contains("become eager"));
     }
 }

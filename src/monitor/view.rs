@@ -244,6 +244,8 @@ impl GroupView {
         let drain = self.drain_at_present_rates();
         let is_blocked = matches!(self.judgement.rank(), (Severity::Critical, Verdict::Stopped | Verdict::Stalled));
         let plan = (drain != Drain::Done && !is_blocked).then(|| self.plan()).flatten().filter(|plan| plan.moves > 0);
+        // A silent member is a fault to mend, and no reason to rebalance the others.
+        let plan = plan.filter(|plan| plan.question.without.is_empty() || self.is_plan_requested());
         plan.zip(self.metrics.as_ref()).is_some_and(|(plan, now)| {
             super::plan::is_worthwhile((drain, now.largest_lag), (plan.drains.group.drain, plan.metrics.largest_lag))
         }) && !self.advice().iter().any(crate::monitor::advice::Advice::rules_out_plans)

@@ -13,13 +13,15 @@ use crate::look::text;
 use crate::look::theme::Role;
 use crate::model::GroupKind;
 use crate::monitor::plan::MemberLoad;
-use crate::monitor::view::{GroupView, MemberChange, MemberView, PlannedMember};
+use crate::monitor::view::{GroupView, MemberChange, MemberView, PlanView, PlannedMember};
 use crate::wording::plan_effect::{is_bystander, shown_plan};
 use crate::wording::verdict::ShownVerdict;
 use crate::wording::{member, verdict};
 
 /// The greatest and the least width of a bar.
 const BAR: (usize, usize) = (48, 10);
+/// The least width with room for verdicts beside a plan.
+const WITH_VERDICT_AND_PLAN: usize = 110;
 /// The column between the current assignment and the plan.
 pub(crate) const DIVIDER: &str = "divider";
 
@@ -32,11 +34,13 @@ pub struct MemberRow<'a> {
     pub(crate) member: &'a MemberView,
     /// Its index in the group.
     pub(crate) index: usize,
+    /// The plan on the right.
+    pub(crate) plan: Option<&'a PlanView>,
 }
 
 impl<'a> MemberRow<'a> {
     pub(crate) fn at(group: &'a GroupView, index: usize) -> Option<Self> {
-        Some(Self { group, member: group.members.get(index)?, index })
+        Some(Self { group, member: group.members.get(index)?, index, plan: shown_plan(group) })
     }
 
     /// The members, in the order of their names.
@@ -82,7 +86,7 @@ impl<'a> MemberRow<'a> {
     }
 
     pub(crate) fn planned(self) -> Option<&'a PlannedMember> {
-        shown_plan(self.group)?.members.get(self.index)
+        self.plan?.members.get(self.index)
     }
 
     /// A cell of the planned assignment.
@@ -111,19 +115,18 @@ impl<'a> MemberRow<'a> {
         if self.group.judgement.severity == Severity::Critical { Role::Critical } else { Role::Warn }
     }
 
-    /// `role` is for a member that keeps up. A bar is never empty, so that its column stays while there is no lag.
+    /// Equal loads have one colour in both halves. `role` is for a bar of lag. A bar is never empty, so that its column stays while there is no lag.
     fn bar(self, load: Option<MemberLoad>, lag: u128, role: Role, cx: &Context<'_>) -> Cell {
         let (width, glyphs) = (cx.room as u16, cx.look.glyphs());
         let Some(load) = load else {
-            // A planned lag is no sign of health.
-            let role = if role == Role::Ok { Role::Text } else { role };
-            let largest = member::largest(self.group).max(self.quiet_scale());
+            let metrics = self.group.metrics.iter().chain(self.plan.map(|plan| &plan.metrics));
+            let largest = metrics.map(|metrics| metrics.largest_lag).fold(self.quiet_scale(), u128::max);
             return cx.paint(role, format!("{:1}", bar(lag, largest, width, glyphs)));
         };
         let planned = self.planned().and_then(|_| self.group.planned_loads());
         let highest = [Some(self.group.loads()), planned].into_iter().filter_map(|loads| loads?.highest());
         let (below, above) = gauge(load.ratio, highest.fold(0.0, |most, (_, it)| it.ratio.max(most)), width, glyphs);
-        let role = if load.ratio > 1.0 { self.overload_role() } else { role };
+        let role = if load.ratio > 1.0 { self.overload_role() } else { Role::Ok };
         cx.paint(role, below).then(cx.muted(cx.look.sign("┃", "|"))).then(cx.paint(role, above))
     }
 
@@ -184,7 +187,8 @@ impl Table for Members {
             it.then(|plan| match plan.partitions {
                 _ if !it.has_bars(cx) => Cell::default(),
                 0 => "IDLE".into(),
-                _ => it.bar(it.planned_load(), plan.lag, Role::Ok, cx),
+                _ if plan.moves_backlog => it.bar(it.planned_load(), plan.lag, Role::Text, cx),
+                _ => it.bar(it.planned_load(), plan.lag, lag_role(it), cx),
             })
         })
         .width(BAR.0)
@@ -230,7 +234,13 @@ fn by_lag(row: MemberRow<'_>) -> SortKey {
 fn state(row: MemberRow<'_>, cx: &Context<'_>) -> Cell {
     let shown = verdict::shown(&row.member.judgement, true);
     row.now(|| match row.member.idle {
-        _ if row.is_new() || (row.planned().is_some() && !cx.is_print) => Cell::default(),
+        _ if row.is_new()
+            || (row.planned().is_some()
+                && !cx.is_print
+                && (cx.width < WITH_VERDICT_AND_PLAN || row.group.offers_plan())) =>
+        {
+            Cell::default()
+        }
         Some(_) => cx.state(ShownVerdict { severity: Severity::Note, ..shown }, "IDLE", WITH_WORD),
         None => cx.verdict(shown, WITH_WORD),
     })
@@ -240,12 +250,15 @@ fn current_bar(row: MemberRow<'_>, cx: &Context<'_>) -> Cell {
     if row.member.is_quiet() {
         return cx.muted(text::first_fitting(["no writes".to_owned()], cx.room));
     }
-    let role = match row.member.judgement.severity {
+    row.bar(row.load(), row.lag(), lag_role(row), cx)
+}
+
+fn lag_role(row: MemberRow<'_>) -> Role {
+    match row.member.judgement.severity {
         Severity::Critical | Severity::Warn => verdict::shown(&row.member.judgement, true).role(),
         _ if row.group.judgement.severity <= Severity::Warn => Role::Text,
         _ => Role::Chart,
-    };
-    row.bar(row.load(), row.lag(), role, cx)
+    }
 }
 
 fn load(row: MemberRow<'_>, load: Option<MemberLoad>, cx: &Context<'_>) -> Cell {

@@ -28,22 +28,23 @@ use crate::monitor::view::{Feed, View};
 use crate::playback::Deck;
 use crate::source::Source;
 use crate::state_file::StateFile;
-use crate::tui::keymap::SavedAs;
+use crate::tui::keymap::{Command, SavedAs};
 use crate::tui::options::{Exit, Options, Watched};
 use crate::tui::picture;
 use crate::tui::screens::clusters::draw;
 use crate::tui::state::State;
 use crate::tui::state::breakdown::Summing;
 use crate::tui::state::clusters::Clusters;
+use crate::tui::state::copying::Copied;
 use crate::tui::state::travel::Travel;
 use crate::tui::terminal::guard::{Guard, PanicHook};
 use crate::tui::terminal::input::{self, Typed};
 use crate::tui::terminal::output::{BACKGROUND, Output, Tty, clipboard};
 use crate::tui::terminal::signals::{SignalWatch, TerminalEvent};
+use crate::tui::terminal::tmux;
 use crate::tui::update::clusters::update_all;
 use crate::tui::update::{Action, Effect, update};
 use crate::tui::worker::{Update, Worker};
-use crate::wording::plan_properties;
 
 /// Most terminals answer within this time, even remote ones.
 const ANSWER: Duration = Duration::from_millis(200);
@@ -355,7 +356,11 @@ impl Dashboard {
             match effect {
                 Effect::Order(order) => self.links[index].order(order),
                 Effect::Travel(control) => _ = self.links[index].worker.controls.send(control),
-                Effect::Copy(text) => self.output.send(&clipboard(&text))?,
+                Effect::Copy(text) => {
+                    let what = std::mem::take(&mut self.clusters.states[index].last_copied);
+                    let said = self.copy(&what, &text)?;
+                    self.clusters.states[index].say(said);
+                }
                 Effect::Save(format) => {
                     let said = self.save(format).unwrap_or_else(|error| format!("cannot save the screen: {error}"));
                     update(&mut self.clusters.states[index], Action::Said(said), self.clock.elapsed());
@@ -370,6 +375,16 @@ impl Dashboard {
         Ok(next)
     }
 
+    /// Returns a message that claims no more than is known: no terminal says whether it has taken the text.
+    fn copy(&mut self, what: &str, text: &str) -> io::Result<String> {
+        if tmux::load_buffer(text) {
+            return Ok(format!("copied {what} to tmux"));
+        }
+        self.output.send(&clipboard(text))?;
+        let save = self.clusters.state().keymap.key(Command::Save(SavedAs::Text));
+        Ok(format!("sent {what} to the terminal; if it does not paste, {save} saves it"))
+    }
+
     /// Writes the screen to a new file in the current directory, or copies it. Returns a message that says so.
     fn save(&mut self, format: SavedAs) -> io::Result<String> {
         let state = self.clusters.state();
@@ -380,8 +395,7 @@ impl Dashboard {
             SavedAs::Text => ("txt", picture::plain(&buffer)),
             SavedAs::Picture => ("svg", picture::svg(&[buffer], &state.look.theme, "lagtop")),
             SavedAs::Clipboard => {
-                self.output.send(&clipboard(&picture::for_channel(state, &buffer)))?;
-                return Ok("copied the summary and the screen".to_owned());
+                return self.copy("the summary and the screen", &picture::for_channel(state, &buffer));
             }
         };
         let stem = format!("lagtop-{}", state.look.zone.file_name(Wall::from(SystemTime::now())));
@@ -390,10 +404,13 @@ impl Dashboard {
             File::options().write(true).create_new(true).mode(0o600).open(&name)?.write_all(content.as_bytes())?;
             io::Result::Ok(name)
         };
-        let group = state.shown_group().filter(|group| state.is_fresh_group(group) && self.clusters.is_open);
+        let copied = state.copied().filter(|_| self.clusters.is_open && format == SavedAs::Text);
         let saved = write(kind, &content)?;
-        Ok(match group.filter(|_| format == SavedAs::Text).and_then(plan_properties::of_shown) {
-            Some(plan) => format!("saved {saved}, and the plan as {}", write("properties", &plan)?),
+        Ok(match copied.and_then(|(copied, group)| Some((copied, copied.text(group)?))) {
+            Some((copied, text)) => {
+                let kind = if copied == Copied::Step { "step.txt" } else { "properties" };
+                format!("saved {saved}, and {} as {}", copied.name(), write(kind, &text)?)
+            }
             None => format!("saved {saved}"),
         })
     }

@@ -1,12 +1,13 @@
 //! What would help a group, in sentences.
 
+use crate::assign::Assignor;
 use crate::health::what_changed::{Observation, Observed};
 use crate::health::{Change, Drain};
 use crate::look::Look;
 use crate::model::Wall;
 use crate::monitor::advice::{Advice, SKEWED_LAG};
 use crate::monitor::plan::Loads;
-use crate::monitor::view::{GroupView, PlanView};
+use crate::monitor::view::{Fit, GroupView, PlanView};
 use crate::wording::figures::{capital, count, plural};
 use crate::wording::plan_effect::{drain_times, is_blocked};
 use crate::wording::{plan, plan_properties, verdict};
@@ -72,12 +73,23 @@ fn is_about_plan(group: &GroupView) -> bool {
     group.is_plan_requested() || group.advice().first().is_some_and(|it| it.is(&SKEWED_LAG) && it.command().is_some())
 }
 
+/// The built-in assignor that Do is about, if the group can switch to it.
+pub(crate) fn built_in_step(group: &GroupView) -> Option<Assignor> {
+    let assignor = if group.is_plan_requested() {
+        group.plan().filter(|plan| plan.fit == Fit::BuiltIn)?.assignor
+    } else {
+        group.advised_switch()?.assignor
+    };
+    (assignor.is_built_in() && group.own_assignor() != Some(assignor)).then_some(assignor)
+}
+
 /// Whether [`commands`] has any. It makes no text.
 pub(crate) fn has_commands(group: &GroupView) -> bool {
-    group.advice().first().is_some_and(|first| {
-        [first.check_command(), first.command(), first.configuration()].iter().any(Option::is_some)
-            || first.found.settings.iter().any(|setting| setting.value.is_some())
-    })
+    built_in_step(group).is_some()
+        || group.advice().first().is_some_and(|first| {
+            [first.check_command(), first.command(), first.configuration()].iter().any(Option::is_some)
+                || first.found.settings.iter().any(|setting| setting.value.is_some())
+        })
 }
 
 /// The label of a line of a plan's properties.
@@ -85,10 +97,13 @@ pub(crate) const PROPERTY: &str = "property";
 
 /// The commands and settings of the first piece of advice, with their labels. Each can be pasted as it is.
 pub(crate) fn commands(group: &GroupView) -> Vec<(&'static str, String)> {
-    let Some(first) = group.advice().first() else { return Vec::new() };
     if let Some(plan) = plan_properties::of_shown(group).filter(|_| is_about_plan(group)) {
         return plan.lines().map(|line| (PROPERTY, line.to_owned())).collect();
     }
+    if let Some(assignor) = built_in_step(group) {
+        return group.setup().settings(assignor).into_iter().map(|line| (PROPERTY, line)).collect();
+    }
+    let Some(first) = group.advice().first() else { return Vec::new() };
     let commands = [("check first", first.check_command()), ("command", first.command())];
     let lines = first.configuration().into_iter().flat_map(str::lines).map(|line| ("config.toml", Some(line)));
     let given = commands.into_iter().chain(lines).filter_map(|(label, text)| Some((label, text?.to_owned())));

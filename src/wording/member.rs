@@ -45,9 +45,3 @@ pub(crate) fn lag_now(group: &GroupView, member: &MemberView, place: usize) -> u
     let load = group.metrics.as_ref().and_then(|metrics| metrics.loads.get(place));
     load.map_or(member.totals.lag, |load| load.lag)
 }
-
-/// The largest lag of any member, now or under the plan. It fills the longest bar.
-pub(crate) fn largest(group: &GroupView) -> u128 {
-    let now = group.metrics.as_ref().map_or(0, |metrics| metrics.largest_lag);
-    now.max(super::plan_effect::shown_plan(group).map_or(0, |plan| plan.metrics.largest_lag))
-}

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::health::{Drain, MemberForecast};
+use crate::health::{Drain, MemberForecast, Verdict};
 use crate::monitor::Question;
 use crate::monitor::advice::Advice;
 use crate::monitor::plan::{Change, PlanOption};
@@ -34,6 +34,8 @@ pub(crate) fn outcome_now(group: &GroupView) -> Option<String> {
         // A group in trouble may still have a lag, such as one without an owner. A stop needs no forecast.
         Drain::Done => None,
         _ if is_blocked(group) => None,
+        // The verdict beside it is OK.
+        _ if group.is_falling_behind() => Some("its lag grows".to_owned()),
         _ => Some(outcome(drains.group, group.drain_range)),
     }
 }
@@ -43,6 +45,7 @@ pub(crate) fn outcome_then(group: &GroupView, plan: &PlanView) -> String {
     let moves = plural(plan.moves, "move");
     match plan.drains.group.drain {
         _ if plan.moves == 0 => "no move would help".to_owned(),
+        _ if !plan.question.without.is_empty() => "without a silent member".to_owned(),
         // The forecast takes the members' speeds as they are, and the diagnosis says that those would change.
         _ if group.advice().iter().any(Advice::rules_out_plans) => format!("{moves}; would not cure the cause"),
         Drain::Done => moves,
@@ -90,4 +93,22 @@ pub(crate) fn option(option: &PlanOption) -> String {
         }
         Change::Members(_) => format!("{} ({})", option.change, option.effect()),
     }
+}
+
+/// Why the plan is not the answer for a group that is behind. `key` draws the assignor that is advised instead.
+pub(crate) fn why_not(group: &GroupView, key: &str) -> Option<String> {
+    let is_behind = matches!(group.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp);
+    if !is_behind || group.shows_plan() {
+        return None;
+    }
+    if let Some(advised) = group.advised_switch() {
+        return Some(format!("press {key} to see {}", advised.assignor));
+    }
+    let plan = group.plan()?;
+    Some(match (plan.drains.group.drain, caveat(group, plan)) {
+        (Drain::Unknown | Drain::None(_), _) => "no plan until the rates are known".to_owned(),
+        _ if !group.would_gain() => "no other assignment would help".to_owned(),
+        (_, Some(caveat)) => format!("lag-balanced would help: {caveat}"),
+        (_, None) => "lag-balanced is not the first step".to_owned(),
+    })
 }

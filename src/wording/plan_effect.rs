@@ -18,7 +18,7 @@ pub(crate) enum PlanEffect {
     Unknown,
 }
 
-/// The plan that stands beside the current assignment on screen.
+/// The plan, if it is the answer. Only the Assignment tab shows any other.
 pub(crate) fn shown_plan(group: &GroupView) -> Option<&PlanView> {
     group.plan().filter(|_| group.shows_plan())
 }
@@ -55,15 +55,6 @@ pub(crate) fn drain_times(group: &GroupView, plan: &PlanView) -> (MemberForecast
 pub(crate) fn is_bystander(group: &GroupView, place: usize) -> bool {
     let planned = group.plan().and_then(|plan| plan.members.get(place));
     planned.zip(group.members.get(place)).is_some_and(|(planned, now)| planned.is_bystander(now.drain))
-}
-
-pub(crate) fn bystanders(group: &GroupView) -> usize {
-    (0..group.members.len()).filter(|place| is_bystander(group, *place)).count()
-}
-
-/// How many members share one row beside the plan that is shown.
-pub(crate) fn folded(group: &GroupView) -> usize {
-    shown_plan(group).map_or(0, |plan| plan.folded(bystanders(group)))
 }
 
 /// Whether a consumer is stuck or has stopped. No rate that is still to be measured would change that.

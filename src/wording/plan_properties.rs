@@ -13,7 +13,7 @@ use crate::model::name::safe;
 use crate::monitor::plan::Basis;
 use crate::monitor::view::{GroupView, MemberChange, PlanView};
 use crate::wording::figures::likely_time;
-use crate::wording::{plan, plan_effect};
+use crate::wording::plan;
 
 /// Members whose capacities differ by more than this factor cannot swap their sets.
 const UNEQUAL: f64 = 1.1;
@@ -33,8 +33,9 @@ pub(crate) struct Planned<'a> {
 
 /// The lag-balanced plan on screen, if it moves something and the group's consumers can follow it.
 pub(crate) fn applicable(group: &GroupView) -> Option<&PlanView> {
-    let plan = plan_effect::shown_plan(group).filter(|plan| plan.assignor == Assignor::LagBalanced && plan.moves > 0);
-    plan.filter(|plan| plan::caveat(group, plan).is_none())
+    let plan = group.plan().filter(|plan| plan.assignor == Assignor::LagBalanced && plan.moves > 0);
+
+    plan.filter(|plan| group.offers_plan() && plan::caveat(group, plan).is_none())
 }
 
 /// The settings of that very plan. `lagtop plan` would measure anew, and could find another.

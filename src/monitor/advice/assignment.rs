@@ -77,7 +77,7 @@ pub(super) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
     } else {
         let action = format!("Switch to the {} assignor{more}", plan.assignor.kafka_name());
         let text = format!("{action}: {effect}, {moves}.");
-        Found { action: format!("{action}; that moves {partitions}"), ..Found::new(text) }
+        Found { action: format!("{action}: {moves}, but no code"), ..Found::new(text) }
     };
     let found = found.about(Subject::Load).explained_by(case.more_input());
     let mut found = found.figure("moves", plan.moves).figure("more_members", adds);

@@ -201,18 +201,19 @@ impl GroupView {
         self.simulated_options().iter().filter(|it| matches!(it.change, Change::Assignor(..) | Change::Members(_)))
     }
 
-    /// The lag-balanced plan that the first piece of advice is about. It may add members.
-    fn recommended_plan(&self) -> Option<Question> {
+    /// The assignor or the plan that Do is about. It may add members.
+    pub(crate) fn advised_switch(&self) -> Option<Question> {
         self.advice().first().filter(|first| first.is(&SKEWED_LAG))?;
-        let question = self.scaling_options().next()?.change.reassignment()?;
-        (question.assignor == Assignor::LagBalanced).then_some(question)
+        self.scaling_options().next()?.change.reassignment()
     }
 
     /// The view whose plan is the recommended one. That is this view, unless the advice adds members to the plan.
     pub(crate) fn as_recommended(&self) -> &Self {
         let other = || {
-            let question =
-                self.recommended_plan().filter(|it| *it != Question::default() && !self.is_plan_requested())?;
+            let question = self.advised_switch().filter(|advised| advised.assignor == Assignor::LagBalanced)?;
+            if question.is_plain() || self.is_plan_requested() {
+                return None;
+            }
             recommending(self, &question).map(Arc::new)
         };
         self.lazy_advice.recommending.get_or_init(other).as_deref().unwrap_or(self)

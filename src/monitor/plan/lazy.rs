@@ -1,6 +1,7 @@
 //! The plan of a group's view. It is made when a screen, a report or advice first asks for it, because most groups of a
 //! cluster are on no screen.
 
+use std::borrow::Cow;
 use std::sync::{Arc, OnceLock};
 
 use super::answer::Answer;
@@ -8,7 +9,7 @@ use super::load::{DrainRange, Loads};
 use super::view::{PlanView, Way};
 use super::{Basis, Drawbacks, Held, HeldFigures, Question};
 use crate::assign::Assignor;
-use crate::health::Verdict;
+use crate::health::Drain;
 use crate::model::Name;
 use crate::monitor::view::{GroupView, MemberView, PartitionView};
 
@@ -93,9 +94,14 @@ impl LazyPlan {
         self.held.get_or_init(|| Some(self.figures.as_ref()?.review(basis))).as_deref()
     }
 
-    fn make(&self, basis: Option<&Basis>, partitions: &[PartitionView]) -> Option<Box<Placed>> {
-        let basis = basis.filter(|basis| !basis.current().is_empty())?;
-        Some(Placed::new(basis.answer_holding(&self.question, self.held(basis)).ok()?, partitions))
+    fn make(&self, group: &GroupView) -> Option<Box<Placed>> {
+        let mut whole = Cow::Borrowed(group);
+        if group.packed.is_some() {
+            whole.to_mut().unpack();
+        }
+        let basis = whole.basis.as_ref().filter(|basis| !basis.current().is_empty())?;
+        let answer = basis.answer_holding(&whole.without_silent(&self.question), self.held(basis)).ok()?;
+        Some(Placed::new(answer, &group.partitions))
     }
 }
 
@@ -129,9 +135,23 @@ impl GroupView {
     }
 
     fn placed(&self) -> Option<&Placed> {
-        let made =
-            self.lazy_plan.made.get_or_init(|| self.lazy_plan.make(self.any_basis().as_deref(), &self.partitions));
-        made.as_deref()
+        self.lazy_plan.made.get_or_init(|| self.lazy_plan.make(self)).as_deref()
+    }
+
+    /// A member that has crashed stays in the group until its session ends, with the capacity that it once had.
+    /// A lag-balanced plan must leave it nothing, as long as others read.
+    pub(super) fn without_silent(&self, question: &Question) -> Question {
+        let is_silent = |member: &&MemberView| {
+            let mut rows = member.partitions.iter().flatten().filter_map(|index| self.partitions.get(*index));
+            rows.clone().any(|row| row.signs.owner_trend.is_some() && !row.rates.awaits_commit)
+                && rows.all(|row| row.rates.consumed.is_some_and(|rate| rate.per_second == 0.0))
+        };
+        let others_read = self.rates.consumed.is_some_and(|rate| rate.per_second > 0.0);
+        let mut question = question.clone();
+        if question.assignor == Assignor::LagBalanced && question.without.is_empty() && others_read {
+            question.without = self.members.iter().filter(is_silent).map(|member| member.id.clone()).collect();
+        }
+        question
     }
 
     /// Another assignment for the group, next to the current one. `None` while nothing is assigned (during a rebalance,
@@ -173,11 +193,23 @@ impl GroupView {
         }
     }
 
-    /// Whether the plan is worth showing: it is asked for, or the group reads and has a backlog. That balancing would not
-    /// help is worth seeing, too.
+    /// Whether the plan is the answer: it is asked for, or it drains the lag and nothing else is advised.
     pub(crate) fn shows_plan(&self) -> bool {
-        let has_backlog = matches!(self.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp);
-        self.is_plan_requested() || has_backlog || self.would_gain()
+        if self.is_plan_requested() {
+            return true;
+        }
+        if let Some(advised) = self.advised_switch() {
+            return advised.assignor == Assignor::LagBalanced;
+        }
+        let has_other_step = self.advice().iter().any(|advice| !advice.is_secondary())
+            || self.options().first().is_some_and(|best| !best.change.needs_java());
+        let drains = |plan: &PlanView| matches!(plan.drains.group.drain, Drain::In(_));
+        !has_other_step && self.would_gain() && self.plan().is_some_and(drains)
+    }
+
+    /// Whether the plan is the answer, or would help although no assignor is advised.
+    pub(crate) fn offers_plan(&self) -> bool {
+        self.shows_plan() || (self.would_gain() && self.advised_switch().is_none())
     }
 
     /// The shortest and the longest likely drain time under the plan.

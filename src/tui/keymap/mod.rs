@@ -208,10 +208,10 @@ pub(super) static BINDINGS: &[Binding] = &[
         Command::Copy,
         "copy",
         &[Char('y')],
-        "copy the plan; in the details, the next step; elsewhere, the selected name",
+        "copy the plan that Do is about; in the details, the next step; elsewhere, the selected name",
     )
     .only(&[Groups, Slices, Group, Problems, Rebalances, Events, Page])
-    .hint("copy", &[Group, Page]),
+    .hint("copy name", &[Groups, Group, Page]),
     bind(
         Command::WhatIf,
         "what-if",

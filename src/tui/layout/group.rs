@@ -7,7 +7,7 @@ use super::{indented, rows};
 use crate::monitor::view::GroupView;
 use crate::tui::canvas::Frames;
 use crate::tui::state::{State, Tab};
-use crate::wording::plan_effect::{folded, shown_plan};
+use crate::wording::plan_effect::shown_plan;
 use crate::wording::rebalance;
 
 /// The least width with the chart beside the summary.
@@ -103,8 +103,7 @@ fn assignment(frames: Frames, group: &GroupView, mut areas: GroupAreas, area: Re
     if area.height < smallest - 1 {
         return areas;
     }
-    // The members that the plan leaves alone are many rows without news. The cursor scrolls to them.
-    let members = group.members.len() - folded(group).saturating_sub(1);
+    let members = group.members.len();
     let wanted = if members == 0 { 0 } else { rows(members) + 1 + frames.rows() };
     // On a large screen, a hundred members must not push out everything else.
     let height = wanted.min(if area.height >= 24 { area.height * 3 / 5 } else { area.height });

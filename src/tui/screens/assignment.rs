@@ -13,18 +13,21 @@ use crate::table::Table;
 use crate::table::fit::Placed;
 use crate::table::members::{DIVIDER, MemberRow, Members};
 use crate::tui::canvas::{BOLD, Canvas, Frames, Label, Panel};
+use crate::tui::keymap::{Change, Command};
 use crate::tui::state::{Focus, State};
 use crate::tui::widgets::table::Listed;
 use crate::wording::figures::plural;
-use crate::wording::plan_effect::shown_plan;
+
 use crate::wording::{plan, verdict};
 
 pub(super) fn table<'a>(state: &'a State, group: &'a GroupView) -> Listed<'a, Members> {
     let is_fresh = state.is_fresh_group(group);
-    let rows = state.members.visible();
-    let rows = rows.filter_map(|(_, index, selected)| Some((MemberRow::at(group, index)?, is_fresh, selected)));
+    let (rows, plan) = (state.members.visible(), state.drawn_plan(group));
+    let rows = rows.filter_map(|(_, index, selected)| {
+        Some((MemberRow { plan, ..MemberRow::at(group, index)? }, is_fresh, selected))
+    });
     let mut table = Listed::new(state, rows).of_list(Focus::Members, state.member_sort, None);
-    table.subject = format!("{} {}", group.id, shown_plan(group).is_some());
+    table.subject = format!("{} {} {}", group.id, plan.is_some(), group.offers_plan());
     table
 }
 
@@ -38,7 +41,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
         first.map(|placed| inner.x + placed.x as u16)
     };
     let divider = x_of(&table.fit(inner.width), &[DIVIDER]);
-    let plan = shown_plan(group).zip(divider);
+    let plan = state.drawn_plan(group).zip(divider);
     let left = plan.map_or(area, |(_, x)| Rect { width: x + 1 - area.x, ..area });
     // The frames of both halves run through the table, so they are drawn after it.
     table.draw_with(canvas, inner, |canvas, row, index, columns| {
@@ -57,6 +60,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
     let (window, has_focus) = (state.members.window(), table.has_focus());
     let hidden = state.members.len() - window.len();
     let mut now = Panel { has_focus, ..current(canvas, group, is_fresh) };
+    let why_not = is_fresh.then(|| plan::why_not(group, &state.keymap.key(Command::Ask(Change::Assignor)))).flatten();
+    if let Some(why_not) = why_not.filter(|_| plan.is_none()) {
+        let outcome = &now.footer.0;
+        let both = if outcome.is_empty() { why_not } else { format!("{outcome}; {why_not}") };
+        now.footer.0 = if canvas.frames == Frames::Whole { both } else { outcome.clone() };
+    }
     if hidden > 0 {
         let idle = group.idle.saturating_sub(table.rows.iter().filter(|it| it.row.member.idle.is_some()).count());
         let idle = if idle > 0 && state.members.filter.is_empty() { format!(", {idle} idle") } else { String::new() };
@@ -110,7 +119,11 @@ fn planned(canvas: &Canvas<'_>, area: Rect, group: &GroupView, plan: &PlanView, 
         None if plan.assignor == Assignor::LagBalanced => format!("if {question}"),
         None => format!("with {question}"),
     };
-    let titles = [format!("{} {subject}", measure(group)), question];
+    let titles = if group.advised_switch().is_some() && !group.shows_plan() {
+        [format!("For comparison: {question}"), format!("vs. {question}")]
+    } else {
+        [format!("{} {subject}", measure(group)), question]
+    };
     let title = text::first_fitting(titles, room);
     let outcome = if is_fresh { plan::outcome_then(group, plan) } else { String::new() };
     let outcome = match canvas.frames {

@@ -11,10 +11,9 @@ use crate::tui::keymap::key::Key;
 use crate::tui::keymap::{Binding, Command, Place};
 use crate::tui::state::clusters::Overview;
 use crate::tui::state::{State, Tab};
-use crate::wording::{advice, plan_properties};
 
-/// On a narrower screen, the hint for the speed would push out those of the screen itself.
-const WITH_SPEED_HINT: u16 = 100;
+/// On a narrower screen, the hints for the speed and for copying a name would push out those of the screen itself.
+const WITH_MINOR_HINTS: u16 = 100;
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     if area.height == 0 {
@@ -59,14 +58,18 @@ fn hints(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     let here =
         here.filter_map(|(keys, binding)| Some((binding.command, keys.first()?.to_string(), word(state, binding)?)));
     let (help, others): (Vec<_>, Vec<_>) = here.partition(|(command, ..)| *command == Command::Help);
-    let spans = |(key, word): (String, &'static str)| hint(canvas.look, &key, word);
+    let spans = |(key, word): (String, String)| hint(canvas.look, &key, &word);
     let help: Line<'_> = help.into_iter().flat_map(|(_, key, word)| spans((key, word))).collect();
     let room = (usize::from(area.width) + 2).saturating_sub(help.width());
     let mut line = Line::default();
     let is_below_overview = state.overview != Overview::None && place == Place::Groups && state.screens.is_empty();
     let up = (is_below_overview && !state.is_past()).then(|| (state.keymap.key(Command::Back), "all clusters"));
-    for hint in
-        up.into_iter().chain(in_the_past(state)).chain(others.into_iter().map(|(_, key, word)| (key, word))).map(spans)
+    for hint in up
+        .into_iter()
+        .chain(in_the_past(state))
+        .map(|(key, word)| (key, word.to_owned()))
+        .chain(others.into_iter().map(|(_, key, word)| (key, word)))
+        .map(spans)
     {
         if line.width() + hint.iter().map(Span::width).sum::<usize>() > room {
             break;
@@ -83,22 +86,20 @@ pub(super) fn hint(look: &Look, key: &str, word: &str) -> [Span<'static>; 2] {
 }
 
 /// The hint of a command. `None` if it has nothing to work on.
-fn word(state: &State, binding: &Binding) -> Option<&'static str> {
+fn word(state: &State, binding: &Binding) -> Option<String> {
     let tab = state.tab().map(|(tab, _)| tab);
     let group = state.tab().map_or_else(|| state.shown_group(), |(_, id)| state.group(id));
     let applies = match binding.command {
         Command::NextPane => tab.is_some(),
         Command::Quit => state.overview == Overview::None,
         Command::Ask(_) => tab != Some(Tab::Partitions) && group.is_some_and(|group| group.basis.is_some()),
-        Command::Copy if tab == Some(Tab::Assignment) => {
-            return group.and_then(plan_properties::applicable).map(|_| "copy the plan");
-        }
-        Command::Copy => {
-            return (tab == Some(Tab::Details) && group.is_some_and(advice::has_commands)).then_some("copy the step");
-        }
+        Command::Copy => match state.copied() {
+            Some((copied, _)) => return Some(format!("copy {}", copied.name())),
+            None => state.page.is_none() && state.size.0 >= WITH_MINOR_HINTS,
+        },
         _ => true,
     };
-    applies.then_some(binding.hint.0)
+    applies.then(|| binding.hint.0.to_owned())
 }
 
 /// The keys that lead to other times, while the screen is not live.
@@ -110,7 +111,7 @@ fn in_the_past(state: &State) -> Vec<(String, &'static str)> {
         (keys(Command::PreviousEvent, Command::NextEvent), "event"),
         (state.keymap.key(Command::Pause), if moment.playing { "pause" } else { "play" }),
     ];
-    let has_room = state.size.0 >= WITH_SPEED_HINT;
+    let has_room = state.size.0 >= WITH_MINOR_HINTS;
     hints.extend((moment.playing && has_room).then(|| (keys(Command::Faster, Command::Slower), "speed")));
     if !state.replay {
         hints.insert(0, (Key::Esc.to_string(), "now"));

@@ -7,6 +7,7 @@ pub(super) mod arrange;
 pub(super) mod breakdown;
 pub(super) mod clusters;
 pub(super) mod columns;
+pub(super) mod copying;
 pub(super) mod cursor;
 pub(super) mod event_rows;
 pub(super) mod filter;
@@ -221,6 +222,8 @@ pub struct State {
     pub recording: Option<Status>,
     /// lagtop's own warnings, oldest first.
     pub logged: Vec<Logged>,
+    /// What was last copied, in words.
+    pub(in crate::tui) last_copied: String,
     /// A message for the footer, and when it disappears.
     pub(in crate::tui) message: Option<(String, Duration)>,
     /// The groups that the source was last told to poll as on screen.
@@ -300,6 +303,7 @@ impl State {
             narration: Narration::default(),
             recording: None,
             logged: Vec::new(),
+            last_copied: String::new(),
             message: None,
             on_screen: Vec::new(),
             held: false,

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use crate::assign::Assignor;
 use crate::model::Name;
-use crate::monitor::view::{Fit, GroupView};
+use crate::monitor::view::{Fit, GroupView, PlanView};
 use crate::monitor::{Question, QuestionError, what_if};
 use crate::tui::keymap::Change;
 use crate::tui::state::breakdown::Summing;
-use crate::tui::state::{Screen, State};
+use crate::tui::state::{Screen, State, Tab};
 use crate::wording::plan_effect::shown_plan;
 
 /// A question about the open group, and the view that answers it.
@@ -37,6 +37,16 @@ impl State {
     pub(super) fn with_answer<'a>(&'a self, group: &'a GroupView) -> &'a GroupView {
         let asked = self.asked.as_ref().and_then(|asked| asked.view.as_ref());
         asked.filter(|asked| asked.id == group.id).unwrap_or_else(|| group.as_recommended())
+    }
+
+    /// The plan in the right half. The list has that half only where it is the answer.
+    pub(in crate::tui) fn drawn_plan<'a>(&self, group: &'a GroupView) -> Option<&'a PlanView> {
+        if matches!(self.tab(), Some((Tab::Assignment, _))) { group.plan() } else { shown_plan(group) }
+    }
+
+    /// The same, unless it is only there for comparison.
+    pub(in crate::tui) fn offered_plan<'a>(&self, group: &'a GroupView) -> Option<&'a PlanView> {
+        self.drawn_plan(group).filter(|_| group.offers_plan())
     }
 
     /// The question about the open group that the screen answers.
@@ -110,7 +120,7 @@ impl State {
 
     /// Asks a question, unless the screen answers it without being asked.
     fn pose(&mut self, question: Question, is_assignor_chosen: bool) {
-        let usual = self.asked_group().and_then(|group| shown_plan(group.as_recommended()));
+        let usual = self.asked_group().and_then(|group| self.offered_plan(group.as_recommended()));
         let is_usual =
             usual.is_some_and(|plan| plan.question == question) || (!is_assignor_chosen && question.is_plain());
         let view = self.asked.take().and_then(|asked| asked.view);
@@ -120,23 +130,27 @@ impl State {
 
     /// Changes the question about the group on screen. Shows a message if the new question makes no sense.
     pub(in crate::tui) fn ask(&mut self, change: Change) {
-        let Some(group) = self.shown_group() else { return };
+        let Some(group) = self.shown_group() else { return self.say("no group is selected") };
         let Some(plan) = group.plan() else {
-            self.say("this group has no plan");
+            self.say(group.no_plan().unwrap_or("this group has no plan: no member is known to own a partition"));
             return;
         };
         let mut question = self.asked.as_ref().map_or(&plan.question, |asked| &asked.question).clone();
+        // Which members are silent is worked out for each answer.
+        question.without.clear();
+        let advised = group.advised_switch().filter(|advised| advised.assignor.is_built_in());
         let was_chosen = self.asked.as_ref().is_some_and(|asked| asked.is_assignor_chosen);
         let changes_members = matches!(change, Change::More | Change::Fewer);
         if changes_members && self.asked.is_none() {
             question = Question::of(group.own_assignor().unwrap_or(plan.assignor));
         }
-        let shows_balanced = shown_plan(group).is_some_and(|_| question.assignor == Assignor::LagBalanced);
+        let shows_balanced = self.offered_plan(group).is_some_and(|_| question.assignor == Assignor::LagBalanced);
         match change {
             Change::Nothing => {
                 self.asked = None;
                 return self.arrange(true);
             }
+            Change::Assignor if !was_chosen && advised.is_some() => question = advised.unwrap_or(question),
             Change::Assignor | Change::Moves if !was_chosen && !shows_balanced => {
                 question.assignor = Assignor::LagBalanced;
             }

@@ -5,3 +5,4 @@ pub(super) mod guard;
 pub(super) mod input;
 pub(super) mod output;
 pub(super) mod signals;
+pub(super) mod tmux;

@@ -6,7 +6,7 @@ use crate::model::Name;
 use crate::monitor::metadata::FORMS;
 use crate::playback::{Control, Place};
 use crate::table::sorting::SortChange;
-use crate::tui::keymap::{Change, Command, SavedAs};
+use crate::tui::keymap::{Change, Command};
 use crate::tui::state::clusters::Overview;
 use crate::tui::state::cursor::{end, page, step};
 use crate::tui::state::narration::Narration;
@@ -17,9 +17,8 @@ use crate::tui::update::go::{
     open_selected, show, show_metadata, switch_tab,
 };
 use crate::tui::update::{Effect, adopt, arrange, travel};
-use crate::wording::advice::pasted_commands;
+
 use crate::wording::figures::{self, plural};
-use crate::wording::plan_properties;
 
 /// Runs the action of a palette line.
 pub(super) fn run(state: &mut State, run: Run, effects: &mut Vec<Effect>) {
@@ -249,26 +248,13 @@ fn mark(state: &mut State) {
 }
 
 fn copy(state: &mut State, effects: &mut Vec<Effect>) {
-    let shown = state.tab().and_then(|(tab, id)| Some((tab, state.group(id)?)));
-    let step = match shown.filter(|(_, group)| state.is_fresh_group(group)) {
-        Some((Tab::Details, group)) => pasted_commands(group).map(|text| (text, "copied the next step".to_owned())),
-        Some((Tab::Assignment, group)) => plan_properties::of_shown(group).map(|text| {
-            let save = state.keymap.key(Command::Save(SavedAs::Text));
-            (text, format!("copied this plan as consumer properties; {save} saves them as a file"))
-        }),
-        _ => None,
-    };
-    if let Some((text, said)) = step {
-        state.say(said);
-        effects.push(Effect::Copy(text));
-        return;
+    if let Some((what, text)) = state.copied().and_then(|(copied, group)| Some((copied.name(), copied.text(group)?))) {
+        return send_to_clipboard(state, what.to_owned(), text, effects);
     }
     let name: Option<Name> = match state.focused() {
         Focus::Groups if !state.marked.is_empty() => {
             let names: Vec<String> = state.marked.iter().map(ToString::to_string).collect();
-            state.say(format!("copied {}", plural(names.len(), "name")));
-            effects.push(Effect::Copy(names.join("\n")));
-            return;
+            return send_to_clipboard(state, plural(names.len(), "name"), names.join("\n"), effects);
         }
         Focus::Groups => state.groups.selected().map(|(id, _)| id.clone()),
         Focus::Members => {
@@ -280,11 +266,15 @@ fn copy(state: &mut State, effects: &mut Vec<Effect>) {
         Focus::Slices => state.selected_slice().map(|slice| slice.name.clone()),
         Focus::Rebalances | Focus::Events => state.selected_event().map(|key| key.group.clone()),
     };
-    if let Some(name) = name {
-        // Copy the escaped name. A control byte in the clipboard would run in the next shell that the user pastes it
-        // into.
-        let text = name.to_string();
-        state.say(format!("copied {text}"));
-        effects.push(Effect::Copy(text));
+    match name {
+        // Copy the escaped name. A control byte in the clipboard would run in the next shell that the user pastes it into.
+        Some(name) => send_to_clipboard(state, name.to_string(), name.to_string(), effects),
+        None => state.say_briefly("nothing is selected"),
     }
+}
+
+/// Only the event loop learns where the text went, so it words the message.
+fn send_to_clipboard(state: &mut State, what: String, text: String, effects: &mut Vec<Effect>) {
+    state.last_copied = what;
+    effects.push(Effect::Copy(text));
 }
