@@ -68,7 +68,7 @@ pub(super) fn cell(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     cells.reduce(|all, next| all.then(", ").then(next)).unwrap_or_default()
 }
 
-/// The most important first. Below the list, the summary has the cause in full, so the highlights come before it.
+/// The most important first. A narrow column has room for one or two.
 fn notes(GroupRow { group, has_metadata_news, .. }: GroupRow<'_>, cx: &Context<'_>) -> Vec<Note> {
     let is_in_trouble = group.judgement.severity <= Severity::Warn;
     let lost = u128::from(group.lost_records().unwrap_or(0)) + group.totals.lost;
@@ -85,7 +85,7 @@ fn notes(GroupRow { group, has_metadata_news, .. }: GroupRow<'_>, cx: &Context<'
         full: format!("no input for {}", round_time(time)),
         short: "no input".to_owned(),
     });
-    [lost, storm, silence, idle, hash, cause, grows].into_iter().flatten().collect()
+    [lost, cause, storm, silence, idle, hash, grows].into_iter().flatten().collect()
 }
 
 fn hash_note(group: &GroupView, cx: &Context<'_>) -> Note {

@@ -6,9 +6,10 @@ use ratatui::layout::{Layout, Rect};
 use super::{indented, rows};
 use crate::monitor::view::GroupView;
 use crate::tui::canvas::Frames;
+use crate::tui::pages::summary::needed_rows;
 use crate::tui::state::{State, Tab};
 use crate::wording::plan_effect::shown_plan;
-use crate::wording::rebalance;
+use crate::wording::{changes, rebalance};
 
 /// The least width with the chart beside the summary.
 const WIDE: u16 = 120;
@@ -40,18 +41,17 @@ pub(in crate::tui) struct GroupAreas {
 /// The selected group below the list of groups.
 pub(in crate::tui) fn below_list(state: &State, area: Rect) -> GroupAreas {
     let Some(group) = state.selected_group() else { return GroupAreas::default() };
-    let frames = Frames::at(state.size);
-    let (areas, rest) = head(frames, area, 0);
-    assignment(frames, group, areas, rest)
+    let (areas, rest) = head(state, group, area, 0);
+    assignment(state, group, areas, rest)
 }
 
 /// A group's own screen.
 pub(in crate::tui) fn of_tab(state: &State, group: Option<&GroupView>, tab: Tab, body: Rect) -> GroupAreas {
     let Some(group) = group else { return GroupAreas { page: body, ..GroupAreas::default() } };
     let frames = Frames::at(state.size);
-    let (areas, rest) = head(frames, body, 1);
+    let (areas, rest) = head(state, group, body, 1);
     match tab {
-        Tab::Assignment => assignment(frames, group, areas, rest),
+        Tab::Assignment => assignment(state, group, areas, rest),
         Tab::Partitions => {
             let wanted = rows(state.topics.len()) + 1 + frames.rows();
             let height = wanted.min(rest.height * 2 / 5);
@@ -61,8 +61,8 @@ pub(in crate::tui) fn of_tab(state: &State, group: Option<&GroupView>, tab: Tab,
         }
         Tab::Rebalances => rebalances(state, group, areas, rest),
         Tab::TopicHash => {
-            let wanted = rows(state.hash_outlook.len().max(1)) + frames.rows();
-            let outlook = if rest.height >= 2 * wanted { wanted } else { 0 };
+            let wanted = rows(state.hash_outlook.len()) + frames.rows();
+            let outlook = if rest.height >= 2 * wanted && !state.hash_outlook.is_empty() { wanted } else { 0 };
             let [page, outlook] = split(rest, rest.height - outlook);
             GroupAreas { page, outlook, ..areas }
         }
@@ -79,9 +79,20 @@ fn halves(area: Rect) -> [Rect; 2] {
     Layout::horizontal([Fill(1), Fill(1)]).areas(area)
 }
 
+/// The least height of the summary's panel. A smaller screen than 80x24 cuts sentences instead.
+pub(super) fn summary_height(state: &State, group: &GroupView, panel: Rect) -> u16 {
+    let is_small = state.size.0 < 80 || state.size.1 < 24;
+    if is_small { 0 } else { rows(needed_rows(state, group, panel)) + Frames::at(state.size).rows() }
+}
+
+fn has_history(group: &GroupView) -> bool {
+    group.trend.len() > 1 && !group.trend_span.is_zero()
+}
+
 /// The summary, the chart if it fits beside that, and the tabs. Returns the rest, too.
-fn head(frames: Frames, area: Rect, tabs: u16) -> (GroupAreas, Rect) {
-    let has_chart = area.width >= WIDE && area.height >= 14;
+fn head(state: &State, group: &GroupView, area: Rect, tabs: u16) -> (GroupAreas, Rect) {
+    let frames = Frames::at(state.size);
+    let has_chart = area.width >= WIDE && area.height >= 14 && has_history(group);
     let lines = match area.height {
         0..8 if tabs > 0 => 0,
         0..10 if tabs > 0 => 2,
@@ -92,33 +103,46 @@ fn head(frames: Frames, area: Rect, tabs: u16) -> (GroupAreas, Rect) {
         22..36 => 5,
         _ => 7,
     };
-    let [top, tabs, rest] = Layout::vertical([Length(lines + frames.rows()), Length(tabs), Fill(1)]).areas(area);
-    let [summary, chart] = Layout::horizontal([Fill(1), Percentage(if has_chart { 35 } else { 0 })]).areas(top);
+    let columns = Layout::horizontal([Fill(1), Percentage(if has_chart { 35 } else { 0 })]);
+    let height = (lines + frames.rows()).max(summary_height(state, group, columns.split(area)[0]));
+    let [top, tabs, rest] = Layout::vertical([Length(height), Length(tabs), Fill(1)]).areas(area);
+    let [summary, chart] = columns.areas(top);
     (GroupAreas { summary, chart, tabs: indented(tabs), ..GroupAreas::default() }, rest)
 }
 
 /// The members come first. The moves or the partitions, and then the chart and the changes, get what they leave.
-fn assignment(frames: Frames, group: &GroupView, mut areas: GroupAreas, area: Rect) -> GroupAreas {
+fn assignment(state: &State, group: &GroupView, mut areas: GroupAreas, area: Rect) -> GroupAreas {
+    let frames = Frames::at(state.size);
     let smallest = 2 + frames.rows();
-    if area.height < smallest - 1 {
+    if area.height < smallest {
         return areas;
     }
     let members = group.members.len();
     let wanted = if members == 0 { 0 } else { rows(members) + 1 + frames.rows() };
-    // On a large screen, a hundred members must not push out everything else.
-    let height = wanted.min(if area.height >= 24 { area.height * 3 / 5 } else { area.height });
+    let moves = shown_plan(group).map_or(0, |plan| plan.moves);
+    let (has_moves, move_rows) = (moves > 0, rows(moves) + frames.rows());
+    // A hundred members must not push out the moves, which are a part of the answer.
+    let for_moves =
+        if has_moves && area.height >= 4 * smallest { move_rows.clamp(smallest, area.height / 3) } else { 0 };
+    let height = wanted.min(area.height - for_moves);
     let mut rest;
     [areas.members, rest] =
         split(area, if height > 0 && area.height - height < smallest { area.height } else { height });
-    let moves = shown_plan(group).map_or(0, |plan| plan.moves);
-    let (has_moves, move_rows) = (moves > 0, rows(moves) + frames.rows());
+
     let has_partitions = !group.partitions.is_empty();
+    let has_changes = state.wall().is_some_and(|now| !changes::recent(group, 1, now, &state.look).is_empty());
+    let has_room_below = rest.height >= smallest + EVIDENCE_ROWS + frames.rows() && frames == Frames::Whole;
     if !areas.chart.is_empty() {
-        [rest, areas.changes] = Layout::horizontal([Fill(1), Length(areas.chart.width)]).areas(rest);
-    } else if rest.height >= smallest + EVIDENCE_ROWS + frames.rows() && frames == Frames::Whole {
+        let width = if has_changes { areas.chart.width } else { 0 };
+        [rest, areas.changes] = Layout::horizontal([Fill(1), Length(width)]).areas(rest);
+    } else if has_room_below && (has_changes || has_history(group)) {
         let evidence;
         [rest, evidence] = split(rest, rest.height - (EVIDENCE_ROWS + frames.rows()).max(rest.height * 2 / 5));
-        [areas.chart, areas.changes] = halves(evidence);
+        [areas.chart, areas.changes] = match (has_history(group), has_changes) {
+            (true, true) => halves(evidence),
+            (true, false) => [evidence, Rect::default()],
+            (false, _) => [Rect::default(), evidence],
+        };
     }
     match (has_moves, has_partitions) {
         (true, _) if rest.height >= (move_rows + smallest + 1).min(4 * smallest) => {

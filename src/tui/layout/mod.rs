@@ -1,6 +1,6 @@
 //! The layout of the screens at a given size. Screens draw into these areas, and [`fit`] gives each list its height.
-//! Apart from the banner, heights depend on the screen's size and on the number of rows, never on the length of a text:
-//! nothing jumps while figures change.
+//! Only the banner and a long summary take more rows for their text. Other heights depend on the size of the screen and on
+//! the number of rows, so that nothing jumps while figures change.
 //!
 //! The area of a panel includes its frame.
 
@@ -25,6 +25,8 @@ const WITH_TIMELINE: u16 = 8;
 const CAPTION: u16 = 2;
 const WITH_CAPTION: u16 = 16;
 const EVENT_DETAILS: u16 = 8;
+/// The height of a summary of three rows.
+const SUMMARY_ONLY: u16 = 5;
 
 /// The areas that every screen has.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -80,7 +82,7 @@ fn list(state: &State, body: Rect, lines: u16, count: usize) -> ListAreas {
     let height = body.height.saturating_sub(lines);
     let below = match height {
         0..11 => 0,
-        11..18 => 5,
+        11..18 => SUMMARY_ONLY,
         18..26 => height * 11 / 20,
         _ => height * 3 / 5,
     };
@@ -107,8 +109,21 @@ pub(super) fn of_list(state: &State, body: Rect) -> ListAreas {
             let [table, below] = Layout::vertical([Fill(1), Length(areas.below.height.min(EVENT_DETAILS))]).areas(body);
             ListAreas { table, below, ..areas }
         }
-        Screen::Groups | Screen::Group(_) | Screen::Rebalances(_) => list(state, body, tally, state.groups.len()),
+        Screen::Groups | Screen::Group(_) | Screen::Rebalances(_) => list_of_groups(state, body, tally),
     }
+}
+
+/// Rows go to the summary, then to the groups in trouble, and then to the members.
+fn list_of_groups(state: &State, body: Rect, tally: u16) -> ListAreas {
+    let usual = list(state, body, tally, state.groups.len());
+    let Some(group) = state.selected_group().filter(|_| !usual.below.is_empty()) else { return usual };
+    let both = usual.table.union(usual.below);
+    let in_trouble = (state.counts.critical + state.counts.warning).min(state.groups.len());
+    let wanted = usual.table.height.max(rows(in_trouble) + 1 + Frames::at(state.size).rows());
+    // A tall screen keeps some members, even if hundreds of groups are in trouble.
+    let below = (both.height / 3).max(SUMMARY_ONLY).max(group::summary_height(state, group, both));
+    let [table, below] = Layout::vertical([Length(wanted.min(both.height.saturating_sub(below))), Fill(1)]).areas(both);
+    ListAreas { table, below, ..usual }
 }
 
 /// The areas of the overview.

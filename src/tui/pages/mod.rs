@@ -7,6 +7,7 @@ mod detail_event;
 pub(super) mod detail_log;
 mod detail_metadata;
 mod detail_verdict;
+pub(super) mod summary;
 mod topic_hash;
 mod what_if;
 

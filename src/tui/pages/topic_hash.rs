@@ -1,4 +1,4 @@
-//! What changed the hash of a topic (KIP-1101), for one group or for all. The details have the hashes themselves.
+//! What changed the hash of a topic (KIP-1101), for one group or for all. The details have the hash of each topic.
 
 use crate::model::Name;
 use crate::tui::pages::{Entry, detail_metadata};
@@ -18,5 +18,11 @@ pub(super) fn entries(state: &State, id: Option<&Name>) -> Vec<Entry> {
         if is_hashed(group) { detail_metadata::doubt(state, group) } else { Some(classic()) }
     });
     entries.extend(remark.map(|remark| Entry::text(format!("{remark}."))));
+    if let Some(group) = group.filter(|group| is_hashed(group)) {
+        let metadata = &group.metadata;
+        let epoch = metadata.epoch.or(group.epoch).map(|epoch| format!(", in epoch {epoch}")).unwrap_or_default();
+        let hash = metadata.stored.or(metadata.computed);
+        entries.extend(hash.map(|hash| Entry::text(format!("The hash of its topics is {hash:016x}{epoch}."))));
+    }
     entries
 }

@@ -1,4 +1,4 @@
-//! What changed for a group. The numbers are the marks under its chart.
+//! What changed for a group. The letters are the marks in its chart.
 
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -10,9 +10,9 @@ use crate::tui::canvas::{BOLD, Canvas, Panel};
 use crate::tui::state::State;
 use crate::wording::changes::{Change, recent};
 
-/// Each has a mark of one digit.
+/// More marks would hide the chart.
 const MAX_LISTED: usize = 9;
-/// The width of `1  03:04  `.
+/// The width of `A  03:04  `.
 const INDENT: u16 = 10;
 
 /// The changes that have room in the panel.
@@ -24,16 +24,14 @@ pub(super) fn listed(canvas: &Canvas<'_>, area: Rect, state: &State, group: &Gro
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, changes: &[Change]) {
     let (look, muted) = (canvas.look, canvas.look.style(Role::Muted));
     let inner = Panel::titled("What changed").draw(canvas, area);
-    if changes.is_empty() {
-        return canvas.paragraph(inner, "No change of members or topics was seen", muted);
-    }
+
     let width = inner.width.saturating_sub(INDENT);
     // Each change has a row. Those that are left go to the first ones that need more.
     let (mut y, mut spare) = (inner.y, usize::from(inner.height).saturating_sub(changes.len()));
-    for (number, change) in (1..).zip(changes) {
+    for (mark, change) in ('A'..).zip(changes) {
         let more = text::wrap(&look.text(&change.words), width.into()).len().saturating_sub(1).min(spare);
         let (height, time) = (1 + more as u16, look.zone.minute(change.at, state.wall()));
-        canvas.put(inner.x, y, inner.width, &format!("{number}  {time}"), muted);
+        canvas.put(inner.x, y, inner.width, &format!("{mark}  {time}"), muted);
         let style = if change.explains { BOLD } else { Style::new() };
         canvas.paragraph(Rect { x: inner.x + INDENT, y, width, height }, &change.words, style);
         (y, spare) = (y + height, spare - more);

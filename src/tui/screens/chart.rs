@@ -8,7 +8,7 @@ use ratatui::widgets::{Axis, Chart, Dataset, GraphType};
 use crate::look::Charset;
 use crate::look::theme::Role;
 use crate::monitor::view::GroupView;
-use crate::table::groups::quiet_scale;
+
 use crate::tui::canvas::{BOLD, Canvas, Label, Panel};
 use crate::tui::state::State;
 use crate::wording::changes::Change;
@@ -24,16 +24,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
     }
     let (look, muted) = (canvas.look, canvas.look.style(Role::Muted));
     let lags: Vec<Option<u64>> = group.lag_curve().collect();
-    let now = state.view.wall(state.view.now).filter(|_| lags.len() > 1 && !group.trend_span.is_zero());
-    let Some(now) = now else {
-        let inner = Panel::titled("Lag").draw(canvas, area);
-        let words = match verdict::needs(&group.kind) {
-            Some(_) => "Unknown",
-            None if group.kind.reads_partitions() => "No history yet",
-            None => "It commits no offsets",
-        };
-        return canvas.paragraph(inner, words, muted);
-    };
+    let now = state.view.wall(state.view.now).unwrap_or_default();
     let rates = group.rates.written.zip(group.rates.consumed).filter(|_| state.is_fresh_group(group));
     let rates = rates.map(|(input, output)| format!("in {}/s, out {}/s", rate(Some(input)), rate(Some(output))));
     let panel = Panel {
@@ -46,9 +37,11 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
     if plot.is_empty() {
         return;
     }
-    let least_top = if verdict::is_quiet(group) { quiet_scale(group) } else { 0 };
-    let top = lags.iter().flatten().copied().fold(least_top.max(1), u64::max);
-    canvas.put_right(scale.x, scale.bottom() - 1, SCALE - 1, "0", muted);
+    let top = lags.iter().flatten().copied().fold(1, u64::max);
+    // From 0, a backlog that moves between 300k and 320k would be a line along the top.
+    let lowest = lags.iter().flatten().copied().min().unwrap_or(0);
+    let bottom = if lowest > top / 2 && count(lowest) != count(top) { lowest } else { 0 };
+    canvas.put_right(scale.x, scale.bottom() - 1, SCALE - 1, &count(bottom), muted);
     canvas.put_right(scale.x, scale.y, SCALE - 1, &count(top), muted);
 
     // A time in which the lag could not be read is a gap in the line, and no lag of 0.
@@ -61,7 +54,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
     let last = (lags.len() - 1) as f64;
     let chart = Chart::new(lines.collect()).style(look.style(Role::Text));
     canvas.widget(
-        chart.x_axis(Axis::default().bounds([0.0, last])).y_axis(Axis::default().bounds([0.0, top as f64])),
+        chart.x_axis(Axis::default().bounds([0.0, last])).y_axis(Axis::default().bounds([bottom as f64, top as f64])),
         plot,
     );
 
@@ -69,11 +62,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
     for (index, _) in lags.iter().enumerate().filter(|(_, lag)| lag.is_none()) {
         canvas.put(column(index as f64 / last), plot.bottom() - 1, 1, "?", look.style(Role::Unknown));
     }
-    for (number, change) in (1..).zip(changes) {
+    // Digits would read as a part of the scale.
+    for (mark, change) in ('A'..).zip(changes) {
         let share = 1.0 - now.since(change.at).as_secs_f64() / group.trend_span.as_secs_f64();
         if share >= 0.0 {
             // The line is seldom at the top when a change comes.
-            canvas.put(column(share), plot.y, 1, &number.to_string(), BOLD);
+            canvas.put(column(share), plot.y, 1, &mark.to_string(), BOLD);
         }
     }
 }

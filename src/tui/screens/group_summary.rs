@@ -8,16 +8,11 @@ use crate::look::text;
 use crate::look::theme::Role;
 use crate::monitor::view::GroupView;
 use crate::tui::canvas::{BOLD, Canvas, Label, Panel};
-use crate::tui::keymap::Command;
 use crate::tui::pages::detail_log;
-use crate::tui::state::{State, Tab};
-use crate::wording::group_summary::{Summary, summary};
-use crate::wording::{advice, metadata, verdict};
+use crate::tui::pages::summary::{FittedSummary, INDENT};
+use crate::tui::state::State;
+use crate::wording::verdict;
 
-/// The width of the labels.
-const INDENT: u16 = 6;
-/// A name in the title is not shortened to less than this.
-const SHORTEST_NAME: usize = 24;
 /// The most further facts.
 const MAX_FURTHER_FACTS: usize = 2;
 
@@ -34,13 +29,10 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
         return;
     }
     let (look, is_fresh) = (canvas.look, state.is_fresh_group(group));
-    let mut summary = summary(group, is_fresh, state.wall(), look);
-    if state.has_metadata_news(group) {
-        summary.also.splice(0..0, metadata::last_change(group, state.wall(), look));
-    }
+    let fitted = FittedSummary::of(state, group, area);
     let shown = verdict::shown(&group.judgement, is_fresh);
     let style = if shown.severity == Severity::Ok { BOLD } else { look.style(shown.role()).patch(BOLD) };
-    let title = title(canvas, area, group, &summary.what);
+    let title = fitted.title.clone();
     let word = shown.marked(shown.verdict.word(), look).trim_start().to_owned();
     let name = look.names([&group.id], canvas.frames.label_room(area).saturating_sub(word.len() + 2)).concat();
     let has_what = title.is_some();
@@ -51,23 +43,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
         ..Panel::default()
     };
     let inner = panel.draw(canvas, area);
-    let what = (!has_what).then_some(style);
-    fields(canvas, inner, state, &summary, what, is_fresh && advice::has_commands(group));
-}
-
-/// `billing: 3m44s behind, and growing`, if that fits.
-fn title(canvas: &Canvas<'_>, area: Rect, group: &GroupView, what: &str) -> Option<String> {
-    let (look, room) = (canvas.look, canvas.frames.label_room(area));
-    // A sentence may begin with a name, which keeps its case.
-    let is_word = what.split(' ').next().is_some_and(|word| word.chars().skip(1).all(|it| it.is_ascii_lowercase()));
-    let what = look.text(what);
-    let what = if is_word { what[..1].to_ascii_lowercase() + &what[1..] } else { what.into_owned() };
-    // The tables below name the partitions too, so that aside goes before the group's name is shortened.
-    let brief = what.rfind(" (").filter(|_| what.ends_with(')')).map_or(what.as_str(), |end| &what[..end]);
-    let name = text::width(&look.full(&group.id));
-    let what = if name + 2 + text::width(&what) <= room { &what } else { brief };
-    let name_room = room.checked_sub(text::width(what) + 2)?;
-    (name_room >= name.min(SHORTEST_NAME)).then(|| format!("{}: {what}", look.names([&group.id], name_room).concat()))
+    fields(canvas, inner, &fitted, style);
 }
 
 /// Its type, its state, and what its lag leaves out. As many as fit.
@@ -87,27 +63,23 @@ fn facts(group: &GroupView, room: usize) -> String {
     text::first_fitting((1..=facts.len()).rev().map(|shown| facts[..shown].join(", ")), room)
 }
 
-/// `what` is the style of What, if the title has no room for it.
-fn fields(canvas: &mut Canvas<'_>, area: Rect, state: &State, summary: &Summary, what: Option<Style>, has_steps: bool) {
+/// `what` is the style of What.
+fn fields(canvas: &mut Canvas<'_>, area: Rect, fitted: &FittedSummary, what: Style) {
+    let summary = &fitted.summary;
     let (look, muted) = (canvas.look, canvas.look.style(Role::Muted));
     let field = |label, text: &str, style| Field { label, text: look.text(text).into_owned(), style, rows: 1 };
-    let mut fields: Vec<Field> = what.map(|style| field("What", &summary.what, style)).into_iter().collect();
-    fields.extend(summary.why.iter().map(|why| field("Why", why, Style::new())));
-    let style = if summary.is_actionable { BOLD } else { muted };
-    fields.extend(summary.action.iter().map(|action| field("Do", action, style)));
+    let style = |label| match label {
+        "What" => what,
+        "Why" => Style::new(),
+        _ if summary.is_actionable => BOLD,
+        _ => muted,
+    };
+    let mut fields: Vec<Field> = fitted.main_fields().map(|(label, text)| field(label, text, style(label))).collect();
     fields.truncate(usize::from(area.height));
 
     let room = area.width.saturating_sub(INDENT);
     let width = usize::from(room);
-    let key = state.keymap.key(Command::Detail);
-    // Advice that is cut may have a caveat, so it points to the details.
-    let is_on_details = state.tab().is_some_and(|(tab, _)| tab == Tab::Details);
-    let hint = |field: &Field, is_cut: bool| match field.label {
-        "Do" if is_on_details => String::new(),
-        "Do" if has_steps => format!(" ({key} has the steps)"),
-        "Do" if is_cut || summary.more_advice > 0 => format!(" ({key} has more)"),
-        _ => String::new(),
-    };
+    let hint = |field: &Field, is_cut: bool| fitted.hint(field.label, is_cut);
     // The wordings of a field, the longest first.
     let wordings = |field: &Field| -> Vec<String> {
         let aside = field.text.rfind(" (").filter(|_| field.label == "What");

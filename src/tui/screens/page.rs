@@ -47,9 +47,7 @@ pub(super) fn topic_hash(canvas: &mut Canvas<'_>, areas: &GroupAreas, state: &St
     let (look, key) = (canvas.look, state.keymap.key(Command::WhatIf));
     let footer = Label(format!("{key} asks about a change of your own"), look.style(Role::Muted));
     let inner = Panel { footer, ..Panel::titled(future) }.draw(canvas, areas.outlook);
-    if state.hash_outlook.is_empty() {
-        return canvas.paragraph(inner, "None of its topics is known.", look.style(Role::Muted));
-    }
+
     let widest = state.hash_outlook.iter().map(|(change, _)| text::width(change)).max().unwrap_or(0) as u16;
     let width = widest.min(inner.width / 2);
     let rows = state.hash_outlook.iter().map(|(change, effect)| {
