@@ -10,7 +10,7 @@ use crate::recording::{Block, Reached, RecordingError, Stream, Tape};
 
 /// A preview has the snapshots so many seconds before its moment. That shows the input, and which records are older
 /// than half a minute.
-const PREVIEW: [u64; 3] = [60, 30, 0];
+const PREVIEW: [u64; 3] = [60, 30, 4];
 /// How many decoded frames may wait for the monitor. One takes about 2 MB for 1,000 groups.
 const READ_AHEAD: usize = 16;
 
@@ -65,6 +65,8 @@ impl Cursor {
         for place in places {
             cursor.leap(tape, place);
         }
+        // A log end counts against the commit that was read before it, which must not be half a minute old.
+        cursor.play_until(tape, at, &mut |_| ());
         cursor
     }
 

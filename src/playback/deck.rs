@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 
 use super::live::{between_copies, is_large};
+use super::preview::without_history;
 use super::{News, Player, Timeline, learned_frame};
 use crate::frame::Frame;
 use crate::model::{At, Name};
@@ -461,6 +462,7 @@ impl Runner {
 
     fn show(&mut self) {
         let (view, last) = (self.player.view(), self.player.next_at().is_none());
+        let view = if self.player.is_whole() { view } else { without_history(view) };
         self.shown = Some(Instant::now());
         let moment =
             Moment { view, last, whole: self.player.is_whole(), playing: self.playing.is_some(), speed: self.speed };

@@ -11,6 +11,7 @@ mod deck;
 mod distant_past;
 mod live;
 mod moments;
+mod preview;
 mod relevance;
 #[cfg(test)]
 mod tests;
@@ -276,7 +277,9 @@ impl Player {
             return self.explore().then_some(News::Timeline);
         }
         if self.coming.is_none() {
-            let nearest = self.nearest(self.goal)?;
+            // A live dashboard of a large cluster keeps no copies, so it judges all that it has kept.
+            let nearest =
+                self.nearest(self.goal).unwrap_or_else(|| Cursor::new(self.blank.clone(), self.tape.numbers().start));
             // A live dashboard's tape is short, and loses its beginning meanwhile.
             if self.live.is_none() && self.is_far(nearest.at()) {
                 return Some(self.cross());
@@ -312,6 +315,9 @@ impl Player {
     /// Goes one view further on the way to the whole one. Returns true when that is on screen.
     fn approach(&mut self) -> bool {
         let Some(mut coming) = self.coming.take() else { return false };
+        if coming.cursor.as_ref().is_some_and(|cursor| cursor.is_behind(&self.tape)) {
+            return false;
+        }
         if coming.is_at(self.goal, &self.tape) {
             self.show(coming, true);
             return true;

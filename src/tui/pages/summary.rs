@@ -31,6 +31,13 @@ impl FittedSummary {
         if state.has_metadata_news(group) {
             summary.also.splice(0..0, metadata::last_change(group, state.wall(), look));
         }
+        if state.travel.moment.is_some_and(|moment| !moment.whole) {
+            summary = Summary {
+                what: "No verdict yet".to_owned(),
+                why: Some("lagtop is reading what came before this moment".to_owned()),
+                ..Summary::default()
+            };
+        }
         let is_on_details = matches!(state.tab(), Some((Tab::Details, _)));
         Self {
             title: title(look, Frames::at(state.size).label_room(panel), group, &summary.what),

@@ -69,7 +69,7 @@ fn parts(canvas: &Canvas<'_>, state: &State) -> Vec<Part> {
         let style = if state.replay { bold } else { warn };
         part(0, timeline::words(state), style.add_modifier(Modifier::REVERSED));
         if state.travel.moment.is_some_and(|moment| !moment.whole) {
-            part(2, "earlier history missing".to_owned(), warn);
+            part(2, "reading the history".to_owned(), warn);
         }
         if let Some(wall) = state.wall().filter(|_| state.replay) {
             part(5, state.look.zone.date(wall), muted);
