@@ -179,14 +179,9 @@ impl Binding {
 
 /// The help and the footer list the commands in this order.
 pub(super) static BINDINGS: &[Binding] = &[
-    bind(
-        Command::Open,
-        "open",
-        &[Enter, Right, Char('l')],
-        "open the selected row; unfold a rebalance; topic hash: the groups of a topic",
-    )
-    .only(ROWS)
-    .hint("open", &[Groups, Slices, Problems, Rebalances, Events]),
+    bind(Command::Open, "open", &[Enter, Right, Char('l')], "open the selected row; an event opens at its time")
+        .only(ROWS)
+        .hint("open", &[Groups, Slices, Problems, Rebalances, Events]),
     bind(Command::NextPane, "next-pane", &[Tab, BackTab], "the group's next tab; with Shift, the one before")
         .only(TABS)
         .hint("next tab", TABS),

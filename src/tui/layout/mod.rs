@@ -187,6 +187,7 @@ pub(super) fn fit(state: &mut State) {
         let below = pages::lines(state, open, room.width.into()).len().saturating_sub(room.height.into());
         state.page_top = state.page_top.min(below);
         state.page_below = below - state.page_top;
+        state.page_rows = room.height;
         // The lists under a page keep their rows.
         if state.tab().is_some() {
             return;

@@ -15,7 +15,7 @@ use crate::journal::Logged;
 use crate::look::Look;
 use crate::look::names::abbreviate;
 use crate::look::text;
-use crate::monitor::view::Breakdown;
+
 use crate::tui::keymap::key::Key;
 use crate::tui::keymap::{Binding, Command, Place, SavedAs};
 use crate::tui::state::{Page, State};
@@ -55,17 +55,14 @@ pub(super) enum Line {
     },
 }
 
-/// The commands that the help begins with.
-const MAIN_KEYS: [(Command, &str); 8] = [
-    (Command::Open, "open the selected row"),
-    (Command::Filter, "filter as you type"),
-    (Command::Detail, "details: full names, figures, all advice"),
-    (Command::NextPane, "the next tab of a group"),
-    (Command::By(Breakdown::Hosts), "is it one host?"),
-    (Command::By(Breakdown::Brokers), "is it one broker?"),
+/// What the help offers on every screen, after the keys of the focused panel.
+const MAIN_KEYS: [(Command, &str); 3] = [
     (Command::Save(SavedAs::Clipboard), "copy a summary for the incident channel"),
     (Command::Palette, "find any command by its name"),
+    (Command::Quit, "one step back; on the list of groups, quit"),
 ];
+/// With more, the verdicts would not fit on the first screen at 80x24.
+const PANEL_KEYS: usize = 4;
 
 const VERDICTS: &[(&str, &str)] = &[
     ("OK", "it keeps up"),
@@ -141,7 +138,7 @@ fn log(state: &State) -> Vec<Entry> {
     entries
 }
 
-/// The help: the main keys and the verdicts, then all keys, beginning with those of the current screen.
+/// The help: the main keys of the focused panel and the verdicts, then all keys.
 fn help(state: &State) -> Vec<Entry> {
     let here = state.place_below();
     let everywhere = |binding: &Binding| binding.places.len() == Place::ALL.len();
@@ -153,11 +150,16 @@ fn help(state: &State) -> Vec<Entry> {
         let lines: Vec<Entry> = shown.map(line).collect();
         if lines.is_empty() { lines } else { [vec![Entry::title(title)], lines].concat() }
     };
-    let mut entries = vec![Entry::title("Main keys")];
+    let mut entries = keys(here.name(), &|binding| !everywhere(binding) && binding.hint.1.contains(&here));
+    entries.truncate(1 + PANEL_KEYS);
+    entries.push(Entry::new(
+        format!("{}at 03:12", state.keymap.key(Command::Palette)),
+        "go to a time; -20m is 20 minutes earlier",
+    ));
     entries.extend(MAIN_KEYS.map(|(command, help)| Entry::new(state.keymap.key(command), help)));
     entries.push(Entry::title("Verdicts"));
     entries.extend(VERDICTS.iter().map(|(verdict, meaning)| Entry::new(*verdict, *meaning)));
-    entries.extend(keys(here.name(), &|binding| !everywhere(binding) && binding.places.contains(&here)));
+    entries.extend(keys("All keys here", &|binding| !everywhere(binding) && binding.places.contains(&here)));
     entries.extend(keys("Everywhere", &everywhere));
     entries.extend(keys("On other screens", &|binding| !binding.places.contains(&here)));
     entries.push(Entry::title("Filter"));

@@ -15,7 +15,7 @@ pub(crate) fn step(state: &mut State, by: isize) {
 /// Moves by screenfuls.
 pub(crate) fn page(state: &mut State, by: isize) {
     if state.page.is_some() {
-        let rows = isize::try_from(state.size.1.saturating_sub(4).max(1)).unwrap_or(1);
+        let rows = isize::try_from(state.page_rows.max(1)).unwrap_or(1);
         return step(state, by * rows);
     }
     let now = state.now;

@@ -31,6 +31,11 @@ impl EventKey {
         self.what != "other_cluster"
     }
 
+    /// When it happened.
+    pub(in crate::tui) fn time(&self) -> Option<Wall> {
+        self.wall
+    }
+
     /// The identity of `event`.
     pub fn of(event: &Event<'_>) -> Self {
         let (group, wall, log, what) = match event {

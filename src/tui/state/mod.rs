@@ -151,6 +151,8 @@ pub struct State {
     pub page_top: usize,
     /// The number of lines below the screen.
     pub page_below: usize,
+    /// The number of lines that the panel of the page has room for.
+    pub(in crate::tui) page_rows: u16,
     /// The filter from before the open prompt.
     pub prompt: Option<Filter>,
     pub palette: Option<Palette>,
@@ -257,6 +259,7 @@ impl State {
             page: None,
             page_top: 0,
             page_below: 0,
+            page_rows: 0,
             prompt: None,
             palette: None,
             behind_cursor: 0,

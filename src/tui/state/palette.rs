@@ -110,6 +110,9 @@ fn find(state: &State, text: &str) -> Vec<Entry> {
             found.push((fits, Entry { words, help: binding.help.to_owned(), key, run: Run::Command(binding.command) }));
         }
     }
+    // An example, so that the command can be found. Tab takes it into the line.
+    let example = typed(state, "at -20m").filter(|_| typed(state, text).is_none());
+    found.extend(example.and_then(|entry| Some((fits(&entry.words, "go back to a time ago", &wanted)?, entry))));
     // There are many values, so they are listed only once the user has typed something.
     if !wanted.is_empty() {
         found.extend(with_values(state, place, &wanted));

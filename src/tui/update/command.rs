@@ -89,6 +89,7 @@ pub(super) fn obey(state: &mut State, command: Command, effects: &mut Vec<Effect
         Command::PreviousEvent => travel::go_to_event(state, false, effects),
         Command::NextEvent => travel::go_to_event(state, true, effects),
         Command::Record => travel::record(state, None, effects),
+        Command::PollNow if state.replay => state.say_briefly("this is a recording: there is nothing to poll"),
         Command::PollNow => effects.push(Effect::Order(Order::PollNow)),
         // The left key means less: less time between polls, less speed.
         Command::Faster if travel::speed(state, false, effects) => {}
@@ -131,7 +132,10 @@ pub(super) fn obey(state: &mut State, command: Command, effects: &mut Vec<Effect
         }
         Command::Back | Command::Quit => back(state),
         Command::Ask(change) => state.ask(change),
-        Command::Open => open_selected(state),
+        Command::Open => {
+            travel::go_to_selected_event(state, effects);
+            open_selected(state);
+        }
         Command::Detail => show_detail(state),
         Command::NextPane => switch_tab(state, 1),
         Command::Filter => open_filter(state),

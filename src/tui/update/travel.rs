@@ -1,11 +1,13 @@
 //! Going back and forth in time, and recording.
 
 use std::path::PathBuf;
+use std::time::Duration;
 
 use crate::playback::{Answer, Control, Place};
 use crate::recording::Target;
-use crate::tui::state::State;
+use crate::tui::state::event_rows::EventKey;
 use crate::tui::state::travel::Shown;
+use crate::tui::state::{Screen, State};
 use crate::tui::update::{Effect, adopt};
 
 /// Goes to another moment. From the last one that is kept, forward leads back to the live view.
@@ -30,6 +32,20 @@ pub(super) fn go(state: &mut State, place: Place, effects: &mut Vec<Effect>) {
 pub(super) fn go_to_event(state: &mut State, forward: bool, effects: &mut Vec<Effect>) {
     let group = state.open_group_id().cloned();
     go(state, Place::Event { forward, group }, effects);
+}
+
+/// Goes to the time of the event that is selected on the events screen.
+pub(super) fn go_to_selected_event(state: &mut State, effects: &mut Vec<Effect>) {
+    if *state.screen() != Screen::Events || state.page.is_some() {
+        return;
+    }
+    let Some((time, started)) = state.selected_event().and_then(EventKey::time).zip(state.view.started) else { return };
+    // The coordinator log has events of hours before the first poll.
+    if time < started {
+        return state.say("that was before lagtop began to watch, so the time stays as it is");
+    }
+    // Its effect shows in the poll after it.
+    go(state, Place::Time(started.when(time).plus(Duration::from_millis(state.interval_ms))), effects);
 }
 
 /// Returns from the past to the live view. Returns false if the screen is not in the past.

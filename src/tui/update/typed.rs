@@ -6,8 +6,8 @@ use ratatui::layout::Position;
 use tui_input::{Input, InputRequest};
 
 use crate::table::sorting::SortChange;
-use crate::tui::keymap::Command;
 use crate::tui::keymap::key::{Key, Mouse};
+use crate::tui::keymap::{Command, Place};
 use crate::tui::layout;
 use crate::tui::screens;
 use crate::tui::state::State;
@@ -37,7 +37,15 @@ pub(super) fn press(state: &mut State, key: Key, effects: &mut Vec<Effect>) {
     match state.keymap.binding(key) {
         Some(binding) if binding.command == Command::NextPane && key == Key::BackTab => switch_tab(state, -1),
         Some(binding) if binding.places.contains(&state.place()) => obey(state, binding.command, effects),
-        Some(binding) => state.say_briefly(format!("{key} ({}) does nothing here", binding.name.replace('-', " "))),
+        Some(binding) => {
+            let place = match binding.places {
+                _ if state.page.is_some() && binding.places.contains(&state.place_below()) => "below this page",
+                [Place::Groups] => "on the list of groups",
+                [Place::Groups, ..] => "on the list of groups, and in a group",
+                _ => "in an open group",
+            };
+            state.say(format!("{key} ({}) works {place}", binding.name.replace('-', " ")));
+        }
         None => {
             let help = state.keymap.key(Command::Help);
             state.say_briefly(format!("{key} does nothing; {help} shows the keys"));
