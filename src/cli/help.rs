@@ -104,6 +104,10 @@ pub(super) fn with_hint(mut error: clap::Error) -> clap::Error {
             "name the brokers with -b HOST:PORT".to_owned()
         }
         "--json" => "for JSON, write --format json, as in: lagtop snapshot --format json".to_owned(),
+        "-o" | "--output" => {
+            "choose the format with --format, as in --format json, and the file with > FILE".to_owned()
+        }
+        "--all-groups" => "leave it out: without -g, lagtop shows all groups".to_owned(),
         "groups" | "list" | "--list" => "to list the groups, write: lagtop snapshot".to_owned(),
         "describe" | "--describe" => "for one group, write: lagtop snapshot -g NAME --partitions".to_owned(),
         "--demo" => "for the dashboard on a simulated cluster, write: lagtop demo".to_owned(),

@@ -54,6 +54,7 @@ impl Settings {
     pub(super) fn of(args: &mut Args) -> Result<Self, UsageError> {
         let (provenance, state) = (args.provenance.clone(), args.state.clone());
         let (owners, mut other_rules) = (std::mem::take(&mut args.owners), std::mem::take(&mut args.other_rules));
+        let is_demo = matches!(args.command, Some(Command::Demo(_)));
         let flags = CommonFlags::of(args);
         let (planning, judging) = (flags.watch.planning, flags.judging.cloned().unwrap_or_default());
         let default = Thresholds { lag: judging.lag, time_lag: judging.time_lag, ..judging.rules.default };
@@ -71,6 +72,9 @@ impl Settings {
             advice: judging.advice,
             drain_within: judging.drain_within,
         });
+        if is_demo {
+            other_rules.splice(0..0, demo_owners());
+        }
         if flags.anonymize.is_some_and(Anonymize::is_wanted) {
             hide_owners(&owners, &mut other_rules)?;
         }
@@ -133,6 +137,19 @@ fn rules_of_named(lists: &[String], time_lag: Option<Duration>) -> impl Iterator
         lists.iter().flat_map(|list| split(list).into_iter().map(str::to_owned).chain([globset::escape(list)]));
     let patterns = patterns.collect::<BTreeSet<_>>().into_iter();
     patterns.filter_map(move |pattern| Some(GroupRule { time_lag, ..GroupRule::naming(glob(&pattern).ok()?) }))
+}
+
+/// The teams of the simulated cluster. The user's own rules come later, and win.
+fn demo_owners() -> impl Iterator<Item = GroupRule> {
+    let teams = [
+        ("*", "platform"),
+        ("{billing,fraud-*,*ledger*}", "payments"),
+        ("{checkout,orders-*,inventory-*,shipping}", "shop"),
+    ];
+    teams.into_iter().filter_map(|(groups, team)| {
+        let ownership = Ownership { owner: Some(Name::new(team)), runbook: None };
+        Some(GroupRule { ownership, ..GroupRule::naming(glob(groups).ok()?) })
+    })
 }
 
 /// Pseudonyms hide the names of teams, too. A rule for `*` would still match them.

@@ -304,7 +304,7 @@ impl LagRise {
             RiseCause::Both => format!("Input {input} and output {output} at {at}"),
             RiseCause::Rewind => format!("Commits moved back at {at}"),
             RiseCause::Deficit => {
-                format!("Since {at} or earlier, {} arrive and {} are read", rate(during.input), rate(during.output))
+                format!("It reads only {}, and {} arrive", rate(during.output), rate(during.input))
             }
         };
         let event = self.event.as_ref().map(|(wall, what)| format!(" At {}: {what}.", time(*wall)));

@@ -80,7 +80,8 @@ impl Theme {
     /// The theme with this name. A name that contains a `/` or ends in `.toml` is the path of a theme file. `auto` is
     /// the first built-in theme until the terminal has reported its background.
     pub fn load(name: &str, depth: Depth) -> Result<Self, ThemeError> {
-        let name = if name == AUTO { EMBEDDED[0].name } else { name };
+        // People who know `light` guess this name.
+        let name = if name == AUTO || name == "dark" { EMBEDDED[0].name } else { name };
         if name.contains('/') || Path::new(name).extension().is_some_and(|extension| extension == "toml") {
             let failed = |cause: String| ThemeError::File { path: name.to_owned(), cause };
             let source = File::open(name).and_then(|file| crate::text_file::read(file, MAX_FILE_BYTES));

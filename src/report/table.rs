@@ -234,7 +234,7 @@ mod tests {
     use crate::model::{At, Listing, Name};
     use crate::monitor::view::{MemberView, PartitionView};
 
-    const WHY: &str = "unassigned although the group is Stable; backlog 7 (t-1 and 1 more)";
+    const WHY: &str = "no member owns this partition; backlog 7 (t-1 and 1 more)";
 
     /// A stopped group, and healthy ones that read nothing.
     fn outcome(id: &str, healthy: usize) -> Outcome {

@@ -5,6 +5,7 @@ use super::{Cell, Context};
 use crate::health::Severity;
 use crate::look::text;
 use crate::look::theme::Role;
+use crate::monitor::advice::capacity::MORE_MEMBERS;
 use crate::monitor::view::GroupView;
 use crate::wording::figures::{count, round_time};
 use crate::wording::{hash_changes, metadata, rebalance};
@@ -89,7 +90,7 @@ fn notes(GroupRow { group, has_metadata_news, .. }: GroupRow<'_>, cx: &Context<'
 }
 
 fn hash_note(group: &GroupView, cx: &Context<'_>) -> Note {
-    let (what, short) = if hash_changes::is_hashed(group) { ("hash", "new hash") } else { ("topic", "metadata") };
+    let (what, short) = if hash_changes::is_hashed(group) { ("hash", "new hash") } else { ("topic", "topics") };
     let time = metadata::last_change_time(group).filter(|_| !cx.is_print);
     let time = time.map(|wall| format!(" {}", cx.look.zone.minute(wall, cx.view.wall(cx.now)))).unwrap_or_default();
     Note { role: Role::Text, full: format!("{what} changed{time}"), short: short.to_owned() }
@@ -97,6 +98,10 @@ fn hash_note(group: &GroupView, cx: &Context<'_>) -> Note {
 
 fn cause(group: &GroupView) -> Option<&'static str> {
     let first = group.cause()?;
+    // Beside "2 idle", "too few members" would be wrong.
+    if first.is(&MORE_MEMBERS) && group.max_members().is_some_and(|most| most <= group.members_now()) {
+        return Some("too few partitions");
+    }
     CAUSES.iter().find(|(remedy, _)| *remedy == first.remedy).map(|(_, words)| *words)
 }
 

@@ -102,7 +102,7 @@ impl Table for Partitions {
         C::new("leader", "LEADER", Optional(7), |it, _| or_dash(it.partition.leader))
             .up('d', |it| SortKey::number(it.partition.leader))
             .figures(1),
-        C::new("now", "OWNER", Optional(0), owner).up('o', |it| it.by_member(it.partition.owner)).shrinks_to(16),
+        C::new("now", "CONSUMER", Optional(0), owner).up('o', |it| it.by_member(it.partition.owner)).shrinks_to(16),
         C::new("then", "THEN", Optional(1), planned)
             .up('n', |it| it.by_member(it.group.planned_owner(it.index)))
             .shrinks_to(18)

@@ -55,7 +55,9 @@ pub(crate) fn observation(observation: &Observation, now: Option<Wall>, look: &L
 /// What the last change has done for the open incident.
 pub(crate) fn last_change(group: &GroupView, now: Option<Wall>, look: &Look) -> Option<String> {
     let last = group.changes.last().filter(|it| it.is_in_open_incident && it.before.and(it.after).is_some())?;
-    Some(format!("Since {}", change(last, now, look)))
+    let outcome = if last.has_helped() { "helped" } else { "did not help" };
+    let (time, to) = (look.zone.minute(last.began, now), look.glyphs().to);
+    Some(format!("The {time} change ({}) {outcome}: {}", last.describe(to), last.effect(to)?))
 }
 
 /// The answer to a what-if question, or else the most urgent advice.

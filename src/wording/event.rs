@@ -167,7 +167,7 @@ pub(crate) fn kind(what: &GroupEventKind) -> &'static str {
         GroupEventKind::Skipped { .. } => "skipped",
         GroupEventKind::Verdict { .. } => "verdict",
         GroupEventKind::TopicLeft { .. } => "topic left",
-        GroupEventKind::Metadata { .. } => "metadata",
+        GroupEventKind::Metadata { .. } => "topic",
         GroupEventKind::OtherCluster { .. } => "other cluster",
     }
 }

@@ -136,7 +136,7 @@ fn without_stop(sentence: &str) -> String {
 fn first_aid(group: &GroupView) -> Option<String> {
     match group.judgement.verdict {
         Verdict::CatchingUp => {
-            group.options().first().map(|best| format!("Wait, or speed it up: {}", super::plan::option(best)))
+            group.options().first().map(|best| format!("Wait. Faster: {}", super::plan::option(best)))
         }
         verdict => {
             let remedy = group.problems.iter().find_map(Problem::remedy).filter(|_| verdict == Verdict::Unknown);

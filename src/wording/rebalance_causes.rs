@@ -91,16 +91,6 @@ fn departure(cause: DepartureCause) -> &'static str {
     }
 }
 
-/// How many members left within the hour, and did not come back under the same name.
-pub(crate) fn former_members(group: &GroupView) -> usize {
-    let gone = of_last_hour(&group.rebalances).iter().flat_map(|rebalance| &rebalance.gone.list);
-    let mut names: BTreeSet<Name> = gone.map(|gone| group.name_of(&gone.who)).collect();
-    for member in &group.members {
-        names.remove(&member.name());
-    }
-    names.len()
-}
-
 /// How long they took in all, if that is known.
 pub(crate) fn total_time(group: &GroupView) -> Option<String> {
     let hour = of_last_hour(&group.rebalances);

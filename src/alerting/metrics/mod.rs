@@ -164,7 +164,7 @@ impl Scrape {
         out.counter("lagtop_group_skipped_records", "Records that commits leapt over, by cause.", skipped)?;
         let hashed = groups.filter(|(group, _)| has_hash(&group.kind) == Some(true));
         let changes = hashed.map(|(group, counts)| ([("group", (&group.id).into())], counts.metadata_changes));
-        out.counter("lagtop_group_hash_changes", "Changes of what goes into the metadata hash (KIP-1101).", changes)
+        out.counter("lagtop_group_hash_changes", "Changes of what goes into the topic hash (KIP-1101).", changes)
     }
 }
 

@@ -138,7 +138,7 @@ impl fmt::Display for Cause {
                 }
                 Ok(())
             }
-            CauseKind::Metadata { .. } => f.write_str("metadata hash changed"),
+            CauseKind::Metadata { .. } => f.write_str("topic hash changed"),
             CauseKind::Partitions { topic, from, to } => write!(f, "{topic} went from {from} to {to} partitions"),
             CauseKind::Assignor { from, to } => {
                 let word = |name: &Option<Name>| name.as_ref().map_or_else(|| "none".to_owned(), ToString::to_string);

@@ -231,15 +231,15 @@ impl Explains for Distance {
     }
 }
 
-/// `12m behind`, or `more than 4.0s behind`. Lag ÷ input follows if it says more, and is never worded as an age.
+/// `12m behind`, or `more than 4.0s behind`. Lag ÷ input follows if it says far more, and is never worded as an age.
 pub(super) fn behind(time: TimeLag, estimate: Option<Duration>) -> String {
     let age = match time {
         TimeLag::Known { time, .. } => format!("{} behind", duration(time)),
         TimeLag::MoreThan(time) => format!("more than {} behind", duration(time)),
         TimeLag::None | TimeLag::Unknown => "behind".to_owned(),
     };
-    match estimate.filter(|estimate| Some(*estimate) > time.at_least()) {
-        Some(estimate) => format!("{age} (lag: {} of input)", duration(estimate)),
+    match estimate.filter(|estimate| Some(*estimate / 2) > time.at_least()) {
+        Some(estimate) => format!("{age}, with {} of input unread", duration(estimate)),
         None => age,
     }
 }

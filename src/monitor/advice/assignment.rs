@@ -126,7 +126,8 @@ pub(super) fn eager_protocol(case: &Case<'_>) -> Option<Found> {
     let found = match cost.and_then(|cost| Some((cost.paused, cost.by(Assignor::CooperativeSticky)?))) {
         Some((paused, cooperative)) if paused <= cooperative => return None,
         Some((paused, cooperative)) => Found::new(format!(
-            "Switch to the cooperative-sticky assignor: {cooperative} partitions would have paused in the last hour, not {paused}."
+            "Switch to the cooperative-sticky assignor: {}% fewer pauses of partitions.",
+            100 * (paused - cooperative) / paused
         ))
         .figure("paused", paused)
         .figure("cooperative_paused", cooperative),

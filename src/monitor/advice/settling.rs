@@ -9,7 +9,7 @@ use crate::health::tuning::{COMPLETE, PAGES_AFTER, PATIENCE};
 use crate::health::verdict::rules;
 use crate::health::what_changed::WhatChanged;
 use crate::health::{Severity, Verdict};
-use crate::model::figures::duration;
+use crate::model::figures::{duration, plural};
 use crate::monitor::view::GroupView;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -109,5 +109,9 @@ pub(super) fn await_effect(case: &Case<'_>) -> Option<Found> {
         }
         Some(_) => return None,
     };
-    Some(Found::because(format!("Changed {} ago: {what}", duration(ago)), action).figure("ago_ms", ago))
+    let why = match change.members {
+        (0, started) => format!("{} started {} ago", plural(started, "member"), duration(ago)),
+        _ => format!("Changed {} ago: {what}", duration(ago)),
+    };
+    Some(Found::because(why, action).figure("ago_ms", ago))
 }

@@ -103,9 +103,11 @@ pub(super) fn does_not_scale(case: &Case<'_>) -> Option<Found> {
 
 pub(super) fn slower_for_all(case: &Case<'_>) -> Option<Found> {
     let found = match case.speeds.slowdown(case.predicted.slow_member)? {
-        Slowdown::All(output) => {
-            shared_limit(case, &format!("throughput {}, and not for one member", fell(output)), Some(output))
-        }
+        Slowdown::All(output) => shared_limit(
+            case,
+            &format!("all members slowed together, from {} to {}", rate(output.before), rate(output.now)),
+            Some(output),
+        ),
         // `slow_member` comes first, and declines only after a replacement.
         Slowdown::One { .. } => {
             shared_limit(case, "a new member is as slow as the one that it replaced", case.speeds.fall)

@@ -71,9 +71,9 @@ pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
 
 /// A group in a storm never settles, but commits that so many rebalances have not moved are evidence.
 pub(super) fn silent_despite_rebalances(case: &Case<'_>) -> Option<Found> {
-    let ((_, worst), rebalances) = case.finding(&rules::SILENT).zip(case.rebalances.frequency.storm)?;
+    let (_, worst) = case.storm_count().and(case.finding(&rules::SILENT))?;
     let (silent, place) = (case.owners(|row| row.has(&rules::SILENT)).len(), case.log("their logs"));
-    let why = format!("{rebalances} rebalances have not moved the commits of {silent} members");
+    let why = format!("{silent} members keep rejoining, and commit nothing");
     let action =
         format!("Search {place} for a record that fails, from offset {} of {} on", worst.commit?, worst.name());
     let found = Found::because(why, action).naming([&worst.topic]).either(&STUCK_RECORD, &SHARED_LIMIT);
@@ -181,8 +181,8 @@ fn unassigned_without_commit(case: &Case<'_>) -> Option<Found> {
         (false, false) => "Wait: members find new partitions within 5 min".to_owned(),
     };
     let found = Found::because(why, action).adding(
-"Most clients look for new partitions every 5 min, and start at their end. If one has skipped the records, stop the \
-         group and reset those partitions with --to-earliest.");
+"Most clients look for new partitions every 5 min, and start at their end (auto.offset.reset=latest). If one has \
+         skipped the records, stop the group and reset those partitions with --to-earliest.");
     Some(found.figure("held", records).setting(Setting::named(reset)))
 }
 

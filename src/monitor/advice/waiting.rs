@@ -42,7 +42,7 @@ pub(super) fn waits_on_purpose(case: &Case<'_>) -> Option<Found> {
         (Some(Delay::CommitsTrail), _) if !is_growing => return Some(commits_trail(case, level)),
         _ if level.is_none() || case.predicted.drain == Drain::Never => return None,
         (_, Some((from, to))) => {
-            (format!("The age is the same with {to} members as with {from}: it waits on purpose"), true)
+            (format!("Going from {from} to {to} members did not cut the delay: it is probably intended"), true)
         }
         _ => ("The delay is constant: it is intended, or there is no spare capacity".to_owned(), false),
     };

@@ -129,7 +129,7 @@ impl Place {
             Self::Problems => "Problems",
             Self::Rebalances => "Rebalances",
             Self::Events => "Events",
-            Self::Metadata => "Metadata",
+            Self::Metadata => "Topic hash",
             Self::Page => "Pages",
         }
     }
@@ -199,14 +199,9 @@ pub(super) static BINDINGS: &[Binding] = &[
     )
     .only(PLANS)
     .hint("add a member", PLANS),
-    bind(
-        Command::Copy,
-        "copy",
-        &[Char('y')],
-        "copy the plan that Do is about; in the details, the next step; elsewhere, the selected name",
-    )
-    .only(&[Groups, Slices, Group, Problems, Rebalances, Events, Page])
-    .hint("copy name", &[Groups, Group, Page]),
+    bind(Command::Copy, "copy", &[Char('y')], "copy the plan or the step, or else the name")
+        .only(&[Groups, Slices, Group, Problems, Rebalances, Events, Page])
+        .hint("copy name", &[Groups, Group, Page]),
     bind(
         Command::WhatIf,
         "what-if",

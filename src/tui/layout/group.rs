@@ -8,7 +8,7 @@ use crate::monitor::view::GroupView;
 use crate::tui::canvas::Frames;
 use crate::tui::pages::summary::needed_rows;
 use crate::tui::state::{State, Tab};
-use crate::wording::plan_effect::shown_plan;
+
 use crate::wording::{changes, rebalance};
 
 /// The least width with the chart beside the summary.
@@ -54,7 +54,7 @@ pub(in crate::tui) fn of_tab(state: &State, group: Option<&GroupView>, tab: Tab,
         Tab::Assignment => assignment(state, group, areas, rest),
         Tab::Partitions => {
             let wanted = rows(state.topics.len()) + 1 + frames.rows();
-            let height = wanted.min(rest.height * 2 / 5);
+            let height = wanted.min(rest.height / 2);
             let has_room = !state.topics.is_empty() && height >= EVIDENCE_ROWS + frames.rows();
             let [topics, partitions] = split(rest, if has_room { height } else { 0 });
             GroupAreas { topics, partitions, ..areas }
@@ -105,6 +105,8 @@ fn head(state: &State, group: &GroupView, area: Rect, tabs: u16) -> (GroupAreas,
     };
     let columns = Layout::horizontal([Fill(1), Percentage(if has_chart { 35 } else { 0 })]);
     let height = (lines + frames.rows()).max(summary_height(state, group, columns.split(area)[0]));
+    // Rows that are too few for a table have room for further facts.
+    let height = if tabs == 0 && area.height < height + 2 + frames.rows() { area.height } else { height };
     let [top, tabs, rest] = Layout::vertical([Length(height), Length(tabs), Fill(1)]).areas(area);
     let [summary, chart] = columns.areas(top);
     (GroupAreas { summary, chart, tabs: indented(tabs), ..GroupAreas::default() }, rest)
@@ -119,7 +121,7 @@ fn assignment(state: &State, group: &GroupView, mut areas: GroupAreas, area: Rec
     }
     let members = group.members.len();
     let wanted = if members == 0 { 0 } else { rows(members) + 1 + frames.rows() };
-    let moves = shown_plan(group).map_or(0, |plan| plan.moves);
+    let moves = state.offered_plan(group).map_or(0, |plan| plan.moves);
     let (has_moves, move_rows) = (moves > 0, rows(moves) + frames.rows());
     // A hundred members must not push out the moves, which are a part of the answer.
     let for_moves =
@@ -168,8 +170,8 @@ fn rebalances(state: &State, group: &GroupView, areas: GroupAreas, area: Rect) -
         height
     };
     let causes = take(rows(state.rebalance_causes.len().max(1)).min(MAX_CAUSE_ROWS).min(area.height / 5), 1);
-    // Members that have left have lanes, too.
-    let lanes = take(rows(group.members_now() + state.former_members).clamp(1, (area.height / 3).max(1)), 2);
+
+    let lanes = take(rows(state.lane_count).clamp(1, (area.height / 3).max(1)), 2);
     let [causes, lanes, rebalances] = Layout::vertical([Length(causes), Length(lanes), Fill(1)]).areas(area);
     GroupAreas { causes, lanes, rebalances, ..areas }
 }

@@ -65,7 +65,7 @@ const MAIN_KEYS: [(Command, &str); 3] = [
 const PANEL_KEYS: usize = 4;
 
 const VERDICTS: &[(&str, &str)] = &[
-    ("OK", "it keeps up"),
+    ("OK", "not late; green if there is nothing to note"),
     ("CATCHING UP", "behind, and the lag shrinks"),
     ("LAGGING", "behind, and the lag does not shrink"),
     ("STALLED", "a live consumer is stuck at one offset"),
@@ -78,6 +78,7 @@ const VERDICTS: &[(&str, &str)] = &[
 
 /// The signs and words of the tables.
 const LEGEND: &[(&str, &str)] = &[
+    ("red, yellow", "critical: act now; warning: look"),
     ("x ! ?", "without colours: critical, warning, unknown"),
     ("LAG", "records between the commit and the end of the log"),
     ("≤12k  ≥12k", "at most: some records may not exist; at least: some partitions are unknown"),

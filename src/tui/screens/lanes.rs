@@ -1,58 +1,22 @@
 //! A lane for each member of a group: when it was a member within the last hour, and when it left.
 
-use std::cmp::Reverse;
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 
-use crate::health::rebalances::DepartureCause;
 use crate::look::text;
 use crate::look::theme::Role;
-use crate::model::{Name, Wall};
+use crate::model::Wall;
 use crate::monitor::view::GroupView;
 use crate::tui::canvas::{Canvas, Label, Panel};
 use crate::tui::state::State;
+use crate::tui::state::lanes::lanes;
 use crate::wording::figures::plural;
 use crate::wording::rebalance::of_last_hour;
 
 const SHORTEST: Duration = Duration::from_secs(300);
 const HOUR: Duration = Duration::from_secs(3600);
-
-/// A member keeps its lane when it comes back with a new id, as long as it has the same name.
-#[derive(Default)]
-struct Lane {
-    /// Until when it was a member, while the walk back in time has not come to its join.
-    until: Option<Wall>,
-    memberships: Vec<(Wall, Wall)>,
-    /// With whether it seems to have shut down cleanly.
-    departures: Vec<(Wall, bool)>,
-}
-
-/// Walks back from the current members through the rebalances. Those that left most often come first.
-fn lanes(group: &GroupView, from: Wall, now: Wall) -> Vec<(Name, Lane)> {
-    let current = group.members.iter().take(group.members_now());
-    let mut lanes: BTreeMap<Name, Lane> =
-        current.map(|it| (it.name(), Lane { until: Some(now), ..Lane::default() })).collect();
-    for rebalance in of_last_hour(&group.rebalances) {
-        for who in &rebalance.joined.list {
-            let lane = lanes.entry(group.name_of(who)).or_default();
-            lane.memberships.extend(lane.until.take().map(|until| (rebalance.ended, until)));
-        }
-        for gone in &rebalance.gone.list {
-            let lane = lanes.entry(group.name_of(&gone.who)).or_default();
-            lane.until.get_or_insert(rebalance.began);
-            lane.departures.push((rebalance.began, gone.why.verdict == DepartureCause::Left));
-        }
-    }
-    for lane in lanes.values_mut() {
-        lane.memberships.extend(lane.until.take().map(|until| (from, until)));
-    }
-    let mut lanes: Vec<_> = lanes.into_iter().collect();
-    lanes.sort_by_key(|(_, lane)| Reverse((lane.departures.len(), lane.departures.first().copied())));
-    lanes
-}
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView) {
     let Some(now) = state.view.wall(state.view.now).filter(|_| !area.is_empty()) else { return };

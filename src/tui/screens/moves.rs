@@ -13,7 +13,7 @@ use crate::monitor::view::GroupView;
 use crate::tui::canvas::{Canvas, Label, Panel};
 use crate::tui::state::State;
 use crate::wording::figures::{count, rate};
-use crate::wording::plan_effect::shown_plan;
+
 use crate::wording::{member, plan};
 
 /// The width of a rate and of a lag, and the gap between two columns.
@@ -23,7 +23,7 @@ const GAP: u16 = 2;
 const WITH_FIGURES: u16 = 56;
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView) {
-    let Some(plan) = shown_plan(group).filter(|_| !area.is_empty()) else { return };
+    let Some(plan) = state.offered_plan(group).filter(|_| !area.is_empty()) else { return };
     let (look, muted, inner) = (canvas.look, canvas.look.style(Role::Muted), canvas.frames.inner(area));
     let all = group.partitions.iter().enumerate().map(|(index, partition)| (partition, group.planned_owner(index)));
     let mut moves: Vec<_> = all.filter(|(partition, to)| to.is_some() && *to != partition.owner).collect();

@@ -15,6 +15,7 @@ pub(super) mod foresight;
 pub(super) mod freshness;
 pub(super) mod group_index;
 mod group_rows;
+pub(super) mod lanes;
 pub(super) mod list;
 pub(super) mod narration;
 pub(super) mod palette;
@@ -209,8 +210,8 @@ pub struct State {
     pub(in crate::tui) hash_outlook: Vec<(String, String)>,
     /// Each cause of the open group's rebalances with its count, while their tab is open.
     pub(in crate::tui) rebalance_causes: Vec<(usize, String)>,
-    /// How many members have left in those rebalances for good.
-    pub(in crate::tui) former_members: usize,
+    /// How many lanes its current and former members have.
+    pub(in crate::tui) lane_count: usize,
     /// For each group, the number of the newest metadata change that the user has looked at.
     pub(in crate::tui) seen_metadata: BTreeMap<Name, u64>,
     /// The requested poll interval in milliseconds.
@@ -295,7 +296,7 @@ impl State {
             foreseen: None,
             hash_outlook: Vec::new(),
             rebalance_causes: Vec::new(),
-            former_members: 0,
+            lane_count: 0,
             overview: clusters::Overview::None,
             is_by_owner: false,
             has_switched_tabs: false,

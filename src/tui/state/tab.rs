@@ -1,6 +1,7 @@
 //! The tabs of a group's screen. They have no state of their own: each is a screen, a pane or a page about one group.
 
-use crate::model::Name;
+use crate::model::{Name, Wall};
+use crate::tui::state::lanes::lanes;
 use crate::tui::state::{Page, Pane, Screen, State};
 use crate::wording::{hash_changes, rebalance_causes};
 
@@ -41,9 +42,10 @@ impl State {
     pub(in crate::tui) fn update_tab(&mut self) {
         let group_on = |open| self.tab().filter(|(tab, _)| *tab == open).and_then(|(_, id)| self.group(id));
         let outlook = group_on(Tab::TopicHash).map(|group| hash_changes::outlook(&self.view, group, &self.look));
-        let rebalances = group_on(Tab::Rebalances)
-            .map(|group| (rebalance_causes::by_cause(group, &self.look), rebalance_causes::former_members(group)));
+        let rebalances = group_on(Tab::Rebalances).map(|group| {
+            (rebalance_causes::by_cause(group, &self.look), lanes(group, Wall::default(), Wall::default()).len())
+        });
         self.hash_outlook = outlook.unwrap_or_default();
-        (self.rebalance_causes, self.former_members) = rebalances.unwrap_or_default();
+        (self.rebalance_causes, self.lane_count) = rebalances.unwrap_or_default();
     }
 }

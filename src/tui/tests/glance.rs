@@ -39,7 +39,9 @@ fn moves_that_would_not_help_are_shown_only_on_request() {
     let mut bench = Bench::new((120, 40));
     let text = bench.open("audit").text();
     assert!(["would not help", "no backlog", "MOVES", "THEN"].iter().all(|words| !text.contains(words)), "{text}");
-    assert!(!text.contains("lag-balanced"), "{text}");
+    assert!(text.contains("Lag if lag-balanced"), "the tab has both halves: {text}");
+    bench.key(Key::Esc);
+    assert!(!bench.text().contains("lag-balanced"), "{}", bench.text());
     bench.press("a");
     assert!(bench.text().contains("Lag if lag-balanced"), "{}", bench.text());
 }

@@ -190,7 +190,7 @@ fn keys_give_orders() {
     assert!(bench.lines()[0].contains("every 5s"));
     assert_eq!(bench.press("<<<<"), [2000, 1000, 500].map(|interval| Effect::Order(Order::Interval(interval))));
     assert_eq!(bench.press("y"), [Effect::Copy("billing".to_owned())]);
-    assert!(bench.lines()[23].contains("copied billing"));
+    assert_eq!(bench.state.last_copied, "billing");
     assert_eq!(bench.key(Key::Ctrl('l')), [Effect::Repaint]);
     assert_eq!(bench.key(Key::Ctrl('z')), [Effect::Suspend]);
 }
@@ -272,7 +272,7 @@ fn a_key_that_does_nothing_says_so_for_a_second() {
     bench.later(1000);
     assert!(bench.lines()[23].contains("? help"));
     bench.press("Ea");
-    assert!(bench.lines()[23].contains("a (next assignor) does nothing here"), "{}", bench.lines()[23]);
+    assert!(bench.lines()[23].contains("a (next assignor) works on the list of groups"), "{}", bench.lines()[23]);
     bench.press("j");
     assert!(bench.lines()[23].contains("? help"), "the next key is news");
 }
@@ -358,13 +358,17 @@ fn the_mouse_selects_and_opens() {
 fn help_lists_the_keys_of_the_screen_after_the_main_ones() {
     let mut bench = Bench::new((80, 26));
     bench.press("?");
-    assert!(bench.lines()[23].contains("All groups") && bench.lines()[24].contains("more below"), "{}", bench.text());
+    assert!(
+        bench.lines()[23].contains("All keys here") && bench.lines()[24].contains("more below"),
+        "{}",
+        bench.text()
+    );
     bench.press("G");
     assert!(!bench.text().contains("more below"));
     bench.key(Key::Esc);
     bench.open("billing");
     bench.press("?");
-    assert!(bench.lines()[23].contains("One group"), "{}", bench.text());
+    assert!(bench.lines()[2].contains("One group"), "{}", bench.text());
 }
 
 #[test]

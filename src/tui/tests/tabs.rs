@@ -52,10 +52,10 @@ fn a_plan_that_no_setting_applies_is_not_copied() {
 #[test]
 fn the_list_answers_a_question_about_the_selected_group() {
     let mut bench = Bench::new((120, 40));
-    bench.press("a");
+    bench.press("aa");
     assert!(bench.text().contains("Load with lag-based"), "{}", bench.text());
     bench.press("jk");
-    assert!(bench.text().contains("Load if lag-balanced"), "another group ends it: {}", bench.text());
+    assert!(bench.text().contains("lag-balanced is not the first step"), "another group ends it: {}", bench.text());
 }
 
 #[test]

@@ -207,13 +207,13 @@ fn another_hash_with_the_same_topics_is_metadata() {
     let same = EventMember { subscription: Some(vec!["u".into()].into()), ..member("b") };
     log.at(4000, [What::Member(Box::new(same)), hashed(4, 10), assigned(4)]);
     log.at(4000, [at_epoch("a", 4, &[0]), at_epoch("b", 4, &[])]);
-    assert_eq!(causes(&log.last()), ["client-b @10.0.0.1 joined", "metadata hash changed"]);
+    assert_eq!(causes(&log.last()), ["client-b @10.0.0.1 joined", "topic hash changed"]);
     // With a regex, the topics are not known.
     let regex = EventMember { subscription: Some(vec![].into()), regex: Some("t.*".into()), ..member("c") };
     log.at(5000, [What::Member(Box::new(regex)), hashed(5, 10), assigned(5)]);
     log.at(5000, [at_epoch("a", 5, &[0]), at_epoch("b", 5, &[]), at_epoch("c", 5, &[])]);
     log.at(6000, [hashed(6, 11), assigned(6), at_epoch("a", 6, &[]), at_epoch("b", 6, &[]), at_epoch("c", 6, &[])]);
-    assert_eq!(causes(&log.last()), ["probably metadata hash changed"]);
+    assert_eq!(causes(&log.last()), ["probably topic hash changed"]);
 }
 
 #[test]
