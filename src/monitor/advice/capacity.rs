@@ -1,6 +1,6 @@
 //! Groups whose members are as fast as ever, and too few.
 
-use super::speeds::{is_late, is_overloaded, lacks_capacity};
+use super::speeds::{Owner, is_late, is_overloaded, lacks_capacity};
 use super::{
     CONSUMER_GROUPS, Case, Evidence, Found, HOT_PARTITION, Needed, Provenance, Remedy, SHARED_LIMIT, Setting, Subject,
     TOO_SLOW,
@@ -69,6 +69,10 @@ pub(super) fn more_members(case: &Case<'_>) -> Option<Found> {
 pub(super) fn lost_members(case: &Case<'_>) -> Option<Found> {
     let loss = case.loss_of_members().filter(|_| case.speeds.is_too_slow && case.judgement.severity <= Severity::Warn);
     let Observed::Members { change, .. } = &loss?.what else { return None };
+    // Members that went are no reason for the others to read at half their speed.
+    if case.speeds.behind().next().is_some() && case.speeds.behind().all(Owner::has_slowed) {
+        return None;
+    }
     let (before, ago) = (change.members.0, duration(case.now.since(change.ended)));
     let why = format!("{} of {before} members left {ago} ago", before.saturating_sub(case.members.len()));
     let found = Found::because(why, format!("Bring them back: check {} for failures", case.log("their logs")));

@@ -64,8 +64,10 @@ const INFERRED: &[Row] = &[
     (&slowness::COSTLY_RECORDS, slowness::costly_topic),
     (&slowness::SLOW_DEPLOYMENT, slowness::slow_deployment),
     (&slowness::COSTLY_RECORDS, slowness::costly_partition),
+    (&unexplained::WHERE_TO_LOOK, slowness::slower_without_peer),
     (&slowness::SLOW_MEMBER, slowness::slow_member),
     (&slowness::SHARED_LIMIT, slowness::slower_for_all),
+    (&unexplained::WHERE_TO_LOOK, unexplained::overload_or_slowdown),
     (&partitions::HOT_PARTITION, partitions::hot_partition),
     // An overload, with the cheapest cure first.
     (&assignment::SKEWED_LAG, assignment::skewed_lag),
@@ -73,11 +75,13 @@ const INFERRED: &[Row] = &[
     (&capacity::MORE_MEMBERS, capacity::more_members),
 ];
 
-/// These take their place until the group has [settled](settling). None asks for a change.
+/// These take their place until the group has [settled](settling). None rests on the speed of one member.
 const UNSETTLED: &[Row] = &[
     (&waiting::WAITS_ON_PURPOSE, waiting::waits_on_purpose),
     (&waiting::DRAINING, waiting::draining),
     (&settling::AWAIT_EFFECT, settling::await_effect),
+    (&slowness::SHARED_LIMIT, slowness::does_not_scale),
+    (&assignment::SMALL_TOPICS, assignment::idle_despite_overload),
     (&settling::AWAIT_EFFECT, settling::await_commits),
 ];
 
@@ -134,6 +138,7 @@ impl Case<'_> {
 
     fn first_cause(&self, rows: &[Row], provenance: Provenance) -> Option<Advice> {
         let mut cause = self.find(rows).find(|advice| !advice.is_secondary())?;
+        let provenance = if cause.is(&unexplained::WHERE_TO_LOOK) { Provenance::Unknown } else { provenance };
         cause.found.provenance.get_or_insert(provenance);
         Some(cause)
     }

@@ -167,11 +167,35 @@ pub(crate) const SLOW_MEMBER: Remedy = Remedy {
     evidence: Evidence::Rates,
     answers: TOO_SLOW,
     #[cfg(test)]
-    docs: "One member is slow beside its peers or its own past, or it alone is behind since the throughput fell. Not \
+    docs: "One member is slow beside its peers, or it alone has slowed among those that are behind. Not \
            for a member that has just replaced another. Look at its host first. Stop it without a replacement only if \
            the others have capacity to spare. Figures: `member`, `client_id`, `host`, `capacity`, `peer_rate`, \
            `drain_without_ms`.",
 };
+
+fn beside(reference: Reference) -> String {
+    match reference {
+        Reference::Peers(peers) if peers.peer_measured => format!("the others {}", rate(peers.peer_rate)),
+        Reference::Peers(peers) => format!("the others at least {}", rate(peers.peer_rate)),
+        Reference::Past(before) => format!("and has kept up with {} before", rate(before)),
+        Reference::Output(output) => format!("and the group's throughput {}", fell(output)),
+    }
+}
+
+/// Without a faster peer, nothing points to the member: its records or a database would slow it just the same.
+pub(super) fn slower_without_peer(case: &Case<'_>) -> Option<Found> {
+    let Slowdown::One { member, speed, reference } = case.speeds.slowdown(case.predicted.slow_member)? else {
+        return None;
+    };
+    let was_replaced = case.tried().any(|change| change.replaced == 1);
+    if matches!(reference, Reference::Peers(_)) || case.speeds.alone_behind().is_none() || was_replaced {
+        return None;
+    }
+    let label = case.label(Some(member));
+    let why = format!("{label} reads {}, {}", rate(speed), beside(reference));
+    let action = format!("Take thread dumps of {}: it, its records or what it calls got slower", case.located(member));
+    Some(case.unless_throttled(Found::because(why, action).naming([&label]).either(&SLOW_MEMBER, &SHARED_LIMIT)))
+}
 
 pub(super) fn slow_member(case: &Case<'_>) -> Option<Found> {
     let Slowdown::One { member, speed, reference } = case.speeds.slowdown(case.predicted.slow_member)? else {
@@ -187,24 +211,11 @@ pub(super) fn slow_member(case: &Case<'_>) -> Option<Found> {
     if case.tried().any(is_spent) {
         return None;
     }
-    let beside = match reference {
-        Reference::Peers(it) if it.peer_measured => format!("the others {}", rate(it.peer_rate)),
-        Reference::Peers(it) => format!("the others at least {}", rate(it.peer_rate)),
-        Reference::Past(before) => format!("and has kept up with {} before", rate(before)),
-        Reference::Output(output) => format!("and the group's throughput {}", fell(output)),
-    };
-    let why = format!("Probably a slow member: {label} reads {}, {beside}", rate(speed));
+    let why = format!("Probably a slow member: {label} reads {}, {}", rate(speed), beside(reference));
     let who = format!("{}{}", case.located(member), and_more(peers.map_or(0, |it| it.also_slow)));
-    // Only members that keep up show that the cause is not in what all of them call.
-    let found = if case.only_owner().is_some() {
-        Found::because(why, format!("Check {who}, and the database or API behind it"))
-            .adding(&format!("If its replacement is as slow, the cause is behind it, or {}.", case.quota()))
-            .or_else(&SHARED_LIMIT)
-    } else {
-        Found::because(why, format!("Check or replace {who}"))
-            .adding("If its replacement is as slow, the cause is in the records.")
-            .or_else(&COSTLY_RECORDS)
-    };
+    let found = Found::because(why, format!("Check or replace {who}"))
+        .adding("If its replacement is as slow, the cause is in the records.")
+        .or_else(&COSTLY_RECORDS);
     let (id, host) = (case.members.get(member), case.host(member));
     let found = found
         .naming([&label])

@@ -1,10 +1,10 @@
 //! How fast the members of a group read, beside each other and beside their own past.
 
 use super::{Case, SlowMember};
-use crate::health::Drain;
 use crate::health::lag_rise::RiseCause;
 use crate::health::tuning::{RATE_ROSE, SLOWER, SMALLEST_BACKLOG};
 use crate::health::verdict::rules;
+use crate::health::{Direction, Drain};
 use crate::model::GroupKind;
 use crate::monitor::view::PartitionView;
 
@@ -128,6 +128,16 @@ impl Speeds {
         self.behind().next().filter(|_| self.behind().count() == 1)
     }
 
+    /// Set if each member that is behind reads less than it has kept up with. Then its share alone is not the cause.
+    pub(super) fn shortfall(&self) -> Option<Shift> {
+        let shifts =
+            || self.behind().filter_map(|owner| Some(Shift { before: owner.speed_before?, now: owner.speed? }));
+        if self.follows_input || shifts().any(|shift| RATE_ROSE * shift.now >= shift.before) {
+            return None;
+        }
+        shifts().reduce(|a, b| Shift { before: a.before + b.before, now: a.now + b.now })
+    }
+
     /// Did the speed fall? If so: for one member, or all? `slowest` is slow beside its peers.
     pub(super) fn slowdown(&self, slowest: Option<SlowMember>) -> Option<Slowdown> {
         let compared = self.behind().filter(|owner| owner.speed.and(owner.speed_before).is_some()).count();
@@ -196,7 +206,8 @@ pub(super) fn lacks_capacity(case: &Case<'_>) -> bool {
 /// Whether members receive more than they read.
 pub(super) fn is_overloaded(case: &Case<'_>) -> bool {
     // Without a measured speed, only more input shows that a member which is behind has too much to read.
-    let loses = |owner: &Owner| owner.speed.map_or(case.speeds.has_more_input, |speed| speed < owner.input);
+    let grows_with_input = case.speeds.has_more_input && case.direction == Direction::Rising;
+    let loses = |owner: &Owner| owner.speed.map_or(grows_with_input, |speed| speed < owner.input);
     let has_better_plan = case.predicted.plan.as_ref().is_some_and(|plan| plan.gains);
     case.speeds.is_too_slow && (lacks_capacity(case) || has_better_plan || case.speeds.behind().any(loses))
 }

@@ -1,6 +1,7 @@
 //! Where to look if no remedy explains a verdict.
 
-use super::{CONSUMER_GROUPS, Case, Evidence, Found, Provenance, Remedy, SILENT_MEMBERS, STUCK_RECORD};
+use super::speeds::{Shift, is_overloaded};
+use super::{CONSUMER_GROUPS, Case, Evidence, Found, Remedy, SILENT_MEMBERS, STUCK_RECORD};
 use crate::health::tuning::MOSTLY_SILENT;
 use crate::health::{Severity, Verdict};
 use crate::model::figures::{duration, rate};
@@ -24,8 +25,8 @@ pub(crate) const WHERE_TO_LOOK: Remedy = Remedy {
     evidence: Evidence::Facts,
     answers: &[],
     #[cfg(test)]
-    docs: "The severity is warn or critical, and no other remedy answers the reason. It says where a cause may show, and \
-           what was seen if that is a commit which stands still and is not overdue yet. Figures: `cause`, `member`.",
+    docs: "The severity is warn or critical, and nothing points to one cause. It says what was seen, and where a cause may \
+           show. Figures: `cause`, `member`.",
 };
 
 pub(super) fn where_to_look(case: &Case<'_>) -> Option<Found> {
@@ -58,6 +59,23 @@ pub(super) fn silence(case: &Case<'_>) -> Option<Found> {
     let why = format!("{label} has committed nothing for {}", duration(lasting));
     let action = format!("Take a thread dump of {label}: it hangs, waits at a record, or is in a long batch");
     let found = Found::because(why, action).either(&SILENT_MEMBERS, &STUCK_RECORD).naming([&label]);
-    let found = Found { provenance: Some(Provenance::Unknown), ..case.unless_throttled(found) };
+    let found = case.unless_throttled(found);
     Some(found.figures([("member", case.members.get(member).map(|who| &who.id))]))
+}
+
+/// Members that lack capacity, but may also have got slower. New members or keys would cure only the first.
+pub(super) fn overload_or_slowdown(case: &Case<'_>) -> Option<Found> {
+    if !is_overloaded(case) || case.judgement.severity > Severity::Warn {
+        return None;
+    }
+    let why = if let Some(Shift { before, now }) = case.speeds.shortfall() {
+        format!("The members that are behind read {}, and have kept up with {}", rate(now), rate(before))
+    } else {
+        let deployment =
+            case.changes.last().filter(|change| change.is_deployment() && change.precedes_open_incident)?;
+        case.more_input()?;
+        format!("Its input rose, but it was also deployed {} ago", duration(case.now.since(deployment.ended)))
+    };
+    let found = Found::because(why, "Check whether a record takes longer than before");
+    Some(found.adding("If not, it needs more members or another assignment."))
 }
