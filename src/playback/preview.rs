@@ -31,3 +31,19 @@ pub(super) fn without_history(view: View) -> View {
     };
     View { groups: view.groups.iter().map(group).collect(), events: Arc::default(), ..view }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::health::{Severity, Verdict};
+
+    #[test]
+    fn a_preview_has_lags_but_no_verdict_curve_or_advice() {
+        let whole = crate::tui::tests::fixtures::incident::view();
+        assert!(whole.groups.iter().any(|group| !group.advice().is_empty() && !group.trend.is_empty()));
+        for (group, whole) in without_history(whole.clone()).groups.iter().zip(&whole.groups) {
+            assert_eq!((group.judgement.rank(), &group.totals), ((Severity::Unknown, Verdict::Unknown), &whole.totals));
+            assert!(group.advice().is_empty() && group.trend.is_empty() && group.lag_rise.is_none());
+        }
+    }
+}

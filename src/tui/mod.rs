@@ -26,7 +26,7 @@ mod screens;
 mod state;
 mod terminal;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 mod update;
 mod widgets;
 mod worker;

@@ -84,3 +84,15 @@ fn flags_supply_the_name_and_the_members_that_a_paste_lacks() {
     assert_eq!((&planned["group"], planned["plan"]["members"].as_array().unwrap().len()), (&json!("pay"), 2));
     assert_eq!(planned["plan"]["largest_lag"], 9);
 }
+
+#[test]
+fn a_plan_names_its_price() {
+    // The hot partition needs a member to itself, so the other gets three of four: 3 × 45/s under even traffic.
+    let member =
+        |id, owned| json!({"member": id, "rack": id, "subscription": ["t"], "owned": {"t": owned}, "capacity": 100});
+    let topic = json!({"topic": "t", "lag": [900, 300, 0, 0], "written": [90, 30, 30, 30], "racks": [["a"], ["a"], ["b"], ["b"]]});
+    let members = [member("a", [0, 1]), member("b", [2, 3])];
+    let input = json!({"schema": 1, "group": "g", "type": "classic", "assignor": "range", "members": members, "topics": [topic]});
+    let notes = plan(&input.to_string(), &[]).json()["plan"]["notes"].to_string();
+    assert!(notes.contains("puts b at 135%") && notes.contains("1 partition out of the reader's rack"), "{notes}");
+}

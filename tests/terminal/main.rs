@@ -6,4 +6,5 @@ mod reports;
 #[path = "../support/mod.rs"]
 mod support;
 mod tasks;
+mod tmux;
 mod travel;

@@ -25,7 +25,7 @@ const TASKS: [Task; 29] = [
     task("since when", &[], &["What changed", "input rose"]),
     task("when will the lag be gone", &[], &["DRAINS"]),
     task("what would balancing by lag change", &[], &["Load if lag-balanced", "catches up in"]),
-    task("who owns a partition", &["Enter", "Tab"], &["PARTITION", "OWNER", "payments-0"]),
+    task("who owns a partition", &["Enter", "Tab"], &["PARTITION", "CONSUMER", "payments-0"]),
     task("which offsets does it have", &["Enter", "Tab"], &["COMMIT", "END"]),
     task("who is idle", &[], &[" idle"]),
     task("members now and then", &["Enter"], &["Load now: range", "lag-balanced"]),

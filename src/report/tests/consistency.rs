@@ -17,10 +17,13 @@ use crate::monitor::plan::Change;
 use crate::monitor::view::GroupView;
 use crate::recording::Stream;
 use crate::source::demo::{Frames, Options, Scenario};
+use crate::tui::tests::answers;
 use crate::wording::group_summary::{NO_CAUSE, Summary, summary};
 
 /// Advice takes several plans, so not every poll is looked at.
 const SAMPLE_EVERY: Duration = Duration::from_secs(45);
+/// One in so many of those views is also drawn.
+const DRAW_EVERY: usize = 4;
 const FOLDERS: [&str; 8] =
     ["common", "second-event", "drill", "everyday", "guesses", "incidents", "production", "recovery"];
 
@@ -92,6 +95,7 @@ fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
 
 #[derive(Default)]
 struct Findings {
+    views: usize,
     screens: usize,
     in_trouble: usize,
     without_cause: usize,
@@ -115,6 +119,12 @@ impl Findings {
             }
             due = Some(at.plus(SAMPLE_EVERY));
             let view = monitor.view();
+            self.views += 1;
+            if let Some((kind, screen)) = self.views.is_multiple_of(DRAW_EVERY).then(|| answers::fault(&view)).flatten()
+            {
+                println!("{screen}");
+                self.contradictions.insert(format!("{kind}: {source}"), format!("at {:?}", view.now));
+            }
             for group in &view.groups {
                 let said = summary(group, true, view.wall(view.now), &look);
                 self.screens += 1;
@@ -131,6 +141,7 @@ impl Findings {
     }
 
     fn assert_none(self, least_screens: usize) {
+        println!("{} lists were drawn at three sizes", self.views / DRAW_EVERY);
         println!("{} screens; {} of {} lagging ones name no cause", self.screens, self.without_cause, self.in_trouble);
         assert!(self.screens >= least_screens, "{}", self.screens);
         assert!(self.contradictions.is_empty(), "{:#?}", self.contradictions);

@@ -1,10 +1,11 @@
 //! Tests of the screens, as text and with their most important styles.
 
+pub(crate) mod answers;
 mod breakdowns;
 mod clusters;
 mod columns;
 mod coordinator_log;
-pub(super) mod fixtures;
+pub(crate) mod fixtures;
 mod glance;
 mod keys;
 mod metadata;
