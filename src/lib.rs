@@ -47,17 +47,18 @@
 // | `journal` | lagtop's own warnings, for the dashboard | model |
 // | `clock` | the clock that measures how old facts are | model |
 // | `text_file` | reads text files, with a size limit | nobody |
+// | `set_aside` | renames a file that is in the way | nobody |
 // | `assign` | the assignors, plan metrics, moves (pure) | model |
 // | `metadata` | topic hash, group hash, metadata changes (pure) | model |
 // | `health` | lag states, rates, verdicts, rebalances (pure) | assign, metadata, model |
 // | `kafka` | the Kafka clients; the only module with `unsafe` | model, text_file |
 // | `collector` | schedules Kafka calls, writes frames | clock, frame, kafka, model |
-// | `recording` | recordings: frames in files, compressed | frame, model |
+// | `recording` | recordings: frames in files, compressed | frame, model, set_aside |
 // | `playback` | goes back and forth in time | frame, health, model, monitor, recording |
 // | `source` | the sources of frames: a live collector, a recording | clock, frame, model, recording |
 // | `source::demo` | frames of a simulated cluster | assign, collector, frame, kafka, metadata, model, source |
 // | `monitor` | folds frames into a view (pure) | assign, frame, health, metadata, model |
-// | `state_file` | keeps what a monitor has learned across restarts | clock, health, model, monitor, text_file |
+// | `state_file` | keeps what a monitor has learned across restarts | clock, health, model, monitor, set_aside, text_file |
 // | `look` | themes, characters, text that fits | model, text_file |
 // | `wording` | the sentences of screens and reports (pure) | assign, health, look, metadata, model, monitor |
 // | `table` | the columns of screens and reports (pure) | health, look, model, monitor, wording |
@@ -111,6 +112,7 @@ mod released;
 pub mod report;
 #[doc(hidden)]
 pub mod source;
+mod set_aside;
 mod state_file;
 mod table;
 mod text_file;

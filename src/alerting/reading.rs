@@ -20,11 +20,13 @@ pub(crate) struct Reading {
     pub now: At,
     /// The groups that vanished while they were critical.
     pub vanished: Vec<Name>,
+    /// An earlier state file could not be read.
+    pub was_state_lost: bool,
 }
 
 impl From<View> for Reading {
     fn from(view: View) -> Self {
-        Self { now: view.now, view, vanished: Vec::new() }
+        Self { now: view.now, view, vanished: Vec::new(), was_state_lost: false }
     }
 }
 

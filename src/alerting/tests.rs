@@ -85,7 +85,7 @@ fn a_partial_sum_does_not_pass_for_a_whole_one() {
 
 #[test]
 fn a_silent_collector_is_no_data() {
-    let (status, text) = status_and_metrics(Reading { view: view(|_| {}), now: At(12_000), vanished: Vec::new() });
+    let (status, text) = status_and_metrics(Reading { now: At(12_000), ..view(|_| {}).into() });
     assert!(
         text.contains("lagtop_up 0\n") && text.contains("age_seconds 12\n") && !text.contains("records{"),
         "{text}"

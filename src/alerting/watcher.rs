@@ -75,7 +75,12 @@ impl Watcher {
 
     pub(crate) fn reading(&self) -> Reading {
         let now = self.monitor.now().plus(self.since_last_view.elapsed());
-        Reading { view: self.monitor.view(), now, vanished: self.monitor.vanished() }
+        Reading {
+            view: self.monitor.view(),
+            now,
+            vanished: self.monitor.vanished(),
+            was_state_lost: self.state_file.was_lost(),
+        }
     }
 
     /// See [`StateFile::is_saved`].

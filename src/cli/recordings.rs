@@ -125,6 +125,7 @@ pub(super) fn readings_at(
     let some: Option<&dyn Fn(&Name) -> bool> = if selection.has_all_groups() { None } else { Some(is_selected) };
     let query = Query { tape: &tape, monitor: &monitor, moments: &moments, is_selected: some, progress };
     let Found { views, others, last: monitor } = query.run();
+    let was_state_lost = state_file.was_lost();
     state_file.close(&monitor);
     let reading = |(mut view, now): (View, At)| {
         if now.since(view.now) > MAX_VIEW_AGE {
@@ -136,7 +137,7 @@ pub(super) fn readings_at(
             Arc::make_mut(&mut view.problems).extend(near_miss);
         }
         let vanished = monitor.vanished().into_iter().filter(|group| now == last && is_selected(group));
-        Reading { view, now, vanished: vanished.collect() }
+        Reading { view, now, vanished: vanished.collect(), was_state_lost }
     };
     Ok((views.into_iter().zip(moments).map(reading).collect(), tape))
 }

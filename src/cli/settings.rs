@@ -24,7 +24,7 @@ use crate::model::pattern::{Pattern, split};
 use crate::model::{Name, Zone};
 use crate::monitor::{Monitor, Preferences};
 use crate::report::Timeout;
-use crate::state_file::{StateFile, Warn};
+use crate::state_file::{Scope, StateFile, Warn};
 
 /// How long the first poll may take before the default of `--timeout` begins.
 const FIRST_POLL_TIMEOUT: Duration = Duration::from_secs(30);
@@ -109,7 +109,15 @@ impl Settings {
         let monitor = self.blank_monitor();
         let Some(path) = &self.state else { return Ok((StateFile::default(), monitor)) };
         let selection = self.watch.selection()?;
-        Ok(StateFile::open(path, monitor, |group| selection.group(group.raw()) && self.rules.selects(group), warn))
+        let topics = if self.selects_topics() { self.watch.topics.clone() } else { Vec::new() };
+        let scope = Scope { topics, is_live: self.files.is_empty() && self.simulation.is_none() };
+        Ok(StateFile::open(
+            path,
+            monitor,
+            scope,
+            |group| selection.group(group.raw()) && self.rules.selects(group),
+            warn,
+        ))
     }
 
     /// What a report's `--timeout` means.

@@ -4,7 +4,7 @@
 //! nothing is learned from it.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -14,7 +14,7 @@ use super::Monitor;
 use super::memory::GroupMemory;
 use crate::health::incident::Incidents;
 use crate::health::learned::saved::{SavedGroup, SavedPartition};
-use crate::health::tuning::{COMPLETE, PAGES_AFTER, VANISHED_FOR};
+use crate::health::tuning::{COMPLETE, PAGES_AFTER, USUAL_FOR, VANISHED_FOR};
 use crate::health::{Severity, TimeLag};
 use crate::model::group_id::is_throwaway;
 use crate::model::{At, Name, Wall};
@@ -36,6 +36,12 @@ pub(crate) struct SavedState {
 /// What is known of groups that are not listed.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Unlisted {
+    /// The states of all clusters, until one has answered.
+    candidates: Option<Arc<Vec<SavedState>>>,
+    /// On a live cluster, an entry from the future only shows that a clock is wrong.
+    is_live: bool,
+    /// The groups whose entries are later than the recording's beginning. This run knows less of them than the file does.
+    from_future: BTreeSet<Name>,
     /// The saved groups that have not appeared yet. Copies of a monitor share them.
     awaited: Option<Arc<SavedState>>,
     /// The resumed groups whose logs have not been told yet when their oldest records were written.
@@ -52,6 +58,12 @@ impl Unlisted {
         }
     }
 
+    fn take_awaited(&mut self, cluster_id: Option<&Name>) -> Option<Arc<SavedState>> {
+        let is_own = |state: &SavedState| state.cluster_id.as_ref() == cluster_id;
+        let of_file = self.candidates.take().and_then(|all| Arc::unwrap_or_clone(all).into_iter().find(is_own));
+        self.awaited.take().filter(|state| is_own(state)).or(of_file.map(Arc::new))
+    }
+
     fn add_vanished(&mut self, id: &Name, mut saved: SavedGroup, now: Wall) {
         if !saved.vanished {
             (saved.vanished, saved.seen, saved.incident, saved.partitions) = (true, now, None, Vec::new());
@@ -63,10 +75,10 @@ impl Unlisted {
 }
 
 impl Monitor {
-    /// The same monitor, but it continues from this state if that is of its cluster. All groups in it must be selected: one
+    /// The same monitor, but it continues from the state of its cluster. All groups in it must be selected: one
     /// that was critical and is not listed counts as vanished.
-    pub(crate) fn resuming(mut self, state: SavedState) -> Self {
-        self.unlisted.awaited = Some(Arc::new(state));
+    pub(crate) fn resuming_any(mut self, states: Vec<SavedState>, is_live: bool) -> Self {
+        (self.unlisted.candidates, self.unlisted.is_live) = (Some(Arc::new(states)), is_live);
         self
     }
 
@@ -117,10 +129,15 @@ impl Monitor {
         if let Some(cluster) = &self.facts.cluster
             // The first snapshots may have the brokers, but no id yet.
             && (cluster.id.is_some() || self.has_seen_all())
-            && let Some(awaited) = self.unlisted.awaited.take().filter(|state| state.cluster_id == cluster.id)
+            && let Some(awaited) = self.unlisted.take_awaited(cluster.id.as_ref())
         {
             let mut awaited = Arc::unwrap_or_clone(awaited);
-            awaited.groups.retain(|_, saved| !saved.is_expired(now) && saved.seen <= now.plus(CLOCK_TOLERANCE));
+            let Unlisted { is_live, from_future, .. } = &mut self.unlisted;
+            awaited.groups.retain(|id, saved| {
+                let is_later = !*is_live && saved.seen > now.plus(CLOCK_TOLERANCE);
+                from_future.extend(is_later.then(|| id.clone()));
+                !is_later && !saved.is_expired(now)
+            });
             appeared.extend(take_if(&mut awaited.groups, |id| self.groups.contains_key(id)));
             if self.has_seen_all() && self.facts.listing.is_some_and(|listing| listing.complete) {
                 for (id, saved) in awaited.groups.into_iter().filter(|(_, saved)| has_vanished(saved, now)) {
@@ -176,6 +193,13 @@ impl Monitor {
         Some(SavedState { cluster_id, groups: watched.chain(self.unlisted.vanished.clone()).collect() })
     }
 
+    /// The same without the groups of which the state file knows more.
+    pub(crate) fn state_for_file(&self) -> Option<SavedState> {
+        let mut state = self.saved_state()?;
+        state.groups.retain(|id, _| !self.unlisted.from_future.contains(id));
+        Some(state)
+    }
+
     fn save_group(&self, memory: &GroupMemory, started: Wall) -> Option<SavedGroup> {
         let GroupMemory { tracker, incidents, .. } = memory;
         let Some(seen) = tracker.last_read() else { return tracker.learned.resumed.as_deref().cloned() };
@@ -213,7 +237,10 @@ fn has_vanished(saved: &SavedGroup, now: Wall) -> bool {
     if saved.vanished {
         return now.since(saved.seen) <= VANISHED_FOR;
     }
-    saved.incident.is_some_and(|it| it.latest.0 == Severity::Critical && saved.seen.since(it.began) >= PAGES_AFTER)
+    now.since(saved.seen) <= USUAL_FOR
+        && saved
+            .incident
+            .is_some_and(|it| it.latest.0 == Severity::Critical && saved.seen.since(it.began) >= PAGES_AFTER)
 }
 
 fn take_if(groups: &mut BTreeMap<Name, SavedGroup>, is_wanted: impl Fn(&Name) -> bool) -> Vec<(Name, SavedGroup)> {

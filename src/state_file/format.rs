@@ -8,7 +8,6 @@ use thiserror::Error;
 
 use crate::health::learned::saved::SavedGroup;
 use crate::model::Name;
-use crate::monitor::SavedState;
 
 /// It changes only if an older reader would misread the file. Fields that a reader does not know are skipped.
 const VERSION: u32 = 1;
@@ -17,7 +16,7 @@ pub(super) const MAX_GROUP_BYTES: usize = 900;
 
 #[derive(Debug, Error)]
 pub(super) enum FormatError {
-    #[error("it is damaged, or no state file ({0})")]
+    #[error("it is damaged ({0})")]
     Damaged(#[from] serde_json::Error),
     #[error("a newer lagtop wrote it (version {0})")]
     Newer(u32),
@@ -28,32 +27,74 @@ struct Head {
     lagtop_state: u32,
 }
 
-#[derive(Deserialize)]
-struct Version1 {
-    cluster_id: Option<Name>,
-    groups: BTreeMap<Name, SavedGroup>,
+/// What the runs on one cluster have saved. A run with `--topic` reads only a part of each group, so each such selection
+/// has a section of its own, and replaces no entry of a whole group.
+#[derive(Debug, Clone, Default, PartialEq, Deserialize)]
+pub(super) struct Section {
+    pub cluster_id: Option<Name>,
+    #[serde(default)]
+    pub topics: Vec<String>,
+    pub groups: BTreeMap<Name, SavedGroup>,
 }
 
-pub(super) fn decode(text: &str) -> Result<SavedState, FormatError> {
-    let Head { lagtop_state: version } = serde_json::from_str(text)?;
+/// The first section is the file's own object, where release 0.5.0 reads it.
+#[derive(Deserialize)]
+struct Others {
+    #[serde(default)]
+    others: Vec<Section>,
+}
+
+/// Whether the text is meant to be a state file, however damaged.
+pub(super) fn is_state(text: &str) -> bool {
+    text.trim_start().starts_with('{') && text.contains("\"lagtop_state\"")
+}
+
+pub(super) fn decode(text: &str) -> Result<Vec<Section>, FormatError> {
+    let text = without_trailing_commas(text);
+    let Head { lagtop_state: version } = serde_json::from_str(&text)?;
     if version > VERSION {
         return Err(FormatError::Newer(version));
     }
-    let Version1 { cluster_id, groups } = serde_json::from_str(text)?;
-    Ok(SavedState { cluster_id, groups })
+    let Others { mut others } = serde_json::from_str(&text)?;
+    others.insert(0, serde_json::from_str(&text)?);
+    Ok(others)
 }
 
-pub(super) fn encode<'a>(
-    out: &mut impl Write,
-    cluster_id: Option<&Name>,
-    groups: impl Iterator<Item = (&'a Name, &'a SavedGroup)>,
-) -> io::Result<()> {
-    write!(out, "{{\"lagtop_state\":{VERSION},\"cluster_id\":{},\"groups\":{{", serde_json::to_string(&cluster_id)?)?;
-    for (index, (id, group)) in groups.enumerate() {
+/// Deleting the line of the last group leaves a comma on the line before it.
+fn without_trailing_commas(text: &str) -> String {
+    let mut clean = String::with_capacity(text.len());
+    for line in text.split_inclusive('\n') {
+        if line.trim_start().starts_with('}')
+            && let Some(before) = clean.trim_end().strip_suffix(',')
+        {
+            clean.remove(before.len());
+        }
+        clean.push_str(line);
+    }
+    clean
+}
+
+pub(super) fn encode(out: &mut impl Write, first: &Section, others: &[Section]) -> io::Result<()> {
+    write!(out, "{{\"lagtop_state\":{VERSION},")?;
+    encode_fields(out, first)?;
+    for (index, section) in others.iter().enumerate() {
+        write!(out, "{}{{", if index == 0 { ",\"others\":[" } else { "}," })?;
+        encode_fields(out, section)?;
+    }
+    writeln!(out, "{}}}", if others.is_empty() { "" } else { "}]" })
+}
+
+fn encode_fields(out: &mut impl Write, Section { cluster_id, topics, groups }: &Section) -> io::Result<()> {
+    write!(out, "\"cluster_id\":{},", serde_json::to_string(cluster_id)?)?;
+    if !topics.is_empty() {
+        write!(out, "\"topics\":{},", serde_json::to_string(topics)?)?;
+    }
+    write!(out, "\"groups\":{{")?;
+    for (index, (id, group)) in groups.iter().enumerate() {
         let comma = if index == 0 { "" } else { "," };
         write!(out, "{comma}\n{}:{}", serde_json::to_string(id)?, encode_group(group)?)?;
     }
-    writeln!(out, "\n}}}}")
+    write!(out, "\n}}")
 }
 
 /// Leaves out the partitions that are least badly off, until the group fits. Topic names take up to 249 bytes.

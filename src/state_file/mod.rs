@@ -3,6 +3,7 @@
 //! No trouble with the file ever stops the watching. It becomes a warning, and a thread of its own does the writing, so
 //! that a disk that hangs delays no poll.
 
+mod entries;
 mod format;
 mod store;
 #[cfg(test)]
@@ -12,11 +13,12 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{self, Receiver, SyncSender};
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 
 use crate::clock::Clock;
-use crate::model::Name;
+use crate::model::{Name, Wall};
 use crate::monitor::{Monitor, SavedState};
+pub(crate) use entries::Scope;
 use store::Store;
 
 /// The time between two saves of a process that keeps running. That is what `kill -9` can lose.
@@ -38,6 +40,7 @@ struct Writer {
     is_saved: Arc<AtomicBool>,
     /// `None` before the first save.
     since_save: Option<Clock>,
+    lost_until: Option<Wall>,
 }
 
 impl StateFile {
@@ -45,11 +48,13 @@ impl StateFile {
     pub(crate) fn open(
         path: &Path,
         monitor: Monitor,
+        scope: Scope,
         is_selected: impl Fn(&Name) -> bool,
         warn: Warn,
     ) -> (Self, Monitor) {
-        let mut store = Store::open(path, warn);
-        let monitor = monitor.resuming(store.selected(is_selected));
+        let mut store = Store::open(path, scope, warn);
+        let monitor = monitor.resuming_any(store.entries.selected(is_selected), store.entries.scope.is_live);
+        let lost_until = store.lost_until();
         let (states, received) = mpsc::sync_channel::<SavedState>(1);
         let (running, ended) = mpsc::channel::<()>();
         let is_saved = Arc::new(AtomicBool::new(true));
@@ -65,19 +70,19 @@ impl StateFile {
             warn(&format!("the state is not saved: {error}"));
             is_saved.store(false, Ordering::Relaxed);
         }
-        (Self(Some(Writer { states, ended, is_saved, since_save: None })), monitor)
+        (Self(Some(Writer { states, ended, is_saved, since_save: None, lost_until })), monitor)
     }
 
     /// A monitor that continues with what the file has. It never writes the file.
     pub(crate) fn read_only(path: &Path, monitor: Monitor, warn: Warn) -> Monitor {
-        monitor.resuming(Store::read_only(path, warn).selected(|_| true))
+        monitor.resuming_any(Store::read_only(path, warn).entries.selected(|_| true), false)
     }
 
     /// Saves the monitor's state if that is due: once it has seen every group, and then each minute.
     pub(crate) fn save_if_due(&mut self, monitor: &Monitor) {
         let Some(writer) = &mut self.0 else { return };
         if writer.since_save.as_ref().map_or_else(|| monitor.has_seen_all(), |since| since.elapsed() >= SAVE_INTERVAL)
-            && let Some(state) = monitor.saved_state()
+            && let Some(state) = monitor.state_for_file()
         {
             writer.since_save = Some(Clock::start());
             // The thread has not even taken the state of a minute ago.
@@ -92,10 +97,15 @@ impl StateFile {
         self.0.as_ref().map(|writer| writer.is_saved.load(Ordering::Relaxed))
     }
 
+    /// Whether an earlier state could not be read within the last day. A dead service may then pass for dormant.
+    pub(crate) fn was_lost(&self) -> bool {
+        self.0.as_ref().is_some_and(|writer| writer.lost_until > Some(Wall::from(SystemTime::now())))
+    }
+
     /// Saves the monitor's state, and releases the lock.
     pub(crate) fn close(self, monitor: &Monitor) {
         let Some(Writer { states, ended, .. }) = self.0 else { return };
-        if let Some(state) = monitor.saved_state() {
+        if let Some(state) = monitor.state_for_file() {
             // Sending waits for the save before, so it must not happen on this thread.
             let _ = std::thread::Builder::new().spawn(move || states.send(state));
         } else {

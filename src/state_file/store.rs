@@ -1,22 +1,27 @@
 //! The file on disk: its lock, reading it, setting it aside, and replacing it in one step.
 
-use std::collections::BTreeMap;
 use std::fs::{self, File, TryLockError};
 use std::io::{self, BufWriter, ErrorKind};
+use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
+use std::time::{Duration, SystemTime};
 
 use thiserror::Error;
 
 use super::Warn;
-use super::format::{self, FormatError};
-use crate::health::learned::saved::SavedGroup;
-use crate::model::Name;
+use super::entries::{Entries, Scope};
+use super::format::{self, FormatError, Section};
+use crate::model::Wall;
+use crate::set_aside::{self, beside};
+
 use crate::model::name::safe;
 use crate::monitor::SavedState;
 use crate::text_file;
 
 /// Enough for the most groups that a frame may have.
 const MAX_FILE_BYTES: u64 = 256 << 20;
+/// A `check` from cron must report a loss more than once, or its scheduler would never notify anybody.
+const LOSS_IS_NEWS_FOR: Duration = Duration::from_secs(24 * 3600);
 
 /// Why a file has no state that this process can use.
 #[derive(Debug, Error)]
@@ -24,12 +29,11 @@ enum ReadError {
     /// Its content may be fine, so it stays where it is.
     #[error("{0}")]
     Inaccessible(io::Error),
-    #[error("{0}")]
-    NoText(io::Error),
+    /// The path may be mistyped, so it stays where it is, too.
+    #[error("it is no state file; name another one with --state")]
+    NoState,
     #[error(transparent)]
     Format(#[from] FormatError),
-    #[error("it is of another cluster ({0})")]
-    OtherCluster(Name),
 }
 
 #[derive(Debug, Error)]
@@ -45,16 +49,17 @@ pub(super) struct Store {
     warn: Warn,
     /// `None` while this process only reads.
     lock: Option<File>,
-    /// What the file has that this process has not replaced. Groups that it does not watch keep their entries.
-    others: Option<SavedState>,
+    pub entries: Entries,
+    /// There is a file that could not be read.
+    is_unread: bool,
     /// The last warning, so that one cause is not repeated each minute.
     warned: Option<String>,
 }
 
 impl Store {
     /// Takes the lock if it is free, and reads the file.
-    pub(super) fn open(path: &Path, warn: Warn) -> Self {
-        let mut store = Self::new(path, warn);
+    pub(super) fn open(path: &Path, scope: Scope, warn: Warn) -> Self {
+        let mut store = Self::new(path, scope, warn);
         if store.take_lock_and_read().is_err() {
             // The first save says why.
             store.read_without_lock();
@@ -63,22 +68,25 @@ impl Store {
     }
 
     pub(super) fn read_only(path: &Path, warn: Warn) -> Self {
-        let mut store = Self::new(path, warn);
+        let mut store = Self::new(path, Scope::default(), warn);
         store.read_without_lock();
         store
     }
 
-    fn new(path: &Path, warn: Warn) -> Self {
+    fn new(path: &Path, scope: Scope, warn: Warn) -> Self {
         // A rename would replace a symbolic link, and not the file behind it.
         let path = path.canonicalize().unwrap_or_else(|_| path.to_owned());
-        Self { path, warn, lock: None, others: None, warned: None }
+        Self { path, warn, lock: None, entries: Entries::new(scope), is_unread: false, warned: None }
     }
 
-    /// What the file had of these groups.
-    pub(super) fn selected(&self, is_selected: impl Fn(&Name) -> bool) -> SavedState {
-        let Some(SavedState { cluster_id, groups }) = &self.others else { return SavedState::default() };
-        let groups = groups.iter().filter(|(id, _)| is_selected(id)).map(|(id, group)| (id.clone(), group.clone()));
-        SavedState { cluster_id: cluster_id.clone(), groups: groups.collect() }
+    /// Until when it is a problem that an earlier state is missing.
+    pub(super) fn lost_until(&self) -> Option<Wall> {
+        if self.is_unread {
+            return Some(Wall::from(SystemTime::now()).plus(LOSS_IS_NEWS_FOR));
+        }
+        // A rename sets the time of the last change of status.
+        let renamed = set_aside::names(&self.path).map_while(|path| Some(path.metadata().ok()?.ctime())).max()?;
+        Some(Wall(renamed.saturating_mul(1000)).plus(LOSS_IS_NEWS_FOR))
     }
 
     /// Writes this state, unless another process holds the lock. Returns whether it did.
@@ -93,25 +101,13 @@ impl Store {
 
     fn try_save(&mut self, state: &SavedState) -> Result<(), SaveError> {
         // A `check` may have held the lock when the exporter started.
-        let locked = if self.lock.is_some() { Ok(()) } else { self.take_lock_and_read() };
-        if let Some(other) = self.others.as_ref().filter(|other| other.cluster_id != state.cluster_id) {
-            let error = ReadError::OtherCluster(other.cluster_id.clone().unwrap_or_else(|| "without an id".into()));
-            if locked.is_ok() {
-                self.set_aside(&error)?;
-            } else {
-                self.warn_once(&format!("is not used: {error}"));
-            }
-            self.others = None;
+        if self.lock.is_none() {
+            self.take_lock_and_read()?;
         }
-        locked?;
-        let mut none = BTreeMap::new();
-        let others = self.others.as_mut().map_or(&mut none, |others| &mut others.groups);
-        let newest = state.groups.values().map(|group| group.seen).max().unwrap_or_default();
-        others.retain(|id, group| !state.groups.contains_key(id) && !group.is_expired(newest));
-        let groups: BTreeMap<&Name, &SavedGroup> = state.groups.iter().chain(&*others).collect();
+        self.entries.update(state);
         let temporary = beside(&self.path, "new");
         let written =
-            write(&temporary, state.cluster_id.as_ref(), groups).and_then(|()| fs::rename(&temporary, &self.path));
+            write(&temporary, &self.path, &self.entries.sections).and_then(|()| fs::rename(&temporary, &self.path));
         if written.is_err() {
             // Half a file would only keep a full disk full.
             let _ = fs::remove_file(&temporary);
@@ -122,6 +118,12 @@ impl Store {
     /// The lock is on a file of its own, because each save replaces the state file.
     fn take_lock_and_read(&mut self) -> Result<(), SaveError> {
         require_regular_file(&self.path)?;
+        // Not even a lock file belongs beside a file of another kind.
+        if !beside(&self.path, "lock").exists()
+            && let Err(error @ ReadError::NoState) = read(&self.path)
+        {
+            return Err(io::Error::other(error).into());
+        }
         let path = beside(&self.path, "lock");
         // Another user's lock file can still be opened for reading, which shows whether it is held.
         let lock = File::options()
@@ -133,10 +135,14 @@ impl Store {
             TryLockError::WouldBlock => SaveError::Locked,
             TryLockError::Error(error) => SaveError::Io(error),
         })?;
-        self.others = match read(&self.path) {
-            Ok(state) => state,
-            Err(ReadError::Inaccessible(error)) => return Err(error.into()),
-            Err(error) => self.set_aside(&error).map(|()| None)?,
+        self.entries.sections = match read(&self.path) {
+            Ok(sections) => sections,
+            Err(ReadError::Format(why)) => {
+                let name = set_aside::rename(&self.path)?;
+                self.warn_once(&format!("was set aside as {}: {why}. lagtop starts anew", name.display()));
+                Vec::new()
+            }
+            Err(error) => return Err(io::Error::other(error).into()),
         };
         self.lock = Some(lock);
         Ok(())
@@ -144,19 +150,12 @@ impl Store {
 
     fn read_without_lock(&mut self) {
         match read(&self.path) {
-            Ok(state) => self.others = state,
-            Err(error) => self.warn_once(&format!("is not used: {error}")),
+            Ok(sections) => self.entries.sections = sections,
+            Err(error) => {
+                self.is_unread = true;
+                self.warn_once(&format!("is not used: {error}"));
+            }
         }
-    }
-
-    /// Gives the file the first free name of `FILE.old`, `FILE.old2` and so on. It may be one that the user still needs.
-    fn set_aside(&mut self, why: &ReadError) -> io::Result<()> {
-        let names = (1..=u16::MAX).map(|number| if number == 1 { "old".to_owned() } else { format!("old{number}") });
-        let free = names.map(|name| beside(&self.path, &name)).find(|path| path.symlink_metadata().is_err());
-        let free = free.ok_or(ErrorKind::AlreadyExists)?;
-        fs::rename(&self.path, &free)?;
-        self.warn_once(&format!("was set aside as {}: {why}. lagtop starts anew", free.display()));
-        Ok(())
     }
 
     fn warn_once(&mut self, what: &str) {
@@ -176,28 +175,33 @@ fn require_regular_file(path: &Path) -> io::Result<()> {
     }
 }
 
-/// `None` at a first start.
-fn read(path: &Path) -> Result<Option<SavedState>, ReadError> {
+/// Empty at a first start.
+fn read(path: &Path) -> Result<Vec<Section>, ReadError> {
     let file = match require_regular_file(path).and_then(|()| File::open(path)) {
-        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
         file => file.map_err(ReadError::Inaccessible)?,
     };
-    let text = text_file::read(file, MAX_FILE_BYTES).map_err(ReadError::NoText)?;
+    let text = text_file::read(file, MAX_FILE_BYTES).map_err(|_| ReadError::NoState)?;
     // `touch` and `mktemp` make an empty one.
-    if text.trim().is_empty() { Ok(None) } else { Ok(Some(format::decode(&text)?)) }
+    if text.trim().is_empty() {
+        return Ok(Vec::new());
+    }
+    if format::is_state(&text) { Ok(format::decode(&text)?) } else { Err(ReadError::NoState) }
 }
 
-fn write(path: &Path, cluster_id: Option<&Name>, groups: BTreeMap<&Name, &SavedGroup>) -> io::Result<()> {
+/// The new file gets the mode of the one that it `replaces`. A first one is private, since it names groups and topics.
+fn write(path: &Path, replaces: &Path, sections: &[Section]) -> io::Result<()> {
+    let (first, others) = sections.split_first().ok_or(ErrorKind::InvalidInput)?;
     // What a killed process has left may be a link, or belong to another user.
     let _ = fs::remove_file(path);
-    let mut out = BufWriter::new(File::create_new(path)?);
-    format::encode(&mut out, cluster_id, groups.into_iter())?;
+    let file = File::options().write(true).create_new(true).mode(0o600).open(path)?;
+    if let Ok(before) = replaces.metadata() {
+        // A run as root must not take the file away from the exporter's user. Others may not change owners.
+        let _ = std::os::unix::fs::fchown(&file, Some(before.uid()), Some(before.gid()));
+        file.set_permissions(before.permissions())?;
+    }
+    let mut out = BufWriter::new(file);
+    format::encode(&mut out, first, others)?;
     // Without this, a crash of the machine could leave an empty file under the new name.
     out.into_inner()?.sync_all()
-}
-
-fn beside(path: &Path, extension: &str) -> PathBuf {
-    let mut name = path.as_os_str().to_owned();
-    name.push(format!(".{extension}"));
-    name.into()
 }

@@ -1,7 +1,7 @@
 use std::cell::RefCell;
 use std::fs;
 
-use super::format::{MAX_GROUP_BYTES, decode, encode};
+use super::format::{FormatError, MAX_GROUP_BYTES, Section, decode, encode};
 use super::*;
 use crate::health::learned::saved::SavedGroup;
 use crate::health::learned::{Learned, RaisedLimit, WaitKind};
@@ -26,19 +26,29 @@ fn state(cluster: &str, groups: &[(&str, i64)]) -> SavedState {
     }
 }
 
+fn open(path: &Path) -> Store {
+    Store::open(path, Scope::default(), warn)
+}
+
+fn decode_first(text: &str) -> Result<SavedState, FormatError> {
+    let Section { cluster_id, groups, .. } = decode(text)?.remove(0);
+    Ok(SavedState { cluster_id, groups })
+}
+
 fn read(path: &Path) -> SavedState {
-    decode(&fs::read_to_string(path).unwrap()).unwrap()
+    decode_first(&fs::read_to_string(path).unwrap()).unwrap()
 }
 
 fn text(state: &SavedState) -> String {
     let mut bytes = Vec::new();
-    encode(&mut bytes, state.cluster_id.as_ref(), state.groups.iter()).unwrap();
+    let SavedState { cluster_id, groups } = state.clone();
+    encode(&mut bytes, &Section { cluster_id, groups, topics: Vec::new() }, &[]).unwrap();
     String::from_utf8(bytes).unwrap()
 }
 
 #[test]
 fn version_1_opens_whole() {
-    let state = decode(VERSION_1).unwrap();
+    let state = decode_first(VERSION_1).unwrap();
     assert_eq!(text(&state), VERSION_1);
     let incident = state.groups[&Name::new("billing")].incident.unwrap();
     assert_eq!((incident.began, incident.latest), (Wall(1_780_596_060_000), (Severity::Critical, Verdict::Stopped)));
@@ -52,7 +62,7 @@ fn version_1_opens_whole() {
 #[test]
 fn the_largest_group_takes_under_a_kilobyte_and_keeps_its_worst_partition() {
     let mut group: serde_json::Value =
-        serde_json::to_value(&decode(VERSION_1).unwrap().groups[&Name::new("billing")]).unwrap();
+        serde_json::to_value(&decode_first(VERSION_1).unwrap().groups[&Name::new("billing")]).unwrap();
     let partition = serde_json::json!({
         "topic": "t".repeat(249), "partition": 99_999, "commit": i64::MAX, "written": [1_780_596_000_000_i64, true],
         "trouble": ["Critical", "Rebalancing"],
@@ -63,16 +73,16 @@ fn the_largest_group_takes_under_a_kilobyte_and_keeps_its_worst_partition() {
     let state = SavedState { cluster_id: None, groups: [("g".into(), serde_json::from_value(group).unwrap())].into() };
     let text = text(&state);
     assert!(text.lines().all(|line| line.len() <= MAX_GROUP_BYTES + 4), "{text}");
-    assert_eq!(decode(&text).unwrap().groups[&Name::new("g")].partitions.len(), 1);
+    assert_eq!(decode_first(&text).unwrap().groups[&Name::new("g")].partitions.len(), 1);
 }
 
 #[test]
 fn groups_that_a_run_does_not_watch_keep_their_entries_for_a_week() {
     let folder = tempfile::tempdir().unwrap();
     let (path, week) = (folder.path().join("state"), 7 * 86_400_000);
-    assert!(Store::open(&path, warn).save(&state("c", &[("a", 0), ("b", 10), ("gone", 10)])));
-    let mut store = Store::open(&path, warn);
-    assert_eq!(store.selected(|id| id.raw() == "b"), state("c", &[("b", 10)]));
+    assert!(open(&path).save(&state("c", &[("a", 0), ("b", 10), ("gone", 10)])));
+    let mut store = open(&path);
+    assert_eq!(store.entries.selected(|id| id.raw() == "b")[0], state("c", &[("b", 10)]));
     assert!(store.save(&state("c", &[("gone", 20)])) && store.save(&state("c", &[("new", week + 5)])));
     assert_eq!(read(&path), state("c", &[("b", 10), ("new", week + 5)]));
     assert_eq!(WARNINGS.take(), [""; 0]);
@@ -82,10 +92,10 @@ fn groups_that_a_run_does_not_watch_keep_their_entries_for_a_week() {
 fn a_second_process_only_reads_until_the_first_has_ended() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("state");
-    let mut first = Store::open(&path, warn);
+    let mut first = open(&path);
     first.save(&state("c", &[("a", 1)]));
-    let mut second = Store::open(&path, warn);
-    assert_eq!(second.selected(|_| true), state("c", &[("a", 1)]));
+    let mut second = open(&path);
+    assert_eq!(second.entries.selected(|_| true)[0], state("c", &[("a", 1)]));
     assert!(!second.save(&state("c", &[("b", 2)])) && !second.save(&state("c", &[("b", 3)])));
     assert!(matches!(&WARNINGS.take()[..], [only] if only.contains("another process holds its lock")));
     first.save(&state("c", &[("a", 4)]));
@@ -98,19 +108,18 @@ fn a_second_process_only_reads_until_the_first_has_ended() {
 fn what_cannot_be_used_is_set_aside_and_never_overwritten() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("state");
-    let cases: [(&[u8], &str, &str); 4] = [
+    let cases: [(&[u8], &str, &str); 2] = [
         (&VERSION_1.as_bytes()[..200], "state.old", "damaged"),
-        (b"\xff\x00", "state.old2", "not UTF-8"),
-        (br#"{"lagtop_state": 2, "groups": []}"#, "state.old3", "a newer lagtop"),
-        (VERSION_1.as_bytes(), "state.old4", "another cluster (week)"),
+        (br#"{"lagtop_state": 2, "groups": []}"#, "state.old2", "a newer lagtop"),
     ];
     for (content, name, cause) in cases {
         fs::write(&path, content).unwrap();
-        assert!(Store::open(&path, warn).save(&state("c", &[("a", 1)])));
+        assert!(open(&path).save(&state("c", &[("a", 1)])));
         assert_eq!(
             (read(&path), fs::read(folder.path().join(name)).unwrap()),
             (state("c", &[("a", 1)]), content.to_vec())
         );
+        assert!(open(&path).lost_until().is_some(), "the next process knows of the loss");
         let warnings = WARNINGS.take();
         assert!(matches!(&warnings[..], [only] if only.contains(name) && only.contains(cause)), "{warnings:?}");
     }
@@ -120,7 +129,7 @@ fn what_cannot_be_used_is_set_aside_and_never_overwritten() {
 fn a_write_that_fails_warns_once_and_leaves_the_old_state() {
     let folder = tempfile::tempdir().unwrap();
     let (path, blocked) = (folder.path().join("state"), folder.path().join("state.new"));
-    let mut store = Store::open(&path, warn);
+    let mut store = open(&path);
     store.save(&state("c", &[("a", 1)]));
     fs::create_dir(&blocked).unwrap();
     assert!(!store.save(&state("c", &[("a", 2)])) && !store.save(&state("c", &[("a", 3)])));
@@ -128,7 +137,7 @@ fn a_write_that_fails_warns_once_and_leaves_the_old_state() {
     fs::remove_dir(&blocked).unwrap();
     assert!(store.save(&state("c", &[("a", 4)])));
 
-    assert!(!Store::open(folder.path(), warn).save(&state("c", &[])) && folder.path().is_dir());
+    assert!(!open(folder.path()).save(&state("c", &[])) && folder.path().is_dir());
     assert!(WARNINGS.take().iter().all(|warning| warning.contains("no regular file")));
 }
 
@@ -138,6 +147,41 @@ fn a_link_stays_a_link() {
     let (path, link) = (folder.path().join("state"), folder.path().join("link"));
     fs::write(&path, "").unwrap();
     std::os::unix::fs::symlink(&path, &link).unwrap();
-    assert!(Store::open(&link, warn).save(&state("c", &[("a", 1)])));
+    assert!(open(&link).save(&state("c", &[("a", 1)])));
     assert!(link.is_symlink() && read(&path).groups.len() == 1);
 }
+
+#[test]
+fn a_file_of_another_kind_stays_as_it_is() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("state");
+    for content in [&b"\xff\x00"[..], b"my thesis", b"{}"] {
+        fs::write(&path, content).unwrap();
+        assert!(!open(&path).save(&state("c", &[("a", 1)])));
+        assert_eq!((fs::read(&path).unwrap(), fs::read_dir(&folder).unwrap().count()), (content.to_vec(), 1));
+    }
+}
+
+#[test]
+fn the_file_is_private_when_new_and_keeps_its_mode() {
+    use std::os::unix::fs::PermissionsExt;
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("state");
+    for mode in [0o600, 0o640] {
+        open(&path).save(&state("c", &[("a", 1)]));
+        assert_eq!(path.metadata().unwrap().permissions().mode() & 0o777, mode);
+        fs::set_permissions(&path, fs::Permissions::from_mode(0o640)).unwrap();
+    }
+}
+
+#[test]
+fn the_line_of_any_group_can_be_deleted() {
+    let all = decode_first(VERSION_1).unwrap().groups.len();
+    for line in 1..=all {
+        let mut lines: Vec<&str> = VERSION_1.lines().collect();
+        lines.remove(line);
+        assert_eq!(decode_first(&lines.join("\r\n")).unwrap().groups.len(), all - 1);
+    }
+}
+
+mod sequences;

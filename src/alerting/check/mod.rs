@@ -102,6 +102,13 @@ impl Check {
         if dormant > 0 {
             outcome.text = format!("{}; {} set aside", outcome.text, plural(dormant, "dormant group"));
         }
+        if reading.was_state_lost {
+            outcome.text.push_str("; the state file was lost, with its open incidents");
+            // A gate asks only whether its groups are ready now.
+            if !self.is_gate {
+                outcome.status = outcome.status.max(Status::Unknown);
+            }
+        }
         if let Some(cause) = reading.view.shared_causes().first() {
             outcome.text = format!("shared cause: {cause}. {}", outcome.text);
         }

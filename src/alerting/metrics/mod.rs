@@ -106,6 +106,8 @@ impl Scrape {
         )?;
         let is_saved = self.is_state_saved.map(f64::from);
         out.scalar("lagtop_state_saved", "Whether the last write of the state file succeeded.", is_saved)?;
+        let was_lost = is_saved.and(Some(reading.was_state_lost.into()));
+        out.scalar("lagtop_state_lost", "Whether an earlier state could not be read, within the last day.", was_lost)?;
         let is_recorded = self.is_recorded.map(f64::from);
         out.scalar("lagtop_recording_written", "Whether the last write of the recording succeeded.", is_recorded)?;
         let vanished = reading.vanished.iter().map(|group| ([("group", group.into())], Some(1.0)));

@@ -16,6 +16,8 @@ use crate::model::{Name, Wall};
 
 /// The most members whose speed is saved. A few show whether all have slowed down.
 const MAX_SAVED_MEMBERS: usize = 8;
+/// Time closes no incident. This only keeps the file from growing for ever.
+const INCIDENT_KEPT_FOR: Duration = Duration::from_secs(366 * 24 * 3600);
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct SavedGroup {
@@ -180,7 +182,7 @@ impl SavedGroup {
     }
 
     pub(crate) fn is_expired(&self, now: Wall) -> bool {
-        now.since(self.seen) > USUAL_FOR
+        now.since(self.seen) > if self.incident.is_some() { INCIDENT_KEPT_FOR } else { USUAL_FOR }
     }
 
     /// The wait that was open at `seen`.

@@ -14,7 +14,7 @@ const MINUTE: i64 = 60;
 fn restarted(observer: &Observer) -> Observer {
     let mut state = observer.monitor.saved_state().unwrap();
     state.groups = serde_json::from_str(&serde_json::to_string(&state.groups).unwrap()).unwrap();
-    Observer::with(Monitor::default().resuming(state))
+    Observer::with(Monitor::default().resuming_any(vec![state], false))
 }
 
 /// What an alert would make of it.
@@ -151,7 +151,7 @@ fn a_service_that_died_before_the_restart_is_not_dormant_and_its_records_keep_th
     let (mut simulation, state) = dead_service();
     simulation.run(26 * 60 * MINUTE);
     assert!(Observer::default().poll(&simulation, true).is_dormant());
-    let group = Observer::with(Monitor::default().resuming(state)).poll(&simulation, true);
+    let group = Observer::with(Monitor::default().resuming_any(vec![state], false)).poll(&simulation, true);
     assert_eq!(group.judgement.severity, Severity::Critical);
     assert!(
         group.time_lag.at_least().unwrap().as_secs().abs_diff(simulation.age() as u64) < 30,
@@ -166,7 +166,7 @@ fn a_resumed_incident_stays_open_until_the_group_is_read() {
     let (mut simulation, state) = dead_service();
     simulation.start();
     simulation.run(10 * MINUTE);
-    let mut observer = Observer::with(Monitor::default().resuming(state));
+    let mut observer = Observer::with(Monitor::default().resuming_any(vec![state], false));
     observer.monitor.fold(Frame::Hello(crate::frame::Hello {
         started: crate::diagnosis::simulator::observer::EPOCH,
         ..Default::default()
@@ -184,9 +184,11 @@ fn a_resumed_incident_stays_open_until_the_group_is_read() {
 fn the_state_of_another_cluster_or_of_the_future_is_not_used() {
     let (mut simulation, state) = dead_service();
     simulation.run(26 * 60 * MINUTE);
-    let is_dormant = |state| Observer::with(Monitor::default().resuming(state)).poll(&simulation, true).is_dormant();
+    let is_dormant = |state| {
+        Observer::with(Monitor::default().resuming_any(vec![state], false)).poll(&simulation, true).is_dormant()
+    };
     assert!(is_dormant(SavedState { cluster_id: Some("other".into()), ..state.clone() }));
-    for days in [-8, 2] {
+    for days in [-400, 2] {
         let mut state = state.clone();
         state.groups.values_mut().for_each(|group| group.seen.0 += days * 86_400_000);
         assert!(is_dormant(state), "{days}");
@@ -202,7 +204,7 @@ fn a_critical_group_that_vanishes_is_reported_for_a_day_or_until_it_returns() {
         monitor.vanished()
     };
     let new_process = |state| {
-        let mut monitor = Monitor::default().resuming(state);
+        let mut monitor = Monitor::default().resuming_any(vec![state], false);
         monitor.view.started = simulation.observer.monitor.view.started;
         monitor
     };
