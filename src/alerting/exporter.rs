@@ -96,7 +96,7 @@ impl Exporter {
                 counts: self.counters.groups.clone(),
                 collector_restarts: Some(watcher.collector_restarts()),
                 is_state_saved: watcher.is_state_saved(),
-                is_recorded: watcher.is_recorded(),
+                recording: watcher.recording(),
                 extras: self.extras,
             };
             let page = match scrape.render() {

@@ -46,7 +46,7 @@ fn status_and_metrics(reading: Reading) -> (Status, String) {
         status,
         Scrape {
             is_state_saved: None,
-            is_recorded: None,
+            recording: None,
             reading,
             has_all_topics: true,
             counts: BTreeMap::new(),

@@ -7,7 +7,7 @@ use crate::clock::Clock;
 use crate::frame::Frame;
 use crate::model::Name;
 use crate::monitor::Monitor;
-use crate::playback::BackgroundRecorder;
+use crate::playback::{BackgroundRecorder, RecordingState};
 use crate::source::availability::{Availability, Change};
 use crate::source::{Input, Source};
 use crate::state_file::StateFile;
@@ -88,9 +88,8 @@ impl Watcher {
         self.state_file.is_saved()
     }
 
-    /// Whether the last write of the recording succeeded. `None` without one.
-    pub(super) fn is_recorded(&self) -> Option<bool> {
-        self.recorder.as_ref().map(BackgroundRecorder::is_written)
+    pub(super) fn recording(&self) -> Option<RecordingState> {
+        self.recorder.as_ref().map(BackgroundRecorder::state)
     }
 
     pub(super) fn collector_restarts(&self) -> u64 {

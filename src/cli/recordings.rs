@@ -17,11 +17,15 @@ use crate::model::name::safe;
 use crate::model::{At, Name, Wall, Zone};
 use crate::monitor::view::View;
 use crate::playback::{Found, Query};
-use crate::recording::{Block, Loaded, Recorder, Tape, Target, Verify, anonymize, group_ids, load, load_stream};
+use crate::recording::{
+    Block, Loaded, Recorder, Tape, Target, Verify, anonymize, earlier_part, group_ids, load, load_stream,
+};
 use crate::report::progress;
 
 /// A view that is this much older than the requested moment gets a warning.
 const MAX_VIEW_AGE: Duration = Duration::from_secs(30);
+/// The verdicts of a moment rest on this time before it.
+const HISTORY: Duration = Duration::from_secs(30 * 60);
 
 /// Starts a recording to a file, or to standard output (`-`).
 pub(super) fn start_recorder(path: &Path, max_size: Option<u64>) -> Result<Recorder, UsageError> {
@@ -40,15 +44,18 @@ pub(super) fn cannot_record(path: &Path, error: &io::Error) -> UsageError {
 }
 
 /// Opens the recordings and plain streams of the settings. Returns a sentence for each time span that they have lost.
+/// `FILE.1` is read too, if one of the `times` needs it.
 /// With pseudonyms, all of it is read into memory, so that no name is left. The groups in them resolve `selection`.
 pub(super) fn open(
     settings: &Settings,
     selection: Option<&Selection>,
     pseudonyms: Option<&mut Pseudonyms>,
     depth: Verify,
+    times: &[String],
 ) -> Result<(Tape, Vec<String>), UsageError> {
-    let (mut all, mut warnings) = (Vec::new(), Vec::new());
-    for (number, path) in (1..).zip(&settings.files) {
+    let (mut warnings, mut number) = (Vec::new(), 0);
+    let mut read = |path: &Path| {
+        number += 1;
         let name = safe(&path.to_string_lossy()).into_owned();
         let loaded = if path.as_os_str() == "-" {
             load_stream(io::stdin())
@@ -63,9 +70,25 @@ pub(super) fn open(
             pseudonyms.is_some() || blocks.iter().find_map(Block::hello).is_some_and(|hello| hello.pseudonyms);
         let name = if is_anonymous { format!("recording {number}") } else { name };
         warnings.extend(losses.iter().map(|loss| loss.describe(&name, &settings.zone)));
-        all.extend(blocks);
+        Ok::<_, UsageError>(blocks)
+    };
+    let mut all = Vec::new();
+    for path in &settings.files {
+        all.extend(read(path)?);
     }
     let mut tape = Tape::of(all);
+    // `--max-size` has moved the older half to another file.
+    if let [only] = &settings.files[..]
+        && let Ok(current) = only.canonicalize()
+        && earlier_part(&current).is_file()
+        && times.iter().any(|text| {
+            moment(&tape, text, &settings.zone).is_ok_and(|at| at < tape.range().0.plus(HISTORY))
+                && !text.starts_with('+')
+        })
+        && let Ok(earlier) = read(&earlier_part(&current))
+    {
+        tape = Tape::of(earlier.into_iter().chain(tape.into_blocks()).collect());
+    }
     if let Some(selection) = selection.filter(|selection| selection.is_ambiguous()) {
         selection.resolve(group_ids(&tape).iter().map(Name::raw));
     }
@@ -100,7 +123,7 @@ pub(super) fn readings_at(
     mut pseudonyms: Option<&mut Pseudonyms>,
 ) -> Result<(Vec<Reading>, Tape), UsageError> {
     let (selection, zone) = (settings.watch.selection()?, &settings.zone);
-    let (tape, damage) = open(settings, Some(&selection), pseudonyms.as_deref_mut(), Verify::Fully)?;
+    let (tape, damage) = open(settings, Some(&selection), pseudonyms.as_deref_mut(), Verify::Fully, times)?;
     for warning in &damage {
         say(warning);
     }

@@ -1,12 +1,13 @@
 //! Records beside other work, as the exporter does. No trouble with the file ever stops that work: it becomes a warning.
 
 use std::io;
-use std::path::PathBuf;
+use std::time::{Duration, Instant};
 
 use crate::frame::Frame;
 use crate::model::name::safe;
+use crate::model::{Name, Wall};
 use crate::monitor::Monitor;
-use crate::recording::{EncodedFrame, Encoder, Recorder, Target};
+use crate::recording::{EncodedFrame, Encoder, Piece, Recorder, Status, Target, make_room};
 
 /// What a monitor has learned, to follow the full snapshot that it has just taken in. With it, a reader need not judge the
 /// polls before that. `None` before the cluster has answered.
@@ -14,11 +15,17 @@ pub(super) fn learned_frame(monitor: &Monitor) -> Option<io::Result<EncodedFrame
     monitor.saved_state().map(|state| EncodedFrame::learned(&state))
 }
 
+/// The time between two attempts to open the file. It is also how long the first waits for the cluster's id.
+const RETRY_AFTER: Duration = Duration::from_secs(10);
+
 pub(crate) struct BackgroundRecorder {
-    path: PathBuf,
-    /// `None` if the file was refused.
+    target: Target,
+    /// `None` until the file is open, and after a failure.
     recorder: Option<Recorder>,
     encoder: Encoder,
+    /// The current block, if no file has had a part of it.
+    unwritten: Option<Vec<Piece>>,
+    since_attempt: Instant,
     /// Whether the monitor is about to take in a full snapshot.
     is_state_due: bool,
     /// The last failure that the user was told.
@@ -26,23 +33,32 @@ pub(crate) struct BackgroundRecorder {
     warn: fn(&str),
 }
 
+/// What the metrics say about a recording.
+#[derive(Debug)]
+pub(crate) struct RecordingState {
+    pub path: Name,
+    pub is_written: bool,
+    pub beginning: Option<Wall>,
+}
+
 impl BackgroundRecorder {
     pub(crate) fn start(target: Target, warn: fn(&str)) -> Self {
-        let (path, encoder) = (target.path.clone(), Encoder::default());
-        let mut this = Self { path, recorder: None, encoder, is_state_due: false, failure: None, warn };
-        match Recorder::start(target) {
-            Ok(recorder) => this.recorder = Some(recorder),
-            Err(error) => this.give_up(&error),
+        Self {
+            target: target.behind_links(),
+            recorder: None,
+            encoder: Encoder::default(),
+            unwritten: None,
+            since_attempt: Instant::now(),
+            is_state_due: false,
+            failure: None,
+            warn,
         }
-        this
     }
 
     /// Writes a frame, before the monitor takes it in.
     pub(crate) fn keep(&mut self, frame: &Frame) {
-        let Some(recorder) = &self.recorder else { return };
         self.is_state_due = matches!(frame, Frame::Full(_));
-        let belongs = if let Frame::Hello(hello) = frame { recorder.check_source(hello) } else { Ok(()) };
-        self.write(belongs.and_then(|()| EncodedFrame::new(frame)));
+        self.write(EncodedFrame::new(frame));
     }
 
     /// Sees the monitor after each snapshot.
@@ -50,19 +66,28 @@ impl BackgroundRecorder {
         if let Some(learned) = std::mem::take(&mut self.is_state_due).then(|| learned_frame(monitor)).flatten() {
             self.write(learned);
         }
-        let Some(failure) = self.recorder.as_ref().map(|recorder| recorder.status().failure) else { return };
-        if failure != self.failure {
-            self.warn_of_file(&failure.as_ref().map_or_else(
-                || "is written again".to_owned(),
-                |cause| format!("cannot be written: {cause}. Trying again."),
-            ));
-            self.failure = failure;
+        if let Some(recorder) = &self.recorder {
+            let Status { failure, written, .. } = recorder.status();
+            if failure.is_some() || written > 0 {
+                self.report(failure);
+            }
+        } else if self.unwritten.is_some() {
+            let cluster_id = monitor.view().cluster.id;
+            let is_due =
+                (self.failure.is_none() && cluster_id.is_some()) || self.since_attempt.elapsed() >= RETRY_AFTER;
+            if is_due && let Err(error) = self.open(cluster_id.as_ref()) {
+                self.report(Some(error.to_string()));
+            }
         }
     }
 
-    /// Whether the last write succeeded.
-    pub(crate) fn is_written(&self) -> bool {
-        self.recorder.is_some() && self.failure.is_none()
+    pub(crate) fn state(&self) -> RecordingState {
+        let path = std::path::absolute(&self.target.path).unwrap_or_default();
+        RecordingState {
+            path: Name::new(path.to_string_lossy()),
+            is_written: self.recorder.is_some() && self.failure.is_none(),
+            beginning: self.recorder.as_ref().and_then(Recorder::beginning),
+        }
     }
 
     /// Writes the events that wait for a snapshot, and ends the recording.
@@ -72,20 +97,49 @@ impl BackgroundRecorder {
         }
     }
 
+    fn open(&mut self, cluster_id: Option<&Name>) -> io::Result<()> {
+        self.since_attempt = Instant::now();
+        let Some(hello) = self.encoder.hello() else { return Ok(()) };
+        for name in make_room(&self.target, hello, cluster_id)? {
+            self.warn_of_file(&format!(
+                "had a part that is not of this cluster; that is now {}",
+                safe(&name.to_string_lossy())
+            ));
+        }
+        let recorder = self.recorder.insert(Recorder::start(self.target.clone())?);
+        self.unwritten.take().into_iter().flatten().for_each(|piece| recorder.write(piece));
+        Ok(())
+    }
+
     fn write(&mut self, frame: io::Result<EncodedFrame>) {
-        let Some(recorder) = &mut self.recorder else { return };
-        match frame.and_then(|frame| self.encoder.push_encoded(frame)) {
-            Ok(pieces) => pieces.into_iter().for_each(|piece| recorder.write(piece)),
-            Err(error) => self.give_up(&error),
+        let pieces = match frame.and_then(|frame| self.encoder.push_encoded(frame)) {
+            Ok(pieces) => pieces,
+            Err(error) => return self.report(Some(error.to_string())),
+        };
+        for piece in pieces {
+            // Whatever has happened to the files, the next block starts as a new process would.
+            if piece.begins.is_some() && (self.failure.is_some() || self.recorder.is_none()) {
+                (self.recorder, self.unwritten) = (None, Some(Vec::new()));
+            }
+            match (&mut self.recorder, &mut self.unwritten) {
+                (Some(recorder), _) => recorder.write(piece),
+                (None, Some(block)) => block.push(piece),
+                (None, None) => {}
+            }
         }
     }
 
-    fn give_up(&mut self, error: &io::Error) {
-        self.recorder = None;
-        self.warn_of_file(&format!("cannot be written: {error}. Nothing is recorded until a restart."));
+    fn report(&mut self, failure: Option<String>) {
+        if failure != self.failure {
+            self.warn_of_file(&failure.as_ref().map_or_else(
+                || "is written again".to_owned(),
+                |cause| format!("cannot be written: {cause}. Trying again."),
+            ));
+            self.failure = failure;
+        }
     }
 
     fn warn_of_file(&self, state: &str) {
-        (self.warn)(&format!("the recording {} {state}", safe(&self.path.to_string_lossy())));
+        (self.warn)(&format!("the recording {} {state}", safe(&self.target.path.to_string_lossy())));
     }
 }

@@ -30,7 +30,7 @@ use background::learned_frame;
 use crossing::Crossing;
 use cursor::Cursor;
 
-pub(crate) use background::BackgroundRecorder;
+pub(crate) use background::{BackgroundRecorder, RecordingState};
 pub use deck::{Answer, Control, Deck, Moment, Place, Speed};
 pub(crate) use moments::{Found, Query};
 pub use through::play_through;

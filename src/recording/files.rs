@@ -7,9 +7,10 @@ use std::path::{Path, PathBuf};
 
 use thiserror::Error;
 
-use super::{Block, RecordingError, blocks};
-use crate::frame::Hello;
-use crate::model::Name;
+use super::{Block, RecordingError, Stream, Target, blocks};
+use crate::frame::{Frame, Hello};
+use crate::model::{Name, Wall};
+use crate::set_aside::{self, beside};
 
 /// Why a file is left alone.
 #[derive(Debug, Error)]
@@ -18,6 +19,8 @@ pub(super) enum Conflict {
     Locked,
     #[error("another recording has taken its place")]
     Replaced,
+    #[error("it was emptied")]
+    Emptied,
     #[error("it exists and is not a recording")]
     NotARecording,
     #[error("it is {existing}, and this would be {new}")]
@@ -80,12 +83,10 @@ pub(super) struct Rotated {
 impl Rotated {
     /// Fails if the file exists and is no recording, or is being written.
     pub(super) fn inspect(current: &Path) -> io::Result<Self> {
-        let mut rotated = Self { path: current.to_owned(), hello: None };
-        rotated.path.as_mut_os_string().push(".1");
-        let is_locked = |file: File| matches!(file.try_lock_shared(), Err(TryLockError::WouldBlock));
+        let mut rotated = Self { path: earlier_part(current), hello: None };
         match fs::symlink_metadata(&rotated.path) {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(rotated),
-            Ok(about) if about.is_file() && !File::open(&rotated.path).is_ok_and(is_locked) => {
+            Ok(about) if about.is_file() && !is_locked(&rotated.path) => {
                 rotated.hello = last_hello(&rotated.path);
             }
             _ => {}
@@ -117,4 +118,60 @@ impl Rotated {
 
 fn last_hello(path: &Path) -> Option<Hello> {
     blocks_of(path).ok()?.iter().rev().find_map(Block::hello)
+}
+
+fn is_locked(path: &Path) -> bool {
+    File::open(path).is_ok_and(|file| matches!(file.try_lock_shared(), Err(TryLockError::WouldBlock)))
+}
+
+/// `FILE.1`.
+pub(crate) fn earlier_part(path: &Path) -> PathBuf {
+    beside(path, "1")
+}
+
+/// When the recording begins, with its earlier part.
+pub(super) fn beginning(path: &Path) -> Option<Wall> {
+    [&earlier_part(path), path].into_iter().filter(|part| part.is_file()).find_map(|part| {
+        let mut stream = Stream::open(File::open(part).ok()?).ok()?;
+        let mut frames = std::iter::from_fn(|| stream.next_frame().ok()?);
+        let Frame::Hello(hello) = frames.next()? else { return None };
+        Some(hello.started.at(frames.find_map(|frame| frame.at())?))
+    })
+}
+
+/// Renames the files that would keep an unattended recorder from recording this cluster, and returns their new names.
+/// The bootstrap list plays no part: it changes whenever a broker is added.
+pub(crate) fn make_room(target: &Target, hello: &Hello, cluster_id: Option<&Name>) -> io::Result<Vec<PathBuf>> {
+    let (current, earlier) = (&target.path, earlier_part(&target.path));
+    let fits = |blocks: &[Block]| {
+        let is_same_kind = blocks.iter().find_map(Block::hello).is_some_and(|old| check_same_kind(&old, hello).is_ok());
+        is_same_kind && blocks.iter().rev().find_map(cluster_of).zip(cluster_id).is_none_or(|(old, new)| old == *new)
+    };
+    if [current, &earlier].into_iter().any(|part| part.is_file() && is_locked(part)) {
+        return Err(Conflict::Locked.into());
+    }
+    let mut renamed = Vec::new();
+    if current.metadata().is_ok_and(|about| about.is_file() && about.len() > 0) {
+        match blocks_of(current) {
+            Ok(blocks) if fits(&blocks) => {}
+            // A file with another name may be there because the path was mistyped.
+            Err(error) if current.extension().is_none_or(|extension| extension != "lagtop") => return Err(error),
+            _ => renamed.push(set_aside::rename(current)?),
+        }
+    }
+    if target.max_size.is_some()
+        && let Ok(about) = earlier.symlink_metadata()
+        && !(about.is_file() && blocks_of(&earlier).is_ok_and(|blocks| fits(&blocks)))
+    {
+        renamed.push(set_aside::rename(&earlier)?);
+    }
+    Ok(renamed)
+}
+
+fn cluster_of(block: &Block) -> Option<Name> {
+    let mut stream = block.open(None).ok()?;
+    std::iter::from_fn(|| stream.next_frame().ok()?).find_map(|frame| match frame {
+        Frame::Full(snapshot) | Frame::Partial(snapshot) => snapshot.body.cluster?.id,
+        _ => None,
+    })
 }

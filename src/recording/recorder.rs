@@ -11,6 +11,7 @@ use std::time::Duration;
 use super::Piece;
 use super::files::{self, Conflict, Rotated};
 use crate::frame::Hello;
+use crate::model::Wall;
 
 /// The most pieces that wait for a slow disk.
 const WAITING: usize = 1000;
@@ -24,6 +25,15 @@ pub struct Target {
     /// The most bytes on disk. At half of them the file is renamed to `FILE.1`, in place of an older one, and a new file
     /// begins.
     pub max_size: Option<u64>,
+}
+
+impl Target {
+    /// A rotation must rename the file, and not a link to it. That file may not exist yet.
+    pub(crate) fn behind_links(self) -> Self {
+        let Ok(link) = self.path.read_link() else { return self };
+        let path = self.path.canonicalize().unwrap_or_else(|_| self.path.with_file_name(link));
+        Self { path, ..self }
+    }
 }
 
 /// How a recording is doing.
@@ -44,6 +54,7 @@ pub struct Recorder {
     ended: Receiver<()>,
     /// What the thread says.
     status: Arc<Mutex<Status>>,
+    beginning: Arc<Mutex<Option<Wall>>>,
     /// Why the rest of the current block is left out.
     left_out: Option<&'static str>,
     incomplete: bool,
@@ -64,6 +75,7 @@ impl Recorder {
     pub fn start(target: Target) -> io::Result<Self> {
         let mut writer = Writer::new(target)?;
         let (status, found) = (Arc::clone(&writer.status), writer.found.clone());
+        let beginning = Arc::clone(&writer.beginning);
         let (pieces, received) = mpsc::sync_channel(WAITING);
         let (alive, ended) = mpsc::channel::<()>();
         std::thread::Builder::new().name("recording".into()).spawn(move || {
@@ -74,13 +86,27 @@ impl Recorder {
             // The next recorder may start as soon as this one is known to have ended.
             let _ = writer.file.unlock();
         })?;
-        Ok(Self { pieces: Some(pieces), ended, status, left_out: None, incomplete: false, within: false, found })
+        Ok(Self {
+            pieces: Some(pieces),
+            ended,
+            status,
+            beginning,
+            left_out: None,
+            incomplete: false,
+            within: false,
+            found,
+        })
     }
 
     /// Fails if the frames of this source do not belong with those on disk. Call it before the first write.
     pub(crate) fn check_source(&self, hello: &Hello) -> io::Result<()> {
         self.found.continued.iter().try_for_each(|existing| files::check_same_kind(existing, hello))?;
         self.found.rotated.iter().try_for_each(|rotated| rotated.check_same_source(hello))
+    }
+
+    /// When the oldest part on disk begins.
+    pub(crate) fn beginning(&self) -> Option<Wall> {
+        *lock(&self.beginning)
     }
 
     pub fn status(&self) -> Status {
@@ -133,8 +159,8 @@ impl Drop for Recorder {
     }
 }
 
-fn lock(status: &Mutex<Status>) -> MutexGuard<'_, Status> {
-    status.lock().unwrap_or_else(PoisonError::into_inner)
+fn lock<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
+    shared.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// The part that runs on the thread.
@@ -143,15 +169,26 @@ struct Writer {
     file: File,
     found: Found,
     status: Arc<Mutex<Status>>,
+    beginning: Arc<Mutex<Option<Wall>>>,
     /// Writing failed within the current block.
     broken: bool,
 }
 
 impl Writer {
-    fn new(target: Target) -> io::Result<Self> {
+    fn new(mut target: Target) -> io::Result<Self> {
+        if target.max_size.is_some() {
+            target = target.behind_links();
+        }
         let rotated = target.max_size.map(|_| Rotated::inspect(&target.path)).transpose()?;
         let (file, continued) = files::open(&target.path)?;
-        Ok(Self { file, found: Found { continued, rotated }, target, status: Arc::default(), broken: false })
+        Ok(Self {
+            file,
+            found: Found { continued, rotated },
+            target,
+            status: Arc::default(),
+            beginning: Arc::default(),
+            broken: false,
+        })
     }
 
     fn take(&mut self, piece: &Piece) {
@@ -160,7 +197,12 @@ impl Writer {
         if self.broken {
             return;
         }
-        let written = if begins { self.next_block() } else { Ok(()) }.and_then(|()| self.file.write_all(&piece.bytes));
+        let written = if begins { self.next_block() } else { self.check_not_emptied() }
+            .and_then(|()| self.file.write_all(&piece.bytes));
+        if begins || lock(&self.beginning).is_none() {
+            let beginning = files::beginning(&self.target.path);
+            *lock(&self.beginning) = beginning;
+        }
         let mut status = lock(&self.status);
         match written {
             Ok(()) => {
@@ -172,6 +214,12 @@ impl Writer {
                 (status.failure, status.incomplete) = (Some(error.to_string()), true);
             }
         }
+    }
+
+    /// The rest of a block would leave a file that begins like no recording.
+    fn check_not_emptied(&self) -> io::Result<()> {
+        let about = self.file.metadata()?;
+        if about.is_file() && about.len() == 0 { Err(io::Error::other(Conflict::Emptied)) } else { Ok(()) }
     }
 
     /// Makes the block before last, and begins a new file if this one is full, or was deleted or replaced.
@@ -288,6 +336,7 @@ mod tests {
             pieces: Some(pieces),
             ended,
             status: Arc::default(),
+            beginning: Arc::default(),
             left_out: None,
             incomplete: false,
             within: false,

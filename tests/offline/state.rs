@@ -82,3 +82,48 @@ fn the_exporter_records_and_goes_on_if_it_cannot() {
     assert!(exporter.stderr().contains("is not a recording"), "{}", exporter.stderr());
     assert_eq!(fs::read(folder.path().join("thesis")).unwrap(), b"my thesis");
 }
+
+#[test]
+fn the_exporter_waits_for_a_lock_and_sets_aside_what_does_not_fit() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = |name: &str| folder.path().join(name);
+    fs::copy(RECORDING, path("night.lagtop")).unwrap();
+    fs::write(path("night.lagtop.1"), "").unwrap();
+    std::os::unix::fs::symlink("night.lagtop", path("link")).unwrap();
+    let lock = fs::File::open(path("night.lagtop")).unwrap();
+    lock.lock().unwrap();
+    let exporter =
+        Exporter::start(lagtop(&["exporter", "--demo", "--record", "link", "--max-size", "1GB"]).current_dir(&folder));
+    exporter.wait_for("lagtop_up", 1);
+    exporter.wait_for("lagtop_recording_written", 0);
+    lock.unlock().unwrap();
+    assert!(exporter.wait_for("lagtop_recording_written", 1).contains("/night.lagtop\"} 1"));
+    assert_eq!(fs::read(path("night.lagtop.old")).unwrap(), fs::read(RECORDING).unwrap());
+    assert!(path("link").is_symlink() && path("night.lagtop.1.old").exists());
+}
+
+#[test]
+fn a_report_reads_the_earlier_part_and_says_what_it_does_not_cover() {
+    let (folder, data) =
+        (tempfile::tempdir().unwrap(), std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data"));
+    fs::copy(data.join("common/twelve-on-five.lagtop"), folder.path().join("night")).unwrap();
+    fs::copy(data.join("incidents/slow-drop.lagtop"), folder.path().join("night.1")).unwrap();
+    let report =
+        |from| run(lagtop(&["report", "night", "--format", "markdown", "--from", from]).current_dir(&folder)).out;
+    let [long, short] = ["2020-01-01T00:00", "+1m"].map(report);
+    assert!(long.contains("slow-drop") && long.contains("Not covered: 2020-01-01"), "{long}");
+    assert!(!short.contains("slow-drop") && !short.contains("Not covered"), "{short}");
+}
+
+#[test]
+fn check_is_not_ok_after_its_state_was_lost() {
+    let folder = tempfile::tempdir().unwrap();
+    let healthy = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/recovery/uuid-groups.lagtop");
+    let check =
+        || run(lagtop(&["check", healthy, "--at", "05:22:00 UTC", "--state", "state"]).current_dir(&folder)).code;
+    assert_eq!(check(), Some(0));
+    fs::write(folder.path().join("state"), r#"{"lagtop_state":1,"gro"#).unwrap();
+    assert_eq!([check(), check()], [Some(3); 2]);
+    fs::remove_file(folder.path().join("state.old")).unwrap();
+    assert_eq!(check(), Some(0));
+}

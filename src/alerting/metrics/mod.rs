@@ -19,6 +19,7 @@ use crate::health::{Severity, SkipCause};
 use crate::metadata::has_hash;
 use crate::model::Name;
 use crate::monitor::view::View;
+use crate::playback::RecordingState;
 use family::{Families, LabelValue};
 
 /// Series beyond the default ones.
@@ -41,7 +42,7 @@ pub(super) struct Scrape {
     /// `None` without a state file.
     pub is_state_saved: Option<bool>,
     /// `None` without a recording.
-    pub is_recorded: Option<bool>,
+    pub recording: Option<RecordingState>,
     pub extras: Extras,
 }
 
@@ -57,7 +58,7 @@ pub(crate) fn render_once(view: View, extras: Extras) -> Result<String, fmt::Err
         suggestions,
         collector_restarts: None,
         is_state_saved: None,
-        is_recorded: None,
+        recording: None,
         extras,
     }
     .render()
@@ -108,7 +109,18 @@ impl Scrape {
         out.scalar("lagtop_state_saved", "Whether the last write of the state file succeeded.", is_saved)?;
         let was_lost = is_saved.and(Some(reading.was_state_lost.into()));
         out.scalar("lagtop_state_lost", "Whether an earlier state could not be read, within the last day.", was_lost)?;
-        let is_recorded = self.is_recorded.map(f64::from);
+        let is_recorded = self.recording.as_ref().map(|recording| recording.is_written.into());
+        let path = self.recording.iter().map(|recording| ([("path", (&recording.path).into())], Some(1.0)));
+        out.gauge("lagtop_recording_info", "The file of the recording.", path)?;
+        let reach = self
+            .recording
+            .as_ref()
+            .and_then(|recording| Some(view.wall(reading.now)?.since(recording.beginning?).as_secs_f64()));
+        out.scalar(
+            "lagtop_recording_reach_seconds",
+            "How far back the recording reaches, with its earlier part.",
+            reach,
+        )?;
         out.scalar("lagtop_recording_written", "Whether the last write of the recording succeeded.", is_recorded)?;
         let vanished = reading.vanished.iter().map(|group| ([("group", group.into())], Some(1.0)));
         out.gauge("lagtop_group_vanished", "It vanished while it was critical, within the last day.", vanished)?;

@@ -50,7 +50,7 @@ fn of_cluster(format: EventFormat, settings: &Settings) -> anyhow::Result<()> {
 
 fn of_recording(format: EventFormat, settings: &Settings) -> anyhow::Result<()> {
     let selection = settings.watch.selection().map_err(UsageError::from)?;
-    let (tape, damage) = open(settings, Some(&selection), None, Verify::Fully)?;
+    let (tape, damage) = open(settings, Some(&selection), None, Verify::Fully, &[])?;
     for warning in &damage {
         say(warning);
     }

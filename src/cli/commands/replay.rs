@@ -45,7 +45,7 @@ pub(in crate::cli) fn run(args: &Replay, settings: &Settings, journal: Journal) 
     }
     let names: Vec<_> = settings.files.iter().map(|file| safe(&file.to_string_lossy()).into_owned()).collect();
     let options = screen(settings, journal, Name::new(names.join(" ")), false)?;
-    let (tape, damage) = open(settings, None, pseudonyms.as_mut(), Verify::Quickly)?;
+    let (tape, damage) = open(settings, None, pseudonyms.as_mut(), Verify::Quickly, args.from.as_slice())?;
     let from = match args.from.as_deref() {
         None => Place::First,
         Some("start") => Place::Time(At::default()),

@@ -33,14 +33,14 @@ pub(in crate::cli) fn run(args: &Report, settings: &Settings) -> anyhow::Result<
     let selection = settings.watch.selection().map_err(UsageError::from)?;
     let mut pseudonyms = settings.anonymize.pseudonyms()?;
     let is_live = settings.files.is_empty();
-    let (tape, damage) = if is_live {
+    let (tape, mut damage) = if is_live {
         (recorded(watch(args, settings)?, pseudonyms.as_mut())?, Vec::new())
     } else {
-        open(settings, Some(&selection), pseudonyms.as_mut(), Verify::Fully)?
+        let last = args.last.map(|last| format!("-{}s", last.as_secs()));
+        let times: Vec<String> = [args.from.clone(), args.to.clone(), last].into_iter().flatten().collect();
+        open(settings, Some(&selection), pseudonyms.as_mut(), Verify::Fully, &times)?
     };
-    for warning in &damage {
-        say(warning);
-    }
+
     let time = |text: &Option<String>| text.as_deref().map(|text| moment(&tape, text, &zone)).transpose();
     let (from, to) = (time(&args.from)?, time(&args.to)?);
     if from.zip(to).is_some_and(|(from, to)| from > to) {
@@ -48,6 +48,13 @@ pub(in crate::cli) fn run(args: &Report, settings: &Settings) -> anyhow::Result<
     }
     let last = args.last.or((is_live && from.is_none()).then_some(LAST));
     let from = last.map(|last| tape.ends().minus(last)).or(from);
+    if let Some(from) = from.filter(|from| !is_live && tape.range().0.since(*from) >= Duration::from_secs(1)) {
+        let [asked, begins] = [from, tape.range().0].map(|at| zone.moment(tape.started().at(at)));
+        damage.insert(0, format!("Not covered: {asked} to {begins}, when the recording begins."));
+    }
+    for warning in &damage {
+        say(warning);
+    }
     let selects = selects(&selection, pseudonyms.as_ref());
     // A collector has applied the selection already.
     let selects = |group: &Name| is_live || selects(group);
