@@ -54,6 +54,11 @@ impl Topic {
 }
 
 impl Logs {
+    /// Takes the closer history of these topics.
+    pub(super) fn take_over(&mut self, other: Self, topics: &std::collections::BTreeSet<Name>) {
+        self.topics.extend(other.topics.into_iter().filter(|(name, _)| topics.contains(name)));
+    }
+
     /// Takes in the newest facts about these topics. Log starts expire after `keep`.
     pub(super) fn take<'a>(&mut self, facts: &Snapshot, topics: impl IntoIterator<Item = &'a Name>, keep: Duration) {
         for name in topics {

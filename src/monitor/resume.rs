@@ -90,6 +90,20 @@ impl Monitor {
         self.unlisted.awaited = Some(Arc::new(state));
     }
 
+    /// Continues the groups of a monitor that has judged every poll of them up to now. The next snapshot must be full.
+    pub(crate) fn take_over_groups(&mut self, mut other: Self) {
+        for (id, mut memory) in other.memory {
+            if let Some(awaited) = &mut self.unlisted.awaited {
+                Arc::make_mut(awaited).groups.remove(&id);
+            }
+            self.history.take_over(&id, &mut other.history);
+            memory.rest = None;
+            self.memory.insert(id, memory);
+        }
+        self.logs.take_over(other.logs, &other.facts.offsets.into_keys().collect());
+        self.shared_causes.brokers = other.shared_causes.brokers;
+    }
+
     /// At this time, it replaces what it has learned with what a monitor had learned by then that saw every poll.
     pub(crate) fn adopt_at(&mut self, at: At, state: SavedState) {
         self.to_adopt = Some((at, Arc::new(state)));

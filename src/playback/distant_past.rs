@@ -5,13 +5,14 @@
 //! from them. Such a group starts again with what the recorder had learned, or else with what all its polls teach. What it
 //! learns from there may differ a little, so it gets that knowledge once more, just before the moment.
 //!
-//! Two things need more, and the last stretch begins before both. A cause needs what changed when the trouble began. And
+//! Two things need more, so a second monitor judges every poll of the groups that they concern. A cause needs what changed when the trouble began. And
 //! whether a learned limit excuses a wait depends on how all of that wait went: a backlog that has grown is not excused.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use super::cursor::Cursor;
+use super::relevance::OnTheirOwn;
 use crate::frame::Frame;
 use crate::health::Verdict;
 use crate::health::learned::WaitKind;
@@ -32,12 +33,25 @@ pub(super) const SMALL_PAST_BYTES: u64 = 1 << 20;
 /// Brings a monitor that has seen nothing to the beginning of the last stretch before a moment. It stays at the beginning of
 /// the tape if the past before that stretch has at most `small` bytes. `adjust` sees each frame first.
 pub(super) fn cross(tape: &Tape, blank: &Monitor, at: At, small: u64, adjust: &mut dyn FnMut(&mut Frame)) -> Cursor {
-    let mut before = |first: At| Shortcut::to(at, first, tape, small).map(|shortcut| shortcut.take(blank, adjust));
-    let reached = match before(at) {
-        Some((_, Some(began))) => before(began),
-        reached => reached,
+    let from_start = || Cursor::new(blank.clone(), tape.numbers().start);
+    let Some(shortcut) = Shortcut::to(at, at, tape, small) else { return from_start() };
+    let (mut cursor, unfinished) = shortcut.take(blank, adjust);
+    let (Some(&began), Some(stretch)) = (unfinished.values().min(), shortcut.beginning(shortcut.stretch)) else {
+        return cursor;
     };
-    reached.map_or_else(|| Cursor::new(blank.clone(), tape.numbers().start), |(cursor, _)| cursor)
+    let view = cursor.monitor.view();
+    let of_unfinished = view.groups.iter().filter(|group| unfinished.contains_key(&group.id));
+    let mut on_their_own = OnTheirOwn::of(of_unfinished);
+    let only_those = &mut |frame: &mut Frame| {
+        adjust(frame);
+        frame.retain_groups(|id| unfinished.contains_key(id));
+        on_their_own.leave_out_other_topics(frame);
+    };
+    let mut close =
+        Shortcut::to(at, began, tape, small).map_or_else(from_start, |longer| longer.take(blank, only_those).0);
+    close.play_until(tape, stretch.minus(Duration::from_millis(1)), only_those);
+    cursor.monitor.take_over_groups(close.monitor);
+    cursor
 }
 
 /// Whether more than `small` bytes of a tape lie between `from` and the last stretch before a moment.
@@ -61,8 +75,8 @@ impl<'a> Shortcut<'a> {
         is_worth_it.then(|| Self { tape, moment, stretch: tape.block_at(first.minus(STRETCH)) })
     }
 
-    /// Also returns when the oldest trouble or wait began of which the last stretch would show only a part.
-    fn take(&self, blank: &Monitor, adjust: &mut dyn FnMut(&mut Frame)) -> (Cursor, Option<At>) {
+    /// Also returns the groups with trouble or a wait of which the last stretch would show only a part, and when that began.
+    fn take(&self, blank: &Monitor, adjust: &mut dyn FnMut(&mut Frame)) -> (Cursor, BTreeMap<Name, At>) {
         let tape = self.tape;
         let (mut cursor, mut sightings) = (Cursor::new(blank.clone(), tape.numbers().start), Sightings::default());
         cursor.play_until(tape, tape.range().0.plus(FIRST_LOOK), adjust);
@@ -78,18 +92,19 @@ impl<'a> Shortcut<'a> {
             state.groups.extend(first.groups);
             at_moment.groups.extend(last.groups);
         }
-        let unfinished = view.groups.iter().flat_map(|group| {
+        let unfinished = view.groups.iter().filter_map(|group| {
             let saved = state.groups.get(&group.id);
             let latest = saved.map(|saved| at_moment.groups.get(&group.id).unwrap_or(saved));
-            [self.trouble(group, saved), latest.and_then(|latest| self.wait(group, latest, &sightings))]
+            let wait = latest.and_then(|latest| self.wait(group, latest, &sightings));
+            Some((group.id.clone(), self.trouble(group, saved).into_iter().chain(wait).min()?))
         });
-        let began = unfinished.flatten().min();
+        let unfinished = unfinished.collect();
         cursor.monitor.restart_groups(state);
         if let Some(at) = self.beginning(blocks[1]) {
             cursor.monitor.adopt_at(at, at_moment);
         }
         cursor.settled_at = Some(cursor.at().plus(STRETCH).min(self.moment));
-        (cursor, began)
+        (cursor, unfinished)
     }
 
     /// When a group's open incident began, unless it is only that its consumers are gone. That may last for days.

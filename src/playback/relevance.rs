@@ -4,11 +4,13 @@
 //! at little cost, so that the tape is played only once.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use super::cursor::Cursor;
 use crate::frame::Frame;
 use crate::model::{At, Name};
 use crate::monitor::Monitor;
+use crate::monitor::view::GroupView;
 use crate::recording::Tape;
 
 /// The selected groups can be judged by themselves.
@@ -31,11 +33,17 @@ impl OnTheirOwn {
             if preview.may_depend_on_other_groups(is_selected) {
                 return None;
             }
-            for group in preview.view().groups.iter().filter(|group| is_selected(&group.id)) {
-                topics.extend(group.to_unpacked().partitions.iter().map(|partition| partition.topic.clone()));
-            }
+            topics.extend(Self::of(preview.view().groups.iter().filter(|group| is_selected(&group.id))).topics);
         }
         Some(Self { topics })
+    }
+
+    pub(super) fn of<'a>(groups: impl Iterator<Item = &'a Arc<GroupView>>) -> Self {
+        let mut topics = BTreeSet::new();
+        for group in groups {
+            topics.extend(group.to_unpacked().partitions.iter().map(|partition| partition.topic.clone()));
+        }
+        Self { topics }
     }
 
     /// Drops the offsets of the topics that the groups in this frame and in those before it do not read.

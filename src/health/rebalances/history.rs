@@ -120,6 +120,12 @@ pub enum Reach {
 }
 
 impl History {
+    /// Takes a group from a history that has seen more of it.
+    pub(crate) fn take_over(&mut self, group: &Name, other: &mut Self) {
+        self.groups.extend(other.groups.remove_entry(group));
+        self.changed.insert(group.clone());
+    }
+
     /// Sets the group settings from the brokers' configuration.
     pub fn set_defaults(&mut self, defaults: GroupDefaults) {
         if self.defaults == defaults {

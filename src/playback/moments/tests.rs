@@ -252,3 +252,12 @@ fn groups_that_keep_up_are_no_suspects_although_a_preview_leaves_out_most_polls(
         assert!(alone.is_some(), "{selected}");
     }
 }
+
+#[test]
+fn a_group_that_is_steadily_behind_does_not_end_the_shortcut_for_the_others() {
+    let behind: Reader = |second| (second.min(HOUR).max(second - 600), true);
+    let (tape, moment) = (tape(&[("behind", behind), GROUPS[0], GROUPS[3]], true), At(7500 * HOUR));
+    assert_eq!(judged(&tape, &[moment], 0).0, judged(&tape, &[moment], u64::MAX).0);
+    let cursor = distant_past::cross(&tape, &Monitor::default(), moment, 0, &mut |_| ());
+    assert!(moment.since(cursor.at()) < Duration::from_secs(3600), "all polls are judged from {:?}", cursor.at());
+}
