@@ -25,6 +25,7 @@ tests:
           - exp_labels: { bootstrap: "b:9092", group: "a'$(id)", severity: critical }
             exp_annotations:
               runbook_url: ""
+              recording: ""
               summary: "Consumer group a'$(id) is critical: stuck; remedy: stuck_record"
               command: lagtop -b 'b:9092' --group='a*id*'
       - eval_time: 12m
@@ -50,6 +51,7 @@ tests:
           - exp_labels: { bootstrap: "b:9092", group: g, severity: critical }
             exp_annotations:
               runbook_url: ""
+              recording: ""
               summary: Consumer group g is critical
               command: lagtop -b 'b:9092' --group='g'
       - { <<: *firing, eval_time: 7m }
@@ -84,7 +86,7 @@ tests:
         alertname: KafkaConsumerGroupCritical
         exp_alerts:
           - exp_labels: { instance: down, bootstrap: b, group: g, severity: critical }
-            exp_annotations: { runbook_url: "", summary: Consumer group g is critical, command: lagtop -b 'b' --group='g' }
+            exp_annotations: { runbook_url: "", recording: "", summary: Consumer group g is critical, command: lagtop -b 'b' --group='g' }
 
   - name: a shared cause fires before its groups do, and folds only those
     interval: 1m
@@ -311,7 +313,7 @@ tests:
       - eval_time: 7m
         alertname: KafkaConsumerGroupFolded
         exp_alerts: [exp_labels: { group: a, severity: none }, exp_labels: { group: own, severity: none }]
-      - { eval_time: 8m, alertname: KafkaConsumerGroupFolded, exp_alerts: [exp_labels: { group: a, severity: none }] }
+      - { eval_time: 10m, alertname: KafkaConsumerGroupFolded, exp_alerts: [exp_labels: { group: a, severity: none }] }
       - { eval_time: 8m, alertname: KafkaSharedCause, exp_alerts: [] }
       - eval_time: 10m
         alertname: KafkaSharedCause
@@ -394,11 +396,13 @@ tests:
         exp_alerts:
           - exp_labels: { bootstrap: "b:9092", group: billing, owner: payments, severity: critical }
             exp_annotations:
+              recording: ""
               summary: Consumer group billing is critical
               command: lagtop -b 'b:9092' --group='billing'
               runbook_url: https://wiki.example.com/a?b=1&c=2
           - exp_labels: { bootstrap: "b:9092", group: search, owner: web, severity: critical }
             exp_annotations:
               runbook_url: ""
+              recording: ""
               summary: Consumer group search is critical
               command: lagtop -b 'b:9092' --group='search'

@@ -34,6 +34,13 @@ groups:
           lagtop_group_cause_info
           or (last_over_time(lagtop_group_cause_info[7m]) unless on (job, instance, group) lagtop_group_cause_info)
 
+      - record: lagtop:group_diagnosis
+        expr: >-
+          lagtop_group_diagnosis_info
+          or on (job, instance, group) (
+            lagtop:group_diagnosis and on (job, instance, group) last_over_time(lagtop_group_diagnosis_info[7m])
+          )
+
       # The critical groups that have a shared cause. A group keeps it through a lost scrape. Once the cause has paged, the
       # group also keeps it for six minutes after its end, to catch up. A group that has recovered in between does not.
       - record: lagtop:group_shared_cause
@@ -67,14 +74,18 @@ groups:
           command: lagtop -b '{{ $labels.bootstrap }}'
 
       # It pages nobody. alertmanager.yml folds the group's own alerts into the one above while this one fires. It outlasts
-      # those after a recovery, but ends at once if the group is critical for a cause of its own.
+      # those after a recovery, and ends once the group has been critical for two minutes and has no shared cause. Their own
+      # wait cannot see to that: `keep_firing_for` has kept them firing.
       - alert: KafkaConsumerGroupFolded
         expr: >-
           max without (severity, shared_cause) (lagtop:group_shared_cause)
           or (
-            max without (severity, shared_cause) (last_over_time(lagtop:group_shared_cause[6m]))
-            and on (job, instance, group) ALERTS{alertname="KafkaConsumerGroupFolded",alertstate="firing"}
-            unless on (job, instance, group) lagtop:group_severity{severity="critical"}
+            max without (alertname, alertstate, severity) (ALERTS{alertname="KafkaConsumerGroupFolded",alertstate="firing"})
+            and on (job, instance, group) last_over_time(lagtop:group_severity{severity="critical"}[6m])
+            unless on (job, instance, group) (
+              lagtop:group_severity{severity="critical"}
+              unless on (job, instance, group) last_over_time(lagtop_group_severity{severity=~"ok|note|warn"}[2m])
+            )
           )
         for: 1m
         labels:
@@ -109,15 +120,21 @@ groups:
           severity: critical
           owner: &owner >-
             {{ with printf "lagtop_group_owner_info{job=%[1]q,instance=%[2]q,group=%[3]q} or last_over_time(lagtop_group_owner_info{job=%[1]q,instance=%[2]q,group=%[3]q}[1d])" $labels.job $labels.instance $labels.group | query -}}
-            {{ (first .).Labels.owner }}{{ end }}
+            {{ or (first .).Labels.exported_owner (first .).Labels.owner }}{{ end }}
         annotations:
           runbook_url: &runbook >-
             {{ with printf "lagtop_group_owner_info{job=%[1]q,instance=%[2]q,group=%[3]q} or last_over_time(lagtop_group_owner_info{job=%[1]q,instance=%[2]q,group=%[3]q}[1d])" $labels.job $labels.instance $labels.group | query -}}
             {{ with (first .).Labels.runbook }}{{ if match "^(?i)https?://" . }}{{ . }}{{ end }}{{ end }}{{ end }}
           summary: >-
             Consumer group {{ $labels.group }} is critical
+            {{- with printf "lagtop:group_diagnosis{job=%q,instance=%q,group=%q}" $labels.job $labels.instance $labels.group | query -}}
+            {{ with (first .).Labels }}: {{ .cause }}{{ with .subject }} ({{ . }}){{ end }}{{ end }}{{ else }}
             {{- with printf "lagtop:group_cause{job=%q,instance=%q,group=%q}" $labels.job $labels.instance $labels.group | query -}}
-            {{ with (first .).Labels }}: {{ .rule }}{{ with .remedy }}; remedy: {{ . }}{{ end }}{{ end }}{{ end }}
+            {{ with (first .).Labels }}: {{ .rule }}{{ with .remedy }}; remedy: {{ . }}{{ end }}{{ end }}{{ end }}{{ end }}
+          # Unlike `command`, this knows what the exporter saw. It runs where the exporter does.
+          recording: >-
+            {{ with printf "last_over_time(lagtop_recording_info{job=%q,instance=%q}[10m])" $labels.job $labels.instance | query -}}
+            lagtop replay '{{ (first .).Labels.path }}' --from=-1m{{ end }}
           command: &open >-
             lagtop -b '{{ $labels.bootstrap }}' --group='{{ reReplaceAll "[^A-Za-z0-9._-]+" "*" $labels.group }}'
 
@@ -260,6 +277,25 @@ groups:
           severity: warning
         annotations:
           summary: lagtop cannot write its state file, so a restart would forget open incidents
+          command: journalctl --unit lagtop-exporter
+
+      - alert: LagtopStateLost
+        expr: >-
+          last_over_time(lagtop_state_lost[2m]) == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: lagtop could not read its state file, so a dead service may pass for dormant
+          command: journalctl --unit lagtop-exporter
+
+      - alert: LagtopNotRecording
+        expr: >-
+          last_over_time(lagtop_recording_written[2m]) == 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: lagtop cannot write its recording, so the next incident cannot be replayed
           command: journalctl --unit lagtop-exporter
 
       - alert: LagtopExporterDown

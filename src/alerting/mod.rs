@@ -9,6 +9,7 @@ mod counters;
 pub(crate) mod events;
 pub(crate) mod exporter;
 pub(crate) mod metrics;
+mod page;
 pub(crate) mod reading;
 mod server;
 mod suggestions;

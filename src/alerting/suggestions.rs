@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use super::page::PagedCause;
 use crate::health::{Severity, Verdict};
 use crate::model::{At, Name};
 use crate::monitor::view::{GroupView, View};
@@ -24,6 +25,7 @@ pub(super) struct Suggestions {
 #[derive(Debug, Clone)]
 pub(super) struct Suggestion {
     pub remedy: Option<&'static str>,
+    pub cause: Option<PagedCause>,
     /// See [`GroupView::gain`].
     pub gain: Option<i128>,
     pub members_needed: Option<usize>,
@@ -86,9 +88,11 @@ impl Suggestions {
         for &(_, subject, group) in &due {
             let group = group.unpacked();
             let remedy = subject.is_critical.then(|| Some(group.advice().first()?.remedy)).flatten();
+            let cause = subject.is_critical.then(|| PagedCause::of(group.cause()?)).flatten();
             let gain = subject.is_behind.then(|| group.gain()).flatten();
             let members_needed = subject.is_behind.then(|| group.members_needed()).flatten();
-            self.by_group.insert(group.id.clone(), Suggestion { remedy, gain, members_needed, subject, at: view.now });
+            self.by_group
+                .insert(group.id.clone(), Suggestion { remedy, cause, gain, members_needed, subject, at: view.now });
         }
         due.len()
     }

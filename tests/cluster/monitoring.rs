@@ -60,7 +60,7 @@ fn promtool_accepts_the_metrics_and_the_rules() {
     let text = run(&mut lagtop(&["snapshot", "--demo", "--format", "prometheus", "--per-partition"])).out;
     assert!(text.contains("lagtop_partition_lag_records{"));
     fs::write(&metrics, text).unwrap();
-    for args in [&["check", "metrics"][..], &["test", "rules", "alerts.test.yml", "input.test.yml"]] {
+    for args in [&["check", "metrics"][..], &["test", "rules", "alerts.test.yml", "input.test.yml", "page.test.yml"]] {
         let ran = run(Command::new("promtool").args(args).current_dir(ASSETS).stdin(metrics.reopen().unwrap()));
         assert_eq!(ran.code, Some(0), "{ran:?}");
     }
@@ -101,7 +101,9 @@ fn alerts_and_checks_follow_an_incident() {
     kafka.alter_offsets(awkward, &[("archive", 0, 3), ("archive", 1, 0)]);
     let behind = kafka.start_group(&GroupSpec::consumer("behind").topics(&["archive"]), 1);
     behind[0].commit_offsets(&[("archive", 0, 4), ("archive", 1, 0)]);
-    let exporter = Exporter::start(watch("exporter").args(["--compat", "kafka-exporter"]));
+    let recording = tempfile::NamedTempFile::new().unwrap();
+    let exporter =
+        Exporter::start(watch("exporter").args(["--compat", "kafka-exporter", "--record"]).arg(recording.path()));
     let prometheus = Prometheus::start(folder.path(), &exporter.address);
     let lines = folder.path().join("events");
     let _events = Running::start(

@@ -69,7 +69,14 @@ fn the_page_of_the_metrics_is_up_to_date() {
     let text = output(
         "snapshot tests/data/released/266deeb.lagtop --format prometheus --per-partition --compat kafka-exporter",
     );
-    let mut labels: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    // That snapshot has no series of these, and a header has no labels.
+    let mut labels: BTreeMap<&str, Vec<&str>> = BTreeMap::from([
+        ("lagtop_group_owner_info", vec!["group", "owner", "runbook"]),
+        ("lagtop_group_vanished", vec!["group"]),
+        ("lagtop_group_members_needed", vec!["group"]),
+        ("lagtop_recording_info", vec!["path"]),
+        ("lagtop_shared_cause_groups", vec!["cause", "subject"]),
+    ]);
     for (name, rest) in text.lines().filter(|line| !line.starts_with('#')).filter_map(|line| line.split_once('{')) {
         labels.insert(name, rest.split("\",").filter_map(|pair| Some(pair.split_once("=\"")?.0)).collect());
     }
@@ -78,6 +85,10 @@ fn the_page_of_the_metrics_is_up_to_date() {
     );
     page += "| metric | labels | meaning |\n| --- | --- | --- |\n";
     for (name, help) in text.lines().filter_map(|line| line.strip_prefix("# HELP ")?.split_once(' ')) {
+        assert!(
+            labels.contains_key(name) || !(name.contains("group_") || name.ends_with("_info")),
+            "{name} lacks its labels"
+        );
         writeln!(page, "| `{name}` | {} | {help} |", labels.get(name).map(|it| it.join(", ")).unwrap_or_default())
             .unwrap();
     }

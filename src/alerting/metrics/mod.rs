@@ -152,6 +152,16 @@ impl Scrape {
             let [rule, remedy, shared] = [rule, remedy, shared].map(|it| it.unwrap_or("").into());
             ([("group", (&group.id).into()), ("rule", rule), ("remedy", remedy), ("shared_cause", shared)], Some(1.0))
         });
+        let worded = groups.iter().filter_map(|GroupReading { view, .. }| {
+            let cause = self.suggestions.of(view)?.cause.as_ref()?;
+            let subject = LabelValue::Text(cause.subject.as_str().into());
+            Some(([("group", (&view.id).into()), ("cause", cause.words.into()), ("subject", subject)], Some(1.0)))
+        });
+        out.gauge(
+            "lagtop_group_diagnosis_info",
+            "The cause of a critical group in words, with its broker, partition or member.",
+            worded,
+        )?;
         let help = "Why a group is at warn or critical. Only a critical one has a remedy.";
         out.gauge("lagtop_group_cause_info", help, explained)
     }
