@@ -1,5 +1,5 @@
-# The exporter, for one Kafka cluster. Set the image, and put lagtop's configuration into a secret first:
-#   kubectl create secret generic lagtop --from-file=config.toml
+# The exporter, for one Kafka cluster. Set the image, and put lagtop's configuration and the files that it names into a secret first:
+#   kubectl create secret generic lagtop --from-file=config.toml --from-file=client.properties
 #
 # A StatefulSet starts no new pod before the old one is gone. Two pods behind the Service would answer scrapes in turn, and
 # their counters would seem to jump. The pod also keeps its name, its state file and its recording.
@@ -21,6 +21,7 @@ spec:
       automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true
+        # Remove this on OpenShift, which sets its own.
         fsGroup: 65532
         seccompProfile: {type: RuntimeDefault}
       containers:
@@ -43,7 +44,9 @@ spec:
             httpGet: {path: /readyz, port: metrics}
             timeoutSeconds: 5
           resources:
-            requests: {cpu: 100m, memory: 128Mi}
+            # For about 1,000 groups. A dashboard or a replay in this pod counts towards the limit.
+            requests: {cpu: 100m, memory: 256Mi}
+            limits: {memory: 1Gi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -31,3 +31,15 @@ pub(super) fn read_input(file: &Path) -> Result<(String, String), UsageError> {
         Err(error) => Err(UsageError::Other(format!("--input {shown}: cannot be read: {error}"))),
     }
 }
+
+/// A relative path in a file means the working directory, as for Kafka's tools. If nothing is there, it means the `folder`
+/// of that file: a service runs in `/`.
+pub(super) fn locate(path: &str, folder: &Path) -> String {
+    let beside = folder.join(path);
+    if !expand_home(path).exists() && beside.is_file() { beside.display().to_string() } else { path.to_owned() }
+}
+
+/// The same for the value of a property, if that names a file.
+pub(super) fn locate_property(key: &str, value: &str, folder: &Path) -> String {
+    if matches!(key.rsplit('.').next(), Some("location" | "keytab")) { locate(value, folder) } else { value.to_owned() }
+}

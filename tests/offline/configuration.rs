@@ -183,3 +183,18 @@ fn an_old_key_store_opens_or_its_cipher_is_blamed_and_not_its_password() {
     assert!(ran.code == Some(0) || ran.err.contains("legacy module is missing"), "{ran:?}");
     assert!(show("wrong").err.contains("the password is wrong"));
 }
+
+#[test]
+fn relative_paths_are_also_found_beside_their_file() {
+    let folder = tempfile::tempdir().unwrap();
+    let files = [
+        ("config.toml", "command-config = 'eu.properties'"),
+        ("eu.properties", "bootstrap.servers=eu:1\nssl.ca.location=ca.pem"),
+        ("ca.pem", ""),
+    ];
+    for (name, text) in files {
+        std::fs::write(folder.path().join(name), text).unwrap();
+    }
+    let ran = run(crate::support::lagtop(&["config", "show", "--config"]).arg(folder.path().join("config.toml")));
+    assert!(ran.out.contains("eu:1") && ran.out.contains(folder.path().join("ca.pem").to_str().unwrap()), "{ran:?}");
+}

@@ -27,6 +27,7 @@ use syntax::{Dialect, MAX_FILE_BYTES, Variables};
 use translation::{Client, Translation};
 
 use super::error::UsageError;
+use super::input::locate_property;
 use super::property::{ClientFile, is_one_of};
 use crate::kafka::is_known_property;
 use crate::model::name::safe;
@@ -59,7 +60,7 @@ pub(super) fn read(
     let default = if matches!(file, ClientFile::Any(_)) { Dialect::Java } else { Dialect::Librdkafka };
     let (text, folder) = (syntax::text(&bytes), file.path().parent().unwrap_or(Path::new("")));
     let has_yaml_name = file.path().extension().is_some_and(|it| it == "yml" || it == "yaml");
-    let (entries, dialect, is_empty) = if spring_yaml::is_yaml(&text, has_yaml_name) {
+    let (mut entries, dialect, is_empty) = if spring_yaml::is_yaml(&text, has_yaml_name) {
         let entries = spring::translate_yaml(&text, folder, variables);
         let separator = |cause: &str| if cause.starts_with("line ") { "," } else { ":" };
         (
@@ -83,6 +84,9 @@ pub(super) fn read(
     if !is_empty && !entries.iter().any(|entry| is_java(&entry.key) || is_known_property(&entry.key)) {
         let remedy = "write lines such as bootstrap.servers=HOST:PORT and security.protocol=SSL";
         return Err(UsageError::Other(format!("{name} has no property of a Kafka client: {remedy}")));
+    }
+    for entry in &mut entries {
+        entry.value = locate_property(&entry.key, &entry.value, folder);
     }
     let mut translation = Translation::new(entries, &name, variables);
     match dialect {

@@ -1,6 +1,7 @@
 //! Reads values from the parsed configuration file. Errors name file, line and key, and repeat no secret.
 
 use std::fmt::Display;
+use std::path::Path;
 
 use serde::Deserialize;
 use toml::Spanned;
@@ -10,7 +11,7 @@ use super::keys::{Key, Kind};
 use super::tables::Tables;
 use super::variables::{Environment, expand};
 use crate::cli::error::UsageError;
-use crate::cli::input::expand_home;
+use crate::cli::input::{expand_home, locate, locate_property};
 use crate::cli::property::{ConnectionLayer, Property, PropertyValue, is_secret};
 use crate::model::name::safe;
 use crate::model::nearest::did_you_mean;
@@ -66,7 +67,9 @@ impl<'a> Document<'a> {
                 (Kind::Count, toml::Value::Integer(count)) => count.to_string(),
                 (kind, toml::Value::String(text)) if kind != Kind::Switch => {
                     match expand(&text, false, self.environment, &mut Vec::new()) {
-                        Ok(text) if kind == Kind::Path => expand_home(&text).display().to_string(),
+                        Ok(text) if kind == Kind::Path => {
+                            expand_home(&locate(&text, self.folder())).display().to_string()
+                        }
                         Ok(text) => text,
                         Err(cause) => return Ok(Arguments::Unavailable(error(&cause).to_string())),
                     }
@@ -100,7 +103,10 @@ impl<'a> Document<'a> {
         };
         let mut variables = Vec::new();
         let expanded = match expand(&text, is_secret(key), self.environment, &mut variables) {
-            Ok(text) => PropertyValue::Reference(text.into()),
+            Ok(text) => {
+                let of_file = text.strip_prefix('@').map(|file| format!("@{}", locate(file, self.folder())));
+                PropertyValue::Reference(of_file.unwrap_or_else(|| locate_property(key, &text, self.folder())).into())
+            }
             Err(cause) => PropertyValue::Unavailable(self.error(value, format!("{key}: {cause}")).to_string()),
         };
         if is_secret(key) {
@@ -112,6 +118,10 @@ impl<'a> Document<'a> {
             origin: self.origin(value.span().start),
         });
         Ok(())
+    }
+
+    fn folder(&self) -> &Path {
+        Path::new(&self.path).parent().unwrap_or(Path::new(""))
     }
 
     pub(super) fn tables(&self, section: &DeTable<'_>) -> Result<Tables, UsageError> {
