@@ -85,6 +85,10 @@ impl GroupView {
         let is_read = |topic: &Name| subscriptions.iter().any(|it| it.is_none_or(|topics| topics.contains(topic)));
         let topics = self.topic_summaries();
         let sizes = topics.iter().filter(|it| subscriptions.is_empty() || is_read(&it.name)).map(|it| it.partitions);
+        // A group that is scaled to zero shows no assignor, and the sum would allow idle pods under range.
+        if name.is_none_or(str::is_empty) && sizes.clone().count() > 1 {
+            return None;
+        }
         let is_range = name.and_then(|name| Assignor::of_group(protocol, name)).is_some_and(Assignor::is_range);
         if is_range && subscriptions.len() <= 1 { sizes.max() } else { sizes.reduce(|a, b| a + b) }
     }
