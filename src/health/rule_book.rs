@@ -39,7 +39,8 @@ impl Ownership {
 /// A [`Rule`] with all keys of the configuration file.
 #[derive(Debug, Clone)]
 pub(crate) struct GroupRule {
-    pub groups: LazyGlob,
+    /// The profiles of one file share it.
+    pub groups: Arc<LazyGlob>,
     pub lag: Option<u64>,
     pub time_lag: Option<Duration>,
     pub abandoned_after: Option<Duration>,
@@ -52,7 +53,7 @@ impl GroupRule {
     /// A rule that only names its groups, as `--group` does.
     pub(crate) fn naming(groups: Glob) -> Self {
         let (lag, time_lag, abandoned_after, max_silence, reset, ownership) = Default::default();
-        Self { groups: groups.into(), lag, time_lag, abandoned_after, max_silence, reset, ownership }
+        Self { groups: Arc::new(groups.into()), lag, time_lag, abandoned_after, max_silence, reset, ownership }
     }
 
     /// Whether it singles its groups out. That a team owns a group does not say that the group is in use.

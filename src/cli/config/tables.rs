@@ -109,6 +109,22 @@ impl Thresholds {
         Rules { default, rules: self.groups.iter().filter(|of| of.has_thresholds()).map(rule).collect() }
     }
 
+    /// Removes the rules, and returns them with all their keys and without compiling their globs.
+    pub(in crate::cli) fn take_lazy_rules(&mut self) -> Vec<GroupRule> {
+        let rule = |OfGroups { groups, lag, time_lag, abandoned_after, assume_reset, max_silence, owner, runbook }| {
+            GroupRule {
+                lag,
+                time_lag,
+                abandoned_after,
+                max_silence,
+                reset: assume_reset,
+                ownership: Ownership { owner, runbook },
+                ..GroupRule::naming(groups)
+            }
+        };
+        std::mem::take(&mut self.groups).into_iter().map(rule).collect()
+    }
+
     /// The keys that [`Self::rules`] has no fields for. Each key is decided by itself, so they may be kept apart.
     pub(in crate::cli) fn other_rules(&self) -> Vec<GroupRule> {
         let rule = |of: &OfGroups| GroupRule {

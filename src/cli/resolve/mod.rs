@@ -10,8 +10,10 @@ mod profiles;
 #[cfg(test)]
 mod tests;
 
+use std::collections::HashMap;
 use std::ffi::OsString;
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use clap::{Arg, ArgMatches, CommandFactory, FromArgMatches};
 
@@ -112,9 +114,23 @@ fn resolve(words: Vec<OsString>, environment: Environment<'_>) -> Result<Args, R
         Selected::Several(names) => names,
     };
     profiles::check_several(&line, &names, environment)?;
+
+    let mut globs = HashMap::new();
+    let mut with_shared_globs = |mut config: Config| {
+        let mut rules = config.tables.thresholds.take_lazy_rules();
+        for rule in &mut rules {
+            rule.groups =
+                Arc::clone(globs.entry(rule.groups.text().to_owned()).or_insert_with(|| Arc::clone(&rule.groups)));
+        }
+        let mut args = complete(line.clone(), config, environment)?;
+        // Only `config show` prints the rules as they are written, and it takes one profile.
+        args.provenance.settings.retain(|setting| setting.key != "thresholds.group");
+        args.other_rules = rules;
+        Ok::<_, ResolveError>(args)
+    };
     // A mistake in one profile must not keep the other clusters from being watched.
     let of_profile = |name: String| {
-        let args = load(Some(&name)).map_err(Into::into).and_then(|config| complete(line.clone(), config, environment));
+        let args = load(Some(&name)).map_err(Into::into).and_then(&mut with_shared_globs);
         (name, args.map_err(|error| first_line(&error)))
     };
     let by_profile = names.into_iter().map(of_profile).collect();
