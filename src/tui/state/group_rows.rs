@@ -23,6 +23,8 @@ pub(in crate::tui) struct GroupRows {
 
 #[derive(Debug, Default, PartialEq)]
 struct Query {
+    /// Beside a plan, the members that it changes come first.
+    has_plan: bool,
     sorts: (Sort<Members>, Sort<Partitions>),
     /// The text of each filter, and whether it shows only trouble.
     filters: [(String, bool); 2],
@@ -34,12 +36,15 @@ impl State {
         let shown = self.shown_group();
         let polled = shown.and_then(|group| self.view.group(&group.id));
         let group = polled.filter(|_| self.asked.is_none()).map(Arc::downgrade);
+        let plan = shown.and_then(|group| self.drawn_plan(group));
         let query = Query {
+            has_plan: plan.is_some(),
             sorts: (self.member_sort, self.partition_sort),
             filters: [&self.members.filter, &self.partitions.filter].map(|it| (it.text().to_owned(), it.only_trouble)),
         };
         if query != self.group_rows.query || group.as_ref().is_none_or(|group| !group.ptr_eq(&self.group_rows.group)) {
-            let members = shown.into_iter().flat_map(MemberRow::all).filter(|row| self.members.filter.accepts(row));
+            let members = shown.into_iter().flat_map(MemberRow::all).map(|row| MemberRow { plan, ..row });
+            let members = members.filter(|row| self.members.filter.accepts(row));
             let members = self.member_sort.sorted(members.map(|row| ((row.member.id.clone(), row.index), row)));
             let rows = shown.into_iter().flat_map(PartitionRow::all).filter(|row| self.partitions.filter.accepts(row));
             let rows = rows.map(|row| (((row.partition.topic.clone(), row.partition.partition), row.index), row));
