@@ -25,9 +25,9 @@ fn plan(input: &str, args: &[&str]) -> Ran {
 #[test]
 fn the_moves_that_matter_come_first_and_statistics_on_request() {
     let text = plan(NEVER_DRAINS, &[]).out;
-    assert!(text.contains("With lag-balanced: about 4m, 1 move"), "{text}");
+    assert!(text.contains("With lag-balanced: about 4m, 2 moves"), "{text}");
     let first = text.lines().skip_while(|line| !line.starts_with("Moves")).nth(1).unwrap();
-    assert!(first.contains("(backlog 5500"), "{text}");
+    assert!(first.contains("(backlog 6500"), "{text}");
     assert!(!text.contains("max / mean") && plan(NEVER_DRAINS, &["--stats"]).out.contains("max / mean"));
 }
 
@@ -40,7 +40,7 @@ fn the_settings_name_each_set_and_keep_the_old_assignor_for_the_restart() {
     assert_eq!(settings[0], format!("partition.assignment.strategy={classes}"));
     assert_eq!(
         settings[5..],
-        ["lagtop.plan.3.member=c\\u000a\\u00e9", "lagtop.plan.3.partitions=payments-1,payments-4,payments-5"]
+        ["lagtop.plan.3.member=c\\u000a\\u00e9", "lagtop.plan.3.partitions=payments-0,payments-5"]
     );
     assert_eq!(settings.len(), 7, "{text}");
 }
@@ -128,10 +128,10 @@ fn the_right_half_shows_lag_balanced_and_who_receives_the_backlog() {
     let text = texts.flat_map(|(_, text)| text.split_whitespace()).collect::<Vec<_>>().join(" ");
     for words in [
         "Switch to the roundrobin assignor",
-        "Load if lag-balanced",
+        "For comparison: lag-balanced",
         "#2034",
         "#eeda",
-        "or roundrobin: 69 moves",
+        "69 moves, but no code",
         "3 moves; catches up in",
     ] {
         assert!(text.contains(words), "{words} in {text}");

@@ -27,7 +27,9 @@ fn advice_that_failed_is_not_given_again() {
         begins_with(group, "waits_on_purpose", "time-lag")
             && group.advice()[0].found.settings[0].value.as_deref() == Some("3m")
     });
-    at("delay", "05:35:50", |group| begins_with(group, "waits_on_purpose", "the same with 4 members as with 2"));
+    at("delay", "05:35:50", |group| {
+        begins_with(group, "waits_on_purpose", "from 2 to 4 members did not cut the delay")
+    });
 }
 
 #[test]
