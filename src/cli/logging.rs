@@ -32,7 +32,7 @@ pub(super) fn log_to_file(log: &Log) -> anyhow::Result<Journal> {
     let file = File::options().create(true).append(true).mode(0o600).open(path);
     let file =
         file.map_err(|error| UsageError::Other(format!("cannot write to log file {}: {error}", path.display())))?;
-    let filter = EnvFilter::try_from_env("LAGTOP_LOG").unwrap_or_else(|_| EnvFilter::new("info"));
+    let filter = filter("info");
     let to_file = fmt::layer().with_ansi(false).with_writer(Arc::new(file)).log_internal_errors(false);
     tracing_subscriber::registry().with(warnings).with(to_file.with_filter(filter)).init();
     Ok(journal)
@@ -40,11 +40,17 @@ pub(super) fn log_to_file(log: &Log) -> anyhow::Result<Journal> {
 
 /// Starts the collector's log. Its stdout is the stream, and its parent reads stderr.
 pub(super) fn log_to_stderr() {
-    let filter = EnvFilter::try_from_env("LAGTOP_LOG").unwrap_or_else(|_| EnvFilter::new("warn,librdkafka=error"));
+    let filter = filter("warn,librdkafka=error");
     tracing_subscriber::fmt()
         .with_env_filter(filter)
         .with_ansi(false)
         .with_writer(io::stderr)
         .log_internal_errors(false)
         .init();
+}
+
+/// What `LAGTOP_LOG` asks for, except the HTTP client's log: it dumps whole requests, with their secrets.
+fn filter(default: &str) -> EnvFilter {
+    let asked = EnvFilter::try_from_env("LAGTOP_LOG").unwrap_or_else(|_| EnvFilter::new(default));
+    ["ureq=off", "ureq_proto=off"].into_iter().flat_map(str::parse).fold(asked, EnvFilter::add_directive)
 }

@@ -27,6 +27,7 @@ pub use connecting::address::server_address;
 pub(crate) use connecting::address::{Address, BrokerMap};
 pub use connecting::client_errors::{Advertised, ClientError, ClientErrors};
 pub use connecting::connect_error::ConnectError;
+pub(crate) use connecting::dial::reach_issuer;
 pub use connecting::dial::{Certificate, Reached, Step, reach};
 pub use connecting::obstacle::Obstacle;
 pub(crate) use connecting::properties::Properties;

@@ -22,6 +22,7 @@ mod metadata;
 mod migration;
 mod monitoring;
 mod network;
+mod oidc;
 mod outage;
 mod packages;
 mod past;

@@ -87,6 +87,7 @@ impl Java {
             .arg("-Xlog:disable")
             .arg("-Xlog:all=error:stderr")
             .arg("-Djava.net.preferIPv4Stack=true")
+            .arg(format!("-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=file:{}", key_set_path().display()))
             .arg("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn")
             // Log what a coordinator says about its groups.
             .arg("-Dorg.slf4j.simpleLogger.log.org.apache.kafka.coordinator.group.GroupMetadataManager=info")
@@ -254,4 +255,9 @@ fn run(command: &mut Command, missing: &str) {
         String::from_utf8_lossy(&output.stdout),
         String::from_utf8_lossy(&output.stderr)
     );
+}
+
+/// A broker reads keys only from URLs that its JVM was started with, so the path is known before there is an issuer.
+pub(super) fn key_set_path() -> PathBuf {
+    harness_dir().join(format!("jwks-{}.json", std::process::id()))
 }

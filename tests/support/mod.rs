@@ -61,6 +61,7 @@ pub(crate) mod exporter;
 pub(crate) mod fake_members;
 mod frames;
 mod happened;
+pub(crate) mod issuer;
 mod jars;
 #[cfg(feature = "gssapi")]
 pub(crate) mod kerberos;

@@ -1,35 +1,22 @@
 //! Translates the Java client's SASL properties and its JAAS login module.
 
 use std::fs::File;
-use std::time::SystemTime;
-
-use base64::Engine;
-use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use serde_json::{Value, json};
 
 use super::jaas::{self, Login};
+use super::java_oauth;
 use super::java_properties::Entry;
 use super::syntax::MAX_FILE_BYTES;
 use super::translation::Translation;
 use crate::cli::error::UsageError;
 use crate::cli::input::expand_home;
-use crate::cli::property::Property;
 use crate::text_file;
 
 const MECHANISM: &str = "sasl.mechanism";
-const TOKEN: &str = "sasl.oauthbearer.token";
 const HANDLERS: [&str; 2] = ["sasl.login.callback.handler.class", "sasl.client.callback.handler.class"];
-
-/// An unsecured token is made once, so it has to outlast the dashboard.
-const UNSECURED_TOKEN_SECONDS: u64 = 365 * 24 * 3600;
 
 /// Options of login modules, and their properties.
 const PASSWORD: &[(&str, &str)] = &[("username", "sasl.username"), ("password", "sasl.password")];
-const OAUTH: &[(&str, &str)] = &[
-    ("clientId", "sasl.oauthbearer.client.id"),
-    ("clientSecret", "sasl.oauthbearer.client.secret"),
-    ("scope", "sasl.oauthbearer.scope"),
-];
+
 const KERBEROS: &[(&str, &str)] = &[
     ("principal", "sasl.kerberos.principal"),
     ("keyTab", "sasl.kerberos.keytab"),
@@ -62,23 +49,8 @@ pub(super) fn translate(file: &mut Translation<'_>) -> Result<(), UsageError> {
         Some((login, entry)) => module(file, &login, &entry)?,
         None => {}
     }
-    for key in ["sasl.kerberos.service.name", "sasl.oauthbearer.scope"] {
-        file.rename(key, key)?;
-    }
-    for name in ["client.id", "client.secret"] {
-        file.rename(&format!("sasl.oauthbearer.client.credentials.{name}"), &format!("sasl.oauthbearer.{name}"))?;
-    }
-    if file.get(MECHANISM) == Some("OAUTHBEARER")
-        && let Some(entry) = file.take("sasl.oauthbearer.token.endpoint.url")?
-    {
-        if let Some(path) = entry.value.strip_prefix("file:") {
-            file.client.properties.push(Property::reference(TOKEN, format!("@{path}"), &file.origin(&entry)));
-        } else {
-            file.put("sasl.oauthbearer.method", "oidc", &entry);
-            file.put(&entry.key, entry.value.as_str(), &entry);
-        }
-    }
-    Ok(())
+    file.rename("sasl.kerberos.service.name", "sasl.kerberos.service.name")?;
+    java_oauth::properties(file)
 }
 
 /// The login module of `sasl.jaas.config`, or else of the JAAS file that `KAFKA_OPTS` names.
@@ -101,10 +73,7 @@ fn module(file: &mut Translation<'_>, login: &Login, entry: &Entry) -> Result<()
         "PlainLoginModule" | "ScramLoginModule" => PASSWORD,
         "OAuthBearerLoginModule" => {
             extensions(file, login, entry);
-            if let Some(token) = unsecured_token(login) {
-                file.put(TOKEN, token, entry);
-            }
-            OAUTH
+            return java_oauth::module(file, login, entry);
         }
         "Krb5LoginModule" => KERBEROS,
         _ => return Err(file.error(entry, format!("lagtop has no equivalent of the login module {}", login.module))),
@@ -143,30 +112,13 @@ fn options(file: &mut Translation<'_>, names: &[(&str, &str)], login: &Login, en
 /// SASL extensions (KIP-342), such as Confluent Cloud's `logicalCluster`.
 fn extensions(file: &mut Translation<'_>, login: &Login, entry: &Entry) {
     let pairs = login.options.iter().filter_map(|(option, value)| {
-        let name = option.strip_prefix("extension_").or_else(|| option.strip_prefix("unsecuredLoginExtension_"))?;
+        let name = ["extension_", "unsecuredLoginExtension_", "oauth.sasl.extension."]
+            .iter()
+            .find_map(|it| option.strip_prefix(it))?;
         Some(format!("{name}={}", value.replace('\\', "\\\\").replace(',', "\\,")))
     });
     let pairs: Vec<String> = pairs.collect();
     if !pairs.is_empty() {
         file.put("sasl.oauthbearer.extensions", pairs.join(","), entry);
     }
-}
-
-/// The token without a signature that Kafka's default handler makes for test clusters.
-fn unsecured_token(login: &Login) -> Option<String> {
-    let claims = login.options.iter().filter_map(|(option, value)| {
-        let (kind, name) = option.strip_prefix("unsecuredLogin")?.split_once("Claim_")?;
-        let value: Value = match kind {
-            "Number" => value.parse::<f64>().ok()?.into(),
-            // The first character separates the items.
-            "List" => value.split(value.chars().next()?).skip(1).collect(),
-            _ => value.as_str().into(),
-        };
-        Some((name, value))
-    });
-    let mut claims = Some(claims.collect::<Value>()).filter(|claims| *claims != json!({}))?;
-    let now = SystemTime::UNIX_EPOCH.elapsed().ok()?.as_secs();
-    (claims["iat"], claims["exp"]) = (now.into(), (now + UNSECURED_TOKEN_SECONDS).into());
-    let [header, claims] = [json!({"alg": "none"}), claims].map(|part| URL_SAFE_NO_PAD.encode(part.to_string()));
-    Some(format!("{header}.{claims}."))
 }

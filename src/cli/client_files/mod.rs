@@ -4,6 +4,7 @@
 pub mod jaas;
 mod java_client;
 mod java_login;
+mod java_oauth;
 pub mod java_properties;
 mod java_tls;
 mod kcat;
@@ -88,7 +89,7 @@ pub(super) fn read(
     for entry in &mut entries {
         entry.value = locate_property(&entry.key, &entry.value, folder);
     }
-    let mut translation = Translation::new(entries, &name, variables);
+    let mut translation = Translation::new(entries, &name, folder, variables);
     match dialect {
         Dialect::Java => java_client::translate(&mut translation, overrides)?,
         Dialect::Librdkafka => {

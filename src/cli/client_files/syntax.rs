@@ -24,6 +24,8 @@ const OF_LIBRDKAFKA: &[&str] = &[
     "enable.ssl.certificate.verification",
     "metadata.broker.list",
     "sasl.mechanisms",
+    "sasl.oauthbearer.client.secret",
+    "sasl.oauthbearer.method",
     "sasl.password",
     "sasl.username",
     "ssl.ca.",

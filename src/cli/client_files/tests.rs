@@ -1,5 +1,7 @@
 use std::collections::BTreeMap;
 
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use openssl::x509::X509;
 use secrecy::ExposeSecret;
 
@@ -224,4 +226,28 @@ fn yaml_past_a_limit_is_refused_and_no_error_repeats_a_value() {
         let error = client(format!("spring:\n{text}"), Overrides::default()).unwrap_err().to_string();
         assert!(error.contains(named) && !error.contains("hunter2"), "{text}: {error}");
     }
+}
+
+#[test]
+fn the_handlers_of_strimzi_and_google_are_read_or_refused_by_name() {
+    let file = |handler: &str, options: &str| {
+        format!(
+            "{SASL}sasl.login.callback.handler.class={handler}\nsasl.jaas.config=a.OAuthBearerLoginModule required {options};"
+        )
+    };
+    let error = |text| client(text, Overrides::default()).unwrap_err().to_string();
+    let strimzi = "io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler";
+    assert_eq!(
+        translated(file(strimzi, "oauth.audience=k oauth.read.timeout.seconds='3' oauth.sasl.extension.pool=p")),
+        "lagtop.oauth.audience=k sasl.login.read.timeout.ms=3000 sasl.oauthbearer.extensions=pool=p"
+    );
+    assert!(error(file(strimzi, "oauth.refresh.token=x")).contains("lagtop lacks oauth.refresh.token"));
+    let google = error(file("com.google.cloud.hosted.kafka.auth.GcpLoginCallbackHandler", ""));
+    let command = shlex::split(google.split_once("--token-command ").unwrap().1).unwrap().remove(0);
+    let printed =
+        std::process::Command::new("sh").arg("-c").arg(format!("gcloud() {{ echo $1; }}; {command}")).output().unwrap();
+    let decode = |part| String::from_utf8(URL_SAFE_NO_PAD.decode(part).unwrap()).unwrap();
+    let parts: Vec<String> = printed.stdout.trim_ascii().split(|byte| *byte == b'.').map(decode).collect();
+    assert_eq!(serde_json::from_str::<serde_json::Value>(&parts[1]).unwrap()["sub"], "config");
+    assert_eq!(parts[2], "auth");
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Display;
+use std::path::Path;
 
 use secrecy::{ExposeSecret, SecretString};
 
@@ -36,6 +37,8 @@ pub(in crate::cli) struct Overrides<'a> {
 
 pub(super) struct Translation<'a> {
     file: &'a str,
+    /// Where a relative path is looked for, after the working directory.
+    pub folder: &'a Path,
     providers: Providers<'a>,
     pub variables: Variables<'a>,
     pub entries: BTreeMap<String, Entry>,
@@ -43,10 +46,10 @@ pub(super) struct Translation<'a> {
 }
 
 impl<'a> Translation<'a> {
-    pub(super) fn new(mut entries: Vec<Entry>, file: &'a str, variables: Variables<'a>) -> Self {
+    pub(super) fn new(mut entries: Vec<Entry>, file: &'a str, folder: &'a Path, variables: Variables<'a>) -> Self {
         let providers = Providers::extract(&mut entries, variables);
         let entries = entries.into_iter().map(|entry| (entry.key.clone(), entry)).collect();
-        Self { file, providers, variables, entries, client: Client::default() }
+        Self { file, folder, providers, variables, entries, client: Client::default() }
     }
 
     /// Removes an entry, and returns it as Java reads it: resolved and trimmed.

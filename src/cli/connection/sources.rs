@@ -33,6 +33,7 @@ const TOKEN: &[Source] = &[
         chosen_by: "sasl.oauthbearer.method",
         details: &[
             "https.ca.",
+            "lagtop.oauth.",
             "sasl.oauthbearer.assertion.",
             "sasl.oauthbearer.client.",
             "sasl.oauthbearer.config",

@@ -21,8 +21,6 @@ pub struct ClientErrors {
     count: Arc<AtomicU64>,
     /// The addresses that the user gave: `HOST:PORT`.
     bootstrap: Arc<[String]>,
-    /// Where the client gets tokens itself.
-    endpoint: Option<Arc<str>>,
     /// What a closer look has found out about an error, by its text.
     found: Arc<Mutex<Option<(Name, Obstacle)>>>,
 }
@@ -74,12 +72,6 @@ impl Advertised {
     }
 }
 
-/// Where librdkafka gets tokens itself (OIDC).
-pub(in crate::kafka) fn endpoint(properties: &BTreeMap<String, String>) -> Option<&str> {
-    let method = properties.get("sasl.oauthbearer.method").filter(|method| *method == "oidc");
-    method.and(properties.get("sasl.oauthbearer.token.endpoint.url")).map(String::as_str)
-}
-
 /// `HOST:PORT` of each bootstrap server, as librdkafka writes them.
 fn addresses(servers: &str) -> Arc<[String]> {
     servers.split(',').map(|server| server_address(server).to_lowercase()).collect()
@@ -113,9 +105,7 @@ impl ClientErrors {
     pub(in crate::kafka) fn of(properties: &BTreeMap<String, String>) -> Self {
         let servers = ["bootstrap.servers", "metadata.broker.list"].map(|name| properties.get(name));
         let servers = servers.into_iter().flatten().next().map(String::as_str);
-        // What follows the address may have a secret in it.
-        let endpoint = endpoint(properties).and_then(|url| url.split('?').next()).map(Arc::from);
-        Self { bootstrap: addresses(servers.unwrap_or_default()), endpoint, ..Self::default() }
+        Self { bootstrap: addresses(servers.unwrap_or_default()), ..Self::default() }
     }
 
     /// Remembers what a closer look at an error has found out.
@@ -190,7 +180,7 @@ impl ClientErrors {
         if let Some(Diagnosis { obstacle, advertised, .. }) = &newest.diagnosis {
             (error.obstacle, error.advertised) = (Some(obstacle.clone()), advertised.clone());
         } else if error.obstacle.is_none() {
-            error.obstacle = connect_error::of_login(error.text.raw(), error.address(), self.endpoint.as_deref());
+            error.obstacle = connect_error::of_login(error.text.raw(), error.address());
         }
         Some(error)
     }

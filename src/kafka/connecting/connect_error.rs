@@ -22,6 +22,8 @@ pub enum ConnectError {
 }
 
 pub(in crate::kafka) const WITHOUT_PASSWORD: &str = "set sasl.username and sasl.password, such as sasl.password=prompt";
+pub(in crate::kafka) const OTHER_GRANT: &str =
+    "lagtop gets tokens only with a client id and a secret: use --token-command (docs/connect.md)";
 const WITHOUT_MECHANISM: &str =
     "set sasl.mechanism to PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER: without it, the login is by Kerberos";
 
@@ -31,10 +33,7 @@ const MEANINGS: [(&str, &str); 4] = [
         "No provider for SASL mechanism GSSAPI",
         "this lagtop has no Kerberos: build it with `--features gssapi` (docs/connect.md)",
     ),
-    (
-        "depends on libcurl",
-        "this lagtop has no OIDC: build it with `--features oidc`, or use --token-command (docs/connect.md)",
-    ),
+    ("depends on libcurl", OTHER_GRANT),
     ("sasl.username and sasl.password must be set", WITHOUT_PASSWORD),
     ("ssl.key.location failed", "no PEM key can be read from ssl.key.location: check the file and ssl.key.password"),
 ];
@@ -66,9 +65,8 @@ impl ConnectError {
     }
 }
 
-/// Explains a failed login that librdkafka or the broker tells in the words of a protocol. `address` is the broker's, and
-/// `endpoint` is where the client gets its tokens itself (OIDC).
-pub(in crate::kafka) fn of_login(text: &str, address: Option<&str>, endpoint: Option<&str>) -> Option<Obstacle> {
+/// Explains a failed login that librdkafka or the broker tells in the words of a protocol. `address` is the broker's.
+pub(in crate::kafka) fn of_login(text: &str, address: Option<&str>) -> Option<Obstacle> {
     let broker = address.unwrap_or("the broker");
     let (cause, remedy) = if text.contains(r#""status":"invalid_token""#) {
         (
@@ -80,9 +78,6 @@ pub(in crate::kafka) fn of_login(text: &str, address: Option<&str>, endpoint: Op
         let told = told.split_once(" (").map_or(told, |(_, minor)| minor.strip_suffix(')').unwrap_or(minor));
         let remedy = "get a ticket with `kinit`, or check the properties sasl.kerberos.*";
         (format!("{broker}: authentication failed: {told}"), remedy)
-    } else if let (Some((_, told)), Some(endpoint)) = (text.split_once("OAUTHBEARER token: "), endpoint) {
-        let remedy = "check sasl.oauthbearer.client.id, sasl.oauthbearer.client.secret and sasl.oauthbearer.scope";
-        (format!("{endpoint} gives no token: {told}"), remedy)
     } else {
         return None;
     };
@@ -119,14 +114,11 @@ mod tests {
 
     #[test]
     fn failed_logins_are_told_in_plain_words() {
-        let told = |text: &str, endpoint| of_login(text, Some("h:1"), endpoint).map(|found| found.cause);
+        let told = |text: &str| of_login(text, Some("h:1")).map(|found| found.cause);
         let kerberos = "h:1: SASL(-1): generic failure: GSSAPI Error: No credentials were supplied (No Kerberos \
                         credentials available (default cache: FILE:/c))";
         let cause = "h:1: authentication failed: No Kerberos credentials available (default cache: FILE:/c)";
-        assert_eq!(told(kerberos, None).as_deref(), Some(cause));
-        let token = r#"Failed to acquire SASL OAUTHBEARER token: {"error":"invalid_client"}"#;
-        let cause = r#"http://idp gives no token: {"error":"invalid_client"}"#;
-        assert_eq!((told(token, Some("http://idp")).as_deref(), told(token, None)), (Some(cause), None));
+        assert_eq!(told(kerberos).as_deref(), Some(cause));
     }
 
     #[test]

@@ -20,6 +20,26 @@ const EXTENSIONS: &str = "sasl.oauthbearer.extensions";
 /// lagtop's own properties, which librdkafka never sees. In these lists, a name that ends with `.` is a prefix.
 const OWN: &[&str] = &[CLIENT, BROKER_MAP, "lagtop.msk.", TOKEN, TOKEN_COMMAND, TOKEN_FILE];
 
+/// What lagtop gets OIDC tokens with, for both clients. Those that librdkafka lacks have Java's names.
+pub(in crate::kafka) const OIDC: &[&str] = &[
+    "https.ca.location",
+    "https.ca.pem",
+    "lagtop.oauth.audience",
+    "sasl.login.connect.timeout.ms",
+    "sasl.login.read.timeout.ms",
+    "sasl.login.retry.backoff.max.ms",
+    "sasl.login.retry.backoff.ms",
+    "sasl.oauthbearer.client.credentials.client.id",
+    "sasl.oauthbearer.client.credentials.client.secret",
+    "sasl.oauthbearer.client.id",
+    "sasl.oauthbearer.client.secret",
+    "sasl.oauthbearer.grant.type",
+    "sasl.oauthbearer.header.urlencode",
+    "sasl.oauthbearer.method",
+    "sasl.oauthbearer.scope",
+    "sasl.oauthbearer.token.endpoint.url",
+];
+
 /// The properties of librdkafka that the native client honours.
 const HONOURED: &[&str] = &[
     "bootstrap.servers",
@@ -82,7 +102,6 @@ const IMPLIED: &[(&str, &str)] = &[
     ("api.version.request", "true"),
     ("client.dns.lookup", "use_all_dns_ips"),
     ("enable.metrics.push", "false"),
-    ("sasl.oauthbearer.method", "default"),
     ("socket.nagle.disable", "true"),
 ];
 
@@ -94,7 +113,7 @@ fn is_among(name: &str, list: &[&str]) -> bool {
 
 /// Whether librdkafka must not see this property.
 pub(in crate::kafka) fn is_own(name: &str) -> bool {
-    is_among(name, OWN)
+    is_among(name, OWN) || is_among(name, OIDC)
 }
 
 /// Why librdkafka sends the polled requests instead of the native client.
@@ -102,7 +121,6 @@ pub(in crate::kafka) fn is_own(name: &str) -> bool {
 pub(crate) enum FallbackReason {
     Requested,
     Mechanism(Name),
-    Oidc,
     Property(Name),
 }
 
@@ -111,7 +129,6 @@ impl fmt::Display for FallbackReason {
         match self {
             Self::Requested => f.write_str("--kafka-client asks for it"),
             Self::Mechanism(mechanism) => write!(f, "the native client has no {mechanism} login"),
-            Self::Oidc => f.write_str("the native client has no OIDC login; it works with --token-command"),
             Self::Property(name) => write!(f, "the native client does not honour {name}"),
         }
     }
@@ -236,11 +253,8 @@ impl<'a> Properties<'a> {
         if let Some(mechanism) = self.mechanism().filter(|mechanism| !NATIVE_MECHANISMS.contains(mechanism)) {
             return Some(FallbackReason::Mechanism(Name::new(mechanism)));
         }
-        if self.is("sasl.oauthbearer.method", "oidc") {
-            return Some(FallbackReason::Oidc);
-        }
         let is_covered = |name: &str| {
-            [OWN, HONOURED, UNRELATED].iter().any(|list| is_among(name, list))
+            [OWN, OIDC, HONOURED, UNRELATED].iter().any(|list| is_among(name, list))
                 || IMPLIED.iter().any(|(implied, value)| name == *implied && self.is(name, value))
         };
         self.0.keys().find(|name| !is_covered(name)).map(|name| FallbackReason::Property(Name::new(name)))
@@ -264,7 +278,7 @@ mod tests {
         assert_eq!(reason("client.dns.lookup=use_all_dns_ips;fetch.max.bytes=1;lagtop.broker.map=a:1=b:1"), None);
         assert_eq!(reason("lagtop.client=librdkafka"), Some(FallbackReason::Requested));
         assert_eq!(reason("security.protocol=sasl_ssl"), Some(FallbackReason::Mechanism("GSSAPI".into())));
-        assert_eq!(reason("sasl.oauthbearer.method=OIDC"), Some(FallbackReason::Oidc));
+        assert_eq!(reason("sasl.oauthbearer.method=OIDC"), None);
         for name in ["ssl.crl.location", "client.dns.lookup", "debug", "ssl.of.the.future"] {
             assert_eq!(reason(&format!("{name}=x")), Some(FallbackReason::Property(name.into())));
         }

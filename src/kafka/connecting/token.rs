@@ -1,8 +1,9 @@
-//! Tokens for OAUTHBEARER: a fixed one, a file's, a command's, or that of MSK IAM. All clients of a process share the
-//! newest.
+//! Tokens for OAUTHBEARER: a fixed one, a file's, a command's, an OIDC issuer's, or that of MSK IAM. All clients of a
+//! process share the newest.
 
 #[cfg(feature = "msk-iam")]
 mod msk;
+mod oidc;
 
 use std::fs::File;
 use std::io::{ErrorKind, Read};
@@ -51,6 +52,8 @@ pub(in crate::kafka) enum TokenError {
     TimedOut,
     #[error("the token command failed ({status}): {last_line}")]
     Failed { status: ExitStatus, last_line: Name },
+    #[error("{endpoint} gives no token: {cause}")]
+    Issuer { endpoint: Name, cause: oidc::GrantError },
     #[cfg(feature = "msk-iam")]
     #[error("AWS credentials for MSK IAM: {0}")]
     Aws(Name),
@@ -60,6 +63,7 @@ impl TokenError {
     pub(in crate::kafka) fn remedy(&self) -> &'static str {
         match self {
             Self::Expired => "check --token-command or the token, and this machine's clock",
+            Self::Issuer { cause, .. } => cause.remedy(),
             #[cfg(feature = "msk-iam")]
             Self::Aws(_) => "check AWS_PROFILE or awsProfileName, and that `aws sts get-caller-identity` works",
             _ => "check --token-command, or the token",
@@ -86,6 +90,7 @@ enum Source {
     Fixed(String),
     File(String),
     Command(String),
+    Issuer(Box<oidc::ClientCredentials>),
     #[cfg(feature = "msk-iam")]
     MskIam(msk::MskIam),
 }
@@ -112,7 +117,9 @@ impl Tokens {
             },
             (None, Some(command)) => Source::Command(command.to_owned()),
             (None, None) if properties.flag("lagtop.msk.iam") == Some(true) => msk_source(properties)?,
-            (None, None) => Source::Missing,
+            (None, None) => {
+                oidc::ClientCredentials::of(properties)?.map(Box::new).map_or(Source::Missing, Source::Issuer)
+            }
         };
         let mut instances = lock(&INSTANCES);
         instances.retain(|tokens| tokens.strong_count() > 0);
@@ -132,6 +139,11 @@ impl Tokens {
         self.get_by(|| Wall::from(SystemTime::now()))
     }
 
+    /// The URL of the token endpoint, if the tokens are an OIDC issuer's.
+    pub(in crate::kafka) fn endpoint(&self) -> Option<Name> {
+        if let Source::Issuer(grant) = &self.source { Some(grant.endpoint()) } else { None }
+    }
+
     /// Runs [`Self::get`] on a blocking thread.
     pub(in crate::kafka) async fn get_async(self: &Arc<Self>) -> Result<Token, TokenError> {
         let tokens = Arc::clone(self);
@@ -144,7 +156,7 @@ impl Tokens {
         if let Some(cached) = cached.as_ref().filter(|cached| clock() < cached.refresh_at) {
             return cached.token.clone();
         }
-        let fetched = self.fetch(clock());
+        let fetched = self.fetch(clock(), cached.is_none());
         let now = clock();
         let unexpired = |token: Token| if token.expires_at > now { Ok(token) } else { Err(TokenError::Expired) };
         let (pause, token) = match fetched.and_then(unexpired) {
@@ -161,12 +173,17 @@ impl Tokens {
         cached.insert(Cached { token, refresh_at }).token.clone()
     }
 
-    fn fetch(&self, now: Wall) -> Result<Token, TokenError> {
+    fn fetch(&self, now: Wall, is_first: bool) -> Result<Token, TokenError> {
         match &self.source {
             Source::Missing => Err(TokenError::NoSource),
             Source::Fixed(text) => parse(text, now),
             Source::File(path) => parse(&read(path)?, now),
             Source::Command(command) => parse(&run(command)?, now),
+            Source::Issuer(grant) => {
+                // Connections wait meanwhile. After the first token, the old one or the error serves them until the next attempt.
+                let response = if is_first { grant.request_with_retries() } else { grant.request() };
+                parse(&response.map_err(|cause| TokenError::Issuer { endpoint: grant.endpoint(), cause })?, now)
+            }
             #[cfg(feature = "msk-iam")]
             Source::MskIam(iam) => iam.token(),
         }

@@ -11,7 +11,7 @@ use rdkafka::error::KafkaError;
 
 use super::resolver::Resolver;
 use super::{hooks, verification};
-use crate::kafka::connecting::client_errors::{ClientErrors, endpoint};
+use crate::kafka::connecting::client_errors::ClientErrors;
 use crate::kafka::connecting::connect_error::ConnectError;
 use crate::kafka::connecting::dial;
 use crate::kafka::connecting::properties::{self, Properties};
@@ -118,10 +118,8 @@ fn configure(properties: &BTreeMap<String, String>, fixed: &[(&str, &str)]) -> R
     {
         config.set("ssl.cipher.suites", format!("{suites}:!aNULL"));
     }
-    // librdkafka reads the extensions only for OIDC. Otherwise they come with each token.
-    if !settings.is("sasl.oauthbearer.method", "oidc") {
-        config.remove("sasl.oauthbearer.extensions");
-    }
+    // The extensions come with each token.
+    config.remove("sasl.oauthbearer.extensions");
     Ok(config)
 }
 
@@ -157,15 +155,10 @@ impl Client {
         errors: ClientErrors,
     ) -> Result<Self, ConnectError> {
         let (mut config, settings) = (configure(properties, fixed)?, Properties(properties));
-        // librdkafka does not find the public authorities itself, neither for brokers nor for a token endpoint.
-        if let Some(authorities) = dial::public_authorities() {
-            let is_set = |trust: &str| properties.keys().any(|name| name.starts_with(trust));
-            if !is_set("ssl.ca.") {
-                config.set("ssl.ca.location", &authorities);
-            }
-            if endpoint(properties).is_some() && !is_set("https.ca.") {
-                config.set("https.ca.location", &authorities);
-            }
+        // librdkafka does not find the public authorities itself.
+        let has_own_trust = properties.keys().any(|name| name.starts_with("ssl.ca."));
+        if let Some(authorities) = dial::public_authorities().filter(|_| !has_own_trust) {
+            config.set("ssl.ca.location", authorities);
         }
         // A closed connection appears only in the log, at this level.
         let verbose = tracing::enabled!(target: "librdkafka", tracing::Level::DEBUG);
@@ -185,8 +178,7 @@ impl Client {
         if uses_resolver {
             hooks::bootstrap_through_resolver(&consumer, &settings.bootstrap()?)?;
         }
-        let makes_own_tokens = settings.is("sasl.oauthbearer.method", "oidc")
-            || settings.flag("enable.sasl.oauthbearer.unsecure.jwt") == Some(true);
+        let makes_own_tokens = settings.flag("enable.sasl.oauthbearer.unsecure.jwt") == Some(true);
         if settings.mechanism() == Some("OAUTHBEARER") && !makes_own_tokens {
             hooks::supply_tokens(&consumer, Tokens::shared(settings)?, settings.oauth_extensions()?)?;
         }

@@ -23,6 +23,9 @@ pub(super) struct Checkup {
     pub mechanism: Option<String>,
     /// Properties of a client's file that lagtop has no use for.
     pub unused: Vec<String>,
+    /// Whether the OIDC issuer gives a token.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub token: Option<Finding>,
     /// The servers that were given.
     pub servers: Vec<Server>,
     pub cluster_id: Option<String>,
@@ -106,7 +109,7 @@ pub(super) struct Feature {
 }
 
 impl Finding {
-    fn of(step: &Step) -> Self {
+    pub(super) fn of(step: &Step) -> Self {
         let (found, remedy) = match &step.found {
             Ok(found) => (found, None),
             Err(obstacle) => (&obstacle.cause, Some(safe(&obstacle.remedy).into_owned())),
@@ -189,6 +192,9 @@ impl Checkup {
         };
         if !self.unused.is_empty() {
             let _ = writeln!(text, "no use for: {}", self.unused.join(", "));
+        }
+        if let Some(token) = &self.token {
+            let _ = write!(text, "\nissuer\n{}", token.text());
         }
         for server in &self.servers {
             let _ =

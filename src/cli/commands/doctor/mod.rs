@@ -14,7 +14,7 @@ use crate::cli::error::UsageError;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
 use crate::frame::{Frame, Order, Stamped, order};
-use crate::kafka::{Address, Properties, library_version, reach, server_address};
+use crate::kafka::{Address, Properties, library_version, reach, reach_issuer, server_address};
 use crate::model::figures::plural;
 use crate::model::{Missing, Name, Problem, Snapshot};
 use crate::monitor::Monitor;
@@ -36,7 +36,7 @@ pub(in crate::cli) fn run(args: &Doctor, settings: &Settings) -> anyhow::Result<
     let connection = Connection::of(&settings.cluster)?;
     let launch = sources::launch(settings, &connection, Polling { probe_time: true, ..Polling::default() })?;
     let mut checkup = begin(&launch.settings, connection.unused);
-    if checkup.servers.iter().any(Server::is_reached) {
+    if checkup.servers.iter().any(Server::is_reached) && checkup.token.iter().all(|token| token.ok) {
         let properties = launch.settings.properties.clone();
         let begun = Instant::now();
         let (facts, log_took, failure) =
@@ -80,6 +80,7 @@ fn begin(settings: &order::Settings, unused: Vec<String>) -> Checkup {
         protocol,
         mechanism,
         unused,
+        token: reach_issuer(Properties(properties)).as_ref().map(Finding::of),
         servers,
         ..Checkup::default()
     }

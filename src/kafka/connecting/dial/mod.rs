@@ -9,7 +9,7 @@ mod tests;
 mod tls;
 
 use std::collections::BTreeMap;
-use std::time::Duration;
+use std::time::{Duration, Instant, SystemTime};
 
 pub(in crate::kafka) use sasl::Credentials;
 pub(in crate::kafka) use steps::{Attempt, Dialer, Opened};
@@ -20,6 +20,8 @@ pub(in crate::kafka) use tls::public_authorities;
 use super::connect_error::ConnectError;
 use super::obstacle::Obstacle;
 use super::properties::Properties;
+use super::token::Tokens;
+use crate::model::figures::duration;
 
 /// Tries to reach `HOST:PORT` with these properties, and checks that the broker takes the login mechanism. It sends no
 /// credentials. Blocks; each step after the name lookup takes at most `within`.
@@ -42,4 +44,19 @@ pub fn reach(address: &str, properties: &BTreeMap<String, String>, within: Durat
         let found = Err(Obstacle { cause: error.to_string(), remedy, lasting: true });
         Reached { steps: vec![Step { name: "settings", found, took: Duration::ZERO }], ..Reached::default() }
     })
+}
+
+/// Asks the OIDC issuer for a token, if the login has one. [`reach`] reports wrong settings. Blocks.
+pub(crate) fn reach_issuer(properties: Properties<'_>) -> Option<Step> {
+    properties.mechanism().filter(|mechanism| *mechanism == "OAUTHBEARER")?;
+    let tokens = Tokens::shared(properties).ok()?;
+    let (endpoint, began) = (tokens.endpoint()?, Instant::now());
+    let found = match tokens.get() {
+        Ok(token) => {
+            let lifetime = duration(token.expires_at.since(SystemTime::now().into()));
+            Ok(format!("from {endpoint}, valid for {lifetime}"))
+        }
+        Err(error) => Err(Obstacle { cause: error.to_string(), remedy: error.remedy().to_owned(), lasting: true }),
+    };
+    Some(Step { name: "token", found, took: began.elapsed() })
 }

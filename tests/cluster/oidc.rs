@@ -1,0 +1,115 @@
+//! OIDC logins, on a broker that validates the tokens of an issuer on loopback.
+#![allow(clippy::unwrap_used)]
+
+use std::time::Duration;
+
+use tempfile::NamedTempFile;
+
+use crate::connecting::closed_port;
+use crate::support::exporter::Exporter;
+use crate::support::issuer::{Issuer, SECRET};
+use crate::support::{Cluster, ClusterSpec, DEADLINE, Ran, lagtop, run, wait_until};
+
+/// The same login for Kafka's handler, for Strimzi's and for librdkafka.
+fn files(issuer: &Issuer, bootstrap: &str) -> [NamedTempFile; 3] {
+    let (url, authority) = (issuer.url(), issuer.authority.path().display());
+    let package = "org.apache.kafka.common.security.oauthbearer";
+    let module = format!("sasl.jaas.config={package}.OAuthBearerLoginModule required");
+    [
+        format!(
+            "sasl.login.callback.handler.class={package}.OAuthBearerLoginCallbackHandler\n\
+             sasl.oauthbearer.token.endpoint.url={url}\n\
+             {module} clientId=lagtop clientSecret='{SECRET}' ssl.truststore.location='{authority}';"
+        ),
+        format!(
+            "sasl.login.callback.handler.class=io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler\n\
+             {module} oauth.client.id=lagtop oauth.client.secret='{SECRET}' oauth.token.endpoint.uri='{url}' \
+             oauth.ssl.truststore.location='{authority}';"
+        ),
+        format!(
+            "sasl.oauthbearer.method=OIDC\nsasl.oauthbearer.token.endpoint.url={url}\nhttps.ca.location={authority}\n\
+             sasl.oauthbearer.client.id=lagtop\nsasl.oauthbearer.client.secret={SECRET}"
+        ),
+    ]
+    .map(|login| {
+        let file = NamedTempFile::new().unwrap();
+        let connection =
+            format!("bootstrap.servers={bootstrap}\nsecurity.protocol=SASL_PLAINTEXT\nsasl.mechanism=OAUTHBEARER");
+        std::fs::write(&file, format!("{connection}\n{login}")).unwrap();
+        file
+    })
+}
+
+fn doctor(file: &NamedTempFile, args: &[&str]) -> Ran {
+    run(lagtop(&["doctor", "--format=json", "--timeout=50s", "-c"]).arg(file.path()).args(args))
+}
+
+#[test]
+fn tokens_are_renewed_and_an_outage_of_the_issuer_passes() {
+    let (issuer, kafka) = (Issuer::start(), Cluster::start(&ClusterSpec::one().oidc()));
+    kafka.create_topic("t", 1);
+    kafka.alter_offsets("g", &[("t", 0, 0)]);
+    let files = files(&issuer, &kafka.bootstrap_of("OIDC"));
+    for file in &files {
+        let found = doctor(file, &[]).json();
+        assert!(found["client"] == "native" && found["token"]["ok"] == true, "{found:#}");
+        assert!(found["log"]["records"].as_u64() > Some(0), "librdkafka logs in, too: {found:#}");
+    }
+    let other_audience = doctor(&files[0], &["-Xlagtop.oauth.audience=other"]);
+    assert!(other_audience.out.contains("refuses the token"), "{other_audience:?}");
+    let log = NamedTempFile::new().unwrap();
+    let mut wrong = lagtop(&["snapshot", "-Xsasl.oauthbearer.client.secret=hunter2", "-c"]);
+    let wrong = run(wrong.arg(files[0].path()).arg("--log-file").arg(log.path()).env("LAGTOP_LOG", "trace"));
+    assert!(wrong.code == Some(1) && wrong.err.contains("invalid_client"), "{wrong:?}");
+    let printed = std::fs::read_to_string(&log).unwrap() + &wrong.err;
+    // The others are the beginning of the header in Base64, and of a hex dump of the request.
+    assert!(!["hunter2", "bGFndG9w", "504f 5354"].iter().any(|secret| printed.contains(secret)), "{printed}");
+
+    let exporter = Exporter::start(lagtop(&["exporter", "-i500ms", "-c"]).arg(files[0].path()));
+    let wait_for_requests = |count: usize| {
+        issuer.take_requests();
+        let mut seen = 0;
+        wait_until("requests for a token", DEADLINE + Duration::from_secs(60), || {
+            seen += issuer.take_requests().len();
+            if seen >= count { Ok(()) } else { Err(seen.to_string()) }
+        });
+    };
+    let reads_lag = |lag| {
+        kafka.produce("t", 0, 1);
+        exporter.wait_for(r#"lagtop_group_lag_records{group="g"}"#, lag)
+    };
+    wait_for_requests(2);
+    reads_lag(1);
+    issuer.fail(Some(("503 Down", "")));
+    // One every five seconds: a minute.
+    wait_for_requests(12);
+    exporter.wait_for("lagtop_up", 0);
+    assert!(exporter.stderr().contains("gives no token: HTTP 503"), "{}", exporter.stderr());
+    issuer.fail(None);
+    assert!(reads_lag(2).contains("lagtop_collector_restarts_total 0"));
+}
+
+#[test]
+fn the_secret_goes_only_to_the_issuer_and_only_passing_faults_are_retried() {
+    let issuer = Issuer::start();
+    let [file, ..] = files(&issuer, &format!("127.0.0.1:{}", closed_port()));
+    let fails = |args: &[&str], cause: &str| {
+        let token = &doctor(&file, args).json()["token"];
+        assert!(token["ok"] == false && token["found"].as_str().unwrap().contains(cause), "{token}");
+        issuer.take_requests()
+    };
+    assert_eq!(fails(&["-Xhttps.ca.location=probe"], "TLS failed"), []);
+    let encoded =
+        fails(&["-Xsasl.oauthbearer.header.urlencode=true", "-Xsasl.oauthbearer.scope=a b&c"], "invalid_client");
+    assert_eq!(encoded, [("lagtop:r%2Bi%2Fg+ht".to_owned(), "grant_type=client_credentials&scope=a+b%26c".to_owned())]);
+    for (status, body, cause) in [
+        (&*format!("302 Found\r\nLocation: {}", issuer.url()), "", "HTTP 302"),
+        ("200 OK", &*" ".repeat(300_000), "larger than 256 KiB"),
+        ("200 OK", "<html>", "not JSON"),
+    ] {
+        issuer.fail(Some((status, body)));
+        assert_eq!(fails(&[], cause).len(), 1, "{cause}");
+    }
+    issuer.fail(Some(("503 Down", "")));
+    assert!(fails(&[], "HTTP 503").len() > 1);
+}
