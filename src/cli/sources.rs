@@ -74,8 +74,19 @@ pub(super) fn launch(settings: &Settings, connection: &Connection, polling: Poll
     if !connection.unused.is_empty() {
         tracing::info!("properties that lagtop has no use for: {}", connection.unused.join(", "));
     }
+    let mut properties = connection.expose_properties();
+    if let Some(mut own) = connection.consumer.as_ref().map(|consumer| consumer.group.clone()) {
+        let flags = settings.provenance.consumer_flags;
+        own.reset.take_if(|_| flags.reset);
+        own.reads_committed.take_if(|_| flags.isolation);
+        // The collector then reads last stable offsets in every poll. `isolation` below would apply to all groups.
+        if own.reads_committed == Some(true) {
+            properties.insert("isolation.level".to_owned(), "read_committed".to_owned());
+        }
+        rules.set_own_group(own);
+    }
     let settings = order::Settings {
-        properties: connection.expose_properties(),
+        properties,
         groups: if watch.groups.is_empty() { rules.globs_of_selected() } else { watch.groups.clone() },
         exclude_groups: watch.exclude_groups.clone(),
         topics: watch.topics.clone(),

@@ -1,7 +1,7 @@
 //! What the user has said about single groups: their limits, and who owns them. A team has thousands of rules, so each
 //! group is matched once.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
 use foldhash::HashMap;
@@ -92,8 +92,18 @@ impl GroupSettings {
     }
 }
 
+/// The group of the consumer whose file lagtop connects with.
+#[derive(Debug, Clone)]
+pub(crate) struct OwnGroup {
+    pub id: Name,
+    pub reset: Option<Reset>,
+    pub reads_committed: Option<bool>,
+}
+
 #[derive(Debug, Default)]
 pub(crate) struct RuleBook {
+    /// Known only once lagtop connects: the file may be a pipe, and a replay never reads it.
+    own_group: OnceLock<OwnGroup>,
     default: Thresholds,
     /// For each key, the last matching rule that sets it wins.
     rules: Vec<GroupRule>,
@@ -110,10 +120,29 @@ impl From<&Rules> for RuleBook {
 
 impl RuleBook {
     pub(crate) fn new(default: Thresholds, rules: Vec<GroupRule>, owners: Vec<Pattern>) -> Self {
-        Self { default, rules, owners, matched: Mutex::default() }
+        Self { default, rules, owners, ..Self::default() }
+    }
+
+    pub(crate) fn set_own_group(&self, group: OwnGroup) {
+        self.own_group.get_or_init(|| group);
+    }
+
+    pub(crate) fn own_group(&self) -> Option<&OwnGroup> {
+        self.own_group.get()
+    }
+
+    /// Whether the group reads only committed records, if its own file says so.
+    pub(crate) fn reads_committed(&self, group: &Name) -> Option<bool> {
+        self.own_group().filter(|own| own.id == *group)?.reads_committed
     }
 
     pub(crate) fn of(&self, group: &Name) -> GroupSettings {
+        let settings = self.of_rules(group);
+        let own = self.own_group().filter(|own| own.id == *group);
+        GroupSettings { reset: settings.reset.or(own.and_then(|own| own.reset)), ..settings }
+    }
+
+    fn of_rules(&self, group: &Name) -> GroupSettings {
         if self.rules.is_empty() {
             return GroupSettings { thresholds: self.default, ..GroupSettings::default() };
         }

@@ -28,3 +28,10 @@ pub(super) struct BuildContext<'a> {
     /// Set during a backfill.
     pub past: Option<&'a Since>,
 }
+
+impl BuildContext<'_> {
+    /// Whether a group's lag ends at the last stable offset.
+    pub(super) fn reads_committed(&self, group: &Name) -> bool {
+        self.rules.reads_committed(group).unwrap_or(self.facts.progress.is_some_and(|progress| progress.read_committed))
+    }
+}

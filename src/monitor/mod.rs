@@ -432,6 +432,11 @@ impl Monitor {
         explained
     }
 
+    /// The group that the client's file names.
+    pub(crate) fn own_group(&self) -> Option<Name> {
+        self.rules.own_group().map(|own| own.id.clone())
+    }
+
     fn show_events(&mut self) {
         self.view.events = self.history.feed();
         self.view.events_forgotten = self.history.forgotten();

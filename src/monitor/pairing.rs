@@ -67,7 +67,7 @@ impl LatePartitions {
     /// Whether all ends of a topic were read right after the commits, as in every poll of a healthy cluster. Then its
     /// partitions need no pairing.
     pub(super) fn is_in_step(&self, confirmed: Option<(At, At)>, ends: Option<&Column>, facts: &Snapshot) -> bool {
-        let is_plain = facts.progress.is_none_or(|poll| poll.delay_ms == 0 && !poll.read_committed);
+        let is_plain = facts.progress.is_none_or(|poll| poll.delay_ms == 0);
         let follows = |((asked, answered), ends): ((At, At), &Column)| {
             ends.older.is_empty() && answered <= ends.at && ends.at.since(asked) < IN_STEP
         };

@@ -24,11 +24,15 @@ struct Extra {
 }
 
 impl<'a> PolledPartitions<'a> {
-    pub(super) fn of(group: &'a GroupFacts, late: &mut LatePartitions, context: &BuildContext<'a>) -> Self {
+    pub(super) fn of(
+        (id, group): (&Name, &'a GroupFacts),
+        late: &mut LatePartitions,
+        context: &BuildContext<'a>,
+    ) -> Self {
         let BuildContext { facts, logs, now, fresh, past, .. } = *context;
         let (confirmed, seen) = (pairing::confirmed(group, facts), commits_seen_at(group, facts));
         late.expire(now, fresh);
-        let committed_only = facts.progress.is_some_and(|progress| progress.read_committed);
+        let committed_only = context.reads_committed(id);
         // The group's commits, or a share group's progress, were not read yet. That is not the same as "no commit".
         let (unread, told) = match (&group.kind, group.share.as_ref()) {
             (GroupKind::Share, share) => (share.is_none_or(|share| share.incomplete), share.map(|share| share.at)),
@@ -43,7 +47,7 @@ impl<'a> PolledPartitions<'a> {
             let (offsets, logs) = (facts.offsets.get(name), logs.of(name));
             let [starts, ends, stables] =
                 offsets.map_or([None; 3], |it| [&it.start, &it.end, &it.stable].map(Option::as_ref));
-            let confirmed = confirmed.filter(|_| !late.is_in_step(confirmed, ends, facts));
+            let confirmed = confirmed.filter(|_| committed_only || !late.is_in_step(confirmed, ends, facts));
             let no_records = group.no_records.as_ref().and_then(|topics| topics.get(name));
             let past = past.and_then(|topics| topics.get(name));
             polls.extend(topic.partitions.iter().map(|partition| {

@@ -111,7 +111,7 @@ impl Backfill<'_> {
             let started = Some(self.coordinators);
             let context = BuildContext { facts: &facts, now, started, past: Some(&since), ..self.context };
             let summary = RebalanceView { list: Arc::new(rebalances.to_vec()), ..RebalanceView::default() };
-            let rows = PolledPartitions::of(&group, &mut LatePartitions::default(), &context);
+            let rows = PolledPartitions::of((self.id, &group), &mut LatePartitions::default(), &context);
             let view = group::build((self.id, &group), rows, summary, memory, (&context, Detail::Figures)).view;
             if let Some(started) = self.context.started.filter(|_| seen.is_none()) {
                 events.extend(memory.events.look(&view, None, now, started));

@@ -155,7 +155,7 @@ impl Refresh<'_> {
         let BuildContext { facts, now, started, preferences, rules, .. } = context;
         let settings = rules.of(id);
         self.history.set_session_timeout(id, group.session_timeout_ms);
-        let rows = PolledPartitions::of(group, &mut memory.late, &context);
+        let rows = PolledPartitions::of((id, group), &mut memory.late, &context);
         if let Some(poll) = rebalances::poll((id, group), Some(&rows.polls), memory, self.polls, &context) {
             self.history.poll_flat(&poll, &group.described);
         }

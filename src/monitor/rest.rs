@@ -145,8 +145,10 @@ pub(super) fn update(
     let BuildContext { facts, now, fresh, preferences, .. } = *context;
     let Some(rest) = memory.rest.as_mut().filter(|rest| now.since(rest.began) < MAX_REST) else { return false };
     let confirmed = pairing::confirmed(group, facts);
+    let committed_only = context.reads_committed(&view.id);
     let is_in_step = |(topic, _): &(Name, _)| {
-        memory.late.is_in_step(confirmed, facts.offsets.get(topic).and_then(|it| it.end.as_ref()), facts)
+        !committed_only
+            && memory.late.is_in_step(confirmed, facts.offsets.get(topic).and_then(|it| it.end.as_ref()), facts)
     };
     let Some((_, seen)) = confirmed.filter(|_| rest.topics.iter().all(is_in_step)) else { return false };
     let Some(topics) = rest.logs(cache, context) else { return false };

@@ -91,6 +91,7 @@ pub(crate) async fn run_all(
             selects_topics,
             columns: options.columns.clone(),
             summing: Summing::Due,
+            start_at: monitor.own_group(),
             ..State::new(look.clone(), label, interval_ms, size())
         });
         let orders = source.orders.clone();

@@ -138,3 +138,33 @@ fn stores_that_java_made() {
         &["line 3: ssl.truststore.location", "password is wrong"],
     );
 }
+
+#[test]
+fn a_consumers_file_applies_to_its_group_alone_and_yields_to_flags() {
+    let kafka = crate::support::shared();
+    kafka.create_topic("own.t", 1);
+    kafka.produce("own.t", 0, 3);
+    let transaction = kafka.begin("own");
+    transaction.produce("own.t", 0, 5);
+    for group in ["own.a", "own.b"] {
+        kafka.alter_offsets(group, &[("own.t", 0, 0)]);
+    }
+    let _members = kafka.start_group(&crate::support::GroupSpec::consumer("own.b").topics(&["own.t"]), 1);
+    let file = tempfile::NamedTempFile::new().expect("a file");
+    std::fs::write(&file, "group.id=own.b\nauto.offset.reset=earliest\nisolation.level=read_committed")
+        .expect("a file");
+    let json = |args: &[&str]| {
+        run(crate::support::lagtop(args).args(["--format=json", "-b", &kafka.bootstrap(), "-c"]).arg(file.path()))
+            .json()
+    };
+    let lags = |flag: &str| {
+        let report = json(&["snapshot", "-gown.*", flag]);
+        ["own.a", "own.b"].map(|id| crate::support::group(&report, id)["lag"].clone())
+    };
+    assert_eq!(["--utc", "--isolation=read_uncommitted"].map(lags), [[8, 3], [8, 8]]);
+    for (flag, reset) in [("--utc", "earliest"), ("--assume-reset=latest", "latest")] {
+        let plan = json(&["plan", "-gown.b", flag]).to_string();
+        assert!(plan.contains(&format!(r#""assume_reset":"{reset}""#)), "{plan}");
+    }
+    transaction.abort();
+}

@@ -1,7 +1,7 @@
 //! Translates the properties of the Java client into those of librdkafka.
 //!
 //! What would change how lagtop connects and has no equivalent is an error. What is left out, because lagtop has no use
-//! for it (`acks`, `group.id`, deserializers), is listed.
+//! for it (`acks`, deserializers), is listed.
 
 use super::java_properties::Entry;
 use super::names::{is_about_security, is_java, is_misspelling, is_printable, java_names};

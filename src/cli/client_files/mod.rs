@@ -1,6 +1,7 @@
 //! The files that other Kafka clients read: the Java client's `client.properties`, as the Apache tools take it with
 //! `--command-config`, Spring's `application.properties` and `.yml`, and files with librdkafka's properties, such as `kcat.conf`.
 
+mod consumer;
 pub mod jaas;
 mod java_client;
 mod java_login;
@@ -12,7 +13,6 @@ mod names;
 pub(super) mod pem;
 mod providers;
 mod spring;
-mod spring_yaml;
 mod stores;
 mod syntax;
 #[cfg(test)]
@@ -34,7 +34,7 @@ use crate::kafka::is_known_property;
 use crate::model::name::safe;
 use crate::text_file::read_bytes;
 
-pub(super) use translation::Overrides;
+pub(super) use translation::{Consumer, Overrides};
 
 /// Properties of librdkafka's clients that lagtop has no use for. It joins no group, and has no schemas.
 const UNUSED: &[&str] = &[
@@ -59,24 +59,16 @@ pub(super) fn read(
     let bytes = bytes.map_err(|error| UsageError::Other(format!("the file {name} cannot be read: {error}")))?;
     let malformed = |error: Malformed| UsageError::Other(format!("{name}, line {}: {}", error.line, error.cause));
     let default = if matches!(file, ClientFile::Any(_)) { Dialect::Java } else { Dialect::Librdkafka };
-    let (text, folder) = (syntax::text(&bytes), file.path().parent().unwrap_or(Path::new("")));
-    let has_yaml_name = file.path().extension().is_some_and(|it| it == "yml" || it == "yaml");
-    let (mut entries, dialect, is_empty) = if spring_yaml::is_yaml(&text, has_yaml_name) {
-        let entries = spring::translate_yaml(&text, folder, variables);
-        let separator = |cause: &str| if cause.starts_with("line ") { "," } else { ":" };
-        (
-            entries.map_err(|cause| UsageError::Other(format!("{name}{} {cause}", separator(&cause))))?,
-            Dialect::Java,
-            false,
-        )
+    let folder = file.path().parent().unwrap_or(Path::new(""));
+    let (spring::Application { mut entries, origins, warnings }, dialect) = if spring::is_spring(file.path(), &bytes) {
+        let application = spring::read(file.path(), &bytes, variables);
+        (application.map_err(|error| UsageError::Other(safe(&error.to_string()).into_owned()))?, Dialect::Java)
     } else {
         let (entries, dialect) = syntax::read(&bytes, default).map_err(malformed)?;
-        let (is_empty, is_spring) = (entries.is_empty(), spring::is_spring(&entries));
-        syntax::check_lines(&entries, is_spring).map_err(malformed)?;
-        let entries =
-            if is_spring { spring::translate(&entries, folder, variables).map_err(malformed)? } else { entries };
-        (entries, dialect, is_empty)
+        syntax::check_lines(&entries, false).map_err(malformed)?;
+        (spring::Application { entries, ..Default::default() }, dialect)
     };
+    let is_empty = entries.is_empty();
     // Going on would mean plaintext, whatever the file says.
     if is_empty && overrides.protocol.is_none() && !overrides.by_token {
         let remedy = "to connect without TLS or a login, write security.protocol=PLAINTEXT into it";
@@ -90,6 +82,9 @@ pub(super) fn read(
         entry.value = locate_property(&entry.key, &entry.value, folder);
     }
     let mut translation = Translation::new(entries, &name, folder, variables);
+    translation.origins = origins;
+    translation.client.warnings = warnings.iter().map(|warning| safe(warning).into_owned()).collect();
+    translation.client.consumer = consumer::extract(&mut translation);
     match dialect {
         Dialect::Java => java_client::translate(&mut translation, overrides)?,
         Dialect::Librdkafka => {

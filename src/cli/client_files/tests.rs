@@ -191,25 +191,6 @@ logging.level.root: DEBUG
 }
 
 #[test]
-fn spring_profiles_that_disagree_are_named_and_the_variable_chooses() {
-    let document = |profile: &str, servers: &str| {
-        format!(
-            "---\nspring:\n  config:\n    activate:\n      on-profile: {profile}\n  kafka.bootstrap-servers: {servers}\n"
-        )
-    };
-    let text = document("dev", "${UNSET}") + &document("prod", "p:1");
-    let servers = |active: Option<&str>| {
-        let entries =
-            spring::translate_yaml(&text, Path::new(""), &|name| active.filter(|_| name != "UNSET").map(str::to_owned));
-        entries.map(|entries| entries[0].value.clone())
-    };
-    let disagree =
-        "its profiles disagree about bootstrap.servers: dev, prod. Choose one with SPRING_PROFILES_ACTIVE=NAME";
-    assert_eq!([None, Some("prod")].map(servers), [Err(disagree.to_owned()), Ok("p:1".to_owned())]);
-    assert_eq!(servers(Some("qa")).unwrap_err(), "SPRING_PROFILES_ACTIVE names none of its profiles: dev, prod");
-}
-
-#[test]
 fn yaml_past_a_limit_is_refused_and_no_error_repeats_a_value() {
     let laughs: String =
         (1..9).flat_map(|n| [format!("k{n}: &k{n} "), format!("[{}]\n", format!("*k{}, ", n - 1).repeat(6))]).collect();

@@ -13,6 +13,7 @@ use super::syntax::Variables;
 use crate::cli::error::UsageError;
 use crate::cli::property::joined::{JOINED, may_hide_line};
 use crate::cli::property::{Property, PropertyValue};
+use crate::health::rule_book::OwnGroup;
 use crate::model::name::safe;
 
 /// How a file says to connect. Of two properties with one name, the later one counts.
@@ -22,6 +23,15 @@ pub(in crate::cli) struct Client {
     /// The properties that lagtop has no use for, by name or by line.
     pub unused: Vec<String>,
     pub warnings: Vec<String>,
+    pub consumer: Option<Consumer>,
+}
+
+/// What the file says about its own group.
+#[derive(Debug)]
+pub(in crate::cli) struct Consumer {
+    pub group: OwnGroup,
+    /// Each setting that was understood, as `KEY = VALUE`, with its origin.
+    pub lines: Vec<(String, String)>,
 }
 
 /// What the layers above say about the connection, whatever the file says.
@@ -42,6 +52,8 @@ pub(super) struct Translation<'a> {
     providers: Providers<'a>,
     pub variables: Variables<'a>,
     pub entries: BTreeMap<String, Entry>,
+    /// Where the keys come from, if that is not only this file.
+    pub origins: BTreeMap<String, String>,
     pub client: Client,
 }
 
@@ -49,7 +61,7 @@ impl<'a> Translation<'a> {
     pub(super) fn new(mut entries: Vec<Entry>, file: &'a str, folder: &'a Path, variables: Variables<'a>) -> Self {
         let providers = Providers::extract(&mut entries, variables);
         let entries = entries.into_iter().map(|entry| (entry.key.clone(), entry)).collect();
-        Self { file, folder, providers, variables, entries, client: Client::default() }
+        Self { file, folder, providers, variables, entries, origins: BTreeMap::new(), client: Client::default() }
     }
 
     /// Removes an entry, and returns it as Java reads it: resolved and trimmed.
@@ -108,7 +120,11 @@ impl<'a> Translation<'a> {
 
     /// File and line. An entry without a line is from outside the file, and its key says from where.
     pub(super) fn origin(&self, entry: &Entry) -> String {
-        if entry.line == 0 { safe(&entry.key).into_owned() } else { format!("{}, line {}", self.file, entry.line) }
+        match self.origins.get(&entry.key) {
+            Some(origin) => safe(origin).into_owned(),
+            None if entry.line == 0 => safe(&entry.key).into_owned(),
+            None => format!("{}, line {}", self.file, entry.line),
+        }
     }
 
     pub(super) fn error(&self, entry: &Entry, cause: impl Display) -> UsageError {

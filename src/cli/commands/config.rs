@@ -26,6 +26,9 @@ fn show(settings: &Settings) -> Result<String, UsageError> {
         let key = if key == "bootstrap.servers" { "bootstrap-server".to_owned() } else { format!("properties.{key}") };
         lines.push((format!("{} = {}", safe(&key), toml::Value::from(value)), origin));
     }
+    for (setting, origin) in connection.consumer.iter().flat_map(|consumer| &consumer.lines) {
+        lines.push((format!("# its consumer has {}", safe(setting)), origin));
+    }
     if !connection.unused.is_empty() {
         lines.push((format!("# lagtop has no use for {}", connection.unused.join(", ")), "from the client's file"));
     }

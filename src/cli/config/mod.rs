@@ -59,6 +59,7 @@ pub(super) struct Provenance {
     pub is_default_timeout: bool,
     /// Whether `--time-lag` and `--group` were both given as flags or variables.
     pub is_limit_for_groups: bool,
+    pub consumer_flags: ConsumerFlags,
 }
 
 /// A setting as it is written, without the values of variables.
@@ -207,6 +208,13 @@ fn connection(document: &Document<'_>, section: &DeTable<'_>) -> Result<Connecti
 pub(crate) fn assert_is_configuration(text: &str) {
     let read = Config::read(&Document { text, path: String::new(), environment: &|_| None }, None);
     assert!(read.is_ok(), "{text}: {:?}", read.err());
+}
+
+/// Which settings of consumers were given as flags or variables. Those override a consumer's own file.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct ConsumerFlags {
+    pub reset: bool,
+    pub isolation: bool,
 }
 
 #[cfg(test)]

@@ -12,7 +12,7 @@ use std::path::PathBuf;
 use secrecy::{ExposeSecret, SecretString};
 
 use super::args::Cluster;
-use super::client_files::{self, Overrides, pem};
+use super::client_files::{self, Consumer, Overrides, pem};
 use super::error::UsageError;
 use super::input::expand_home;
 use super::logging::say;
@@ -65,6 +65,7 @@ pub(super) struct Connection {
     pub secret_variables: Vec<String>,
     /// Properties in a client's file that lagtop has no use for.
     pub unused: Vec<String>,
+    pub consumer: Option<Consumer>,
     may_prompt: bool,
     profile: Option<String>,
     /// Whether the collector runs on this machine, and so can read its files.
@@ -210,6 +211,7 @@ impl Connection {
             say(warning);
         }
         self.unused.extend(client.unused);
+        self.consumer = client.consumer;
         self.file = Some(safe(&file.path().to_string_lossy()).into_owned());
         self.add_properties(&client.properties)
     }

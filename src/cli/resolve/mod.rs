@@ -18,7 +18,7 @@ use std::sync::Arc;
 use clap::{Arg, ArgMatches, CommandFactory, FromArgMatches};
 
 use super::args::{Args, Command};
-use super::config::{Arguments, Config, Environment, KEYS, Key, Kind, Provenance};
+use super::config::{Arguments, Config, ConsumerFlags, Environment, KEYS, Key, Kind, Provenance};
 use super::error::UsageError;
 use super::help;
 use super::parse::months_warning;
@@ -145,7 +145,8 @@ fn first_line(error: &impl std::fmt::Display) -> String {
 
 /// Adds the configuration file to flags and variables.
 fn complete(mut line: CommandLine<'_>, mut config: Config, environment: Environment<'_>) -> Result<Args, ResolveError> {
-    let explicit_reset = line.has("assume_reset");
+    config.provenance.consumer_flags =
+        ConsumerFlags { reset: line.has("assume_reset"), isolation: line.has("isolation") };
     config.provenance.is_limit_for_groups = line.has("time_lag") && line.has("groups");
     add_keys(&mut line, &config, environment)?;
     add_state(&mut line, &config, environment)?;
@@ -155,7 +156,7 @@ fn complete(mut line: CommandLine<'_>, mut config: Config, environment: Environm
     let mut args = Args::from_arg_matches(&matches)?;
     // The variable is set for all commands.
     args.owners.retain(|_| WITH_OWNERS.contains(&line.command.get_name()));
-    add_tables(&mut args, config, explicit_reset, environment)?;
+    add_tables(&mut args, config, environment)?;
     Ok(args)
 }
 
@@ -261,12 +262,7 @@ fn record_origins(line: &CommandLine<'_>, matches: &ArgMatches, provenance: &mut
 }
 
 /// Adds what no flag stands for: the layers of the connection, rules for some groups, keys, columns and profiles.
-fn add_tables(
-    args: &mut Args,
-    config: Config,
-    explicit_reset: bool,
-    environment: Environment<'_>,
-) -> Result<(), UsageError> {
+fn add_tables(args: &mut Args, config: Config, environment: Environment<'_>) -> Result<(), UsageError> {
     let mut rules = config.tables.thresholds.rules(Thresholds::default());
     let flags = CommonFlags::of(args);
     if let Some(cluster) = flags.cluster {
@@ -282,6 +278,7 @@ fn add_tables(
         screen.columns = config.tables.columns.unwrap_or_default();
     }
     if let Some(Command::Plan(plan)) = &mut args.command {
+        let explicit_reset = config.provenance.consumer_flags.reset;
         // An explicit reset is about the one group, so it overrides the group's rule and a saved input. A default does not.
         plan.preferences.reset = plan.assume_reset.unwrap_or_default();
         plan.assume_reset = plan.assume_reset.filter(|_| explicit_reset);

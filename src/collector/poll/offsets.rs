@@ -60,7 +60,9 @@ impl Offsets {
     /// Asks for the last stable offsets that are due. If consumers cannot read beyond them, that is every topic.
     /// Otherwise they are rarely due, except while a transaction is open.
     pub(super) fn ask_stables(&mut self, occasion: Occasion, calls: &mut Calls, state: &ClusterState) {
-        let always = occasion == Occasion::Forced || state.settings.isolation == Isolation::ReadCommitted;
+        let of_one_group = state.settings.properties.get("isolation.level").is_some_and(|it| it == "read_committed");
+        let always =
+            occasion == Occasion::Forced || of_one_group || state.settings.isolation == Isolation::ReadCommitted;
         let is_due = |topic: &Name| {
             let asked = self.stables_asked.get(topic);
             always || self.open.contains(topic) || asked.is_none_or(|at| at.elapsed() >= schedule::STABLE_OFFSETS)

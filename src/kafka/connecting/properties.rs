@@ -81,29 +81,53 @@ const UNRELATED: &[&str] = &[
     "acks",
     "auto.commit.interval.ms",
     "auto.offset.reset",
+    "batch.",
     "check.crcs",
     "client.rack",
     "compression.",
+    "delivery.timeout.ms",
+    "enable.idempotence",
     "fetch.",
     "heartbeat.interval.ms",
     "isolation.level",
     "linger.ms",
     "max.partition.fetch.bytes",
     "max.poll.",
+    "message.",
     "metadata.max.age.ms",
     "partition.assignment.strategy",
+    "partitioner",
+    "queue.buffering.",
     "queued.",
+    "retries",
     "sasl.kerberos.",
     "session.timeout.ms",
 ];
 
-/// Settings that say what the native client does anyway.
-const IMPLIED: &[(&str, &str)] = &[
-    ("api.version.request", "true"),
-    ("client.dns.lookup", "use_all_dns_ips"),
-    ("enable.metrics.push", "false"),
-    ("socket.nagle.disable", "true"),
+/// Properties that only tune a connection. They apply to librdkafka's own, and are not worth its many requests.
+const TUNING: &[&str] = &[
+    "api.version.fallback.ms",
+    "api.version.request.timeout.ms",
+    "broker.address.ttl",
+    "broker.version.fallback",
+    "client.software.",
+    "connections.max.idle.ms",
+    "log.connection.close",
+    "max.in.flight",
+    "max.in.flight.requests.per.connection",
+    "metadata.recovery.",
+    "retry.backoff.",
+    "socket.max.fails",
+    "socket.nagle.disable",
+    "socket.receive.buffer.bytes",
+    "socket.send.buffer.bytes",
+    "statistics.interval.ms",
+    "topic.metadata.",
 ];
+
+/// Settings that say what the native client does anyway.
+const IMPLIED: &[(&str, &str)] =
+    &[("api.version.request", "true"), ("client.dns.lookup", "use_all_dns_ips"), ("enable.metrics.push", "false")];
 
 const NATIVE_MECHANISMS: [&str; 4] = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER"];
 
@@ -254,7 +278,7 @@ impl<'a> Properties<'a> {
             return Some(FallbackReason::Mechanism(Name::new(mechanism)));
         }
         let is_covered = |name: &str| {
-            [OWN, OIDC, HONOURED, UNRELATED].iter().any(|list| is_among(name, list))
+            [OWN, OIDC, HONOURED, UNRELATED, TUNING].iter().any(|list| is_among(name, list))
                 || IMPLIED.iter().any(|(implied, value)| name == *implied && self.is(name, value))
         };
         self.0.keys().find(|name| !is_covered(name)).map(|name| FallbackReason::Property(Name::new(name)))
@@ -276,6 +300,7 @@ mod tests {
         let reason = |text: &str| Properties(&parse(text)).fallback_reason();
         assert_eq!(reason("security.protocol=SASL_SSL;sasl.mechanisms=PLAIN;session.timeout.ms=45000"), None);
         assert_eq!(reason("client.dns.lookup=use_all_dns_ips;fetch.max.bytes=1;lagtop.broker.map=a:1=b:1"), None);
+        assert_eq!(reason("connections.max.idle.ms=180000;socket.keepalive.enable=true"), None);
         assert_eq!(reason("lagtop.client=librdkafka"), Some(FallbackReason::Requested));
         assert_eq!(reason("security.protocol=sasl_ssl"), Some(FallbackReason::Mechanism("GSSAPI".into())));
         assert_eq!(reason("sasl.oauthbearer.method=OIDC"), None);

@@ -50,6 +50,12 @@ impl State {
             let rows = self.index.rows(&self.view.groups, &self.groups.filter, &self.marked);
             self.groups.replace(rows, hold_groups);
         }
+        // A group that appears later must not take the cursor from the user.
+        if let Some(id) = self.start_at.take_if(|id| self.view.progress.all_seen || self.view.group(id).is_some())
+            && self.view.group(&id).is_some()
+        {
+            self.groups.select_key(&id);
+        }
         let hold_members = holds(self.members.holds(now));
         let hold_partitions = holds(self.partitions.holds(now));
         self.arrange_shown(hold_members, hold_partitions);

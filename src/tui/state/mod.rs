@@ -166,6 +166,8 @@ pub struct State {
     pub(in crate::tui) profile: Option<(Name, Option<Color>)>,
     /// The user selected topics, so groups that read none of them are left out.
     pub(in crate::tui) selects_topics: bool,
+    /// The group that gets the cursor as soon as it is listed.
+    pub(in crate::tui) start_at: Option<Name>,
     /// The groups that the user has marked.
     pub marked: BTreeSet<Name>,
     /// The row of the last click, and its time. A second click soon after opens the row.
@@ -268,6 +270,7 @@ impl State {
             profiles: Vec::new(),
             profile: None,
             selects_topics: false,
+            start_at: None,
             marked: BTreeSet::new(),
             clicked: None,
             groups: List::default(),

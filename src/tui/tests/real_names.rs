@@ -112,3 +112,14 @@ fn both_halves_have_their_titles_and_loads_at_80_columns() {
     let (now, then) = lines[head].split_once('│').unwrap();
     assert!(now.contains("LOAD") && then.contains("LOAD"), "{}", bench.text());
 }
+
+#[test]
+fn the_cursor_starts_at_the_group_of_the_clients_file() {
+    let mut bench = bench((80, 24));
+    let selected = |bench: &Bench| bench.state.groups.selected().unwrap().0.clone();
+    let (first, rows) = (selected(&bench), bench.state.groups.len());
+    let own = bench.state.view.groups.iter().map(|group| group.id.clone()).rfind(|id| *id != first);
+    bench.state.start_at.clone_from(&own);
+    bench.state.arrange(true);
+    assert_eq!((Some(selected(&bench)), bench.state.groups.len()), (own, rows));
+}

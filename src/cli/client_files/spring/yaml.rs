@@ -1,28 +1,29 @@
 //! Spring Boot's `application.yml`, as the entries of its twin `application.properties`.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::HashMap;
 
 use thiserror::Error;
 use yaml_rust2::parser::{Event, Parser};
 use yaml_rust2::scanner::TScalarStyle;
 
-use super::java_properties::Entry;
-use super::syntax::MAX_FILE_BYTES;
+use crate::cli::client_files::java_properties::Entry;
+use crate::cli::client_files::syntax::MAX_FILE_BYTES;
 
 /// Real files are less than ten levels deep.
 const MAX_DEPTH: usize = 32;
-const MAX_DOCUMENTS: usize = 50;
+pub(super) const MAX_DOCUMENTS: usize = 50;
 /// The number that Spring's own parser allows.
 const MAX_ALIASES: usize = 50;
 /// The size of all keys and values, with aliases written out. A few aliases of aliases could fill the memory.
 const MAX_FLAT_BYTES: usize = 8 * MAX_FILE_BYTES as usize;
 
-/// The keys by which a document applies to some profiles only: since Spring Boot 2.4, and before.
-const ON_PROFILE: [&str; 2] = ["spring.config.activate.on-profile", "spring.profiles"];
+/// YAML forbids `@` at the start of a plain value, where Maven's `@project.version@` stands until the build replaces it.
+/// This character, which is for private use, goes before each `@` while the file is parsed.
+const SHIELD: char = '\u{e000}';
 
 /// Why a file cannot be read. It never repeats a value, which may be a secret.
 #[derive(Debug, Error, PartialEq, Eq)]
-pub(super) enum YamlError {
+pub(in crate::cli::client_files) enum YamlError {
     #[error("line {0}: this is not YAML. Indent with spaces, and put a value with ': ' or ' #' in quotes")]
     Syntax(usize),
     #[error("line {0}: the file is nested more than {MAX_DEPTH} levels deep")]
@@ -38,13 +39,6 @@ pub(super) enum YamlError {
 /// The entries of a node, with keys that continue the node's own: ``, `.name` or `[0]`.
 type Flat = Vec<Entry>;
 
-/// One document of a file.
-pub(super) struct Document {
-    /// The profiles that it is for. `None`: all.
-    pub profile: Option<String>,
-    pub entries: Vec<Entry>,
-}
-
 /// Whether a file is Spring's YAML. In a properties file, no line ends at a key that begins so.
 pub(super) fn is_yaml(text: &str, has_yaml_name: bool) -> bool {
     let mut keys = text.lines().filter_map(|line| line.split(" #").next()?.trim().split_once(':'));
@@ -55,8 +49,9 @@ pub(super) fn is_yaml(text: &str, has_yaml_name: bool) -> bool {
     })
 }
 
-pub(super) fn read(text: &str) -> Result<Vec<Document>, YamlError> {
-    let text = with_plain_spaces(text);
+/// The entries of each document.
+pub(super) fn read(text: &str) -> Result<Vec<Flat>, YamlError> {
+    let text = with_plain_spaces(text).replace('@', &format!("{SHIELD}@"));
     let mut reader = Reader { parser: Parser::new_from_str(&text), anchors: HashMap::new(), aliases: 0, bytes: 0 };
     let mut documents = Vec::new();
     loop {
@@ -66,10 +61,12 @@ pub(super) fn read(text: &str) -> Result<Vec<Document>, YamlError> {
             (Event::StreamStart | Event::DocumentStart | Event::DocumentEnd | Event::Nothing, _) => continue,
             event => reader.node(event, 0)?,
         };
-        let whole = |entry: Entry| Entry { key: entry.key.trim_start_matches('.').to_owned(), ..entry };
-        let (profile, entries): (Vec<_>, _) =
-            entries.into_iter().map(whole).partition(|it| ON_PROFILE.contains(&&*it.key));
-        documents.push(Document { profile: profile.into_iter().next().map(|it| it.value), entries });
+        let whole = |Entry { key, value, line }| Entry {
+            key: key.trim_start_matches('.').to_owned(),
+            value: value.replace(SHIELD, ""),
+            line,
+        };
+        documents.push(entries.into_iter().map(whole).collect());
     }
 }
 
@@ -181,14 +178,4 @@ impl Reader<'_> {
 
 fn below(key: String, node: Flat) -> impl Iterator<Item = Entry> {
     node.into_iter().map(move |entry| Entry { key: format!("{key}{}", entry.key), ..entry })
-}
-
-/// The entries that apply with each profile, by its name. Without a profile's name, they are those of no profile.
-pub(super) fn by_profile(documents: &[Document]) -> BTreeMap<Option<&str>, Vec<Entry>> {
-    let profiles = documents.iter().map(|document| document.profile.as_deref()).chain([None]);
-    let entries = |profile: Option<&str>| {
-        let applying = documents.iter().filter(|it| it.profile.is_none() || it.profile.as_deref() == profile);
-        applying.flat_map(|document| document.entries.iter().cloned()).collect()
-    };
-    profiles.collect::<BTreeSet<_>>().into_iter().map(|profile| (profile, entries(profile))).collect()
 }
