@@ -27,7 +27,7 @@ pub(crate) async fn run(
 ) -> SourceEnded {
     let (sender, mut queries) = mpsc::channel(MAX_CONNECTIONS);
     tokio::spawn(server::serve(listener, sender));
-    if !extras.partitions && !extras.kafka_exporter {
+    if extras == Extras::default() {
         watcher.pack();
     }
     let mut exporter = Exporter { extras, topics, ..Exporter::default() };
@@ -88,7 +88,8 @@ impl Exporter {
     fn metrics(&mut self, watcher: &Watcher) -> Page {
         self.cached.take_if(|(age, _)| age.elapsed() >= CACHE_TTL);
         let (_, page) = self.cached.get_or_insert_with(|| {
-            let reading = watcher.reading();
+            let reading =
+                if self.extras.kafka_exporter.is_some() { watcher.reading_with_logs() } else { watcher.reading() };
             let scrape = Scrape {
                 suggestions: self.suggestions.clone(),
                 has_all_topics: reading.topic_gap(&self.topics).is_none(),

@@ -6,7 +6,7 @@ use crate::health::freshness::fresh;
 use crate::health::{LagTotals, PartitionLag, Rate, Severity, TimeLag, Verdict};
 use crate::model::figures::duration;
 use crate::model::pattern::Pattern;
-use crate::model::{At, GroupKind, GroupState, Missing, Name, Problem, Scope};
+use crate::model::{At, GroupKind, GroupState, Missing, Name, Problem, Scope, Snapshot};
 use crate::monitor::view::{Feed, GroupView, Hidden, PartitionView, View};
 
 /// The list of groups and their members are not read in every poll. They may be this much older than offsets.
@@ -22,11 +22,13 @@ pub(crate) struct Reading {
     pub vanished: Vec<Name>,
     /// An earlier state file could not be read.
     pub was_state_lost: bool,
+    /// Brokers, replicas and offsets. Only the metrics of kafka_exporter need them, so they may be left empty.
+    pub logs: Snapshot,
 }
 
 impl From<View> for Reading {
     fn from(view: View) -> Self {
-        Self { now: view.now, view, vanished: Vec::new(), was_state_lost: false }
+        Self { now: view.now, view, vanished: Vec::new(), was_state_lost: false, logs: Snapshot::default() }
     }
 }
 
@@ -141,7 +143,7 @@ impl Reading {
         let is_described = self.is_recent(self.view.described_at(view)) && !lacks(view, &Missing::Members);
         let has_all_partitions = view.hidden.is_none() && has_whole_topics(view);
         let partitions = view.partition_figures();
-        let lag = self.lag(&partitions, has_all_partitions);
+        let lag = self.lag(&*partitions, has_all_partitions);
         let has_offsets = !tracks_offsets(view) || (has_all_partitions && lag.unknown == 0);
         let is_complete = is_described && has_offsets;
         let topics = partitions.chunk_by(|a, b| a.topic == b.topic);
@@ -156,7 +158,7 @@ impl Reading {
     }
 
     /// The lag of these partitions. Unless they `are_all` that belong in the sum, it is a lower bound.
-    pub(super) fn lag(&self, partitions: &[PartitionView], are_all: bool) -> Lag {
+    pub(super) fn lag<'a>(&self, partitions: impl IntoIterator<Item = &'a PartitionView>, are_all: bool) -> Lag {
         let mut totals = LagTotals::default();
         let (mut longest, mut is_timed, mut age) = (None, true, None);
         for partition in partitions {

@@ -41,7 +41,7 @@ fn view(change: impl FnOnce(&mut GroupView)) -> View {
 
 fn status_and_metrics(reading: Reading) -> (Status, String) {
     let status = Check::default().evaluate(&reading).status;
-    let extras = Extras { partitions: true, kafka_exporter: true };
+    let extras = Extras { partitions: true, members: true, kafka_exporter: Some(super::metrics::Topics::All) };
     (
         status,
         Scrape {

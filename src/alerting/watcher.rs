@@ -5,7 +5,7 @@ use thiserror::Error;
 use super::reading::Reading;
 use crate::clock::Clock;
 use crate::frame::Frame;
-use crate::model::Name;
+use crate::model::{Name, Snapshot};
 use crate::monitor::Monitor;
 use crate::playback::{BackgroundRecorder, RecordingState};
 use crate::source::availability::{Availability, Change};
@@ -80,7 +80,12 @@ impl Watcher {
             now,
             vanished: self.monitor.vanished(),
             was_state_lost: self.state_file.was_lost(),
+            logs: Snapshot::default(),
         }
+    }
+
+    pub(super) fn reading_with_logs(&self) -> Reading {
+        Reading { logs: self.monitor.logs(), ..self.reading() }
     }
 
     /// See [`StateFile::is_saved`].

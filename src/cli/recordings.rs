@@ -14,7 +14,7 @@ use crate::alerting::reading::Reading;
 use crate::collector::Selection;
 use crate::frame::Pseudonyms;
 use crate::model::name::safe;
-use crate::model::{At, Name, Wall, Zone};
+use crate::model::{At, Name, Snapshot, Wall, Zone};
 use crate::monitor::view::View;
 use crate::playback::{Found, Query};
 use crate::recording::{
@@ -160,7 +160,13 @@ pub(super) fn readings_at(
             Arc::make_mut(&mut view.problems).extend(near_miss);
         }
         let vanished = monitor.vanished().into_iter().filter(|group| now == last && is_selected(group));
-        Reading { view, now, vanished: vanished.collect(), was_state_lost }
+        Reading {
+            view,
+            now,
+            vanished: vanished.collect(),
+            was_state_lost,
+            logs: if now == last { monitor.logs() } else { Snapshot::default() },
+        }
     };
     Ok((views.into_iter().zip(moments).map(reading).collect(), tape))
 }

@@ -133,6 +133,12 @@ impl Settings {
         !self.watch.topics.is_empty() && !self.watch.topics.iter().any(|pattern| pattern == "*")
     }
 
+    /// Whether `--group` or `--owner` leaves out any group.
+    pub(super) fn selects_groups(&self) -> bool {
+        self.rules.selects_owners()
+            || !self.watch.groups.is_empty() && !self.watch.groups.iter().any(|pattern| pattern == "*")
+    }
+
     /// The time between two polls.
     pub(super) fn interval(&self) -> Duration {
         self.watch.interval.unwrap_or_default()

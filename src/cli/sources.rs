@@ -25,6 +25,8 @@ pub(super) struct Polling {
     pub probe_time: bool,
     /// Topics to read even if no selected group uses them.
     pub named_topics: Vec<Name>,
+    /// Whether to read the replicas and offsets of every visible topic.
+    pub all_topics: bool,
 }
 
 impl Polling {
@@ -90,7 +92,11 @@ pub(super) fn launch(settings: &Settings, connection: &Connection, polling: Poll
         groups: if watch.groups.is_empty() { rules.globs_of_selected() } else { watch.groups.clone() },
         exclude_groups: watch.exclude_groups.clone(),
         topics: watch.topics.clone(),
-        named_topics: polling.named_topics,
+        named_topics: if polling.all_topics {
+            vec![Name::new(order::Settings::ALL_TOPICS)]
+        } else {
+            polling.named_topics
+        },
         interval_ms: millis(polling.interval),
         log: watch.coordinator_log,
         history: watch.log_history.unwrap_or_default(),

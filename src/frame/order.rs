@@ -124,6 +124,9 @@ impl fmt::Debug for Settings {
 }
 
 impl Settings {
+    /// Among `named_topics`, this stands for every visible topic that `topics` selects. No topic can have this name.
+    pub(crate) const ALL_TOPICS: &str = "*";
+
     /// The user's name for the cluster: its bootstrap servers.
     pub fn cluster(&self) -> &str {
         self.properties.get("bootstrap.servers").map_or("", String::as_str)

@@ -437,6 +437,11 @@ impl Monitor {
         self.rules.own_group().map(|own| own.id.clone())
     }
 
+    /// The brokers, and the replicas and offsets of the topics. A view has only those that a group reads.
+    pub(crate) fn logs(&self) -> Snapshot {
+        Snapshot { offsets: self.facts.offsets.clone(), ..metadata_of(&self.facts) }
+    }
+
     fn show_events(&mut self) {
         self.view.events = self.history.feed();
         self.view.events_forgotten = self.history.forgotten();

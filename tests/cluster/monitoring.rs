@@ -278,3 +278,41 @@ fn a_scrape_causes_no_request_a_slow_broker_is_read_and_an_outage_ends() {
     let stderr = exporter.stderr();
     assert!(stderr.contains("cannot read the cluster") && stderr.contains("the cluster is back"), "{stderr}");
 }
+
+#[test]
+fn compat_covers_topics_that_no_group_reads_until_they_are_deleted() {
+    let kafka = shared();
+    for topic in ["compat.read", "compat.dlt"] {
+        kafka.create_topic(topic, 2);
+        kafka.produce(topic, 1, 7);
+    }
+    let members = kafka.start_group(&GroupSpec::consumer("compat").topics(&["compat.read"]), 1);
+    members[0].commit_offsets(&[("compat.read", 0, 0), ("compat.read", 1, 4)]);
+    let flags = ["-b", &kafka.bootstrap(), "--compat=kafka-exporter", "--per-member", "-tcompat.*"];
+    let exporter = Exporter::start(lagtop(&["exporter"]).args(flags));
+    for (name, value) in [
+        ("current_offset", 7),
+        ("oldest_offset", 0),
+        ("leader", 1),
+        ("leader_is_preferred", 1),
+        ("replicas", 1),
+        ("in_sync_replica", 1),
+        ("under_replicated_partition", 0),
+    ] {
+        exporter.wait_for(&format!(r#"kafka_topic_partition_{name}{{topic="compat.dlt",partition="1"}}"#), value);
+    }
+    exporter.wait_for(&format!(r#"kafka_broker_info{{address="{}",id="1"}}"#, kafka.bootstrap()), 1);
+    exporter.wait_for(r#"kafka_consumergroup_current_offset_sum{consumergroup="compat",topic="compat.read"}"#, 4);
+    let text = exporter.wait_for(
+        r#"lagtop_member_lag_records{group="compat",topic="compat.read",client_id="compat-0",host="127.0.0.1"}"#,
+        3,
+    );
+    assert!(!text.contains("topic=\"__consumer_offsets\""), "-t narrows: {text}");
+    let text = run(lagtop(&["snapshot", "--format=prometheus", "-gcompat"]).args(flags)).out;
+    assert!(text.contains("replicas{topic=\"compat.read\"") && !text.contains("compat.dlt"), "-g narrows: {text}");
+    kafka.delete_topic("compat.dlt");
+    wait_until("the topic's series to end", DEADLINE, || {
+        let text = exporter.scrape();
+        if text.contains("compat.dlt") { Err(text) } else { Ok(()) }
+    });
+}

@@ -67,7 +67,7 @@ fn the_sample_of_a_snapshot_has_the_figures_that_its_command_prints() {
 fn the_page_of_the_metrics_is_up_to_date() {
     const UPDATE: &str = "UPDATE_DOCS=1 cargo test --test offline the_page_of_the_metrics";
     let text = output(
-        "snapshot tests/data/released/266deeb.lagtop --format prometheus --per-partition --compat kafka-exporter",
+        "snapshot tests/data/released/266deeb.lagtop --format prometheus --per-partition --per-member --compat kafka-exporter",
     );
     // That snapshot has no series of these, and a header has no labels.
     let mut labels: BTreeMap<&str, Vec<&str>> = BTreeMap::from([

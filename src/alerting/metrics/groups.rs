@@ -1,9 +1,11 @@
 //! The gauges of groups, their topics and their partitions.
 
+use std::collections::BTreeMap;
 use std::fmt;
 
 use super::family::{Families, LabelValue, Labels};
-use crate::alerting::reading::{GroupReading, Lag, Reading};
+use crate::alerting::reading::{GroupReading, Lag, Reading, has_whole_topics};
+use crate::model::name::safe;
 use crate::model::{Evidence, Name};
 use crate::monitor::view::PartitionView;
 
@@ -101,6 +103,33 @@ pub(super) fn write_partitions(out: &mut Families<'_>, reading: &Reading, groups
     out.gauge("lagtop_partition_time_lag_seconds", "Time lag of a group in a partition.", seconds)
 }
 
+/// The member id changes at each restart, so it is no label. Members that share a client id and a host share a series.
+pub(super) fn write_members(out: &mut Families<'_>, reading: &Reading, groups: &[GroupReading<'_>]) -> fmt::Result {
+    let mut series = Vec::new();
+    for GroupReading { view, .. } in groups.iter().filter(|group| group.is_described) {
+        let mut by_member: BTreeMap<[&Name; 3], Vec<&PartitionView>> = BTreeMap::new();
+        for partition in &view.partitions {
+            let Some(owner) = partition.owner.and_then(|owner| view.members.get(owner)) else { continue };
+            by_member.entry([&partition.topic, &owner.client_id, &owner.host]).or_default().push(partition);
+        }
+        series.extend(by_member.into_iter().map(|([topic, client_id, host], partitions)| {
+            // Brokers report a host as Java prints it: /10.0.0.7.
+            let host = LabelValue::Text(safe(host.raw().trim_start_matches('/')));
+            let labels = [
+                ("group", (&view.id).into()),
+                ("topic", topic.into()),
+                ("client_id", client_id.into()),
+                ("host", host),
+            ];
+            (labels, reading.lag(partitions, has_whole_topics(view)))
+        }));
+    }
+    let records = series.iter().map(|(labels, lag)| (labels.clone(), lag.records.exact()));
+    out.gauge("lagtop_member_lag_records", "Lag of a member in a topic.", records)?;
+    let seconds = series.into_iter().map(|(labels, lag)| (labels, lag.seconds.exact()));
+    out.gauge("lagtop_member_time_lag_seconds", "Time lag of a member in a topic.", seconds)
+}
+
 /// Each topic of each group.
 pub(super) fn topics<'a>(
     groups: &'a [GroupReading<'a>],
@@ -130,6 +159,6 @@ pub(super) fn partitions<'a>(
     })
 }
 
-pub(super) fn partition_labels(partition: &PartitionView) -> Labels<'_, 2> {
+fn partition_labels(partition: &PartitionView) -> Labels<'_, 2> {
     [("topic", (&partition.topic).into()), ("partition", LabelValue::Number(partition.partition))]
 }

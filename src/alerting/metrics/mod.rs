@@ -18,15 +18,22 @@ use crate::health::rule_book::Ownership;
 use crate::health::{Severity, SkipCause};
 use crate::metadata::has_hash;
 use crate::model::Name;
-use crate::monitor::view::View;
 use crate::playback::RecordingState;
 use family::{Families, LabelValue};
+pub(crate) use kafka_exporter::Topics;
 
 /// Series beyond the default ones.
-#[derive(Debug, Clone, Copy, Default)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Extras {
     pub partitions: bool,
-    pub kafka_exporter: bool,
+    pub members: bool,
+    pub kafka_exporter: Option<Topics>,
+}
+
+impl Extras {
+    pub(crate) fn has_all_topics(self) -> bool {
+        self.kafka_exporter == Some(Topics::All)
+    }
 }
 
 /// Everything that one scrape shows.
@@ -47,12 +54,12 @@ pub(super) struct Scrape {
 }
 
 /// The metrics of a single view.
-pub(crate) fn render_once(view: View, extras: Extras) -> Result<String, fmt::Error> {
+pub(crate) fn render_once(reading: Reading, extras: Extras) -> Result<String, fmt::Error> {
     let mut counters = Counters::default();
-    counters.observe(&view);
-    let (counts, suggestions) = (counters.groups, Suggestions::of_all(&view));
+    counters.observe(&reading.view);
+    let (counts, suggestions) = (counters.groups, Suggestions::of_all(&reading.view));
     Scrape {
-        reading: view.into(),
+        reading,
         has_all_topics: true,
         counts,
         suggestions,
@@ -223,8 +230,11 @@ impl Collector for Scrape {
         if self.extras.partitions {
             groups::write_partitions(out, reading, &groups)?;
         }
-        if self.extras.kafka_exporter && is_up {
-            kafka_exporter::write(out, reading, &groups)?;
+        if self.extras.members {
+            groups::write_members(out, reading, &groups)?;
+        }
+        if let Some(topics) = self.extras.kafka_exporter.filter(|_| is_up) {
+            kafka_exporter::write(out, reading, &groups, topics)?;
         }
         Ok(())
     }

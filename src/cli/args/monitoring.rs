@@ -7,7 +7,7 @@ use clap::{Args as ClapArgs, ValueEnum};
 
 use super::common::{CLUSTER, Cluster, Judging, Log, Watch};
 use super::demo::Simulation;
-use crate::alerting::metrics::Extras;
+use crate::alerting::metrics::{Extras, Topics};
 use crate::cli::parse::{bytes, longer_than, records, wait};
 
 /// The flags of [`Watched`] that a recording has already decided.
@@ -120,6 +120,9 @@ pub(in crate::cli) struct Series {
     /// Add the lag and the time lag of each partition.
     #[arg(long)]
     per_partition: bool,
+    /// Add the lag and the time lag of each member, by its client id and host.
+    #[arg(long)]
+    per_member: bool,
     /// Add the metric names of another exporter, for existing dashboards.
     #[arg(long, value_enum, value_name = "EXPORTER")]
     compat: Option<Compat>,
@@ -131,8 +134,13 @@ enum Compat {
 }
 
 impl Series {
-    pub(in crate::cli) fn extras(self) -> Extras {
-        Extras { partitions: self.per_partition, kafka_exporter: self.compat == Some(Compat::KafkaExporter) }
+    pub(in crate::cli) fn extras(self, selects_groups: bool) -> Extras {
+        let topics = if selects_groups { Topics::OfGroups } else { Topics::All };
+        Extras {
+            partitions: self.per_partition,
+            members: self.per_member,
+            kafka_exporter: self.compat.map(|Compat::KafkaExporter| topics),
+        }
     }
 }
 

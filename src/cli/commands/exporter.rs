@@ -10,20 +10,22 @@ use crate::cli::args::Exporter;
 use crate::cli::error::UsageError;
 use crate::cli::logging::say;
 use crate::cli::settings::Settings;
-use crate::cli::sources;
+use crate::cli::sources::{self, Polling};
 use crate::collector::matchers;
 use crate::playback::BackgroundRecorder;
 use crate::recording::Target;
 
 pub(in crate::cli) fn run(args: &Exporter, settings: &Settings) -> anyhow::Result<ExitCode> {
     let topics = matchers(&settings.watch.topics)?;
-    sources::watch::<()>(settings, async |watcher| {
+    let extras = args.series.extras(settings.selects_groups());
+    let polling = Polling { all_topics: extras.has_all_topics(), ..Polling::every(settings.interval()) };
+    sources::watch_prepared::<()>(settings, sources::prepare(settings, polling)?, async |watcher| {
         let listener = listen(&args.listen).await?;
         if let Some(path) = args.record.clone() {
             watcher.record(BackgroundRecorder::start(Target { path, max_size: args.max_size }, say));
         }
         say(&format!("serving http://{}/metrics", listener.local_addr()?));
-        Err(exporter::run(watcher, listener, args.series.extras(), topics, say).await.into())
+        Err(exporter::run(watcher, listener, extras, topics, say).await.into())
     })?;
     Ok(ExitCode::SUCCESS)
 }

@@ -5,6 +5,7 @@ use std::process::ExitCode;
 use std::sync::Arc;
 
 use crate::alerting::metrics::render_once;
+use crate::alerting::reading::Reading;
 use crate::cli::args::{Snapshot, SnapshotFormat};
 use crate::cli::clusters::{self, Each};
 use crate::cli::error::UsageError;
@@ -12,6 +13,7 @@ use crate::cli::logging::say;
 use crate::cli::recordings::readings_at;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling, Start};
+use crate::model;
 use crate::monitor::view::View;
 use crate::playback::{Player, Timeline};
 use crate::report::table::Contents;
@@ -44,7 +46,7 @@ pub(in crate::cli) fn run_several(
     };
     let prepared = clusters::prepare(all, |settings| Ok((settings, prepare(args, settings)?)));
     let outcomes = clusters::in_parallel(prepared, |(settings, start)| {
-        let outcome = observe(args, settings, start)?;
+        let (outcome, _) = observe(args, settings, start)?;
         outcome.view.prepare();
         Ok((outcome, Contents { partitions: false, selects_topics: settings.selects_topics() }))
     });
@@ -52,17 +54,22 @@ pub(in crate::cli) fn run_several(
 }
 
 fn prepare(args: &Snapshot, settings: &Settings) -> Result<Start, UsageError> {
-    sources::prepare(settings, Polling { probe_time: args.probe_time, ..Polling::default() })
+    let all_topics = args.series.extras(settings.selects_groups()).has_all_topics();
+    sources::prepare(settings, Polling { probe_time: args.probe_time, all_topics, ..Polling::default() })
 }
 
 fn of_cluster(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode> {
     let pseudonyms = settings.anonymize.pseudonyms()?;
     let (screen, start) = (args.shown(pseudonyms.as_ref()), prepare(args, settings)?);
-    let outcome = observe(args, settings, || start().anonymous(pseudonyms))?;
-    print(&outcome, args, settings, || draw(vec![outcome.view.clone()], screen, None, args, settings))
+    let (outcome, logs) = observe(args, settings, || start().anonymous(pseudonyms))?;
+    print(&outcome, logs, args, settings, || draw(vec![outcome.view.clone()], screen, None, args, settings))
 }
 
-fn observe(args: &Snapshot, settings: &Settings, start: impl FnOnce() -> Source) -> anyhow::Result<Outcome> {
+fn observe(
+    args: &Snapshot,
+    settings: &Settings,
+    start: impl FnOnce() -> Source,
+) -> anyhow::Result<(Outcome, model::Snapshot)> {
     let (state_file, mut monitor) = settings.monitor(say)?;
     let outcome = sources::block_on(async {
         let (source, timeout) = (start(), settings.timeout(args.timeout));
@@ -73,7 +80,7 @@ fn observe(args: &Snapshot, settings: &Settings, start: impl FnOnce() -> Source)
         report::observe_within(source, &mut monitor, timeout, stay, |_| false, sources::interrupted()).await
     })?;
     state_file.close(&monitor);
-    Ok(outcome)
+    Ok((outcome, monitor.logs()))
 }
 
 fn of_recording(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode> {
@@ -82,10 +89,11 @@ fn of_recording(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode
     }
     let mut pseudonyms = settings.anonymize.pseudonyms()?;
     let (readings, tape) = readings_at(settings, &args.at, pseudonyms.as_mut())?;
+    let logs = readings.last().map(|reading| reading.logs.clone()).unwrap_or_default();
     let views: Vec<View> = readings.into_iter().map(|reading| reading.view).collect();
     let outcome = Outcome::of_past(views.last().cloned().unwrap_or_default());
     let screen = args.shown(pseudonyms.as_ref());
-    print(&outcome, args, settings, || {
+    print(&outcome, logs, args, settings, || {
         let mut player = Player::starting_with(tape, settings.blank_monitor(), None);
         while player.improve().is_some() {}
         draw(views, screen, Some(Arc::new(player.timeline().clone())), args, settings)
@@ -95,6 +103,7 @@ fn of_recording(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode
 /// Prints a snapshot in the requested format. The exit code is the same for all formats.
 fn print(
     outcome: &Outcome,
+    logs: model::Snapshot,
     args: &Snapshot,
     settings: &Settings,
     draw: impl FnOnce() -> Result<String, UsageError>,
@@ -109,7 +118,10 @@ fn print(
             let text = if args.format == SnapshotFormat::Svg {
                 draw()
             } else {
-                Ok(render_once(outcome.view.clone(), args.series.extras())?)
+                Ok(render_once(
+                    Reading { logs, ..outcome.view.clone().into() },
+                    args.series.extras(settings.selects_groups()),
+                )?)
             };
             match text {
                 Ok(text) => report::print_text(text)?,

@@ -77,7 +77,7 @@ impl Configs {
         let topics = state.partitions.iter().filter_map(|(topic, partitions)| {
             let lacks_replicas = partitions.iter().any(|it| it.isr.len() < it.replicas.len());
             let every = if lacks_replicas { schedule::CONFIGS_DEGRADED } else { schedule::CONFIGS };
-            let is_wanted = state.is_of_interest(topic) || (lacks_replicas && topic.raw() == OFFSETS_TOPIC);
+            let is_wanted = state.is_watched(topic) || (lacks_replicas && topic.raw() == OFFSETS_TOPIC);
             is_wanted.then(|| (Resource::Topic(topic.clone()), OF_TOPIC, every))
         });
         let groups = state.groups.iter().filter(|(name, group)| has_own(&group.kind) && !name.is_empty());
@@ -213,7 +213,7 @@ impl Configs {
 
     fn tell_denied(&mut self, state: &mut ClusterState) {
         self.denied.retain(|resource| match resource {
-            Resource::Topic(topic) => state.is_of_interest(topic),
+            Resource::Topic(topic) => state.is_watched(topic),
             Resource::Group(group) => state.groups.contains(group),
             Resource::Broker(_) => false,
         });

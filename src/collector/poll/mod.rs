@@ -130,6 +130,9 @@ impl Poller {
         self.metadata.ask(refresh_metadata, &mut self.calls, &self.state);
         Listing::ask(forced, &mut self.calls, &self.state);
         self.wait(|call| matches!(call, Call::Listing | Call::Metadata)).await;
+        if topic_names::ask_for_exporter(&mut self.calls, &self.state) {
+            self.wait(|call| matches!(call, Call::TopicNames)).await;
+        }
 
         self.poll_groups(forced).await;
         self.listing.publish(&mut self.calls, &mut self.state);

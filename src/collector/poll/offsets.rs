@@ -75,7 +75,10 @@ impl Offsets {
     /// Asks for the log ends of every topic whose groups answered in this poll, and for the log starts that are due.
     pub(super) fn ask(&mut self, occasion: Occasion, calls: &mut Calls, state: &mut ClusterState) {
         self.end_problems(state);
-        let topics = state.groups.refreshed_topics();
+        let mut topics = state.groups.refreshed_topics();
+        // The ends of a group's topics are read right after its commits, and at no other time.
+        let unread = state.exported_topics.iter().flat_map(|all| all.difference(state.groups.topics()));
+        topics.extend(unread.filter(|_| occasion != Occasion::LateGroups).cloned());
         let every = if occasion == Occasion::Forced { Duration::ZERO } else { schedule::LOG_STARTS };
         let near_start = near_log_start(state);
         let is_due = |topic: &&Name| {
@@ -228,9 +231,9 @@ impl Offsets {
         if !SPECS.iter().any(|spec| state.problems.any(&missing(*spec))) {
             return;
         }
-        let topics = state.groups.topics();
-        let led = topics.iter().filter_map(|topic| state.partitions.get(topic)).flatten();
+        let led = state.topics_of_interest().filter_map(|topic| state.partitions.get(topic)).flatten();
         let leaders: BTreeSet<i32> = led.filter_map(|partition| partition.leader).collect();
+        let topics: BTreeSet<Name> = state.topics_of_interest().cloned().collect();
         for spec in SPECS {
             state.problems.retain(&missing(spec), |scope| match scope {
                 Scope::Broker(id) => leaders.contains(id),

@@ -16,6 +16,8 @@ pub(super) const LISTING_NAMED: Duration = seconds(60);
 pub(super) const METADATA: Duration = seconds(5);
 /// Metadata of all topics, while the log has a new topic id without a name.
 pub(super) const TOPIC_NAMES: Duration = seconds(5);
+/// The same for `--compat kafka-exporter`, which finds new topics as often as that exporter does.
+pub(super) const ALL_TOPICS: Duration = seconds(30);
 /// DescribeConfigs.
 pub(super) const CONFIGS: Duration = seconds(600);
 /// The same for a topic that lacks replicas. Brokers log each denial, so it is no shorter than `DENIED`.
@@ -53,7 +55,7 @@ mod tests {
         let table: [(&str, &[Duration]); 12] = [
             ("ListGroups", &[LISTING, LISTING_SMALL, LISTING_NAMED]),
             ("Metadata of the brokers and the groups' topics", &[METADATA]),
-            ("Metadata of all topics", &[TOPIC_NAMES]),
+            ("Metadata of all topics", &[TOPIC_NAMES, ALL_TOPICS]),
             ("DescribeConfigs of one broker, of topics and of groups", &[CONFIGS, CONFIGS_FAILED, CONFIGS_DEGRADED]),
             ("DescribeClientQuotas", &[QUOTAS]),
             ("the same with librdkafka", &[COVERED_GROUP]),

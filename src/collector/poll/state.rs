@@ -39,6 +39,8 @@ pub(super) struct ClusterState {
     pub partitions: BTreeMap<Name, Vec<Partition>>,
     /// Those of these topics that are absent or denied.
     pub missing_topics: BTreeMap<Name, Presence>,
+    /// All visible topics that are selected, if an exporter wants their replicas and offsets.
+    pub exported_topics: Option<BTreeSet<Name>>,
     pub log: LogState,
     /// Whether there is a share group whose lag no request returns.
     pub needs_share_log: bool,
@@ -83,13 +85,15 @@ pub(super) struct Lagging {
 
 impl ClusterState {
     pub(super) fn new(
-        settings: Settings,
+        mut settings: Settings,
         selection: Selection,
         clock: Clock,
         connection_errors: ClientErrors,
         is_batched: bool,
     ) -> Self {
+        let all_topics = settings.named_topics.pop_if(|topic| topic.raw() == Settings::ALL_TOPICS);
         Self {
+            exported_topics: all_topics.map(|_| BTreeSet::new()),
             settings,
             selection,
             clock,
@@ -157,13 +161,19 @@ impl ClusterState {
 
 /// Topics and partitions.
 impl ClusterState {
-    /// The topics of the selected groups, and those that the user named.
+    /// The topics of the selected groups, those that the user named, and those for an exporter.
     pub(super) fn topics_of_interest(&self) -> impl Iterator<Item = &Name> {
         let of_groups = self.groups.topics();
-        of_groups.iter().chain(self.settings.named_topics.iter().filter(|topic| !of_groups.contains(*topic)))
+        let others = self.settings.named_topics.iter().chain(self.exported_topics.iter().flatten());
+        of_groups.iter().chain(others.filter(|topic| !of_groups.contains(*topic)))
     }
 
     pub(super) fn is_of_interest(&self, topic: &Name) -> bool {
+        self.is_watched(topic) || self.exported_topics.as_ref().is_some_and(|topics| topics.contains(topic))
+    }
+
+    /// Whether its configuration matters. A topic that is only exported raises no alert of lagtop's own.
+    pub(super) fn is_watched(&self, topic: &Name) -> bool {
         self.groups.topics().contains(topic) || self.settings.named_topics.contains(topic)
     }
 

@@ -1,5 +1,5 @@
 //! Names for topic ids. Records of the log name topics by id, and a group's subscription usually reveals the name. If
-//! it does not, lagtop looks among all topics for a while.
+//! it does not, lagtop looks among all topics for a while. The same request lists the topics for an exporter.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -12,7 +12,7 @@ use super::schedule;
 use super::state::ClusterState;
 use crate::collector::causes::Cause;
 use crate::kafka::{CallError, ClusterMetadata};
-use crate::model::{Missing, Name, Scope, print_id};
+use crate::model::{Missing, Name, Presence, Scope, print_id};
 
 /// How long lagtop looks for a name. After that the topic counts as deleted or hidden.
 const SEARCH_TIMEOUT: Duration = Duration::from_secs(30);
@@ -39,7 +39,7 @@ impl UnnamedTopics {
         }
         let is_searching = state.log.wants_names() || self.0.values().any(|since| since.elapsed() < SEARCH_TIMEOUT);
         if is_searching && calls.is_due(&Call::TopicNames, schedule::TOPIC_NAMES) {
-            calls.ask(Call::TopicNames, |client| async move { Answer::TopicNames(client.metadata(None).await) });
+            ask_for_all(calls);
         }
         state.problems.retain(&Missing::TopicNames, |scope| overdue.contains_key(scope));
         for (scope, ids) in overdue {
@@ -52,9 +52,27 @@ impl UnnamedTopics {
     }
 }
 
+/// Lists all topics, if an exporter wants them and that is due. Returns whether it asked.
+pub(super) fn ask_for_exporter(calls: &mut Calls, state: &ClusterState) -> bool {
+    let Some(known) = &state.exported_topics else { return false };
+    let is_due =
+        calls.is_due(&Call::TopicNames, if known.is_empty() { schedule::TOPIC_NAMES } else { schedule::ALL_TOPICS });
+    if is_due {
+        ask_for_all(calls);
+    }
+    is_due
+}
+
+fn ask_for_all(calls: &mut Calls) {
+    calls.ask(Call::TopicNames, |client| async move { Answer::TopicNames(client.metadata(None).await) });
+}
+
 pub(super) fn take(answer: Result<ClusterMetadata, CallError>, state: &mut ClusterState) {
-    match answer {
-        Ok(metadata) => state.learn_topic_ids(&metadata.topics),
-        Err(error) => tracing::debug!("names of topic ids: {error}"),
+    let Ok(metadata) = answer.inspect_err(|error| tracing::debug!("the list of topics: {error}")) else { return };
+    state.learn_topic_ids(&metadata.topics);
+    if let Some(exported) = &mut state.exported_topics {
+        // A deleted topic stays until frames have said that it is gone.
+        exported.retain(|topic| state.published.topics.get(topic).is_some_and(|it| it.presence == Presence::Present));
+        exported.extend(metadata.topics.into_keys().filter(|topic| state.selection.topic(topic)));
     }
 }
