@@ -117,7 +117,8 @@ fn take_why(group: &GroupView, facts: &mut Vec<(Subject, String)>, look: &Look) 
     };
     let mut take = |subject| Some(facts.remove(facts.iter().position(|(other, _)| *other == subject)?).1);
     let seen = cause.and_then(|cause| advice::why(cause, look)).or_else(|| match subject {
-        Subject::Load if !group.would_gain() => None,
+        // A what-if that does not help leaves the cause as it is.
+        Subject::Load if !group.would_gain() && !group.is_plan_requested() => None,
         Subject::Load => uneven_load(group, look),
         _ => take(subject),
     });
