@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::lag_rise::FlowHistory;
 use super::rebalances::{CauseKind, Summary};
-use super::tuning::{BEFORE_CHANGE, CHANGE_LEAD, COMPLETE, MAX_DEPLOYMENTS, ONE_CHANGE, RATE_NOISE};
+use super::tuning::{BEFORE_CHANGE, CHANGE_LEAD, COMPLETE, MAX_DEPLOYMENTS, MAX_GAP_WITHIN_ROLLOUT, RATE_NOISE};
 use super::{Incident, Severity};
 use crate::model::figures::plural;
 use crate::model::figures::rate;
@@ -113,7 +113,9 @@ impl History<'_> {
         let ongoing = self.rebalances.ongoing.as_ref().map(|it| (it.joined.count, it.gone.count)).unwrap_or_default();
         let mut members = (self.members + ongoing.1).saturating_sub(ongoing.0);
         let mut changes = Vec::new();
-        for chain in self.rebalances.list.chunk_by(|newer, older| newer.began.since(older.ended) <= ONE_CHANGE) {
+        for chain in
+            self.rebalances.list.chunk_by(|newer, older| newer.began.since(older.ended) <= MAX_GAP_WITHIN_ROLLOUT)
+        {
             let (began, ended) = (chain[chain.len() - 1].began, chain[0].ended);
             if ended < since || changes.len() == MAX_CHANGES {
                 break;
@@ -128,7 +130,8 @@ impl History<'_> {
             let replaced = joined.min(gone);
             // Members that come and go again and again were not changed by anybody, and neither was a new group.
             let is_churn = replaced > (MAX_DEPLOYMENTS + 1) * counts.0.max(counts.1);
-            let is_birth = counts.0 == 0 && self.rebalances.since.is_some_and(|it| began.since(it) <= ONE_CHANGE);
+            let is_birth =
+                counts.0 == 0 && self.rebalances.since.is_some_and(|it| began.since(it) <= MAX_GAP_WITHIN_ROLLOUT);
             let replaced = replaced.min(counts.0);
             if (counts.0 != counts.1 || replaced > 0 || assignor.is_some()) && !is_churn && !is_birth {
                 changes.push(Change { began, ended, members: counts, replaced, assignor, ..Change::default() });

@@ -57,7 +57,7 @@ impl GroupRule {
     }
 
     /// Whether it singles its groups out. That a team owns a group does not say that the group is in use.
-    fn names(&self) -> bool {
+    fn singles_out_groups(&self) -> bool {
         let has_limit =
             self.lag.is_some() || [self.time_lag, self.abandoned_after, self.max_silence].iter().any(Option::is_some);
         let sets_something_else = self.reset.is_some() || self.ownership != Ownership::default();
@@ -172,7 +172,7 @@ impl RuleBook {
             },
             max_silence: last().find_map(|it| it.max_silence),
             reset: last().find_map(|it| it.reset),
-            is_named: last().any(|it| it.names()),
+            is_named: last().any(|it| it.singles_out_groups()),
             has_own_limit: time_lag.is_some(),
             ownership: (ownership != Ownership::default()).then(|| Arc::new(ownership)),
         }

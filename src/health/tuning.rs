@@ -137,7 +137,7 @@ pub(crate) const EVENT_AFTER: Duration = seconds(5);
 // Changes and advice
 
 /// Rebalances that follow each other this closely are one change. A rollout waits for each pod to be ready.
-pub(crate) const ONE_CHANGE: Duration = seconds(90);
+pub(crate) const MAX_GAP_WITHIN_ROLLOUT: Duration = seconds(90);
 /// How long before an incident a change may have caused it.
 pub(crate) const CHANGE_LEAD: Duration = seconds(900);
 /// The longest time over which the throughput before a change is measured.

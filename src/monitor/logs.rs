@@ -89,7 +89,7 @@ impl Logs {
     }
 
     /// Adds ends of the past, by topic and partition.
-    pub(super) fn recall(&mut self, ends: &PastEnds) {
+    pub(super) fn apply_history(&mut self, ends: &PastEnds) {
         for (topic, partitions) in ends {
             let Some(known) = self.topics.get_mut(topic) else { continue };
             for (number, ends) in partitions {

@@ -298,7 +298,7 @@ impl Monitor {
         let mut touched = self.retract(&disproved);
         let Past { ends, unknown, groups, coordinators } = past;
         touched.extend(self.readers(&ends.keys().collect()).cloned());
-        self.logs.recall(&ends);
+        self.logs.apply_history(&ends);
         self.no_past.retain(|topic, _| !ends.contains_key(topic));
         self.no_past.extend(unknown);
         self.backfill(&groups, coordinators, now);

@@ -91,7 +91,7 @@ impl LatePartitions {
     }
 
     /// How many records of the lag may be due to a delay. `newest` is when lagtop last asked for the group's commits.
-    pub(super) fn doubt(
+    pub(super) fn doubtful_records(
         &mut self,
         partition: (&Name, i32),
         facts: &PartitionFacts,

@@ -76,7 +76,7 @@ impl<'a> PolledPartitions<'a> {
                 };
                 let doubtful = confirmed.map_or(0, |(asked, _)| {
                     late.pair((name, number), &mut facts, now, fresh);
-                    late.doubt((name, number), &facts, asked, context)
+                    late.doubtful_records((name, number), &facts, asked, context)
                 });
                 extras.push(Extra { leader: partition.leader, stable: stable.map(|(stable, _)| stable), doubtful });
                 // Share groups commit nothing. The first record that is not done takes the place of a commit.

@@ -17,7 +17,7 @@ use crate::health::{Severity, Verdict};
 use crate::model::{At, Name, Problem, ReplicaProblem, Scope, Wall};
 
 /// To either side of a group's onset.
-const SAME_MINUTE: Duration = Duration::from_secs(30);
+const MAX_ONSET_DISTANCE: Duration = Duration::from_secs(30);
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct SharedCauses {
@@ -67,8 +67,8 @@ impl SharedCauses {
     /// How many other groups got into trouble in the same minute as this one, and when the first of them did.
     pub(super) fn others_in_same_minute(&self, id: &Name) -> Option<(usize, At)> {
         let onset = self.symptoms.get(id)?.onset?;
-        let from = self.onsets.partition_point(|(at, _)| *at < onset.minus(SAME_MINUTE));
-        let until = self.onsets.partition_point(|(at, _)| *at <= onset.plus(SAME_MINUTE));
+        let from = self.onsets.partition_point(|(at, _)| *at < onset.minus(MAX_ONSET_DISTANCE));
+        let until = self.onsets.partition_point(|(at, _)| *at <= onset.plus(MAX_ONSET_DISTANCE));
         let mut others = self.onsets[from..until].iter().filter(|(_, other)| other != id);
         let (first, _) = others.next()?;
         Some((1 + others.count(), *first))

@@ -47,7 +47,7 @@ const DISTANCE: Duration = Duration::from_secs(10);
 const VIEWS: usize = 120;
 const VIEWED: usize = 30_000;
 /// How long to wait for the whole view of a moment.
-const PATIENCE: Duration = Duration::from_millis(80);
+const MAX_WAIT: Duration = Duration::from_millis(80);
 /// No recording can be folded faster than this many times its own speed, so a longer part is not worth trying.
 const FASTEST: u32 = 4000;
 /// How many partitions are judged for the timeline. For a longer tape, some polls are left out, but not more than this.
@@ -142,7 +142,7 @@ impl Player {
             leap: Duration::ZERO,
             distance: DISTANCE,
             live: None,
-            patience: PATIENCE,
+            patience: MAX_WAIT,
         };
         player.explore();
         if let Some(scout) = &player.scout {
@@ -282,7 +282,7 @@ impl Player {
                 self.nearest(self.goal).unwrap_or_else(|| Cursor::new(self.blank.clone(), self.tape.numbers().start));
             // A live dashboard's tape is short, and loses its beginning meanwhile.
             if self.live.is_none() && self.is_far(nearest.at()) {
-                return Some(self.cross());
+                return Some(self.poll_shortcut());
             }
             self.coming = Some(nearest.into());
         }
@@ -295,8 +295,8 @@ impl Player {
     }
 
     /// Waits a little for the shortcut to the goal, or works on the timeline meanwhile.
-    fn cross(&mut self) -> News {
-        let patience = if self.is_explored() { PATIENCE } else { Duration::ZERO };
+    fn poll_shortcut(&mut self) -> News {
+        let patience = if self.is_explored() { MAX_WAIT } else { Duration::ZERO };
         let start = || Crossing::start(&self.tape, &self.blank, self.goal, self.small_past);
         let crossing = self.crossing.take().unwrap_or_else(start);
         match crossing.wait(patience) {

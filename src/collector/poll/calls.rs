@@ -16,11 +16,11 @@ use crate::kafka::{
 use crate::model::{At, Name, NoPast, Wall};
 
 /// How long a poll waits for a call before it goes on without the answer. A call that takes longer is slow.
-pub(super) const PATIENCE: Duration = Duration::from_millis(1500);
+pub(super) const MAX_WAIT: Duration = Duration::from_millis(1500);
 /// The same for the first poll, which has nothing to show without the answers.
 const FIRST_PATIENCE: Duration = Duration::from_secs(4);
 /// What each group adds to the time for describing the groups.
-const PATIENCE_PER_GROUP: Duration = Duration::from_micros(500);
+const MAX_WAIT_PER_GROUP: Duration = Duration::from_micros(500);
 /// The round trips that a call gets on top, and those of a call that may have to connect and log in first.
 const ROUND_TRIPS: u32 = 2;
 const ROUND_TRIPS_TO_CONNECT: u32 = 10;
@@ -292,7 +292,7 @@ impl Calls {
 impl Calls {
     fn slow_after(&self, call: &Call) -> Duration {
         let groups = if matches!(call, Call::Groups(_)) { self.group_count } else { 0 };
-        PATIENCE + PATIENCE_PER_GROUP * groups as u32
+        MAX_WAIT + MAX_WAIT_PER_GROUP * groups as u32
     }
 
     fn round_trip(&self) -> Duration {

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use super::calls::PATIENCE;
+use super::calls::MAX_WAIT;
 use super::group_table::{Existence, GroupEntry, GroupOffsets, GroupResponse};
 use super::state::{ClusterState, ListStatus};
 use crate::collector::Selection;
@@ -390,7 +390,7 @@ impl<'a> Merger<'a> {
             self.set_commits(group, commits);
             let (took, delta) = (polled.received_at.since(polled.requested_at), group.delta_mut());
             delta.commits_at = Some(polled.received_at);
-            delta.commits_took_ms = u32::try_from(took.as_millis()).ok().filter(|_| took > PATIENCE);
+            delta.commits_took_ms = u32::try_from(took.as_millis()).ok().filter(|_| took > MAX_WAIT);
         }
         let marks = group.outline().map(|description| (description.evidence, description.log_gap));
         if let Some(described) = polled.description {

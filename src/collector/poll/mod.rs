@@ -37,7 +37,7 @@ use crate::frame::{Note, Settings};
 use crate::kafka::{ClusterClient, Log, OffsetSpec};
 use crate::model::{At, Event, Name, Past, Progress, millis};
 
-use calls::{Answer, Call, Calls, PATIENCE, Reply, SlowCall};
+use calls::{Answer, Call, Calls, MAX_WAIT, Reply, SlowCall};
 use configs::Configs;
 use listing::Listing;
 #[cfg(test)]
@@ -146,7 +146,7 @@ impl Poller {
         }
         self.past.ask(self.interval + delay, &self.configs.topics, &mut self.calls, &mut self.state);
         // A report ends with the past, so another poll would take longer.
-        let patience = if self.interval.is_zero() { PATIENCE } else { past::PATIENCE };
+        let patience = if self.interval.is_zero() { MAX_WAIT } else { past::MAX_WAIT };
         self.wait_for(|call| matches!(call, Call::Past(_)), patience).await;
         self.past.tell_commits(&mut self.state);
 
@@ -155,7 +155,7 @@ impl Poller {
         if !self.probe.is_over() && self.has_seen_all() {
             self.probe.ask(&mut self.calls, &self.state);
         }
-        self.wait_for(|call| matches!(call, Call::Probe), probe::PATIENCE).await;
+        self.wait_for(|call| matches!(call, Call::Probe), probe::MAX_WAIT).await;
 
         self.polls += 1;
         let all_seen = self.has_seen_all() && self.probe.is_over();
@@ -182,8 +182,8 @@ impl Poller {
             self.log.ask(&mut self.calls, &mut self.state);
             if !self.log.is_settled(&self.state) {
                 // A report would otherwise poll again and again until the history is read. A dashboard never waits here.
-                self.wait_for(|call| matches!(call, Call::LogStart(_)), PATIENCE).await;
-                self.wait_while(|poller| log::is_reading_history(&poller.state), PATIENCE).await;
+                self.wait_for(|call| matches!(call, Call::LogStart(_)), MAX_WAIT).await;
+                self.wait_while(|poller| log::is_reading_history(&poller.state), MAX_WAIT).await;
             }
         }
         merge::follow_log(&mut self.state);
@@ -208,7 +208,7 @@ impl Poller {
     async fn check_log(&mut self) {
         log::ask_watermarks(&mut self.calls, &mut self.state);
         self.wait(|call| matches!(call, Call::LogOffsets(..))).await;
-        self.wait_while(|poller| log::is_about_to_catch_up(&poller.state), PATIENCE).await;
+        self.wait_while(|poller| log::is_about_to_catch_up(&poller.state), MAX_WAIT).await;
         log::ask_last_stable_offsets(&mut self.calls, &self.state);
         self.wait(|call| matches!(call, Call::LogOffsets(.., OffsetSpec::Stable))).await;
     }

@@ -16,7 +16,7 @@ const MOST: usize = 2000;
 /// The longest time that reading may take.
 const DEADLINE: Duration = Duration::from_secs(5);
 /// How long a poll waits for the records. The client also needs time to end.
-pub(super) const PATIENCE: Duration = Duration::from_secs(7);
+pub(super) const MAX_WAIT: Duration = Duration::from_secs(7);
 
 /// How far the probe has come.
 #[derive(Default)]

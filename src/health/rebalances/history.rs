@@ -24,7 +24,7 @@ const SKEW: Duration = Duration::from_secs(1);
 
 /// The place of a line in the feed: by time, then by place in the log. The times of different coordinators are from
 /// different clocks. They only order the lines for people to read.
-type Place = (Wall, Option<(i32, i64)>, u8, Name, Option<Name>);
+type EventOrder = (Wall, Option<(i32, i64)>, u8, Name, Option<Name>);
 
 /// The histories of all groups.
 #[derive(Debug, Clone, Default)]
@@ -39,7 +39,7 @@ pub struct History {
     defaults: GroupDefaults,
     /// The session timeouts of groups with their own configuration, in milliseconds.
     session_timeouts: BTreeMap<Name, i32>,
-    feed: BTreeMap<Place, Arc<GroupEvent>>,
+    feed: BTreeMap<EventOrder, Arc<GroupEvent>>,
     /// The number of older lines that the feed has dropped.
     forgotten: usize,
     /// Groups with changes since the last call of [`Self::take_changed`].

@@ -16,7 +16,7 @@ const BY_CHANCE: f64 = 0.05;
 const MIN_STANDSTILL: usize = 3;
 /// Groups on this many topics do not stop within [`AT_ONCE`] by chance, however many others go on.
 const MANY_TOPICS: usize = 5;
-/// Two default commit intervals.
+/// Stops this close together count as simultaneous: clients commit every 5 s by default.
 const AT_ONCE: Duration = Duration::from_secs(10);
 /// A group on a quiet topic shows a fault only with its next record. One that stops even later has its own cause.
 const LATEST_JOIN: Duration = Duration::from_secs(600);

@@ -12,7 +12,7 @@ use super::{Disturbance, Found, Planner, Predictions, Retention, Setting, longer
 use crate::assign::client::Client;
 use crate::assign::{Assignor, Protocol};
 use crate::health::changes::Change;
-use crate::health::tuning::{LONGEST_CYCLE, ONE_CHANGE};
+use crate::health::tuning::{LONGEST_CYCLE, MAX_GAP_WITHIN_ROLLOUT};
 use crate::health::verdict::rules::{self, Rule};
 use crate::health::what_changed::{BrokerTrouble, Observation, Observed};
 use crate::health::{Finding, Reason, Verdict};
@@ -137,7 +137,7 @@ impl<'a> Case<'a> {
         self.incidents().iter().any(|incident| {
             incident.verdicts.first().is_some_and(|first| first.verdict != Verdict::Rebalancing)
                 && self.wall(incident.began) <= time
-                && incident.ended.is_none_or(|ended| time <= self.wall(ended).plus(ONE_CHANGE))
+                && incident.ended.is_none_or(|ended| time <= self.wall(ended).plus(MAX_GAP_WITHIN_ROLLOUT))
         })
     }
 

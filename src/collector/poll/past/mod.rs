@@ -45,7 +45,7 @@ const SILENT_POLLS: u32 = 3;
 /// A group whose commits were ever further apart than this has a rhythm or an incident that only its past shows.
 const LONGEST_PAUSE: Duration = Duration::from_secs(15);
 /// How long a poll waits for the past. The facts about now are complete by then.
-pub(super) const PATIENCE: Duration = Duration::from_millis(500);
+pub(super) const MAX_WAIT: Duration = Duration::from_millis(500);
 
 /// A partition of a topic.
 type Log = (Name, i32);
