@@ -33,6 +33,9 @@ const MAIN_FLAGS: [(&str, &str); 8] = [
     ("time_lag", "Longest healthy time lag"),
 ];
 
+/// The flags that `--help` only names, because a first look needs none of them.
+const RARE_FLAGS: [&str; 18] = ["advice","assume-reset","collector","color","drain-within","history","isolation","kafka-client","kcat-config","keep","keep-frames","lag","log-history","max-size","mouse","plan-assignor","profile-color","storm"];
+
 const EXAMPLES: &str = "Examples:
   lagtop -b broker:9092
   lagtop -c client.properties -g 'billing*'
@@ -83,11 +86,15 @@ pub(super) fn spelled_out(mut words: Vec<OsString>) -> Vec<OsString> {
     words
 }
 
-/// The command line as `--help` shows it: every flag beside its text. clap's long form takes three lines for each.
+/// The command line as `--help` shows it: each common flag beside its text. clap's long form takes three lines for each.
 pub(super) fn compact(command: Command) -> Command {
     let help = Arg::new("help").short('h').long("help").action(ArgAction::HelpShort).global(true);
-    let about = command.get_long_about().cloned().unwrap_or_default();
-    command.about(about).disable_help_flag(true).arg(help.help("Print help; `lagtop man` also explains each value"))
+    let about = "top for Apache Kafka consumer groups. It only reads. Without a command: the dashboard.";
+    let rare = RARE_FLAGS.map(|flag| format!("--{flag}")).join(" ");
+command.about(about)
+.mut_args(|arg| if arg.get_long().is_some_and(|flag| RARE_FLAGS.contains(&flag)) { arg.hide(true) } else { arg })
+.after_help(format!("{EXAMPLES}\n\n`lagtop man` explains the variables, and these flags: {rare}"))
+.disable_help_flag(true).arg(help.help("Print help").help_heading(None))
 }
 
 /// Whether a word is a list of brokers with their ports.
@@ -143,7 +150,7 @@ mod tests {
     #[test]
     fn the_whole_help_leaves_out_plumbing() {
         let help = compact(Args::command()).term_width(100).render_help().to_string();
-        assert!(help.lines().count() <= 150 && help.contains("--broker-map") && !help.contains("  collect "), "{help}");
+        assert!(help.lines().count() <= 100 && help.contains("--broker-map") && !help.contains("  collect "), "{help}");
     }
 
     #[test]

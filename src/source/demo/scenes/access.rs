@@ -8,8 +8,7 @@ pub(super) const SCENE: Scene = Scene {
     moment: (
         0,
         Caption {
-            says: "payroll is UNKNOWN: lagtop may not describe its topic. This screen names the ACL that would help.",
-            shows: "problems",
+            says: "payroll is UNKNOWN: lagtop may not describe its topic. Do names the ACL that would help.", shows: "groups:payroll",
         },
     ),
     steps: &[

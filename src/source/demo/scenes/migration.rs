@@ -8,10 +8,7 @@ pub(super) const SCENE: Scene = Scene {
     about: "A group moves from the classic protocol to KIP-848, one member at a time",
     lasts: 80,
     moment: (
-        52,
-        Caption {
-            says: "inventory-sync moves from the classic protocol to KIP-848 while it works. No member is idle any more.",
-            shows: "group:inventory-sync",
+        38, Caption { says: "inventory-sync moves from the classic protocol to KIP-848 while it works, one member at a time.", shows: "rebalances:inventory-sync",
         },
     ),
     steps: &[
