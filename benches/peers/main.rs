@@ -5,6 +5,7 @@
 
 mod first_look;
 mod fleet;
+mod kafka_exporter;
 mod latency;
 mod process;
 mod quiet;
@@ -48,6 +49,9 @@ struct Arguments {
     /// Path of kminion.
     #[arg(long)]
     kminion: Option<PathBuf>,
+    /// Path of kafka_exporter, for the workloads compat-series and compat-cost.
+    #[arg(long)]
+    kafka_exporter: Option<PathBuf>,
     /// Path of kafkatop.
     #[arg(long)]
     kafkatop: Option<PathBuf>,
@@ -84,6 +88,8 @@ fn main() {
         match workload.as_str() {
             "a" => measure(A, &arguments),
             "b" => measure(B, &arguments),
+            "compat-series" => kafka_exporter::compare_series(&arguments),
+            "compat-cost" => kafka_exporter::compare_cost(&arguments),
             "keys" => simulated::measure(&arguments),
             "past" => measure_past(arguments.rounds),
             "quiet" => quiet::measure(&cluster().1, Duration::from_secs(arguments.window)),

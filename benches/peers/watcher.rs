@@ -129,7 +129,7 @@ pub(crate) fn watch(watchers: &[&Watcher], window: Duration, interval: Duration)
     }
 }
 
-fn free_port() -> u16 {
+pub(crate) fn free_port() -> u16 {
     TcpListener::bind("127.0.0.1:0").and_then(|l| l.local_addr()).expect("a port").port()
 }
 
