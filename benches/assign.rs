@@ -1,7 +1,7 @@
 //! Measures every assignor at the sizes of `tests/vectors/java_timings.md`: from 10 members × 100 partitions to 1,000 ×
 //! 10,000, with one topic and with twenty, for a new group and after one member has left.
 //!
-//! `cargo bench --bench assign` runs everything. `docs/assignors.md` has a table of medians, and explains how it is
+//! `cargo bench --bench assign` runs everything. `docs/reference/assignors.md` has a table of medians, and explains how it is
 //! made.
 
 use std::hint::black_box;

@@ -1,7 +1,7 @@
 //! Measures the topic hash, and compares the costs of the strategies in KIP-1101.
 //!
 //! `cargo bench --bench metadata_hash` measures the hash with criterion. With `-- --table` it prints the tables of
-//! docs/metadata-hash.md, and with `-- --watch` the memory and the time that the dashboard's metadata watch needs.
+//! docs/reference/metadata-hash.md, and with `-- --watch` the memory and the time that the dashboard's metadata watch needs.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;

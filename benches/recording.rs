@@ -1,5 +1,5 @@
 //! What a recording takes, and how long it takes to go to another time in it: `cargo bench --bench recording`.
-//! docs/benchmarks.md has its figures.
+//! docs/reference/benchmarks.md has its figures.
 //!
 //! The cluster has 100 groups of 5 members with 20 partitions each. Every member commits every 5 s, lagtop polls every 2 s.
 //! `group-0` hangs for the last ten minutes.

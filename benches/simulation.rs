@@ -1,5 +1,5 @@
 //! Scores verdicts and advice on seeded workloads: `cargo bench --bench simulation -- FIRST COUNT`.
-//! The seeds that miss a goal follow each table. docs/accuracy.md has the method and the results.
+//! The seeds that miss a goal follow each table. docs/reference/accuracy.md has the method and the results.
 #![allow(clippy::print_stdout, clippy::expect_used, dead_code, unused_imports)]
 
 #[path = "../tests/offline/diagnosis"]

@@ -1,6 +1,6 @@
 //! Measures whether lagtop's diagnoses come true: `cargo bench --bench diagnosis`, about 11 minutes. Healthy and faulty
 //! groups run side by side on a real broker, while lagtop records them with and without `__consumer_offsets`. The
-//! benchmark follows the advice, and watches what happens. docs/accuracy.md has the method and the results.
+//! benchmark follows the advice, and watches what happens. docs/reference/accuracy.md has the method and the results.
 #![allow(clippy::print_stdout, clippy::print_stderr, clippy::unwrap_used, clippy::expect_used, clippy::panic)]
 
 mod deployment;

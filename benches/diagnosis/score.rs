@@ -1,4 +1,4 @@
-//! Holds what lagtop said against the truth, and prints the tables of docs/accuracy.md.
+//! Holds what lagtop said against the truth, and prints the tables of docs/reference/accuracy.md.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;

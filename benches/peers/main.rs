@@ -1,6 +1,6 @@
 //! Compares the cost of watching a cluster with other tools, all at the same time: `cargo bench --bench peers --
 //! --kminion PATH --kafkatop PATH --apache`. It starts a real Kafka with a workload, lets every program watch it, and
-//! prints the CPU time per 5 s, the memory, and the requests by API key. docs/benchmarks.md has the results.
+//! prints the CPU time per 5 s, the memory, and the requests by API key. docs/reference/benchmarks.md has the results.
 #![allow(clippy::print_stdout, clippy::print_stderr, clippy::unwrap_used, clippy::expect_used, clippy::panic)]
 
 mod first_look;

@@ -34,7 +34,26 @@ const MAIN_FLAGS: [(&str, &str); 8] = [
 ];
 
 /// The flags that `--help` only names, because a first look needs none of them.
-const RARE_FLAGS: [&str; 18] = ["advice","assume-reset","collector","color","drain-within","history","isolation","kafka-client","kcat-config","keep","keep-frames","lag","log-history","max-size","mouse","plan-assignor","profile-color","storm"];
+const RARE_FLAGS: [&str; 18] = [
+    "advice",
+    "assume-reset",
+    "collector",
+    "color",
+    "drain-within",
+    "history",
+    "isolation",
+    "kafka-client",
+    "kcat-config",
+    "keep",
+    "keep-frames",
+    "lag",
+    "log-history",
+    "max-size",
+    "mouse",
+    "plan-assignor",
+    "profile-color",
+    "storm",
+];
 
 const EXAMPLES: &str = "Examples:
   lagtop -b broker:9092
@@ -91,10 +110,14 @@ pub(super) fn compact(command: Command) -> Command {
     let help = Arg::new("help").short('h').long("help").action(ArgAction::HelpShort).global(true);
     let about = "top for Apache Kafka consumer groups. It only reads. Without a command: the dashboard.";
     let rare = RARE_FLAGS.map(|flag| format!("--{flag}")).join(" ");
-command.about(about)
-.mut_args(|arg| if arg.get_long().is_some_and(|flag| RARE_FLAGS.contains(&flag)) { arg.hide(true) } else { arg })
-.after_help(format!("{EXAMPLES}\n\n`lagtop man` explains the variables, and these flags: {rare}"))
-.disable_help_flag(true).arg(help.help("Print help").help_heading(None))
+    command
+        .about(about)
+        .mut_args(
+            |arg| if arg.get_long().is_some_and(|flag| RARE_FLAGS.contains(&flag)) { arg.hide(true) } else { arg },
+        )
+        .after_help(format!("{EXAMPLES}\n\n`lagtop man` explains the variables, and these flags: {rare}"))
+        .disable_help_flag(true)
+        .arg(help.help("Print help").help_heading(None))
 }
 
 /// Whether a word is a list of brokers with their ports.

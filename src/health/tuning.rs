@@ -1,5 +1,5 @@
 //! The main numbers that verdicts, rates and drain times are tuned by, with reasons. Facts about Kafka and its clients
-//! come first. The seeded workloads of docs/accuracy.md show what a change does.
+//! come first. The seeded workloads of docs/reference/accuracy.md show what a change does.
 
 use std::time::Duration;
 

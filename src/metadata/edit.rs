@@ -205,7 +205,7 @@ mod tests {
 
     #[test]
     fn the_documentation_has_every_form() {
-        let page = include_str!("../../docs/metadata-hash.md");
+        let page = include_str!("../../docs/reference/metadata-hash.md");
         for (form, _) in FORMS {
             assert!(page.contains(&format!("| `{form}` |")), "{form}");
         }

@@ -5,7 +5,7 @@
 //! [`what_if`] says what a change would do before it is made.
 //!
 //! The code is pure. Only groups of the consumer (KIP-848), share and streams protocols have the hash. For classic
-//! groups the clients decide, and that is not covered here. `docs/metadata-hash.md` has the costs.
+//! groups the clients decide, and that is not covered here. `docs/reference/metadata-hash.md` has the costs.
 
 pub mod brokers;
 mod cache;

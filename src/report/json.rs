@@ -1,4 +1,4 @@
-//! The snapshot as JSON, schema 1. docs/snapshot-json.md documents it. Names are raw text here. They are escaped as
+//! The snapshot as JSON, schema 1. docs/reference/snapshot-json.md documents it. Names are raw text here. They are escaped as
 //! JSON requires, and so are bidi and C1 controls.
 
 // The schema sets the names.

@@ -87,7 +87,7 @@ pub enum Format {
     /// For people.
     #[default]
     Table,
-    /// For programs: schema in docs/snapshot-json.md.
+    /// For programs: schema in docs/reference/snapshot-json.md.
     Json,
 }
 

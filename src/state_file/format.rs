@@ -1,4 +1,4 @@
-//! The text of a state file: JSON, with a line for each group. docs/state.md describes it.
+//! The text of a state file: JSON, with a line for each group. docs/reference/state.md describes it.
 
 use std::collections::BTreeMap;
 use std::io::{self, Write};

@@ -125,9 +125,11 @@ impl Task {
         }
         if is_changed {
             let view = self.monitor.view();
-// The demo first sends an hour of history. On screen, that would be a racing clock and counts of the past.
-if view.cluster.simulated && !view.progress.all_seen && !self.has_ended { return; }
-prepare(&view, &on_screen);
+            // The demo first sends an hour of history. On screen, that would be a racing clock and counts of the past.
+            if view.cluster.simulated && !view.progress.all_seen && !self.has_ended {
+                return;
+            }
+            prepare(&view, &on_screen);
             let _ = self.updates.blocking_send(Update::View(Box::new(view)));
         }
     }

@@ -137,7 +137,7 @@ fn the_requests_of_a_poll() {
         let mut group = members.form(&format!("group-{number:03}"), "t", 6);
         assert!(members.commit(&mut group, 0));
     }
-    // docs/requests.md has the same figures.
+    // docs/reference/requests.md has the same figures.
     for (log, list_offsets) in [(LogMode::Off, 3), (LogMode::Require, 4)] {
         for (glob, count) in [("group-000", 1), ("*", 250)] {
             let expected = Requests::from([(2, list_offsets), (3, 1), (9, 1), (15, 1), (16, 1)]);

@@ -139,7 +139,7 @@ fn only_requests_that_read() {
 
 #[test]
 fn the_manual_lists_them() {
-    let page = include_str!("../../docs/requests.md");
+    let page = include_str!("../../docs/reference/requests.md");
     let table =
         page.split("| API key | |").nth(1).expect("the table").trim_start().split("\n\n").next().expect("its rows");
     let cells = table.lines().filter_map(|row| row.split('|').nth(1)).flat_map(|cell| cell.split(", "));

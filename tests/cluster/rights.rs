@@ -1,4 +1,4 @@
-//! The table of ACLs in docs/requests.md, line by line: without an ACL, exactly what it is for is missing, and named.
+//! The table of ACLs in docs/reference/requests.md, line by line: without an ACL, exactly what it is for is missing, and named.
 #![allow(clippy::expect_used)]
 
 use std::collections::{BTreeMap, BTreeSet};

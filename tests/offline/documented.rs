@@ -1,9 +1,11 @@
 //! Checks the JSON and the metrics against their documentation.
 #![allow(clippy::unwrap_used)]
 
+use std::path::{Path, PathBuf};
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
+use regex::Regex;
 use serde_json::{Value, json};
 
 use crate::support::{assert_matches_schema, lagtop as command, run, schema_error};
@@ -39,8 +41,8 @@ fn every_output_matches_the_schema() {
 
 #[test]
 fn the_examples_match_the_schema_until_they_are_spoiled() {
-    assert_matches_schema("hash_input", &[example(include_str!("../../docs/metadata-hash.md"))]);
-    let snapshot = example(include_str!("../../docs/snapshot-json.md"));
+    assert_matches_schema("hash_input", &[example(include_str!("../../docs/reference/metadata-hash.md"))]);
+    let snapshot = example(include_str!("../../docs/reference/snapshot-json.md"));
     assert_matches_schema("snapshot", std::slice::from_ref(&snapshot));
     for (field, value) in [("undocumented", json!(1)), ("lag", json!("7")), ("verdict", json!("FINE"))] {
         let mut spoiled = snapshot.clone();
@@ -60,7 +62,7 @@ fn the_sample_of_a_snapshot_has_the_figures_that_its_command_prints() {
     }
     let printed = output("snapshot --demo --scenario skew@end -g billing --format json");
     let printed: Value = serde_json::from_str(&printed).unwrap();
-    assert_within(&example(include_str!("../../docs/snapshot-json.md"))["groups"], &printed["groups"]);
+    assert_within(&example(include_str!("../../docs/reference/snapshot-json.md"))["groups"], &printed["groups"]);
 }
 
 #[test]
@@ -81,7 +83,7 @@ fn the_page_of_the_metrics_is_up_to_date() {
         labels.insert(name, rest.split("\",").filter_map(|pair| Some(pair.split_once("=\"")?.0)).collect());
     }
     let mut page = format!(
-        "# Metrics\n\n<!-- generated: {UPDATE} -->\n[monitoring.md](monitoring.md#exporter) says when a series exists.\n\n"
+        "# Metrics\n\n<!-- generated: {UPDATE} -->\n[monitoring.md](../monitoring.md#exporter) says when a series exists.\n\n"
     );
     page += "| metric | labels | meaning |\n| --- | --- | --- |\n";
     for (name, help) in text.lines().filter_map(|line| line.strip_prefix("# HELP ")?.split_once(' ')) {
@@ -92,7 +94,7 @@ fn the_page_of_the_metrics_is_up_to_date() {
         writeln!(page, "| `{name}` | {} | {help} |", labels.get(name).map(|it| it.join(", ")).unwrap_or_default())
             .unwrap();
     }
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/metrics.md");
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/reference/metrics.md");
     if std::env::var_os("UPDATE_DOCS").is_some() {
         std::fs::write(path, &page).unwrap();
     }
@@ -106,4 +108,29 @@ fn a_partition_takes_at_most_a_kilobyte() {
         report["groups"].as_array().into_iter().flatten().filter_map(|group| group["partitions"].as_array());
     let sizes: Vec<usize> = partitions.flatten().map(|partition| partition.to_string().len()).collect();
     assert!(sizes.len() > 20 && sizes.iter().all(|size| *size <= 1024), "{sizes:?}");
+}
+
+fn files_below(folder: &Path) -> Vec<PathBuf> {
+    let entries = folder.read_dir().unwrap().map(|entry| entry.unwrap().path());
+    entries.flat_map(|path| if path.is_dir() { files_below(&path) } else { vec![path] }).collect()
+}
+
+#[test]
+fn every_link_of_the_manual_and_the_program_leads_somewhere() {
+    let (root, read) = (Path::new(env!("CARGO_MANIFEST_DIR")), |path: &Path| std::fs::read_to_string(path).unwrap());
+    let (link, printed) = (Regex::new(r"\]\(([^:)#]*)#?([\w-]*)\)").unwrap(), Regex::new(r"docs/[\w/-]+\.md").unwrap());
+    let anchor = |heading: &str| heading.trim_start_matches(['#', ' ']).to_lowercase().replace(['`', '?', ',', '\''], "").replace(' ', "-");
+    let pages = ["README.md", "CHANGELOG.md", "CONTRIBUTING.md"].map(|page| root.join(page));
+    for page in files_below(&root.join("docs")).into_iter().chain(pages) {
+        for (whole, [path, section]) in link.captures_iter(&read(&page)).map(|found| found.extract()) {
+            let target = if path.is_empty() { page.clone() } else { page.with_file_name(path) };
+            let has_section = || read(&target).lines().any(|line| line.starts_with('#') && anchor(line) == section);
+            assert!(target.exists() && (section.is_empty() || has_section()), "{}: {whole}", page.display());
+        }
+    }
+    for source in files_below(&root.join("src")) {
+        for page in printed.find_iter(&read(&source)) {
+            assert!(root.join(page.as_str()).exists(), "{}: {}", source.display(), page.as_str());
+        }
+    }
 }

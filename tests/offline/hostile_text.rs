@@ -258,7 +258,7 @@ fn inputs_of_plan_and_hash() {
 
 #[test]
 fn the_configuration() {
-    let docs = include_str!("../../docs/configuration.md");
+    let docs = include_str!("../../docs/reference/configuration.md");
     let example = docs.split("```toml").nth(1).and_then(|rest| rest.split("```").next()).expect("an example");
     let example: toml::Table = example.parse().expect("TOML");
     let mut example = serde_json::to_value(example).expect("JSON");

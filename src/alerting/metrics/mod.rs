@@ -1,4 +1,4 @@
-//! A reading in the text format of Prometheus. docs/metrics.md lists every metric.
+//! A reading in the text format of Prometheus. docs/reference/metrics.md lists every metric.
 
 mod family;
 mod groups;

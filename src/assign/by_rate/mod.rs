@@ -2,7 +2,7 @@
 //!
 //! A member with backlog B, input λ and capacity μ catches up within T if λ + B ÷ T ≤ μ. For a given T that is bin
 //! packing, which `packing` solves by local search. `search` bisects T, and then saves moves. It is a heuristic:
-//! docs/assignors.md says how far from the optimum it was seen. The same group always gives the same plan.
+//! docs/reference/assignors.md says how far from the optimum it was seen. The same group always gives the same plan.
 
 mod packing;
 mod search;

@@ -187,7 +187,7 @@ fn every_plan_is_sound_and_keeps_to_its_limit_of_moves() {
     }
 }
 
-/// docs/assignors.md has the figures that this prints.
+/// docs/reference/assignors.md has the figures that this prints.
 #[test]
 fn small_groups_are_near_the_optimum() {
     let (cases, mut dice) = experiment(40);
@@ -212,7 +212,7 @@ fn small_groups_are_near_the_optimum() {
     assert!(best < 1.05 && planned < 1.1 && moves * 10 <= fewest * 11);
 }
 
-/// docs/assignors.md has the table that this prints.
+/// docs/reference/assignors.md has the table that this prints.
 #[test]
 fn it_drains_more_groups_than_the_other_assignors() {
     let (cases, mut dice) = experiment(60);

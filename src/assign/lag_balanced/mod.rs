@@ -8,7 +8,7 @@
 //! 3. T is the lowest value found for the largest member lag. A plan must be within 1 % of T, within twice the lower
 //!    bound, and no worse than `lag-based`. Among those, the one with the fewest moves wins.
 //!
-//! This is a heuristic. `docs/assignors.md` says how far from the optimum it was seen. The same group gives the same
+//! This is a heuristic. `docs/reference/assignors.md` says how far from the optimum it was seen. The same group gives the same
 //! plan in any order of members and topics, since member id, topic name and partition break ties.
 
 mod even;

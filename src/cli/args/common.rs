@@ -173,7 +173,7 @@ pub struct Judging {
     /// 2.5 KB a partition and 2 KB a partition of a group.
     #[arg(long, value_name = "TIME", default_value = "1h", value_parser = keep)]
     pub keep: Duration,
-    /// Whether to say what would help a group (docs/advice.md).
+    /// Whether to say what would help a group (docs/reference/advice.md).
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_value_t = true, default_missing_value = "true", action = clap::ArgAction::Set)]
     pub advice: bool,
     /// The time within which a lag should be gone. Advice says how many members that takes.

@@ -28,14 +28,14 @@ pub struct Hash {
     pub groups: Vec<String>,
     /// Which groups would rebalance after these changes, and why others would not: partitions:TOPIC=+N,
     /// move:TOPIC-PARTITION=FROM:TO, rack:BROKER=RACK, unregister:BROKER, create:TOPIC=N and others
-    /// (docs/metadata-hash.md). Of all groups if none is given.
+    /// (docs/reference/metadata-hash.md). Of all groups if none is given.
     #[arg(long, value_name = "CHANGE", num_args = 1..)]
     pub what_if: Vec<Edit>,
     /// What it costs the brokers to notice changed metadata of these groups, in each of the ways that KIP-1101 compares.
     #[arg(long, hide = true)]
     pub cost: bool,
     /// Compute from a file instead of a cluster: the output of `lagtop hash --format json`, or topics with ids and racks
-    /// (docs/metadata-hash.md); `-` is standard input.
+    /// (docs/reference/metadata-hash.md); `-` is standard input.
     #[arg(long, value_name = "FILE", conflicts_with_all = ["topics", "groups"], conflicts_with_all = CLUSTER)]
     pub input: Option<PathBuf>,
     /// Use a simulated cluster instead of a real one.

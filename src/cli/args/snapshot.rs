@@ -96,7 +96,7 @@ pub enum SnapshotFormat {
     /// For people.
     #[default]
     Table,
-    /// For programs: schema in docs/snapshot-json.md.
+    /// For programs: schema in docs/reference/snapshot-json.md.
     Json,
     /// For a ticket.
     Markdown,

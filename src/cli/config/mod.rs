@@ -223,7 +223,7 @@ mod tests {
 
     #[test]
     fn the_example_of_the_documentation_is_one_and_names_every_key() {
-        let page = include_str!("../../../docs/configuration.md");
+        let page = include_str!("../../../docs/reference/configuration.md");
         let example = page.split_once("```toml\n").unwrap().1.split_once("```").unwrap().0;
         assert_eq!(example, EXAMPLE);
         let config = Config::read(&Document { text: example, path: "x".into(), environment: &|_| None }, Some("test"));

@@ -2,7 +2,7 @@
 //!
 //! # Terms
 //!
-//! docs/health-rules.md has them in short.
+//! docs/reference/health-rules.md has them in short.
 //!
 //! - **age, time lag**: the time since the log end passed the commit. It is a lower bound (`≥`) if the record is older
 //!   than the history or was written in an outage. Without a commit, records count from when lagtop first saw the

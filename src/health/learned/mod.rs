@@ -1,7 +1,7 @@
 //! All that lagtop learns about a group, in one value. Nothing else may excuse records that are older than `--time-lag`.
 //!
 //! Its times are those of the wall clock, so that it still holds in the next process ([`saved`]), and each excuse expires.
-//! The tracker in `evidence` feeds it. docs/health-rules.md states the rules that keep it from hiding a fault.
+//! The tracker in `evidence` feeds it. docs/reference/health-rules.md states the rules that keep it from hiding a fault.
 
 pub(crate) mod saved;
 mod waits;

@@ -1,7 +1,7 @@
 //! Stage 2: the rules. They turn evidence into verdicts on partitions, members and groups, and remember nothing.
 //!
 //! `partition` and `group` apply the rules. Each of the other files has all about one family of rules: the check, the
-//! sentence, the figures and the documentation. The tables of docs/health-rules.md are generated from them.
+//! sentence, the figures and the documentation. The tables of docs/reference/health-rules.md are generated from them.
 
 mod distance;
 mod group;

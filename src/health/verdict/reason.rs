@@ -137,7 +137,7 @@ reasons!(
 );
 
 impl Reason {
-    /// The rule's name in JSON and in docs/health-rules.md.
+    /// The rule's name in JSON and in docs/reference/health-rules.md.
     pub fn rule(&self) -> &'static str {
         self.kind().rule().name
     }

@@ -1,4 +1,4 @@
-//! What would help a group, with the figures that this follows from. docs/advice.md lists every remedy.
+//! What would help a group, with the figures that this follows from. docs/reference/advice.md lists every remedy.
 //!
 //! `causes` has the one ordered list that decides why a group is in trouble. The other files have one family of remedies
 //! each: the rules that a remedy answers, when it is given, what it says, and its section of the manual. They read the
@@ -61,7 +61,7 @@ pub(crate) use unexplained::place_to_look;
 /// A kind of advice.
 #[derive(Debug)]
 pub struct Remedy {
-    /// The name in JSON and in docs/advice.md.
+    /// The name in JSON and in docs/reference/advice.md.
     pub name: &'static str,
     /// The KIP or the page of Kafka's documentation that says so.
     pub source: &'static str,

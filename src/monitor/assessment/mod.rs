@@ -1,4 +1,4 @@
-//! How bad it is. [`assess`] decides that once for each group and poll, in the steps of docs/health-rules.md. No other file
+//! How bad it is. [`assess`] decides that once for each group and poll, in the steps of docs/reference/health-rules.md. No other file
 //! sets a group's severity: rules rate single findings, and screens, alerts and advice read the result.
 
 mod input;

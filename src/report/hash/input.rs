@@ -1,5 +1,5 @@
 //! The topics, brokers and groups that hashes are computed from. `lagtop hash --format json` writes them under `input`,
-//! and `--input` reads them. docs/metadata-hash.md documents the format.
+//! and `--input` reads them. docs/reference/metadata-hash.md documents the format.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -141,7 +141,7 @@ impl Input {
 
     /// The input in a text, or in a whole report.
     pub(super) fn read(text: &str) -> anyhow::Result<Self> {
-        crate::report::saved(text).context("not in the format that docs/metadata-hash.md describes")
+        crate::report::saved(text).context("not in the format that docs/reference/metadata-hash.md describes")
     }
 
     /// The same as plain facts.

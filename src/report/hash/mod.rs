@@ -331,7 +331,7 @@ mod tests {
     #[test]
     fn bad_files_are_named() {
         for (text, why) in [
-            ("{}", "docs/metadata-hash.md"),
+            ("{}", "docs/reference/metadata-hash.md"),
             (r#"{"topics": [{"name": "a", "id": "x", "partitions": []}]}"#, "is not a topic id"),
             (
                 r#"{"topics": [{"name": "a", "id": "AAAAAAAAAAAAAAAAAAAAAQ", "partitions": []},

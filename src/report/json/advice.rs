@@ -1,4 +1,4 @@
-//! Advice, what was changed, and why the lag rose, as JSON. docs/advice.md lists the remedies with their figures.
+//! Advice, what was changed, and why the lag rose, as JSON. docs/reference/advice.md lists the remedies with their figures.
 
 use serde::Serialize;
 use serde_json::{Map, Value, json};

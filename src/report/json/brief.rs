@@ -1,5 +1,5 @@
 //! What JSON leaves out with `--brief`: fields that are null, usual values, and the inner figures of verdicts. 2,000
-//! partitions then take two megabytes, not eight. docs/snapshot-json.md has the same lists.
+//! partitions then take two megabytes, not eight. docs/reference/snapshot-json.md has the same lists.
 
 use serde_json::{Map, Value};
 

@@ -1,4 +1,4 @@
-//! A plan as JSON; documented in docs/snapshot-json.md.
+//! A plan as JSON; documented in docs/reference/snapshot-json.md.
 
 use std::time::Duration;
 

@@ -26,7 +26,7 @@ pub enum PlanFormat {
     /// For people.
     #[default]
     Table,
-    /// For programs, and for --input: schema in docs/snapshot-json.md.
+    /// For programs, and for --input: schema in docs/reference/snapshot-json.md.
     Json,
     /// For a ticket.
     Markdown,

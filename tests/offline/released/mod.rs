@@ -1,4 +1,4 @@
-//! Guards for the promises of docs/compatibility.md.
+//! Guards for the promises of docs/reference/compatibility.md.
 #![allow(clippy::unwrap_used)]
 
 mod hidden_surface;

@@ -8,7 +8,8 @@ pub(super) const SCENE: Scene = Scene {
     moment: (
         0,
         Caption {
-            says: "payroll is UNKNOWN: lagtop may not describe its topic. Do names the ACL that would help.", shows: "groups:payroll",
+            says: "payroll is UNKNOWN: lagtop may not describe its topic. Do names the ACL that would help.",
+            shows: "groups:payroll",
         },
     ),
     steps: &[

@@ -8,7 +8,10 @@ pub(super) const SCENE: Scene = Scene {
     about: "A group moves from the classic protocol to KIP-848, one member at a time",
     lasts: 80,
     moment: (
-        38, Caption { says: "inventory-sync moves from the classic protocol to KIP-848 while it works, one member at a time.", shows: "rebalances:inventory-sync",
+        16,
+        Caption {
+            says: "inventory-sync moves from the classic protocol to KIP-848 while it works, one member at a time.",
+            shows: "rebalances:inventory-sync",
         },
     ),
     steps: &[
