@@ -117,10 +117,11 @@ fn an_outage_of_all_brokers_is_told_as_one() {
     });
     kafka.start_brokers();
     let back = both.map(|shown| shown.until_shown("the probe's lag again", |view| behind(view, 270)));
-    (0..3).for_each(|partition| _ = kafka.produce("o.t", partition, 50));
+    // More records could arrive in two batches, with a poll between them.
+    (0..3).for_each(|partition| _ = kafka.produce("o.t", partition, 1));
     for (index, shown) in both.into_iter().enumerate() {
         shown.until_shown("news, and no problem left", |view| {
-            behind(view, 420)?;
+            behind(view, 273)?;
             is(view.problems.as_ref(), &Vec::new())
         });
         check(&shown.views(), killed[index], last[index], back[index]);
@@ -149,7 +150,7 @@ fn check(views: &[View], killed: At, last: At, back: At) {
             // The partitions get their new records one after another.
             let told = totals.behind();
             let truly =
-                told.is_none_or(|told| [270, 320, 370, 420].contains(&told) || (totals.at_least() && told < 420));
+                told.is_none_or(|told| [270, 271, 272, 273].contains(&told) || (totals.at_least() && told < 273));
             assert!(truly, "{told:?} at {at:?}: {totals:?}");
             marked += usize::from(out && (told.is_none() || totals.at_least()));
         }
