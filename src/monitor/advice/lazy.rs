@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use super::{Advice, Case, Limit, Needed, Planner, Predictions, Retention, SKEWED_LAG, SLOW_MEMBER};
-use super::{Surroundings, plan_command};
+use super::{Figure, SMALL_TOPICS, Surroundings, plan_command};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::switch::Setup;
@@ -203,7 +203,17 @@ impl GroupView {
 
     /// The assignor or the plan that Do is about. It may add members.
     pub(crate) fn advised_switch(&self) -> Option<Question> {
-        self.advice().first().filter(|first| first.is(&SKEWED_LAG))?;
+        let first = self.advice().first().filter(|first| first.is(&SKEWED_LAG) || first.is(&SMALL_TOPICS))?;
+        // Idle members need no backlog, and without one there are no options.
+        if first.is(&SMALL_TOPICS) {
+            return first.found.figures.iter().find_map(|figure| match figure {
+                ("assignor", Figure::Name(name)) => Assignor::ALL
+                    .into_iter()
+                    .find(|it| it.kafka_name() == name.raw() && it.is_built_in())
+                    .map(Question::of),
+                _ => None,
+            });
+        }
         self.scaling_options().next()?.change.reassignment()
     }
 
