@@ -101,11 +101,13 @@ impl Zone {
         if differs { format!("{time}{}", offset(wall)) } else { time }
     }
 
-    /// The same in five cells: `03:12`, or the date `07-04` if the day differs from that of `now`.
+    /// The same in five cells: `03:12`, or the date `07-04` for another day than that of `now`. Just after midnight,
+    /// a date would say nothing about the last hours, so those keep their time.
     pub fn minute(&self, wall: Wall, now: Option<Wall>) -> String {
         let at = self.at(wall);
         let today = now.is_none_or(|now| self.at(now).date() == at.date());
-        at.strftime(if today { "%H:%M" } else { "%m-%d" }).to_string()
+        let is_recent = now.is_some_and(|now| (0..6 * 3_600_000).contains(&now.0.saturating_sub(wall.0)));
+        at.strftime(if today || is_recent { "%H:%M" } else { "%m-%d" }).to_string()
     }
 
     /// The same in a sentence, always with the offset: `03:12:40 +02`.
@@ -207,5 +209,11 @@ mod tests {
         assert_eq!(berlin.time(first, Some(second)), "02:30:00+02");
         assert_eq!(berlin.time_and_offset(first, Some(second)), "02:30:00 +02");
         assert_eq!((berlin.offset(first), berlin.offset(second)), ("+02".to_owned(), "+01".to_owned()));
+    }
+
+    #[test]
+    fn the_hours_before_midnight_keep_their_time() {
+        let hour = |hour: i64| Wall(hour * 3_600_000);
+        assert_eq!([23, 12].map(|it| Zone::default().minute(hour(it), Some(hour(25)))), ["23:00", "01-01"]);
     }
 }
