@@ -23,8 +23,15 @@ use serde_json::Value;
 
 use crate::support::{lagtop, run};
 
-const RECORDINGS: [&str; 6] =
-    ["0030ae0.frames", "266deeb.frames", "266deeb.lagtop", "a8913ff.lagtop", "7b0f94a.lagtop", "b0fc2fd9.lagtop"];
+const RECORDINGS: [&str; 7] = [
+    "0030ae0.frames",
+    "266deeb.frames",
+    "266deeb.lagtop",
+    "a8913ff.lagtop",
+    "7b0f94a.lagtop",
+    "b0fc2fd9.lagtop",
+    "8f09a03b.lagtop",
+];
 /// The moment of a8913ff.lagtop that its snapshot, plan and metrics show.
 const A8913FF_AT: &str = "05:23:20 UTC";
 
@@ -103,7 +110,7 @@ fn the_default_snapshot_has_every_json_path() {
     outputs.push(snapshot("a8913ff.lagtop", A8913FF_AT));
     // This group needs more members.
     outputs.push(snapshot("../incidents/turn-batch.lagtop", "00:36:30Z"));
-    for release in ["0030ae0", "266deeb", "a8913ff", "7b0f94a", "b0fc2fd9"] {
+    for release in ["0030ae0", "266deeb", "a8913ff", "7b0f94a", "b0fc2fd9", "8f09a03b"] {
         assert_has_paths_of(&format!("{release}.snapshot.json"), &outputs);
     }
 }
@@ -123,7 +130,9 @@ fn a_saved_plan_opens_with_every_json_path() {
     let by_range = run(lagtop(&recorded).args(["--assignor", "range"])).json();
     assert_has_paths_of(file, &[plan, run(&mut lagtop(&recorded)).json(), by_range]);
 
-    for (release, group, at) in [("7b0f94a", "billing", "-0s"), ("b0fc2fd9", "pay-billing", "+90s")] {
+    for (release, group, at) in
+        [("7b0f94a", "billing", "-0s"), ("b0fc2fd9", "pay-billing", "+90s"), ("8f09a03b", "billing", "-0s")]
+    {
         let (file, recording) = (format!("{release}.plan.json"), path(&format!("{release}.lagtop")));
         let plan = run(&mut lagtop(&["plan", "--input", &path(&file), "--format", "json"])).json();
         assert_eq!(plan["current"], json_values(&read(&file))[0]["current"]);
@@ -146,6 +155,7 @@ fn events_have_every_json_path() {
     assert_has_paths_of("a8913ff.events.jsonl", &["a8913ff.lagtop", "266deeb.lagtop"].map(events).concat());
     assert_has_paths_of("7b0f94a.events.jsonl", &events("7b0f94a.lagtop"));
     assert_has_paths_of("b0fc2fd9.events.jsonl", &events("b0fc2fd9.lagtop"));
+    assert_has_paths_of("8f09a03b.events.jsonl", &events("8f09a03b.lagtop"));
 }
 
 /// The type of each metric, and each metric with the names of its labels.
@@ -162,7 +172,7 @@ fn metric_shapes(exposition: &str) -> BTreeSet<String> {
 
 #[test]
 fn metrics_have_their_types_and_labels() {
-    for (release, at) in [("a8913ff", A8913FF_AT), ("7b0f94a", "-0s"), ("b0fc2fd9", "+90s")] {
+    for (release, at) in [("a8913ff", A8913FF_AT), ("7b0f94a", "-0s"), ("b0fc2fd9", "+90s"), ("8f09a03b", "-0s")] {
         let flags = ["--format", "prometheus", "--per-partition", "--compat", "kafka-exporter", "--at", at];
         let current = metric_shapes(&run(lagtop(&["snapshot", &path(&format!("{release}.lagtop"))]).args(flags)).out);
         let released = metric_shapes(&read(&format!("{release}.metrics.txt")));
@@ -173,7 +183,7 @@ fn metrics_have_their_types_and_labels() {
 }
 
 fn flags() -> String {
-    read("flags.txt") + &read("a8913ff.flags.txt") + &read("7b0f94a.flags.txt")
+    read("flags.txt") + &read("a8913ff.flags.txt") + &read("7b0f94a.flags.txt") + &read("8f09a03b.flags.txt")
 }
 
 /// A line of flags.txt.
@@ -237,7 +247,7 @@ fn variables_are_read() {
 fn configuration_keys_and_themes_are_read() {
     let folder = tempfile::tempdir().unwrap();
     fs::write(folder.path().join("client.properties"), "client.id=from-the-file").unwrap();
-    for release in ["266deeb", "a8913ff", "7b0f94a"] {
+    for release in ["266deeb", "a8913ff", "7b0f94a", "8f09a03b"] {
         fs::write(folder.path().join("config.toml"), read(&format!("{release}.config.toml"))).unwrap();
         let mut show = lagtop(&["config", "show", "--config", "config.toml", "-P", "test"]);
         let ran = run(show.current_dir(&folder).env("KAFKA_PASSWORD", "p"));
