@@ -49,7 +49,7 @@ const ENDS: [End; 11] = [
         scene: "idle",
         group: "checkout",
         screen: "group:checkout",
-        shows: &["2 of 8 members are surplus", "IDLE 8 members, only 6 partitions"],
+        shows: &["2 of 8 members are surplus", "IDLE cart-7 10.0.3.23 8 members, only 6 partitions"],
         holds: |group| group["idle_members"] == 2 && group["advice"][0]["remedy"] == "surplus_members",
     },
     End {
@@ -197,15 +197,15 @@ fn every_scene_ends_as_its_lesson_says() {
 /// What the tour says in the order of its scenes, and what the screen shows at the same time.
 const HIGHLIGHTS: [(&str, &str); 11] = [
     ("billing is worst", "lag-balanced"),
-    ("checkout was scaled", "IDLE 8 members, only 6"),
+    ("checkout was scaled", "2 of 8 members idle: 8 members, only 6"),
     ("fraud-check rebalances", "storm"),
     ("orders gets two more", "grew from 6 to 8 partitions"),
     ("A broker came back", "from rack c to rack d"),
-    ("inventory-sync moves", "consumer"),
+    ("inventory-sync moves", "changed from classic to consumer"),
     ("A member of shipping", "probably crashed"),
     ("reports is so slow", "Retention deletes"),
     ("ledger-export is not slow", "open txn"),
-    ("payroll is UNKNOWN", "needs DESCRIBE on topic salaries"),
+    ("payroll is UNKNOWN", "Needs DESCRIBE on topic salaries"),
     ("That was the tour", "VERDICT"),
 ];
 

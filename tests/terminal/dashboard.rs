@@ -22,7 +22,7 @@ fn groups_appear_keys_work_and_q_restores() {
     terminal.press("qq\x1b");
     terminal.shows("checkout");
     terminal.press("?");
-    terminal.shows("Main keys");
+    terminal.shows("All groups");
     terminal.press("q");
     terminal.press("q");
     assert_eq!(terminal.ended(), 0);

@@ -48,7 +48,7 @@ const TASKS: [Task; 29] = [
     task("freeze the screen", &["p"], &["PAUSED"]),
     task("what it looked like before", &["["], &["PAST ", "Esc now"]),
     task("when something last happened", &["{"], &["PAST ", "▼"]),
-    task("copy the name", &["y"], &["copied "]),
+    task("copy the plan", &["y"], &["sent the plan"]),
     task("another theme", &["T"], &["theme "]),
 ];
 
