@@ -3,6 +3,10 @@
 //! A stream is a sequence of frames: a `u32` length (big endian, of what follows), a `u8` kind, then a MessagePack map
 //! with named fields. The first frame is [`Hello`]. Readers skip unknown kinds, fields and events, and replace unknown
 //! enum values, so an older reader can follow a newer writer of the same [`FORMAT`]. Frames never contain secrets.
+//!
+//! A reader refuses what even a million partitions would not need, before it allocates: a frame over 256 MiB, 512 MiB
+//! of facts, a text over 256 KiB, 200,000 groups, or nesting deeper than 32. The writer never blocks polling: while a
+//! reader is slow, snapshots are merged and up to 100,000 events wait. A note says if any were dropped.
 
 pub mod budget;
 mod codec;

@@ -1,4 +1,6 @@
 //! What a partial snapshot changes: the facts, what was derived from them, and which groups must be rebuilt.
+//!
+//! A push from the coordinator log rebuilds only the groups that it names.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

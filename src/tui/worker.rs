@@ -1,4 +1,7 @@
 //! The thread that folds frames, so that keys work while thousands of groups are judged.
+//!
+//! Rebuilt groups go to the screen in batches, which frees their old versions, so two whole views are never held. The
+//! plans of groups on screen are made here, too.
 
 use std::io;
 use std::sync::Arc;

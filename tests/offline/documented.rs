@@ -1,9 +1,9 @@
 //! Checks the JSON and the metrics against their documentation.
 #![allow(clippy::unwrap_used)]
 
-use std::path::{Path, PathBuf};
 use std::collections::BTreeMap;
 use std::fmt::Write;
+use std::path::{Path, PathBuf};
 
 use regex::Regex;
 use serde_json::{Value, json};
@@ -119,7 +119,9 @@ fn files_below(folder: &Path) -> Vec<PathBuf> {
 fn every_link_of_the_manual_and_the_program_leads_somewhere() {
     let (root, read) = (Path::new(env!("CARGO_MANIFEST_DIR")), |path: &Path| std::fs::read_to_string(path).unwrap());
     let (link, printed) = (Regex::new(r"\]\(([^:)#]*)#?([\w-]*)\)").unwrap(), Regex::new(r"docs/[\w/-]+\.md").unwrap());
-    let anchor = |heading: &str| heading.trim_start_matches(['#', ' ']).to_lowercase().replace(['`', '?', ',', '\''], "").replace(' ', "-");
+    let anchor = |heading: &str| {
+        heading.trim_start_matches(['#', ' ']).to_lowercase().replace(['`', '?', ',', '\''], "").replace(' ', "-")
+    };
     let pages = ["README.md", "CHANGELOG.md", "CONTRIBUTING.md"].map(|page| root.join(page));
     for page in files_below(&root.join("docs")).into_iter().chain(pages) {
         for (whole, [path, section]) in link.captures_iter(&read(&page)).map(|found| found.extract()) {

@@ -19,7 +19,8 @@ fn the_pictures_are_up_to_date() {
     let script = fs::read_to_string(assets.join("make")).expect("assets/make");
     let drawn: Vec<&str> = script.lines().filter_map(|line| line.strip_prefix("draw ")).collect();
     assert!(drawn.len() >= 5, "{script}");
-    for line in drawn {
+    // The demo has the time of day in its sentences. The test of the tutorial covers those screens.
+    for line in drawn.into_iter().filter(|line| !line.contains("--demo")) {
         let mut args = line.split_whitespace();
         let name = args.next().expect("a name");
         let args: Vec<&str> = ["snapshot", "--format", "svg"].into_iter().chain(args).collect();

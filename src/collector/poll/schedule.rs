@@ -1,4 +1,4 @@
-//! How often lagtop makes each call while it polls. The table "A poll" in docs/ARCHITECTURE.md has the same intervals.
+//! How often lagtop makes each call while it polls. The table "A poll" in docs/reference/requests.md has the same intervals.
 
 use std::time::Duration;
 
@@ -51,7 +51,7 @@ mod tests {
 
     #[test]
     fn the_architecture_says_the_same() {
-        let docs = include_str!("../../../docs/ARCHITECTURE.md");
+        let docs = include_str!("../../../docs/reference/requests.md");
         let table: [(&str, &[Duration]); 12] = [
             ("ListGroups", &[LISTING, LISTING_SMALL, LISTING_NAMED]),
             ("Metadata of the brokers and the groups' topics", &[METADATA]),
@@ -68,7 +68,7 @@ mod tests {
         ];
         for (what, periods) in table {
             let row = docs.lines().find(|line| line.starts_with(&format!("| {what} |")));
-            let row = row.unwrap_or_else(|| panic!("docs/ARCHITECTURE.md has no row \"{what}\""));
+            let row = row.unwrap_or_else(|| panic!("docs/reference/requests.md has no row \"{what}\""));
             for period in periods {
                 let written = match period.as_secs() {
                     0 => format!("{} ms", period.as_millis()),

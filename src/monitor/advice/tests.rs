@@ -236,14 +236,9 @@ fn assert_parses(advice: &Advice) {
 #[test]
 fn the_manual_has_a_section_for_each_remedy() {
     let section = |remedy: &Remedy| {
-        let answers: Vec<String> = remedy.answers.iter().map(|rule| format!("`{}`", rule.name)).collect();
-        let answers = match answers.len() {
-            0 => String::new(),
-            _ if remedy.answers == TOO_SLOW => " Answers a backlog.".to_owned(),
-            _ => format!(" Answers {}.", answers.join(", ")),
-        };
-        let waits = if remedy.evidence == Evidence::Rates { " Needs rates." } else { "" };
-        format!("### `{}`\n\n{}{answers}{waits} Source: {}.\n", remedy.name, remedy.docs, remedy.source)
+        // The advice itself names its settings and its source.
+        let when = remedy.docs.split(" Settings: ").next().unwrap_or_default();
+        format!("### `{}`\n\n{when}\n", remedy.name)
     };
     crate::health::tests::assert_generated("advice.md", &REMEDIES.iter().map(section).collect::<Vec<_>>().join("\n"));
 }

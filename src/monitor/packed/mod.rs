@@ -3,6 +3,9 @@
 //!
 //! Only a monitor made with [`super::Monitor::packing`] packs. Those fields of a [`GroupView`] are empty then:
 //! [`GroupView::unpacked`] and [`super::view::View::group`] give the whole view.
+//!
+//! With thousands of groups, the cost is in reading and allocating memory, which packing avoids. A packed group has the
+//! type of a whole one, because `State::view` and `GroupView::packed` are released items.
 
 mod row;
 
