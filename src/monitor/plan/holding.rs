@@ -64,7 +64,7 @@ impl HeldFigures {
     /// The first review that the newest figures bear out, or else their own.
     pub(super) fn review(&self, newest: &Basis) -> Arc<Held> {
         let held = [&self.settled, &self.recent].into_iter();
-        let mut reviews = held.map(|it| it.review.get_or_init(|| it.basis.review(self.terms).into()));
+        let mut reviews = held.map(|it| it.review.get_or_init(|| it.basis.lasting_review(self.terms).into()));
         let valid = reviews.find(|review| newest.bears_out(review, self.terms));
         valid.map_or_else(|| newest.review(self.terms).into(), Arc::clone)
     }

@@ -30,6 +30,9 @@ pub(crate) struct Choice {
 pub(crate) struct Held {
     /// The lag-balanced plans, with the number of members that each adds.
     plans: Vec<(usize, Vec<Vec<TopicPartition>>)>,
+    /// What the built-in assignors among the choices would assign. That does not depend on lags, so no poll need run them again.
+    #[serde(skip)]
+    built_in: Vec<(Choice, Assignment)>,
     /// The recommended change drains the lag in time.
     #[serde(default)]
     is_in_time: bool,
@@ -55,6 +58,13 @@ impl Held {
     pub(super) fn assignment(&self, question: &Question) -> Option<Assignment> {
         let is_answer = |more_members| Choice { more_members, ..Choice::BALANCED }.question() == *question;
         self.plans.iter().find(|(more, _)| is_answer(*more)).map(|(_, members)| Assignment { members: members.clone() })
+    }
+
+    pub(super) fn built_in_assignment(&self, question: &Question) -> Option<Assignment> {
+        self.built_in
+            .iter()
+            .find(|(choice, _)| choice.question() == *question)
+            .map(|(_, assignment)| assignment.clone())
     }
 
     /// Whether each plan gives existing partitions to the members that it is for. A file may say anything.
@@ -141,6 +151,15 @@ impl Basis {
         held.choices = candidates.iter().map(|candidate| candidate.choice).collect();
         held.is_in_time = candidates.first().is_some_and(|first| first.effect == Effect::InTime);
         held
+    }
+
+    /// A review for several polls.
+    pub(super) fn lasting_review(&self, terms: Terms) -> Held {
+        let (held, solver) = (self.review(terms), Solver::new(self, None));
+        let choices = held.choices.iter().filter(|choice| choice.assignor.is_built_in());
+        let built_in =
+            choices.filter_map(|choice| Some((*choice, solver.solve(&choice.question()).ok()?.assignment))).collect();
+        Held { built_in, ..held }
     }
 
     /// Whether what a review recommended still does what it was chosen for.

@@ -113,7 +113,8 @@ impl<'a> Solver<'a> {
     pub(super) fn solve(&self, question: &Question) -> Result<Solved<'a>, QuestionError> {
         let asked = self.basis.asked(question)?;
         if question.assignor != Assignor::LagBalanced {
-            let assignment = assign(&asked, question.assignor)?;
+            let held = self.held.and_then(|held| held.built_in_assignment(question));
+            let assignment = held.map_or_else(|| assign(&asked, question.assignor), Ok)?;
             return Ok(self.judge(asked, assignment));
         }
         if !self.basis.is_planned_by_rate() {
