@@ -2,12 +2,14 @@
 //! docs/reference/benchmarks.md has its figures.
 //!
 //! The cluster has 100 groups of 5 members with 20 partitions each. Every member commits every 5 s, lagtop polls every 2 s.
-//! `group-0` hangs for the last ten minutes.
+//! `group-0` hangs for the last ten minutes. `group-2` is always five minutes behind, and `group-3` commits once an hour.
+//! The recording stays in target/tmp, for the benchmark `shortcut`.
 //! A number is the hours to record; without one it is a day. Other arguments are paths of lagtop binaries, whose commands are
 //! then timed on the recording.
 #![allow(clippy::print_stdout, clippy::expect_used)]
 
 use std::collections::BTreeMap;
+use std::fs::File;
 use std::io::Write;
 use std::path::Path;
 use std::process::Command;
@@ -33,7 +35,8 @@ const STARTED: Wall = Wall(1_700_000_000_000);
 
 fn main() {
     let hours = std::env::args().skip(1).find_map(|argument| argument.parse().ok()).unwrap_or(24u64);
-    let mut file = tempfile::NamedTempFile::new().expect("a file");
+    let path = concat!(env!("CARGO_TARGET_TMPDIR"), "/benchmark.lagtop");
+    let mut file = File::create(path).expect("a file");
     let polls = hours * 3_600_000 / INTERVAL_MS;
     let (mut load, mut encoder, mut length) = (Load::new(hours * 3_600_000), Encoder::default(), 0);
     let mut encoding = Duration::ZERO;
@@ -51,7 +54,7 @@ fn main() {
     println!("{a_day:.0} MB a day, {} bytes and {:.1?} a poll", length as u64 / polls, encoding / polls as u32);
 
     let began = Instant::now();
-    let tape = Tape::of(blocks(file.reopen().expect("the file")).expect("a recording").expect("blocks"));
+    let tape = Tape::of(blocks(File::open(path).expect("the file")).expect("a recording").expect("blocks"));
     let mut player = Player::new(tape, Preferences::default());
     println!("open: {:.0?}", began.elapsed());
     let mut times: Vec<Duration> = (0..50u64)
@@ -69,7 +72,7 @@ fn main() {
     for binary in std::env::args().skip(1).filter(|argument| Path::new(argument).is_file()) {
         for command in ["snapshot --at +1h", "snapshot", "snapshot -g group-0", "snapshot -g group-1", "report"] {
             let began = Instant::now();
-            let ran = Command::new(&binary).args(command.split(' ')).arg(file.path()).output().expect("a lagtop");
+            let ran = Command::new(&binary).args(command.split(' ')).arg(path).output().expect("a lagtop");
             assert!(!ran.stdout.is_empty(), "{ran:?}");
             println!("{binary} {command}: {:.1?}", began.elapsed());
         }
@@ -136,11 +139,17 @@ impl Load {
                 let written = rate * INTERVAL_MS as i64 / 1000;
                 self.ends[place] += written + self.random(written / 4 + 2) - written / 8;
                 let phase = (group * 37 + partition * MEMBERS / PARTITIONS * 811) as u64 % COMMIT_MS;
-                let last = now.saturating_sub(phase) / COMMIT_MS * COMMIT_MS + phase;
+                let (cycle, delay) = match group {
+                    2 => (COMMIT_MS, 300_000),
+                    3 => (3_600_000, 0),
+                    _ => (COMMIT_MS, 0),
+                };
+                let last = now.saturating_sub(phase) / cycle * cycle + phase;
                 let hangs = group == 0 && now >= self.hangs_from_ms;
                 if !hangs && (poll == 0 || last + INTERVAL_MS > now) {
-                    let offset =
-                        self.ends[place] - rate * now.saturating_sub(last) as i64 / 1000 - self.random(rate / 8 + 1);
+                    let offset = self.ends[place]
+                        - rate * (now.saturating_sub(last) + delay) as i64 / 1000
+                        - self.random(rate / 8 + 1);
                     let committed_at = Some(Wall(STARTED.0 + last as i64 + (group % 7) as i64));
                     self.commits[place] = Commit { offset, leader_epoch: Some(3), committed_at };
                     is_new = true;
