@@ -110,9 +110,9 @@ pub mod recording;
 mod released;
 #[doc(hidden)]
 pub mod report;
+mod set_aside;
 #[doc(hidden)]
 pub mod source;
-mod set_aside;
 mod state_file;
 mod table;
 mod text_file;
