@@ -44,7 +44,7 @@ struct Anomalies {
 /// The history of one partition of one group.
 #[derive(Debug, Clone, Default)]
 pub struct PartitionHistory {
-    /// The log that this history is about. See [`super::LogHistory::life`].
+    /// The log that this history is about. See [`crate::health::LogHistory::life`].
     life: u32,
     /// The newest commit.
     last: Option<LastCommit>,
