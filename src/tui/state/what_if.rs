@@ -138,7 +138,8 @@ impl State {
         let mut question = self.asked.as_ref().map_or(&plan.question, |asked| &asked.question).clone();
         // Which members are silent is worked out for each answer.
         question.without.clear();
-        let advised = group.advised_switch().filter(|advised| advised.assignor.is_built_in());
+        // The advice has a number of members of its own, which must not replace one that the user has chosen.
+        let advised = group.advised_switch().filter(|advised| advised.assignor.is_built_in() && self.asked.is_none());
         let was_chosen = self.asked.as_ref().is_some_and(|asked| asked.is_assignor_chosen);
         let changes_members = matches!(change, Change::More | Change::Fewer);
         if changes_members && self.asked.is_none() {
@@ -150,10 +151,8 @@ impl State {
                 self.asked = None;
                 return self.arrange(true);
             }
-            Change::Assignor if !was_chosen && advised.is_some() => question = advised.unwrap_or(question),
-            Change::Assignor | Change::Moves if !was_chosen && !shows_balanced => {
-                question.assignor = Assignor::LagBalanced;
-            }
+            Change::Assignor if advised.is_some() => question = advised.unwrap_or(question),
+            Change::Assignor if !was_chosen && !shows_balanced => question.assignor = Assignor::LagBalanced,
             Change::Assignor => {
                 question.assignor = next_assignor(group, question.assignor);
                 question.max_moves = None;

@@ -95,7 +95,7 @@ fn members_come_first_at_80_by_24() {
 fn the_details_have_the_rest_of_the_advice_from_every_pane() {
     for keys in ["d", "\nd", "\n\td"] {
         let mut bench = Bench::new((120, 90));
-        assert!(bench.text().contains("(d has more)") && !bench.text().contains("surplus"), "{}", bench.text());
+        assert!(bench.text().contains("(d has the steps)") && !bench.text().contains("surplus"), "{}", bench.text());
         bench.go(keys);
         assert!(bench.text().contains("members are surplus"), "{}", bench.text());
     }

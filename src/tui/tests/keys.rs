@@ -189,8 +189,10 @@ fn keys_give_orders() {
     assert_eq!(bench.press(">"), [Effect::Order(Order::Interval(5000))]);
     assert!(bench.lines()[0].contains("every 5s"));
     assert_eq!(bench.press("<<<<"), [2000, 1000, 500].map(|interval| Effect::Order(Order::Interval(interval))));
-    assert_eq!(bench.press("y"), [Effect::Copy("billing".to_owned())]);
-    assert_eq!(bench.state.last_copied, "billing");
+    // The first group is advised an assignor, which `y` would copy. The last one has no advice.
+    bench.press("G");
+    assert_eq!(bench.press("y"), [Effect::Copy("audit".to_owned())]);
+    assert_eq!(bench.state.last_copied, "audit");
     assert_eq!(bench.key(Key::Ctrl('l')), [Effect::Repaint]);
     assert_eq!(bench.key(Key::Ctrl('z')), [Effect::Suspend]);
 }

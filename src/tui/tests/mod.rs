@@ -187,7 +187,7 @@ fn what_if() {
     bench.press("-x");
     insta::assert_snapshot!("what_if_fewer", bench.text());
     bench.press("0");
-    assert!(bench.text().contains("Load if lag-balanced ─"), "{}", bench.text());
+    assert!(bench.text().contains("For comparison: lag-balanced ─"), "{}", bench.text());
     bench.press(&"-".repeat(8));
     assert!(bench.text().contains("cannot remove 8 of"), "{}", bench.text());
     bench.press("++++++++");

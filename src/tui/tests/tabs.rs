@@ -31,6 +31,8 @@ fn tab_and_a_click_reach_every_tab_and_esc_leads_back() {
 fn the_copied_plan_is_the_one_on_screen() {
     let mut bench = Bench::new((120, 40));
     bench.open("billing");
+    assert!(bench.text().contains("y copy roundrobin"), "that is what Do says: {}", bench.text());
+    bench.go(":assignor lag-balanced\n");
     assert!(bench.text().contains("pay-7f3 → pay-f00") && bench.text().contains("1 move; catches up in 9m to 30m"));
     let [Effect::Copy(properties)] = &bench.press("y")[..] else { panic!("{}", bench.text()) };
     assert!(properties.starts_with("# A plan for group billing: 1 move, drain time 9m to 30m."), "{properties}");
@@ -52,10 +54,12 @@ fn a_plan_that_no_setting_applies_is_not_copied() {
 #[test]
 fn the_list_answers_a_question_about_the_selected_group() {
     let mut bench = Bench::new((120, 40));
-    bench.press("aa");
-    assert!(bench.text().contains("Load with lag-based"), "{}", bench.text());
+    for assignor in ["roundrobin", "sticky"] {
+        bench.press("a");
+        assert!(bench.text().contains(&format!("Load with {assignor}")), "{}", bench.text());
+    }
     bench.press("jk");
-    assert!(bench.text().contains("lag-balanced is not the first step"), "another group ends it: {}", bench.text());
+    assert!(bench.text().contains("press a to see roundrobin"), "another group ends it: {}", bench.text());
 }
 
 #[test]

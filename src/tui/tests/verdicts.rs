@@ -249,7 +249,8 @@ fn a_members_idleness_says_what_it_takes_for_granted() {
     Arc::make_mut(group).members.iter_mut().for_each(|member| member.idle_assumed = member.idle.is_some());
     let mut bench = Bench::with(view, (180, 50));
     bench.open("billing");
-    assert!(bench.text().contains("IDLE 8 members, only 6 partitions (subscriptions assumed)"), "{}", bench.text());
+    let row = bench.lines().into_iter().find(|line| line.contains("pay-f00")).unwrap();
+    assert!(row.contains("IDLE") && row.contains("8 members, only 6 partitions (subscriptions assumed)"), "{row}");
 }
 
 #[test]
