@@ -39,12 +39,12 @@ const OBSERVED: &[Row] = &[
     (&waiting::HANDOVER, waiting::handover),
     (&offsets::STUCK_RECORD, offsets::stuck_again),
     (&stopped::SILENT_MEMBERS, stopped::silent_despite_rebalances),
-    (&offsets::LEFT_BEHIND, offsets::left_by_each_owner),
     (&offsets::PAST_END, offsets::past_end),
     (&members::SHARED_GROUP_ID, members::shared_group_id),
     (&stopped::NO_CONSUMERS, stopped::no_consumers),
     (&members::SURPLUS_MEMBERS, members::surplus_restarts),
     (&members::NEW_TOPICS, members::new_topics),
+    (&offsets::LEFT_BEHIND, offsets::left_by_each_owner),
 ];
 
 /// What offsets and speeds suggest.

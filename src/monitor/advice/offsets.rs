@@ -6,8 +6,7 @@ use std::time::Duration;
 
 use super::settling::{self, Disturbance};
 use super::{
-    CONSUMER_CONFIGS, COSTLY_RECORDS, Case, Evidence, Found, MANAGING_GROUPS, RESTARTS, Remedy, SILENT_MEMBERS,
-    Setting, TOO_SLOW,
+    CONSUMER_CONFIGS, COSTLY_RECORDS, Case, Evidence, Found, MANAGING_GROUPS, RESTARTS, Remedy, SILENT_MEMBERS, Setting,
 };
 use crate::health::tuning::CRASH_LOOP_OWNERS;
 use crate::health::verdict::{Position, rules};
@@ -112,11 +111,22 @@ pub(crate) const LEFT_BEHIND: Remedy = Remedy {
     name: "left_behind",
     source: MANAGING_GROUPS,
     evidence: Evidence::Facts,
-    answers: TOO_SLOW,
+    // Owners that keep failing soon make a storm, and their commit becomes overdue. The cause is still the same.
+    answers: &[
+        &rules::BEHIND,
+        &rules::BEHIND_BY,
+        &rules::STEADILY_BEHIND,
+        &rules::NO_TREND,
+        &rules::CATCHING_UP,
+        &rules::NEAR_LOSS,
+        &rules::LOST,
+        &rules::SILENT,
+        &rules::STORM,
+    ],
     #[cfg(test)]
     docs: "The partition with the oldest record has not moved for `--time-lag`, and is at least that far behind its \
            owner's other partitions. That owner has time to spare, and could read all its input. Or three new owners have not \
-           moved it. Its commit is not overdue yet, so it is only a suspect, and no reset is offered. Figures: \
+           moved it. It is only a suspect, so no reset is offered. Figures: \
            `cause`, `topic`, `partition`, `offset`.",
 };
 

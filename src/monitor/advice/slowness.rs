@@ -108,7 +108,7 @@ pub(super) fn slower_for_all(case: &Case<'_>) -> Option<Found> {
             &format!("all members slowed together, from {} to {}", rate(output.before), rate(output.now)),
             Some(output),
         ),
-        // `slow_member` comes first, and declines only after a replacement.
+        // The rows for one slow member come first, and decline only after a replacement.
         Slowdown::One { .. } => {
             shared_limit(case, "a new member is as slow as the one that it replaced", case.speeds.fall)
         }
@@ -167,7 +167,7 @@ pub(crate) const SLOW_MEMBER: Remedy = Remedy {
     evidence: Evidence::Rates,
     answers: TOO_SLOW,
     #[cfg(test)]
-    docs: "One member is slow beside its peers, or it alone has slowed among those that are behind. Not \
+    docs: "One member is slow beside its peers. Not \
            for a member that has just replaced another. Look at its host first. Stop it without a replacement only if \
            the others have capacity to spare. Figures: `member`, `client_id`, `host`, `capacity`, `peer_rate`, \
            `drain_without_ms`.",
@@ -188,7 +188,7 @@ pub(super) fn slower_without_peer(case: &Case<'_>) -> Option<Found> {
         return None;
     };
     let was_replaced = case.tried().any(|change| change.replaced == 1);
-    if matches!(reference, Reference::Peers(_)) || case.speeds.alone_behind().is_none() || was_replaced {
+    if matches!(reference, Reference::Peers(_)) || was_replaced {
         return None;
     }
     let label = case.label(Some(member));
@@ -198,21 +198,20 @@ pub(super) fn slower_without_peer(case: &Case<'_>) -> Option<Found> {
 }
 
 pub(super) fn slow_member(case: &Case<'_>) -> Option<Found> {
-    let Slowdown::One { member, speed, reference } = case.speeds.slowdown(case.predicted.slow_member)? else {
-        return None;
-    };
-    let (label, peers) = (case.label(Some(member)), if let Reference::Peers(it) = reference { Some(it) } else { None });
+    let slowdown = case.speeds.slowdown(case.predicted.slow_member)?;
+    let Slowdown::One { member, speed, reference: reference @ Reference::Peers(peers) } = slowdown else { return None };
+    let label = case.label(Some(member));
     // Another replacement only helps if it is of another member, and the rest can handle their input.
     let is_spent = |change: &Change| {
         let rebalances = case.rebalances.list.iter().filter(|it| (change.began..=change.ended).contains(&it.began));
         let is_newcomer = rebalances.flat_map(|it| &it.joined.list).any(|new| new.id == case.members[member].id);
-        change.replaced == 1 && (is_newcomer || !peers.is_some_and(|slow| slow.peers_keep_up))
+        change.replaced == 1 && (is_newcomer || !peers.peers_keep_up)
     };
     if case.tried().any(is_spent) {
         return None;
     }
     let why = format!("Probably a slow member: {label} reads {}, {}", rate(speed), beside(reference));
-    let who = format!("{}{}", case.located(member), and_more(peers.map_or(0, |it| it.also_slow)));
+    let who = format!("{}{}", case.located(member), and_more(peers.also_slow));
     let found = Found::because(why, format!("Check or replace {who}"))
         .adding("If its replacement is as slow, the cause is in the records.")
         .or_else(&COSTLY_RECORDS);
@@ -220,7 +219,8 @@ pub(super) fn slow_member(case: &Case<'_>) -> Option<Found> {
     let found = found
         .naming([&label])
         .figures([("member", id.map(|it| &it.id)), ("client_id", id.map(|it| &it.client_id)), ("host", host.as_ref())])
-        .figures([("capacity", Some(speed)), ("peer_rate", peers.map(|it| it.peer_rate))]);
+        .figure("capacity", speed)
+        .figure("peer_rate", peers.peer_rate);
     Some(match case.predicted.drain_without_slow {
         drain @ Drain::In(time) if !matches!(case.predicted.drain, Drain::In(now) if now <= time) => {
             found.adding(&format!("Without it, the lag drains in {drain}.")).figure("drain_without_ms", time)

@@ -2,7 +2,7 @@ use super::*;
 use crate::health::TimeLag;
 use crate::health::changes::Change;
 use crate::health::lag_rise::{Flow, LagRise, RiseCause};
-use crate::health::verdict::{Distance, Remark, Silence, Unresolved};
+use crate::health::verdict::{Distance, Rebalancing, Remark, Silence, Unresolved};
 
 /// Two members of 500 records a second are behind, and eight would keep up.
 fn overloaded() -> Scene {
@@ -267,4 +267,29 @@ fn without_capacities_the_advice_has_only_a_first_step() {
         (causes(&scene), scene.advice()[0].command()),
         (["stuck_record", "costly_records"].map(String::from), None)
     );
+}
+
+#[test]
+fn a_member_that_slowed_is_not_blamed_while_its_peers_are_as_slow() {
+    let mut scene = overloaded();
+    scene.context.kept_up_with = vec![Some(500.0), Some(900.0)];
+    scene.context.lag_rise = Some(output_fell(NOW - 190_000));
+    assert_eq!(scene.remedies(), ["where_to_look"]);
+    assert_eq!(causes(&scene), ["slow_member", "shared_limit"]);
+}
+
+#[test]
+fn owner_after_owner_at_one_offset_stays_the_cause_when_the_verdict_changes() {
+    let silent = Silence::Silent { silent: seconds(300), patience: seconds(60) };
+    let storm = Rebalancing::Storm { count: 12, window: seconds(300) };
+    for (verdict, reason) in [(Verdict::Stopped, Reason::from(silent)), (Verdict::Rebalancing, storm.into())] {
+        let mut scene = overloaded();
+        scene.finds(verdict, Severity::Critical, reason, 1);
+        assert_eq!(scene.says("left_behind"), None);
+        scene.context.backlogs[1].new_owners = 3;
+        assert!(
+            scene.advice()[0].text().starts_with("3 new owners have not moved t-1 past offset 1000"),
+            "{verdict:?}"
+        );
+    }
 }
