@@ -2,15 +2,18 @@
 //!
 //! A verdict needs little of the distant past: how old the waiting records are, and since when a group is in trouble.
 //! The full snapshot that opens each block shows both. It does not show the waits of a job or a sink well enough to learn
-//! from them. Such a group starts again with what the recorder had learned, or else with what all its polls teach. What it
-//! learns from there may differ a little, so it gets that knowledge once more, just before the moment.
+//! from them. Such a group starts again with what the recorder had learned. What it learns from there may differ a little,
+//! so it gets that knowledge once more, just before the moment.
 //!
-//! Two things need more, so a second monitor judges every poll of the groups that they concern. A cause needs what changed when the trouble began. And
-//! whether a learned limit excuses a wait depends on how all of that wait went: a backlog that has grown is not excused.
+//! Three things need more, so a second monitor judges every poll of the groups that they concern:
+//! - A job or a sink of which the recorder has saved nothing must learn from the whole tape.
+//! - A cause needs what changed when the trouble began, unless the delay has been the same all along.
+//! - Whether a learned limit excuses a wait depends on how all of that wait went: a backlog that has grown is not excused.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use super::constant_delay::ConstantDelays;
 use super::cursor::Cursor;
 use super::relevance::OnTheirOwn;
 use crate::frame::Frame;
@@ -75,28 +78,31 @@ impl<'a> Shortcut<'a> {
         is_worth_it.then(|| Self { tape, moment, stretch: tape.block_at(first.minus(STRETCH)) })
     }
 
-    /// Also returns the groups with trouble or a wait of which the last stretch would show only a part, and when that began.
+    /// Also returns the groups of which the last stretch would show too little, and from when on their polls count.
     fn take(&self, blank: &Monitor, adjust: &mut dyn FnMut(&mut Frame)) -> (Cursor, BTreeMap<Name, At>) {
         let tape = self.tape;
         let (mut cursor, mut sightings) = (Cursor::new(blank.clone(), tape.numbers().start), Sightings::default());
         cursor.play_until(tape, tape.range().0.plus(FIRST_LOOK), adjust);
         sightings.observe(&cursor.monitor);
-        cursor.skim(tape, self.stretch, adjust, |monitor| sightings.observe(monitor));
+        let mut delays = ConstantDelays::among_late_groups(&cursor.monitor, tape.range().0);
+        cursor.skim(tape, self.stretch, adjust, |monitor| {
+            sightings.observe(monitor);
+            delays.observe(monitor);
+        });
 
         let (view, blocks) = (cursor.monitor.view(), [self.stretch, tape.block_at(self.moment)]);
-        let [mut state, mut at_moment] = blocks.map(|number| self.saved(number, &view));
-        let came_back = &mut sightings.came_back;
-        state.groups.retain(|id, it| view.group(id).is_some() && (it.has_waits() || came_back.contains(id)));
-        came_back.retain(|id| !state.groups.contains_key(id));
-        if let Some([first, last]) = self.learn(blank, &sightings.came_back, blocks, adjust) {
-            state.groups.extend(first.groups);
-            at_moment.groups.extend(last.groups);
-        }
+        let [mut state, at_moment] = blocks.map(|number| self.saved(number, &view));
+        state.groups.retain(|id, it| view.group(id).is_some() && (it.has_waits() || sightings.came_back.contains(id)));
         let unfinished = view.groups.iter().filter_map(|group| {
             let saved = state.groups.get(&group.id);
             let latest = saved.map(|saved| at_moment.groups.get(&group.id).unwrap_or(saved));
+            if delays.contains(&group.id) && !latest.is_some_and(SavedGroup::has_waits) {
+                return None;
+            }
+            let must_learn = saved.is_none() && sightings.came_back.contains(&group.id);
             let wait = latest.and_then(|latest| self.wait(group, latest, &sightings));
-            Some((group.id.clone(), self.trouble(group, saved).into_iter().chain(wait).min()?))
+            let needed_from = [must_learn.then(|| tape.range().0), self.trouble(group, saved), wait];
+            Some((group.id.clone(), needed_from.into_iter().flatten().min()?))
         });
         let unfinished = unfinished.collect();
         cursor.monitor.restart_groups(state);
@@ -142,29 +148,6 @@ impl<'a> Shortcut<'a> {
         groups.retain(|_, it| has_seen_all || it.has_waits());
         SavedState { cluster_id: view.cluster.id.clone(), groups }
     }
-
-    /// Judges every poll of these groups. Returns what they have taught by the beginning of each of two blocks.
-    fn learn(
-        &self,
-        blank: &Monitor,
-        ids: &BTreeSet<Name>,
-        blocks: [usize; 2],
-        adjust: &mut dyn FnMut(&mut Frame),
-    ) -> Option<[SavedState; 2]> {
-        let mut cursor = Cursor::new(blank.clone(), self.tape.numbers().start);
-        let mut until = |number: usize| {
-            let at = self.beginning(number).filter(|_| !ids.is_empty())?;
-            cursor.play_until(self.tape, at, &mut |frame| {
-                adjust(frame);
-                frame.retain_groups(|id| ids.contains(id));
-            });
-            let mut state = cursor.monitor.saved_state()?;
-            // To this monitor, the other groups of a state file have vanished.
-            state.groups.retain(|id, _| ids.contains(id));
-            Some(state)
-        };
-        Some([until(blocks[0])?, until(blocks[1])?])
-    }
 }
 
 /// What the snapshots of the distant past show of the groups.
@@ -183,6 +166,7 @@ impl Sightings {
         // Nothing is saved of a generated id.
         for group in monitor.view().groups.iter().filter(|group| !is_throwaway(&group.id)) {
             let Some(age) = group.time_lag.at_least() else { continue };
+
             if let Some((at, age_before)) = self.late.remove(&group.id) {
                 if age < age_before {
                     self.came_back.insert(group.id.clone());

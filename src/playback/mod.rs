@@ -5,6 +5,7 @@
 //! a command that prints one moment take the same way. If it takes long, the player previews the moment from its last minute.
 
 mod background;
+mod constant_delay;
 mod crossing;
 mod cursor;
 mod deck;

@@ -49,6 +49,7 @@ fn snapshot(groups: &[(&str, Reader)], second: i64) -> Frame {
         let is_sparse = id == "sparse";
         let offset = |second: i64| match id {
             "sparse" => 10 + second / SPARSE,
+            "delayed" => 100 * (second + 1000),
             "busy-at-first" => 100 * (second + 10) + 400 * second.clamp(0, HOUR),
             _ => 100 * (second + 10),
         };
@@ -260,4 +261,27 @@ fn a_group_that_is_steadily_behind_does_not_end_the_shortcut_for_the_others() {
     assert_eq!(judged(&tape, &[moment], 0).0, judged(&tape, &[moment], u64::MAX).0);
     let cursor = distant_past::cross(&tape, &Monitor::default(), moment, 0, &mut |_| ());
     assert!(moment.since(cursor.at()) < Duration::from_secs(3600), "all polls are judged from {:?}", cursor.at());
+}
+
+#[test]
+fn a_constant_delay_needs_no_more_polls_than_none_and_hides_no_fault() {
+    let delayed: (&str, Reader) = ("delayed", |second| (second - 600, true));
+    let moment = [At(7500 * HOUR)];
+    for is_judged in [false, true] {
+        let frames = |group| judged(&tape(&[group], is_judged), &moment, 0).1;
+        assert_eq!(frames(delayed), frames(GROUPS[3]));
+    }
+    assert_eq!(assert_same_as_after_every_poll(delayed, [27_000].into_iter()), Severity::Warn);
+    let hangs: Reader = |second| ((second - 600).min(FAULT), true);
+    let after = [2100, 7000].map(|seconds| FAULT + seconds);
+    assert_eq!(assert_same_as_after_every_poll(("delayed", hangs), after.into_iter()), Severity::Critical);
+}
+
+#[test]
+fn a_sink_that_commits_in_step_with_the_snapshots_keeps_its_verdict() {
+    let sinks: [Reader; 2] =
+        [|second| (second - (second + 200) % 300, true), |second| (second - (second + 200) % 600, true)];
+    for sink in sinks {
+        assert_eq!(assert_same_as_after_every_poll(("delayed", sink), [27_080].into_iter()), Severity::Ok);
+    }
 }
