@@ -160,6 +160,10 @@ fn each_change_is_classified_and_the_hash_stays_equal_to_the_stored_one() {
         .property("offsets.topic.replication.factor", "3")
         .property("share.coordinator.state.topic.replication.factor", "3")
         .property("group.consumer.regex.refresh.interval.ms", "10000");
+    // A member whose session ends while a broker starts would bump the epoch, too.
+    let spec = ["consumer", "share", "streams"]
+        .iter()
+        .fold(spec, |spec, kind| spec.property(&format!("group.{kind}.session.timeout.ms"), "45000"));
     let kafka = Cluster::start(&spec);
     // Broker 3 leads no partition of these topics, so stopping it moves few leaders.
     let replicas = json!({"replicas": [[1, 3], [2, 3], [1, 2]]});

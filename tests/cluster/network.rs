@@ -62,8 +62,8 @@ fn doctor_says_which_client_polls_and_why() {
         json!([report["client"], report["fallback_reason"], report["answer"]["ok"]])
     };
     assert_eq!(doctor("reconnect.backoff.ms=10000"), json!(["native", null, true]));
-    let reason = "the native client does not honour max.in.flight";
-    assert_eq!(doctor("max.in.flight=5"), json!(["librdkafka", reason, true]));
+    let reason = "the native client does not honour client.dns.lookup";
+    assert_eq!(doctor("client.dns.lookup=resolve_canonical_bootstrap_servers_only"), json!(["librdkafka", reason, true]));
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Dashboards that have watched the same groups for different times. They must say the same.
 
 use std::collections::BTreeMap;
-use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
+use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
 use std::time::Duration;
 
 use lagtop::frame::Settings;
@@ -83,8 +83,8 @@ fn write_past(kafka: &Cluster, begin: i64) {
     kafka.wait_topic(TOPIC);
 }
 
-/// Goes on in the same way until the sender of `over` is dropped.
-fn go_on(kafka: &Cluster, begin: i64, over: &Receiver<()>) {
+/// Goes on in the same way until the sender of `over` is dropped. Reports each round of commits.
+fn go_on(kafka: &Cluster, begin: i64, over: &Receiver<()>, rounds: &Sender<()>) {
     let (mut written, mut committed) = (end(BEFORE), BEFORE);
     while over.recv_timeout(Duration::from_millis(200)) == Err(RecvTimeoutError::Timeout) {
         let second = (now_ms() - begin) / 1000;
@@ -99,6 +99,7 @@ fn go_on(kafka: &Cluster, begin: i64, over: &Receiver<()>) {
             commits(false).for_each(|(id, offset)| kafka.alter_offsets(id, &[(TOPIC, 0, offset)]));
             let of_members = commits(true).map(|(id, offset)| (id, TOPIC, offset));
             kafka.commit_as_members(&of_members.collect::<Vec<_>>());
+            rounds.send(()).expect("a receiver");
         }
     }
 }
@@ -140,11 +141,14 @@ fn whoever_looks_sees_the_same() {
     let begin = now_ms() - BEFORE * 1000;
     write_past(&kafka, begin);
     let (alive, over) = mpsc::channel::<()>();
+    let (rounds, committed) = mpsc::channel();
     std::thread::scope(|scope| {
         // Dropped at the end, also if something here fails.
         let _alive = alive;
         let cluster = &kafka;
-        scope.spawn(move || go_on(cluster, begin, &over));
+        scope.spawn(move || go_on(cluster, begin, &over, &rounds));
+        // Nobody commits while the past is written. On a slow machine, a first look would find every commit overdue.
+        committed.recv().expect("a round of commits");
         let watched = Frames::collect(&kafka.bootstrap(), &["-g", "p.f.*"]);
         let killed = Frames::live(&kafka, "p.f.*");
         let properties = [("bootstrap.servers".to_owned(), proxy.address())].into();
