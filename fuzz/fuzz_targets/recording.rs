@@ -14,6 +14,8 @@ mod frame;
 mod model;
 #[path = "../../src/recording/mod.rs"]
 mod recording;
+#[path = "../../src/set_aside.rs"]
+mod set_aside;
 
 use std::io::Cursor;
 

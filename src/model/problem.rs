@@ -3,9 +3,11 @@
 use std::borrow::Cow;
 use std::cmp::Ordering;
 use std::fmt;
+use std::time::Duration;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+use crate::model::figures::duration;
 use crate::model::name::safe;
 use crate::model::{At, Name};
 
@@ -135,6 +137,21 @@ pub(crate) enum BrokerDelay {
     Slow,
     /// A quota holds back lagtop's own requests (KIP-219), which says nothing about the broker.
     Throttled,
+}
+
+/// How the cause of a throttle begins. Stored frames have nothing else that sets it apart, so it must not be reworded.
+const THROTTLED_BY: &str = "throttled by broker";
+
+impl BrokerDelay {
+    /// The cause of the problem that stands for [`Self::Throttled`].
+    pub(crate) fn throttle_cause(broker: i32, pause: Duration) -> String {
+        format!("{THROTTLED_BY} {broker}: a quota holds requests back for up to {}", duration(pause))
+    }
+
+    pub(crate) fn of(problem: &Problem) -> Option<Self> {
+        let delay = if problem.cause.raw().starts_with(THROTTLED_BY) { Self::Throttled } else { Self::Slow };
+        (problem.missing == Missing::TimelyAnswers).then_some(delay)
+    }
 }
 
 impl Problem {

@@ -5,8 +5,6 @@ use std::time::Duration;
 
 use crate::health::rebalances::GroupEventKind;
 use crate::health::verdict::Remark;
-use crate::model::figures::duration;
-use crate::model::{BrokerDelay, Missing, Problem};
 
 impl Remark {
     /// The remark that no records have arrived for this long. A released enum gets no new variant.
@@ -39,20 +37,5 @@ impl GroupEventKind {
             .into_iter()
             .zip([false, true])
             .find_map(|(head, end)| Some((subject.raw().strip_prefix(head)?, end)))
-    }
-}
-
-/// How the cause of a throttle begins. Stored frames have nothing else that sets it apart, so it must not be reworded.
-const THROTTLED_BY: &str = "throttled by broker";
-
-impl BrokerDelay {
-    /// The cause of the problem that stands for [`Self::Throttled`].
-    pub(crate) fn throttle_cause(broker: i32, pause: Duration) -> String {
-        format!("{THROTTLED_BY} {broker}: a quota holds requests back for up to {}", duration(pause))
-    }
-
-    pub(crate) fn of(problem: &Problem) -> Option<Self> {
-        let delay = if problem.cause.raw().starts_with(THROTTLED_BY) { Self::Throttled } else { Self::Slow };
-        (problem.missing == Missing::TimelyAnswers).then_some(delay)
     }
 }
