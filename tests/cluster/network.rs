@@ -63,7 +63,10 @@ fn doctor_says_which_client_polls_and_why() {
     };
     assert_eq!(doctor("reconnect.backoff.ms=10000"), json!(["native", null, true]));
     let reason = "the native client does not honour client.dns.lookup";
-    assert_eq!(doctor("client.dns.lookup=resolve_canonical_bootstrap_servers_only"), json!(["librdkafka", reason, true]));
+    assert_eq!(
+        doctor("client.dns.lookup=resolve_canonical_bootstrap_servers_only"),
+        json!(["librdkafka", reason, true])
+    );
 }
 
 #[test]
