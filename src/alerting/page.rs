@@ -47,10 +47,10 @@ pub(super) struct PagedCause {
 impl PagedCause {
     pub(super) fn of(cause: &Advice) -> Option<Self> {
         let (_, words) = CAUSES.iter().find(|(remedy, _)| *remedy == cause.remedy)?;
-        let figure = |wanted: &str| match cause.found.figures.iter().find(|(name, _)| *name == wanted)? {
-            (_, Figure::Count(number)) => Some(number.to_string()),
-            (_, Figure::Name(name)) => Some(name.to_string()),
-            (_, Figure::Rate(_)) => None,
+        let figure = |name: &str| match cause.figure(name)? {
+            Figure::Count(number) => Some(number.to_string()),
+            Figure::Name(name) => Some(name.to_string()),
+            Figure::Rate(_) => None,
         };
         // A member id would be a new series after each restart.
         let kinds = [

@@ -187,6 +187,10 @@ impl<'a> Case<'a> {
         matches!(self.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp)
     }
 
+    pub(super) fn has_stopped(&self) -> bool {
+        matches!(self.judgement.verdict, Verdict::Stopped | Verdict::Stalled)
+    }
+
     /// The changes during the open incident, the newest first.
     pub(super) fn tried(&self) -> impl Iterator<Item = &Change> {
         self.changes.iter().rev().take_while(|change| change.is_in_open_incident)

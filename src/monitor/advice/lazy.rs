@@ -206,13 +206,11 @@ impl GroupView {
         let first = self.advice().first().filter(|first| first.is(&SKEWED_LAG) || first.is(&SMALL_TOPICS))?;
         // Idle members need no backlog, and without one there are no options.
         if first.is(&SMALL_TOPICS) {
-            return first.found.figures.iter().find_map(|figure| match figure {
-                ("assignor", Figure::Name(name)) => Assignor::ALL
-                    .into_iter()
-                    .find(|it| it.kafka_name() == name.raw() && it.is_built_in())
-                    .map(Question::of),
-                _ => None,
-            });
+            let Figure::Name(name) = first.figure("assignor")? else { return None };
+            return Assignor::ALL
+                .into_iter()
+                .find(|it| it.kafka_name() == name.raw() && it.is_built_in())
+                .map(Question::of);
         }
         self.scaling_options().next()?.change.reassignment()
     }

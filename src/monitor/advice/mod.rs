@@ -195,6 +195,10 @@ impl Advice {
         self.found.provenance
     }
 
+    pub(crate) fn figure(&self, name: &str) -> Option<&Figure> {
+        self.found.figures.iter().find(|(other, _)| *other == name).map(|(_, figure)| figure)
+    }
+
     pub(crate) fn subject(&self) -> Subject {
         self.found.subject
     }

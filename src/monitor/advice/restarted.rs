@@ -6,7 +6,7 @@ use super::{Case, Evidence, Found, Remedy, STUCK_RECORD, Setting};
 use crate::health::rebalances::GroupEventKind;
 use crate::health::tuning::{COMMIT_GRACE, CRASH_LOOP_OWNERS, LEAST_PATIENCE};
 use crate::health::verdict::rules;
-use crate::health::{IdleReason, Severity, Verdict};
+use crate::health::{IdleReason, Severity};
 use crate::model::GroupKind;
 use crate::model::figures::{and_more, duration};
 
@@ -25,7 +25,7 @@ pub(crate) const RESTORING: Remedy = Remedy {
 };
 
 pub(super) fn restoring(case: &Case<'_>) -> Option<Found> {
-    let is_behind = case.is_behind() || matches!(case.judgement.verdict, Verdict::Stopped | Verdict::Stalled);
+    let is_behind = case.is_behind() || case.has_stopped();
     if !(case.framework.has_standbys || case.kind == GroupKind::Streams)
         || !is_behind
         || case.judgement.severity > Severity::Warn

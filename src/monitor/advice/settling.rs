@@ -4,11 +4,11 @@
 use std::time::Duration;
 
 use super::{CONSUMER_GROUPS, Case, Evidence, Found, Provenance, Remedy};
+use crate::health::Severity;
 use crate::health::rebalances::GroupEventKind;
 use crate::health::tuning::{COMPLETE, PAGES_AFTER, PATIENCE};
 use crate::health::verdict::rules;
 use crate::health::what_changed::WhatChanged;
-use crate::health::{Severity, Verdict};
 use crate::model::figures::{duration, plural};
 use crate::monitor::view::GroupView;
 
@@ -52,8 +52,7 @@ pub(super) fn unsettled(case: &Case<'_>) -> Option<(Duration, Disturbance)> {
     ];
     let (ago, disturbance) = disturbances.into_iter().flatten().map(|(at, what)| (case.now.since(at), what)).min()?;
     // A member that really hangs never commits again, so its page must not go without a cause for long.
-    let has_stopped = matches!(case.judgement.verdict, Verdict::Stopped | Verdict::Stalled);
-    if ago > if has_stopped { PAGES_AFTER } else { PATIENCE } {
+    if ago > if case.has_stopped() { PAGES_AFTER } else { PATIENCE } {
         return None;
     }
     let have_committed = || {
@@ -85,7 +84,7 @@ pub(crate) const AWAIT_EFFECT: Remedy = Remedy {
 
 pub(super) fn await_commits(case: &Case<'_>) -> Option<Found> {
     // A storm does not end by waiting, and no commit explains a reset or a fact that is missing.
-    let is_about_commits = case.is_behind() || matches!(case.judgement.verdict, Verdict::Stopped | Verdict::Stalled);
+    let is_about_commits = case.is_behind() || case.has_stopped();
     if !is_about_commits || case.rebalances.frequency.storm.is_some() || case.judgement.severity > Severity::Warn {
         return None;
     }
