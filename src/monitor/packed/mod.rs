@@ -7,9 +7,11 @@
 //! With thousands of groups, the cost is in reading and allocating memory, which packing avoids. A packed group has the
 //! type of a whole one, because `State::view` and `GroupView::packed` are released items.
 
+mod compact;
 mod row;
 
 use std::borrow::Cow;
+use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 
 use super::group::{self, PlanInputs};
@@ -183,10 +185,7 @@ impl GroupView {
 
     /// The ids of the brokers that lead its partitions.
     pub(crate) fn leaders(&self) -> Vec<i32> {
-        let mut leaders: Vec<i32> = self.partition_leaders().collect();
-        leaders.sort_unstable();
-        leaders.dedup();
-        leaders
+        self.partition_leaders().collect::<BTreeSet<_>>().into_iter().collect()
     }
 
     /// When a log end offset was last read.

@@ -4,12 +4,13 @@
 use std::fs::File;
 use std::sync::Arc;
 
+use super::row::PackedRow;
 use crate::diagnosis::simulator::observer::EPOCH;
 use crate::diagnosis::simulator::workload::{Episode, Fault, Workload};
 use crate::frame::{Frame, Hello, Stamped};
 use crate::model::{At, Group, Name};
 use crate::monitor::Monitor;
-use crate::monitor::view::GroupView;
+use crate::monitor::view::{GroupView, PartitionView};
 use crate::recording::Stream;
 
 /// Compares every group after every frame. Returns how often one was at rest.
@@ -25,6 +26,11 @@ fn compare(subject: &str, frames: impl Iterator<Item = Frame>) -> usize {
                 (group.judgement.rank(), group.totals.lag, group.idle, remedies)
             };
             assert_eq!(conclusions(group), conclusions(expected), "{subject}: {} at {:?}", group.id, fast.now());
+            let layout = group.packed.iter().flat_map(|packed| packed.sources.layout.partitions());
+            for (row, (topic, partition)) in expected.partitions.iter().zip(layout) {
+                let unpacked = PackedRow::of(row).unpack(topic, partition);
+                assert_eq!(PartitionView { judgement: row.judgement.clone(), ..unpacked }, *row, "{subject}");
+            }
             rests += usize::from(fast.memory[&group.id].rest.is_some());
         }
     }
@@ -65,4 +71,10 @@ fn fast_paths_agree_on_recordings() {
         let mut stream = Stream::open(File::open(file).unwrap()).unwrap();
         compare(file, std::iter::from_fn(|| stream.next_frame().ok().flatten()));
     }
+}
+
+#[test]
+fn a_packed_row_takes_a_quarter_of_the_room_at_most() {
+    let (packed, whole) = (size_of::<PackedRow>(), size_of::<PartitionView>());
+    assert!(4 * packed <= whole, "{packed} bytes of {whole}");
 }
