@@ -248,27 +248,20 @@ impl DepartureEvidence {
         was_away: bool,
         (defaults, kind): (&GroupDefaults, Option<&GroupKind>),
     ) -> Self {
-        let own = timeout(departure.member.session_timeout_ms);
-        let default = kind.and_then(|kind| defaults.session_timeout_ms(kind));
         let quiet = departure.last_commit.map(|commit| left.wall.since(commit));
         let mut why = Self {
-            verdict: DepartureCause::CannotTell,
             quiet,
             quiet_error: quiet.map_or(Duration::ZERO, |quiet| quiet.min(left.error)),
             held_up: left.held_up,
             idle: held == Some(0),
             lag_waiting: departure.lag_waiting,
-            went_on: false,
+
             was_away,
             rebalance_timeout: timeout(departure.member.rebalance_timeout_ms),
-            session_timeout: own.or(timeout(default)),
-            session_default: own.is_none() && default.is_some(),
-            session_least: kind
-                .filter(|_| own.is_none())
-                .and_then(|kind| timeout(defaults.least_session_timeout_ms(kind))),
-            back_after: None,
+            session_timeout: timeout(departure.member.session_timeout_ms),
+            ..Self::default()
         };
-        why.judge();
+        why.times_out(defaults, kind.unwrap_or(&GroupKind::Unknown));
         why
     }
 

@@ -4,18 +4,16 @@
 //! If the first record is not the group's creation, the history starts there, and the record is not a rebalance. If a
 //! generation repeats, a static member came back (`GroupMetadataManager`, KIP-345).
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::cause::{CauseKind, Certainty, DepartureEvidence, DepartureTime};
 use super::cost::Change;
 use super::draft::Draft;
-use super::group::{GroupHistory, departure_of};
-use super::members::TrackedMember;
-use super::moves::{self, Held, Holding};
-use super::rebalance::{GroupEvent, GroupEventKind, MemberIdentity, Moves, Rebalance};
-use crate::assign::client::is_cooperative;
-use crate::model::{Departure, Event, EventMember, Generation, GroupKind, Name, PartitionTable, Wall};
+use super::group::GroupHistory;
+use super::members::{Roster, TrackedMember, counterpart, restarted};
+use super::rebalance::{GroupEvent, GroupEventKind, MemberIdentity, Rebalance};
+use super::transition::Transition;
+use crate::model::{Departure, Event, Generation, GroupKind, Name, PartitionTable, Wall};
 
 impl GroupHistory {
     pub(super) fn fold_generation(&mut self, event: &Event, record: &Generation, out: &mut Vec<GroupEvent>) {
@@ -24,7 +22,7 @@ impl GroupHistory {
             let held = member.held.as_ref().map(PartitionTable::from);
             (member.id.clone(), TrackedMember { held, settled: true, ..TrackedMember::new(member) })
         });
-        let now: BTreeMap<Name, TrackedMember> = now.collect();
+        let now: Roster = now.collect();
         let creation = record.generation == 0 && record.members.is_empty();
         let begins_here = self.complete || (record.generation == 1 && self.missing.is_none());
         match self.generation {
@@ -61,12 +59,8 @@ impl GroupHistory {
     }
 
     /// Reports the static members that came back in the same generation.
-    fn restarted(&mut self, event: &Event, now: &BTreeMap<Name, TrackedMember>, out: &mut Vec<GroupEvent>) {
-        let back: Vec<Arc<MemberIdentity>> = now
-            .values()
-            .filter(|known| !self.members.contains_key(&known.who.id) && self.same_instance(&known.who).is_some())
-            .map(|known| Arc::clone(&known.who))
-            .collect();
+    fn restarted(&mut self, event: &Event, now: &Roster, out: &mut Vec<GroupEvent>) {
+        let back: Vec<_> = restarted(&self.members, now).map(|[_, member]| Arc::clone(&member.who)).collect();
         if back.is_empty() {
             self.happened(event, GroupEventKind::StaticRestarted(None), out);
         }
@@ -75,25 +69,10 @@ impl GroupHistory {
         }
     }
 
-    fn same_instance(&self, who: &MemberIdentity) -> Option<&TrackedMember> {
-        who.instance_id.as_ref()?;
-        self.members.values().find(|known| known.who.instance_id == who.instance_id)
-    }
-
-    fn rebalance(
-        &mut self,
-        event: &Event,
-        record: &Generation,
-        from: i32,
-        now: &BTreeMap<Name, TrackedMember>,
-        out: &mut Vec<GroupEvent>,
-    ) {
+    fn rebalance(&mut self, event: &Event, record: &Generation, from: i32, now: &Roster, out: &mut Vec<GroupEvent>) {
         self.draft = Draft::default();
         let left = record.joined_at.filter(|joined| *joined <= event.wall).unwrap_or(event.wall);
-        let instances: Vec<&Name> = now.values().filter_map(|known| known.who.instance_id.as_ref()).collect();
-        let stays = |who: &MemberIdentity| {
-            now.contains_key(&who.id) || who.instance_id.as_ref().is_some_and(|instance| instances.contains(&instance))
-        };
+        let stays = |who: &MemberIdentity| counterpart(who, now).is_some();
         let known: Vec<TrackedMember> = self.members.values().filter(|known| !stays(&known.who)).cloned().collect();
         let unknown = |departure: &&Departure| {
             let who = MemberIdentity::from(&departure.member);
@@ -104,145 +83,63 @@ impl GroupHistory {
         for known in &known {
             let told = record.gone.iter().find(|departure| departure.member.id == known.who.id).cloned();
             let told = told.or_else(|| self.leaving.remove(&known.who.id));
-            self.depart(event, &told.unwrap_or_else(|| departure_of(known)), Some(known), gone);
+            self.depart(event, &told.unwrap_or_default(), Some(known), gone);
         }
         for departure in unknown {
             self.depart(event, &departure, None, gone);
         }
-        for member in &record.members {
-            self.compare(event, member, now, out);
+        for member in record.members.iter().filter_map(|member| now.get(&member.id)) {
+            self.compare(event, member, out);
         }
-        let assignor = |protocol: &Option<Name>| protocol.clone().filter(|protocol| !protocol.is_empty());
-        let (was, is) = (assignor(&self.protocol), assignor(&record.protocol));
-        if was.is_some() && is.is_some() && was != is {
-            self.draft.cause(CauseKind::Assignor { from: was, to: is.clone() }, Certainty::Certain, event.wall);
-        }
-        let cooperative = is.as_ref().is_some_and(is_cooperative);
-        let was_free = self.free.is_handed_out(now.values().map(|known| &known.held));
-        let moves = self.handed_over(event, now);
+        let mut draft = std::mem::take(&mut self.draft);
+        draft.compare_assignors(self.protocol.as_ref(), record.protocol.as_ref(), event.wall);
+        let transition = Transition::new(&self.members, now, record.protocol.as_ref(), &mut self.free);
+        transition.add_causes(&mut draft, event.wall);
         self.free.forget_unless(|topic| subscribed(now, topic));
-        // This is a cause even if there are others, since partitions that were given up must be assigned again.
-        let second_round = cooperative && was_free;
-        if second_round {
-            self.draft.cause(CauseKind::SecondRound, Certainty::Likely, event.wall);
+        // A static member that comes back in time starts no new generation. So if nothing else explains this one, its
+        // session had expired, unless its last commit is too recent.
+        if draft.causes.is_empty() {
+            for [former, _] in restarted(&self.members, now).filter(|[it, _]| !self.was_alive(it, record, left)) {
+                draft.cause(CauseKind::StaticExpired(Arc::clone(&former.who)), Certainty::Likely, event.wall);
+            }
         }
-        self.expired(event, record, now, left);
-        let before = self.list.back().map(|before| before.ended);
+        let before = self.finished.list.back().map(|before| before.ended);
         let took = self.polled.took(event, record.joined_at, before, self.read);
-        let ended = event.wall;
-        let compare = Change { second_round, ..self.regrouped(record, from, now, ended) }.compare();
-        let cost = compare.map(|compare| compare.cost(moves.as_ref(), took, self.pace));
-        let draft = std::mem::take(&mut self.draft);
-        let rebalance = Rebalance {
+        let mut rebalance = Rebalance {
             log: Some(event.log),
-            began: ended.minus(took.known()),
-            ended,
-            took,
             from: Some(from),
             to: Some(record.generation),
             missed: u32::try_from(i64::from(record.generation) - i64::from(from) - 1).unwrap_or(0),
-            bumps: 0,
-            causes: draft.causes,
-            beside: draft.beside,
-            joined: draft.joined,
-            gone: draft.gone,
-            moves,
-            cost,
             emptied: now.is_empty(),
-            partial: false,
+            ..draft.finish(event.wall, took, transition.moves)
         };
-        self.push(&event.group, rebalance, out);
-    }
-
-    /// The members before and after the rebalance that this record ends.
-    fn regrouped<'a>(
-        &'a self,
-        record: &'a Generation,
-        from: i32,
-        now: &'a BTreeMap<Name, TrackedMember>,
-        ended: Wall,
-    ) -> Change<'a> {
-        Change {
-            before: self.members.values().map(|known| (&*known.who, known.held.as_ref())).collect(),
-            now: now.values().collect(),
-            generation: Some(from),
-            kind: self.kind.as_ref(),
-            assignor: record.protocol.as_ref(),
-            second_round: false,
-            ended,
-            read: self.read,
-        }
+        let change = Change { generation: Some(from), ..transition.change };
+        rebalance.cost = self.kind.as_ref().and_then(|kind| change.cost(&rebalance, kind, self.read, self.pace));
+        self.finished.push(&event.group, rebalance, out);
     }
 
     /// Notes how a member of the new generation differs from the one before.
-    fn compare(
-        &mut self,
-        event: &Event,
-        member: &EventMember,
-        now: &BTreeMap<Name, TrackedMember>,
-        out: &mut Vec<GroupEvent>,
-    ) {
-        let Some(known) = now.get(&member.id) else { return };
-        let who = Arc::clone(&known.who);
-        let same = self.members.get(&member.id).or_else(|| self.same_instance(&who)).cloned();
-        let Some(before) = same else {
+    fn compare(&mut self, event: &Event, member: &TrackedMember, out: &mut Vec<GroupEvent>) {
+        let Some(before) = counterpart(&member.who, &self.members) else {
             self.members_known = true;
-            self.arrive(event, &who, out);
-            return;
+            return self.arrive(event, &member.who, out);
         };
-        if before.who.id != who.id {
-            self.draft.beside(CauseKind::StaticBack(Arc::clone(&who)), event.wall);
+        if before.who.id != member.who.id {
+            self.draft.beside(CauseKind::StaticBack(Arc::clone(&member.who)), event.wall);
         }
-        if let Some((added, removed)) = before.resubscribed(known) {
-            let kind = CauseKind::Subscription { first: who, members: 1, added, removed };
-            self.draft.cause(kind, Certainty::Certain, event.wall);
-        }
+        self.draft.compare_subscriptions(before, member, event.wall);
     }
 
-    /// Adds static members whose session had expired as a likely cause. A static member that comes back in time starts
-    /// no new generation. So if nothing else explains this one, its session had expired, unless its last commit is too
-    /// recent.
-    fn expired(&mut self, event: &Event, record: &Generation, now: &BTreeMap<Name, TrackedMember>, left: Wall) {
-        if !self.draft.causes.is_empty() {
-            return;
-        }
-        let mut expired = Vec::new();
-        for known in now.values().filter(|known| !self.members.contains_key(&known.who.id)) {
-            let Some(before) = self.same_instance(&known.who) else { continue };
-            let told = record.gone.iter().find(|departure| departure.member.id == before.who.id).cloned();
-            let mut departure = told.unwrap_or_else(|| departure_of(before));
-            let member = &mut departure.member;
-            member.session_timeout_ms = member.session_timeout_ms.or(before.session_timeout_ms);
-            let why = DepartureEvidence::of(&departure, left.into(), None, false, (&self.defaults, self.kind.as_ref()));
-            if !why.was_alive() {
-                expired.push(Arc::clone(&before.who));
-            }
-        }
-        for who in expired {
-            self.draft.cause(CauseKind::StaticExpired(who), Certainty::Likely, event.wall);
-        }
-    }
-
-    /// The partitions that moved. If a topic has more partitions than before, that is added as a cause. Without any
-    /// other cause, a different number of assigned partitions is a likely one.
-    fn handed_over(&mut self, event: &Event, now: &BTreeMap<Name, TrackedMember>) -> Option<Moves> {
-        let differs = |known: &&TrackedMember, others: &BTreeMap<Name, TrackedMember>| {
-            others.get(&known.who.id).is_none_or(|other| other.held != known.held || known.held.is_none())
-        };
-        let holding = |known: &TrackedMember| -> Holding { (Arc::clone(&known.who), known.held.clone()) };
-        let before: Vec<Holding> = self.members.values().filter(|known| differs(known, now)).map(holding).collect();
-        let after: Vec<Holding> = now.values().filter(|known| differs(known, &self.members)).map(holding).collect();
-        let was = moves::extents(self.members.values().map(|known| &known.held), &self.free);
-        let held = Held::Each(now.values().map(TrackedMember::partitions).sum());
-        let moves = moves::between(&before, &after, &held, &mut self.free);
-        let is = moves::extents(now.values().map(|known| &known.held), &self.free);
-        self.draft.resized(was, &is, event.wall);
-        moves
+    /// Whether a member committed so shortly before it `left` that its session cannot have expired.
+    fn was_alive(&self, member: &TrackedMember, record: &Generation, left: Wall) -> bool {
+        let mut departure = record.gone.iter().find(|it| it.member.id == member.who.id).cloned().unwrap_or_default();
+        departure.member.session_timeout_ms = departure.member.session_timeout_ms.or(member.session_timeout_ms);
+        DepartureEvidence::of(&departure, left.into(), None, false, (&self.defaults, self.kind.as_ref())).was_alive()
     }
 }
 
 /// Whether a member subscribes to a topic. A member with an unknown subscription may do so, and counts.
-fn subscribed(members: &BTreeMap<Name, TrackedMember>, topic: &Name) -> bool {
+fn subscribed(members: &Roster, topic: &Name) -> bool {
     members.values().any(|known| known.subscription.as_ref().is_none_or(|topics| topics.contains(topic)))
 }
 

@@ -10,7 +10,7 @@ use super::cause::CauseKind;
 use super::frequency::HOUR;
 use super::group::ReadAt;
 use super::members::TrackedMember;
-use super::rebalance::{MemberIdentity, Moves, Rebalance, Took};
+use super::rebalance::{MemberIdentity, Rebalance, Took};
 use crate::assign::moves::{Moves as Planned, Owner, is_forced};
 use crate::assign::{Assignor, FormerMember, GroupInput, MemberInput, TopicInput, TopicPartition};
 use crate::model::{At, GroupKind, Name, PartitionTable, Wall};
@@ -136,39 +136,29 @@ pub(super) struct Change<'a> {
     pub now: Vec<&'a TrackedMember>,
     /// The generation before.
     pub generation: Option<i32>,
-    pub kind: Option<&'a GroupKind>,
+
     /// The assignor of a classic group.
     pub assignor: Option<&'a Name>,
     /// Whether it assigns what a cooperative rebalance took away in the round before.
     pub second_round: bool,
-    pub ended: Wall,
-    pub read: ReadAt,
-}
-
-/// What [`Change`] tells before it is known which partitions moved.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct Compare {
-    /// The number of partitions that were assigned before.
-    held: usize,
-    pauses_all: Option<bool>,
-    would_move: Option<Compared>,
-    at: At,
 }
 
 impl Change<'_> {
     /// `None` if no partition was assigned before, or if the group has no members now. Then nothing could pause.
-    pub(super) fn compare(&self) -> Option<Compare> {
+    pub(super) fn cost(&self, of: &Rebalance, kind: &GroupKind, read: ReadAt, pace: Option<Pace>) -> Option<Cost> {
         let held: usize = self.before.iter().filter_map(|(_, held)| *held).map(PartitionTable::partition_count).sum();
         let streams = self.assignor.is_some_and(|assignor| assignor.raw() == "stream");
-        let kind = self.kind.filter(|kind| kind.is_consumer() && !streams)?;
-        if held == 0 || self.now.is_empty() {
+        if !kind.is_consumer() || streams || held == 0 || self.now.is_empty() {
             return None;
         }
         // A long log has too many rebalances to compare them all.
-        let recent = self.read.wall.is_some_and(|read| read.since(self.ended) < HOUR);
+        let recent = read.wall.is_some_and(|read| read.since(of.ended) < HOUR);
         let compares = !self.second_round && recent && held + self.now.len() <= LARGEST;
         let would_move = if compares { self.group().and_then(|group| would_move(&group)) } else { None };
-        Some(Compare { held, pauses_all: pauses_all(kind, self.assignor), would_move, at: self.read.at })
+        let moved = of.moves.as_ref().map(|moves| moves.moved);
+        let paused = pauses_all(kind, self.assignor).and_then(|all| if all { Some(held) } else { moved });
+        let not_consumed = paused.and_then(|paused| pace?.not_consumed(read.at, of.took, (paused.min(held), held)));
+        Some(Cost { paused, would_move, not_consumed })
     }
 
     /// The group as an assignor saw it; `None` if a subscription is not known.
@@ -200,23 +190,6 @@ impl Change<'_> {
         let former = |(who, held): Had<'_>| FormerMember { id: who.id.clone(), owned: topics.owned(held) };
         let departed = gone.into_iter().flatten().map(former).collect();
         Some(GroupInput { members, departed, topics: topics.inputs, ..GroupInput::default() })
-    }
-}
-
-impl Compare {
-    /// The cost, now that it is known which partitions moved, and how long it took.
-    pub(super) fn cost(self, moves: Option<&Moves>, took: Took, pace: Option<Pace>) -> Cost {
-        let paused = match self.pauses_all {
-            Some(true) => Some(self.held),
-            Some(false) => moves.map(|moves| moves.moved),
-            None => None,
-        };
-        let share = paused.map(|paused| (paused.min(self.held), self.held));
-        Cost {
-            paused,
-            would_move: self.would_move,
-            not_consumed: pace.zip(share).and_then(|(pace, share)| pace.not_consumed(self.at, took, share)),
-        }
     }
 }
 

@@ -1,11 +1,10 @@
 //! A rebalance in the making: what has happened since the last one ended.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::cause::{Cause, CauseKind, Certainty};
-use super::moves::Extent;
-use super::rebalance::{DepartedMember, MemberIdentity, Members};
+use super::members::TrackedMember;
+use super::rebalance::{DepartedMember, MemberIdentity, Members, Moves, Rebalance, Took};
 use crate::model::{Event, Name, Wall};
 
 /// What is known so far of the next rebalance. Its causes are written before the epoch is bumped, in the same batch of
@@ -71,19 +70,26 @@ impl Draft {
         }
     }
 
-    /// Adds a cause for each topic that has more partitions than before. If there is no other cause, a different number
-    /// of assigned partitions is a likely one.
-    pub(super) fn resized(&mut self, was: BTreeMap<Name, Extent>, is: &BTreeMap<Name, Extent>, wall: Wall) {
-        let untold = self.causes.is_empty();
-        for (topic, was) in was {
-            let Some(is) = is.get(&topic) else { continue };
-            if let Some((from, to)) = was.grown(*is) {
-                self.cause(CauseKind::Partitions { topic, from, to }, Certainty::Certain, wall);
-            } else if untold && was.count != is.count {
-                let kind = CauseKind::Partitions { topic, from: was.count, to: is.count };
-                self.cause(kind, Certainty::Likely, wall);
-            }
+    /// Adds another assignor as a cause. A group without members has none.
+    pub(super) fn compare_assignors(&mut self, before: Option<&Name>, now: Option<&Name>, wall: Wall) {
+        if before.zip(now).is_some_and(|(before, now)| before != now && !before.is_empty() && !now.is_empty()) {
+            self.cause(CauseKind::Assignor { from: before.cloned(), to: now.cloned() }, Certainty::Certain, wall);
         }
+    }
+
+    /// Adds another subscription of a member as a cause. Unknown subscriptions do not count.
+    pub(super) fn compare_subscriptions(&mut self, before: &TrackedMember, now: &TrackedMember, wall: Wall) {
+        if let Some((added, removed)) = before.resubscribed(now) {
+            let kind = CauseKind::Subscription { first: Arc::clone(&now.who), members: 1, added, removed };
+            self.cause(kind, Certainty::Certain, wall);
+        }
+    }
+
+    /// The rebalance, as far as the draft knows it.
+    pub(super) fn finish(self, ended: Wall, took: Took, moves: Option<Moves>) -> Rebalance {
+        let Self { bumps, causes, beside, joined, gone, .. } = self;
+        let began = ended.minus(took.known());
+        Rebalance { began, ended, took, bumps, causes, beside, joined, gone, moves, ..Rebalance::default() }
     }
 
     /// Notes that the log is complete, so that all members that seemed to join did join.

@@ -7,12 +7,11 @@
 //! The cause of a bump is written before it, in the same batch of records (`GroupMetadataManager`).
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use super::cause::{CauseKind, Certainty};
 use super::cost::Change;
-use super::draft::Draft;
-use super::group::{GroupHistory, departure_of};
+
+use super::group::GroupHistory;
 use super::members::TrackedMember;
 use super::rebalance::{GroupEvent, GroupEventKind, Rebalance, Took, Waiting};
 use crate::model::{Departure, Event, EventMember, GroupKind, MemberEpoch, Name, PartitionTable};
@@ -57,7 +56,7 @@ impl GroupHistory {
         if self.draft.begun.is_none() && self.assignment_epoch.is_none_or(|assigned| epoch > assigned) {
             let before = known.filter(|known| *known < epoch).unwrap_or(epoch.saturating_sub(1));
             // Every member has got a record since the last rebalance began.
-            if self.list.back().is_some_and(|last| last.bumps > 0) {
+            if self.finished.list.back().is_some_and(|last| last.bumps > 0) {
                 self.members_known = true;
                 self.draft.all_told();
             }
@@ -96,10 +95,8 @@ impl GroupHistory {
         };
         (known.epoch, known.settled, known.left_at) = (before.epoch, before.settled, before.left_at);
         known.held.clone_from(&before.held);
-        if let Some((added, removed)) = before.resubscribed(&known).filter(|_| !before.who.client_id.is_empty()) {
-            let first = Arc::clone(&known.who);
-            let kind = CauseKind::Subscription { first, members: 1, added, removed };
-            self.draft.cause(kind, Certainty::Certain, event.wall);
+        if !before.who.client_id.is_empty() {
+            self.draft.compare_subscriptions(&before, &known, event.wall);
         }
         if before.assignor != known.assignor && !before.who.client_id.is_empty() {
             let (from, to) = (before.assignor, known.assignor.clone());
@@ -130,14 +127,7 @@ impl GroupHistory {
         self.before.entry(back.id.clone()).or_insert_with(|| (Arc::clone(&back), held.clone()));
         self.draft.beside(CauseKind::StaticBack(Arc::clone(&back)), event.wall);
         self.happened(event, GroupEventKind::StaticRestarted(Some(Arc::clone(&back))), out);
-        Some(known.unwrap_or_else(|| TrackedMember {
-            subscription: member.subscription.clone(),
-            regex: member.regex.clone(),
-            assignor: member.assignor.clone(),
-            held,
-            who: back,
-            ..TrackedMember::default()
-        }))
+        Some(known.unwrap_or_else(|| TrackedMember { held, ..TrackedMember::new(member) }))
     }
 
     pub(super) fn fold_member_epoch(
@@ -149,7 +139,7 @@ impl GroupHistory {
         held: &PartitionTable,
         out: &mut Vec<GroupEvent>,
     ) {
-        let known = if let Some(known) = self.members.get(id) {
+        let mut known = if let Some(known) = self.members.get(id) {
             known.clone()
         } else {
             let known = TrackedMember::unnamed(id);
@@ -168,25 +158,20 @@ impl GroupHistory {
             let who = Arc::clone(&known.who);
             self.draft.beside(CauseKind::StaticAway(Arc::clone(&who)), event.wall);
             self.happened(event, GroupEventKind::StaticAway(who), out);
+            known.left_at = known.epoch;
         }
-        if let Some(known) = self.members.get_mut(id) {
-            if epoch == MemberEpoch::AWAY && known.epoch != Some(MemberEpoch::AWAY) {
-                known.left_at = known.epoch;
-            }
-            (known.epoch, known.settled) = (Some(epoch), settled);
-            known.held = Some(held.clone());
-        }
+        (known.epoch, known.settled, known.held) = (Some(epoch), settled, Some(held.clone()));
+        self.members.insert(id.clone(), known);
         self.finish_if_settled(event, out);
     }
 
-    pub(super) fn fold_gone(&mut self, event: &Event, departure: &Departure, _out: &mut Vec<GroupEvent>) {
+    pub(super) fn fold_gone(&mut self, event: &Event, departure: &Departure) {
         let known = self.remove(&departure.member.id);
         if let Some(known) = &known {
             self.touch(known);
-            self.note_removed(known, departure);
+            self.removed.push((known.clone(), departure.clone()));
         }
-        let told = known.as_ref().filter(|_| departure.member.id.is_empty()).map(departure_of);
-        self.depart(event, told.as_ref().unwrap_or(departure), known.as_ref(), event.wall.into());
+        self.depart(event, departure, known.as_ref(), event.wall.into());
     }
 
     /// The members that have not reached the group's epoch, or are not done there.
@@ -209,7 +194,7 @@ impl GroupHistory {
     }
 
     /// The members before and after the rebalance that ends with this event.
-    fn change(&self, event: &Event, from: i32) -> Change<'_> {
+    fn change(&self, from: i32) -> Change<'_> {
         let same = self.members.iter().filter(|(id, _)| !self.before.contains_key(*id));
         let same = same.map(|(_, known)| (&*known.who, known.held.as_ref()));
         let changed = self.before.values().map(|(who, held)| (&**who, held.as_ref()));
@@ -217,11 +202,9 @@ impl GroupHistory {
             before: same.chain(changed).collect(),
             now: self.members.values().collect(),
             generation: Some(from),
-            kind: self.kind.as_ref(),
+
             assignor: None,
             second_round: false,
-            ended: event.wall,
-            read: self.read,
         }
     }
 
@@ -234,37 +217,20 @@ impl GroupHistory {
         } else {
             Took::AtLeast(event.wall.since(begun.wall))
         };
-        let compare = self.change(event, begun.from).compare();
-        let moves = self.moves();
-        let cost = compare.map(|compare| compare.cost(moves.as_ref(), took, self.pace));
-        let rebalance = Rebalance {
+        let mut rebalance = Rebalance {
             log: Some(begun.log),
-            began: begun.wall,
-            ended: event.wall.max(begun.wall),
-            took,
             from: Some(begun.from),
             to: self.epoch,
-            missed: 0,
-            bumps: draft.bumps,
-            causes: draft.causes,
-            beside: draft.beside,
-            joined: draft.joined,
-            gone: draft.gone,
-            moves,
-            cost,
             emptied: self.members.is_empty(),
             partial: !self.members_known,
+            ..draft.finish(event.wall.max(begun.wall), took, self.moves())
         };
+        let change = self.change(begun.from);
+        rebalance.cost = self.kind.as_ref().and_then(|kind| change.cost(&rebalance, kind, self.read, self.pace));
+        self.before.clear();
         if self.members.is_empty() {
             self.free.clear();
         }
-        self.push(&event.group, rebalance, out);
-    }
-}
-
-impl Draft {
-    /// How long it has lasted, by the coordinator's clock.
-    pub(super) fn lasting(&self, now: crate::model::Wall) -> Option<Duration> {
-        self.begun.map(|begun| now.since(begun.wall))
+        self.finished.push(&event.group, rebalance, out);
     }
 }

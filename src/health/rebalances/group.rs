@@ -5,22 +5,17 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::cause::{Cause, CauseKind, Certainty, DepartureEvidence, DepartureTime};
+use super::cause::{Certainty, DepartureEvidence, DepartureTime};
 use super::cost::Pace;
 use super::draft::Draft;
+use super::finished::{Finished, line, update};
 use super::history_gap::HistoryGap;
-use super::members::{Topics, TrackedMember, all_held};
+use super::members::{Roster, Topics, TrackedMember, all_held};
 use super::moves::{self, Free, Held, Holding};
 use super::polled::Polled;
-use super::rebalance::{DepartedMember, GroupEvent, GroupEventKind, MemberIdentity, Moves, Rebalance};
-use crate::model::{
-    At, Departure, Event, EventMember, GroupDefaults, GroupKind, MemberEpoch, Name, PartitionTable, Wall, What,
-};
+use super::rebalance::{DepartedMember, GroupEvent, GroupEventKind, MemberIdentity, Moves};
+use crate::model::{At, Departure, Event, GroupDefaults, GroupKind, MemberEpoch, Name, PartitionTable, Wall, What};
 
-/// The most rebalances that are kept.
-pub(super) const KEPT: usize = 500;
-/// The most members and moves that a group's rebalances list together. Beyond that, older ones keep only their counts.
-pub(super) const DETAILS: usize = 20_000;
 /// The most other events that are kept.
 const SIDE: usize = 100;
 /// The most departed members whose return is expected.
@@ -54,7 +49,7 @@ pub(super) struct GroupHistory {
     /// Whether every member is known. For that the log must cover the group's creation, or a whole rebalance, in which
     /// each member gets a record.
     pub(super) members_known: bool,
-    pub(super) members: BTreeMap<Name, TrackedMember>,
+    pub(super) members: Roster,
     pub(super) topics: Topics,
     /// What members had when the last rebalance ended, for all members whose partitions may have changed since.
     pub(super) before: BTreeMap<Name, Holding>,
@@ -67,17 +62,13 @@ pub(super) struct GroupHistory {
     pub(super) assignment_epoch: Option<i32>,
     pub(super) hash: Option<i64>,
     pub(super) draft: Draft,
-    /// Oldest first.
-    pub(super) list: VecDeque<Arc<Rebalance>>,
-    details: usize,
-    /// The number of all rebalances, including those that are no longer listed.
-    pub(super) total: usize,
+    pub(super) finished: Finished,
     /// Oldest first.
     pub(super) side: VecDeque<Arc<GroupEvent>>,
     expected: VecDeque<Expected>,
     /// Members whose records the newest batch deleted. If the group's type changed, the batch writes the remaining
     /// members anew.
-    removed: Vec<(TrackedMember, Departure)>,
+    pub(super) removed: Vec<(TrackedMember, Departure)>,
     /// Members that left when the group changed to the classic protocol. The next generation reports them.
     pub(super) leaving: BTreeMap<Name, Departure>,
     /// The group as it was when it was deleted. A change of type deletes the group's records and writes them again.
@@ -99,7 +90,7 @@ struct Expected {
 #[derive(Debug, Clone)]
 struct Deleted {
     wall: Wall,
-    members: BTreeMap<Name, TrackedMember>,
+    members: Roster,
     /// Members whose records were deleted just before, in the same batch.
     removed: Vec<(TrackedMember, Departure)>,
     epoch: Option<i32>,
@@ -137,7 +128,7 @@ impl GroupHistory {
             }
             What::MemberGone(departure) => {
                 self.forget_compacted(first_of_batch);
-                self.fold_gone(event, departure, out);
+                self.fold_gone(event, departure);
             }
             What::GroupGone => self.fold_deleted(event, out),
             What::CommitBack { topic, partition, from, to } => {
@@ -177,21 +168,15 @@ impl GroupHistory {
             Some(deleted) => (deleted.members, deleted.removed, deleted.epoch),
             None => (BTreeMap::new(), Vec::new(), self.epoch.or(self.generation)),
         };
-        let now = std::mem::take(&mut self.members);
+        let mut now = std::mem::take(&mut self.members);
         self.reset();
         // The batch writes its members again. Members that were there stay, and keep their partitions.
         for (id, known) in was {
-            if !now.contains_key(&id) {
-                self.add(known);
-            } else if let Some(mut described) = now.get(&id).cloned() {
-                described.held = known.held;
-                self.add(described);
-            }
+            let rewritten = now.remove(&id).map(|member| TrackedMember { held: known.held.clone(), ..member });
+            self.add(rewritten.unwrap_or(known));
         }
-        for (id, known) in now {
-            if !self.members.contains_key(&id) {
-                self.add(known);
-            }
+        for member in now.into_values() {
+            self.add(member);
         }
         if matches!(kind, GroupKind::Classic) {
             for (known, departure) in removed {
@@ -295,12 +280,7 @@ impl GroupHistory {
 
     /// Remembers what a member has before that changes.
     pub(super) fn touch(&mut self, known: &TrackedMember) {
-        self.before.entry(known.who.id.clone()).or_insert_with(|| (Arc::clone(&known.who), known.held.clone()));
-    }
-
-    /// Remembers that the records of a member were deleted.
-    pub(super) fn note_removed(&mut self, known: &TrackedMember, departure: &Departure) {
-        self.removed.push((known.clone(), departure.clone()));
+        self.before.entry(known.who.id.clone()).or_insert_with(|| known.holding());
     }
 
     /// Notes that a member left, and expects its return from now on.
@@ -361,7 +341,7 @@ impl GroupHistory {
             update(&mut gone.list, causes, update_it);
             return;
         }
-        let left = self.list.iter_mut().rev().find(|rebalance| rebalance.gone.list.iter().any(is_it));
+        let left = self.finished.list.iter_mut().rev().find(|rebalance| rebalance.gone.list.iter().any(is_it));
         if let Some(rebalance) = left {
             let changed = Arc::make_mut(rebalance);
             update(&mut changed.gone.list, &mut changed.causes, update_it);
@@ -372,14 +352,13 @@ impl GroupHistory {
     /// Sets the group settings from the brokers' configuration. They may arrive after events that they explain.
     pub(super) fn set_defaults(&mut self, group: &Name, defaults: GroupDefaults, out: &mut Vec<GroupEvent>) {
         self.defaults = defaults;
-        if let Some(kind) = self.polled.kind.clone() {
-            times_out_all(&mut self.polled.list, group, |_, why| why.times_out(&defaults, &kind), out);
+        if let Some(kind) = &self.polled.kind {
+            self.polled.finished.set_defaults(group, kind, &defaults, out);
         }
-        let Some(kind) = self.kind.clone() else { return };
-        let times_out = |_: &MemberIdentity, why: &mut DepartureEvidence| why.times_out(&defaults, &kind);
-        let Draft { causes, gone, .. } = &mut self.draft;
-        update(&mut gone.list, causes, times_out);
-        times_out_all(&mut self.list, group, times_out, out);
+        if let Some(kind) = &self.kind {
+            update(&mut self.draft.gone.list, &mut self.draft.causes, |_, why| why.times_out(&defaults, kind));
+            self.finished.set_defaults(group, kind, &defaults, out);
+        }
     }
 
     /// Stops expecting the return of this member. It is a static one that is back under another id.
@@ -389,13 +368,9 @@ impl GroupHistory {
 
     /// The partitions that moved since the last rebalance ended.
     pub(super) fn moves(&mut self) -> Option<Moves> {
-        let before = std::mem::take(&mut self.before);
-        let now: Vec<Holding> = before
-            .keys()
-            .filter_map(|id| self.members.get(id))
-            .map(|known| (Arc::clone(&known.who), known.held.clone()))
-            .collect();
-        let before: Vec<Holding> = before.into_values().collect();
+        let touched = self.before.keys().filter_map(|id| self.members.get(id));
+        let now: Vec<Holding> = touched.map(TrackedMember::holding).collect();
+        let before: Vec<Holding> = self.before.values().cloned().collect();
         if self.kind != Some(GroupKind::Share) {
             let held = self.members.values().map(TrackedMember::partitions).sum();
             return moves::between(&before, &now, &Held::Each(held), &mut self.free);
@@ -404,96 +379,4 @@ impl GroupHistory {
         let each = held.flat_map(|(topic, partitions)| partitions.iter().map(|partition| (topic.clone(), *partition)));
         moves::between(&before, &now, &Held::Together(each.collect()), &mut self.free)
     }
-
-    /// Adds a rebalance that has ended.
-    pub(super) fn push(&mut self, group: &Name, mut rebalance: Rebalance, out: &mut Vec<GroupEvent>) {
-        if rebalance.causes.is_empty() {
-            let mut draft = Draft::default();
-            draft.cause(CauseKind::Untold, Certainty::Certain, rebalance.began);
-            rebalance.causes = draft.causes;
-        }
-        // A reader that comes back repeats what polls have counted meanwhile.
-        while rebalance.log.is_some()
-            && let Some(polled) = self.list.back().filter(|last| last.log.is_none())
-        {
-            (self.total, self.details) = (self.total - 1, self.details - polled.details());
-            self.list.pop_back();
-        }
-        self.total += 1;
-        self.details += rebalance.details();
-        rebalance.causes.shrink_to_fit();
-        rebalance.moves.iter_mut().for_each(|moves| moves.list.shrink_to_fit());
-        let rebalance = Arc::new(rebalance);
-        out.push(line(group, &rebalance));
-        self.list.push_back(rebalance);
-        if self.list.len() > KEPT
-            && let Some(oldest) = self.list.pop_front()
-        {
-            self.details -= oldest.details();
-        }
-        let newest = self.list.len().saturating_sub(1);
-        for old in self.list.iter_mut().take(newest) {
-            if self.details <= DETAILS {
-                break;
-            }
-            let details = old.details();
-            if details > 0 {
-                self.details -= details;
-                Arc::make_mut(old).thin();
-            }
-        }
-    }
-}
-
-/// Updates departures both in the list and in the causes. Returns whether any of them changed.
-fn update(
-    gone: &mut [DepartedMember],
-    causes: &mut [Cause],
-    mut update: impl FnMut(&MemberIdentity, &mut DepartureEvidence) -> bool,
-) -> bool {
-    let mut changed = false;
-    for gone in gone.iter_mut() {
-        changed |= update(&gone.who, &mut gone.why);
-    }
-    for cause in causes.iter_mut() {
-        if let CauseKind::Left { first, why, .. } = &mut cause.kind {
-            changed |= update(first, why);
-        }
-    }
-    changed
-}
-
-/// Updates the departures of all rebalances of a group.
-fn times_out_all(
-    list: &mut VecDeque<Arc<Rebalance>>,
-    group: &Name,
-    times_out: impl Fn(&MemberIdentity, &mut DepartureEvidence) -> bool,
-    out: &mut Vec<GroupEvent>,
-) {
-    for rebalance in list {
-        let mut changed = Rebalance::clone(rebalance);
-        if update(&mut changed.gone.list, &mut changed.causes, &times_out) {
-            *rebalance = Arc::new(changed);
-            out.push(line(group, rebalance));
-        }
-    }
-}
-
-/// The line in the feed for a rebalance.
-pub(super) fn line(group: &Name, rebalance: &Arc<Rebalance>) -> GroupEvent {
-    let what = GroupEventKind::Rebalance(Arc::clone(rebalance));
-    // Like every list of rebalances, the feed shows when they began.
-    GroupEvent { group: group.clone(), wall: rebalance.began, log: rebalance.log, what }
-}
-
-/// A departure of this member, from what is known of it.
-pub(super) fn departure_of(known: &TrackedMember) -> Departure {
-    let member = EventMember {
-        id: known.who.id.clone(),
-        instance_id: known.who.instance_id.clone(),
-        client_id: known.who.client_id.clone(),
-        host: known.who.host.clone(),
-        ..EventMember::default()
-    };
-    Departure { member, ..Departure::default() }
 }

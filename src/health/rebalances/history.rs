@@ -7,8 +7,9 @@ use std::time::Duration;
 use foldhash::HashMap;
 
 use super::cost::{HourlyCost, Pace};
+use super::finished::{Finished, KEPT};
 use super::frequency::{Frequency, HOUR, Storm};
-use super::group::{GroupHistory, KEPT, ReadAt};
+use super::group::{GroupHistory, ReadAt};
 use super::history_gap::HistoryGap;
 use super::polled::Poll;
 use super::rebalance::{GroupEvent, GroupEventKind, Ongoing, Rebalance};
@@ -166,10 +167,9 @@ impl History {
         *latest = (event.wall, offset).max(*latest);
         let defaults = with_own(self.defaults, self.session_timeouts.get(&event.group));
         let group = self.groups.entry(event.group.clone()).or_default();
-        if !group.polled.list.is_empty() {
+        if !group.polled.finished.list.is_empty() {
             // From here on the log covers the group, and replaces what polls saw.
-            group.polled.list.clear();
-            group.polled.total = 0;
+            group.polled.finished = Finished::default();
             let polled = |line: &GroupEvent| {
                 line.log.is_none() && line.group == event.group && matches!(line.what, GroupEventKind::Rebalance(_))
             };
@@ -256,17 +256,11 @@ impl History {
 
     /// Notes that a group is no longer listed.
     pub fn gone(&mut self, name: &Name, wall: Option<Wall>) {
-        let Some(group) = self.groups.get_mut(name) else { return };
-        if group.is_deleted() {
-            return;
-        }
-        let mut out = Vec::new();
-        if let Some(wall) = wall.filter(|_| group.since.is_none()) {
-            // No log covers the group. It would have reported the deletion.
-            group.side(GroupEvent { group: name.clone(), wall, log: None, what: GroupEventKind::Deleted }, &mut out);
+        // A log that covers the group reports its deletion.
+        if let Some(wall) = wall.filter(|_| self.groups.get(name).is_some_and(|group| group.since.is_none())) {
             self.groups.remove(name);
+            self.publish(vec![GroupEvent { group: name.clone(), wall, log: None, what: GroupEventKind::Deleted }]);
         }
-        self.publish(out);
     }
 
     /// Adds an event that comes neither from the log nor from a poll of the members.
@@ -307,25 +301,18 @@ impl History {
             self.stale = true;
             self.changed.insert(line.group.clone());
             // A line must get the same place as the one that it replaces.
-            let tag = match line.what {
-                GroupEventKind::Rebalance(_) => 1,
-                GroupEventKind::StaticRestarted(_) | GroupEventKind::StaticAway(_) => 2,
-                GroupEventKind::Created => 3,
-                GroupEventKind::CommitsBack { .. } => 4,
-                GroupEventKind::Deleted | GroupEventKind::TypeChanged { .. } => 5,
-                GroupEventKind::Verdict { .. } => 6,
-                GroupEventKind::TopicLeft { .. } => 7,
-                GroupEventKind::Metadata { .. } => 8,
-                GroupEventKind::OtherCluster { .. } => 9,
-                GroupEventKind::Skipped { .. } => 10,
-            };
-            let who = match &line.what {
-                GroupEventKind::StaticRestarted(who) => who.as_ref().map(|who| who.id.clone()),
-                GroupEventKind::StaticAway(who) => Some(who.id.clone()),
-                GroupEventKind::TopicLeft { topic: what } | GroupEventKind::Metadata { subject: what, .. } => {
-                    Some(what.clone())
-                }
-                _ => None,
+            let (tag, who) = match &line.what {
+                GroupEventKind::Rebalance(_) => (1, None),
+                GroupEventKind::StaticRestarted(who) => (2, who.as_ref().map(|who| who.id.clone())),
+                GroupEventKind::StaticAway(who) => (2, Some(who.id.clone())),
+                GroupEventKind::Created => (3, None),
+                GroupEventKind::CommitsBack { .. } => (4, None),
+                GroupEventKind::Deleted | GroupEventKind::TypeChanged { .. } => (5, None),
+                GroupEventKind::Verdict { .. } => (6, None),
+                GroupEventKind::TopicLeft { topic } => (7, Some(topic.clone())),
+                GroupEventKind::Metadata { subject, .. } => (8, Some(subject.clone())),
+                GroupEventKind::OtherCluster { .. } => (9, None),
+                GroupEventKind::Skipped { .. } => (10, None),
             };
             self.feed.insert((line.wall, line.log, tag, line.group.clone(), who), Arc::new(line));
             if self.feed.len() > FEED {
@@ -365,7 +352,7 @@ impl History {
         let newest = if by_log { group.newest } else { None };
         let now = asked.wall.max(newest).unwrap_or_default();
         let ahead = asked.wall.zip(newest).map(|(wall, newest)| newest.since(wall));
-        let (list, total) = if by_log { (&group.list, group.total) } else { (&group.polled.list, group.polled.total) };
+        let &Finished { ref list, total, .. } = if by_log { &group.finished } else { &group.polled.finished };
         let ongoing = if asked.at_rest { None } else { group.ongoing(asked.at, now) };
         let lasting = ongoing.as_ref().map(|ongoing| now.minus(ongoing.lasting));
         let mut frequency =
@@ -417,10 +404,10 @@ fn shared<'a, T: 'a>(
 impl GroupHistory {
     /// The current rebalance, if there is one.
     fn ongoing(&self, at: At, now: Wall) -> Option<Ongoing> {
-        if let Some((begun, lasting)) = self.draft.begun.zip(self.draft.lasting(now)) {
+        if let Some(begun) = self.draft.begun {
             return Some(Ongoing {
                 began: Some(begun.wall),
-                lasting,
+                lasting: now.since(begun.wall),
                 at_least: !self.members_known,
                 from: Some(begun.from),
                 to: self.epoch,

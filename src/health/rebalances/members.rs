@@ -4,11 +4,27 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use super::moves::Holding;
 use super::rebalance::MemberIdentity;
 use crate::model::{
     EventMember, FlatGroup, FlatMember, MemberEpoch, Name, PartitionTable, PartitionsById, TopicPartitions, TopicSet,
     print_id,
 };
+
+/// The members of a group by their ids.
+pub(super) type Roster = BTreeMap<Name, TrackedMember>;
+
+/// The same member in another roster. A static member has a new id after each restart.
+pub(super) fn counterpart<'a>(who: &MemberIdentity, roster: &'a Roster) -> Option<&'a TrackedMember> {
+    let by_instance = || who.instance_id.as_ref().and_then(|_| roster.values().find(|other| other.who.is(who)));
+    roster.get(&who.id).or_else(by_instance)
+}
+
+/// The static members that came back under another id: each as it was, and as it is.
+pub(super) fn restarted<'a>(before: &'a Roster, now: &'a Roster) -> impl Iterator<Item = [&'a TrackedMember; 2]> {
+    let new_ids = now.values().filter(|member| !before.contains_key(&member.who.id));
+    new_ids.filter_map(|member| Some([counterpart(&member.who, before)?, member]))
+}
 
 /// One member, as the log has shown it.
 #[derive(Debug, Clone, Default)]
@@ -26,6 +42,8 @@ pub(super) struct TrackedMember {
     pub left_at: Option<MemberEpoch>,
     /// The partitions it has; `None` if they cannot be decoded.
     pub held: Option<PartitionTable>,
+    /// How many more it has in topics that a poll leaves out.
+    pub elsewhere: usize,
 }
 
 /// All partitions that a member has. If only the id of a topic is known, it is called `topic id AbC…`, which no real
@@ -44,6 +62,7 @@ impl From<FlatMember<'_>> for TrackedMember {
             who: Arc::new(member.outline.into()),
             subscription: member.outline.subscription.clone(),
             held: member.assignment.cloned(),
+            elsewhere: member.outline.others(),
             ..Self::default()
         }
     }
@@ -59,9 +78,16 @@ pub(super) fn are_same(a: &FlatGroup, b: &FlatGroup) -> bool {
 
 impl TrackedMember {
     pub(super) fn new(member: &EventMember) -> Self {
-        let mut known = Self { held: Some(PartitionTable::default()), ..Self::default() };
-        known.describe(member);
-        known
+        Self {
+            who: Arc::new(member.into()),
+            subscription: member.subscription.clone(),
+            regex: member.regex.clone(),
+            assignor: member.assignor.clone(),
+            rebalance_timeout_ms: member.rebalance_timeout_ms,
+            session_timeout_ms: member.session_timeout_ms,
+            held: Some(PartitionTable::default()),
+            ..Self::default()
+        }
     }
 
     /// A member of which only the id is known.
@@ -70,24 +96,10 @@ impl TrackedMember {
         Self { who: Arc::new(who), held: Some(PartitionTable::default()), ..Self::default() }
     }
 
-    /// Updates the member from its record. Its epoch and partitions stay.
-    pub(super) fn describe(&mut self, member: &EventMember) {
-        let who = MemberIdentity::from(member);
-        if *self.who != who {
-            self.who = Arc::new(who);
-        }
-        self.subscription.clone_from(&member.subscription);
-        self.regex.clone_from(&member.regex);
-        self.assignor.clone_from(&member.assignor);
-        self.rebalance_timeout_ms = member.rebalance_timeout_ms;
-        self.session_timeout_ms = member.session_timeout_ms;
-    }
-
     /// The topics that were added and removed, if the subscription changed. For a changed regex these include the
     /// patterns.
     pub(super) fn resubscribed(&self, now: &Self) -> Option<(Vec<Name>, Vec<Name>)> {
-        let (was, is) = (self.subscription.as_ref(), now.subscription.as_ref());
-        let (was, is) = match (was, is) {
+        let (was, is) = match (&self.subscription, &now.subscription) {
             (Some(was), Some(is)) if was != is => (&**was, &**is),
             _ => (&[][..], &[][..]),
         };
@@ -113,6 +125,10 @@ impl TrackedMember {
 
     pub(super) fn partitions(&self) -> usize {
         self.held.as_ref().map_or(0, PartitionTable::partition_count)
+    }
+
+    pub(super) fn holding(&self) -> Holding {
+        (Arc::clone(&self.who), self.held.clone())
     }
 }
 

@@ -7,6 +7,7 @@
 //! | `group` | one group: what both protocols share |
 //! | `classic`, `epochs` | what generations and epochs mean |
 //! | `polled`, `observed` | what polls show |
+//! | `transition` | what two generations or two polls show alike |
 //! | `cause` | why a rebalance happened, why a member left |
 //! | `cost` | what a rebalance cost, and what other assignors would have moved |
 //! | `moves` | which partitions moved |
@@ -22,6 +23,7 @@ mod classic;
 mod cost;
 mod draft;
 mod epochs;
+mod finished;
 mod frequency;
 mod group;
 mod history;
@@ -35,6 +37,7 @@ mod rebalance;
 mod restart;
 #[cfg(test)]
 mod tests;
+mod transition;
 
 pub use cause::{Cause, CauseKind, Certainty, DepartureCause, DepartureEvidence};
 pub use cost::{COMPARED, Compared, Cost, HourlyCost, Pace};

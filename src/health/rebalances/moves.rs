@@ -112,38 +112,29 @@ pub(super) fn between(before: &[Holding], now: &[Holding], held: &Held, free: &m
     let mut moves = Moves { of, ..Moves::default() };
     for (partition, losers) in lost {
         let gainers = gained.remove(&partition).unwrap_or_default();
-        let pairs = losers.len().max(gainers.len());
-        for place in 0..pairs {
-            let (from, to) = (losers.get(place).cloned(), gainers.get(place).cloned());
-            match (&from, &to) {
-                (Some(_), Some(_)) => moves.moved += 1,
-                (Some(who), None) => {
-                    moves.dropped += 1;
-                    match held {
-                        Held::Each(_) if gainers.is_empty() => {
-                            moves.of += 1;
-                            free.put(partition.clone(), Arc::clone(who));
-                        }
-                        Held::Together(others) if place == 0 && !others.contains(&partition) => moves.of += 1,
-                        _ => {}
-                    }
+        // A partition that nobody has now is still one of the group's.
+        match held {
+            _ if !gainers.is_empty() => {}
+            Held::Each(_) => {
+                moves.of += losers.len();
+                for who in &losers {
+                    free.put(partition.clone(), Arc::clone(who));
                 }
-                _ => moves.taken += 1,
             }
-            list(&mut moves, &partition, from, to);
+            Held::Together(others) => moves.of += usize::from(!others.contains(&partition)),
+        }
+        for place in 0..losers.len().max(gainers.len()) {
+            add(&mut moves, &partition, losers.get(place).cloned(), gainers.get(place).cloned());
         }
     }
     for (partition, gainers) in gained {
         let mut holder = free.0.remove(&partition);
         for to in gainers {
             let from = holder.take();
-            match &from {
-                // The member got back what it had given up.
-                Some(who) if who.is(&to) => continue,
-                Some(_) => moves.moved += 1,
-                None => moves.taken += 1,
+            // A member may get back what it had given up.
+            if !from.as_ref().is_some_and(|who| who.is(&to)) {
+                add(&mut moves, &partition, from, Some(to));
             }
-            list(&mut moves, &partition, from, Some(to));
         }
     }
     moves
@@ -152,12 +143,17 @@ pub(super) fn between(before: &[Holding], now: &[Holding], held: &Held, free: &m
     Some(moves)
 }
 
-fn list(
+fn add(
     moves: &mut Moves,
     (topic, partition): &(Name, i32),
     from: Option<Arc<MemberIdentity>>,
     to: Option<Arc<MemberIdentity>>,
 ) {
+    match (&from, &to) {
+        (Some(_), Some(_)) => moves.moved += 1,
+        (Some(_), None) => moves.dropped += 1,
+        (None, _) => moves.taken += 1,
+    }
     if moves.list.len() < LISTED {
         moves.list.push(Move { topic: topic.clone(), partition: *partition, from, to });
     }

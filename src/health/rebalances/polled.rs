@@ -4,20 +4,21 @@
 //! `__consumer_offsets`, the rebalances themselves come from the differences between polls. All changes between two
 //! polls count as one rebalance, so their number is exact only while the group epoch rises one step at a time.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use super::cause::{Cause, CauseKind, Certainty, DepartureEvidence, DepartureTime, RIGHT_BEFORE};
-use super::cost::Change;
+use super::finished::{Finished, line};
+
 use super::draft::Draft;
-use super::group::{GroupHistory, KEPT, ReadAt, line};
-use super::members::{TrackedMember, are_same};
-use super::moves::{self, Free, Held, Holding};
+use super::group::{GroupHistory, ReadAt};
+use super::members::{Roster, TrackedMember, are_same, counterpart, restarted};
+use super::moves::Free;
 use super::observed::ObservedRebalance;
 use super::polled_state::{Committed, PolledCommits};
 use super::rebalance::{DepartedMember, GroupEvent, GroupEventKind, MemberIdentity, Rebalance, Took};
-use crate::assign::client::is_cooperative;
+use super::transition::Transition;
 use crate::model::{
     At, Departure, Description, Event, FlatGroup, GroupDefaults, GroupKind, GroupState, LogGap, Member, MemberEpoch,
     Name, PartitionTable, Wall,
@@ -58,69 +59,31 @@ pub(super) struct Polled {
     last: Option<(At, bool)>,
     watch: Option<ObservedRebalance>,
     /// The group as it was when it last was at rest.
-    rest: Option<Rest<Arc<FlatGroup>>>,
+    rest: Option<Rest>,
     /// The group's commits, if only polls cover it and they have been read.
     commits: Option<Arc<PolledCommits>>,
     free: Free,
     pub(super) kind: Option<GroupKind>,
     /// When polls of the group began.
     pub(super) since: Option<Wall>,
-    /// Rebalances derived from polls, oldest first.
-    pub(super) list: VecDeque<Arc<Rebalance>>,
-    pub(super) total: usize,
+    /// Rebalances derived from polls.
+    pub(super) finished: Finished,
     /// Whether more than one rebalance may have passed between two polls.
     may_have_missed: bool,
 }
 
 /// A group at rest.
 #[derive(Debug, Clone, Default)]
-struct Rest<Members = BTreeMap<Name, There>> {
+struct Rest {
     at: At,
     /// The group epoch of a KIP-848, share or streams group.
     epoch: Option<i32>,
     /// The commits at that time. Later ones may be from the next owners of the partitions.
     commits: Option<Arc<PolledCommits>>,
     assignor: Option<Name>,
-    members: Members,
+    members: Arc<FlatGroup>,
     /// The instance ids of its static members that were away (member epoch −2) in the last poll that listed them.
     away: BTreeSet<Name>,
-}
-
-/// A member of a group at rest.
-#[derive(Debug, Clone, Default)]
-struct There {
-    known: TrackedMember,
-    /// The number of partitions it had, including those of topics that were not selected; `None` if they cannot be
-    /// decoded.
-    partitions: Option<usize>,
-}
-
-impl Rest<Arc<FlatGroup>> {
-    fn unpack(self) -> Rest {
-        let members = self.members.members().map(|member| {
-            let partitions = member.assignment.map(|assigned| assigned.partition_count() + member.outline.others());
-            (member.outline.id.clone(), There { known: member.into(), partitions })
-        });
-        Rest {
-            at: self.at,
-            epoch: self.epoch,
-            commits: self.commits,
-            assignor: self.assignor,
-            members: members.collect(),
-            away: self.away,
-        }
-    }
-
-    fn note_absences(&mut self, members: &[Member]) {
-        for member in members {
-            let Some(instance) = &member.instance_id else { continue };
-            if member.log.as_ref().is_none_or(|log| log.epoch != Some(MemberEpoch::AWAY)) {
-                self.away.remove(instance);
-            } else if self.members.outline.members.iter().any(|known| known.instance_id.as_ref() == Some(instance)) {
-                self.away.insert(instance.clone());
-            }
-        }
-    }
 }
 
 /// What the state in a poll says about rebalances.
@@ -231,7 +194,7 @@ impl GroupHistory {
             self.side(side(GroupEventKind::TypeChanged { from, to: poll.kind.clone() }), out);
         }
         if let Some(before) = before {
-            self.derive(poll, (&before.unpack(), &now.unpack()), watch, same_type, out);
+            self.derive(poll, (&before, &now), watch, same_type, out);
         }
     }
 
@@ -245,75 +208,51 @@ impl GroupHistory {
         out: &mut Vec<GroupEvent>,
     ) {
         let side = |what| GroupEvent { group: poll.group.clone(), wall: poll.wall, log: None, what };
-        let (mut draft, back) = compare(before, now, poll, &self.defaults);
-        if same_type {
-            assignor_changed(&mut draft, before, now, poll.wall);
+        let (former, members) = (before.roster(), now.roster());
+        let mut draft = before.turnover(&former, &members, poll, &self.defaults);
+        draft.compare_assignors(before.assignor.as_ref().filter(|_| same_type), now.assignor.as_ref(), poll.wall);
+        for [_, member] in restarted(&former, &members) {
+            self.side(side(GroupEventKind::StaticRestarted(Some(Arc::clone(&member.who)))), out);
+            draft.beside(CauseKind::StaticBack(Arc::clone(&member.who)), poll.wall);
         }
-        for who in &back {
-            self.side(side(GroupEventKind::StaticRestarted(Some(Arc::clone(who)))), out);
-        }
-        let was = moves::extents(before.held(), &self.polled.free);
-        let (lost, gained) = (differing(before, now), differing(now, before));
-        let held = now.members.values().map(|there| there.known.partitions()).sum();
-        let was_free = self.polled.free.is_handed_out(now.held());
-        let moves = moves::between(&lost, &gained, &Held::Each(held), &mut self.polled.free);
-        let changed = moves.as_ref().is_some_and(|moves| moves.moved + moves.taken + moves.dropped > 0);
+        let transition = Transition::new(&former, &members, now.assignor.as_ref(), &mut self.polled.free);
+        let has_static = former.values().chain(members.values()).any(|member| member.who.instance_id.is_some());
+        let changed = transition.moves.as_ref().is_some_and(|moves| moves.moved + moves.taken + moves.dropped > 0);
         // A KIP-848 group is also not Stable while a static member is away, although it does not rebalance then.
-        let away = *poll.kind == GroupKind::Consumer && (before.has_static() || now.has_static());
+        let away = *poll.kind == GroupKind::Consumer && has_static;
         let bumps = before.bumps_until(now);
         let changed = changed || bumps.is_some_and(|bumps| bumps > 0);
         let watch = watch.filter(|_| !away || changed || !draft.causes.is_empty());
         let alone = watch.is_none() && !changed && draft.causes.is_empty();
-        resubscribed(&mut draft, before, now, poll.wall);
+        for (was, is) in members.values().filter_map(|member| Some((counterpart(&member.who, &former)?, member))) {
+            draft.compare_subscriptions(was, is, poll.wall);
+        }
+        self.polled.watch = None;
         if alone && (draft.causes.is_empty() || self.polled.belongs_to_last(&draft, poll, out)) {
-            self.polled.watch = None;
             return;
         }
-        draft.resized(was, &moves::extents(now.held(), &self.polled.free), poll.wall);
-        for who in back {
-            draft.beside(CauseKind::StaticBack(who), poll.wall);
-        }
-        let cooperative = now.assignor.as_ref().is_some_and(is_cooperative);
-        let second_round = cooperative && was_free;
-        if second_round {
-            draft.cause(CauseKind::SecondRound, Certainty::Likely, poll.wall);
+        transition.add_causes(&mut draft, poll.wall);
+        // It is not known for how long the static member was away.
+        let took = watch.filter(|_| !away).map_or(Took::default(), |watch| watch.took(poll.at, Duration::ZERO, None));
+        if members.is_empty() {
+            self.polled.free.clear();
         }
         if draft.causes.is_empty() {
             draft.cause(CauseKind::Untold, Certainty::Likely, poll.wall);
         }
-        self.polled.watch = None;
-        // It is not known for how long the static member was away.
-        let took = watch.filter(|_| !away).map_or(Took::default(), |watch| watch.took(poll.at, Duration::ZERO, None));
-        let compare = Change { second_round, ..before.change(now, poll) }.compare();
-        let cost = compare.map(|compare| compare.cost(moves.as_ref(), took, self.pace));
-        let emptied = now.members.is_empty();
-        if emptied {
-            self.polled.free.clear();
-        }
-        let rebalance = Rebalance {
-            log: None,
-            began: poll.wall.minus(took.known()),
-            ended: poll.wall,
-            took,
+        let mut rebalance = Rebalance {
             from: bumps.and(before.epoch),
             to: bumps.and(now.epoch),
             bumps: bumps.unwrap_or(0),
-            causes: draft.causes,
-            beside: draft.beside,
-            joined: draft.joined,
-            gone: draft.gone,
-            moves,
-            cost,
-            emptied,
-            ..Rebalance::default()
+            emptied: members.is_empty(),
+            ..draft.finish(poll.wall, took, transition.moves)
         };
-        if self.since.is_some() && poll.description.log_gap == Some(LogGap::Failed) {
-            // The log has stopped covering the group, and polls continue its history.
-            return self.push(poll.group, rebalance, out);
-        }
-        let rebalance = Arc::new(rebalance);
-        out.push(line(poll.group, &rebalance));
-        self.polled.push(rebalance);
+        let read = ReadAt { at: poll.at, wall: Some(poll.wall) };
+        rebalance.cost = transition.change.cost(&rebalance, poll.kind, read, self.pace);
+        // If the log has stopped covering the group, polls continue its history.
+        let continues_log = self.since.is_some() && poll.description.log_gap == Some(LogGap::Failed);
+        let finished = if continues_log { &mut self.finished } else { &mut self.polled.finished };
+        finished.push(poll.group, rebalance, out);
     }
 
     /// Names members of which the log has shown only the id. That happens if lagtop has not read it from the beginning.
@@ -337,24 +276,6 @@ impl Polled {
         !self.may_have_missed && self.rest.as_ref().is_some_and(|rest| rest.epoch.is_some())
     }
 
-    fn push(&mut self, rebalance: Arc<Rebalance>) {
-        self.total += 1;
-        self.list.push_back(rebalance);
-        if self.list.len() > KEPT {
-            self.list.pop_front();
-        }
-        let mut details: usize = self.list.iter().map(|rebalance| rebalance.details()).sum();
-        for old in &mut self.list {
-            if details <= super::group::DETAILS {
-                break;
-            }
-            details -= old.details();
-            Arc::make_mut(old).thin();
-        }
-    }
-}
-
-impl Polled {
     fn note_commits(&mut self, poll: &Poll<'_>) -> Option<Arc<PolledCommits>> {
         // The log has the commits from now on.
         self.commits.take_if(|_| !poll.alone);
@@ -366,7 +287,7 @@ impl Polled {
     /// Adds causes that were seen without a rebalance to the last one, if that was not long ago. Returns whether it
     /// was.
     fn belongs_to_last(&mut self, draft: &Draft, poll: &Poll<'_>, out: &mut Vec<GroupEvent>) -> bool {
-        let last = self.list.back_mut().filter(|last| poll.wall.since(last.ended) <= SUBSCRIPTIONS_LATER);
+        let last = self.finished.list.back_mut().filter(|last| poll.wall.since(last.ended) <= SUBSCRIPTIONS_LATER);
         let Some(last) = last else { return false };
         let causes = &mut Arc::make_mut(last).causes;
         causes.retain(|cause| cause.kind != CauseKind::Untold);
@@ -376,118 +297,60 @@ impl Polled {
     }
 }
 
-impl<Members> Rest<Members> {
+impl Rest {
+    fn roster(&self) -> Roster {
+        self.members.members().map(|member| (member.outline.id.clone(), member.into())).collect()
+    }
+
     /// By how much the group epoch has risen, if both polls had one.
     fn bumps_until(&self, later: &Self) -> Option<u32> {
         u32::try_from(later.epoch?.checked_sub(self.epoch?)?).ok()
     }
-}
 
-impl Rest {
-    /// The members that are not in `other`.
-    fn without<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = &'a There> {
-        self.members.iter().filter(|(id, _)| !other.members.contains_key(*id)).map(|(_, there)| there)
-    }
-
-    fn same_instance(&self, who: &MemberIdentity) -> Option<&There> {
-        who.instance_id.as_ref()?;
-        self.members.values().find(|there| there.known.who.instance_id == who.instance_id)
-    }
-
-    fn change<'a>(&'a self, now: &'a Self, poll: &Poll<'a>) -> Change<'a> {
-        Change {
-            before: self.members.values().map(|there| (&*there.known.who, there.known.held.as_ref())).collect(),
-            now: now.members.values().map(|there| &there.known).collect(),
-            generation: None,
-            kind: Some(poll.kind),
-            assignor: now.assignor.as_ref(),
-            second_round: false,
-            ended: poll.wall,
-            read: ReadAt { at: poll.at, wall: Some(poll.wall) },
+    fn note_absences(&mut self, members: &[Member]) {
+        for member in members {
+            let Some(instance) = &member.instance_id else { continue };
+            if member.log.as_ref().is_none_or(|log| log.epoch != Some(MemberEpoch::AWAY)) {
+                self.away.remove(instance);
+            } else if self.members.outline.members.iter().any(|known| known.instance_id.as_ref() == Some(instance)) {
+                self.away.insert(instance.clone());
+            }
         }
     }
 
-    fn has_static(&self) -> bool {
-        self.members.values().any(|there| there.known.who.instance_id.is_some())
+    /// The members that have left and joined since. `former` are its own.
+    fn turnover(&self, former: &Roster, members: &Roster, poll: &Poll<'_>, defaults: &GroupDefaults) -> Draft {
+        let mut draft = Draft::default();
+        let gone: Vec<_> = former.values().filter(|member| counterpart(&member.who, members).is_none()).collect();
+        let held_up = gone.len() > 1 && *poll.kind != GroupKind::Consumer;
+        for member in gone {
+            let (departure, error) = self.departure(member, poll);
+            let left = DepartureTime { wall: poll.wall, error, held_up };
+            let was_away = member.who.instance_id.as_ref().is_some_and(|instance| self.away.contains(instance));
+            let held = member.held.as_ref().map(|held| held.partition_count() + member.elsewhere);
+            let why = DepartureEvidence::of(&departure, left, held, was_away, (defaults, Some(poll.kind)));
+            draft.gone(DepartedMember { who: Arc::clone(&member.who), why }, poll.wall);
+        }
+        for member in members.values().filter(|member| counterpart(&member.who, former).is_none()) {
+            draft.joined(Arc::clone(&member.who), Certainty::Certain, poll.wall);
+        }
+        draft
     }
 
     /// The departure of a member, and how much shorter the time since its last commit may be. That commit was made
     /// between `after` and the first poll that saw it.
-    fn departure(&self, there: &There, poll: &Poll<'_>) -> (Departure, Duration) {
+    fn departure(&self, member: &TrackedMember, poll: &Poll<'_>) -> (Departure, Duration) {
         // After a longer gap it is not known well enough when the member left.
         let soon = poll.at.since(self.at) <= RIGHT_BEFORE;
         let (mut departure, mut newest) = (Departure::default(), None);
-        for (topic, partitions) in there.known.held.iter().flat_map(PartitionTable::iter) {
-            for partition in partitions {
-                let commits = self.commits.as_ref();
-                let Some(commit) = commits.and_then(|commits| commits.get(topic, *partition)) else {
-                    continue;
-                };
+        for (topic, partitions) in member.held.iter().flat_map(PartitionTable::iter) {
+            for commit in partitions.iter().filter_map(|partition| self.commits.as_ref()?.get(topic, *partition)) {
                 departure.last_commit = departure.last_commit.max(commit.after.filter(|_| soon));
+                departure.lag_waiting = departure.lag_waiting.max(commit.lag_waiting);
                 newest = newest.max(commit.wall);
-                if let Some(waiting) = commit.lag_waiting {
-                    departure.lag_waiting = Some(waiting || departure.lag_waiting == Some(true));
-                }
             }
         }
         let seen = departure.last_commit.zip(newest).map_or(Duration::ZERO, |(after, newest)| newest.since(after));
         (departure, seen + poll.at.since(self.at))
     }
-
-    fn held(&self) -> impl Iterator<Item = &Option<PartitionTable>> {
-        self.members.values().map(|there| &there.known.held)
-    }
-}
-
-/// The members that joined and left, and the static members that came back under another id.
-fn compare(before: &Rest, now: &Rest, poll: &Poll<'_>, defaults: &GroupDefaults) -> (Draft, Vec<Arc<MemberIdentity>>) {
-    let (mut draft, mut back) = (Draft::default(), Vec::new());
-    let gone: Vec<&There> = before.without(now).filter(|there| now.same_instance(&there.known.who).is_none()).collect();
-    let held_up = gone.len() > 1 && *poll.kind != GroupKind::Consumer;
-    for there in gone {
-        let (departure, error) = before.departure(there, poll);
-        let left = DepartureTime { wall: poll.wall, error, held_up };
-        let was_away = there.known.who.instance_id.as_ref().is_some_and(|instance| before.away.contains(instance));
-        let why = DepartureEvidence::of(&departure, left, there.partitions, was_away, (defaults, Some(poll.kind)));
-        draft.gone(DepartedMember { who: Arc::clone(&there.known.who), why }, poll.wall);
-    }
-    for there in now.without(before) {
-        let who = Arc::clone(&there.known.who);
-        if before.same_instance(&who).is_some() {
-            back.push(who);
-        } else {
-            draft.joined(who, Certainty::Certain, poll.wall);
-        }
-    }
-    (draft, back)
-}
-
-fn assignor_changed(draft: &mut Draft, before: &Rest, now: &Rest, wall: Wall) {
-    let named = |rest: &Rest| rest.assignor.clone().filter(|assignor| !assignor.is_empty());
-    let (from, to) = (named(before), named(now));
-    if from.is_some() && to.is_some() && from != to {
-        draft.cause(CauseKind::Assignor { from, to }, Certainty::Certain, wall);
-    }
-}
-
-/// Adds members that changed their subscription as a cause. Unknown subscriptions do not count.
-fn resubscribed(draft: &mut Draft, before: &Rest, now: &Rest, wall: Wall) {
-    for there in now.members.values() {
-        let who = &there.known.who;
-        let same = before.members.get(&who.id).or_else(|| before.same_instance(who));
-        if let Some((added, removed)) = same.and_then(|same| same.known.resubscribed(&there.known)) {
-            let kind = CauseKind::Subscription { first: Arc::clone(who), members: 1, added, removed };
-            draft.cause(kind, Certainty::Certain, wall);
-        }
-    }
-}
-
-/// What members of `these` have, if it differs from what they have in `others`.
-fn differing(these: &Rest, others: &Rest) -> Vec<Holding> {
-    let differs = |(id, there): &(&Name, &There)| {
-        let held = &there.known.held;
-        held.is_none() || others.members.get(*id).is_none_or(|other| other.known.held != *held)
-    };
-    let holding = |(_, there): (&Name, &There)| (Arc::clone(&there.known.who), there.known.held.clone());
-    these.members.iter().filter(differs).map(holding).collect()
 }
