@@ -87,11 +87,7 @@ impl IdleReason {
     /// The reason for a member of a Kafka Streams application on the classic protocol. No record lists its tasks, so
     /// `tasks` is how many the assignment seems to have.
     pub fn of_unknown_tasks(members: usize, tasks: usize, at: AssignmentState) -> Self {
-        match at.reason() {
-            Some(reason) => reason,
-            None if members > tasks => Self::MoreMembersThanTasks { members, tasks },
-            None => Self::LeftOut,
-        }
+        Self::of_tasks(&Tasks::default(), members, tasks, at)
     }
 
     /// The reason for a member of a streams group that has no active task. `own` are its tasks, and `tasks` is the

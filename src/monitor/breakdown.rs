@@ -248,13 +248,8 @@ fn held<'a>(group: &'a GroupView, member: &'a MemberView) -> impl Iterator<Item 
 }
 
 /// The slices while they are added up, by their key.
+#[derive(Default)]
 struct Drafts<K>(BTreeMap<K, Draft>);
-
-impl<K> Default for Drafts<K> {
-    fn default() -> Self {
-        Self(BTreeMap::new())
-    }
-}
 
 impl<K: Ord> Drafts<K> {
     fn of(&mut self, key: K) -> &mut Draft {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::view::{GroupView, MetadataLine};
 use crate::health::rebalances::{GroupEvent, GroupEventKind};
 use crate::health::tuning::EVENT_AFTER;
-use crate::health::{Judgement, Reason, Severity, Skip, Verdict};
+use crate::health::{Judgement, Reason, Rewound, Severity, Skip, Verdict};
 use crate::model::{At, Evidence, GroupState, Name, TopicSet, Wall};
 
 /// A verdict with its severity. Those milder than a warning count as one.
@@ -122,27 +122,13 @@ impl Reported {
 
     /// The commits that moved back since the last look, as one event.
     fn commits_back(&mut self, group: &GroupView) -> Option<(At, GroupEventKind)> {
-        let told = self.back;
-        let mut back: Option<GroupEventKind> = None;
-        for partition in &group.partitions {
-            let Some(rewound) = partition.signs.rewound.filter(|rewound| Some(rewound.at) > told) else { continue };
-            self.back = self.back.max(Some(rewound.at));
-            let moved = rewound.from.abs_diff(rewound.to);
-            if let Some(GroupEventKind::CommitsBack { partitions, records, .. }) = &mut back {
-                *partitions += 1;
-                *records = records.saturating_add(moved);
-            } else {
-                back = Some(GroupEventKind::CommitsBack {
-                    partitions: 1,
-                    records: moved,
-                    topic: partition.topic.clone(),
-                    partition: partition.partition,
-                    from: rewound.from,
-                    to: rewound.to,
-                });
-            }
-        }
-        self.back.zip(back)
+        let rewound = group.partitions.iter().filter_map(|row| Some((row, row.signs.rewound?)));
+        let new: Vec<_> = rewound.filter(|(_, rewound)| Some(rewound.at) > self.back).collect();
+        let &(first, Rewound { from, to, .. }) = new.first()?;
+        self.back = new.iter().map(|(_, rewound)| rewound.at).max();
+        let records = new.iter().map(|(_, rewound)| rewound.from.abs_diff(rewound.to)).fold(0, u64::saturating_add);
+        let (topic, partition) = (first.topic.clone(), first.partition);
+        Some((self.back?, GroupEventKind::CommitsBack { partitions: new.len(), records, topic, partition, from, to }))
     }
 }
 

@@ -143,25 +143,15 @@ pub(crate) fn sentence(group: &GroupView, now: Option<Wall>, look: &Look) -> Opt
         let _ = write!(says, ", {} by a rolling restart of {} members", restart.rebalances, restart.members);
     }
     let (when, why) = match (&known.ongoing, known.list.first()) {
-        (Some(ongoing), _) => {
-            (format!("one ongoing for {}", duration(ongoing.lasting)), cause::of_ongoing(group, ongoing, LONGEST, look))
-        }
+        (Some(ongoing), _) => (
+            format!(", one ongoing for {}", duration(ongoing.lasting)),
+            cause::of_ongoing(group, ongoing, LONGEST, look),
+        ),
         (None, Some(last)) => {
-            let ago = now.map(|now| u64::try_from(now.0.saturating_sub(last.began.0)).unwrap_or(0));
-            let ago =
-                ago.map_or_else(String::new, |ago| format!("the last {} ago", duration(Duration::from_millis(ago))));
+            let ago = now.map(|now| format!(", the last {} ago", duration(now.since(last.began)))).unwrap_or_default();
             (ago, cause::fitted(group, &last.causes, &last.beside, LONGEST, look))
         }
-        (None, None) => return Some(format!("{says}.")),
+        (None, None) => Default::default(),
     };
-    if !when.is_empty() {
-        says.push_str(", ");
-        says.push_str(&when);
-    }
-    if !why.is_empty() {
-        says.push_str(": ");
-        says.push_str(&why);
-    }
-    says.push('.');
-    Some(says)
+    Some(format!("{says}{when}{}{why}.", if why.is_empty() { "" } else { ": " }))
 }

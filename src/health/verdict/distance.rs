@@ -214,7 +214,7 @@ impl Explains for Distance {
 
     fn size(&self) -> u128 {
         match self {
-            Self::BehindBy { lag, .. } | Self::InFlight { lag, .. } => lag.count,
+            Self::BehindBy { lag, .. } => lag.count,
             Self::Behind { time, estimate, .. }
             | Self::CatchingUp { time, estimate }
             | Self::Within { time, estimate, .. } => millis(time.at_least().max(*estimate).unwrap_or_default()).into(),
@@ -222,7 +222,7 @@ impl Explains for Distance {
                 millis(time.at_least().unwrap_or_default()).into()
             }
             Self::Steady { level, .. } => millis(*level).into(),
-            Self::CaughtUp | Self::WatchedShortly { .. } => 0,
+            Self::InFlight { .. } | Self::CaughtUp | Self::WatchedShortly { .. } => 0,
         }
     }
 

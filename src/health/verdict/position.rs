@@ -116,8 +116,8 @@ impl Explains for Position {
     fn size(&self) -> u128 {
         match self {
             Self::PastEnd { by } => *by,
-            Self::MaybeLost => 1,
-            Self::Lost { records } | Self::Skipped { records, .. } => records.count,
+            Self::MaybeLost | Self::Lost { .. } | Self::Skipped { .. } => 0,
+
             Self::NearLoss { time } => u128::from(u64::MAX - millis(*time)),
             Self::Rewound { from, to, .. } => from.abs_diff(*to).into(),
         }

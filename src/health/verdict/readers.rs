@@ -140,16 +140,6 @@ impl Explains for Readers {
             Self::Standalone | Self::BetweenRuns { .. } => None,
         }
     }
-
-    fn size(&self) -> u128 {
-        match self {
-            Self::NoMembers { lag, .. }
-            | Self::NoOwner { lag }
-            | Self::NotSubscribed { lag }
-            | Self::Dormant { lag, .. } => lag.count,
-            Self::Standalone | Self::BetweenRuns { .. } => 0,
-        }
-    }
 }
 
 impl fmt::Display for Readers {

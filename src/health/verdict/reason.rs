@@ -79,7 +79,7 @@ pub(super) trait Explains: fmt::Display {
         None
     }
 
-    /// How large the problem is. If a rule applies to several partitions, the largest is shown.
+    /// How large the problem is, unless [`Self::records`] says that. If a rule applies to several partitions, the largest is shown.
     fn size(&self) -> u128 {
         0
     }
@@ -159,8 +159,8 @@ impl Reason {
         self.kind_mut().records()
     }
 
-    pub(super) fn size(&self) -> u128 {
-        self.kind().size()
+    pub(super) fn size(mut self) -> u128 {
+        self.records().copied().map_or_else(|| self.kind().size(), |records| records.count)
     }
 }
 

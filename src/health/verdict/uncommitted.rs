@@ -106,14 +106,6 @@ impl Explains for Uncommitted {
             Self::CommitsNothing => None,
         }
     }
-
-    fn size(&self) -> u128 {
-        match self {
-            Self::NoCommit { held } | Self::NotInitialised { held } => held.unwrap_or_default().count,
-            Self::NeverConsumed { held } => held.count,
-            Self::CommitsNothing => 0,
-        }
-    }
 }
 
 impl fmt::Display for Uncommitted {

@@ -91,13 +91,6 @@ impl Explains for Unreadable {
             Self::NoRecords { lag: records } | Self::OpenTransaction { to_end: records, .. } => Some(records),
         }
     }
-
-    fn size(&self) -> u128 {
-        match self {
-            Self::ControlRecord => 0,
-            Self::NoRecords { lag: records } | Self::OpenTransaction { to_end: records, .. } => records.count,
-        }
-    }
 }
 
 impl fmt::Display for Unreadable {

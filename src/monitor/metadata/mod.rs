@@ -252,13 +252,10 @@ impl MetadataWatch {
                     self.topics.on_broker(*id).filter_map(|topic| readers.get(topic)).flatten().cloned().collect()
                 }
             };
-            let (effect, topic) = match &change {
-                Change::Topic { topic, .. } => (change.effect(), Some(topic.clone())),
-                Change::Broker { .. } => (change.effect(), None),
-            };
+            let effect = change.effect();
             let change = self.change(Noticed::Metadata(change), effect, hash, (look.at, look.wall));
-            if let (Some(topic), Effect::ChangesHash) = (topic, effect) {
-                self.topics.changed(&topic, &change);
+            if let (Noticed::Metadata(Change::Topic { topic, .. }), Effect::ChangesHash) = (&change.what, effect) {
+                self.topics.changed(topic, &change);
             }
             self.publish(&change, groups.into_iter().collect());
         }

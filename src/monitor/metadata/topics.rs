@@ -3,11 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use uuid::Uuid;
+
 use super::view::{MetadataChange, TopicMetadata};
 use crate::metadata::brokers::{BrokerState, Rack};
 use crate::metadata::changes::{BrokerChange, Change, Effect, Observation, PartitionState, TopicState, changes};
 use crate::metadata::{Brokers, TopicHashes};
-use crate::model::{Cluster, Name, Presence, Snapshot, Topic};
+use crate::model::{Cluster, Name, Partition, Presence, Snapshot, Topic};
 
 /// The last known topics and brokers.
 #[derive(Debug, Clone, Default)]
@@ -115,16 +117,16 @@ impl Topics {
         let mut before = Observation { topics: BTreeMap::new(), brokers };
         let mut after = Observation { topics: BTreeMap::new(), brokers: self.brokers.clone() };
         for (name, topic) in news {
-            let now = match said(topic) {
-                Said::Is(state) => Some(Arc::new(state)),
-                Said::Gone => None,
-                Said::Nothing => {
-                    if topic.presence == Presence::Denied {
-                        self.redone.extend(self.watched.remove(name).map(|_| name.clone()));
-                        self.hashes.remove(name);
-                    }
+            let now = match (topic.presence, topic.id) {
+                (Presence::Present, Some(id)) => Some(Arc::new(state_of(id, topic))),
+                (Presence::Gone, _) => None,
+                (Presence::Denied, _) => {
+                    self.redone.extend(self.watched.remove(name).map(|_| name.clone()));
+                    self.hashes.remove(name);
                     continue;
                 }
+                // What was known stays until the topic is read with its id.
+                (Presence::Present | Presence::Unknown, _) => continue,
             };
             let known = self.watched.get(name);
             if known.is_some_and(|known| known.state == now) {
@@ -174,15 +176,14 @@ impl Topics {
     fn put(&mut self, name: Name, state: Option<Arc<TopicState>>) {
         let was = self.hashes.get(&name);
         let known = self.watched.remove(&name);
-        let mut view = match &state {
-            Some(state) => describe(&name, state, &self.brokers),
-            None => TopicMetadata { name: name.clone(), presence: Presence::Gone, ..TopicMetadata::default() },
+        let mut view = if let Some(state) = &state {
+            let hash = Some(self.hashes.put(self.brokers.input(&name, state)));
+            TopicMetadata { hash, ..describe(&name, state, &self.brokers) }
+        } else {
+            self.hashes.remove(&name);
+            TopicMetadata { name: name.clone(), presence: Presence::Gone, ..TopicMetadata::default() }
         };
         view.changed = known.as_ref().and_then(|known| known.view.changed.clone());
-        match &state {
-            Some(state) => view.hash = Some(self.hashes.put(self.brokers.input(&name, state))),
-            None => self.hashes.remove(&name),
-        }
         let before = if was == view.hash { known.and_then(|known| known.before) } else { was };
         self.redone.insert(name.clone());
         self.other = true;
@@ -246,26 +247,8 @@ fn racks(cluster: &Cluster) -> impl Iterator<Item = (i32, Option<Name>)> {
     cluster.brokers.iter().filter(|(_, broker)| !broker.rack_pending).map(|(id, broker)| (*id, broker.rack.clone()))
 }
 
-/// What a snapshot says about a topic.
-enum Said {
-    /// The topic was not read, or not completely.
-    Nothing,
-    /// There is no such topic.
-    Gone,
-    Is(TopicState),
-}
-
-fn said(topic: &Topic) -> Said {
-    match (topic.presence, topic.id) {
-        (Presence::Gone, _) => Said::Gone,
-        (Presence::Present, Some(id)) => {
-            let partition = |partition: &crate::model::Partition| PartitionState {
-                leader: partition.leader,
-                replicas: partition.replicas.clone(),
-                isr: partition.isr.clone(),
-            };
-            Said::Is(TopicState { id, partitions: topic.partitions.iter().map(partition).collect() })
-        }
-        (Presence::Present | Presence::Unknown | Presence::Denied, _) => Said::Nothing,
-    }
+fn state_of(id: Uuid, topic: &Topic) -> TopicState {
+    let partition =
+        |it: &Partition| PartitionState { leader: it.leader, replicas: it.replicas.clone(), isr: it.isr.clone() };
+    TopicState { id, partitions: topic.partitions.iter().map(partition).collect() }
 }

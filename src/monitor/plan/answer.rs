@@ -113,16 +113,21 @@ impl Basis {
         drains.last = drains.last.and_then(place);
         let pauses = self.pauses(question.assignor, moves.count());
         let doubt = self.approximation(question.assignor).map(|why| format!("approximate: {why}"));
+        let mut notes: Vec<String> = doubt.iter().cloned().chain(remarks).collect();
+        notes.extend(ways::notes(question.assignor, &asked, &metrics, self.protocol));
+        notes.extend(pauses.map(Pauses::words));
+        notes.extend(self.unknown_assignor().map(|own| {
+            format!(
+                "the group's assignor {own} is unknown to lagtop; this is the plan if it used {}",
+                question.assignor
+            )
+        }));
         let plan = PlanView {
             approximate: doubt.is_some(),
             assignor: question.assignor,
             question: question.clone(),
             if_used: self.unknown_assignor().is_some(),
-            notes: doubt
-                .into_iter()
-                .chain(remarks)
-                .chain(self.notes(question.assignor, &asked, &metrics, pauses))
-                .collect(),
+            notes,
             pauses,
             fit: self.fit(question.assignor),
             hash_order: question.assignor.depends_on_hash_order(),
@@ -148,52 +153,34 @@ impl Basis {
         }
     }
 
-    fn notes(&self, assignor: Assignor, asked: &GroupInput, metrics: &Metrics, pauses: Option<Pauses>) -> Vec<String> {
-        let mut notes = ways::notes(assignor, asked, metrics, self.protocol);
-        notes.extend(pauses.map(Pauses::words));
-        notes.extend(self.unknown_assignor().map(|own| {
-            format!("the group's assignor {own} is unknown to lagtop; this is the plan if it used {assignor}")
-        }));
-        notes
-    }
-
     /// All members of the basis, followed by new ones.
     fn members(&self, asked: &GroupInput, metrics: &Metrics, forecast: &Forecast, moves: &Moves) -> Vec<PlannedMember> {
-        let mut gained = vec![0; asked.members.len()];
-        let mut lost = vec![0; asked.members.len()];
-        let mut departed = vec![0; asked.departed.len()];
-        let mut moves_backlog = vec![false; asked.members.len()];
-        for moved in moves.voluntary.iter().chain(&moves.forced) {
-            let has_backlog = self.pace.backlog(moved.partition) > 0;
-            moves_backlog[moved.to as usize] |= has_backlog;
-            gained[moved.to as usize] += 1;
-            match moved.from {
-                Owner::Member(from) => {
-                    lost[from as usize] += 1;
-                    moves_backlog[from as usize] |= has_backlog;
+        let all = asked.members.iter().zip(&metrics.loads).zip(&forecast.members);
+        let planned = all.map(|((member, load), drain)| PlannedMember {
+            id: member.id.clone(),
+            presence: MemberChange::New,
+            partitions: load.partitions as usize,
+            lag: load.lag,
+            drain: *drain,
+            ..PlannedMember::default()
+        });
+        let (mut planned, mut departed): (Vec<_>, _) = (planned.collect(), vec![0; asked.departed.len()]);
+        let handovers = moves.voluntary.iter().chain(&moves.forced).map(|it| (it.partition, Some(it.from), it.to));
+        for (partition, from, to) in handovers.chain(moves.taken.iter().map(|(partition, to)| (*partition, None, *to)))
+        {
+            let has_backlog = self.pace.backlog(partition) > 0;
+            planned[to as usize].gained += 1;
+            planned[to as usize].moves_backlog |= has_backlog;
+            match from {
+                Some(Owner::Member(from)) => {
+                    planned[from as usize].lost += 1;
+                    planned[from as usize].moves_backlog |= has_backlog;
                 }
-                Owner::Former(from) => departed[from as usize] += 1,
+                Some(Owner::Former(from)) => departed[from as usize] += 1,
+                None => {}
             }
         }
-        for (partition, to) in &moves.taken {
-            moves_backlog[*to as usize] |= self.pace.backlog(*partition) > 0;
-            gained[*to as usize] += 1;
-        }
-        let mut known: HashMap<&Name, PlannedMember> = HashMap::with_capacity(asked.members.len());
-        let all = asked.members.iter().zip(&metrics.loads).zip(&forecast.members).enumerate();
-        for (place, ((member, load), drain)) in all {
-            let planned = PlannedMember {
-                id: member.id.clone(),
-                presence: MemberChange::New,
-                partitions: load.partitions as usize,
-                lag: load.lag,
-                gained: gained[place],
-                lost: lost[place],
-                moves_backlog: moves_backlog[place],
-                drain: *drain,
-            };
-            known.insert(&member.id, planned);
-        }
+        let mut known: HashMap<&Name, PlannedMember> = asked.members.iter().map(|it| &it.id).zip(planned).collect();
         let lost_by =
             |id: &Name| asked.departed.iter().position(|gone| gone.id == *id).map_or(0, |gone| departed[gone]);
         let mut members: Vec<PlannedMember> = Vec::with_capacity(known.len());

@@ -83,9 +83,10 @@ pub(super) fn notes(
     protocol: Option<Protocol>,
 ) -> Vec<String> {
     let mut notes = Vec::new();
-    if assignor == Assignor::LagBased && is_uneven_over_topics(asked, metrics) {
-        let counts = || metrics.loads.iter().map(|load| load.partitions);
-        let (most, least) = (counts().max().unwrap_or(0), counts().min().unwrap_or(0));
+    let counts = || metrics.loads.iter().map(|load| load.partitions);
+    let (most, least) = (counts().max().unwrap_or(0), counts().min().unwrap_or(0));
+    let share_topics = || asked.members.windows(2).all(|it| it[0].topics == it[1].topics && it[0].topics.len() > 1);
+    if assignor == Assignor::LagBased && most > least + 1 && share_topics() {
         notes.push(format!(
             "lag-based works topic by topic: one member gets {most} partitions, another {least}, with the same topics"
         ));
@@ -93,23 +94,10 @@ pub(super) fn notes(
     if assignor.depends_on_hash_order() {
         notes.push("the result depends on the order of a Java hash table; a restart may give another one".to_owned());
     }
-    let fits = protocol.is_some_and(|protocol| assignor.protocols().contains(&protocol));
-    match protocol {
-        Some(Protocol::Consumer) if !fits => {
-            notes.push("not available: the broker assigns KIP-848 groups".to_owned());
-        }
-        Some(Protocol::Classic) if !fits => {
-            notes.push("not available: members assign classic groups".to_owned());
-        }
+    match protocol.filter(|protocol| !assignor.protocols().contains(protocol)) {
+        Some(Protocol::Consumer) => notes.push("not available: the broker assigns KIP-848 groups".to_owned()),
+        Some(Protocol::Classic) => notes.push("not available: members assign classic groups".to_owned()),
         _ => {}
     }
     notes
-}
-
-/// Whether members with the same topics differ by more than one partition, over several topics.
-fn is_uneven_over_topics(asked: &GroupInput, metrics: &Metrics) -> bool {
-    let Some(first) = asked.members.first() else { return false };
-    let equal = asked.members.iter().all(|member| member.topics == first.topics);
-    let counts = || metrics.loads.iter().map(|load| load.partitions);
-    equal && first.topics.len() > 1 && counts().max().unwrap_or(0) > counts().min().unwrap_or(0) + 1
 }
