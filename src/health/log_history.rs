@@ -138,9 +138,11 @@ impl LogHistory {
     /// How fast records are written, over at least `window`; `None` if the history is shorter.
     pub fn produced(&self, window: Duration) -> Option<Rate> {
         let (now, end) = self.ends.newest()?;
-        let old_enough = |(at, _): &(At, i64)| now.since(*at) >= window.max(SHORTEST);
-        let (then, before) = self.ends.iter().rev().find(old_enough)?;
-        Some(Rate::of(end - before, now.since(then)))
+        let from = now.minus(window.max(SHORTEST));
+        let (then, before) = self.ends.iter().rev().find(|(at, _)| *at <= from)?;
+        // A log that stands still keeps only its first and last sample. Hours of that must not dilute the input after it.
+        let has_resumed = end > before && self.ends.since_value(before).next().is_some_and(|(last, _)| last >= from);
+        Some(Rate::of(end - before, now.since(if has_resumed { from } else { then })))
     }
 
     /// How long ago the end first exceeded `commit`, interpolated linearly between two samples. This is a lower bound
@@ -384,5 +386,12 @@ mod tests {
                 prop_assert!(seen <= time && time <= seen + error + Duration::from_millis(1), "{:?} {:?}", time, seen);
             }
         }
+    }
+
+    #[test]
+    fn a_long_silence_is_no_part_of_the_input_after_it() {
+        let resumed = log(&[(0, 0), (1000, 0), (3000, 0), (3010, 600), (3020, 1200)]);
+        let window = Duration::from_secs(30);
+        assert_eq!(resumed.produced(window), Some(Rate { per_second: 40.0, window }));
     }
 }
