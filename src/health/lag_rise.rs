@@ -92,6 +92,8 @@ pub(crate) struct FlowHistory {
     partitions: usize,
     /// The sum of the committed offsets.
     committed: i64,
+    /// When a commit last moved back.
+    pub rewound_at: Option<At>,
 }
 
 impl FlowHistory {
@@ -183,7 +185,9 @@ impl FlowHistory {
         let changed =
             before.map(|before| (during.input - before.input >= threshold, before.output - during.output >= threshold));
         let cause = match changed {
-            _ if -during.output >= threshold => RiseCause::Rewind,
+            _ if -during.output >= threshold && self.rewound_at >= Some(first.at) => RiseCause::Rewind,
+            // The lag of a sink counts as of its commits, and leaps when one is overdue. Such rates explain nothing.
+            _ if -during.output >= threshold => return None,
             _ if burst.is_some() => RiseCause::Burst,
             Some((true, true)) => RiseCause::Both,
             Some((true, false)) => RiseCause::InputUp,
@@ -384,5 +388,16 @@ mod tests {
         };
         assert!(said(605).starts_with("Output fell from ") && said(605).ends_with("At 605: t: 6 partitions."));
         assert!(!said(300).contains("partitions"));
+    }
+
+    #[test]
+    fn only_a_commit_that_moved_back_is_a_rewind() {
+        let mut history = watch(|_| (100, 120));
+        history.record(At(1_200_000), [(120_100, 50_000)].into_iter(), 0, Duration::MAX);
+        let cause = |rewound_at| {
+            let history = FlowHistory { rewound_at, ..history.clone() };
+            history.explain(Wall(0), &Summary::default(), &|who| who.id.clone()).map(|rise| rise.cause)
+        };
+        assert_eq!([None, Some(At(5000)), Some(At(1_200_000))].map(cause), [None, None, Some(RiseCause::Rewind)]);
     }
 }

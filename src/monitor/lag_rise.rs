@@ -11,6 +11,8 @@ use crate::model::{At, Wall};
 /// Adds the offsets of a poll. A consumer that commits rarely counts as of its commits: between them, its output would
 /// seem to be 0.
 pub(super) fn record(history: &mut FlowHistory, partitions: &[PartitionView], skipped: u64, keep: Duration) {
+    let rewinds = partitions.iter().filter_map(|it| Some(it.signs.rewound?.at));
+    history.rewound_at = rewinds.chain(history.rewound_at).max();
     let awaits_commit = |it: &PartitionView| it.rates.awaits_commit;
     let is_news = history.has_new_commits(partitions.iter().filter_map(|it| it.commit));
     let is_late = |it: &PartitionView| it.lag.records() > Some(0) && !awaits_commit(it);
