@@ -16,7 +16,7 @@ use crate::frame::Pseudonyms;
 use crate::model::name::safe;
 use crate::model::{At, Name, Snapshot, Wall, Zone};
 use crate::monitor::view::View;
-use crate::playback::{Found, Query};
+use crate::playback::{Found, Query, STRETCH};
 use crate::recording::{
     Block, Loaded, Recorder, Tape, Target, Verify, anonymize, earlier_part, group_ids, load, load_stream,
 };
@@ -24,8 +24,6 @@ use crate::report::progress;
 
 /// A view that is this much older than the requested moment gets a warning.
 const MAX_VIEW_AGE: Duration = Duration::from_secs(30);
-/// The verdicts of a moment rest on this time before it.
-const HISTORY: Duration = Duration::from_secs(30 * 60);
 
 /// Starts a recording to a file, or to standard output (`-`).
 pub(super) fn start_recorder(path: &Path, max_size: Option<u64>) -> Result<Recorder, UsageError> {
@@ -82,7 +80,7 @@ pub(super) fn open(
         && let Ok(current) = only.canonicalize()
         && earlier_part(&current).is_file()
         && times.iter().any(|text| {
-            moment(&tape, text, &settings.zone).is_ok_and(|at| at < tape.range().0.plus(HISTORY))
+            moment(&tape, text, &settings.zone).is_ok_and(|at| at < tape.range().0.plus(STRETCH))
                 && !text.starts_with('+')
         })
         && let Ok(earlier) = read(&earlier_part(&current))
