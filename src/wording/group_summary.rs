@@ -122,9 +122,11 @@ fn take_why(group: &GroupView, facts: &mut Vec<(Subject, String)>, look: &Look) 
         Subject::Load => uneven_load(group, look),
         _ => take(subject),
     });
+    // A step that answers the finding itself must not read like a guess. Why a group has no members is still open.
+    let is_unexplained = is_unknown || cause.is_none() || group.members.is_empty();
     match seen.or_else(|| take(Subject::Backlog)).or_else(|| flow(group)).or_else(|| take(Subject::Load)) {
         Some(seen) if is_unknown => Some(format!("{NO_CAUSE}. {seen}")),
-        None if group.judgement.severity <= Severity::Warn => Some(NO_CAUSE.to_owned()),
+        None if group.judgement.severity <= Severity::Warn && is_unexplained => Some(NO_CAUSE.to_owned()),
         seen => seen,
     }
 }

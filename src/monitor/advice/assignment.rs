@@ -1,8 +1,9 @@
 //! Other assignors: for skewed lag, for frequent rebalances, and for several small topics.
 
 use super::absences::HOUR;
+use super::settling::{Disturbance, unsettled};
 use super::speeds::is_overloaded;
-use super::{Case, Evidence, Found, Remedy, Setting, Subject, TOO_SLOW, plan_command};
+use super::{Answers, Case, Evidence, Found, Remedy, Setting, Subject, plan_command};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::switch::Setup;
@@ -46,7 +47,7 @@ pub(crate) const SKEWED_LAG: Remedy = Remedy {
     name: "skewed_lag",
     source: "KAFKA-5337",
     evidence: Evidence::Rates,
-    answers: TOO_SLOW,
+    answers: Answers::Slowness(&[]),
     #[cfg(test)]
     docs: "Members receive more than they read, and the recommended [option](#options) is another assignor or a plan, perhaps \
            with more members. lagtop does not advise this until the last scale-out is measured. \
@@ -85,17 +86,14 @@ pub(super) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
         found = found.adding("This is approximate: the client assigns differently than Java.");
     }
     let found = switching(case, found.figure("largest_lag", now).figure("planned_largest_lag", then), plan.assignor);
-    Some(match case.planner.nearest() {
-        Some((.., lag)) => found.figure("nearest_largest_lag", lag),
-        None => found,
-    })
+    Some(found.figures([("nearest_largest_lag", case.planner.nearest().map(|(.., lag)| lag))]))
 }
 
 pub(crate) const EAGER_PROTOCOL: Remedy = Remedy {
     name: "eager_protocol",
     source: "KIP-429",
     evidence: Evidence::Facts,
-    answers: &[&rules::REBALANCING],
+    answers: Answers::Only(&[&rules::REBALANCING]),
     #[cfg(test)]
     docs: "There were at least 5 rebalances in the last hour, under range, roundrobin or sticky. One rolling \
            restart adds the cooperative assignor to the list, and a second removes the old one. Java clients since \
@@ -144,7 +142,7 @@ pub(crate) const SMALL_TOPICS: Remedy = Remedy {
     name: "small_topics",
     source: "Kafka documentation, RangeAssignor",
     evidence: Evidence::Facts,
-    answers: TOO_SLOW,
+    answers: Answers::Slowness(&[]),
     #[cfg(test)]
     docs: "Range leaves members idle that another assignor would use. Do not follow this if the application joins \
            topics by partition number, which needs range. Figures: `assignor`, `idle`, `members`, `partitions`. \
@@ -156,7 +154,20 @@ pub(super) fn idle_despite_overload(case: &Case<'_>) -> Option<Found> {
     small_topics(case).filter(|_| is_overloaded(case))
 }
 
-pub(super) fn small_topics(case: &Case<'_>) -> Option<Found> {
+/// Members were added during an overload, and no more of them have partitions than before. The assignment shows that, so
+/// no commit need be waited for.
+pub(super) fn added_in_vain(case: &Case<'_>) -> Option<Found> {
+    let last = case.tried().next().filter(|last| last.members.1 > last.members.0 && last.replaced == 0)?;
+    let is_in_vain = case.owners_added(last).is_none() && unsettled(case)?.1 == Disturbance::Rebalance;
+    idle_despite_overload(case).filter(|_| is_in_vain)
+}
+
+/// Without an overload, nothing shows that a backlog needs them, and the switch would pause the members that work.
+pub(super) fn idle_members(case: &Case<'_>) -> Option<Found> {
+    Some(Found { secondary: case.speeds.is_too_slow, ..small_topics(case)? })
+}
+
+fn small_topics(case: &Case<'_>) -> Option<Found> {
     let (own, client) = (case.assignor()?, case.client);
     // Range has left nobody out of partitions that it has not dealt yet.
     if case.partitions.iter().any(|row| row.owner.is_none() && row.subscribed == Some(true)) {

@@ -2,8 +2,8 @@
 
 use super::speeds::{Owner, is_late, is_overloaded, lacks_capacity};
 use super::{
-    CONSUMER_GROUPS, Case, Evidence, Found, HOT_PARTITION, Needed, Provenance, Remedy, SHARED_LIMIT, Setting, Subject,
-    TOO_SLOW,
+    Answers, CONSUMER_GROUPS, Case, Evidence, Found, HOT_PARTITION, Needed, Provenance, Remedy, SHARED_LIMIT, Setting,
+    Subject,
 };
 use crate::health::what_changed::Observed;
 use crate::health::{Drain, Severity};
@@ -16,7 +16,7 @@ pub(crate) const MORE_MEMBERS: Remedy = Remedy {
     name: "more_members",
     source: CONSUMER_GROUPS,
     evidence: Evidence::Rates,
-    answers: TOO_SLOW,
+    answers: Answers::Slowness(&[]),
     #[cfg(test)]
     docs: "Members receive more than they read, and no cheaper [option](#options) clears the lag within \
            `--drain-within`. lagtop simulates each number of members with the group's own assignor. A new member gets \
@@ -24,7 +24,7 @@ pub(crate) const MORE_MEMBERS: Remedy = Remedy {
            first step that shows whether the group scales. That step gives the busiest member fewer partitions. \
            Without capacities, it is the only number. lagtop does \
            not advise more members if the last scale-out is not measured yet, or did not help, or if another assignor would \
-           use idle members. If members left when the lag began, it says to bring those back. Figures: `members`, `most`, \
+           use idle members. If members left when the lag began, it says to bring those back, unless as few kept up before. Figures: `members`, `most`, \
            `drain_within_ms`, `to_fall` and `in_time` (the members that shrink the lag, and that clear it in time), \
            `first_step`. Settings: `tasks.max`, `num.stream.threads`.",
 };
@@ -70,7 +70,8 @@ pub(super) fn lost_members(case: &Case<'_>) -> Option<Found> {
     let loss = case.loss_of_members().filter(|_| case.speeds.is_too_slow && case.judgement.severity <= Severity::Warn);
     let Observed::Members { change, .. } = &loss?.what else { return None };
     // Members that went are no reason for the others to read at half their speed.
-    if case.speeds.behind().next().is_some() && case.speeds.behind().all(Owner::has_slowed) {
+    let have_slowed = case.speeds.behind().next().is_some() && case.speeds.behind().all(Owner::has_slowed);
+    if have_slowed || case.speeds.had_enough_members {
         return None;
     }
     let (before, ago) = (change.members.0, duration(case.now.since(change.ended)));

@@ -141,6 +141,11 @@ impl<'a> Case<'a> {
         })
     }
 
+    /// Whether its open incident may have begun at least this long ago.
+    pub(super) fn is_during_incident(&self, ago: Duration) -> bool {
+        self.incident().is_none_or(|incident| incident.or_earlier || ago <= self.around.at.since(incident.began))
+    }
+
     /// Whether it was fine under traffic until its lag rose. Then it does not wait on purpose.
     fn was_prompt(&self) -> bool {
         self.lag_rise.as_ref().zip(self.incident()).is_some_and(|(rise, incident)| {
@@ -301,7 +306,7 @@ impl PartitionView {
     }
 
     /// The partition as people write it, such as `payments-3`.
-    pub(super) fn name(&self) -> String {
+    pub(crate) fn name(&self) -> String {
         format!("{}-{}", self.topic, self.partition)
     }
 

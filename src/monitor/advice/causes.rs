@@ -81,7 +81,7 @@ const UNSETTLED: &[Row] = &[
     (&waiting::DRAINING, waiting::draining),
     (&settling::AWAIT_EFFECT, settling::await_effect),
     (&slowness::SHARED_LIMIT, slowness::does_not_scale),
-    (&assignment::SMALL_TOPICS, assignment::idle_despite_overload),
+    (&assignment::SMALL_TOPICS, assignment::added_in_vain),
     (&settling::AWAIT_EFFECT, settling::await_commits),
 ];
 
@@ -99,7 +99,7 @@ const HOUSEKEEPING: &[Row] = &[
     (&offsets::PAST_END, offsets::past_end),
     (&partitions::OPEN_TRANSACTION, partitions::open_transaction),
     (&members::SHARED_GROUP_ID, members::shared_group_id),
-    (&assignment::SMALL_TOPICS, assignment::small_topics),
+    (&assignment::SMALL_TOPICS, assignment::idle_members),
     (&members::SURPLUS_MEMBERS, members::surplus_members),
     (&offsets::COMMITS_NOTHING, offsets::commits_nothing),
     (&offsets::FIRST_COMMIT, offsets::first_commit),
@@ -151,8 +151,7 @@ impl Case<'_> {
         let ready = rows.iter().filter(|(remedy, _)| self.is_watched || remedy.evidence == Evidence::Facts);
         ready.filter_map(move |(remedy, find)| {
             let mut found = shared::beside_shared_cause(self, remedy, find(self)?)?;
-            found.secondary |=
-                reason.is_some_and(|reason| !remedy.answers.is_empty() && !remedy.answers.contains(&reason));
+            found.secondary |= reason.is_some_and(|reason| !remedy.answers.contains(reason));
             Some(Advice { remedy: remedy.name, source: remedy.source, found: self.framework.renaming(found) })
         })
     }

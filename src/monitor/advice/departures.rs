@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::absences::{Absence, RETURN_WINDOW};
-use super::{Case, Evidence, Found, Remedy, Setting, Subject, longer_than};
+use super::{Answers, Case, Evidence, Found, Remedy, Setting, Subject, longer_than};
 use crate::assign::client::Client;
 use crate::health::Verdict;
 use crate::health::rebalances::{DepartedMember, DepartureCause};
@@ -36,7 +36,7 @@ pub(crate) const SLOW_POLL: Remedy = Remedy {
     name: "slow_poll",
     source: "KIP-62",
     evidence: Evidence::Facts,
-    answers: &[
+    answers: Answers::Slowness(&[
         &rules::STORM,
         &rules::REBALANCING,
         &rules::SILENT,
@@ -47,13 +47,8 @@ pub(crate) const SLOW_POLL: Remedy = Remedy {
         &rules::NO_OWNER,
         &rules::NEVER_CONSUMED,
         &rules::COMMITS_NOTHING,
-        &rules::BEHIND,
-        &rules::BEHIND_BY,
-        &rules::STEADILY_BEHIND,
-        &rules::NO_TREND,
-        &rules::CATCHING_UP,
         &rules::UNRESOLVED,
-    ],
+    ]),
     #[cfg(test)]
     docs: "Members exceeded their poll interval in the last hour. It is the cause while that goes on. \
            It is not given for one departure that also fits a crash, or after a \
@@ -133,7 +128,7 @@ pub(crate) const LONG_BATCH: Remedy = Remedy {
     name: "long_batch",
     source: "KIP-62",
     evidence: Evidence::Facts,
-    answers: &[&rules::SILENT, &rules::STUCK, &rules::REPEATS, &rules::UNRESOLVED],
+    answers: Answers::Only(&[&rules::SILENT, &rules::STUCK, &rules::REPEATS, &rules::UNRESOLVED]),
     #[cfg(test)]
     docs: "Members were evicted for slow polls, their poll interval was raised, and the last commit or rebalance is more \
            recent than the new interval. Figures: `longest_ms`, \
@@ -189,7 +184,7 @@ pub(crate) const SESSION_TIMEOUT: Remedy = Remedy {
     name: "session_timeout",
     source: "KIP-345",
     evidence: Evidence::Facts,
-    answers: &[&rules::STORM, &rules::REBALANCING],
+    answers: Answers::Only(&[&rules::STORM, &rules::REBALANCING]),
     #[cfg(test)]
     docs: "Members lost their session in the last hour, and were back within 5 min. Until a session ends, its \
            partitions are not read. A client that lost it three times keeps crashing, and gets no setting. \
@@ -270,7 +265,7 @@ pub(crate) const RESTARTS: Remedy = Remedy {
     name: "restarts",
     source: "KIP-345",
     evidence: Evidence::Facts,
-    answers: &[&rules::STORM, &rules::REBALANCING],
+    answers: Answers::Only(&[&rules::STORM, &rules::REBALANCING]),
     #[cfg(test)]
     docs: "At least two members shut down in the last hour, and were back within 5 min. A static member would keep \
            its partitions until its session ends. Not for one stop of the whole group, a job that was done, a \

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use super::{CONSUMER_GROUPS, Case, Evidence, Found, Remedy, Setting, Subject};
+use super::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, Remedy, Setting, Subject};
 use crate::health::IdleReason;
 use crate::health::rebalances::{CauseKind, GroupEventKind, Rebalance};
 use crate::health::tuning::LEAST_PATIENCE;
@@ -18,7 +18,7 @@ pub(crate) const SURPLUS_MEMBERS: Remedy = Remedy {
     name: "surplus_members",
     source: CONSUMER_GROUPS,
     evidence: Evidence::Facts,
-    answers: &[&rules::IDLE, &rules::STORM],
+    answers: Answers::Only(&[&rules::IDLE, &rules::STORM]),
     #[cfg(test)]
     docs: "There are more members than partitions or tasks, and the subscriptions are known. Not for Kafka Streams \
            on the classic protocol, where an idle member may hold a standby. Spare members take over at once when \
@@ -80,7 +80,7 @@ pub(crate) const NEW_TOPICS: Remedy = Remedy {
     name: "new_topics",
     source: CONSUMER_GROUPS,
     evidence: Evidence::Facts,
-    answers: &[&rules::STORM],
+    answers: Answers::Only(&[&rules::STORM]),
     #[cfg(test)]
     docs: "Most rebalances of a storm follow a change of the group's topics, as under a pattern subscription, and no \
            member has left. Figures: `rebalances`.",
@@ -100,7 +100,7 @@ pub(crate) const SHARED_GROUP_ID: Remedy = Remedy {
     name: "shared_group_id",
     source: CONSUMER_GROUPS,
     evidence: Evidence::Facts,
-    answers: &[&rules::NO_OWNER, &rules::NOT_SUBSCRIBED, &rules::REWOUND, &rules::STORM],
+    answers: Answers::Only(&[&rules::NO_OWNER, &rules::NOT_SUBSCRIBED, &rules::REWOUND, &rules::STORM]),
     #[cfg(test)]
     docs: "Two members subscribe to no common topic, and run on different hosts or leave partitions without an owner: one \
            application may have a listener for each topic. Or commits moved back three times in 10 min, away from any \

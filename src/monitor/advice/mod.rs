@@ -66,8 +66,8 @@ pub struct Remedy {
     /// The KIP or the page of Kafka's documentation that says so.
     pub source: &'static str,
     evidence: Evidence,
-    /// The reasons for a verdict that it addresses. Under any other, it is secondary. If there are none, it answers all.
-    answers: &'static [&'static Rule],
+    /// The reasons for a verdict that it addresses. Under any other, it is secondary.
+    answers: Answers,
     /// When it is given, how to follow it, and its figures and settings, in Markdown.
     #[cfg(test)]
     docs: &'static str,
@@ -88,16 +88,27 @@ const MANAGING_GROUPS: &str = "Kafka documentation, Managing Consumer Groups";
 /// The share of a member's capacity that advice plans with. The rest is headroom for error and for more input.
 pub(crate) const USABLE_CAPACITY: f64 = 0.85;
 
-/// The rules that say that consumers are too slow.
-const TOO_SLOW: &[&Rule] = &[
-    &rules::BEHIND,
-    &rules::BEHIND_BY,
-    &rules::STEADILY_BEHIND,
-    &rules::NO_TREND,
-    &rules::CATCHING_UP,
-    &rules::NEAR_LOSS,
-    &rules::LOST,
-];
+/// A set of rules.
+#[derive(Debug, Clone, Copy)]
+enum Answers {
+    Any,
+    Only(&'static [&'static Rule]),
+    /// Every rule that says that consumers are too slow, and these. A backlog moves from one such rule to the next as it
+    /// ages, and its cause stays the same.
+    Slowness(&'static [&'static Rule]),
+}
+
+impl Answers {
+    fn contains(self, rule: &Rule) -> bool {
+        use rules::{BEHIND, BEHIND_BY, CATCHING_UP, LOST, NEAR_LOSS, NO_TREND, STEADILY_BEHIND};
+        let too_slow = [&BEHIND, &BEHIND_BY, &STEADILY_BEHIND, &NO_TREND, &CATCHING_UP, &NEAR_LOSS, &LOST];
+        match self {
+            Self::Any => true,
+            Self::Only(rules) => rules.contains(&rule),
+            Self::Slowness(others) => too_slow.contains(&rule) || others.contains(&rule),
+        }
+    }
+}
 
 /// Advice for one group.
 #[derive(Debug, Clone, PartialEq)]

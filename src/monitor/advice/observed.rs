@@ -1,22 +1,15 @@
 //! Trouble that an observed change explains: a broker, or a rebalance that does not end. These come before any cause that
 //! is inferred from speeds, because speeds mean little while either lasts.
 
-use super::{CONSUMER_GROUPS, Case, Evidence, Found, Remedy, SHARED_LIMIT};
-use crate::health::verdict::rules::{self, Rule};
+use super::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, Remedy, SHARED_LIMIT};
+use crate::health::verdict::rules;
 use crate::health::what_changed::{BrokerState, Observed};
 use crate::health::{Severity, Verdict};
 use crate::model::GroupKind;
 use crate::model::figures::{capital, duration};
 
 /// A proven stop is not among them: a member may hang, or meet a bad record, while a broker is down.
-const SLOW_OR_REBALANCING: &[&Rule] = &[
-    &rules::REBALANCING,
-    &rules::BEHIND,
-    &rules::BEHIND_BY,
-    &rules::STEADILY_BEHIND,
-    &rules::NO_TREND,
-    &rules::UNRESOLVED,
-];
+const SLOW_OR_REBALANCING: Answers = Answers::Slowness(&[&rules::REBALANCING, &rules::UNRESOLVED]);
 
 pub(crate) const BROKER_TROUBLE: Remedy = Remedy {
     name: "broker_trouble",

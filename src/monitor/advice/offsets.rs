@@ -6,7 +6,8 @@ use std::time::Duration;
 
 use super::settling::{self, Disturbance};
 use super::{
-    CONSUMER_CONFIGS, COSTLY_RECORDS, Case, Evidence, Found, MANAGING_GROUPS, RESTARTS, Remedy, SILENT_MEMBERS, Setting,
+    Answers, CONSUMER_CONFIGS, COSTLY_RECORDS, Case, Evidence, Found, MANAGING_GROUPS, RESTARTS, Remedy,
+    SILENT_MEMBERS, Setting,
 };
 use crate::health::tuning::CRASH_LOOP_OWNERS;
 use crate::health::verdict::{Position, rules};
@@ -21,7 +22,7 @@ pub(crate) const STUCK_RECORD: Remedy = Remedy {
     name: "stuck_record",
     source: MANAGING_GROUPS,
     evidence: Evidence::Facts,
-    answers: &[&rules::CRASH_LOOP, &rules::REPEATS, &rules::STUCK, &rules::SILENT],
+    answers: Answers::Only(&[&rules::CRASH_LOOP, &rules::REPEATS, &rules::STUCK, &rules::SILENT]),
     #[cfg(test)]
     docs: "A running consumer does not get past an offset, or successive owners stop there. The commit is where the \
            failing batch begins, so the bad record may be a later one: take its offset from the consumer's log. If \
@@ -51,7 +52,10 @@ pub(super) fn stuck_record(case: &Case<'_>) -> Option<Found> {
     // The next owner of a silent member's partitions has stopped there too, while other members go on.
     let stopped_again = case.finding(&rules::SILENT).filter(|(_, worst)| {
         let was_replaced = case.tried().any(|change| change.replaced > 0 && !change.is_deployment());
-        let again = case.owners(|it| it.has(&rules::SILENT) && (it.signs.new_owners > 0 || was_replaced));
+        // If the partition changed hands before the incident, its former owner was not seen to stop.
+        let is_second_owner =
+            |row: &PartitionView| row.signs.new_owners > 0 && case.is_during_incident(row.signs.silent);
+        let again = case.owners(|it| it.has(&rules::SILENT) && (is_second_owner(it) || was_replaced));
         again.len() == 1
             && again.first().copied() == worst.owner
             && case.owners(|it| it.has(&rules::SILENT)) == again
@@ -112,17 +116,7 @@ pub(crate) const LEFT_BEHIND: Remedy = Remedy {
     source: MANAGING_GROUPS,
     evidence: Evidence::Facts,
     // Owners that keep failing soon make a storm, and their commit becomes overdue. The cause is still the same.
-    answers: &[
-        &rules::BEHIND,
-        &rules::BEHIND_BY,
-        &rules::STEADILY_BEHIND,
-        &rules::NO_TREND,
-        &rules::CATCHING_UP,
-        &rules::NEAR_LOSS,
-        &rules::LOST,
-        &rules::SILENT,
-        &rules::STORM,
-    ],
+    answers: Answers::Slowness(&[&rules::SILENT, &rules::STORM, &rules::UNRESOLVED]),
     #[cfg(test)]
     docs: "The partition with the oldest record has not moved for `--time-lag`, and is at least that far behind its \
            owner's other partitions. That owner has time to spare, and could read all its input. Or three new owners have not \
@@ -178,7 +172,7 @@ pub(crate) const PAST_END: Remedy = Remedy {
     name: "past_end",
     source: CONSUMER_CONFIGS,
     evidence: Evidence::Facts,
-    answers: &[&rules::PAST_END],
+    answers: Answers::Only(&[&rules::PAST_END]),
     #[cfg(test)]
     docs: "A commit is past the end of its log. A reset needs a stopped group. Figures: `partitions`, `held` (the \
            records in the log). Settings: `auto.offset.reset`.",
@@ -195,8 +189,10 @@ pub(super) fn past_end(case: &Case<'_>) -> Option<Found> {
             count(held)
         ),
     };
-    let found = Found::new(text).naming([&partition.topic]).figure("partitions", finding.count);
-    let found = found.figure("held", held).command(reset_command(case, partition, &["--to-earliest"]));
+    let why = format!("The log of {name} was recreated or truncated, or the commit was meant for another log");
+    let found = Found { why: Some(why), ..Found::new(text) }.naming([&partition.topic]);
+    let found = found.figure("partitions", finding.count).figure("held", held);
+    let found = found.command(reset_command(case, partition, &["--to-earliest"]));
     Some(found.setting(Setting::named(case.client.dialect().offset_reset)))
 }
 
@@ -214,7 +210,7 @@ pub(crate) const COMMITS_NOTHING: Remedy = Remedy {
     name: "commits_nothing",
     source: CONSUMER_CONFIGS,
     evidence: Evidence::Rates,
-    answers: &[&rules::COMMITS_NOTHING],
+    answers: Answers::Only(&[&rules::COMMITS_NOTHING]),
     #[cfg(test)]
     docs: "Records arrive, and a group that is known for 3 min has members but no commit. Figures: `partitions`. \
            Settings: `enable.auto.commit`.",
@@ -237,7 +233,7 @@ pub(crate) const FIRST_COMMIT: Remedy = Remedy {
     name: "first_commit",
     source: CONSUMER_CONFIGS,
     evidence: Evidence::Rates,
-    answers: &[&rules::NO_COMMIT],
+    answers: Answers::Only(&[&rules::NO_COMMIT]),
     #[cfg(test)]
     docs: "Some partitions with records and an owner have no commit, in a group that is known for 3 min. Figures: \
            `partitions`, `held`. Settings: `auto.offset.reset`.",
@@ -266,7 +262,7 @@ pub(crate) const NOT_SUBSCRIBED: Remedy = Remedy {
     name: "not_subscribed",
     source: "KIP-496",
     evidence: Evidence::Rates,
-    answers: &[&rules::ABANDONED],
+    answers: Answers::Only(&[&rules::ABANDONED]),
     #[cfg(test)]
     docs: "A topic is `abandoned`: it has had no subscriber and no commit for `abandoned-after`. Figures: \
            `partitions`.",
@@ -284,7 +280,7 @@ pub(crate) const SKIPPED_RECORDS: Remedy = Remedy {
     name: "skipped_records",
     source: MANAGING_GROUPS,
     evidence: Evidence::Facts,
-    answers: &[&rules::SKIPPED],
+    answers: Answers::Only(&[&rules::SKIPPED]),
     #[cfg(test)]
     docs: "A commit leapt over records in the last 5 min. Figures: `topic`, `partition`, `records`. Settings: \
            `retention.ms`, `auto.offset.reset`.",

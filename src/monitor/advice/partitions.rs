@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use super::offsets::retained_records;
-use super::{CONSUMER_GROUPS, Case, Evidence, Found, Remedy, Setting, TOO_SLOW, longer_than, rate};
+use super::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, Remedy, Setting, longer_than, rate};
 use crate::health::tuning::{HOT, HOT_LAG_SHARE};
 use crate::health::verdict::rules;
 use crate::health::{Drain, Severity};
@@ -21,7 +21,7 @@ pub(crate) const NO_LEADER: Remedy = Remedy {
     name: "no_leader",
     source: "Kafka documentation, Unclean leader election",
     evidence: Evidence::Facts,
-    answers: &[&rules::NO_LEADER],
+    answers: Answers::Only(&[&rules::NO_LEADER]),
     #[cfg(test)]
     docs: "A partition has no leader. Figures: `partitions`.",
 };
@@ -37,7 +37,7 @@ pub(crate) const HOT_PARTITION: Remedy = Remedy {
     name: "hot_partition",
     source: CONSUMER_GROUPS,
     evidence: Evidence::Rates,
-    answers: TOO_SLOW,
+    answers: Answers::Slowness(&[]),
     #[cfg(test)]
     docs: "One partition has at least a fifth of the lag, and receives more than any member reads and 1.5 \
            times the mean of the others of its topic. No assignment and no number of members helps. Figures: `topic`, \
@@ -106,7 +106,7 @@ pub(crate) const RETENTION: Remedy = Remedy {
     name: "retention",
     source: "Kafka documentation, Topic Configs",
     evidence: Evidence::Rates,
-    answers: &[],
+    answers: Answers::Any,
     #[cfg(test)]
     docs: "Retention reaches unread records within 15 min, or has deleted some. That comes first, whatever the \
            verdict. Figures: `topic`, `partition`, \
@@ -146,8 +146,7 @@ pub(super) fn retention(case: &Case<'_>) -> Option<Found> {
     };
     let found = found.naming([&partition.topic]).figure("topic", &partition.topic);
     let found = found.figure("partition", partition.partition).figure("consumed", consumed);
-    let found = time.into_iter().fold(found, |found, time| found.figure("time_to_loss_ms", time));
-    let found = needed.into_iter().fold(found, |found, needed| found.figure("needed", needed));
+    let found = found.figures([("time_to_loss_ms", time)]).figures([("needed", needed)]);
     Some(limits.into_iter().fold(found, |found, (_, setting)| found.setting(setting)))
 }
 
@@ -198,7 +197,7 @@ pub(crate) const OPEN_TRANSACTION: Remedy = Remedy {
     name: "open_transaction",
     source: "KIP-664",
     evidence: Evidence::Facts,
-    answers: &[&rules::OPEN_TRANSACTION],
+    answers: Answers::Only(&[&rules::OPEN_TRANSACTION]),
     #[cfg(test)]
     docs: "A transaction has been open for longer than `--time-lag`. The coordinator ends it after the producer's \
            timeout, by default 15 min at most. Until then the command shows the producer. Later it aborts the \

@@ -1,6 +1,6 @@
 //! Trouble that is not the consumers': nothing arrives for them to read.
 
-use super::{CONSUMER_GROUPS, Case, Evidence, Found, Remedy};
+use super::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, Remedy};
 use crate::health::verdict::rules;
 use crate::health::{Severity, Verdict};
 use crate::model::figures::{duration, rate};
@@ -9,7 +9,7 @@ pub(crate) const NO_INPUT: Remedy = Remedy {
     name: "no_input",
     source: CONSUMER_GROUPS,
     evidence: Evidence::Facts,
-    answers: &[&rules::NO_INPUT],
+    answers: Answers::Only(&[&rules::NO_INPUT]),
     #[cfg(test)]
     docs: "A topic that was busy receives nothing, or the group has had no input for longer than its `max-silence`. \
            Figures: `topic`, `before` (records per second), if lagtop saw the input stop.",

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{Case, Evidence, Found, Remedy, STUCK_RECORD, Setting};
+use super::{Answers, Case, Evidence, Found, Remedy, STUCK_RECORD, Setting};
 use crate::health::rebalances::GroupEventKind;
 use crate::health::tuning::{COMMIT_GRACE, CRASH_LOOP_OWNERS, LEAST_PATIENCE};
 use crate::health::verdict::rules;
@@ -17,7 +17,7 @@ pub(crate) const RESTORING: Remedy = Remedy {
     name: "restoring",
     source: "KIP-441",
     evidence: Evidence::Facts,
-    answers: &[],
+    answers: Answers::Any,
     #[cfg(test)]
     docs: "A new member of a Kafka Streams application has not committed a late partition, or has no active task yet. It \
            may be restoring its state stores or warming up, and a restart can begin that again. Not after three owners at \
@@ -59,7 +59,7 @@ pub(crate) const SHARED_INSTANCE_ID: Remedy = Remedy {
     name: "shared_instance_id",
     source: "KIP-345",
     evidence: Evidence::Facts,
-    answers: &[],
+    answers: Answers::Any,
     #[cfg(test)]
     docs: "One static member was replaced four times in 15 min, and that goes on. Two processes with one instance id fence \
            each other like that. Not if a commit has stood still since the first time, which points to a record. \

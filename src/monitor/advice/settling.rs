@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use super::{CONSUMER_GROUPS, Case, Evidence, Found, Provenance, Remedy};
+use super::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, Provenance, Remedy};
 use crate::health::Severity;
 use crate::health::rebalances::GroupEventKind;
 use crate::health::tuning::{COMPLETE, PAGES_AFTER, PATIENCE};
@@ -76,7 +76,7 @@ pub(crate) const AWAIT_EFFECT: Remedy = Remedy {
     name: "await_effect",
     source: CONSUMER_GROUPS,
     evidence: Evidence::Facts,
-    answers: &[],
+    answers: Answers::Any,
     #[cfg(test)]
     docs: "The group has not [settled](#three-rules) yet. Or members were added or replaced, or the assignor changed, less than 5 min ago, and the throughput since \
            is not known yet. Another assignor also gets that time if the group reads more than it receives. New members without partitions are no change. Figures: `ago_ms`.",

@@ -2,7 +2,7 @@
 
 use super::offsets::{PAST_END, SKIPPED_RECORDS};
 use super::partitions::{NO_LEADER, RETENTION};
-use super::{Case, Evidence, Found, NO_CONSUMERS, Remedy, SILENT_MEMBERS, STUCK_RECORD};
+use super::{Answers, Case, Evidence, Found, NO_CONSUMERS, Remedy, SILENT_MEMBERS, STUCK_RECORD};
 use crate::health::shared_cause::Fault;
 use crate::model::Name;
 use crate::model::figures::capital;
@@ -11,7 +11,7 @@ pub(crate) const SHARED_CAUSE: Remedy = Remedy {
     name: "shared_cause",
     source: "Kafka documentation, Operations",
     evidence: Evidence::Facts,
-    answers: &[],
+    answers: Answers::Any,
     #[cfg(test)]
     docs: "The group has a [shared cause](shared-causes.md). That answers any verdict. If brokers are at fault or many \
            groups have stopped, no change to the consumers is advised. If that is only inferred, the member or offset that \

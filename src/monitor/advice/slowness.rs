@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::speeds::{Reference, Shift, Slowdown, lacks_capacity};
-use super::{CONSUMER_GROUPS, Case, Evidence, Found, MORE_MEMBERS, Remedy, TOO_SLOW, rate};
+use super::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, MORE_MEMBERS, Remedy, rate};
 use crate::health::tuning::{MEASURABLE_GROWTH, OUTPUT_FELL_CLEARLY, RATE_ROSE, SCALES, SLOWER};
 use crate::health::{Change, Drain};
 use crate::model::figures::{and_more, duration};
@@ -20,7 +20,7 @@ pub(crate) const SLOW_DEPLOYMENT: Remedy = Remedy {
     name: "slow_deployment",
     source: CONSUMER_GROUPS,
     evidence: Evidence::Rates,
-    answers: TOO_SLOW,
+    answers: Answers::Slowness(&[]),
     #[cfg(test)]
     docs: "All members were replaced within 15 min before the incident, or during it with a clear fall of the \
            throughput. Not if they have been faster since, or if the throughput rose with the input. A rollback is \
@@ -64,7 +64,7 @@ pub(crate) const SHARED_LIMIT: Remedy = Remedy {
     name: "shared_limit",
     source: CONSUMER_GROUPS,
     evidence: Evidence::Rates,
-    answers: TOO_SLOW,
+    answers: Answers::Slowness(&[]),
     #[cfg(test)]
     docs: "Several members got slower together, or a new member is as slow as the one that it replaced. Or the members \
            grew by a third or more, each got slower, and the total followed by less than a third of that growth. \
@@ -102,7 +102,7 @@ pub(super) fn does_not_scale(case: &Case<'_>) -> Option<Found> {
 }
 
 pub(super) fn slower_for_all(case: &Case<'_>) -> Option<Found> {
-    let found = match case.speeds.slowdown(case.predicted.slow_member)? {
+    let found = match case.speeds.slowdown? {
         Slowdown::All(output) => shared_limit(
             case,
             &format!("all members slowed together, from {} to {}", rate(output.before), rate(output.now)),
@@ -120,7 +120,7 @@ pub(crate) const COSTLY_RECORDS: Remedy = Remedy {
     name: "costly_records",
     source: CONSUMER_GROUPS,
     evidence: Evidence::Rates,
-    answers: TOO_SLOW,
+    answers: Answers::Slowness(&[]),
     #[cfg(test)]
     docs: "A member is slow, and the time between its commits shows that one partition's records take twice as long as \
            its others, or the former owner of that partition was as slow. Or the owners of one topic are all behind \
@@ -146,7 +146,7 @@ pub(super) fn costly_topic(case: &Case<'_>) -> Option<Found> {
 
 /// A member that is slow because of what it reads.
 pub(super) fn costly_partition(case: &Case<'_>) -> Option<Found> {
-    let Slowdown::One { member, speed, .. } = case.speeds.slowdown(case.predicted.slow_member)? else { return None };
+    let Slowdown::One { member, speed, .. } = case.speeds.slowdown? else { return None };
     let owned = || case.partitions.iter().filter(|row| row.owner == Some(member) && row.has_backlog());
     let measured = case.around.costly.iter().filter_map(|(topic, partition, speed)| {
         Some((owned().find(|row| (&row.topic, row.partition) == (topic, *partition))?, *speed))
@@ -165,7 +165,7 @@ pub(crate) const SLOW_MEMBER: Remedy = Remedy {
     name: "slow_member",
     source: CONSUMER_GROUPS,
     evidence: Evidence::Rates,
-    answers: TOO_SLOW,
+    answers: Answers::Slowness(&[]),
     #[cfg(test)]
     docs: "One member is slow beside its peers. Not \
            for a member that has just replaced another. Look at its host first. Stop it without a replacement only if \
@@ -184,7 +184,7 @@ fn beside(reference: Reference) -> String {
 
 /// Without a faster peer, nothing points to the member: its records or a database would slow it just the same.
 pub(super) fn slower_without_peer(case: &Case<'_>) -> Option<Found> {
-    let Slowdown::One { member, speed, reference } = case.speeds.slowdown(case.predicted.slow_member)? else {
+    let Slowdown::One { member, speed, reference } = case.speeds.slowdown? else {
         return None;
     };
     let was_replaced = case.tried().any(|change| change.replaced == 1);
@@ -198,7 +198,7 @@ pub(super) fn slower_without_peer(case: &Case<'_>) -> Option<Found> {
 }
 
 pub(super) fn slow_member(case: &Case<'_>) -> Option<Found> {
-    let slowdown = case.speeds.slowdown(case.predicted.slow_member)?;
+    let slowdown = case.speeds.slowdown?;
     let Slowdown::One { member, speed, reference: reference @ Reference::Peers(peers) } = slowdown else { return None };
     let label = case.label(Some(member));
     // Another replacement only helps if it is of another member, and the rest can handle their input.

@@ -43,11 +43,17 @@ pub(super) struct Owner {
     pub speed: Option<f64>,
     /// The highest input that it has kept up with.
     pub speed_before: Option<f64>,
+    has_one_topic: bool,
 }
 
 impl Owner {
     pub(super) fn has_slowed(&self) -> bool {
         self.speed.zip(self.speed_before).is_some_and(|(now, before)| now < SLOWER * before)
+    }
+
+    /// Whether no change of its input explains that. With several topics, more of a costly one lowers its records per second.
+    pub(super) fn has_surely_slowed(&self) -> bool {
+        self.has_one_topic && self.has_slowed()
     }
 }
 
@@ -73,6 +79,7 @@ fn owners(case: &Case<'_>) -> Vec<Owner> {
             output: output.unwrap_or(0.0),
             speed: speed.filter(|speed| *speed > 0.0),
             speed_before: case.members[member].kept_up_with,
+            has_one_topic: partitions.iter().all(|partition| partition.topic == partitions[0].topic),
         }
     });
     owners.collect()
@@ -86,8 +93,11 @@ pub(super) struct Speeds {
     /// The group reads more than before its lag rose, because it receives more. So it has not slowed down.
     pub follows_input: bool,
     pub has_more_input: bool,
+    /// The group has read this much input with no more members than it has now, so a scale-in is not the cause.
+    pub had_enough_members: bool,
     /// Set if the group reads less than before, although it has no more input and no fewer members.
     pub fall: Option<Shift>,
+    pub slowdown: Option<Slowdown>,
 }
 
 impl Speeds {
@@ -107,8 +117,10 @@ impl Speeds {
         let has_more_input = before.is_some_and(|before| input > RATE_ROSE * before.input);
         let has_more_output =
             before.zip(output_during.or(output_now)).is_some_and(|(before, now)| now > RATE_ROSE * before.output);
+        let as_few = case.changes.iter().filter(|change| (1..=case.members.len()).contains(&change.members.0));
+        let had_enough_members = input > 0.0 && as_few.filter_map(|it| it.before).any(|read| RATE_ROSE * read >= input);
         // Fewer members read less, and none of them is slower for it.
-        let has_shrunk = case.changes.last().is_some_and(|change| change.members.1 < change.members.0);
+        let has_shrunk = !had_enough_members && case.changes.last().is_some_and(|it| it.members.1 < it.members.0);
         let has_fallen = rise.is_some_and(|rise| matches!(rise.cause, RiseCause::OutputDown | RiseCause::Both));
         let fall = match before.zip(output_now.or(output_during)) {
             // An output of 0 is a stop, which has rules of its own.
@@ -117,7 +129,10 @@ impl Speeds {
             }
             _ => None,
         };
-        Self { is_too_slow: true, owners, follows_input: has_more_input && has_more_output, has_more_input, fall }
+        let follows_input = has_more_input && has_more_output;
+        let speeds =
+            Self { is_too_slow: true, owners, follows_input, has_more_input, had_enough_members, fall, slowdown: None };
+        Self { slowdown: speeds.find_slowdown(case.predicted.slow_member), ..speeds }
     }
 
     pub(super) fn behind(&self) -> impl Iterator<Item = &Owner> + Clone {
@@ -128,23 +143,23 @@ impl Speeds {
         self.behind().next().filter(|_| self.behind().count() == 1)
     }
 
-    /// Set if each member that is behind reads less than it has kept up with. Then its share alone is not the cause.
+    /// Set if members read less than they have kept up with. Then the load alone is not the cause.
+    /// A small difference may be noise, so it counts only if all that are behind show it without more input.
     pub(super) fn shortfall(&self) -> Option<Shift> {
-        let shifts =
-            || self.behind().filter_map(|owner| Some(Shift { before: owner.speed_before?, now: owner.speed? }));
-        if self.follows_input || shifts().any(|shift| RATE_ROSE * shift.now >= shift.before) {
-            return None;
-        }
-        shifts().reduce(|a, b| Shift { before: a.before + b.before, now: a.now + b.now })
+        let shift = |owner: &Owner| Some(Shift { before: owner.speed_before?, now: owner.speed? });
+        let is_general =
+            !self.follows_input && self.behind().filter_map(shift).all(|it| RATE_ROSE * it.now < it.before);
+        let slower = self.behind().filter(|owner| is_general || owner.has_surely_slowed()).filter_map(shift);
+        slower.reduce(|a, b| Shift { before: a.before + b.before, now: a.now + b.now })
     }
 
     /// Did the speed fall? If so: for one member, or all? `slowest` is slow beside its peers.
-    pub(super) fn slowdown(&self, slowest: Option<SlowMember>) -> Option<Slowdown> {
+    fn find_slowdown(&self, slowest: Option<SlowMember>) -> Option<Slowdown> {
         let compared = self.behind().filter(|owner| owner.speed.and(owner.speed_before).is_some()).count();
         let slowed: Vec<&Owner> = self.behind().filter(|owner| owner.has_slowed()).collect();
         // Members that got more input also seem slower than ever, if they had never been busy before.
         let has_fallen = self.fall.is_some() || (2 * slowed.len() > compared && !self.follows_input);
-        if let Some(slow) = slowest.filter(|slow| self.is_too_slow && self.stands_out(slow, &slowed, has_fallen)) {
+        if let Some(slow) = slowest.filter(|slow| self.stands_out(slow, &slowed, has_fallen)) {
             return Some(Slowdown::One {
                 member: slow.member,
                 speed: slow.capacity,

@@ -4,7 +4,8 @@ use std::time::Duration;
 
 use super::offsets::retained_records;
 use super::{
-    CONSUMER_GROUPS, COSTLY_RECORDS, Case, Evidence, Found, Remedy, SHARED_LIMIT, STUCK_RECORD, Setting, Subject,
+    Answers, CONSUMER_GROUPS, COSTLY_RECORDS, Case, Evidence, Found, Remedy, SHARED_LIMIT, STUCK_RECORD, Setting,
+    Subject,
 };
 use crate::assign::client::Client;
 use crate::health::Severity;
@@ -22,7 +23,7 @@ pub(crate) const FETCH_QUOTA: Remedy = Remedy {
     name: "fetch_quota",
     source: "Kafka documentation, Quotas",
     evidence: Evidence::Facts,
-    answers: &[&rules::STUCK, &rules::REPEATS],
+    answers: Answers::Only(&[&rules::STUCK, &rules::REPEATS]),
     #[cfg(test)]
     docs: "At least three partitions, and a third of all, stand still under live owners while others go on, and no single \
            member explains it. A broker that throttles a client serves only some fetches. The client's metric \
@@ -61,7 +62,7 @@ pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
     name: "silent_members",
     source: CONSUMER_GROUPS,
     evidence: Evidence::Facts,
-    answers: &[&rules::SILENT],
+    answers: Answers::Only(&[&rules::SILENT]),
     #[cfg(test)]
     docs: "Members are in the group, and commit nothing although records wait. One member hangs, or waits at a record. \
            If several do, they probably wait for the same thing, or fail at a record if they keep rejoining. \
@@ -120,11 +121,14 @@ fn if_static(case: &Case<'_>, member: usize) -> Option<String> {
     Some(format!("It is static: if it was stopped, it keeps its partitions until its session{timeout} ends."))
 }
 
+/// The rules for records that nobody reads.
+const UNREAD: &[&rules::Rule] = &[&rules::NO_MEMBERS, &rules::NO_OWNER, &rules::NOT_SUBSCRIBED];
+
 pub(crate) const NO_CONSUMERS: Remedy = Remedy {
     name: "no_consumers",
     source: CONSUMER_GROUPS,
     evidence: Evidence::Facts,
-    answers: &[&rules::NO_MEMBERS, &rules::NO_OWNER, &rules::NOT_SUBSCRIBED],
+    answers: Answers::Only(UNREAD),
     #[cfg(test)]
     docs: "Records have waited too long in partitions without an owner: the group has no members, no member \
            subscribes to their topic any more, or the assignor left them out. If they have no commit, it warns of the \
@@ -134,10 +138,8 @@ pub(crate) const NO_CONSUMERS: Remedy = Remedy {
 };
 
 pub(super) fn no_consumers(case: &Case<'_>) -> Option<Found> {
-    let (finding, partition) = NO_CONSUMERS
-        .answers
-        .iter()
-        .find_map(|rule| case.finding(rule).filter(|(finding, _)| finding.severity <= Severity::Warn))?;
+    let (finding, partition) =
+        UNREAD.iter().find_map(|rule| case.finding(rule).filter(|(finding, _)| finding.severity <= Severity::Warn))?;
     let (rule, topic) = (finding.reason.declaration(), &partition.topic);
     let found = if let Some(found) = unassigned_without_commit(case).filter(|_| *rule == rules::NO_OWNER) {
         found

@@ -1,7 +1,7 @@
 //! Where to look if no remedy explains a verdict.
 
 use super::speeds::{Shift, is_overloaded};
-use super::{CONSUMER_GROUPS, Case, Evidence, Found, Remedy, SILENT_MEMBERS, STUCK_RECORD};
+use super::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, Remedy, SILENT_MEMBERS, STUCK_RECORD};
 use crate::health::tuning::MOSTLY_SILENT;
 use crate::health::{Severity, Verdict};
 use crate::model::figures::{duration, rate};
@@ -23,7 +23,7 @@ pub(crate) const WHERE_TO_LOOK: Remedy = Remedy {
     name: "where_to_look",
     source: CONSUMER_GROUPS,
     evidence: Evidence::Facts,
-    answers: &[],
+    answers: Answers::Any,
     #[cfg(test)]
     docs: "The severity is warn or critical, and nothing points to one cause. It says what was seen, and where a cause may \
            show. Figures: `cause`, `member`.",
@@ -69,12 +69,12 @@ pub(super) fn overload_or_slowdown(case: &Case<'_>) -> Option<Found> {
         return None;
     }
     let why = if let Some(Shift { before, now }) = case.speeds.shortfall() {
-        format!("The members that are behind read {}, and have kept up with {}", rate(now), rate(before))
+        format!("Members that are behind read {}, and have kept up with {}", rate(now), rate(before))
     } else {
         let deployment =
             case.changes.last().filter(|change| change.is_deployment() && change.precedes_open_incident)?;
-        case.more_input()?;
-        format!("Its input rose, but it was also deployed {} ago", duration(case.now.since(deployment.ended)))
+        let load = if case.more_input().is_some() { "Its input rose" } else { "More arrives than it reads" };
+        format!("{load}, but it was also deployed {} ago", duration(case.now.since(deployment.ended)))
     };
     let found = Found::because(why, "Check whether a record takes longer than before");
     Some(found.adding("If not, it needs more members or another assignment."))

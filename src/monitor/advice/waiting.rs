@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use super::frameworks::Delay;
-use super::{CONSUMER_GROUPS, Case, Evidence, Found, MORE_MEMBERS, Remedy, TOO_SLOW, rate};
+use super::speeds::Owner;
+use super::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, MORE_MEMBERS, Remedy, rate};
 use crate::health::changes::Change;
 use crate::health::lag_rise::RiseCause;
 use crate::health::tuning::{AGE_MARGIN, RATE_ROSE};
@@ -17,7 +18,7 @@ pub(crate) const WAITS_ON_PURPOSE: Remedy = Remedy {
     name: "waits_on_purpose",
     source: CONSUMER_GROUPS,
     evidence: Evidence::Facts,
-    answers: TOO_SLOW,
+    answers: Answers::Slowness(&[]),
     #[cfg(test)]
     docs: "The age of its records is steady in a whole topic, or its [framework](#frameworks) waits by design. Not if \
            the group was fine until its lag rose, or if it reads less than it receives. The advice has the \
@@ -37,7 +38,7 @@ pub(super) fn waits_on_purpose(case: &Case<'_>) -> Option<Found> {
     let scaled = case.scale_out().filter(|change| change.after.is_some());
     let level = level.filter(|_| !is_growing && !scaled.is_some_and(Change::has_helped));
     let (why, is_proven) = match (case.framework.waits, scaled.map(|change| change.members)) {
-        _ if !TOO_SLOW.contains(&case.reason()?) => return None,
+        _ if !WAITS_ON_PURPOSE.answers.contains(case.reason()?) => return None,
         (Some(Delay::ByDesign(why)), _) => (why.to_owned(), true),
         (Some(Delay::CommitsTrail), _) if !is_growing => return Some(commits_trail(case, level)),
         _ if level.is_none() || case.predicted.drain == Drain::Never => return None,
@@ -48,13 +49,13 @@ pub(super) fn waits_on_purpose(case: &Case<'_>) -> Option<Found> {
     };
     let action = match level {
         Some(_) if is_proven => "Set its time-lag in [[thresholds.group]]",
-        Some(_) => "Add a member or, if the delay is intended, set its time-lag in [[thresholds.group]]",
+        Some(_) => "Check whether its members are busy; if they wait, set its time-lag in [[thresholds.group]]",
         None if is_growing => "Check the consumer's log: the age grows beyond any fixed delay",
         None => "Nothing: this delay is expected",
     };
     let found = Found::because(why, action).figures([("level_ms", level)]);
     let found = level.into_iter().fold(found, |found, level| case.accepting(found, level + AGE_MARGIN));
-    Some(if is_proven { found } else { found.or_else(&MORE_MEMBERS) })
+    Some(if is_proven { found } else { found.adding("If they are busy, add a member.").or_else(&MORE_MEMBERS) })
 }
 
 /// Offsets do not show which tool commits without members. A Flink job may be late for real, so nothing is called expected.
@@ -73,7 +74,7 @@ pub(crate) const HANDOVER: Remedy = Remedy {
     name: "handover",
     source: "KIP-848",
     evidence: Evidence::Facts,
-    answers: &[&rules::STUCK, &rules::BEHIND, &rules::BEHIND_BY, &rules::NO_TREND, &rules::CATCHING_UP],
+    answers: Answers::Slowness(&[&rules::STUCK]),
     #[cfg(test)]
     docs: "Members have joined a KIP-848 group, and wait for partitions whose owners still commit. An owner gives up a \
            partition between two batches, and its successor commits a batch later. Figures: `joined`, `lasting_ms`.",
@@ -86,18 +87,17 @@ pub(super) fn handover(case: &Case<'_>) -> Option<Found> {
     let (joined, lasting) = (plural(ongoing.joined.count, "member"), duration(ongoing.lasting));
     let why = format!("{joined} joined {lasting} ago, and partitions move when their owners finish a batch");
     let found = Found::because(why, "Wait until the new members have committed");
-    let found = found.figure("joined", ongoing.joined.count).figure("lasting_ms", ongoing.lasting);
-    Some(found)
+    Some(found.figure("joined", ongoing.joined.count).figure("lasting_ms", ongoing.lasting))
 }
 
 pub(crate) const DRAINING: Remedy = Remedy {
     name: "draining",
     source: CONSUMER_GROUPS,
     evidence: Evidence::Facts,
-    answers: TOO_SLOW,
+    answers: Answers::Slowness(&[]),
     #[cfg(test)]
     docs: "The severity is still warn or critical, but the backlog drains within `--drain-within`, or has begun to. \
-           The text says where it came from, if that was seen. Figures: `drain_ms`.",
+           If a member is still slow, the verdict must be CATCHING UP. Figures: `drain_ms`.",
 };
 
 pub(super) fn draining(case: &Case<'_>) -> Option<Found> {
@@ -125,7 +125,10 @@ pub(super) fn drains(case: &Case<'_>) -> bool {
         // A drain time takes several commits. After a reset, or while every member gains, waiting for them is safe.
         _ => case.judgement.verdict == Verdict::CatchingUp || is_replay || all_gain,
     };
-    drains && case.speeds.is_too_slow && case.finding(&rules::STEADILY_BEHIND).is_none()
+    // Members that are still slow gain only while the input is low. A forecast does not clear them, only a real turn.
+    let may_be_lull =
+        case.judgement.verdict != Verdict::CatchingUp && case.speeds.behind().any(Owner::has_surely_slowed);
+    drains && !may_be_lull && case.speeds.is_too_slow && case.finding(&rules::STEADILY_BEHIND).is_none()
 }
 
 /// Where a backlog came from.

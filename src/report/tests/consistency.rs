@@ -27,6 +27,9 @@ const DRAW_EVERY: usize = 4;
 const FOLDERS: [&str; 8] =
     ["common", "second-event", "drill", "everyday", "guesses", "incidents", "production", "recovery"];
 
+/// How the costly steps begin.
+const COSTLY: [&str; 7] = ["Add", "Move", "Reset", "Restart", "Roll", "Scale", "Switch"];
+
 /// The first pair of statements that disagree.
 fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
     let (severity, verdict) = group.judgement.rank();
@@ -74,6 +77,11 @@ fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
         (count(&["draining"]) > 0 && (grows || drain == Drain::Never), "it is told to wait, and grows"),
         (verdict == Verdict::CatchingUp && drains_soon && cures > 0, "it drains in time, and gets a cure"),
         (cures + waits > 1, "two causes"),
+        (
+            why.starts_with(NO_CAUSE) && COSTLY.iter().any(|step| action.starts_with(step)),
+            "a costly step for an unknown cause",
+        ),
+        (waits > 0 && count(&["small_topics"]) > 0, "it is told to wait, and to switch"),
         (rules_out_plans > 0 && (group.would_gain() || first_option.is_some()), "a plan for what no plan cures"),
         (
             why.starts_with("Uneven load")

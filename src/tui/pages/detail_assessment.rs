@@ -46,7 +46,7 @@ fn lateness(group: &GroupView, look: &Look) -> String {
     let Some(row) = assessment.partition.and_then(|index| group.partitions.get(index)) else {
         return "not known: no partition is known".to_owned();
     };
-    let place = format!("{}-{}", row.topic, row.partition);
+    let place = row.name();
     let age = match row.time_lag.at_least() {
         Some(_) => format!("{place} is {} behind", verdict::behind(row.time_lag, true, look)),
         None => format!("the records of {place} have no known age"),

@@ -82,6 +82,7 @@ fn a_new_group_that_reads_from_the_start_neither_pages_nor_waits_on_purpose() {
 #[test]
 fn the_cheapest_cure_comes_first_and_alone() {
     throughout("everyday/small-topics/logstash-audit", "19:30:47", "19:31:07", lacks("more_members"));
+    throughout("everyday/small-topics/logstash-audit", "19:30:47", "19:31:07", begins_with("small_topics"));
     throughout("everyday/two-assignors/sms-gateway", "19:30:17", "19:31:17", |it| remedies(it) == ["skewed_lag"]);
     at("everyday/slow-database-first/ledger-writer", END, says("Probably a shared limit"));
 }

@@ -117,3 +117,12 @@ fn following_the_advice_finds_the_cause() {
     }
     assert!(all.iter().any(|it| it.fault < Fault::Overload), "{all:?}");
 }
+
+#[test]
+fn only_owners_that_stop_during_the_trouble_point_to_a_record() {
+    // A member hangs soon after a deployment, before its first commit. And the only member keeps dying at a record.
+    for seed in [9_100_664, 9_100_833] {
+        let followed = Followed::pinned(seed).expect("trouble");
+        assert!(followed.is_first_right, "{followed:?}");
+    }
+}

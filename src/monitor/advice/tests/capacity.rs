@@ -102,10 +102,12 @@ fn the_cause_follows_from_whose_speed_fell() {
     assert!(scene.says("costly_records").unwrap().starts_with("Records of t-1 probably cost more than others"));
     (scene.context.backlogs[1].costly_speed, scene.context.backlogs[1].slowest_before) = (None, Some(520.0));
     assert_eq!(scene.remedies(), ["costly_records"], "its former owner was as slow");
-    // The group reads more than ever.
+    // The group reads more than before its lag rose, as at the peak of a wave.
     let (before, during) = (Flow { input: 50.0, output: 50.0 }, Flow { input: 200.0, output: 100.0 });
     scene.context.lag_rise =
         Some(LagRise { cause: RiseCause::InputUp, before: Some(before), during, ..output_fell(NOW) });
+    assert_eq!(scene.remedies(), ["where_to_look"], "more input does not explain that b got slower");
+    scene.context.kept_up_with = vec![Some(570.0); 2];
     assert_eq!(scene.remedies(), ["more_members"]);
 }
 
@@ -121,7 +123,7 @@ fn a_steady_age_gets_the_configuration_that_accepts_it() {
     scene.drain = Drain::Unknown;
     assert_eq!(scene.remedies(), ["waits_on_purpose"]);
     let text = scene.says("waits_on_purpose").unwrap();
-    assert!(text.contains("Add a member or, if the delay is intended"), "{text}");
+    assert!(text.contains("spare capacity. Check whether its members are busy; if they wait, set"), "{text}");
     assert_eq!(
         scene.advice()[0].configuration(),
         Some("[[thresholds.group]]\nmatch = \"mail[[]eu[]]\"\ntime-lag = \"3m\"")
@@ -292,4 +294,49 @@ fn owner_after_owner_at_one_offset_stays_the_cause_when_the_verdict_changes() {
             "{verdict:?}"
         );
     }
+}
+
+#[test]
+fn idle_members_are_the_cause_only_of_an_overload_that_has_settled() {
+    let mut scene = overloaded();
+    scene.members.push(Member { idle: Some(crate::health::IdleReason::LeftOut), ..Member::default() });
+    assert_eq!(scene.remedies(), ["small_topics"]);
+    let rebalance = Rebalance { began: Wall(NOW - 12_000), ended: Wall(NOW - 10_000), ..Rebalance::default() };
+    scene.rebalances.list = Arc::new(vec![Arc::new(rebalance)]);
+    assert_eq!(scene.remedies(), ["await_effect", "small_topics"]);
+    (scene.rebalances, scene.drain) = (Summary::default(), Drain::None(crate::health::NoDrain::Uncertain));
+    scene.members.iter_mut().for_each(|member| member.capacity = Some(100.0));
+    assert_eq!(scene.remedies(), ["where_to_look", "small_topics"]);
+}
+
+#[test]
+fn a_forecast_alone_does_not_clear_members_that_are_still_slow() {
+    let mut scene = overloaded();
+    scene.drain = Drain::In(seconds(300));
+    assert_eq!(scene.remedies(), ["draining"]);
+    scene.context.kept_up_with = vec![Some(1000.0); 2];
+    assert_eq!(scene.remedies(), ["shared_limit"]);
+    (scene.judgement.verdict, scene.judgement.severity) = (Verdict::CatchingUp, Severity::Warn);
+    assert_eq!(scene.remedies(), ["draining"]);
+}
+
+#[test]
+fn a_scale_in_to_a_number_that_was_enough_does_not_explain_less_output() {
+    let mut scene = overloaded();
+    scene.context.lag_rise = Some(output_fell(NOW - 190_000));
+    let mut remedies = |read_by_two| {
+        let changes = [change((2, 4), 0, read_by_two, Some(200.0)), change((4, 2), 0, 200.0, Some(120.0))];
+        scene.context.changes = changes.map(|change| Change { is_in_open_incident: false, ..change }).into();
+        scene.remedies()
+    };
+    assert_eq!([remedies(120.0), remedies(200.0)], [["more_members"], ["shared_limit"]]);
+}
+
+#[test]
+fn a_deployment_just_before_it_became_critical_leaves_the_cause_open() {
+    let mut scene = overloaded();
+    scene.context.changes = vec![change((2, 2), 2, 1100.0, Some(1000.0))];
+    assert_eq!(scene.remedies(), ["more_members"]);
+    scene.context.changes[0].precedes_open_incident = true;
+    assert_eq!(scene.remedies(), ["where_to_look"]);
 }

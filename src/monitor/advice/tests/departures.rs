@@ -114,3 +114,15 @@ fn a_longer_session_is_one_that_the_client_accepts() {
     scene.context.session_timeout = Some(seconds(120));
     assert_eq!(scene.advice(), [], "the advice was followed");
 }
+
+#[test]
+fn evictions_stay_the_cause_when_retention_comes_near() {
+    let mut scene = Scene::new();
+    for client in ["pay-1", "pay-2"] {
+        scene.went(client, DepartureCause::SlowPoll, &DepartureEvidence { back_after: Some(seconds(400)), ..slow() });
+    }
+    let near_loss = crate::health::verdict::Position::NearLoss { time: seconds(600) };
+    scene.finds(Verdict::Lagging, Severity::Critical, near_loss, 0);
+    assert_eq!(scene.remedies(), ["retention", "slow_poll"]);
+    assert_eq!(scene.advice()[1].provenance(), Some(Provenance::Observed));
+}
