@@ -73,7 +73,10 @@ pub(super) fn surplus_restarts(case: &Case<'_>) -> Option<Found> {
     );
     let found = Found::because(why, "Stop the surplus members, or what restarts them")
         .figures([("most", Some(most).filter(|most| *most > 0))]);
-    (left.min(came_back) > 1 && gone.all(|gone| gone.why.idle)).then_some(found)
+    // In a rolling restart, too, members may leave while they are idle. If all are back and have partitions, none is surplus.
+    let away = recent(case).next().map_or(0, |last| last.gone.count.saturating_sub(last.joined.count));
+    let has_surplus = case.members.len() + away > most || case.rebalances.ongoing.is_some();
+    (has_surplus && left.min(came_back) > 1 && gone.all(|gone| gone.why.idle)).then_some(found)
 }
 
 pub(crate) const NEW_TOPICS: Remedy = Remedy {

@@ -62,3 +62,20 @@ fn a_slow_member_is_named_instead_of_asking_for_more() {
     );
     assert_eq!(scene.remedies(), ["slow_member"]);
 }
+
+#[test]
+fn idle_members_that_restarted_are_surplus_only_while_one_is_idle_or_away() {
+    let mut scene = Scene::new();
+    let idle = DepartureEvidence { idle: true, back_after: Some(seconds(2)), ..DepartureEvidence::default() };
+    for client in ["a", "b"] {
+        scene.went(client, DepartureCause::CannotTell, &idle);
+    }
+    let mut remedies = |joined| {
+        for rebalance in Arc::make_mut(&mut scene.rebalances.list).iter_mut().map(Arc::make_mut) {
+            (rebalance.ended, rebalance.joined.count) = (Wall(NOW - 100_000), joined);
+        }
+        scene.remedies()
+    };
+    assert_eq!(remedies(0), ["surplus_members"]);
+    assert!(remedies(1).is_empty());
+}
