@@ -1,6 +1,6 @@
 //! Groups whose members are as fast as ever, and too few.
 
-use super::speeds::{Owner, is_late, is_overloaded, lacks_capacity};
+use super::speeds::{Owner, had_enough_members, is_late, is_overloaded, lacks_capacity};
 use super::{
     Answers, CONSUMER_GROUPS, Case, Evidence, Found, HOT_PARTITION, Needed, Provenance, Remedy, SHARED_LIMIT, Setting,
     Subject,
@@ -71,7 +71,7 @@ pub(super) fn lost_members(case: &Case<'_>) -> Option<Found> {
     let Observed::Members { change, .. } = &loss?.what else { return None };
     // Members that went are no reason for the others to read at half their speed.
     let have_slowed = case.speeds.behind().next().is_some() && case.speeds.behind().all(Owner::has_slowed);
-    if have_slowed || case.speeds.had_enough_members {
+    if have_slowed || had_enough_members(case) {
         return None;
     }
     let (before, ago) = (change.members.0, duration(case.now.since(change.ended)));

@@ -93,8 +93,6 @@ pub(super) struct Speeds {
     /// The group reads more than before its lag rose, because it receives more. So it has not slowed down.
     pub follows_input: bool,
     pub has_more_input: bool,
-    /// The group has read this much input with no more members than it has now, so a scale-in is not the cause.
-    pub had_enough_members: bool,
     /// Set if the group reads less than before, although it has no more input and no fewer members.
     pub fall: Option<Shift>,
     pub slowdown: Option<Slowdown>,
@@ -117,10 +115,8 @@ impl Speeds {
         let has_more_input = before.is_some_and(|before| input > RATE_ROSE * before.input);
         let has_more_output =
             before.zip(output_during.or(output_now)).is_some_and(|(before, now)| now > RATE_ROSE * before.output);
-        let as_few = case.changes.iter().filter(|change| (1..=case.members.len()).contains(&change.members.0));
-        let had_enough_members = input > 0.0 && as_few.filter_map(|it| it.before).any(|read| RATE_ROSE * read >= input);
         // Fewer members read less, and none of them is slower for it.
-        let has_shrunk = !had_enough_members && case.changes.last().is_some_and(|it| it.members.1 < it.members.0);
+        let has_shrunk = !had_enough_members(case) && case.changes.last().is_some_and(|it| it.members.1 < it.members.0);
         let has_fallen = rise.is_some_and(|rise| matches!(rise.cause, RiseCause::OutputDown | RiseCause::Both));
         let fall = match before.zip(output_now.or(output_during)) {
             // An output of 0 is a stop, which has rules of its own.
@@ -130,8 +126,7 @@ impl Speeds {
             _ => None,
         };
         let follows_input = has_more_input && has_more_output;
-        let speeds =
-            Self { is_too_slow: true, owners, follows_input, has_more_input, had_enough_members, fall, slowdown: None };
+        let speeds = Self { is_too_slow: true, owners, follows_input, has_more_input, fall, slowdown: None };
         Self { slowdown: speeds.find_slowdown(case.predicted.slow_member), ..speeds }
     }
 
@@ -203,6 +198,13 @@ impl Speeds {
         let input = self.owners.iter().find(|owner| owner.member == slow.member).map_or(0.0, |owner| owner.input);
         is_alone && slow.peers_keep_up && input <= RATE_ROSE * slow.peer_rate
     }
+}
+
+/// Whether the group has read this much input with no more members than it has now. Then a scale-in is not the cause.
+pub(super) fn had_enough_members(case: &Case<'_>) -> bool {
+    let input: f64 = case.partitions.iter().filter(|row| row.owner.is_some()).filter_map(PartitionView::input).sum();
+    let as_few = case.changes.iter().filter(|change| (1..=case.members.len()).contains(&change.members.0));
+    input > 0.0 && as_few.filter_map(|change| change.before).any(|read| RATE_ROSE * read >= input)
 }
 
 pub(super) fn is_late(case: &Case<'_>, drain: Drain) -> bool {
