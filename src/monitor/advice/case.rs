@@ -188,6 +188,14 @@ impl<'a> Case<'a> {
         self.partitions.iter().filter(|row| holds(row)).filter_map(|row| row.owner).collect()
     }
 
+    /// A member's partition, if no other of its own has records. Offsets then cannot tell a fault of the member from one
+    /// of those records, so nothing points to a restart.
+    pub(super) fn sole_partition(&self, member: usize) -> Option<&PartitionView> {
+        let is_idle = |row: &PartitionView| row.input() == Some(0.0) && row.lag.records() == Some(0);
+        let mut busy = self.partitions.iter().filter(|row| row.owner == Some(member) && !is_idle(row));
+        busy.next().filter(|_| busy.next().is_none())
+    }
+
     pub(super) fn is_behind(&self) -> bool {
         matches!(self.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp)
     }

@@ -64,7 +64,7 @@ const INFERRED: &[Row] = &[
     (&slowness::COSTLY_RECORDS, slowness::costly_topic),
     (&slowness::SLOW_DEPLOYMENT, slowness::slow_deployment),
     (&slowness::COSTLY_RECORDS, slowness::costly_partition),
-    (&unexplained::WHERE_TO_LOOK, slowness::slower_without_peer),
+    (&unexplained::WHERE_TO_LOOK, slowness::slower_without_witness),
     (&slowness::SLOW_MEMBER, slowness::slow_member),
     (&slowness::SHARED_LIMIT, slowness::slower_for_all),
     (&unexplained::WHERE_TO_LOOK, unexplained::overload_or_slowdown),

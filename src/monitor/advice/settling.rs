@@ -56,18 +56,8 @@ pub(super) fn unsettled(case: &Case<'_>) -> Option<(Duration, Disturbance)> {
         return None;
     }
     let have_committed = || {
-        let mut is_measured = vec![false; case.members.len()];
-        let measured = case
-            .partitions
-            .iter()
-            .filter(|row| row.signs.new_owners == 0 && row.signs.silent < ago && row.output().is_some());
-        for owner in measured.filter_map(|row| row.owner) {
-            is_measured.get_mut(owner).into_iter().for_each(|it| *it = true);
-        }
-        !case
-            .partitions
-            .iter()
-            .any(|row| row.owner.is_some_and(|owner| is_measured.get(owner) == Some(&false)) && case.is_unusual(row))
+        let measured = case.owners(|row| row.signs.new_owners == 0 && row.signs.silent < ago && row.output().is_some());
+        case.owners(|row| case.is_unusual(row)).is_subset(&measured)
     };
     (ago < COMPLETE || history.ongoing.is_some() || !have_committed()).then_some((ago, disturbance))
 }

@@ -182,19 +182,19 @@ fn beside(reference: Reference) -> String {
     }
 }
 
-/// Without a faster peer, nothing points to the member: its records or a database would slow it just the same.
-pub(super) fn slower_without_peer(case: &Case<'_>) -> Option<Found> {
-    let Slowdown::One { member, speed, reference } = case.speeds.slowdown? else {
-        return None;
+/// Only a faster peer and a second partition point to the member. Without the one a database would slow it just the
+/// same, and without the other its records would.
+pub(super) fn slower_without_witness(case: &Case<'_>) -> Option<Found> {
+    let Slowdown::One { member, speed, reference } = case.speeds.slowdown? else { return None };
+    let alternative = match reference {
+        _ if case.tried().any(|change| change.replaced == 1) => return None,
+        Reference::Peers(_) => case.sole_partition(member).map(|_| &COSTLY_RECORDS)?,
+        Reference::Past(_) | Reference::Output(_) => &SHARED_LIMIT,
     };
-    let was_replaced = case.tried().any(|change| change.replaced == 1);
-    if matches!(reference, Reference::Peers(_)) || was_replaced {
-        return None;
-    }
     let label = case.label(Some(member));
     let why = format!("{label} reads {}, {}", rate(speed), beside(reference));
     let action = format!("Take thread dumps of {}: it, its records or what it calls got slower", case.located(member));
-    Some(case.unless_throttled(Found::because(why, action).naming([&label]).either(&SLOW_MEMBER, &SHARED_LIMIT)))
+    Some(case.unless_throttled(Found::because(why, action).naming([&label]).either(&SLOW_MEMBER, alternative)))
 }
 
 pub(super) fn slow_member(case: &Case<'_>) -> Option<Found> {

@@ -99,6 +99,9 @@ pub(super) fn silent_members(case: &Case<'_>) -> Option<Found> {
         let place = case.log(&format!("the log or a thread dump of {who}"));
         let found = if case.has_guessed_cause() {
             Found::new(format!("Check {place}."))
+        } else if let Some(offset) = case.sole_partition(member).and(worst.commit) {
+            Found::new(format!("Check {place}: it may wait at offset {offset}."))
+                .adding("Restart it only if no record is to blame.")
         } else {
             Found::new(format!("Check {place}, then restart it."))
                 .adding("If the next owner stops there too, a record is stuck.")

@@ -153,6 +153,12 @@ impl Scene {
         self.judgement.reasons.push(finding);
     }
 
+    /// Gives each member a second partition like its first, so that it can be told from its records.
+    fn double_partitions(&mut self) {
+        self.partitions.extend_from_within(..);
+        self.partitions.iter_mut().zip(0..).for_each(|(partition, number)| partition.number = number);
+    }
+
     fn in_trouble(&mut self) {
         (self.judgement.verdict, self.judgement.severity) = (Verdict::Lagging, Severity::Critical);
     }

@@ -216,6 +216,20 @@ fn a_silent_member_is_restarted_once() {
 }
 
 #[test]
+fn a_silent_member_is_not_restarted_if_one_record_explains_it_as_well() {
+    let mut scene = overloaded();
+    let silent = Silence::Silent { silent: seconds(300), patience: seconds(60) };
+    scene.finds(Verdict::Stopped, Severity::Critical, silent, 0);
+    let action = |scene: &Scene| scene.advice()[0].brief(ToString::to_string).1;
+    let check_only = "Check the log or a thread dump of a: it may wait at offset 1000.";
+    assert_eq!(action(&scene), check_only);
+    scene.double_partitions();
+    assert_eq!(action(&scene), "Check the log or a thread dump of a, then restart it.");
+    (scene.partitions[2].lag, scene.partitions[2].written) = (PartitionLag::Known(0), Some(0.0));
+    assert_eq!(action(&scene), check_only, "a partition without records shows nothing about its owner");
+}
+
+#[test]
 fn a_new_owner_is_not_blamed_for_the_silence_before_it() {
     let mut scene = overloaded();
     let silent = Silence::Silent { silent: seconds(300), patience: seconds(60) };
