@@ -1,8 +1,6 @@
 //! The work from which `.ci/release --pgo` learns what to optimise. The compiler makes code small rather than quick if it
 //! never runs here, so this covers trouble, plans and every way to watch.
 
-use std::path::Path;
-
 use super::fleet::Fleet;
 use super::side_by_side::WAYS;
 use super::support::{self, terminal::Terminal};
@@ -19,13 +17,9 @@ pub(crate) fn run() {
         println!("training on {fleet:?}");
         fleet.run(&kafka, || watch(&kafka.bootstrap()));
     }
-    for folder in ["production", "plans"] {
-        let files = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data").join(folder).read_dir();
-        let files = files.expect("recordings").map(|entry| entry.expect("a file").path());
-        for file in files.filter(|file| file.extension().is_some_and(|it| it == "lagtop")) {
-            let ran = support::run(watcher::lagtop(&["report"]).arg(&file));
-            assert_eq!(ran.code, Some(0), "{}: {}", file.display(), ran.err);
-        }
+    for file in support::recordings::all() {
+        let ran = support::run(watcher::lagtop(&["report"]).arg(&file));
+        assert_eq!(ran.code, Some(0), "{}: {}", file.display(), ran.err);
     }
 }
 

@@ -14,7 +14,7 @@ use crate::support::{Ran, lagtop, run};
 
 const NEVER_DRAINS: &str = include_str!("../data/plans/never-drains.json");
 /// Four Java members of 10 records a second on range, and 25 a second with Zipf keys.
-const ZIPF: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/plans/pzipf.lagtop");
+const ZIPF: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/recordings/assignment/pzipf.lagtop");
 
 fn plan(input: &str, args: &[&str]) -> Ran {
     let file = tempfile::NamedTempFile::new().unwrap();
@@ -115,7 +115,7 @@ fn in_the_demo_lag_alone_picks_a_wrong_move() {
 
 #[test]
 fn the_right_half_shows_lag_balanced_and_who_receives_the_backlog() {
-    let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/plans/real-names.lagtop");
+    let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/recordings/many-groups/real-names.lagtop");
     let mut stream = Stream::open(File::open(recording).unwrap()).unwrap();
     let (mut monitor, group) = (Monitor::new(Preferences::default()), "prod.payments.ledger-writer.v2");
     while monitor.view().group(&group.into()).is_none_or(|group| group.advice().is_empty()) {
@@ -154,7 +154,7 @@ fn settings_for_connect_have_its_prefix() {
 
 #[test]
 fn the_command_for_a_plan_runs_as_printed() {
-    let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/plans/pzipf.lagtop");
+    let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/recordings/assignment/pzipf.lagtop");
     let snapshot = run(&mut lagtop(&["snapshot", recording, "--at", "05:24:00", "--utc", "--format", "json"])).json();
     let command = snapshot["groups"][0]["advice"][0]["command"].as_str().expect("a command");
     let words: Vec<&str> = command.split(' ').collect();

@@ -2,7 +2,7 @@
 
 use std::fs::File;
 
-use crate::support::{lagtop as command, record_demo, run};
+use crate::support::{lagtop as command, record_demo, recordings, run};
 
 /// What the report of the simulated cluster's first ten minutes says.
 #[track_caller]
@@ -64,13 +64,9 @@ fn a_cluster_tells_what_happened_lately() {
     assert!(nothing.code == Some(2) && nothing.err.contains("no cluster given"), "{nothing:?}");
 }
 
-fn incident(name: &str) -> String {
-    format!("{}/tests/data/incidents/{name}.lagtop", env!("CARGO_MANIFEST_DIR"))
-}
-
 #[test]
 fn it_begins_with_cause_impact_and_remedy_and_draws_rates_under_the_lag() {
-    let page = report(&incident("pill-exit"), &[]);
+    let page = report(&recordings::path("pill-exit"), &[]);
     let mut rest = page.as_str();
     for part in [
         "<th>CAUSE",
@@ -94,7 +90,7 @@ fn it_begins_with_cause_impact_and_remedy_and_draws_rates_under_the_lag() {
 #[test]
 fn the_cause_is_not_taken_from_the_peak_after_the_fix() {
     // The slow member was stopped, and the lag peaked six seconds later on a healthy one.
-    let text = report(&incident("slow-drop"), &["--format", "markdown"]);
+    let text = report(&recordings::path("slow-drop"), &["--format", "markdown"]);
     assert!(
         text.contains("**Cause:** Probably a slow member: c1 reads 4/s")
             && text.contains("**Remedy:** Check or replace c1"),
@@ -104,7 +100,7 @@ fn the_cause_is_not_taken_from_the_peak_after_the_fix() {
 
 #[test]
 fn an_incident_that_has_ended_still_lists_what_changed() {
-    let text = report(&incident("slow-drop"), &["--format", "markdown"]);
+    let text = report(&recordings::path("slow-drop"), &["--format", "markdown"]);
     assert!(
         text.contains("Over at") && text.lines().any(|it| it.contains("**Changed:**") && it.contains("members")),
         "{text}"
@@ -113,7 +109,7 @@ fn an_incident_that_has_ended_still_lists_what_changed() {
 
 #[test]
 fn many_groups_in_trouble_take_at_most_3000_words() {
-    let night = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/production/night.lagtop");
+    let night = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/recordings/many-groups/night.lagtop");
     let text = run(&mut command(&["report", night, "--utc", "--format", "markdown"])).out;
     assert!((1500..=3000).contains(&text.split_whitespace().count()), "{text}");
     assert!(text.contains("Not listed: ") && text.contains("more groups. For any of them, add --group"), "{text}");
@@ -123,7 +119,7 @@ fn many_groups_in_trouble_take_at_most_3000_words() {
 #[test]
 fn the_table_says_what_ended_an_incident_and_what_it_lost() {
     for (recording, row) in [("skipped-loss", "| 23.3k | still open |"), ("reset-forward", "| 27.7k |")] {
-        let file = format!("{}/tests/data/production/{recording}.lagtop", env!("CARGO_MANIFEST_DIR"));
+        let file = recordings::path(recording);
         let text = run(&mut command(&["report", &file, "--format", "markdown"])).out;
         assert!(
             text.lines().skip_while(|line| !line.starts_with("| ---")).nth(1).is_some_and(|it| it.contains(row)),
@@ -140,11 +136,11 @@ fn a_section_has_the_recommended_assignment_beside_the_current_one() {
 
 #[test]
 fn an_incident_ends_with_the_change_that_helped_or_with_its_group() {
-    let night = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/production/night.lagtop");
+    let night = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/recordings/many-groups/night.lagtop");
     let text = run(&mut command(&["report", night, "-g", "deleteme", "--format", "markdown"])).out;
     assert!(text.contains("| group deleted or expired |"), "{text}");
     for (name, ending) in [("slow-drop", "members |"), ("pill-exit", "| 0 | still open |")] {
-        let text = report(&incident(name), &["--format", "markdown"]);
+        let text = report(&recordings::path(name), &["--format", "markdown"]);
         assert!(text.lines().any(|row| row.starts_with(&format!("| {name} |")) && row.ends_with(ending)), "{text}");
     }
 }
@@ -153,7 +149,7 @@ fn an_incident_ends_with_the_change_that_helped_or_with_its_group() {
 fn the_page_goes_to_the_file_that_is_named() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("night.html");
-    let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/production/skipped-loss.lagtop");
+    let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/recordings/offsets/skipped-loss.lagtop");
     let ran = run(command(&["report", recording, "-o"]).arg(&file));
     assert!(ran.code == Some(0) && ran.out.is_empty(), "{ran:?}");
     assert!(std::fs::read_to_string(file).unwrap().contains("metrics-writer"));

@@ -11,7 +11,7 @@
 
 use serde_json::Value;
 
-use crate::support::{Ran, lagtop, run};
+use crate::support::{Ran, lagtop, recordings, run};
 
 fn on_faults(command: &str, flags: &[&str]) -> Ran {
     run(lagtop(&[command, concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/cluster-faults.lagtop"), "--utc"])
@@ -104,7 +104,7 @@ fn the_report_gives_the_groups_of_a_shared_cause_one_row_and_one_section() {
 fn independent_faults_have_none() {
     // In the first of them, brokers were also restarted and killed, and two groups fail at one record.
     for (recording, true_causes) in [("night", &["no_leader", "same_offset"][..]), ("real-names", &[])] {
-        let path = format!("{}/tests/data/production/{recording}.lagtop", env!("CARGO_MANIFEST_DIR"));
+        let path = recordings::path(recording);
         let lines = run(&mut lagtop(&["events", &path, "--format", "json"])).out;
         assert!(lines.contains("now critical"), "{recording}");
         for event in lines.lines().map(|line| serde_json::from_str::<Value>(line).unwrap()) {

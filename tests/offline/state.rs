@@ -106,8 +106,8 @@ fn the_exporter_waits_for_a_lock_and_sets_aside_what_does_not_fit() {
 fn a_report_reads_the_earlier_part_and_says_what_it_does_not_cover() {
     let (folder, data) =
         (tempfile::tempdir().unwrap(), std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data"));
-    fs::copy(data.join("common/twelve-on-five.lagtop"), folder.path().join("night")).unwrap();
-    fs::copy(data.join("incidents/slow-drop.lagtop"), folder.path().join("night.1")).unwrap();
+    fs::copy(data.join("recordings/overload/twelve-on-five.lagtop"), folder.path().join("night")).unwrap();
+    fs::copy(data.join("recordings/slowdown/slow-drop.lagtop"), folder.path().join("night.1")).unwrap();
     let report =
         |from| run(lagtop(&["report", "night", "--format", "markdown", "--from", from]).current_dir(&folder)).out;
     let [long, short] = ["2020-01-01T00:00", "+1m"].map(report);
@@ -118,7 +118,7 @@ fn a_report_reads_the_earlier_part_and_says_what_it_does_not_cover() {
 #[test]
 fn check_is_not_ok_after_its_state_was_lost() {
     let folder = tempfile::tempdir().unwrap();
-    let healthy = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/recovery/uuid-groups.lagtop");
+    let healthy = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/recordings/offsets/uuid-groups.lagtop");
     let check =
         || run(lagtop(&["check", healthy, "--at", "05:22:00 UTC", "--state", "state"]).current_dir(&folder)).code;
     assert_eq!(check(), Some(0));

@@ -70,6 +70,7 @@ mod members;
 mod permits;
 mod ports;
 mod proxy;
+pub(crate) mod recordings;
 pub(crate) mod refused;
 mod schema;
 mod security;

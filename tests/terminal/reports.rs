@@ -16,7 +16,7 @@ fn the_table_fits_a_terminal_and_keeps_its_columns_in_a_pipe() {
 
 #[test]
 fn advice_leaves_the_table_on_a_small_terminal() {
-    let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/production/real-names.lagtop");
+    let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/recordings/many-groups/real-names.lagtop");
     let mut terminal = Terminal::start(&["snapshot", recording], (80, 24), &[]);
     let text = terminal.shows("For all advice in full");
     assert!(terminal.ended() == 0 && text.contains("STALLED      prod.payments.ledger-reconciler"), "{text}");

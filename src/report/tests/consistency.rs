@@ -24,8 +24,6 @@ use crate::wording::group_summary::{NO_CAUSE, Summary, summary};
 const SAMPLE_EVERY: Duration = Duration::from_secs(45);
 /// One in so many of those views is also drawn.
 const DRAW_EVERY: usize = 4;
-const FOLDERS: [&str; 8] =
-    ["common", "second-event", "drill", "everyday", "guesses", "incidents", "production", "recovery"];
 
 /// How the costly steps begin.
 const COSTLY: [&str; 7] = ["Add", "Move", "Reset", "Restart", "Roll", "Scale", "Switch"];
@@ -158,9 +156,10 @@ impl Findings {
 
 #[test]
 fn in_recordings() {
-    let (data, mut findings) = (Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data"), Findings::default());
-    for path in FOLDERS.iter().flat_map(|folder| fs::read_dir(data.join(folder)).unwrap()).map(|it| it.unwrap().path())
-    {
+    let data = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/recordings");
+    let entries = |folder| fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+    let mut findings = Findings::default();
+    for path in entries(data.clone()).flat_map(entries) {
         let mut stream = Stream::open(File::open(&path).unwrap()).unwrap();
         // Some recorders were killed, so their last block has no end.
         let frames = std::iter::from_fn(|| stream.next_frame().ok().flatten());

@@ -52,10 +52,16 @@ fn unpacking_gives_the_same_groups_plans_and_advice() {
 
 #[test]
 fn every_poll_of_a_recording_has_the_same_figures_and_rows() {
-    let names =
-        ["abandoned-groups", "burst-java-848", "idle-members", "lost-marker", "returns-off", "streams-repartition"];
+    let names = [
+        "offsets/abandoned-groups",
+        "catching-up/burst-java-848",
+        "assignment/idle-members",
+        "offsets/lost-marker",
+        "stopped/returns-off",
+        "healthy/streams-repartition",
+    ];
     for name in names {
-        let path = format!("{}/tests/data/incidents/{name}.lagtop", env!("CARGO_MANIFEST_DIR"));
+        let path = format!("{}/tests/data/recordings/{name}.lagtop", env!("CARGO_MANIFEST_DIR"));
         let mut stream = Stream::open(std::fs::File::open(path).unwrap()).unwrap();
         let (mut monitors, mut compared) = ([Monitor::default(), Monitor::default().packing()], 0);
         while let Some(frame) = stream.next_frame().unwrap() {

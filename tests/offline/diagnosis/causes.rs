@@ -9,53 +9,53 @@ use super::simulator::Simulation;
 
 #[test]
 fn nothing_is_inferred_while_the_advised_restart_is_under_way() {
-    throughout("second-event/meters/meters", "12:18:38", "12:19:18", begins_with("await_effect"));
-    throughout("second-event/webhooks/webhooks", "12:20:45", "12:21:00", begins_with("await_effect"));
-    at("second-event/renewals/renewals", "12:20:48", |group| !says("record")(group));
+    throughout("meters/meters", "12:18:38", "12:19:18", begins_with("await_effect"));
+    throughout("webhooks/webhooks", "12:20:45", "12:21:00", begins_with("await_effect"));
+    at("renewals/renewals", "12:20:48", |group| !says("record")(group));
 }
 
 #[test]
 fn nothing_is_inferred_just_after_a_shared_cause_and_a_lost_coordinator_can_become_the_cause() {
-    let after_outage = snapshot("second-event/shared", Some("12:39:05"));
+    let after_outage = snapshot("shared", Some("12:39:05"));
     for id in ["coupons", "badges"] {
         assert_eq!(group(&after_outage, id)["advice"][0]["remedy"], "await_effect", "{id}");
     }
-    at("second-event/shared/routes", "12:42:17", says("Broker 1, its coordinator, was lost"));
-    throughout("second-event/audit/audit", "12:12:00", END, lacks("broker_trouble"));
+    at("shared/routes", "12:42:17", says("Broker 1, its coordinator, was lost"));
+    throughout("audit/audit", "12:12:00", END, lacks("broker_trouble"));
 }
 
 #[test]
 fn repetition_is_evidence() {
-    throughout("second-event/renewals/renewals", "12:15:47", "12:16:27", begins_with("slow_poll"));
-    throughout("common/crash-loop-off/invoice-api", "12:08:00", "12:11:20", says("offset 314"));
-    throughout("common/shared-instance-id/sms-sender", "12:06:00", "12:18:40", begins_with("shared_instance_id"));
+    throughout("renewals/renewals", "12:15:47", "12:16:27", begins_with("slow_poll"));
+    throughout("crash-loop-off/invoice-api", "12:08:00", "12:11:20", says("offset 314"));
+    throughout("shared-instance-id/sms-sender", "12:06:00", "12:18:40", begins_with("shared_instance_id"));
 }
 
 #[test]
 fn a_streams_application_that_restores_is_left_alone() {
-    throughout("common/restore-rollback/visit-totals", "12:07:00", "12:11:20", begins_with("restoring"));
-    throughout("common/restore-rollback/visit-totals", "12:12:00", "12:18:20", begins_with("restoring"));
+    throughout("restore-rollback/visit-totals", "12:07:00", "12:11:20", begins_with("restoring"));
+    throughout("restore-rollback/visit-totals", "12:12:00", "12:18:20", begins_with("restoring"));
 }
 
 #[test]
 fn members_that_have_not_found_a_topic_must_rejoin() {
-    let name = "common/topic-after-join/badge-worker";
+    let name = "topic-after-join/badge-worker";
     throughout(name, "12:05:00", END, lacks("small_topics"));
     throughout(name, "12:11:00", "12:18:40", says("then restart the members"));
 }
 
 #[test]
 fn the_step_for_rebalances_follows_their_cause() {
-    throughout("common/new-topics-classic/tenant-archiver", "12:08:00", "12:10:40", begins_with("new_topics"));
-    throughout("common/surplus-restarts/label-printer", "12:07:00", "12:11:20", says("Stop the surplus members"));
-    throughout("common/hot-neighbours/log-shipper", "12:11:00", END, lacks("eager_protocol"));
+    throughout("new-topics-classic/tenant-archiver", "12:08:00", "12:10:40", begins_with("new_topics"));
+    throughout("surplus-restarts/label-printer", "12:07:00", "12:11:20", says("Stop the surplus members"));
+    throughout("hot-neighbours/log-shipper", "12:11:00", END, lacks("eager_protocol"));
 }
 
 #[test]
 fn a_scale_out_rests_on_sound_figures() {
-    throughout("common/twelve-on-five/geocoder", "12:08:20", "12:11:20", says("Scale from 5 to 6 members"));
+    throughout("twelve-on-five/geocoder", "12:08:20", "12:11:20", says("Scale from 5 to 6 members"));
     // No member can read more than 6 records a second.
-    throughout("second-event/quotes/quotes", "12:12:00", END, |group| capacity(group) <= 7.2);
+    throughout("quotes/quotes", "12:12:00", END, |group| capacity(group) <= 7.2);
 }
 
 #[test]

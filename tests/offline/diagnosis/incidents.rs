@@ -17,15 +17,40 @@ fn capacity_is_what_a_member_reads() {
     at("need-classic-off/need-classic", "00:29:11", |group| right(group) && drain(group) == Drain::Never);
     at("need-848-first/need-848", "00:42:55", |group| right(group) && !advises(group, "skewed_lag"));
     // The broker was away twice.
-    throughout("hot", "00:27:00", END, right);
+    throughout("hot-partition/hot", "00:27:00", END, right);
 }
 
 #[test]
 fn only_a_partition_that_is_stuck_is_stalled() {
-    let files = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/incidents")).expect("a folder");
-    let names = files.flatten().filter_map(|file| Some(file.path().file_stem()?.to_str()?.to_owned()));
-    for name in names.filter(|name| !name.starts_with("pill-")) {
-        let moments = replay(frames(&name, None));
+    let without_stuck_record = [
+        "abandoned-groups",
+        "burst-java-848",
+        "bursts",
+        "checkpoints",
+        "five-clients-off",
+        "hot-partition",
+        "idle-members",
+        "leave-and-crash",
+        "lost-marker",
+        "need-848-first",
+        "need-classic-off",
+        "ok-commit60",
+        "ok-steady",
+        "poll-848",
+        "poll-auto",
+        "poll-nocommit",
+        "returns-off",
+        "scale-out",
+        "slow-drop",
+        "slow-member-java",
+        "slow-rd-watched",
+        "slowb-plan",
+        "streams-repartition",
+        "turn-batch",
+        "waits-its-turn-1kb",
+    ];
+    for name in without_stuck_record {
+        let moments = replay(frames(name, None));
         // `nightly` has a commit past the end of its log.
         let is_stuck = |id: &str| id.starts_with("poison-") || id == "nightly";
         for (time, group) in moments.iter().filter(|(_, group)| !is_stuck(group.id.raw())) {
@@ -53,7 +78,7 @@ fn the_root_cause_is_the_first_remedy() {
     at("pill-retry", "00:59:50", |group| is(group, Verdict::Stalled) && remedies(group) == ["stuck_record"]);
     // c1 reads 4 records a second and the others 20. Without it, the lag drained in 146 s.
     at("slow-drop", "00:42:20", |group| first(group, "slow_member"));
-    at("hot", "00:27:07", |group| first(group, "hot_partition") && !advises(group, "skewed_lag"));
+    at("hot-partition/hot", "00:27:07", |group| first(group, "hot_partition") && !advises(group, "skewed_lag"));
     // The advice was followed by then.
     at("poll-auto", "00:37:00", |group| !advises(group, "slow_poll"));
     // Its members are evicted before their first automatic commit.

@@ -227,7 +227,7 @@ fn a_worse_view_of_a_recording_never_makes_trouble_look_fine() {
     for (seed, (recording, id)) in (0..).zip(cases) {
         let (mut whole, mut worse, mut rng) = (Monitor::default(), Monitor::default(), Rng::with_seed(seed));
         let (mut critical_polls, mut checked) = (0, 0);
-        for frame in frames(&format!("production/{recording}"), Some(id)) {
+        for frame in frames(recording, Some(id)) {
             let is_poll = matches!(frame, Frame::Full(_) | Frame::Partial(_));
             whole.fold(frame);
             let rank = whole.view().groups.first().map(|group| group.judgement.rank());

@@ -193,9 +193,9 @@ fn commits_that_are_ahead_of_the_work_teach_nothing() {
     }
     // A Java KIP-848 group with default settings at 149 % load. Later its database is down.
     let is_excused = |group: &GroupView| group.judgement.reasons.iter().any(|it| it.reason.rule() == "usual_peak");
-    throughout("drill/sale-later/sale", "19:30:00", "19:40:00", |group| !is_excused(group));
-    throughout("drill/sale-later/sale", "19:36:54", "19:38:14", is_critical);
-    throughout("drill/sale-later/sale", "20:11:34", END, |group| group.judgement.severity <= Severity::Warn);
+    throughout("sale-later/sale", "19:30:00", "19:40:00", |group| !is_excused(group));
+    throughout("sale-later/sale", "19:36:54", "19:38:14", is_critical);
+    throughout("sale-later/sale", "20:11:34", END, |group| group.judgement.severity <= Severity::Warn);
 }
 
 #[test]
@@ -215,7 +215,7 @@ fn an_open_incident_never_becomes_dormant() {
 
 #[test]
 fn the_line_of_check_says_how_to_set_a_retired_group_aside() {
-    let check = |flags: &[&str]| run(lagtop(&["check", &path("guesses/retired"), "-g", "billing*"]).args(flags));
+    let check = |flags: &[&str]| run(lagtop(&["check", &path("retired"), "-g", "billing*"]).args(flags));
     assert!(check(&[]).out.contains("if it is retired, set it aside with --exclude-group"));
     assert_eq!(check(&["--exclude-group", "billing-v1"]).code, Some(0));
 }

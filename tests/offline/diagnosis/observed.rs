@@ -39,24 +39,24 @@ fn texts<'a>(list: &'a Value, field: &str) -> Vec<&'a str> {
 
 #[test]
 fn members_that_left_are_brought_back_and_the_rest_are_not_called_slow() {
-    let connector = "everyday/failed-tasks/connect-warehouse-sink";
+    let connector = "failed-tasks/connect-warehouse-sink";
     throughout(connector, "19:32:17", "19:33:17", says("2 of 4 members left"));
     at(connector, "19:40:57", says("the connector's status"));
-    throughout("everyday/dead-threads/logstash-app", "19:31:57", "19:32:57", says("3 of 6 members left"));
+    throughout("dead-threads/logstash-app", "19:31:57", "19:32:57", says("3 of 6 members left"));
 }
 
 #[test]
 fn what_changed_is_in_json_and_in_the_report() {
-    let snapshot = snapshot("everyday/failed-tasks", Some("19:33:00"));
+    let snapshot = snapshot("failed-tasks", Some("19:33:00"));
     let changed = &group(&snapshot, "connect-warehouse-sink")["what_changed"];
     assert_eq!((texts(changed, "text"), &changed[0]["explains"]), (vec!["4 to 2 members"], &Value::Bool(true)));
-    let report = run(&mut lagtop(&["report", &path("everyday/poll-loop"), "--format", "markdown"])).out;
+    let report = run(&mut lagtop(&["report", &path("poll-loop"), "--format", "markdown"])).out;
     assert!(report.contains("probably after too long between two polls"), "{report}");
 }
 
 #[test]
 fn a_rebalance_that_does_not_end_is_the_cause() {
-    let name = |recording: &str| format!("everyday/blocked-rebalance{recording}/campaign-sender");
+    let name = |recording: &str| format!("blocked-rebalance{recording}/campaign-sender");
     throughout(&name(""), "19:29:37", "19:32:17", begins_with("blocked_rebalance"));
     at(&name(""), "19:32:47", lacks("silent_members"));
     at(&name("-off"), "19:28:37", begins_with("blocked_rebalance"));
@@ -66,48 +66,48 @@ fn a_rebalance_that_does_not_end_is_the_cause() {
 
 #[test]
 fn evictions_after_a_burst_are_slow_polls_and_the_advice_gets_time_to_work() {
-    throughout("everyday/poll-loop/claim-scoring", "19:32:37", "19:35:57", begins_with("slow_poll"));
-    throughout("everyday/poll-loop/claim-scoring", "19:43:57", "19:46:37", begins_with("long_batch"));
-    throughout("drill/invoices/invoices", "19:37:14", "19:37:54", says("max.poll.interval.ms"));
-    throughout("drill/invoices/invoices", "19:41:54", "19:42:54", lacks("left_behind"));
-    throughout("drill/orders/orders", "19:39:14", "19:39:34", |group| remedies(group) == ["await_effect"]);
+    throughout("poll-loop/claim-scoring", "19:32:37", "19:35:57", begins_with("slow_poll"));
+    throughout("poll-loop/claim-scoring", "19:43:57", "19:46:37", begins_with("long_batch"));
+    throughout("invoices/invoices", "19:37:14", "19:37:54", says("max.poll.interval.ms"));
+    throughout("invoices/invoices", "19:41:54", "19:42:54", lacks("left_behind"));
+    throughout("orders/orders", "19:39:14", "19:39:34", |group| remedies(group) == ["await_effect"]);
 }
 
 #[test]
 fn a_new_group_that_reads_from_the_start_neither_pages_nor_waits_on_purpose() {
-    throughout("everyday/backfill-848/search-indexer", "0", END, |group| !is_critical(group));
-    throughout("everyday/backfill-classic/audit-archiver", "19:48:57", "19:51:17", |it| is(it, Verdict::CatchingUp));
+    throughout("backfill-848/search-indexer", "0", END, |group| !is_critical(group));
+    throughout("backfill-classic/audit-archiver", "19:48:57", "19:51:17", |it| is(it, Verdict::CatchingUp));
 }
 
 #[test]
 fn the_cheapest_cure_comes_first_and_alone() {
-    throughout("everyday/small-topics/logstash-audit", "19:30:47", "19:31:07", lacks("more_members"));
-    throughout("everyday/small-topics/logstash-audit", "19:30:47", "19:31:07", begins_with("small_topics"));
-    throughout("everyday/two-assignors/sms-gateway", "19:30:17", "19:31:17", |it| remedies(it) == ["skewed_lag"]);
-    at("everyday/slow-database-first/ledger-writer", END, says("Probably a shared limit"));
+    throughout("small-topics/logstash-audit", "19:30:47", "19:31:07", lacks("more_members"));
+    throughout("small-topics/logstash-audit", "19:30:47", "19:31:07", begins_with("small_topics"));
+    throughout("two-assignors/sms-gateway", "19:30:17", "19:31:17", |it| remedies(it) == ["skewed_lag"]);
+    at("slow-database-first/ledger-writer", END, says("Probably a shared limit"));
 }
 
 #[test]
 fn no_step_does_harm_unannounced() {
-    throughout("everyday/new-partitions/presence", "19:29:17", "19:31:37", says("records may be skipped"));
-    throughout("everyday/autoscaled/thumbnailer", "19:30:17", "19:37:37", lacks("restarts"));
-    throughout("drill/clicks/clicks", "19:53:14", "19:53:54", lacks("session_timeout"));
-    at("everyday/static-gone/fare-stream", "19:31:17", says("until its session"));
-    at("guesses/flink/billing", END, |group| {
+    throughout("new-partitions/presence", "19:29:17", "19:31:37", says("records may be skipped"));
+    throughout("autoscaled/thumbnailer", "19:30:17", "19:37:37", lacks("restarts"));
+    throughout("clicks/clicks", "19:53:14", "19:53:54", lacks("session_timeout"));
+    at("static-gone/fare-stream", "19:31:17", says("until its session"));
+    at("flink/billing", END, |group| {
         group.advice()[0].check_command().is_some_and(|command| command.contains("find-hanging"))
     });
 }
 
 #[test]
 fn a_lost_coordinator_and_a_slow_leader_are_causes() {
-    throughout("drill/brokers/signup", "19:51:34", "19:52:14", says("Broker 2, its coordinator, was lost"));
-    throughout("drill/brokers/billing", "19:56:34", "19:57:34", says("the network of broker 1"));
-    throughout("drill/brokers/geo", "19:53:24", "19:53:44", begins_with("stuck_record"));
+    throughout("brokers/signup", "19:51:34", "19:52:14", says("Broker 2, its coordinator, was lost"));
+    throughout("brokers/billing", "19:56:34", "19:57:34", says("the network of broker 1"));
+    throughout("brokers/geo", "19:53:24", "19:53:44", begins_with("stuck_record"));
 }
 
 #[test]
 fn half_of_the_groups_stopping_at_once_is_one_cause_and_each_keeps_its_finding_without_a_reset() {
-    let snapshot = snapshot("drill/outage", Some("20:02:34"));
+    let snapshot = snapshot("database-outage", Some("20:02:34"));
     assert_eq!(texts(&snapshot["shared_causes"], "cause"), ["standstill"]);
     let advice = &group(&snapshot, "search")["advice"];
     assert_eq!(texts(advice, "remedy"), ["shared_cause", "stuck_record"]);
@@ -116,8 +116,8 @@ fn half_of_the_groups_stopping_at_once_is_one_cause_and_each_keeps_its_finding_w
 
 #[test]
 fn no_broker_is_blamed_for_members_that_hang() {
-    for (recording, causes) in [("stripe", &[][..]), ("roll", &["broker_down"]), ("observers", &[])] {
-        let snapshot = snapshot(&format!("guesses/{recording}"), None);
+    for (recording, causes) in [("stripe", &[][..]), ("broker-restarts", &["broker_down"]), ("observers", &[])] {
+        let snapshot = snapshot(recording, None);
         assert_eq!(texts(&snapshot["shared_causes"], "cause"), causes, "{recording}");
         assert!(texts(&group(&snapshot, "billing")["advice"], "text")[0].contains("shop-"), "{recording}");
     }
@@ -125,17 +125,17 @@ fn no_broker_is_blamed_for_members_that_hang() {
 
 #[test]
 fn two_offsets_of_one_partition_are_two_causes_and_one_series() {
-    assert_eq!(texts(&snapshot("guesses/two-offsets", None)["shared_causes"], "cause"), ["same_offset"; 2]);
-    let metrics = run(&mut lagtop(&["snapshot", &path("guesses/two-offsets"), "--format", "prometheus"])).out;
+    assert_eq!(texts(&snapshot("two-offsets", None)["shared_causes"], "cause"), ["same_offset"; 2]);
+    let metrics = run(&mut lagtop(&["snapshot", &path("two-offsets"), "--format", "prometheus"])).out;
     let series: Vec<&str> = metrics.lines().filter(|line| line.starts_with("lagtop_shared_cause_groups")).collect();
     assert!(matches!(series[..], [only] if only.ends_with(" 4")), "{series:?}");
 }
 
 #[test]
 fn readers_of_a_topic_under_its_minimum_are_not_called_caught_up() {
-    let ran = run(&mut lagtop(&["check", &path("guesses/minisr")]));
+    let ran = run(&mut lagtop(&["check", &path("minisr")]));
     assert!(ran.code != Some(0) && ran.out.contains("readers get no new records"), "{ran:?}");
-    let snapshot = snapshot("guesses/minisr", None);
+    let snapshot = snapshot("minisr", None);
     let [starved, other] = ["billing", "well0"].map(|id| group(&snapshot, id));
     assert_eq!([&starved["verdict"], &starved["severity"], &other["verdict"]], ["UNKNOWN", "warn", "OK"]);
     assert_eq!(texts(&starved["advice"], "remedy"), ["shared_cause"]);
@@ -143,7 +143,7 @@ fn readers_of_a_topic_under_its_minimum_are_not_called_caught_up() {
 
 #[test]
 fn a_member_that_cannot_do_what_its_peers_do_is_the_cause_for_advice_and_plan() {
-    for recording in ["guesses/weak", "guesses/weakhot"] {
+    for recording in ["weak", "weakhot"] {
         assert_eq!(texts(&group(&snapshot(recording, None), "billing")["advice"], "remedy"), ["slow_member"]);
         let plan = run(&mut lagtop(&["plan", &path(recording), "-g", "billing"])).out;
         assert!(plan.contains("first\n  replace slow member 10.0.0.1"), "{plan}");
@@ -153,18 +153,18 @@ fn a_member_that_cannot_do_what_its_peers_do_is_the_cause_for_advice_and_plan() 
 #[test]
 fn what_new_partitions_may_have_skipped_is_counted() {
     // The truth is 1,080. The few records that were read before the first commit count, too.
-    at("everyday/new-partitions/presence", "19:33:00", |group| group.skipped.abs_diff(1080) <= 10);
+    at("new-partitions/presence", "19:33:00", |group| group.skipped.abs_diff(1080) <= 10);
 }
 
 #[test]
 fn groups_that_stop_in_the_same_minute_list_each_other() {
-    let snapshot = snapshot("drill/outage", Some("20:02:34"));
+    let snapshot = snapshot("database-outage", Some("20:02:34"));
     assert!(texts(&group(&snapshot, "search")["what_changed"], "kind").contains(&"other_groups"));
 }
 
 #[test]
 fn a_name_in_the_configuration_runs_nothing_in_a_shell() {
-    let (snapshot, folder) = (snapshot("guesses/odd-waits", None), tempfile::tempdir().expect("a folder"));
+    let (snapshot, folder) = (snapshot("odd-waits", None), tempfile::tempdir().expect("a folder"));
     for id in ["$(touch PWNED)", "`touch PWNED`"] {
         let lines = texts(&group(&snapshot, id)["advice"], "configuration")[0];
         std::process::Command::new("sh").args(["-c", lines]).current_dir(&folder).output().expect("a shell");

@@ -6,27 +6,13 @@ use lagtop::health::{Drain, Severity, SkipCause, Verdict};
 use lagtop::monitor::view::GroupView;
 use serde_json::Value;
 
-use super::replay::{self, END, advises, is, is_calm, path};
+use super::replay::{END, advises, at, is, is_calm, path, throughout};
 use super::{drain, rule};
 use crate::support::{lagtop, run};
 
-fn name(name: &str) -> String {
-    if name.contains('/') { format!("production/{name}") } else { format!("production/{name}/{name}") }
-}
-
-#[track_caller]
-pub(super) fn at(group: &str, time: &str, holds: impl Fn(&GroupView) -> bool) {
-    replay::at(&name(group), time, holds);
-}
-
-#[track_caller]
-pub(super) fn throughout(group: &str, from: &str, until: &str, holds: impl Fn(&GroupView) -> bool) {
-    replay::throughout(&name(group), from, until, holds);
-}
-
 /// The output of a command for a recording.
 pub(super) fn output(command: &str, recording: &str, flags: &[&str]) -> String {
-    run(lagtop(&[command, &path(&format!("production/{recording}")), "--utc"]).args(flags)).out
+    run(lagtop(&[command, &path(recording), "--utc"]).args(flags)).out
 }
 
 pub(super) fn is_critical(group: &GroupView) -> bool {

@@ -35,13 +35,11 @@ fn a_backfill_and_a_replay_that_gain_are_not_critical() {
         simulation.reset_to_earliest();
         always(&mut simulation, 300, |group| !is_critical(group));
     }
-    throughout("recovery/backfill/backfill", "05:04:39", "05:09:59", |it| !is_critical(it));
-    throughout("recovery/replay/stock-projector", "05:21:18", "05:22:38", |it| {
+    throughout("backfill/backfill", "05:04:39", "05:09:59", |it| !is_critical(it));
+    throughout("replay/stock-projector", "05:21:18", "05:22:38", |it| {
         !is_critical(it) && it.direction != Direction::Rising
     });
-    throughout("recovery/bulk-2/search-indexer", "05:14:58", "05:17:18", |it| {
-        !is_critical(it) && !is(it, Verdict::Lagging)
-    });
+    throughout("bulk-2/search-indexer", "05:14:58", "05:17:18", |it| !is_critical(it) && !is(it, Verdict::Lagging));
 }
 
 #[test]
@@ -51,38 +49,36 @@ fn commits_in_the_background_hide_no_overload() {
         simulation.watch(480);
         always(&mut simulation, 600, is_critical);
     }
-    throughout("recovery/sale/sale", "05:10:39", "05:15:19", is_critical);
+    throughout("sale/sale", "05:10:39", "05:15:19", is_critical);
 }
 
 #[test]
 fn real_groups_are_seen_to_recover() {
-    throughout("recovery/gone/gone", "05:11:09", "05:12:29", is_running);
-    throughout("recovery/restarted/fraud-features", "05:18:18", "05:18:58", is_running);
-    throughout("recovery/scaled-out/telegraf_iot", "05:23:58", "05:26:18", |it| {
+    throughout("gone/gone", "05:11:09", "05:12:29", is_running);
+    throughout("restarted/fraud-features", "05:18:18", "05:18:58", is_running);
+    throughout("scaled-out/telegraf_iot", "05:23:58", "05:26:18", |it| {
         is(it, Verdict::CatchingUp) || is(it, Verdict::Ok)
     });
-    at("recovery/malformed/clickhouse-bids", "05:22:00", |it| {
-        is(it, Verdict::Ok) && it.rebalances.frequency.storm.is_some()
-    });
-    throughout("recovery/hung/hung", "05:02:39", "05:08:59", |it| is_critical(it) && !is_running(it));
-    throughout("recovery/warehouse/warehouse", "05:02:39", "05:20:39", is_calm);
+    at("malformed/clickhouse-bids", "05:22:00", |it| is(it, Verdict::Ok) && it.rebalances.frequency.storm.is_some());
+    throughout("hung/hung", "05:02:39", "05:08:59", |it| is_critical(it) && !is_running(it));
+    throughout("warehouse/warehouse", "05:02:39", "05:20:39", is_calm);
 }
 
 #[test]
 fn an_interpolated_past_is_neither_an_excuse_nor_an_incident() {
-    throughout("recovery/first-orders/orders", "05:07:27", "05:07:47", |it| !is_calm(it));
-    at("recovery/first-orders/orders", END, |it| matches!(it.incidents(), [only] if only.began.0 > -420_000));
+    throughout("first-orders/orders", "05:07:27", "05:07:47", |it| !is_calm(it));
+    at("first-orders/orders", END, |it| matches!(it.incidents(), [only] if only.began.0 > -420_000));
 }
 
 #[test]
 fn a_generated_id_with_a_successor_is_set_aside() {
-    let ran = run(&mut lagtop(&["check", &path("recovery/uuid-groups"), "--at", "05:22:00 UTC"]));
+    let ran = run(&mut lagtop(&["check", &path("uuid-groups"), "--at", "05:22:00 UTC"]));
     assert!(ran.code == Some(0) && ran.out.contains(" set aside"), "{ran:?}");
 }
 
 #[test]
 fn only_a_limit_for_named_groups_is_exact() {
-    let check = ["check", &path("recovery/warehouse"), "--at", "05:19:00 UTC"];
+    let check = ["check", &path("warehouse"), "--at", "05:19:00 UTC"];
     let code = |flags: &[&str]| run(lagtop(&check).args(flags)).code;
     assert_eq!([code(&["--time-lag", "30s"]), code(&["-g", "warehouse"])], [Some(0); 2]);
     assert_eq!(code(&["-g", "warehouse", "--time-lag", "30s"]), Some(2));
@@ -90,7 +86,7 @@ fn only_a_limit_for_named_groups_is_exact() {
 
 #[test]
 fn the_offered_configuration_accepts_the_wait() {
-    let recording = path("production/delay");
+    let recording = path("delay");
     let snapshot = run(&mut lagtop(&["snapshot", &recording, "--format", "json"])).json();
     let file = tempfile::NamedTempFile::new().expect("a file");
     std::fs::write(&file, snapshot["groups"][0]["advice"][0]["configuration"].as_str().expect("lines"))
@@ -102,6 +98,6 @@ fn the_offered_configuration_accepts_the_wait() {
 /// In this simulated group, a new member reads one partition at its full speed.
 #[test]
 fn a_new_member_that_is_as_fast_as_the_old_ones_has_not_skipped() {
-    let events = run(&mut lagtop(&["events", &path("recovery/false-skip")])).out;
+    let events = run(&mut lagtop(&["events", &path("false-skip")])).out;
     assert!(events.contains("rebalance") && !events.contains("skipped"), "{events}");
 }

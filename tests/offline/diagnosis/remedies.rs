@@ -2,8 +2,8 @@
 
 use lagtop::monitor::view::GroupView;
 
-use super::production::{at, output, throughout};
-use super::replay::{self, END, advises};
+use super::production::output;
+use super::replay::{END, advises, at, throughout};
 use super::simulator::follow::Followed;
 use super::simulator::workload::Fault;
 
@@ -83,12 +83,10 @@ fn common_situations_get_their_own_advice() {
         ("fetch-stops/notifier", "05:14:50", "05:15:00", "stuck_record", "restart"),
     ];
     for (name, from, until, remedy, words) in cases {
-        replay::throughout(&format!("recovery/{name}"), from, until, |group| begins_with(group, remedy, words));
+        throughout(name, from, until, |group| begins_with(group, remedy, words));
     }
     // Members fail at a record, and join again every few seconds.
-    replay::at("recovery/malformed/clickhouse-bids", "05:16:00", |it| {
-        begins_with(it, "silent_members", "a record that fails")
-    });
+    at("malformed/clickhouse-bids", "05:16:00", |it| begins_with(it, "silent_members", "a record that fails"));
 }
 
 #[test]

@@ -12,17 +12,12 @@ use lagtop::recording::Stream;
 
 use super::simulator::score::assert_consistent;
 use super::{describe, remedies};
+pub(super) use crate::support::recordings::path;
 
 pub(super) const END: &str = "24:00:00";
 
 /// A group after each poll, with the UTC time of day in milliseconds.
 pub(super) type Moments = Vec<(i64, Arc<GroupView>)>;
-
-/// The file of a recording, which is in tests/data/incidents unless its name has a folder.
-pub(super) fn path(recording: &str) -> String {
-    let folder = if recording.contains('/') { "" } else { "incidents/" };
-    format!("{}/tests/data/{folder}{recording}.lagtop", env!("CARGO_MANIFEST_DIR"))
-}
 
 /// The frames of a recording, without other groups than `id` if that is given.
 pub(super) fn frames(recording: &str, id: Option<&str>) -> impl Iterator<Item = Frame> {

@@ -64,12 +64,12 @@ fn a_burst_that_will_soon_be_on_time_never_pages() {
 #[test]
 fn an_incident_does_not_ease_while_the_partition_that_opened_it_is_stuck() {
     // Spring retries one record for ever. After a restart, the member reads its other partition first.
-    throughout("common/endless-retry/payout-booker", "12:05:40", "12:16:00", is_critical);
+    throughout("endless-retry/payout-booker", "12:05:40", "12:16:00", is_critical);
 }
 
 #[test]
 fn a_long_transaction_is_a_warning_and_its_end_is_no_hang() {
-    let group = "common/open-transaction-some/ledger-view";
+    let group = "open-transaction-some/ledger-view";
     throughout(group, "12:04:00", "12:09:20", is_calm);
     throughout(group, "12:09:40", "12:11:30", |it| {
         (it.judgement.severity, rule(it)) == (Severity::Warn, "open_transaction")
@@ -80,5 +80,5 @@ fn a_long_transaction_is_a_warning_and_its_end_is_no_hang() {
 
 #[test]
 fn the_time_before_a_first_record_is_no_pause_of_the_input() {
-    throughout("second-event/beacons/beacons", "12:26:37", "12:32:57", |group| advises(group, "no_input"));
+    throughout("beacons/beacons", "12:26:37", "12:32:57", |group| advises(group, "no_input"));
 }

@@ -109,7 +109,7 @@ fn the_default_snapshot_has_every_json_path() {
     outputs.push(snapshot("../damaged/intact.lagtop", "+0s"));
     outputs.push(snapshot("a8913ff.lagtop", A8913FF_AT));
     // This group needs more members.
-    outputs.push(snapshot("../incidents/turn-batch.lagtop", "00:36:30Z"));
+    outputs.push(snapshot("../recordings/overload/turn-batch.lagtop", "00:36:30Z"));
     for release in ["0030ae0", "266deeb", "a8913ff", "7b0f94a", "b0fc2fd9", "8f09a03b"] {
         assert_has_paths_of(&format!("{release}.snapshot.json"), &outputs);
     }
