@@ -15,7 +15,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - name: Install what the tests need
-        run: sudo --preserve-env env "PATH=$PATH" tests/run --install-only
+        run: sudo --preserve-env env "PATH=$PATH" tests/run --all --install-only
       - run: .ci/run
         env:
           # As in the packages. A checkout usually takes the system's.

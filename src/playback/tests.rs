@@ -65,11 +65,13 @@ fn try_moments(player: Player, views: &[View], first: usize) {
 }
 
 #[test]
+#[ignore = "long: plays hours of polls"]
 fn any_moment_is_as_if_played_up_to_there() {
     try_moments(Player::new(tape(&FRAMES), Preferences::default()), &PLAYED, 0);
 }
 
 #[test]
+#[ignore = "long: plays hours of polls"]
 fn what_a_dashboard_keeps_is_as_it_was() {
     let (frames, mut monitor) = (&*FRAMES, Monitor::default());
     let mut player = Player::live(Preferences::default(), Keep { time: Duration::from_secs(300), bytes: 1 << 30 });
@@ -95,6 +97,7 @@ fn what_a_dashboard_keeps_is_as_it_was() {
 }
 
 #[test]
+#[ignore = "long: plays hours of polls"]
 fn a_far_moment_is_shown_at_once_and_whole_soon() {
     let views = &*PLAYED;
     let mut player = Player { patience: Duration::ZERO, ..Player::new(tape(&FRAMES), Preferences::default()) };
@@ -113,6 +116,7 @@ fn a_far_moment_is_shown_at_once_and_whole_soon() {
 }
 
 #[test]
+#[ignore = "long: plays hours of polls"]
 fn a_long_tape_is_explored_in_leaps() {
     let leap = Duration::from_secs(20);
     let mut player = Player { leap, ..Player::new(tape(&FRAMES), Preferences::default()) };
@@ -124,6 +128,7 @@ fn a_long_tape_is_explored_in_leaps() {
 }
 
 #[test]
+#[ignore = "long: plays hours of polls"]
 fn recordings_in_a_row_are_one_and_the_pause_shows() {
     let mut second = FRAMES.clone();
     // It begins half an hour after the first one.
@@ -185,6 +190,7 @@ fn where_nothing_is_kept_a_recording_begins_with_what_is_known() {
 }
 
 #[test]
+#[ignore = "long: plays hours of polls"]
 fn a_file_that_is_being_written_is_followed_to_its_end_and_through_a_rotation() {
     let folder = tempfile::tempdir().unwrap();
     let (path, mut encoder, mut player) = (folder.path().join("night"), Encoder::default(), None);

@@ -345,6 +345,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "long: tries every byte"]
     fn a_cut_recording_has_every_frame_up_to_the_cut() {
         let frames = frames(Some("billing"));
         let mut encoder = Encoder::default();

@@ -24,6 +24,7 @@ fn given(collector: &mut Collector, id: &str, remedy: &str) -> Value {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn an_open_transaction_ends_where_the_advice_says() {
     let (kafka, id) = (shared(), "a.open");
     kafka.create_topic(id, 1);
@@ -52,6 +53,7 @@ fn an_open_transaction_ends_where_the_advice_says() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn a_reset_runs_as_printed() {
     let (kafka, id, topic) = (shared(), "a.past the end's", "a.past");
     kafka.create_topic(topic, 1);

@@ -120,6 +120,7 @@ fn assert_apache_connects(kafka: &Cluster, servers: &str, file: &str) {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn both_tools_connect_with_each_file() {
     let kafka = secured();
     let dir = kafka.dir();
@@ -148,6 +149,7 @@ fn both_tools_connect_with_each_file() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn a_trust_store_may_hold_only_the_intermediate() {
     let dir = tempfile::tempdir().unwrap();
     let intermediate = Authority::new("root").intermediate("intermediate");
@@ -173,6 +175,7 @@ fn the_names_of_java_properties_are_those_of_its_config_defs() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn a_plan_from_a_paste_has_the_input_of_the_live_one() {
     let kafka = shared();
     kafka.create_topic("paste.t", 2);

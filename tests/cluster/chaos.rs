@@ -321,6 +321,7 @@ fn error(rebalance: &Rebalance) -> Duration {
 
 /// How the actions overlap differs from run to run, so the expected values come from the broker's log.
 #[test]
+#[ignore = "long: waits through an outage"]
 fn chaos() {
     let spec = ClusterSpec::one().property("group.consumer.session.timeout.ms", &SESSION.as_millis().to_string());
     let kafka = Cluster::start(&spec);

@@ -140,6 +140,7 @@ fn stores_that_java_made() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn a_consumers_file_applies_to_its_group_alone_and_yields_to_flags() {
     let kafka = crate::support::shared();
     kafka.create_topic("own.t", 1);

@@ -59,6 +59,7 @@ fn a_recording_is_read_back() {
 
 /// A busy share group writes records all the time, and many of them change nothing.
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn what_is_told_between_polls_is_new() {
     let kafka = shared();
     kafka.create_topic("c.share", 1);
@@ -142,6 +143,7 @@ fn a_stream_that_cannot_be_written_is_an_error() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn a_log_that_cannot_be_written_ends_nothing() {
     let full = || File::options().write(true).open("/dev/full").expect("/dev/full");
     // Nothing listens at this address, so librdkafka has much to log.
@@ -233,6 +235,7 @@ fn secrets_are_in_no_command_line_and_no_childs_environment() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn passwords_work_and_stay_out_of_recordings() {
     // A semicolon would end the broker's own list of users.
     let password = "a,b=d|e 7Gq";

@@ -94,6 +94,7 @@ fn gone(kafka: &Cluster, frames: &Frames, id: &str) {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn a_kip_848_group_through_its_life() {
     let kafka = shared();
     kafka.create_topic("cl.new.a", 4);
@@ -277,6 +278,7 @@ fn a_member_that_does_not_revoke_is_waited_for() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn an_epoch_without_an_assignment_is_assigning() {
     let kafka = shared();
     kafka.create_topic("cl.assigning", 4);
@@ -297,6 +299,7 @@ fn an_epoch_without_an_assignment_is_assigning() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn classic_groups_through_their_lives() {
     let kafka = shared();
     for (id, assignor) in [("cl.eager", "range"), ("cl.coop", "cooperative-sticky")] {

@@ -150,6 +150,7 @@ fn what_read_committed_cannot_read_is_not_probed() {
 /// A read_committed consumer skips the records of an aborted transaction. If they are the last ones, it never commits
 /// them.
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn a_consumer_with_nothing_to_read_has_not_stopped() {
     let kafka = shared();
     let topic = "f.nothing";
@@ -223,6 +224,7 @@ fn configurations_of_topics_and_brokers() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn a_killed_member_whose_session_timeout_is_the_brokers() {
     let kafka = shared();
     let id = "f.killed";
@@ -366,6 +368,7 @@ fn a_negative_commit_is_no_commit() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn an_id_without_a_name_is_not_a_deleted_topic() {
     let kafka = shared();
     let id = "f.created";
@@ -403,6 +406,7 @@ fn an_id_without_a_name_is_not_a_deleted_topic() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn a_topic_that_is_created_again_is_another_one() {
     let kafka = shared();
     let topic = "f.again";

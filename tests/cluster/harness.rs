@@ -11,6 +11,7 @@ use std::{
 use crate::support::{self, Cluster, ClusterSpec, DEADLINE, GroupSpec, shared, wait_until};
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn classic_group() {
     let kafka = shared();
     kafka.create_topic("classic", 6);
@@ -66,6 +67,7 @@ fn consumer_group() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn slow_poll_static_restart_and_pattern() {
     let kafka = shared();
     kafka.create_topic("slow.a", 2);
@@ -193,6 +195,7 @@ fn open_transaction() {
 }
 
 #[test]
+#[ignore = "long: waits through an outage"]
 fn three_brokers_killed_stopped_moved() {
     let kafka = Cluster::start(&ClusterSpec::three());
     kafka.create_topic_with("t", serde_json::json!({"replicas": [[1, 2], [2, 3], [3, 1]]}));
@@ -219,6 +222,7 @@ fn three_brokers_killed_stopped_moved() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn secured() {
     let kafka = Cluster::start(&ClusterSpec::one().sasl(&[("ann", "plain-secret")]).tls().acls());
     kafka.create_topic("t", 2);
@@ -297,6 +301,7 @@ fn runs(pid: &str) -> bool {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn nothing_outlives_a_test() {
     for how in ["panic", "exit", "kill"] {
         let mut child = Command::new(std::env::current_exe().expect("this test"))

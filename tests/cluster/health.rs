@@ -70,6 +70,7 @@ fn has_rule(group: &GroupView, rule: &str) -> bool {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn a_consumer_that_stands_still_has_stopped_and_catches_up() {
     let (kafka, id) = (shared(), "h.stop");
     kafka.create_topic(id, 1);
@@ -123,6 +124,7 @@ fn a_consumer_that_stands_still_has_stopped_and_catches_up() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn one_that_commits_each_message_never_stops() {
     let (kafka, id) = (shared(), "h.each");
     kafka.create_topic(id, 1);
@@ -223,6 +225,7 @@ fn lag_on_a_compacted_topic_is_an_upper_bound() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn retention_that_passes_the_commit_loses_records() {
     let (kafka, id) = (shared(), "h.lost");
     kafka.create_topic(id, 1);
@@ -243,6 +246,7 @@ fn retention_that_passes_the_commit_loses_records() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn an_offset_that_is_reset_backwards_is_rewound() {
     let (kafka, id) = (shared(), "h.back");
     kafka.create_topic(id, 1);
@@ -417,6 +421,7 @@ fn a_share_group_that_reads_all_the_time_is_known_at_once() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn the_owner_of_a_partition_without_writes_is_named() {
     let (kafka, id) = (shared(), "h.quiet");
     kafka.create_topic(id, 2);

@@ -127,6 +127,7 @@ fn states(group: &GroupView) -> Vec<(i32, &'static str)> {
 }
 
 #[test]
+#[ignore = "long: waits through an outage"]
 fn a_dead_broker_takes_only_its_own_partitions_along() {
     let kafka = Cluster::start(&ClusterSpec::three());
     kafka.create_topic_with("t", json!({"replicas": [[1], [2], [3]]}));
@@ -171,6 +172,7 @@ fn a_dead_broker_takes_only_its_own_partitions_along() {
 }
 
 #[test]
+#[ignore = "long: waits through an outage"]
 fn a_coordinator_that_is_gone_leaves_the_list_incomplete() {
     let kafka = Cluster::start(&ClusterSpec::three().property("offsets.topic.replication.factor", "1"));
     kafka.create_topic_with("t", json!({"replicas": [[1]]}));
@@ -241,6 +243,7 @@ fn a_coordinator_that_is_gone_leaves_the_list_incomplete() {
 }
 
 #[test]
+#[ignore = "long: waits through an outage"]
 fn another_cluster_at_the_same_address_begins_anew() {
     let mut kafka = Cluster::start(&ClusterSpec::one());
     let fill = |kafka: &Cluster, end: usize, commit: i64| {
@@ -277,6 +280,7 @@ fn group_of<'a>(told: &'a serde_json::Value, id: &str) -> Option<&'a serde_json:
 }
 
 #[test]
+#[ignore = "long: waits through an outage"]
 fn a_missing_right_takes_only_its_own_facts_along() {
     let kafka = Cluster::start(&ClusterSpec::one().sasl(&[("ann", "secret")]).acls());
     for topic in ["a", "b", "c"] {

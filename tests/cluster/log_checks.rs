@@ -15,6 +15,7 @@ const PARTITIONS: i32 = 20;
 
 /// The steps share a cluster, and the later ones spoil its log.
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn the_log_is_checked() {
     let (proxy, kafka) = Proxy::before(ClusterSpec::one().offsets_partitions(LOG_PARTITIONS as u32));
     kafka.create_topic("t", PARTITIONS as usize);

@@ -40,6 +40,7 @@ fn by_admin(told: &Told, id: &str, topic: &str, commit: i64) -> Result<(), Strin
 }
 
 #[test]
+#[ignore = "long: waits through an outage"]
 fn an_open_transaction_hides_nothing() {
     let kafka = shared();
     let topic = "lt.held";
@@ -102,6 +103,7 @@ fn an_open_transaction_hides_nothing() {
 }
 
 #[test]
+#[ignore = "long: waits through an outage"]
 fn a_group_that_no_admin_call_describes_is_marked_while_it_is_held() {
     let kafka = shared();
     let topic = "lt.share";
@@ -154,6 +156,7 @@ fn a_group_that_no_admin_call_describes_is_marked_while_it_is_held() {
 }
 
 #[test]
+#[ignore = "long: waits through an outage"]
 fn one_partition_without_a_leader_does_not_hide_the_others() {
     let spec = ClusterSpec::three().property("offsets.topic.replication.factor", "1");
     let kafka = Cluster::start(&spec.property("share.coordinator.state.topic.replication.factor", "1"));
@@ -202,6 +205,7 @@ const LOGIN: [&str; 8] = [
 ];
 
 #[test]
+#[ignore = "long: waits through an outage"]
 fn without_the_right_to_read_it_all_else_works() {
     let kafka = Cluster::start(&ClusterSpec::one().sasl(&[("ann", "secret")]).acls());
     let bootstrap = kafka.bootstrap_of("SASL");
@@ -254,6 +258,7 @@ fn without_the_right_to_read_it_all_else_works() {
 }
 
 #[test]
+#[ignore = "long: waits through an outage"]
 fn a_right_that_is_taken_away_ends_the_trust() {
     let kafka = Cluster::start(&ClusterSpec::one().sasl(&[("ann", "secret")]).acls());
     kafka.create_topic("t", 1);
@@ -299,6 +304,7 @@ fn a_right_that_is_taken_away_ends_the_trust() {
 }
 
 #[test]
+#[ignore = "long: waits through an outage"]
 fn brokers_that_go_and_come_lose_and_double_no_event() {
     let kafka = Cluster::start(&ClusterSpec::three());
     kafka.create_topic_with("t", json!({"partitions": 4, "replication": 3}));
@@ -359,6 +365,7 @@ fn brokers_that_go_and_come_lose_and_double_no_event() {
 
 /// Simulates an unclean leader election: the newest records are lost, and new ones get their offsets.
 #[test]
+#[ignore = "long: waits through an outage"]
 fn a_log_that_goes_back_is_read_anew_and_counts_are_lower_bounds() {
     let kafka = Cluster::start(&ClusterSpec::one());
     kafka.create_topic("t", 4);
@@ -416,6 +423,7 @@ fn a_log_that_goes_back_is_read_anew_and_counts_are_lower_bounds() {
 }
 
 #[test]
+#[ignore = "long: waits through an outage"]
 fn a_collector_that_is_replaced_loses_no_event() {
     let kafka = shared();
     kafka.create_topic("lt.killed", 4);

@@ -27,6 +27,7 @@ fn polls_and_fetches(bootstrap: &str, args: &[&str]) {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn a_mapped_broker_is_verified_against_its_advertised_name() {
     // The certificate names 127.0.0.1, which the broker advertises with a closed port. It does not name localhost.
     let reachable = secured().address_of(1, "TUNNEL").replace("127.0.0.1", "localhost");
@@ -43,6 +44,7 @@ fn a_mapped_broker_is_verified_against_its_advertised_name() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn an_intermediate_or_the_brokers_certificate_is_a_trust_anchor_but_a_sibling_is_not() {
     let bootstrap = secured().bootstrap_of("SSL");
     for client in CLIENTS {
@@ -53,6 +55,7 @@ fn an_intermediate_or_the_brokers_certificate_is_a_trust_anchor_but_a_sibling_is
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn tls_and_scram_work_at_a_round_trip_of_550_ms() {
     let proxy = Proxy::tunnel(secured().bootstrap_of("BOTH"));
     proxy.delay(Duration::from_millis(550));
@@ -62,6 +65,7 @@ fn tls_and_scram_work_at_a_round_trip_of_550_ms() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn a_wrong_scram_signature_and_a_weak_iteration_count_are_refused() {
     // The byte before the signature is its length.
     let cases: [(&[u8], &[u8], &str); 2] =
@@ -108,6 +112,7 @@ fn a_session_is_renewed_on_the_same_connection() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn no_secret_reaches_a_trace_log() {
     let (bootstrap, good_token) = (secured().bootstrap_of("SASL"), token("ann"));
     let cases = [

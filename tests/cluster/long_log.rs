@@ -19,6 +19,7 @@ fn lengthen(kafka: &Cluster) {
 
 /// The records of these groups are older than the history that is read.
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn share_and_streams_groups_are_known_whatever_is_left_out_of_the_log() {
     let kafka = Cluster::start(&ClusterSpec::one());
     kafka.create_topic("t", 2);
@@ -51,6 +52,7 @@ fn share_and_streams_groups_are_known_whatever_is_left_out_of_the_log() {
 /// The log is too long to read whole. The requested history starts after the events that happened between the two
 /// collectors.
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn a_new_collector_goes_on_where_the_one_before_was() {
     let kafka = Cluster::start(&ClusterSpec::one());
     kafka.create_topic("t", 4);

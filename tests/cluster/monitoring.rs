@@ -55,6 +55,7 @@ impl Prometheus {
 }
 
 #[test]
+#[ignore = "long: needs Prometheus and Alertmanager"]
 fn promtool_accepts_the_metrics_and_the_rules() {
     let metrics = tempfile::NamedTempFile::new().unwrap();
     let text = run(&mut lagtop(&["snapshot", "--demo", "--format", "prometheus", "--per-partition"])).out;
@@ -67,6 +68,7 @@ fn promtool_accepts_the_metrics_and_the_rules() {
 }
 
 #[test]
+#[ignore = "long: needs Prometheus and Alertmanager"]
 fn alertmanager_pages_the_owner_alone() {
     for (labels, receiver) in [
         (&["alertname=KafkaConsumerGroupCritical", "owner=payments"][..], "payments"),
@@ -83,6 +85,7 @@ fn alertmanager_pages_the_owner_alone() {
 }
 
 #[test]
+#[ignore = "long: needs Prometheus and Alertmanager"]
 fn alerts_and_checks_follow_an_incident() {
     let (kafka, folder) = (Cluster::start(&ClusterSpec::one()), tempfile::tempdir().unwrap());
     let bootstrap = kafka.bootstrap();
@@ -186,6 +189,7 @@ fn alerts_and_checks_follow_an_incident() {
 }
 
 #[test]
+#[ignore = "long: needs Prometheus and Alertmanager"]
 fn an_exporter_that_is_killed_loses_no_page_and_adds_none() {
     let (kafka, folder) = (shared(), tempfile::tempdir().unwrap());
     let path = folder.path().join("state.json");
@@ -234,6 +238,7 @@ fn an_exporter_that_is_killed_loses_no_page_and_adds_none() {
 }
 
 #[test]
+#[ignore = "long: waits through an outage"]
 fn a_scrape_causes_no_request_a_slow_broker_is_read_and_an_outage_ends() {
     const LIST_OFFSETS: i16 = 2;
     const OFFSET_FETCH: i16 = 9;
@@ -280,6 +285,7 @@ fn a_scrape_causes_no_request_a_slow_broker_is_read_and_an_outage_ends() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn compat_covers_topics_that_no_group_reads_until_they_are_deleted() {
     let kafka = shared();
     for topic in ["compat.read", "compat.dlt"] {

@@ -22,6 +22,7 @@ fn lagging(name: &str) -> Proxy {
 }
 
 #[test]
+#[ignore = "long: waits through an outage"]
 fn both_clients_agree_with_apaches_tool() {
     let (kafka, proxy) = (shared(), lagging("both.alone"));
     let specs = [
@@ -107,6 +108,7 @@ fn a_moved_coordinator_is_looked_up_again() {
 }
 
 #[test]
+#[ignore = "long: waits through an outage"]
 fn dropped_packets_are_reported_and_polling_resumes() {
     let proxy = lagging("dropped");
     let args = ["collect", "-i", "500ms", NO_LOG, "-g", "dropped", "-b", &proxy.address(), &proxy.broker_map()];
@@ -119,6 +121,7 @@ fn dropped_packets_are_reported_and_polling_resumes() {
 }
 
 #[test]
+#[ignore = "long: waits through an outage"]
 fn both_clients_recover_from_closed_connections() {
     let proxy = lagging("closed");
     for client in ["--kafka-client=auto", "--kafka-client=librdkafka"] {
@@ -138,6 +141,7 @@ fn both_clients_recover_from_closed_connections() {
 
 /// librdkafka gives up a lookup without ending the call, and tries again only when a connection opens or closes.
 #[test]
+#[ignore = "long: waits through an outage"]
 fn librdkafka_recovers_from_a_lost_coordinator_lookup() {
     const FIND_COORDINATOR: i16 = 10;
     const COORDINATOR_NOT_AVAILABLE: i16 = 15;
@@ -153,6 +157,7 @@ fn librdkafka_recovers_from_a_lost_coordinator_lookup() {
 }
 
 #[test]
+#[ignore = "long: waits through an outage"]
 fn no_connection_is_opened_during_the_backoff() {
     let proxy = lagging("backoff");
     let args = ["collect", "-i", "500ms", NO_LOG, "-g", "backoff", "-b", &proxy.address(), &proxy.broker_map()];

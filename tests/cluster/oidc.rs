@@ -45,6 +45,7 @@ fn doctor(file: &NamedTempFile, args: &[&str]) -> Ran {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn tokens_are_renewed_and_an_outage_of_the_issuer_passes() {
     let (issuer, kafka) = (Issuer::start(), Cluster::start(&ClusterSpec::one().oidc()));
     kafka.create_topic("t", 1);
@@ -90,6 +91,7 @@ fn tokens_are_renewed_and_an_outage_of_the_issuer_passes() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn the_secret_goes_only_to_the_issuer_and_only_passing_faults_are_retried() {
     let issuer = Issuer::start();
     let [file, ..] = files(&issuer, &format!("127.0.0.1:{}", closed_port()));

@@ -35,6 +35,7 @@ fn behind_a_proxy() -> (Proxy, Cluster) {
 
 /// The connection lets commits through, but no log end offsets.
 #[test]
+#[ignore = "long: waits through an outage"]
 fn commits_without_ends_are_no_small_lag() {
     let (proxy, kafka) = behind_a_proxy();
     let shown = Frames::collect(&proxy.address(), &["-g", "o.*"]);
@@ -72,6 +73,7 @@ fn commits_without_ends_are_no_small_lag() {
 
 /// librdkafka aborts if it finds a coordinator after the timeout of the call that needs it (confluentinc/librdkafka#4605).
 #[test]
+#[ignore = "long: waits through an outage"]
 fn a_coordinator_that_is_found_late_ends_no_collector() {
     let (proxy, _kafka) = behind_a_proxy();
     proxy.swallow(FIND_COORDINATOR);
@@ -89,6 +91,7 @@ fn a_coordinator_that_is_found_late_ends_no_collector() {
 const OUTAGE: Duration = Duration::from_secs(30);
 
 #[test]
+#[ignore = "long: waits through an outage"]
 fn an_outage_of_all_brokers_is_told_as_one() {
     let kafka = Cluster::start(&ClusterSpec::three());
     kafka.create_topic("o.t", 3);

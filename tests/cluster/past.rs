@@ -94,6 +94,7 @@ fn a_hidden_topic_hides_no_other(kafka: &Cluster) {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn a_first_snapshot_knows_the_last_hour() {
     let spec = ClusterSpec::one().sasl(&[("ann", "secret")]).acls();
     let kafka = Cluster::start(&REMOTE.iter().fold(spec, |spec, (key, value)| spec.property(key, value)));
@@ -152,6 +153,7 @@ fn a_first_snapshot_knows_the_last_hour() {
 
 /// lagtop asks for the past of 250 partitions. Each group gets its share of them.
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn many_groups_that_are_behind_are_all_known_at_once() {
     const GROUPS: i32 = 15;
     const EACH: i32 = 20;

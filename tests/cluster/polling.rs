@@ -128,6 +128,7 @@ fn requests_of_a_poll(proxy: &Proxy, glob: &str, count: usize, log: LogMode) -> 
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn the_requests_of_a_poll() {
     let (proxy, kafka) = Proxy::before(ClusterSpec::one());
     kafka.create_topic("t", 6);

@@ -89,6 +89,7 @@ impl<'a> Groups<'a> {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn twenty_joins_and_leaves() {
     let kafka = Cluster::start(&ClusterSpec::one());
     kafka.create_topic(TOPIC, 6);
@@ -113,6 +114,7 @@ fn twenty_joins_and_leaves() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn twenty_joins_and_leaves_with_other_coordinators() {
     let kafka = Cluster::start(&ClusterSpec::three());
     kafka.create_topic_with(TOPIC, json!({"partitions": 6, "replication": 3}));
@@ -139,6 +141,7 @@ fn twenty_joins_and_leaves_with_other_coordinators() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn twenty_joins_and_leaves_with_batched_assignments() {
     let spec = ClusterSpec::one().property("group.consumer.assignment.interval.ms", "1000");
     let kafka = Cluster::start(&spec);

@@ -135,6 +135,7 @@ fn share_and_streams() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn partitions_added_are_a_cause() {
     let kafka = shared();
     let specs = [
@@ -300,18 +301,21 @@ fn polls_alone(spec: &GroupSpec, id: &str) {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn polls_alone_tell_the_rebalances_of_a_classic_group() {
     // Long enough for a loaded machine, short enough for a test.
     polls_alone(&GroupSpec::classic("r.polls", "range").session_timeout(Duration::from_secs(15)), "r.polls");
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn polls_alone_tell_the_rebalances_of_a_kip_848_group() {
     polls_alone(&GroupSpec::consumer("r.polls-848"), "r.polls-848");
 }
 
 /// A member that holds partitions and closes: `close()` commits, and the member leaves right after.
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn a_member_that_closes_left() {
     let kafka = shared();
     for (id, spec) in [
@@ -381,6 +385,7 @@ fn static_members_restart_without_a_rebalance() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn a_killed_member_crashed_for_who_saw_it_and_for_who_comes_later() {
     let kafka = shared();
     let id = "r.killed";
@@ -461,16 +466,19 @@ fn slow_poll(spec: &GroupSpec, id: &str) {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn a_slow_poll_of_a_classic_member() {
     slow_poll(&GroupSpec::classic("r.slow", "range"), "r.slow");
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn a_slow_poll_of_a_kip_848_member() {
     slow_poll(&GroupSpec::consumer("r.slow-848"), "r.slow-848");
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn a_slow_poll_of_a_cooperative_member() {
     slow_poll(&GroupSpec::classic("r.slow-coop", "cooperative-sticky"), "r.slow-coop");
 }

@@ -27,6 +27,7 @@ fn rebalances(report: &Value) -> Value {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn an_incident_is_replayed_with_the_same_causes() {
     let wanted = std::env::var_os("LAGTOP_TEST_RECORDING").map(PathBuf::from);
     let pause = || std::thread::sleep(if wanted.is_some() { Duration::from_secs(45) } else { Duration::ZERO });

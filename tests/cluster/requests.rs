@@ -73,6 +73,7 @@ fn run_every_command(proxy: &Proxy) {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn only_requests_that_read() {
     let (plain, sasl) = (Proxy::bind(), Proxy::bind());
     let spec = ClusterSpec::one().sasl(&[("ann", "secret")]).listener("PROXIED", "PLAINTEXT");
@@ -149,6 +150,7 @@ fn the_manual_lists_them() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn a_cluster_without_groups_gets_no_topic_from_us() {
     let (proxy, kafka) = Proxy::before(ClusterSpec::one().without_offsets_topic());
     kafka.create_topic("t", 1);

@@ -96,6 +96,7 @@ fn gaps((whole, _): &(Rows, String), (rows, needs): &(Rows, String)) -> String {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn a_missing_right_costs_what_it_is_for_and_nothing_else() {
     let names: Vec<String> = (0..=ALL.len()).map(|without| format!("without{without}")).collect();
     let users: Vec<(&str, &str)> = names.iter().map(|name| (name.as_str(), "right")).collect();

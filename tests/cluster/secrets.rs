@@ -69,6 +69,7 @@ const COMMANDS: [&[&str]; 3] = [
 ];
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn no_output_has_a_secret() {
     let kafka = secured();
     let identity = std::fs::read_to_string(kafka.identity()).unwrap();

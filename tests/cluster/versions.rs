@@ -161,26 +161,31 @@ fn agrees(version: &str, release: &str) {
 }
 
 #[test]
+#[ignore = "long: starts an older broker"]
 fn kafka_2_8_with_zookeeper() {
     agrees("2.8.2", "2.8 or later");
 }
 
 #[test]
+#[ignore = "long: starts an older broker"]
 fn kafka_3_3() {
     agrees("3.3.2", "3.3");
 }
 
 #[test]
+#[ignore = "long: starts an older broker"]
 fn kafka_3_7() {
     agrees("3.7.2", "3.7");
 }
 
 #[test]
+#[ignore = "long: starts an older broker"]
 fn kafka_3_9() {
     agrees("3.9.2", "3.9");
 }
 
 #[test]
+#[ignore = "long: starts an older broker"]
 fn kafka_4_0() {
     agrees("4.0.0", "4.0");
 }

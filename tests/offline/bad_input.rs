@@ -93,6 +93,7 @@ fn a_file_cannot_steer_the_terminal() {
 
 /// A small file can take a lot of memory once it is parsed.
 #[test]
+#[ignore = "long: tries large or many inputs"]
 fn inputs_that_would_fill_the_memory_are_refused() {
     let folder = tempfile::tempdir().expect("a folder");
     let file = folder.path().join("bomb.json");
@@ -238,6 +239,7 @@ fn a_configuration_file_that_cannot_be_read() {
 /// The variable replaces a missing option and never conflicts with one. The collector ignores it, because it only takes
 /// orders.
 #[test]
+#[ignore = "long: tries large or many inputs"]
 fn a_server_in_the_environment() {
     let with = |args: &[&str]| run(command(args).env("LAGTOP_BOOTSTRAP_SERVER", "127.0.0.1:1"));
     let ran = with(&["snapshot", "--timeout", "2s"]);
@@ -266,6 +268,7 @@ fn what_the_client_refuses_is_named() {
 }
 
 #[test]
+#[ignore = "long: tries large or many inputs"]
 fn a_closed_port() {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let address = listener.local_addr().expect("an address").to_string();
@@ -291,6 +294,7 @@ fn stranger(answer: &'static [u8]) -> String {
 }
 
 #[test]
+#[ignore = "long: tries large or many inputs"]
 fn a_port_that_is_not_kafka() {
     let http = stranger(b"HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n");
     runtime(&[&["-b", &http][..], &LONG].concat(), &[&http, "does not speak Kafka", "check host and port"]);
@@ -304,6 +308,7 @@ fn a_port_that_is_not_kafka() {
 
 /// `doctor` says at which step the way to a server ends, and what to do.
 #[test]
+#[ignore = "long: tries large or many inputs"]
 fn the_doctor_names_the_step_that_fails() {
     let listener = || TcpListener::bind("127.0.0.1:0").expect("a port");
     let address = |listener: &TcpListener| listener.local_addr().expect("an address").to_string();

@@ -46,6 +46,7 @@ fn with(config: &str, line: &str) -> Ran {
 }
 
 #[test]
+#[ignore = "long: simulates several clusters"]
 fn owner_and_runbook_are_in_every_output() {
     let snapshot = with(OWNERS, "snapshot FILE --format json").json();
     assert_eq!([&group(&snapshot, "billing")["owner"], &group(&snapshot, "billing")["runbook"]], ["payments", RUNBOOK]);
@@ -81,6 +82,7 @@ fn only_a_runbook_on_the_web_is_a_link_and_pseudonyms_hide_it() {
 }
 
 #[test]
+#[ignore = "long: simulates several clusters"]
 fn an_owner_selects_the_groups_that_it_has_after_all_rules() {
     let ids = |owner: &str| {
         let snapshot = with(OWNERS, &format!("snapshot --demo --format json --owner {owner}")).json();
@@ -136,6 +138,7 @@ fn a_cluster_that_cannot_be_read_is_a_row_and_never_fine() {
 }
 
 #[test]
+#[ignore = "long: simulates several clusters"]
 fn the_worst_group_of_all_clusters_comes_first() {
     let table = with("", "snapshot --demo --scenario clusters").out;
     let first = table.lines().skip_while(|line| !line.starts_with("VERDICT")).nth(1).unwrap();
@@ -145,6 +148,7 @@ fn the_worst_group_of_all_clusters_comes_first() {
 }
 
 #[test]
+#[ignore = "long: simulates several clusters"]
 fn the_most_members_are_those_that_get_a_partition_and_the_needed_ones_drain_the_lag() {
     let value = |scenario: &str, series: &str| -> usize {
         let metrics = with("", &format!("snapshot --demo --scenario {scenario}@end --format prometheus")).out;

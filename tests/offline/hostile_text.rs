@@ -175,6 +175,7 @@ fn recorded(frames: &[Frame]) -> (tempfile::TempDir, String) {
 }
 
 #[test]
+#[ignore = "long: spoils every text of an input"]
 fn frames_in_reports() {
     let (_folder, file) = recorded(&stream());
     let collector = format!("sh -c 'cat {file}; exec cat >/dev/null'");
@@ -204,6 +205,7 @@ fn frames_in_reports() {
 }
 
 #[test]
+#[ignore = "long: spoils every text of an input"]
 fn frames_on_the_dashboard() {
     let (_folder, file) = recorded(&stream());
     let mut terminal = Terminal::start(&["replay", &file], (160, 50), &[]);
@@ -235,6 +237,7 @@ fn each_text(document: &Value, mut tried: impl FnMut(&Value, &str)) {
 }
 
 #[test]
+#[ignore = "long: spoils every text of an input"]
 fn inputs_of_plan_and_hash() {
     let folder = tempfile::tempdir().expect("a folder");
     let file = folder.path().join("input.json");
@@ -257,6 +260,7 @@ fn inputs_of_plan_and_hash() {
 }
 
 #[test]
+#[ignore = "long: spoils every text of an input"]
 fn the_configuration() {
     let docs = include_str!("../../docs/reference/configuration.md");
     let example = docs.split("```toml").nth(1).and_then(|rest| rest.split("```").next()).expect("an example");

@@ -16,6 +16,7 @@ fn run_line(line: &str) -> Ran {
 }
 
 #[test]
+#[ignore = "long: waits for timeouts"]
 fn check_follows_the_plugin_convention() {
     for (line, code, text) in [
         ("check FILE -g audit", 0, "| lag=80;;;0 "),
@@ -63,6 +64,7 @@ fn metrics_agree_with_the_json() {
 }
 
 #[test]
+#[ignore = "long: waits for timeouts"]
 fn bad_clients_and_many_scrapers_do_no_harm() {
     let exporter = Exporter::start(&mut lagtop(&["exporter", "--demo", "-i", "500ms", "--compat", "kafka-exporter"]));
     let address = exporter.address.as_str();

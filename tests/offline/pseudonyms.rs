@@ -35,6 +35,7 @@ fn print(args: &[&str]) -> String {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn no_output_has_a_name() {
     let mut originals = BTreeSet::new();
     let snapshot = print(&["snapshot", "--demo", "--format", "json", "--full"]);
@@ -82,6 +83,7 @@ fn no_output_has_a_name() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn every_free_text_is_replaced() {
     let mut pseudonyms = Pseudonyms::new(b"key");
     for mut frame in crate::hostile_text::stream() {

@@ -26,6 +26,7 @@ fn run_in(folder: &TempDir, line: &str) -> Ran {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn damage_is_reported_with_its_time_span() {
     // A byte in the first snapshot, and the version in the head of the third block.
     for offset in [8905, 29_616] {

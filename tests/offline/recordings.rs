@@ -26,6 +26,7 @@ fn what_is_recorded_is_replayed() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn any_moment_is_a_snapshot() {
     let folder = tempfile::tempdir().expect("a folder");
     let path = folder.path().join("night.lagtop");
@@ -59,6 +60,7 @@ fn any_moment_is_a_snapshot() {
 
 /// Recordings that earlier versions of lagtop have written, and those that the README shows.
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn older_recordings_open() {
     let checkout = Path::new(env!("CARGO_MANIFEST_DIR"));
     for (file, known) in [

@@ -13,6 +13,7 @@ fn report(file: &str, args: &[&str]) -> String {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn an_incident_is_one_page() {
     let folder = tempfile::tempdir().expect("a folder");
     let path = folder.path().join("night.lagtop");
@@ -46,6 +47,7 @@ fn an_incident_is_one_page() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_cluster_tells_what_happened_lately() {
     let live =
         |args: &[&str]| run(command(&["report", "--demo", "--observe", "0s", "--format", "markdown"]).args(args));
@@ -108,6 +110,7 @@ fn an_incident_that_has_ended_still_lists_what_changed() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn many_groups_in_trouble_take_at_most_3000_words() {
     let night = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/recordings/many-groups/night.lagtop");
     let text = run(&mut command(&["report", night, "--utc", "--format", "markdown"])).out;
@@ -135,6 +138,7 @@ fn a_section_has_the_recommended_assignment_beside_the_current_one() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn an_incident_ends_with_the_change_that_helped_or_with_its_group() {
     let night = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/recordings/many-groups/night.lagtop");
     let text = run(&mut command(&["report", night, "-g", "deleteme", "--format", "markdown"])).out;

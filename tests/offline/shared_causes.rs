@@ -19,6 +19,7 @@ fn on_faults(command: &str, flags: &[&str]) -> Ran {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn each_fault_is_named_and_no_consumer_is_blamed() {
     for (at, cause, subject, count) in [
         ("04:59:30", "leader", "broker 2", 6),
@@ -47,6 +48,7 @@ fn each_fault_is_named_and_no_consumer_is_blamed() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn it_comes_first_in_every_output() {
     let at = ["--at", "04:59:30"];
     let snapshot = on_faults("snapshot", &at).out;
@@ -73,6 +75,7 @@ fn it_comes_first_in_every_output() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn events_and_the_report_have_its_start_and_its_end() {
     let lines = on_faults("events", &["--format", "json"]).out;
     let events = lines.lines().map(|line| serde_json::from_str::<Value>(line).unwrap());
@@ -93,6 +96,7 @@ fn events_and_the_report_have_its_start_and_its_end() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn the_report_gives_the_groups_of_a_shared_cause_one_row_and_one_section() {
     let report = on_faults("report", &["--format", "markdown"]).out;
     let count = |begins: &str| report.lines().filter(|line| line.starts_with(begins)).count();
@@ -101,6 +105,7 @@ fn the_report_gives_the_groups_of_a_shared_cause_one_row_and_one_section() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn independent_faults_have_none() {
     // In the first of them, brokers were also restarted and killed, and two groups fail at one record.
     for (recording, true_causes) in [("night", &["no_leader", "same_offset"][..]), ("real-names", &[])] {
@@ -117,6 +122,7 @@ fn independent_faults_have_none() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_selected_group_is_the_same_as_among_all() {
     let groups = |flags: &[&str]| {
         let snapshot = on_faults("snapshot", &[&["--at", "04:59:30", "--format", "json"], flags].concat()).json();

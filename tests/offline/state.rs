@@ -53,6 +53,7 @@ fn a_full_disk_is_a_warning_and_changes_no_result() {
 }
 
 #[test]
+#[ignore = "long: waits for timeouts"]
 fn a_metric_says_whether_the_exporter_saves_its_state() {
     let folder = tempfile::tempdir().unwrap();
     let start = |file: &str| Exporter::start(lagtop(&["exporter", "--demo", "--state", file]).current_dir(&folder));
@@ -64,6 +65,7 @@ fn a_metric_says_whether_the_exporter_saves_its_state() {
 }
 
 #[test]
+#[ignore = "long: waits for timeouts"]
 fn the_exporter_records_and_goes_on_if_it_cannot() {
     let folder = tempfile::tempdir().unwrap();
     let start = |file: &str| Exporter::start(lagtop(&["exporter", "--demo", "--record", file]).current_dir(&folder));
@@ -84,6 +86,7 @@ fn the_exporter_records_and_goes_on_if_it_cannot() {
 }
 
 #[test]
+#[ignore = "long: waits for timeouts"]
 fn the_exporter_waits_for_a_lock_and_sets_aside_what_does_not_fit() {
     let folder = tempfile::tempdir().unwrap();
     let path = |name: &str| folder.path().join(name);
@@ -103,6 +106,7 @@ fn the_exporter_waits_for_a_lock_and_sets_aside_what_does_not_fit() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_report_reads_the_earlier_part_and_says_what_it_does_not_cover() {
     let (folder, data) =
         (tempfile::tempdir().unwrap(), std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data"));
@@ -116,6 +120,7 @@ fn a_report_reads_the_earlier_part_and_says_what_it_does_not_cover() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn check_is_not_ok_after_its_state_was_lost() {
     let folder = tempfile::tempdir().unwrap();
     let healthy = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/recordings/offsets/uuid-groups.lagtop");

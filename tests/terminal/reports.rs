@@ -15,6 +15,7 @@ fn the_table_fits_a_terminal_and_keeps_its_columns_in_a_pipe() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn advice_leaves_the_table_on_a_small_terminal() {
     let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/recordings/many-groups/real-names.lagtop");
     let mut terminal = Terminal::start(&["snapshot", recording], (80, 24), &[]);

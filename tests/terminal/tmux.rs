@@ -28,6 +28,7 @@ impl Drop for Tmux {
 }
 
 #[test]
+#[ignore = "long: needs tmux"]
 fn y_fills_the_paste_buffer() {
     let tmux = Tmux(tempfile::tempdir().expect("a folder"));
     tmux.run(&["new-session", "-d", LAGTOP, "demo", "--no-captions", "-g", "audit"]);

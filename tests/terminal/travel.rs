@@ -9,6 +9,7 @@ fn press(terminal: &mut Terminal, keys: &str, shows: &[&str]) {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn the_keys_of_time() {
     let folder = tempfile::tempdir().expect("a folder");
     let file = folder.path().join("r").display().to_string();

@@ -62,6 +62,7 @@ fn sent_late(delay: u64) -> Fate {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "long: simulates slow brokers"]
 async fn scrapes_have_the_lag_and_its_age_whichever_api_is_slow() {
     for api in APIS {
         for (fate, log_base) in
@@ -173,6 +174,7 @@ async fn a_broker_that_stops_answering_is_stale_soon() {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "long: simulates slow brokers"]
 async fn a_figure_is_right_or_marked_whatever_happens() {
     let (mut figures, mut by_log) = (0, 0);
     for seed in 0..30 {
@@ -209,6 +211,7 @@ async fn a_figure_is_right_or_marked_whatever_happens() {
 /// Five minutes of a real cluster, recorded by 0.2.0. The collector was stopped for 75 s in the middle of a poll. The true
 /// lag of `ok-848` never exceeds 64.
 #[test]
+#[ignore = "long: simulates hours of polls"]
 fn a_pause_in_an_old_recording_invents_no_lag() {
     let file = std::fs::File::open(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/paused-collector.lagtop")).unwrap();
     let (mut stream, mut monitor, mut lags) =

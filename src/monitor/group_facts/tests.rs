@@ -71,6 +71,7 @@ fn without_known_topics(mut frame: Frame, known: &Snapshot) -> Frame {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_monitor_that_derives_everything_anew_has_the_same_views() {
     let scenes: Vec<_> = Scenario::all().filter(|it| ["partitions", "rack", "migration"].contains(&it.0)).collect();
     assert_eq!(scenes.len(), 3);

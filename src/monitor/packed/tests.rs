@@ -38,6 +38,7 @@ fn compare(subject: &str, frames: impl Iterator<Item = Frame>) -> usize {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn fast_paths_agree_on_simulated_faults() {
     let seeds = std::env::var("LAGTOP_TEST_SEEDS").map_or(Fault::ALL.len() as u64, |seeds| seeds.parse().unwrap());
     // With seed 24, a tenth of the backlog arrives while the group rests.

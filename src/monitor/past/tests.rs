@@ -302,6 +302,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "long: simulates hours of polls"]
     fn one_that_keeps_up(written in 1i64..500, every in 1i64..20) {
         let world = World::new(written, every, &[], false);
         let (watched, recalled) = (world.watched(-WATCHED), world.recalled());
@@ -311,12 +312,14 @@ proptest! {
 
     // Within half a minute the lag grows by more than 2 %, so both see that.
     #[test]
+    #[ignore = "long: simulates hours of polls"]
     fn one_that_falls_behind(written in 20i64..500, every in 1i64..20, ago in 400i64..1100, part in 0.1f64..0.7) {
         let speed = (written as f64 * part) as i64;
         compare(&World::new(written, every, &[(ago, Act::Reads(speed))], false), Verdict::Lagging)?;
     }
 
     #[test]
+    #[ignore = "long: simulates hours of polls"]
     fn one_that_catches_up(written in 50i64..500, every in 1i64..20, ago in 300i64..900, hung in 400i64..900) {
         // It hung, and since it goes on it reads faster than records are written: it will have caught up in 4 minutes.
         let speed = written + written * hung / (ago + 240);
@@ -325,21 +328,25 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "long: simulates hours of polls"]
     fn one_that_is_stuck(written in 1i64..500, every in 1i64..20, ago in 200i64..3000) {
         compare(&World::new(written, every, &[(ago, Act::Repeats)], false), Verdict::Stalled)?;
     }
 
     #[test]
+    #[ignore = "long: simulates hours of polls"]
     fn one_that_hangs(written in 1i64..500, every in 1i64..20, ago in 200i64..3000) {
         compare(&World::new(written, every, &[(ago, Act::Hangs)], false), Verdict::Stopped)?;
     }
 
     #[test]
+    #[ignore = "long: simulates hours of polls"]
     fn one_that_left(written in 1i64..500, every in 1i64..20, ago in 200i64..3000) {
         compare(&World::new(written, every, &[(ago, Act::Leaves)], false), Verdict::Stopped)?;
     }
 
     #[test]
+    #[ignore = "long: simulates hours of polls"]
     fn one_that_assigns_itself(written in 20i64..500, every in 1i64..20, ago in 400i64..1100, part in 0.1f64..0.7) {
         let speed = (written as f64 * part) as i64;
         compare(&World::new(written, every, &[(ago, Act::Reads(speed))], true), Verdict::Lagging)?;

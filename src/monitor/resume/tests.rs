@@ -62,6 +62,7 @@ impl Restarts {
 /// Trends and rates are not saved, so new trouble may become critical some polls later. The new process has
 /// also replayed the past, which shows some faults sooner.
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_restart_loses_no_page_and_seldom_changes_the_severity() {
     let seeds = std::env::var("LAGTOP_TEST_SEEDS").map_or(11, |seeds| seeds.parse().unwrap());
     let mut all = Restarts::default();
@@ -97,6 +98,7 @@ fn small_group(seed: u64) -> Simulation {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_job_and_a_sink_keep_their_limits_at_any_poll() {
     for seed in 0..4 {
         let (mut simulation, mut restarts, is_job) = (small_group(seed), Restarts::default(), seed < 2);

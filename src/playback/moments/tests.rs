@@ -112,6 +112,7 @@ fn judged(tape: &Tape, moments: &[At], small: u64) -> (Vec<Vec<Judged>>, usize) 
 }
 
 #[test]
+#[ignore = "long: plays hours of polls"]
 fn jobs_sinks_and_faults_are_judged_as_after_every_poll() {
     let moments = [4 * HOUR + 3000, 5 * HOUR + 2500, 7 * HOUR + 3300].map(|second| At(1000 * second));
     let (plain, with_state) = (tape(&GROUPS, false), tape(&GROUPS, true));
@@ -143,12 +144,14 @@ fn assert_same_as_after_every_poll(group: (&str, Reader), seconds: impl Iterator
 }
 
 #[test]
+#[ignore = "long: plays hours of polls"]
 fn a_sink_whose_pause_is_longer_than_the_last_stretch_is_judged_from_its_last_commit() {
     let sink: Reader = |second| (second - second % 3000, true);
     assert_eq!(assert_same_as_after_every_poll(("sink", sink), (24_100..27_000).step_by(700)), Severity::Ok);
 }
 
 #[test]
+#[ignore = "long: plays hours of polls"]
 fn a_job_whose_runs_are_cut_off_is_judged_from_the_first_of_them() {
     let job: Reader = |second| match (second / HOUR - 4, second % HOUR) {
         (..0, _) => hourly(second),
@@ -160,6 +163,7 @@ fn a_job_whose_runs_are_cut_off_is_judged_from_the_first_of_them() {
 }
 
 #[test]
+#[ignore = "long: plays hours of polls"]
 fn a_consumer_with_few_records_gets_no_more_patience_when_it_hangs() {
     let after_next_record = |seconds: [i64; 2]| seconds.into_iter().map(|later| 7 * SPARSE + later);
     let quick: Reader = |second| ((second - 20).min(FAULT), true);
@@ -181,6 +185,7 @@ fn a_group_without_waits_also_gets_what_the_recorder_has_learned() {
 }
 
 #[test]
+#[ignore = "long: simulates hours of polls"]
 fn every_poll_of_an_incident_with_consumers_is_judged() {
     let (tape, moment) =
         (tape(&[("slows", |second| (second.min(FAULT.midpoint(second)), true))], true), At(28_000_000));
@@ -190,6 +195,7 @@ fn every_poll_of_an_incident_with_consumers_is_judged() {
 }
 
 #[test]
+#[ignore = "long: plays hours of polls"]
 fn the_player_takes_the_same_shortcut_and_never_starts_from_a_copy_that_has_seen_too_little() {
     let tape = tape(&GROUPS, true);
     let of_command = |at: At| {
@@ -221,6 +227,7 @@ fn the_first_format_of_what_a_recorder_has_learned_is_read() {
 }
 
 #[test]
+#[ignore = "long: simulates hours of polls"]
 fn the_others_are_judged_only_if_one_of_them_may_share_the_trouble_and_the_tape_is_played_once() {
     let at = At(1000 * (FAULT + 600));
     let [dies, _, _, service, _] = GROUPS;
@@ -255,6 +262,7 @@ fn groups_that_keep_up_are_no_suspects_although_a_preview_leaves_out_most_polls(
 }
 
 #[test]
+#[ignore = "long: plays hours of polls"]
 fn a_group_that_is_steadily_behind_does_not_end_the_shortcut_for_the_others() {
     let behind: Reader = |second| (second.min(HOUR).max(second - 600), true);
     let (tape, moment) = (tape(&[("behind", behind), GROUPS[0], GROUPS[3]], true), At(7500 * HOUR));
@@ -264,6 +272,7 @@ fn a_group_that_is_steadily_behind_does_not_end_the_shortcut_for_the_others() {
 }
 
 #[test]
+#[ignore = "long: plays hours of polls"]
 fn a_constant_delay_needs_no_more_polls_than_none_and_hides_no_fault() {
     let delayed: (&str, Reader) = ("delayed", |second| (second - 600, true));
     let moment = [At(7500 * HOUR)];
@@ -278,6 +287,7 @@ fn a_constant_delay_needs_no_more_polls_than_none_and_hides_no_fault() {
 }
 
 #[test]
+#[ignore = "long: plays hours of polls"]
 fn a_sink_that_commits_in_step_with_the_snapshots_keeps_its_verdict() {
     let sinks: [Reader; 2] =
         [|second| (second - (second + 200) % 300, true), |second| (second - (second + 200) % 600, true)];

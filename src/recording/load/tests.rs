@@ -45,6 +45,7 @@ fn play(bytes: &[u8]) -> (Vec<Frame>, Vec<Loss>) {
 }
 
 #[test]
+#[ignore = "long: tries every byte"]
 fn one_damaged_byte_changes_nothing_or_is_reported_and_costs_at_most_its_block() {
     let mut random = fastrand::Rng::with_seed(1);
     for blocks in [recording(true), recording(false)] {

@@ -28,6 +28,7 @@ fn facts(frame: &Frame) -> &Snapshot {
 }
 
 #[test]
+#[ignore = "long: simulates hours of polls"]
 fn the_same_seed_gives_the_same_frames() {
     let watch = |seed, step: usize| {
         let mut frames = frames("storm", Options { seed, ..Options::default() });
@@ -81,6 +82,7 @@ fn partial_frames_add_up_to_what_is_there() {
 
 /// Whatever happens in the tour and hours after it, a partition has one owner, and no commit is past the end.
 #[test]
+#[ignore = "long: simulates hours of polls"]
 fn the_books_are_right() {
     let mut frames = frames("tour", Options::default());
     let mut ends: BTreeMap<(Name, usize), i64> = BTreeMap::new();

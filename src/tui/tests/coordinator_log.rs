@@ -172,6 +172,7 @@ fn a_storm_is_a_warning() {
 }
 
 #[test]
+#[ignore = "long: tries every key on every screen"]
 fn every_key_and_size_on_the_new_screens() {
     let sizes = [(0, 0), (1, 1), (0, 24), (80, 0), (10, 11), (172, 18), (20, 5), (21, 6), (300, 3), (19, 50), (60, 12)];
     for view in [coordinator_log::view(), incident::view(), View::default()] {

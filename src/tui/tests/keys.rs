@@ -211,6 +211,7 @@ fn views_have_numbers() {
 }
 
 #[test]
+#[ignore = "long: tries every key on every screen"]
 fn every_key_works_on_every_screen() {
     let screens: [&[Key]; 13] = [
         &[],

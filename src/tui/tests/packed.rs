@@ -35,6 +35,7 @@ fn views(scene: &str, lasts: Duration) -> impl Iterator<Item = [View; 2]> {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn unpacking_gives_the_same_groups_plans_and_advice() {
     for (scene, lasts, _) in Scenario::all() {
         for [plain, packed] in views(scene, lasts) {

@@ -63,11 +63,14 @@ fn no_size_panics_and_no_byte_of_a_stranger_reaches_the_screen() {
     }
 }
 
-/// All sizes take minutes. Run it when a layout has changed: `cargo test --lib every_single_size -- --ignored`.
+/// Every 43rd size covers each width and each height. `LAGTOP_TEST_ALL_SIZES=1` tries all 6,026, which is worth its time
+/// after a layout has changed.
 #[test]
-#[ignore = "takes minutes"]
+#[ignore = "long: draws every width and height"]
 fn every_single_size() {
-    let sizes: Vec<(u16, u16)> = (0..=130).flat_map(|width| (0..=45).map(move |height| (width, height))).collect();
+    let step = if std::env::var_os("LAGTOP_TEST_ALL_SIZES").is_some() { 1 } else { 43 };
+    let all = (0..=130).flat_map(|width| (0..=45).map(move |height| (width, height)));
+    let sizes: Vec<(u16, u16)> = all.step_by(step).collect();
     sweep(&coordinator_log::view(), &sizes);
     sweep(&strange(incident::view()), &sizes);
 }

@@ -111,6 +111,7 @@ fn a_streams_group_and_its_tasks() {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn a_streams_group_is_not_ready_while_a_source_topic_is_missing() {
     let kafka = shared();
     kafka.create_topic("cl.there", 2);

@@ -20,6 +20,7 @@ fn shows(view: &View, partition: usize, wanted: impl Fn(&PartitionView) -> bool)
 }
 
 #[test]
+#[ignore = "long: waits through an outage"]
 fn a_broker_that_is_down_hides_only_the_past_of_its_own_logs() {
     let kafka = Cluster::start(&ClusterSpec::three());
     let begin = now_ms() - 3_600_000;

@@ -136,6 +136,7 @@ fn as_planned(view: &View) -> Result<(), String> {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn whoever_looks_sees_the_same() {
     let (proxy, kafka) = Proxy::before(ClusterSpec::one());
     let begin = now_ms() - BEFORE * 1000;

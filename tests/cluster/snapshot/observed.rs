@@ -23,6 +23,7 @@ fn at_work(id: &str) -> Vec<Member> {
 }
 
 #[test]
+#[ignore = "long: waits for real brokers and clients"]
 fn observed_for_a_while_as_a_configuration_file_says() {
     let kafka = shared();
     let _members = at_work("s.watched");

@@ -8,6 +8,7 @@ use super::replay::{END, at, throughout};
 use super::simulator::Simulation;
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn nothing_is_inferred_while_the_advised_restart_is_under_way() {
     throughout("meters/meters", "12:18:38", "12:19:18", begins_with("await_effect"));
     throughout("webhooks/webhooks", "12:20:45", "12:21:00", begins_with("await_effect"));
@@ -15,6 +16,7 @@ fn nothing_is_inferred_while_the_advised_restart_is_under_way() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn nothing_is_inferred_just_after_a_shared_cause_and_a_lost_coordinator_can_become_the_cause() {
     let after_outage = snapshot("shared", Some("12:39:05"));
     for id in ["coupons", "badges"] {
@@ -25,6 +27,7 @@ fn nothing_is_inferred_just_after_a_shared_cause_and_a_lost_coordinator_can_beco
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn repetition_is_evidence() {
     throughout("renewals/renewals", "12:15:47", "12:16:27", begins_with("slow_poll"));
     throughout("crash-loop-off/invoice-api", "12:08:00", "12:11:20", says("offset 314"));
@@ -32,12 +35,14 @@ fn repetition_is_evidence() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_streams_application_that_restores_is_left_alone() {
     throughout("restore-rollback/visit-totals", "12:07:00", "12:11:20", begins_with("restoring"));
     throughout("restore-rollback/visit-totals", "12:12:00", "12:18:20", begins_with("restoring"));
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn members_that_have_not_found_a_topic_must_rejoin() {
     let name = "topic-after-join/badge-worker";
     throughout(name, "12:05:00", END, lacks("small_topics"));
@@ -45,6 +50,7 @@ fn members_that_have_not_found_a_topic_must_rejoin() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn the_step_for_rebalances_follows_their_cause() {
     throughout("new-topics-classic/tenant-archiver", "12:08:00", "12:10:40", begins_with("new_topics"));
     throughout("surplus-restarts/label-printer", "12:07:00", "12:11:20", says("Stop the surplus members"));
@@ -52,6 +58,7 @@ fn the_step_for_rebalances_follows_their_cause() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_scale_out_rests_on_sound_figures() {
     throughout("twelve-on-five/geocoder", "12:08:20", "12:11:20", says("Scale from 5 to 6 members"));
     // No member can read more than 6 records a second.

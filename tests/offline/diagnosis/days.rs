@@ -19,6 +19,7 @@ fn small_group(headroom: f64) -> Simulation {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_service_that_died_is_still_critical_on_the_third_day() {
     let mut simulation = small_group(2.0);
     simulation.watch(1200);
@@ -28,6 +29,7 @@ fn a_service_that_died_is_still_critical_on_the_third_day() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_service_that_is_down_each_night_pages_each_night() {
     let mut simulation = small_group(5.0);
     for _ in 0..3 {
@@ -71,6 +73,7 @@ fn an_hourly_sink_is_never_critical_within_its_limit() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_daily_peak_becomes_a_warning_and_excuses_no_stop() {
     let mut simulation = small_group(2.0);
     for day in 0..3 {

@@ -27,6 +27,7 @@ fn faulty(seed: u64) -> Workload {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn whole_workloads_get_no_false_page_and_no_false_ok() {
     let scores: Vec<Score> =
         seeds(6).map(|seed| Score::of(Watch::Hour, seed, |_, group, _| assert_consistent(group))).collect();
@@ -38,6 +39,7 @@ fn whole_workloads_get_no_false_page_and_no_false_ok() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_few_quick_commits_are_no_recovery_and_a_dead_group_has_nothing_in_flight() {
     // A sink behind a hot partition; a wave rises during a rolling restart; a job with rare checkpoints dies; a batch of
     // costly records follows a quick one.
@@ -48,6 +50,7 @@ fn a_few_quick_commits_are_no_recovery_and_a_dead_group_has_nothing_in_flight() 
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_lag_that_has_fallen_does_not_excuse_records_that_get_older() {
     // One large commit lowers the lag. A sink gets stuck while its owner drains.
     for seed in [401_412, 1_500_096] {
@@ -57,6 +60,7 @@ fn a_lag_that_has_fallen_does_not_excuse_records_that_get_older() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_total_that_falls_does_not_excuse_a_partition_that_has_not_gained() {
     // A record is stuck while its owner drains what a shared limit, or a hang, has left in other partitions. A hot
     // partition stays behind while others drain. One gains at first, and then sticks.
@@ -67,6 +71,7 @@ fn a_total_that_falls_does_not_excuse_a_partition_that_has_not_gained() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn records_that_wait_for_hours_get_older_and_keep_their_page() {
     let mut oldest = None;
     let score = Score::pinned(Watch::Night, 125, |_, group, _| oldest = group.time_lag.at_least());
@@ -75,6 +80,7 @@ fn records_that_wait_for_hours_get_older_and_keep_their_page() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn endless_rebalances_do_not_excuse_a_stuck_partition() {
     let mut verdict = Verdict::Unknown;
     let score = Score::pinned(Watch::Night, 277, |_, group, _| verdict = group.judgement.verdict);
@@ -82,6 +88,7 @@ fn endless_rebalances_do_not_excuse_a_stuck_partition() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_first_look_takes_neither_the_trend_of_an_owner_nor_a_lower_bound_for_an_excuse() {
     // Owners drain other partitions beside one that is stuck. Then the bound of an old age is as low as a usual peak,
     // or as the age of records in flight.
@@ -93,6 +100,7 @@ fn a_first_look_takes_neither_the_trend_of_an_owner_nor_a_lower_bound_for_an_exc
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn old_records_are_not_in_flight_after_an_outage() {
     // While lagtop is away, a sink gets stuck, and a partition with checkpoints gets hot.
     for seed in [3421, 3918] {
@@ -102,6 +110,7 @@ fn old_records_are_not_in_flight_after_an_outage() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_rebalance_does_not_make_an_unassigned_partition_stuck() {
     let score = Score::pinned(Watch::Disturbed, 3234, |_, group, _| {
         assert_ne!(group.judgement.verdict, Verdict::Stalled, "{}", describe(group));
@@ -118,18 +127,21 @@ fn a_first_look_does_not_page_for_noise_in_a_steady_delay() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_new_consumer_that_waits_five_minutes_has_not_stopped() {
     let score = Score::pinned(Watch::Hour, 1_000_036, |_, group, _| assert_consistent(group));
     assert!(score.keeps_up && score.critical == 0, "{score:?}");
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_wave_that_just_reaches_the_threshold_is_not_critical() {
     let score = Score::pinned(Watch::Hour, 500_253, |_, _, _| ());
     assert!(score.keeps_up && score.critical == 0, "{score:?}");
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_burst_before_a_checkpoint_pages_nobody_and_is_no_fall_of_the_output() {
     let mut explained = 0;
     let score = Score::pinned(Watch::Hour, 100_305, |_, group, _| {
@@ -143,6 +155,7 @@ fn a_burst_before_a_checkpoint_pages_nobody_and_is_no_fall_of_the_output() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn no_disturbance_makes_trouble_look_fine() {
     let mut checked = 0;
     for seed in seeds(11) {
@@ -179,6 +192,7 @@ fn no_disturbance_makes_trouble_look_fine() {
 
 /// It may say that it cannot tell yet.
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_first_look_agrees_with_or_without_the_log() {
     let mut checked = 0;
     for seed in seeds(11) {
@@ -221,6 +235,7 @@ fn five_hundred_more_groups_change_no_verdict() {
 
 /// A second monitor starts in mid-incident, gets only some polls, and has neither a history nor the log.
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_worse_view_of_a_recording_never_makes_trouble_look_fine() {
     let cases =
         [("crash-abandoned", "backend"), ("hole", "hole"), ("outage", "outage"), ("hot", "hot"), ("night", "zcrash")];

@@ -34,6 +34,7 @@ fn run_job(simulation: &mut Simulation, runs: usize, away: i64) {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_late_backlog_that_grows_is_never_ok_and_pages_at_half_an_hour() {
     for seed in seeds(3) {
         let mut simulation = group(seed, 8.0);
@@ -58,6 +59,7 @@ fn a_late_backlog_that_grows_is_never_ok_and_pages_at_half_an_hour() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn an_absence_excuses_the_next_one_and_its_drain_but_no_hang() {
     for seed in seeds(4) {
         // With the larger headroom, the first commit of a run catches up, as that of a sink does.
@@ -76,6 +78,7 @@ fn an_absence_excuses_the_next_one_and_its_drain_but_no_hang() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_pause_excuses_no_absence() {
     for seed in seeds(2) {
         let mut simulation = group(seed, 3.0);
@@ -89,6 +92,7 @@ fn a_pause_excuses_no_absence() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_group_that_has_since_run_for_longer_than_it_stopped_has_no_schedule() {
     for seed in seeds(3) {
         let mut simulation = group(seed, 30.0);
@@ -155,6 +159,7 @@ impl Routine {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_wait_excuses_only_its_own_kind() {
     use Routine::{BurstyService, Job, RestartingService, RetryingService, Service, Sink};
     let routines = [Service, Sink, Job, BurstyService, RestartingService, RetryingService];
@@ -181,6 +186,7 @@ fn a_wait_excuses_only_its_own_kind() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn commits_that_are_ahead_of_the_work_teach_nothing() {
     for seed in seeds(6) {
         let mut simulation = group(seed, 1.0);
@@ -199,6 +205,7 @@ fn commits_that_are_ahead_of_the_work_teach_nothing() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn an_open_incident_never_becomes_dormant() {
     for seed in seeds(2) {
         // lagtop first looks when the service has been dead for hours.
@@ -245,6 +252,7 @@ fn lag_divided_by_input_neither_pages_nor_is_an_age() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_job_that_never_finishes_its_backlog_has_one_incident() {
     for own_limit in [None, Some(40 * 60)] {
         let mut simulation = group(1, 15.0);

@@ -24,6 +24,7 @@ fn is_trouble(group: &GroupView) -> bool {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn records_that_wait_are_trouble_whoever_owns_them() {
     // The only subscriber of a topic joins every 2.5 min and dies.
     throughout("crash-abandoned/backend", "05:18:20", END, is_trouble);
@@ -37,6 +38,7 @@ fn records_that_wait_are_trouble_whoever_owns_them() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_new_owner_has_time_to_come_to_a_partition() {
     // A rolling restart of `benches/diagnosis` ends at 00:49:20. The new owner first reads partition 6 at 00:50:02.
     let is_blamed = |group: &GroupView| is(group, Verdict::Stalled) || advises(group, "stuck_record");
@@ -61,6 +63,7 @@ fn a_first_look_finds_a_stuck_partition_beside_a_backlog() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn trouble_stays_until_it_is_over() {
     // Its coordinator was killed and frozen, the collector was killed and frozen, and the whole cluster was down.
     throughout("night/lagging", "05:04:00", END, is_critical);
@@ -74,12 +77,14 @@ fn trouble_stays_until_it_is_over() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn an_outage_does_not_erase_the_lag_curve() {
     // No broker answered from 05:20:35 to 05:23:41.
     at("night/lagging", "05:25:00", |group| group.trend_span.as_secs() == 600);
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn consumers_that_wait_on_purpose_are_not_critical() {
     throughout("delay", "05:18:00", "05:29:50", |group| {
         group.judgement.reasons[0].reason.to_string() == "steadily 2m behind"
@@ -94,6 +99,7 @@ fn consumers_that_wait_on_purpose_are_not_critical() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn deployments_and_scaling_are_no_storm() {
     for deployed in ["roll", "surge"] {
         throughout(deployed, "05:14:00", "05:23:20", |group| is(group, Verdict::Ok) && is_calm(group));
@@ -105,6 +111,7 @@ fn deployments_and_scaling_are_no_storm() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_commit_that_leaps_is_a_loss_and_no_throughput() {
     let skipped = |group: &GroupView, cause: SkipCause, records: std::ops::Range<u64>| {
         let is_it = |what: &GroupEventKind| matches!(what, GroupEventKind::Skipped { cause: c, records: r, .. } if *c == cause && records.contains(r));

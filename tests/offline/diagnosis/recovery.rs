@@ -9,6 +9,7 @@ use super::workloads::{always, cases, is_running};
 use crate::support::{lagtop, run};
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_fixed_group_runs_from_its_first_commits_and_is_critical_until_a_tenth_is_gone() {
     for (mut simulation, has_stopped) in cases(2.0).take(8).zip([true, false].into_iter().cycle()) {
         simulation.watch(60);
@@ -27,6 +28,7 @@ fn a_fixed_group_runs_from_its_first_commits_and_is_critical_until_a_tenth_is_go
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_backfill_and_a_replay_that_gain_are_not_critical() {
     for (mut simulation, is_background) in cases(4.0).take(8).zip([true, false].into_iter().cycle()) {
         simulation.style = if is_background { CommitStyle::Background } else { simulation.style };
@@ -43,6 +45,7 @@ fn a_backfill_and_a_replay_that_gain_are_not_critical() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn commits_in_the_background_hide_no_overload() {
     for mut simulation in cases(0.6).take(8) {
         simulation.style = CommitStyle::Background;
@@ -53,6 +56,7 @@ fn commits_in_the_background_hide_no_overload() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn real_groups_are_seen_to_recover() {
     throughout("gone/gone", "05:11:09", "05:12:29", is_running);
     throughout("restarted/fraud-features", "05:18:18", "05:18:58", is_running);
@@ -71,12 +75,14 @@ fn an_interpolated_past_is_neither_an_excuse_nor_an_incident() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_generated_id_with_a_successor_is_set_aside() {
     let ran = run(&mut lagtop(&["check", &path("uuid-groups"), "--at", "05:22:00 UTC"]));
     assert!(ran.code == Some(0) && ran.out.contains(" set aside"), "{ran:?}");
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn only_a_limit_for_named_groups_is_exact() {
     let check = ["check", &path("warehouse"), "--at", "05:19:00 UTC"];
     let code = |flags: &[&str]| run(lagtop(&check).args(flags)).code;
@@ -85,6 +91,7 @@ fn only_a_limit_for_named_groups_is_exact() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn the_offered_configuration_accepts_the_wait() {
     let recording = path("delay");
     let snapshot = run(&mut lagtop(&["snapshot", &recording, "--format", "json"])).json();
@@ -97,6 +104,7 @@ fn the_offered_configuration_accepts_the_wait() {
 
 /// In this simulated group, a new member reads one partition at its full speed.
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_new_member_that_is_as_fast_as_the_old_ones_has_not_skipped() {
     let events = run(&mut lagtop(&["events", &path("false-skip")])).out;
     assert!(events.contains("rebalance") && !events.contains("skipped"), "{events}");

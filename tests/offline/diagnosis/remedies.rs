@@ -12,6 +12,7 @@ fn begins_with(group: &GroupView, remedy: &str, words: &str) -> bool {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn advice_that_failed_is_not_given_again() {
     // All members together are capped at 15 records a second. There were 3, and are 12 since 05:33.
     throughout("cap", "05:33:10", "05:35:30", |group| begins_with(group, "await_effect", "3 to 12 members"));
@@ -33,6 +34,7 @@ fn advice_that_failed_is_not_given_again() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn advice_that_deletes_skips_or_stops_needs_evidence() {
     throughout("crash-abandoned/backend", "0", END, |group| !advises(group, "not_subscribed"));
     // The idle member holds the only standby of a task.
@@ -43,6 +45,7 @@ fn advice_that_deletes_skips_or_stops_needs_evidence() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn the_first_advice_answers_the_verdict() {
     // One member hangs, and three others are idle.
     at("real-names/prod.notifications.email-sender.v1", "05:05:30", |it| {
@@ -62,6 +65,7 @@ fn the_first_advice_answers_the_verdict() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn common_situations_get_their_own_advice() {
     let cases = [
         // The input rose, and the output with it. Then partitions and members were doubled.
@@ -90,6 +94,7 @@ fn common_situations_get_their_own_advice() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn members_of_equal_speed_are_not_slow() {
     throughout("ramp", "05:22:00", "05:29:20", |group| !advises(group, "slow_member"));
     // The two owners of an expensive topic are behind.
@@ -97,6 +102,7 @@ fn members_of_equal_speed_are_not_slow() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_scale_out_is_not_advised_again_before_rare_commits_show_its_effect() {
     // The second one follows a deployment closely.
     for seed in [1_200_380, 1_200_879] {
@@ -106,6 +112,7 @@ fn a_scale_out_is_not_advised_again_before_rare_commits_show_its_effect() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn following_the_advice_finds_the_cause() {
     let all: Vec<Followed> = (0..6).filter_map(Followed::of).collect();
     for Followed { seed, fault, steps, named_by, is_harmful, is_repeated, .. } in &all {
@@ -117,6 +124,7 @@ fn following_the_advice_finds_the_cause() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn only_owners_that_stop_during_the_trouble_point_to_a_record() {
     // A member hangs soon after a deployment, before its first commit. And the only member keeps dying at a record.
     for seed in [9_100_664, 9_100_833] {

@@ -23,6 +23,7 @@ fn service(seed: u64, headroom: f64) -> Simulation {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn beyond_its_own_limit_a_steady_or_slowly_draining_group_is_critical() {
     for (seed, headroom) in seeds(3).zip([1.0, 1.03, 1.2].into_iter().cycle()) {
         let mut simulation = service(seed, headroom);
@@ -36,6 +37,7 @@ fn beyond_its_own_limit_a_steady_or_slowly_draining_group_is_critical() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_burst_beyond_its_own_limit_is_critical_until_it_will_be_on_time_within_the_drain_time() {
     for seed in seeds(3) {
         let mut simulation = service(seed, 2.0);
@@ -53,6 +55,7 @@ fn a_burst_beyond_its_own_limit_is_critical_until_it_will_be_on_time_within_the_
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_burst_that_will_soon_be_on_time_never_pages() {
     for seed in seeds(3) {
         let mut simulation = service(seed, 2.0);
@@ -62,12 +65,14 @@ fn a_burst_that_will_soon_be_on_time_never_pages() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn an_incident_does_not_ease_while_the_partition_that_opened_it_is_stuck() {
     // Spring retries one record for ever. After a restart, the member reads its other partition first.
     throughout("endless-retry/payout-booker", "12:05:40", "12:16:00", is_critical);
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_long_transaction_is_a_warning_and_its_end_is_no_hang() {
     let group = "open-transaction-some/ledger-view";
     throughout(group, "12:04:00", "12:09:20", is_calm);
@@ -79,6 +84,7 @@ fn a_long_transaction_is_a_warning_and_its_end_is_no_hang() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn the_time_before_a_first_record_is_no_pause_of_the_input() {
     throughout("beacons/beacons", "12:26:37", "12:32:57", |group| advises(group, "no_input"));
 }

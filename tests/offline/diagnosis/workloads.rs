@@ -34,6 +34,7 @@ pub(super) fn is_running(group: &GroupView) -> bool {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_group_that_keeps_up_is_flat_and_has_only_a_lower_bound() {
     for mut simulation in cases(2.0) {
         simulation.watch(40);
@@ -44,6 +45,7 @@ fn a_group_that_keeps_up_is_flat_and_has_only_a_lower_bound() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_backlog_drains_when_it_was_said_to() {
     let (mut all, mut close, mut in_range) = (0, 0, 0);
     for mut simulation in cases(1.5).chain(cases(3.0)) {
@@ -66,6 +68,7 @@ fn a_backlog_drains_when_it_was_said_to() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_drain_range_holds_four_times_in_five_if_the_input_wanders() {
     let (mut all, mut given, mut held) = (0, 0, 0);
     for mut simulation in [1.25, 1.5, 2.0].into_iter().flat_map(cases) {
@@ -83,6 +86,7 @@ fn a_drain_range_holds_four_times_in_five_if_the_input_wanders() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn an_overloaded_group_never_drains_and_no_partition_is_stuck() {
     for mut simulation in cases(0.6) {
         simulation.write(600.0);
@@ -97,6 +101,7 @@ fn an_overloaded_group_never_drains_and_no_partition_is_stuck() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn capacity_follows_a_member_that_slows_down() {
     for mut simulation in cases(2.0) {
         simulation.write(600.0);
@@ -111,6 +116,7 @@ fn capacity_follows_a_member_that_slows_down() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn bursts_do_not_hide_an_overload() {
     for mut simulation in cases(0.6) {
         simulation.burst_seconds = simulation.rng.i64(20..90);
@@ -121,6 +127,7 @@ fn bursts_do_not_hide_an_overload() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn bursts_that_are_worked_off_raise_no_alarm() {
     for mut simulation in cases(3.0) {
         simulation.burst_seconds = simulation.rng.i64(10..100);
@@ -130,6 +137,7 @@ fn bursts_that_are_worked_off_raise_no_alarm() {
 
 /// With a backlog, a batch takes these consumers two minutes.
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_first_long_batch_is_no_hang_but_an_endless_one_is() {
     for hangs in [false, true] {
         for mut simulation in cases(2.0).take(8) {
@@ -149,6 +157,7 @@ fn a_first_long_batch_is_no_hang_but_an_endless_one_is() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_partition_is_stuck_if_its_owner_has_time_to_spare() {
     for mut simulation in cases(2.0) {
         simulation.watch(30);
@@ -161,6 +170,7 @@ fn a_partition_is_stuck_if_its_owner_has_time_to_spare() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn owners_that_die_at_once_are_in_a_crash_loop_and_evicted_ones_are_not() {
     for (lifetime, crashes) in [(2, true), (30, false)] {
         for mut simulation in cases(2.0).take(6) {
@@ -178,6 +188,7 @@ fn owners_that_die_at_once_are_in_a_crash_loop_and_evicted_ones_are_not() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_quiet_topic_does_not_hide_a_hang() {
     for mut simulation in cases(100.0).take(6) {
         (simulation.burst_seconds, simulation.poll_seconds) = (600, 10);
@@ -189,6 +200,7 @@ fn a_quiet_topic_does_not_hide_a_hang() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn rare_commits_are_judged_from_the_second_on() {
     for (headroom, healthy) in [(3.0, true), (0.5, false)] {
         for mut simulation in cases(headroom) {
@@ -202,6 +214,7 @@ fn rare_commits_are_judged_from_the_second_on() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_log_start_that_follows_the_commit_is_no_loss() {
     for mut simulation in cases(0.8) {
         for _ in 0..5 {
@@ -222,6 +235,7 @@ fn event_time_invents_no_history() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_scheduled_job_is_stopped_only_when_it_misses_a_run() {
     for mut simulation in cases(20.0) {
         let pause = simulation.rng.i64(120..300);

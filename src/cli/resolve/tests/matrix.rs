@@ -67,6 +67,7 @@ const CASES: &[Case] = &[
 ];
 
 #[test]
+#[ignore = "long: tries every setting in every layer"]
 fn each_layer_sets_each_setting_and_overrides_those_below() {
     assert!(KEYS.iter().all(|key| CASES.iter().any(|case| case.0 == key.name)), "a key has no case");
     for &(name, value, other, commands, holds) in CASES {
