@@ -94,7 +94,21 @@ impl TopicInput {
     }
 }
 
+impl MemberInput {
+    /// Its subscription in a fixed order. Members that have the same one are a pool.
+    pub(crate) fn pool(&self) -> Vec<u32> {
+        let mut topics = self.topics.clone();
+        topics.sort_unstable();
+        topics
+    }
+}
+
 impl GroupInput {
+    pub(crate) fn has_several_pools(&self) -> bool {
+        // The first comparison spares nearly every group the sorting.
+        self.members.windows(2).any(|pair| pair[0].topics != pair[1].topics && pair[0].pool() != pair[1].pool())
+    }
+
     /// The index of a rack in [`GroupInput::racks`]. Adds the rack if it is new. Clusters have few racks.
     pub fn rack(&mut self, name: &str) -> u32 {
         let place = self.racks.iter().position(|rack| rack.raw() == name);

@@ -55,6 +55,17 @@ impl Setup {
         }
     }
 
+    /// What a switch takes, in a few words.
+    pub(crate) fn effort(self, to: Assignor) -> &'static str {
+        match to {
+            _ if !to.is_built_in() => "a Java class, and a rolling restart",
+            // The coordinator uses the assignor that most members ask for, and by default they ask for none.
+            Assignor::ServerRange => "a setting, and one restart",
+            _ if self.needs_stop(to) => "a setting, and a stop of all members",
+            _ => "a setting, and a rolling restart",
+        }
+    }
+
     /// The setting for people to copy; `None` if the client lacks the assignor.
     pub(crate) fn instruction(self, to: Assignor) -> Option<String> {
         let setting = format!("{}{}={}", self.prefix(), self.client.setting(to)?.0, self.value(to)?);

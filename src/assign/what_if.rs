@@ -40,9 +40,7 @@ pub fn with_more_members(group: &GroupInput, count: usize) -> GroupInput {
 fn typical(group: &GroupInput) -> Option<usize> {
     let mut seen: HashMap<Vec<u32>, (usize, usize)> = HashMap::new();
     for (place, member) in group.members.iter().enumerate() {
-        let mut topics = member.topics.clone();
-        topics.sort_unstable();
-        seen.entry(topics).or_insert((0, place)).0 += 1;
+        seen.entry(member.pool()).or_insert((0, place)).0 += 1;
     }
     let most = seen.into_values().max_by_key(|&(count, place)| (count, std::cmp::Reverse(place)));
     most.map(|(_, place)| place)

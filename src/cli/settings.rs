@@ -80,7 +80,9 @@ impl Settings {
         }
         let owners = selected_owners(&owners, &other_rules)?;
         rules.extend(std::mem::take(&mut preferences.thresholds.rules).iter().map(GroupRule::from).chain(other_rules));
-        let rules = Arc::new(RuleBook::new(preferences.thresholds.default, rules, owners));
+        let mut rules = RuleBook::new(preferences.thresholds.default, rules, owners);
+        rules.has_default_reset = provenance.has_reset;
+        let rules = Arc::new(rules);
         let screen = flags.screen.cloned().unwrap_or(Screen { utc: flags.utc, ..Screen::default() });
         Ok(Self {
             cluster: flags.cluster.cloned().unwrap_or_default(),

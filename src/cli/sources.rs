@@ -80,6 +80,7 @@ pub(super) fn launch(settings: &Settings, connection: &Connection, polling: Poll
     if let Some(mut own) = connection.consumer.as_ref().map(|consumer| consumer.group.clone()) {
         let flags = settings.provenance.consumer_flags;
         own.reset.take_if(|_| flags.reset);
+        own.reset_by_duration.take_if(|_| flags.reset);
         own.reads_committed.take_if(|_| flags.isolation);
         // The collector then reads last stable offsets in every poll. `isolation` below would apply to all groups.
         if own.reads_committed == Some(true) {

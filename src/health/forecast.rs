@@ -155,23 +155,36 @@ impl Pace {
 
     /// The capacity of each member, measured or assumed; `None` if no member's is measured.
     pub(crate) fn capacities<'a>(&'a self, group: &'a GroupInput) -> impl Iterator<Item = Option<f64>> + 'a {
-        self.capacities_assuming(group, self.typical())
+        self.capacities_assuming(group, median)
     }
 
     /// The same if members without a measured capacity are slower than the median, as half of them are.
     pub(crate) fn cautious_capacities<'a>(&'a self, group: &'a GroupInput) -> impl Iterator<Item = Option<f64>> + 'a {
-        let slowest = self.capacity.values().copied().fold(f64::INFINITY, f64::min);
-        let assumed = self.typical().map(|median| slowest.min(UNMEASURED.1 * median).max(UNMEASURED.0 * median));
-        self.capacities_assuming(group, assumed)
+        self.capacities_assuming(group, |measured| {
+            let slowest = measured.iter().copied().fold(f64::INFINITY, f64::min);
+            median(measured).map(|median| slowest.min(UNMEASURED.1 * median).max(UNMEASURED.0 * median))
+        })
     }
 
+    /// `assume` derives a capacity from measured ones. Those of a member's own pool count first, because members with
+    /// another subscription run other code.
     fn capacities_assuming<'a>(
         &'a self,
         group: &'a GroupInput,
-        assumed: Option<f64>,
+        assume: fn(Vec<f64>) -> Option<f64>,
     ) -> impl Iterator<Item = Option<f64>> + 'a {
+        let mut measured: BTreeMap<Vec<u32>, Vec<f64>> = BTreeMap::new();
+        if !self.capacity.is_empty() && group.has_several_pools() {
+            for member in &group.members {
+                measured.entry(member.pool()).or_default().extend(self.capacity.get(&member.id));
+            }
+        }
+        let by_pool: BTreeMap<Vec<u32>, f64> =
+            measured.into_iter().filter_map(|(pool, capacities)| Some((pool, assume(capacities)?))).collect();
+        let of_group = assume(self.capacity.values().copied().collect());
         group.members.iter().map(move |member| {
-            let capacity = self.capacity.get(&member.id).copied().or(assumed)?;
+            let of_pool = if by_pool.is_empty() { None } else { by_pool.get(&member.pool()) };
+            let capacity = self.capacity.get(&member.id).or(of_pool).copied().or(of_group)?;
             // Without some room, it would not keep up all the time.
             Some(capacity.max(self.keeps_up_with(&member.owned).unwrap_or(0.0) / (USABLE - 1e-6)))
         })

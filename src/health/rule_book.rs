@@ -78,6 +78,8 @@ pub(crate) struct GroupSettings {
     /// A longer time without input is critical.
     pub max_silence: Option<Duration>,
     pub reset: Option<Reset>,
+    /// Its own file has `auto.offset.reset=by_duration`.
+    pub reset_by_duration: Option<Duration>,
     /// The user has singled it out, by any pattern but `*`.
     pub is_named: bool,
     /// Its `time_lag` is its own, and so exact.
@@ -97,6 +99,7 @@ impl GroupSettings {
 pub(crate) struct OwnGroup {
     pub id: Name,
     pub reset: Option<Reset>,
+    pub reset_by_duration: Option<Duration>,
     pub reads_committed: Option<bool>,
 }
 
@@ -105,6 +108,8 @@ pub(crate) struct RuleBook {
     /// Known only once lagtop connects: the file may be a pipe, and a replay never reads it.
     own_group: OnceLock<OwnGroup>,
     default: Thresholds,
+    /// The user has set `assume-reset` for all groups, so lagtop does not infer it.
+    pub has_default_reset: bool,
     /// For each key, the last matching rule that sets it wins.
     rules: Vec<GroupRule>,
     /// The patterns of `--owner`. Without any, all groups are selected.
@@ -139,7 +144,11 @@ impl RuleBook {
     pub(crate) fn of(&self, group: &Name) -> GroupSettings {
         let settings = self.of_rules(group);
         let own = self.own_group().filter(|own| own.id == *group);
-        GroupSettings { reset: settings.reset.or(own.and_then(|own| own.reset)), ..settings }
+        GroupSettings {
+            reset: settings.reset.or(own.and_then(|own| own.reset)),
+            reset_by_duration: own.and_then(|own| own.reset_by_duration),
+            ..settings
+        }
     }
 
     fn of_rules(&self, group: &Name) -> GroupSettings {
@@ -172,6 +181,7 @@ impl RuleBook {
             },
             max_silence: last().find_map(|it| it.max_silence),
             reset: last().find_map(|it| it.reset),
+            reset_by_duration: None,
             is_named: last().any(|it| it.singles_out_groups()),
             has_own_limit: time_lag.is_some(),
             ownership: (ownership != Ownership::default()).then(|| Arc::new(ownership)),

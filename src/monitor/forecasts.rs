@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::view::{DrainView, GroupView, MemberView, PartitionView, Rates};
-use crate::health::evidence::Speed;
-use crate::health::{Direction, Drain, LagTotals, MemberForecast, NoDrain, PartitionLag, Severity, Verdict};
+use crate::health::evidence::{Speed, Start};
+use crate::health::{Direction, Drain, LagTotals, MemberForecast, NoDrain, PartitionLag, Reset, Severity, Verdict};
 
 /// The least relative error of a drain time, and the largest that still helps: a range from 0.67 to 2 times the figure.
 const MIN_ERROR: f64 = 0.05;
@@ -20,17 +20,23 @@ const INPUT_WANDER: f64 = 0.1;
 pub(super) fn finish(group: &mut GroupView, verdict: Verdict) {
     let partitions = &group.partitions;
     group.direction = trend(partitions.iter());
-    let mut uncertain = false;
+    let start = group.lazy_plan.start;
+    let (mut uncertain, mut lacks_start) = (false, false);
     for member in &mut group.members {
         let held = member.partitions.iter().flatten().filter_map(|index| partitions.get(*index));
         member.direction = trend(held.clone());
-        member.drain = member.drain.withheld(no_drain(member.judgement.verdict, &member.totals, held));
+        let is_open = depends_on_start(start, member.drain.drain, held.clone());
+        lacks_start |= is_open;
+        member.drain = member.drain.withheld(no_drain(member.judgement.verdict, &member.totals, held, is_open));
         let too_wide = matches!(member.drain.drain, Drain::In(_)) && relative_error(member) > MAX_ERROR;
         member.drain = checked(member.drain, member.direction, too_wide);
         member.drain_range = range(member.drain.drain, relative_error(member), member.rates);
         uncertain |= member.drain.drain == Drain::None(NoDrain::Uncertain);
     }
-    let why = no_drain(verdict, &group.totals, partitions.iter());
+    if group.members.is_empty() {
+        lacks_start = depends_on_start(start, Drain::Unknown, partitions.iter());
+    }
+    let why = no_drain(verdict, &group.totals, partitions.iter(), lacks_start);
     if let Some(drains) = &mut group.drains {
         let too_wide = uncertain && matches!(drains.group.drain, Drain::In(_));
         drains.group = checked(drains.group.withheld(why), group.direction, too_wide);
@@ -47,6 +53,26 @@ pub(super) fn finish(group: &mut GroupView, verdict: Verdict) {
 }
 
 impl GroupView {
+    /// The partitions with records and without a commit: their number, and their records.
+    fn unstarted(&self) -> Option<(usize, u128)> {
+        let each = self.partitions.iter().filter_map(|row| match row.lag {
+            PartitionLag::NoCommit { held: Some(records @ 1..) } if row.owner.is_some() => Some((1, records.into())),
+            _ => None,
+        });
+        each.reduce(|all, next| (all.0 + next.0, all.1 + next.1))
+    }
+
+    /// Those partitions, if forecasts count their records although the measured lag does not.
+    pub(crate) fn assumed_backlog(&self) -> Option<(usize, u128)> {
+        if self.lazy_plan.start.reset() == Reset::Earliest { self.unstarted() } else { None }
+    }
+
+    /// Those partitions, if there is no forecast because the group may or may not read their records.
+    pub(crate) fn possible_backlog(&self) -> Option<(usize, u128)> {
+        let is_withheld = self.basis.as_ref()?.pace.none == Some(NoDrain::NotKnown) && !self.totals.at_least();
+        if is_withheld && self.lazy_plan.start == Start::Unknown { self.unstarted() } else { None }
+    }
+
     /// The drain time that a plan must beat. It is also known while the trend is too young or too flat to confirm it.
     pub(crate) fn drain_at_present_rates(&self) -> Drain {
         match self.drains.unwrap_or_default().group.drain {
@@ -109,22 +135,42 @@ fn range(drain: Drain, error: f64, rates: Rates) -> Option<(Duration, Duration)>
     (error <= MAX_ERROR).then(|| (time.div_f64(1.0 + error), time.div_f64(1.0 - error)))
 }
 
+/// Whether a consumer with a backlog has not come to some partitions yet, and its drain time depends on where it begins.
+fn depends_on_start<'a>(
+    start: Start,
+    drain: Drain,
+    partitions: impl Iterator<Item = &'a PartitionView> + Clone,
+) -> bool {
+    if !partitions.clone().any(|row| row.signs.owner_trend.is_some()) {
+        return false;
+    }
+    let (mut lag, mut uncommitted) = (0.0, 0.0);
+    for row in partitions {
+        match row.lag {
+            PartitionLag::NoCommit { held: Some(_) } if start.reset() == Reset::Earliest => {}
+            // Records arrive there, and nothing shows how many have since the consumer took its position.
+            PartitionLag::NoCommit { held: None | Some(1..) } if row.signs.in_turn => return true,
+            PartitionLag::NoCommit { held } => uncommitted += held.unwrap_or(0) as f64,
+            other => lag += other.records().unwrap_or(0) as f64,
+        }
+    }
+    // A consumer that receives more than it can read never catches up, wherever it begins.
+    start == Start::Unknown && drain != Drain::Never && uncommitted > MIN_ERROR * lag
+}
+
 /// Why there is no drain time. It needs a known lag and a consumer that makes progress.
 fn no_drain<'a>(
     verdict: Verdict,
     totals: &LagTotals,
-    mut partitions: impl Iterator<Item = &'a PartitionView> + Clone,
+    mut partitions: impl Iterator<Item = &'a PartitionView>,
+    lacks_start: bool,
 ) -> Option<NoDrain> {
-    // A consumer with a backlog may not have come to a partition yet. Nothing shows where it will begin there.
-    let is_unstarted =
-        |it: &PartitionView| matches!(it.lag, PartitionLag::NoCommit { held: None | Some(1..) }) && it.signs.in_turn;
-    let unstarted = partitions.clone().any(is_unstarted) && partitions.clone().any(|it| it.signs.owner_trend.is_some());
     let rewound = partitions.any(|partition| partition.signs.rewound.is_some() && partition.rates.consumed.is_none());
     match verdict {
         Verdict::Stopped => Some(NoDrain::Stopped),
         Verdict::Stalled => Some(NoDrain::Stalled),
         _ if rewound => Some(NoDrain::Rewound),
-        _ if totals.at_least() || unstarted => Some(NoDrain::NotKnown),
+        _ if totals.at_least() || lacks_start => Some(NoDrain::NotKnown),
         _ => totals.at_most().then_some(NoDrain::UpperBound),
     }
 }

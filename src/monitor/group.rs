@@ -9,11 +9,11 @@ use super::lag_curve::Trend;
 use super::members::members;
 use super::memory::GroupMemory;
 use super::partitions::PolledPartitions;
-use super::plan::{Answered, Basis, Facts, LazyPlan, Question};
+use super::plan::{Answered, Basis, Facts, Question};
 use super::verdicts::JudgedAt;
 use super::view::{GroupView, MemberView, PartitionView, RebalanceView, VerdictSince};
 use super::{assessment, forecasts, hidden, keeping_up, progress, verdicts};
-use crate::health::evidence::Speed;
+use crate::health::evidence::{Speed, Start};
 use crate::health::idle::AssignmentState;
 use crate::health::{IdleReason, LagTotals, Reset, TimeLag, Verdict};
 use crate::model::{Evidence, FlatGroup, GroupKind, GroupState, Name, Problem, Scope, Snapshot};
@@ -33,14 +33,6 @@ pub(super) struct Built {
     pub judged_at: JudgedAt,
 }
 
-/// What the input of a plan is made from, besides the group.
-#[derive(Clone, Copy)]
-pub(super) struct PlanInputs<'a> {
-    /// Only the brokers and the topics count.
-    pub metadata: &'a Snapshot,
-    pub reset: Reset,
-}
-
 /// Adds a poll to what is remembered of a group, and returns its view with its verdicts.
 pub(super) fn build(
     (id, group): (&Name, &GroupFacts),
@@ -53,6 +45,14 @@ pub(super) fn build(
     let settings = rules.of(id);
     let (description, layout) = (&group.described.outline, group.layout(facts));
     let evidence = progress::observe(memory, (id, group), &polled.polls, &rebalances, context);
+    let start = match (settings.reset, settings.reset_by_duration) {
+        (Some(reset), _) => Start::Given(reset),
+        (None, Some(duration)) => Start::by_duration(duration, &polled.polls, context.now),
+        (None, None) if rules.has_default_reset || preferences.reset != Reset::default() => {
+            Start::Given(preferences.reset)
+        }
+        (None, None) => memory.tracker.start,
+    };
     let partitions = polled.into_rows(&evidence.partitions);
     let totals = totals(&partitions);
     let gap = if context.past.is_some() { Duration::MAX } else { memory.tracker.longest_gap(context.fresh) };
@@ -103,14 +103,14 @@ pub(super) fn build(
     };
     view.hidden = hidden::hidden(&view, group, facts);
     let (membership, speeds) = (layout.membership, evidence.members);
-    let inputs = PlanInputs { metadata: facts, reset: preferences.reset_of(&settings) };
+    view.lazy_plan.start = start;
     let keeps_up = detail == Detail::Figures && keeping_up::summarize(&mut view, layout, &speeds);
     if !keeps_up {
         // The past needs no plans.
-        add_members(&mut view, &group.described, &speeds, context.past.is_none().then_some(inputs));
+        add_members(&mut view, &group.described, &speeds, context.past.is_none().then_some(facts));
     }
     if view.basis.is_some() || view.metrics.is_some() {
-        view.lazy_plan = LazyPlan::of(Question::of(preferences.assignor));
+        view.lazy_plan.question = Question::of(preferences.assignor);
     }
     if membership.count == 0 {
         forecasts::of_standalone(&mut view, evidence.standalone);
@@ -127,7 +127,7 @@ pub(super) fn build(
         view.incident_list = memory.incidents.list();
     }
     if keeps_up && view.judgement.verdict != Verdict::Ok {
-        complete(&mut view, &group.described, &speeds, inputs, judged_at);
+        complete(&mut view, &group.described, &speeds, facts, judged_at);
     }
     let span = view.incident().and_then(|incident| incident.verdicts.last());
     memory.standing = memory.standing.then(view.judgement.verdict, span.map_or(context.now, |span| span.at));
@@ -135,19 +135,20 @@ pub(super) fn build(
     Built { view, speeds, judged_at }
 }
 
-/// Gives a group that was judged before its members, the input of its plan, and the verdicts on its rows.
+/// Gives a group that was judged before its members, the input of its plan, and the verdicts on its rows. Only the
+/// brokers and the topics of `metadata` count.
 pub(super) fn complete(
     view: &mut GroupView,
     described: &FlatGroup,
     speeds: &[Speed],
-    inputs: PlanInputs<'_>,
+    metadata: &Snapshot,
     judged_at: JudgedAt,
 ) {
-    add_members(view, described, speeds, Some(inputs));
+    add_members(view, described, speeds, Some(metadata));
     verdicts::judge_rows(view, judged_at);
 }
 
-fn add_members(view: &mut GroupView, described: &FlatGroup, speeds: &[Speed], inputs: Option<PlanInputs<'_>>) {
+fn add_members(view: &mut GroupView, described: &FlatGroup, speeds: &[Speed], metadata: Option<&Snapshot>) {
     let partitions = &view.partitions;
     let mut members = members(described, partitions);
     progress::show_speeds(speeds, partitions, &mut members);
@@ -159,21 +160,24 @@ fn add_members(view: &mut GroupView, described: &FlatGroup, speeds: &[Speed], in
         view.idle = members.iter().filter(|member| member.is_idle()).count();
     }
     let assigns = (view.kind.is_consumer() || view.kind == GroupKind::Streams) && !members.is_empty();
-    if let Some(PlanInputs { metadata, reset }) = inputs.filter(|_| assigns) {
+    if let Some(metadata) = metadata.filter(|_| assigns) {
         let capacity = members.iter().filter_map(|member| Some((member.id.clone(), member.capacity?))).collect();
-        let basis = Basis::of_flat(
+        let mut basis = Basis::of_flat(
             described,
             &Facts {
                 kind: &view.kind,
                 description: &described.outline,
                 snapshot: metadata,
                 partitions,
-                reset,
+                reset: view.lazy_plan.start.reset(),
                 reconciling: members.iter().any(|member| member.reconciling),
                 capacity: &capacity,
                 rebalance: progress::rebalance_time(&view.rebalances, &described.outline.members),
             },
         );
+        if view.lazy_plan.start == Start::Oldest && basis.uncommitted.iter().any(|(_, records)| *records > 0) {
+            basis.assumptions.push("the group's first commits lie among records that were there before it".to_owned());
+        }
         judge(view, basis, &mut members);
     }
     view.members = members;

@@ -8,7 +8,7 @@ use super::memory::GroupMemory;
 use super::plan::rounded;
 use super::view::{MemberView, PartitionView, Rates, RebalanceView, seen_at};
 use crate::health::evidence::{GroupEvidence, GroupPoll, PartitionPoll, Speed};
-use crate::health::rebalances::Took;
+use crate::health::rebalances::{GroupEventKind, Took};
 use crate::health::{PartitionLag, Rate, TimeLag};
 use crate::model::{At, GroupKind, Member, Name, Snapshot};
 
@@ -26,6 +26,10 @@ pub(super) fn observe(
     if past.is_none() {
         memory.first_watched.get_or_insert(now);
     }
+    // Only partitions without a commit need it, and few groups have any.
+    let events = if partitions.iter().any(|partition| partition.commit.is_none()) { &rebalances.side[..] } else { &[] };
+    let created = events.iter().find(|event| matches!(event.what, GroupEventKind::Created));
+    let created = created.map(|event| event.wall.minus(rebalances.clock_ahead.unwrap_or_default()));
     let poll = GroupPoll {
         id,
         kind: &group.kind,
@@ -39,6 +43,7 @@ pub(super) fn observe(
         started,
         rebalances: &rebalances.list,
         rebalances_now: started.map(|zero| zero.at(now).plus(rebalances.clock_ahead.unwrap_or_default())),
+        created: started.zip(created).map(|(zero, created)| zero.when(created)),
         is_deploying: rebalances.restart.is_some(),
         is_past: past.is_some(),
         thresholds: settings.thresholds,

@@ -198,7 +198,7 @@ impl Refresh<'_> {
         memory.rest = packing.and_then(|_| Rest::of(&view, &context));
         if let Some(metadata) = packing.cloned() {
             let (layout, group) = (Arc::clone(group.layout(facts)), Arc::clone(&group.described));
-            view.pack(Sources { group, layout, metadata, speeds, reset: preferences.reset_of(&settings), judged_at });
+            view.pack(Sources { group, layout, metadata, speeds, judged_at });
         }
         Arc::new(view)
     }

@@ -9,6 +9,7 @@ mod brief;
 pub(crate) mod event_line;
 pub mod health;
 pub mod metadata;
+pub(super) mod options;
 mod partition;
 pub mod plans;
 mod probe;
@@ -131,6 +132,8 @@ struct Group {
     health: health::VerdictRow,
     /// What would help, the most urgent first.
     advice: Vec<advice::AdviceRow>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    all_options: Vec<options::OptionRow>,
     lag_rise: Option<advice::LagRiseRow>,
     changes: Vec<advice::ChangeRow>,
     /// What changed around its open incident, oldest first.
@@ -350,6 +353,7 @@ fn group_row(group: &GroupView, view: &View) -> Group {
         idle_members: group.idle,
         health: health::verdict(&group.judgement, group),
         advice: group.advice().iter().map(advice::row).collect(),
+        all_options: options::of_group(group),
         changes: group.changes.iter().map(advice::change).collect(),
         what_changed: group
             .what_changed()

@@ -172,6 +172,10 @@ impl Table for Members {
         C::new("lag", "LAG", Essential(0), |it, cx| {
             // Several members of a share group may read the same partition, so its backlog belongs to none of them.
             let is_known = it.group.kind != GroupKind::Share && it.member.totals.was_behind().is_none();
+            // It is compared with the plan's, so it has the records that plans assume. Those are no measured bound.
+            if is_known && it.lag() > it.member.totals.lag && it.group.assumed_backlog().is_some() {
+                return it.now(|| format!("~{}{}", cx.count(it.lag()), if cx.is_print { "" } else { " " }));
+            }
             it.now(|| cx.lag(&it.member.totals, (is_known && it.held().is_some()).then(|| it.lag())))
         })
         .down('l', by_lag)

@@ -6,6 +6,7 @@ use crate::health::Severity;
 use crate::look::text;
 use crate::look::theme::Role;
 use crate::monitor::advice::capacity::MORE_MEMBERS;
+use crate::monitor::advice::{SKEWED_LAG, Subject};
 use crate::monitor::view::GroupView;
 use crate::wording::figures::{count, round_time};
 use crate::wording::{hash_changes, metadata, rebalance};
@@ -98,9 +99,16 @@ fn hash_note(group: &GroupView, cx: &Context<'_>) -> Note {
 
 fn cause(group: &GroupView) -> Option<&'static str> {
     let first = group.cause()?;
-    // Beside "2 idle", "too few members" would be wrong.
-    if first.is(&MORE_MEMBERS) && group.max_members().is_some_and(|most| most <= group.members_now()) {
-        return Some("too few partitions");
+    if (first.is(&MORE_MEMBERS) || first.is(&SKEWED_LAG)) && first.subject() == Subject::Load {
+        // More members may be the only cure that the client has, and still none is missing.
+        if group.is_unevenly_assigned() {
+            let is_overloaded = group.loads().highest().is_some_and(|(_, load)| load.ratio > 1.0);
+            return Some(if is_overloaded { "uneven load" } else { "uneven lag" });
+        }
+        // No number of members helps. Beside "2 idle", "too few members" would be wrong.
+        if first.is(&MORE_MEMBERS) && first.figure("target").is_none() {
+            return Some("too few partitions");
+        }
     }
     CAUSES.iter().find(|(remedy, _)| *remedy == first.remedy).map(|(_, words)| *words)
 }

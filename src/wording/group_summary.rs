@@ -88,6 +88,7 @@ fn facts(group: &GroupView, fresh: bool, now: Option<Wall>, look: &Look) -> Vec<
     let others = others(group, group.judgement.lead(), rebalances.is_some(), look);
     let first = [
         (Subject::Other, advice::last_change(group, now, look).filter(|_| fresh)),
+        (Subject::Other, assumed_backlog(group)),
         (Subject::Backlog, group.lag_rise.as_ref().map(|rise| rise.describe(&look.zone, now))),
         (Subject::Load, largest(group, look)),
         (Subject::Access, unseen_members(group)),
@@ -117,9 +118,7 @@ fn take_why(group: &GroupView, facts: &mut Vec<(Subject, String)>, look: &Look) 
     };
     let mut take = |subject| Some(facts.remove(facts.iter().position(|(other, _)| *other == subject)?).1);
     let seen = cause.and_then(|cause| advice::why(cause, look)).or_else(|| match subject {
-        // A what-if that does not help leaves the cause as it is.
-        Subject::Load if !group.would_gain() && !group.is_plan_requested() => None,
-        Subject::Load => uneven_load(group, look),
+        Subject::Load => unevenness(group, look),
         _ => take(subject),
     });
     // A step that answers the finding itself must not read like a guess. Why a group has no members is still open.
@@ -139,7 +138,7 @@ fn without_stop(sentence: &str) -> String {
 fn first_aid(group: &GroupView) -> Option<String> {
     match group.judgement.verdict {
         Verdict::CatchingUp => {
-            group.options().first().map(|best| format!("Wait. Faster: {}", super::plan::option(best)))
+            group.options().helpful().next().map(|best| format!("Wait. Faster: {}", super::plan::option(best)))
         }
         verdict => {
             let remedy = group.problems.iter().find_map(Problem::remedy).filter(|_| verdict == Verdict::Unknown);
@@ -383,20 +382,42 @@ pub(crate) fn partition(group: &GroupView, finding: &Finding, look: &Look) -> Op
     Some(format!("{}-{}", look.name(&partition.topic, PART), partition.partition))
 }
 
-/// That a member receives more than it can read, if the plan for the same members overloads none.
-fn uneven_load(group: &GroupView, look: &Look) -> Option<String> {
-    group.plan().filter(|plan| plan.question.members == 0 && !group.is_plan_requested())?;
-    let ((member, now), (_, planned)) = (group.loads().highest()?, group.planned_loads()?.highest()?);
-    let name = look.name(&member::label_at(group, Some(member))?, PART);
-    let about = if now.is_assumed { "about " } else { "" };
-    let excess = (100.0 * (now.ratio - 1.0)).round();
-    (excess >= 1.0 && planned.ratio < 1.0)
-        .then(|| format!("Uneven load: {name} gets {about}{excess}% more than it can read. Others have room"))
+/// What is uneven, if the same members would catch up sooner under another assignment.
+fn unevenness(group: &GroupView, look: &Look) -> Option<String> {
+    if !group.is_unevenly_assigned() {
+        return None;
+    }
+    let name = |member| Some(look.name(&member::label_at(group, Some(member))?, PART));
+    let (busiest, load) = group.loads().highest()?;
+    let about = if load.is_assumed { "about " } else { "" };
+    let excess = (100.0 * (load.ratio - 1.0)).round();
+    if excess >= 1.0 {
+        return Some(format!(
+            "Uneven load: {} gets {about}{excess}% more than it can read. Others have room",
+            name(busiest)?
+        ));
+    }
+    // These lags are those of the forecast, which may count partitions without a commit.
+    let (last, loads) = (group.drains?.last?, &group.metrics.as_ref()?.loads);
+    let (own, total) = (count(loads.get(last)?.lag), count(loads.iter().map(|load| load.lag).sum::<u128>()));
+    let share = if own == total { "all".to_owned() } else { format!("{own} of the") };
+    Some(format!("Uneven lag: {} has {share} {total} records to read", name(last)?))
+}
+
+/// That forecasts count more records than the lag does.
+fn assumed_backlog(group: &GroupView) -> Option<String> {
+    let (partitions, records) = group.assumed_backlog().filter(|_| !verdict::is_quiet(group))?;
+    let partitions = plural(partitions, "partition");
+    Some(format!("Assumes earliest: {} more records in {partitions} without a commit", count(records)))
 }
 
 /// The member with much more lag than the others.
 fn largest(group: &GroupView, look: &Look) -> Option<String> {
     if verdict::is_quiet(group) || group.judgement.verdict == Verdict::Unknown || group.skew()? < SKEWED {
+        return None;
+    }
+    // The members' figures then include records that the measured lag does not.
+    if group.assumed_backlog().is_some() {
         return None;
     }
     let metrics = group.metrics.as_ref().filter(|metrics| metrics.largest_lag > 0)?;

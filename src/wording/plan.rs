@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use crate::assign::switch::Setup;
 use crate::health::{Drain, MemberForecast, Verdict};
 use crate::monitor::Question;
 use crate::monitor::advice::Advice;
@@ -64,7 +65,7 @@ fn outcome(forecast: MemberForecast, range: Option<(Duration, Duration)>) -> Str
 
 /// The best assignor that needs only a setting, if it would help.
 pub(crate) fn built_in(group: &GroupView) -> Option<String> {
-    group.options().iter().find_map(|option| match (&option.change, option.drain.drain) {
+    group.options().helpful().find_map(|option| match (&option.change, option.drain.drain) {
         (Change::Assignor(assignor, 0), Drain::In(time)) if assignor.is_built_in() => {
             Some(format!("or {assignor}: {}, about {}", plural(option.moves, "move"), round_time(time)))
         }
@@ -88,10 +89,25 @@ pub(crate) fn option(option: &PlanOption) -> String {
         Change::Without(_) => format!("stop the slow member ({})", option.effect()),
         Change::Replace(_) => format!("replace the slow member ({})", option.effect()),
         Change::Assignor(assignor, 0) => format!("{assignor} ({})", option.effect()),
-        Change::Assignor(assignor, more) => {
-            format!("{assignor} and {} ({})", plural(more, "more member"), option.effect())
+        Change::Leave | Change::Assignor(..) | Change::Members(_) => {
+            format!("{} ({})", option.label(), option.effect())
         }
-        Change::Members(_) => format!("{} ({})", option.change, option.effect()),
+    }
+}
+
+/// What a row of the list of options takes, or why the group cannot use it.
+pub(crate) fn effort(option: &PlanOption, setup: Setup) -> String {
+    if let Some(obstacle) = option.obstacle {
+        return obstacle.to_string();
+    }
+    let members = plural(option.more_members, "more member");
+    match option.change {
+        Change::Leave => "nothing".to_owned(),
+        Change::Assignor(assignor, 0) => setup.effort(assignor).to_owned(),
+        Change::Assignor(assignor, _) => format!("{members}, {}", setup.effort(assignor)),
+        Change::Members(_) => members,
+        Change::Without(_) => "one member fewer".to_owned(),
+        Change::Replace(_) => "one new member".to_owned(),
     }
 }
 
@@ -105,10 +121,18 @@ pub(crate) fn why_not(group: &GroupView, key: &str) -> Option<String> {
         return Some(format!("press {key} to see {}", advised.assignor));
     }
     let plan = group.plan()?;
-    Some(match (plan.drains.group.drain, caveat(group, plan)) {
-        (Drain::Unknown | Drain::None(_), _) => "no plan until the rates are known".to_owned(),
-        _ if !group.would_gain() => "no other assignment would help".to_owned(),
-        (_, Some(caveat)) => format!("lag-balanced would help: {caveat}"),
-        (_, None) => "lag-balanced is not the first step".to_owned(),
-    })
+    if matches!(plan.drains.group.drain, Drain::Unknown | Drain::None(_)) {
+        let missing = if group.possible_backlog().is_some() { "the whole lag is" } else { "the rates are" };
+        return Some(format!("no plan until {missing} known"));
+    }
+    if group.would_gain() {
+        let caveat = caveat(group, plan).map(|caveat| format!("lag-balanced would help: {caveat}"));
+        return caveat.or_else(|| Some("lag-balanced is not the first step".to_owned()));
+    }
+    let options = group.options();
+    match options.better_assignment() {
+        Some(better) => Some(format!("the {} would help", better.label())),
+        None if options.rows().is_empty() && !group.advice().iter().any(Advice::rules_out_plans) => None,
+        None => Some("no other assignment would help".to_owned()),
+    }
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use crate::assign::client::{Client, PLANNED_CLASS, without_uuid};
 use crate::assign::switch::Setup;
-use crate::assign::{Assignor, TopicPartition};
+use crate::assign::{Assignor, Protocol, TopicPartition};
 use crate::model::Name;
 use crate::model::figures::{capital, plural};
 use crate::model::name::safe;
@@ -83,8 +83,8 @@ pub(crate) fn properties(planned: &Planned<'_>) -> String {
     );
     // Writing to a string cannot fail.
     let mut out = String::new();
-    for comment in comments {
-        let _ = writeln!(out, "# {}", escaped(&safe(&comment)));
+    for text in comments {
+        let _ = writeln!(out, "{}", comment(&text));
     }
     let _ = writeln!(out, "{prefix}partition.assignment.strategy={}", strategy(basis));
     for (number, (set, name)) in (1..).zip(sets(planned).iter().zip(names).filter(|(set, _)| !set.is_empty())) {
@@ -96,6 +96,11 @@ pub(crate) fn properties(planned: &Planned<'_>) -> String {
         let _ = writeln!(out, "{prefix}lagtop.plan.{number}.partitions={}", partitions.join(","));
     }
     out
+}
+
+/// A comment in a properties file. No name in it can begin another line.
+pub(crate) fn comment(text: &str) -> String {
+    format!("# {}", escaped(&safe(text)))
 }
 
 /// The new class, and the current assignor, which restarted members need until the last one has that class.
@@ -127,8 +132,10 @@ fn names(planned: &Planned<'_>) -> Vec<Option<(Name, bool)>> {
     for member in members {
         *counts.entry(without_uuid(member.id.raw())).or_default() += 1;
     }
+    // A classic member id begins with the client id. That of a KIP-848 member is random, and ends with its restart.
+    let has_client_id = planned.basis.protocol != Some(Protocol::Consumer);
     let name = |id: &Name| match without_uuid(id.raw()) {
-        own if counts.get(own) == Some(&1) => (Name::new(own), true),
+        own if has_client_id && counts.get(own) == Some(&1) => (Name::new(own), true),
         _ => ((planned.name_of)(id), false),
     };
     planned

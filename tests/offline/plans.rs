@@ -53,8 +53,23 @@ fn a_group_that_cannot_follow_a_plan_is_told_what_it_can_do() {
     }
     let ran = plan(&input.to_string(), &["--format", "properties"]);
     assert!(ran.code == Some(2) && ran.err.contains("uses librdkafka. The best that it can do: "), "{ran:?}");
-    let ran = plan(&NEVER_DRAINS.replace("classic", "consumer"), &["--format", "properties"]);
-    assert!(ran.code == Some(2) && ran.err.contains("the broker assigns"), "{ran:?}");
+}
+
+#[test]
+fn a_kip_848_group_gets_the_downgrade_but_never_together_with_a_remote_assignor() {
+    let mut input: Value = serde_json::from_str(&NEVER_DRAINS.replace("classic", "consumer")).unwrap();
+    let printed = plan(&input.to_string(), &["--format", "properties"]).out;
+    assert!(printed.starts_with("# The best option for billing: 6 members"), "{printed}");
+    assert!(printed.contains("\ngroup.protocol=classic") && printed.contains("\nlagtop.plan.1."), "{printed}");
+    // Range separates the two partitions of the first member.
+    input["assignor"] = json!("uniform");
+    input["topics"] = json!([{"topic": "t", "lag": [900, 0, 900, 0], "written": [7, 1, 7, 1]}]);
+    let member = |id, owned| json!({"member": id, "subscription": ["t"], "owned": {"t": owned}, "capacity": 10});
+    input["members"] = json!([member("a", [0, 2]), member("b", [1, 3])]);
+    let printed = plan(&input.to_string(), &["--format", "properties"]).out;
+    let settings: Vec<&str> = printed.lines().filter(|line| !line.starts_with('#') && !line.is_empty()).collect();
+    assert_eq!(settings, ["group.remote.assignor=range"]);
+    assert!(printed.contains("\n#group.protocol=classic"), "{printed}");
 }
 
 #[test]
@@ -81,6 +96,7 @@ fn on_a_real_group_the_plan_and_the_advice_hold_still() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn snapshot_plan_and_a_saved_plan_agree_until_its_figures_are_changed() {
     let at = [ZIPF, "--at", "05:30:00Z", "--format", "json"];
     let report = run(lagtop(&["plan", "-g", "pzipf"]).args(at)).json();

@@ -147,8 +147,9 @@ impl Watch {
 /// How the alternative assignments are made.
 #[derive(Debug, Clone, Copy, Default, ClapArgs)]
 pub struct Planning {
-    /// Where a group without a commit starts to read, for plans. No API reports its auto.offset.reset.
-    #[arg(long, value_enum, default_value_t)]
+    /// Where a group without a commit starts to read, for plans. No API reports its auto.offset.reset, so by default
+    /// lagtop infers it from the group's first commits.
+    #[arg(long, value_enum, default_value_t, hide_default_value = true)]
     pub assume_reset: Reset,
     /// How many rebalances of a group, in what time (at most 1h), are a storm.
     #[arg(long, value_name = "COUNT/TIME", default_value_t)]

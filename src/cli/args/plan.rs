@@ -87,7 +87,7 @@ pub struct Plan {
     #[arg(long, value_enum, default_value_t)]
     pub isolation: Isolation,
     /// Where the group starts to read without a commit: no API reports its auto.offset.reset. The default is that of the
-    /// configuration or of the saved group, or else latest.
+    /// configuration or of the saved group, or else what the group's first commits show.
     #[arg(long, value_enum)]
     pub assume_reset: Option<Reset>,
     /// What the configuration file says about groups.

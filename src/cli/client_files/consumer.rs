@@ -1,5 +1,7 @@
 //! What a consumer's file says about its group, and no API reports.
 
+use std::time::Duration;
+
 use super::translation::{Consumer, Translation};
 use crate::frame::order::Isolation;
 use crate::health::Reset;
@@ -13,16 +15,34 @@ pub(super) fn extract(file: &mut Translation<'_>) -> Option<Consumer> {
     let [id, reset, isolation] = KEYS;
     let mut lines = Vec::new();
     let id = setting(file, id, &mut lines, |id| Some(Name::new(id)))?;
-    let reset = setting(file, reset, &mut lines, |reset| match &*reset.to_lowercase() {
-        "earliest" | "smallest" | "beginning" => Some(Reset::Earliest),
-        "latest" | "largest" | "end" => Some(Reset::Latest),
-        "none" | "error" => Some(Reset::None),
-        _ => None,
-    });
+    let (reset, reset_by_duration) = match setting(file, reset, &mut lines, offset_reset) {
+        Some(OffsetReset::Fixed(reset)) => (Some(reset), None),
+        Some(OffsetReset::ByDuration(duration)) => (None, Some(duration)),
+        None => (None, None),
+    };
     let isolation =
         setting(file, isolation, &mut lines, |level| <Isolation as clap::ValueEnum>::from_str(level, true).ok());
     let reads_committed = isolation.map(|level| level == Isolation::ReadCommitted);
-    Some(Consumer { group: OwnGroup { id, reset, reads_committed }, lines })
+    Some(Consumer { group: OwnGroup { id, reset, reset_by_duration, reads_committed }, lines })
+}
+
+#[derive(Debug, PartialEq)]
+enum OffsetReset {
+    Fixed(Reset),
+    ByDuration(Duration),
+}
+
+fn offset_reset(value: &str) -> Option<OffsetReset> {
+    Some(match &*value.to_lowercase() {
+        "earliest" | "smallest" | "beginning" => OffsetReset::Fixed(Reset::Earliest),
+        "latest" | "largest" | "end" => OffsetReset::Fixed(Reset::Latest),
+        "none" | "error" => OffsetReset::Fixed(Reset::None),
+        other => {
+            // An ISO 8601 duration, in which Java counts a day as 24 hours.
+            let span: jiff::Span = other.strip_prefix("by_duration:")?.parse().ok()?;
+            OffsetReset::ByDuration(span.to_duration(jiff::SpanRelativeTo::days_are_24_hours()).ok()?.try_into().ok()?)
+        }
+    })
 }
 
 fn setting<T>(
@@ -40,4 +60,18 @@ fn setting<T>(
         file.client.warnings.push(warning.to_string());
     }
     parsed
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_reset_by_duration_is_read_as_java_reads_it() {
+        let expected = OffsetReset::ByDuration(Duration::from_secs(26 * 3600));
+        assert_eq!(offset_reset("by_duration:P1DT2H"), Some(expected));
+        for refused in ["by_duration", "by_duration:-PT1H", "by_duration:P1M"] {
+            assert_eq!(offset_reset(refused), None, "{refused}");
+        }
+    }
 }

@@ -43,7 +43,7 @@ pub(in crate::cli) fn run(args: &Plan, settings: &Settings) -> anyhow::Result<Ex
         partitions: args.partitions.iter().map(|(topic, count)| (Name::new(topic), *count)).collect(),
     };
     let report = PlanReport::with_details(&saved, members, &question).map_err(|error| refused(&error, &saved))?;
-    if let Some(obstacle) = report.obstacle().filter(|_| args.format == PlanFormat::Properties) {
+    if let Some(obstacle) = report.why_no_properties().filter(|_| args.format == PlanFormat::Properties) {
         return Err(UsageError::Other(format!("--format properties: {obstacle}")).into());
     }
     let text = report.with_statistics(args.stats).print(args.format)?;
@@ -164,8 +164,9 @@ fn saved(outcome: &Outcome, name: &str) -> anyhow::Result<(Saved, MemberDetails)
         basis,
     };
     let names = MemberNames(group.members.iter().map(|member| (member.id.clone(), member.name())).collect());
-    let options = (!group.advice().is_empty()).then(|| group.options().to_vec());
-    Ok((saved, MemberDetails { names, capacity_errors: group.capacity_errors(), held: group.held().cloned(), options }))
+    let options = (!group.advice().is_empty()).then(|| group.options().clone());
+    let (held, client) = (group.held().cloned(), Some(group.client()));
+    Ok((saved, MemberDetails { names, capacity_errors: group.capacity_errors(), held, options, client }))
 }
 
 fn why_not(group: &GroupView) -> String {

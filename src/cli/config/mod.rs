@@ -59,6 +59,8 @@ pub(super) struct Provenance {
     pub is_default_timeout: bool,
     /// Whether `--time-lag` and `--group` were both given as flags or variables.
     pub is_limit_for_groups: bool,
+    /// Whether a flag, a variable or the file sets `assume-reset`.
+    pub has_reset: bool,
     pub consumer_flags: ConsumerFlags,
 }
 

@@ -151,6 +151,7 @@ fn complete(mut line: CommandLine<'_>, mut config: Config, environment: Environm
     add_keys(&mut line, &config, environment)?;
     add_state(&mut line, &config, environment)?;
     config.provenance.is_default_timeout = !line.has("timeout");
+    config.provenance.has_reset = line.has("assume_reset");
     let matches = line.parse()?;
     record_origins(&line, innermost(line.root, &matches).1, &mut config.provenance);
     let mut args = Args::from_arg_matches(&matches)?;

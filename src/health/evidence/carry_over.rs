@@ -18,6 +18,7 @@ impl Tracker {
     pub(crate) fn inherit(&mut self, earlier: &Self, now: At) {
         self.has_committed |= earlier.has_committed;
         self.learned.has_reached_end = earlier.learned.has_reached_end;
+        self.start = self.start.and(earlier.start);
         self.usage = earlier.usage.clone();
         self.broker_outage = earlier.broker_outage.filter(|_| earlier.brokers_were_away(now));
         for (topic, tracks) in &mut self.topics {

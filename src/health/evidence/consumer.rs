@@ -115,11 +115,8 @@ impl Consumer {
         let (group, seen) = (context.poll, context.seen);
         let throughput = self.progress.throughput().filter(|_| member.is_some());
         self.fastest = self.fastest.max(throughput.unwrap_or(0.0));
-        if let Some((output, input)) =
-            throughput.filter(|it| *it > 0.0).zip(self.progress.input().filter(|it| *it > 0.0))
-            && self.progress.direction() == Some(Direction::Flat)
-        {
-            self.kept_up_with = Some(output.min(input).max(self.kept_up_with.unwrap_or(0.0)));
+        if let Some(rate) = throughput.and(self.progress.level_rate()) {
+            self.kept_up_with = Some(rate.max(self.kept_up_with.unwrap_or(0.0)));
         }
         for reading in readings.iter_mut() {
             reading.find_skip(throughput, self.fastest, context);

@@ -12,6 +12,7 @@
 //! | `limit` | the limit in force, and what it excuses |
 //! | `transaction` | a commit that an open transaction holds |
 //! | `comparison` | what only several partitions together show |
+//! | `start` | where the group begins in a partition without a commit |
 //! | `usage` | dormant groups, and expired offsets |
 //! | `carry_over` | what outlasts a replay of the past or a restart |
 //! | `signs` | the values that the rules read |
@@ -24,6 +25,7 @@ mod consumer;
 mod lateness;
 mod limit;
 mod signs;
+mod start;
 mod track;
 mod transaction;
 mod usage;
@@ -47,6 +49,7 @@ pub(crate) use consumer::input_rate;
 pub(crate) use lateness::{OnTimeSoon, Recovery};
 pub(crate) use limit::Limit;
 use limit::Limits;
+pub(crate) use start::Start;
 use track::{Reading, Track};
 pub(crate) use transaction::is_held;
 pub(crate) use usage::Usage;
@@ -71,6 +74,8 @@ pub(crate) struct GroupPoll<'a> {
     /// The rebalances so far, newest first, and the time by their clock.
     pub rebalances: &'a [Arc<Rebalance>],
     pub rebalances_now: Option<Wall>,
+    /// When the group was created, if the coordinator log shows that.
+    pub created: Option<At>,
     /// Its members are being replaced one after the other.
     pub is_deploying: bool,
     /// This is a moment before lagtop watched. Logs are known beyond it.
@@ -183,6 +188,7 @@ pub(crate) struct Tracker {
     fastest: f64,
     pub learned: Learned,
     pub usage: Usage,
+    pub start: Start,
     has_committed: bool,
     /// Since when polls lack a topic that it has tracks of.
     lacks_topic: Option<At>,
@@ -257,6 +263,9 @@ impl Tracker {
             }
             lateness::follow_course(owned, &mut evidence, &state, &context);
             waits::follow(owned, &evidence, &state, &mut self.learned, &context);
+            if member.is_some() {
+                self.start = self.start.and(Start::shown_by(owned, &consumer.progress, poll.created));
+            }
             self.cycle = member.and(consumer.progress.cycle()).or(self.cycle);
             self.fastest = self.fastest.max(consumer.fastest());
         }

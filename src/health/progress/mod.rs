@@ -14,7 +14,7 @@ use std::time::Duration;
 
 use super::tuning::{
     BATCH_MARGIN, BATCHED_CYCLE, CAPACITY_LIFETIME, COMMIT_GRACE, LONG_CYCLE, LONGEST_CYCLE, PATIENCE, POLL_BATCH,
-    RATE_NOISE,
+    RATE_NOISE, RECENT_WINDOW,
 };
 use super::{Direction, Rate};
 use crate::assign::client::CommitBatch;
@@ -169,9 +169,13 @@ impl ConsumerProgress {
         self.window.is_some_and(|window| window.saturated)
     }
 
-    /// Records per second that its partitions receive.
-    pub(crate) fn input(&self) -> Option<f64> {
-        self.window.map(|window| window.input)
+    /// The records per second that it surely keeps up with, if its lag is level.
+    pub(crate) fn level_rate(&self) -> Option<f64> {
+        let window = self.window.filter(|window| window.direction() == Direction::Flat)?;
+        // Under a backlog or over a few commits, "level" may only mean that the rates are too rough to tell apart. The
+        // highest of many rough rates is always too high, so only their lower bound counts.
+        let doubt = if self.behind || window.output_span.length < RECENT_WINDOW { window.error } else { 0.0 };
+        Some((window.throughput - doubt).min(window.input)).filter(|rate| *rate > 0.0)
     }
 
     /// Records per second that it consumes.

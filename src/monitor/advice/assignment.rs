@@ -2,7 +2,7 @@
 
 use super::absences::HOUR;
 use super::settling::{Disturbance, unsettled};
-use super::speeds::is_overloaded;
+use super::speeds::{is_overloaded, lacks_capacity};
 use super::{Answers, Case, Evidence, Found, Remedy, Setting, Subject, plan_command};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
@@ -50,15 +50,21 @@ pub(crate) const SKEWED_LAG: Remedy = Remedy {
     answers: Answers::Slowness(&[]),
     #[cfg(test)]
     docs: "Members receive more than they read, and the recommended [option](#options) is another assignor or a plan, perhaps \
-           with more members. lagtop does not advise this until the last scale-out is measured. \
+           with more members. lagtop advises no further members until the last scale-out is measured. \
            Figures: `assignor`, `moves`, `more_members`, `largest_lag`, `planned_largest_lag`, \
            `nearest_largest_lag` (under the best built-in assignor). Settings: `partition.assignment.strategy`, \
            `group.remote.assignor`.",
 };
 
 pub(super) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
-    let plan = case.predicted.plan.as_ref().filter(|plan| plan.gains && case.judgement.severity <= Severity::Warn)?;
-    if !is_overloaded(case) || case.has_unmeasured_scale_out() {
+    let plan = case.predicted.advised_plan()?;
+    if !is_overloaded(case) || (case.judgement.severity > Severity::Warn && !lacks_capacity(case)) {
+        return None;
+    }
+    // Members that were just added may turn out to be enough, or to share a limit. Only a member that the assignment
+    // still overloads, beside others with room, need not wait for that.
+    let is_still_overloaded = case.predicted.plan_adds == 0 && case.predicted.drain == Drain::Never;
+    if case.has_unmeasured_scale_out() && !is_still_overloaded {
         return None;
     }
     let (now, then) = plan.largest;
@@ -68,7 +74,10 @@ pub(super) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
         _ => format!("largest member lag {} (now {})", count(then), count(now)),
     };
     let (adds, moves) = (case.predicted.plan_adds, plural(plan.moves, "move"));
-    let more = if adds > 0 { format!(" and add {}", plural(adds, "member")) } else { String::new() };
+    let pools = case.predicted.pools.iter();
+    let by_pool = pools.map(|pool| format!("{} for {}", plural(pool.more_members, "member"), pool.label()));
+    let added = by_pool.reduce(|all, next| format!("{all}, {next}")).unwrap_or_else(|| plural(adds, "member"));
+    let more = if adds > 0 { format!(" and add {added}") } else { String::new() };
     // The screen has the drain time under the plan, so Do leaves it out.
     let partitions = plural(plan.moves, "partition");
     let found = if plan.assignor == Assignor::LagBalanced {
@@ -175,8 +184,10 @@ fn small_topics(case: &Case<'_>) -> Option<Found> {
     }
     let left_out = |member: &&MemberView| member.idle == Some(IdleReason::LeftOut) && !member.idle_assumed;
     let idle = Some(case.members.iter().filter(left_out).count()).filter(|idle| *idle > 0)?;
+    let listed = case.predicted.advised_plan().map(|plan| plan.assignor).filter(|assignor| assignor.is_built_in());
     let better = match own {
         _ if client == Client::KafkaGo => None,
+        Assignor::Range if listed.is_some() => listed,
         Assignor::Range
             if !matches!(client, Client::Unknown | Client::Sarama)
                 && client.setting(Assignor::CooperativeSticky).is_some() =>

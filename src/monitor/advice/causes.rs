@@ -5,6 +5,7 @@ use super::{Advice, Case, Evidence, Found, Remedy, Subject};
 use super::{assignment, capacity, departures, members, observed, offsets, partitions, producers};
 use super::{restarted, settling, shared, slowness, stopped, unexplained, waiting};
 use crate::health::{Severity, Verdict};
+use crate::model::Name;
 
 /// How lagtop knows a cause.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -58,7 +59,11 @@ const INFERRED: &[Row] = &[
     (&waiting::DRAINING, waiting::draining),
     (&settling::AWAIT_EFFECT, settling::await_effect),
     (&unexplained::WHERE_TO_LOOK, unexplained::silence),
-    // Then what more members would not cure, unless members were seen to go.
+];
+
+/// Why members that work are too slow. These follow [`INFERRED`].
+const TOO_SLOW: &[Row] = &[
+    // First what more members would not cure, unless members were seen to go.
     (&slowness::SHARED_LIMIT, slowness::does_not_scale),
     (&capacity::MORE_MEMBERS, capacity::lost_members),
     (&slowness::COSTLY_RECORDS, slowness::costly_topic),
@@ -69,6 +74,7 @@ const INFERRED: &[Row] = &[
     (&slowness::SHARED_LIMIT, slowness::slower_for_all),
     (&unexplained::WHERE_TO_LOOK, unexplained::overload_or_slowdown),
     (&partitions::HOT_PARTITION, partitions::hot_partition),
+    (&unexplained::WHERE_TO_LOOK, unexplained::unknown_start),
     // An overload, with the cheapest cure first.
     (&assignment::SKEWED_LAG, assignment::skewed_lag),
     (&assignment::SMALL_TOPICS, assignment::idle_despite_overload),
@@ -110,13 +116,7 @@ impl Case<'_> {
     /// All advice, the cause first.
     pub(crate) fn advise(&self) -> Vec<Advice> {
         let shared = self.first_cause(&[(&shared::SHARED_CAUSE, shared::shared_cause)], Provenance::Shared);
-        let own = self.first_cause(OBSERVED, Provenance::Observed).or_else(|| {
-            let needs_no_cure = self.judgement.severity > Severity::Warn && waiting::drains(self);
-            self.first_cause(
-                if needs_no_cure || settling::unsettled(self).is_some() { UNSETTLED } else { INFERRED },
-                Provenance::Inferred,
-            )
-        });
+        let own = self.first_cause(OBSERVED, Provenance::Observed).or_else(|| self.inferred_cause());
         let has_cause = shared.is_some() || own.is_some();
         let mut given: Vec<Advice> = shared.into_iter().chain(self.find(LOSSES)).chain(own).collect();
         for mut advice in self.find(if has_cause { &[] } else { TUNING }).chain(self.find(HOUSEKEEPING)) {
@@ -134,6 +134,33 @@ impl Case<'_> {
         }
         given.sort_by_key(Advice::is_secondary);
         given
+    }
+
+    fn inferred_cause(&self) -> Option<Advice> {
+        let infer = |rows| self.first_cause(rows, Provenance::Inferred);
+        if self.judgement.severity > Severity::Warn && waiting::drains(self) {
+            return infer(UNSETTLED);
+        }
+        let mut step = match settling::unsettled(self) {
+            Some(_) => infer(UNSETTLED)?,
+            None => infer(INFERRED).or_else(|| infer(TOO_SLOW))?,
+        };
+        if !step.is(&settling::AWAIT_EFFECT) || !settling::bottleneck_has_survived(self) {
+            return Some(step);
+        }
+        // These follow from input rates, the assignment and capacities. The others compare the group's output with its
+        // past, and that includes the pause of the rebalance.
+        let lasting =
+            [assignment::SKEWED_LAG, capacity::MORE_MEMBERS, partitions::HOT_PARTITION, slowness::SLOW_MEMBER];
+        let Some(cause) = infer(TOO_SLOW).filter(|cause| lasting.iter().any(|remedy| cause.is(remedy))) else {
+            return Some(step);
+        };
+        if !settling::may_be_rolling_out(self) {
+            return Some(cause);
+        }
+        step.found = step.found.figure("cause", &Name::new(cause.remedy));
+        step.found.lasting_cause = Some(Box::new(cause));
+        Some(step)
     }
 
     fn first_cause(&self, rows: &[Row], provenance: Provenance) -> Option<Advice> {

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use super::waiting::DRAINING;
 use super::{Advice, Case, Limit, Needed, Planner, Predictions, Retention, SKEWED_LAG, SLOW_MEMBER};
 use super::{Figure, SMALL_TOPICS, Surroundings, plan_command};
 use crate::assign::Assignor;
@@ -18,7 +19,7 @@ use crate::model::{Name, Topic};
 use crate::monitor::assessment::Assessment;
 use crate::monitor::memory::GroupMemory;
 use crate::monitor::parallel;
-use crate::monitor::plan::{Change, PlanOption, Question, Terms, recommending};
+use crate::monitor::plan::{Change, Options, Outcome, Question, Terms, recommending};
 use crate::monitor::preferences::Preferences;
 use crate::monitor::view::{GroupView, View};
 
@@ -44,7 +45,9 @@ pub struct LazyAdvice {
     what_changed: Option<Arc<WhatChanged>>,
     ownership: Option<Arc<Ownership>>,
     made: OnceLock<Vec<Advice>>,
-    options: OnceLock<Vec<PlanOption>>,
+    /// The list of options as the rates give it, and as the cause leaves it.
+    simulated_options: OnceLock<Box<Options>>,
+    options: OnceLock<Box<Options>>,
     /// The view with the recommended plan, if that is not its own.
     recommending: OnceLock<Option<Arc<GroupView>>>,
 }
@@ -108,9 +111,15 @@ impl GroupView {
 
     /// Forgets the advice that was made without it.
     pub(in crate::monitor) fn set_shared_cause(&mut self, shared_cause: Option<Arc<SharedCause>>) {
-        let (made, options, recommending) = Default::default();
-        self.lazy_advice =
-            LazyAdvice { shared_cause, made, options, recommending, ..std::mem::take(&mut self.lazy_advice) };
+        let (made, simulated_options, options, recommending) = Default::default();
+        self.lazy_advice = LazyAdvice {
+            shared_cause,
+            made,
+            simulated_options,
+            options,
+            recommending,
+            ..std::mem::take(&mut self.lazy_advice)
+        };
         self.packed.iter_mut().for_each(|packed| packed.forget_unpacked());
     }
 
@@ -167,14 +176,27 @@ impl GroupView {
         !self.lazy_advice.is_hidden && !is_cleared && !self.advice().iter().any(Advice::rules_out_scaling)
     }
 
-    /// The changes that would drain its lag sooner, the recommended one first.
-    pub(crate) fn options(&self) -> &[PlanOption] {
-        if !self.may_scale() {
-            return &[];
-        }
-        // The plan finds the slowest member, and the diagnosis decides whether that is the cause.
-        let (all, is_cause) = (self.simulated_options(), self.advice().iter().any(|advice| advice.is(&SLOW_MEMBER)));
-        &all[if is_cause { 0 } else { all.iter().take_while(|option| option.change.is_of_one_member()).count() }..]
+    /// What it can do about its lag. The list is empty if its cause makes the forecasts void.
+    pub(crate) fn options(&self) -> &Options {
+        self.lazy_advice.options.get_or_init(|| {
+            let Some(basis) = self.basis.as_ref().filter(|_| self.may_scale()) else { return Box::default() };
+            let options = self.simulated_options().clone();
+            // The plan finds the slowest member, and the diagnosis decides whether that is the cause.
+            let is_cause = self.advice().iter().any(|advice| advice.is(&SLOW_MEMBER));
+            Box::new(match is_cause.then(|| basis.slow_member(&self.capacity_errors())).flatten() {
+                Some(slow) => options.with_slow_member(basis, &slow),
+                None if self.cause().is_some_and(|cause| cause.is(&DRAINING)) => options.while_draining(),
+                None => options,
+            })
+        })
+    }
+
+    /// Whether its present members would be enough under another assignment, even if it cannot have that one.
+    pub(crate) fn is_unevenly_assigned(&self) -> bool {
+        let options = self.simulated_options();
+        // An assignment that only halves a wait of hours is not the cause, beside members that would end it in time.
+        let best = options.recommended().map_or(Outcome::Helps, |best| best.outcome);
+        options.better_assignment().is_some_and(|row| matches!(row.drain.drain, Drain::In(_)) && row.outcome <= best)
     }
 
     /// How many members would drain its lag within `--drain-within`: those that it has, or more. `None` if no number is
@@ -187,18 +209,15 @@ impl GroupView {
         self.may_scale().then(|| Planner::needed(self, within)?.in_time).flatten()
     }
 
-    pub(super) fn simulated_options(&self) -> &[PlanOption] {
-        self.lazy_advice.options.get_or_init(|| {
-            let (Some(basis), Some(advice)) = (&self.basis, &self.lazy_advice.basis) else { return Vec::new() };
-            let (terms, errors) =
-                (Terms { client: self.client(), within: advice.drain_within }, self.capacity_errors());
-            self.held().map_or_else(|| basis.options(&basis.review(terms), &errors), |it| basis.options(it, &errors))
+    pub(super) fn simulated_options(&self) -> &Options {
+        self.lazy_advice.simulated_options.get_or_init(|| {
+            let (Some(basis), Some(advice)) = (&self.basis, &self.lazy_advice.basis) else { return Box::default() };
+            let terms = Terms { client: self.client(), within: advice.drain_within };
+            Box::new(match self.held() {
+                Some(held) => basis.options(held, terms),
+                None => basis.options(&basis.review(terms), terms),
+            })
         })
-    }
-
-    /// The options that change the assignor or the number of members.
-    pub(super) fn scaling_options(&self) -> impl Iterator<Item = &PlanOption> {
-        self.simulated_options().iter().filter(|it| matches!(it.change, Change::Assignor(..) | Change::Members(_)))
     }
 
     /// The assignor or the plan that Do is about. It may add members.
@@ -212,7 +231,7 @@ impl GroupView {
                 .find(|it| it.kafka_name() == name.raw() && it.is_built_in())
                 .map(Question::of);
         }
-        self.scaling_options().next()?.change.reassignment()
+        self.simulated_options().recommended()?.change.reassignment()
     }
 
     /// The view whose plan is the recommended one. That is this view, unless the advice adds members to the plan.
@@ -242,7 +261,7 @@ impl GroupView {
     }
 
     fn diagnosis(&self) -> &[Advice] {
-        let advise = |around| Case::new(self, around, self.client(), Predictions::of(self), self).advise();
+        let advise = |around| Case::new(self, around, self.client(), Predictions::of(self, around), self).advise();
         self.lazy_advice.made.get_or_init(|| self.lazy_advice.basis.as_ref().map(advise).unwrap_or_default())
     }
 
@@ -250,7 +269,8 @@ impl GroupView {
     pub(crate) fn cause(&self) -> Option<&Advice> {
         let primary = || self.diagnosis().iter().filter(|advice| !advice.is_secondary());
         // A loss, or restarts that make a storm, may be all that is wrong.
-        primary().find(|advice| advice.provenance().is_some()).or_else(|| primary().next())
+        let first = primary().find(|advice| advice.provenance().is_some()).or_else(|| primary().next())?;
+        Some(first.found.lasting_cause.as_deref().unwrap_or(first))
     }
 
     /// Whether this is the change that brought its cause about.
@@ -277,7 +297,7 @@ fn retention(topic: &Topic) -> Retention {
 
 impl Planner for GroupView {
     fn nearest(&self) -> Option<(&'static str, &'static str, Assignor, u128)> {
-        let (assignor, option) = self.scaling_options().find_map(|option| match option.change {
+        let (assignor, option) = self.simulated_options().helpful().find_map(|option| match option.change {
             Change::Assignor(assignor, 0) if assignor.is_built_in() => Some((assignor, option)),
             _ => None,
         })?;

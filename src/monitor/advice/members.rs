@@ -8,8 +8,9 @@ use crate::health::IdleReason;
 use crate::health::rebalances::{CauseKind, GroupEventKind, Rebalance};
 use crate::health::tuning::LEAST_PATIENCE;
 use crate::health::verdict::rules;
-use crate::model::GroupKind;
-use crate::model::figures::{capital, duration, plural};
+use crate::model::figures::{and_more, capital, duration, plural};
+use crate::model::{GroupKind, Name};
+use crate::monitor::view::MemberView;
 
 /// Commits that move back this often within this time have two writers.
 const TWO_WRITERS: (usize, Duration) = (3, Duration::from_secs(600));
@@ -21,7 +22,8 @@ pub(crate) const SURPLUS_MEMBERS: Remedy = Remedy {
     answers: Answers::Only(&[&rules::IDLE, &rules::STORM]),
     #[cfg(test)]
     docs: "There are more members than partitions or tasks, and the subscriptions are known. Not for Kafka Streams \
-           on the classic protocol, where an idle member may hold a standby. Spare members take over at once when \
+           on the classic protocol, where an idle member may hold a standby. If subscriptions differ, the advice counts \
+           one pool and names its topics; it is not given for listeners of retry topics, or while the group is behind. Spare members take over at once when \
            another one fails. Kafka cannot remove partitions, and adding some moves keys. It is the cause of rebalances \
            in which only members without partitions leave. Figures: `surplus`, \
            `members`, `most`. Settings: `partitions`.",
@@ -31,12 +33,22 @@ pub(super) fn surplus_members(case: &Case<'_>) -> Option<Found> {
     if case.framework.has_standbys && case.kind != GroupKind::Streams {
         return None;
     }
-    let idle = case.members.iter().filter(|member| !member.idle_assumed).filter_map(|member| member.idle);
-    let (members, most, thing) = idle.into_iter().find_map(|idle| match idle {
-        IdleReason::MoreMembersThanPartitions { members, partitions } => Some((members, partitions, "partition")),
-        IdleReason::MoreMembersThanTasks { members, tasks } => Some((members, tasks, "task")),
-        _ => None,
-    })?;
+    let has_pools = case.members.windows(2).any(|pair| pair[0].subscription != pair[1].subscription);
+    // One process usually has a member in each pool. To stop an idle one would stop a reader that is needed, too.
+    if has_pools && case.is_behind() {
+        return None;
+    }
+    let is_optional = |member: &&MemberView| !(member.idle_assumed || (has_pools && only_retries(member)));
+    let (idle, members, most, thing) =
+        case.members.iter().filter(is_optional).find_map(|member| match member.idle? {
+            IdleReason::MoreMembersThanPartitions { members, partitions } => {
+                Some((member, members, partitions, "partition"))
+            }
+            IdleReason::MoreMembersThanTasks { members, tasks } => Some((member, members, tasks, "task")),
+            _ => None,
+        })?;
+    let topics = idle.subscription.as_ref().filter(|topics| has_pools && !topics.is_empty());
+    let pool = topics.map(|topics| format!(" for {}{}", topics[0], and_more(topics.len() - 1))).unwrap_or_default();
     let surplus = members.checked_sub(most).filter(|surplus| *surplus > 0)?;
     let are = if surplus == 1 { "is" } else { "are" };
     let fewer = case
@@ -44,15 +56,26 @@ pub(super) fn surplus_members(case: &Case<'_>) -> Option<Found> {
         .member_count
         .map_or_else(|| format!("stop {}", plural(surplus, "member")), |setting| format!("lower {setting}"));
     let text = format!(
-        "{}, or add {}: {surplus} of {members} members {are} surplus.",
+        "{}, or add {}: {surplus} of {members} members{pool} {are} surplus.",
         capital(&fewer),
         plural(surplus, thing)
     );
     let found = Found { secondary: case.storm_count().is_some(), ..Found::new(text) }
+        .naming(topics.map(|topics| &topics[0]))
         .figure("surplus", surplus)
         .figure("members", members)
         .figure("most", most);
     Some(found.setting(Setting::at_least("partitions", &members).now(Some(most))).about(Subject::IdleMembers))
+}
+
+/// Whether a member reads only retry and dead-letter topics, by Spring's names for them. Spring starts as many
+/// listeners for each of those as for the main topic, however few partitions they have.
+fn only_retries(member: &MemberView) -> bool {
+    let is_retry = |topic: &Name| {
+        let stem = topic.raw().trim_end_matches(|character: char| character.is_ascii_digit() || character == '-');
+        ["-retry", "-dlt", ".DLT"].iter().any(|suffix| stem.ends_with(suffix))
+    };
+    member.subscription.as_ref().is_some_and(|topics| topics.iter().all(is_retry))
 }
 
 /// The rebalances that count towards a storm.

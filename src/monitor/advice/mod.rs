@@ -85,8 +85,6 @@ enum Evidence {
 const CONSUMER_CONFIGS: &str = "Kafka documentation, Consumer Configs";
 const CONSUMER_GROUPS: &str = "Kafka documentation, Consumer Groups";
 const MANAGING_GROUPS: &str = "Kafka documentation, Managing Consumer Groups";
-/// The share of a member's capacity that advice plans with. The rest is headroom for error and for more input.
-pub(crate) const USABLE_CAPACITY: f64 = 0.85;
 
 /// A set of rules.
 #[derive(Debug, Clone, Copy)]
@@ -140,6 +138,8 @@ pub struct Found {
     provenance: Option<Provenance>,
     /// The change that brought that cause about.
     explained_by: Option<Observation>,
+    /// If the step is only to wait: the cause that was there before the rebalance, and still is.
+    lasting_cause: Option<Box<Advice>>,
     /// It does not explain what is wrong now, so it comes last.
     secondary: bool,
 }

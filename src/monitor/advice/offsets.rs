@@ -240,6 +240,10 @@ pub(crate) const FIRST_COMMIT: Remedy = Remedy {
 };
 
 pub(super) fn first_commit(case: &Case<'_>) -> Option<Found> {
+    // A group that starts at the oldest record skips nothing.
+    if case.assumed_backlog().is_some() {
+        return None;
+    }
     let waits = |partition: &&PartitionView| {
         let held = matches!(partition.lag, PartitionLag::NoCommit { held: Some(held) } if held > 0);
         held && partition.owner.is_some()

@@ -14,6 +14,8 @@ use crate::monitor::view::PartitionView;
 /// The default of the broker's `transaction.max.timeout.ms`. A transaction that is open for longer may hang. But clusters
 /// that serve Flink raise it to an hour, and only the transaction coordinator knows whether one is still alive.
 const LONGEST_TRANSACTION: Duration = Duration::from_secs(900);
+/// The share of a member's capacity that each part of a hot partition should take. Keys never spread quite evenly.
+const LOAD_AFTER_SPREADING: f64 = 0.85;
 const ABORT_CAUTION: &str =
     ". Flink's may last an hour, and an abort loses their records. Abort it only if this lists it";
 
@@ -63,7 +65,7 @@ pub(super) fn hot_partition(case: &Case<'_>) -> Option<Found> {
     if !stands_out || share < HOT_LAG_SHARE || !is_certain {
         return None;
     }
-    let spread = (input / (speed * super::USABLE_CAPACITY)).ceil() as usize;
+    let spread = (input / (speed * LOAD_AFTER_SPREADING)).ceil() as usize;
     let why = format!("Hot partition: {} receives {}, and a member reads {}", hot.name(), rate(input), rate(speed));
     let action = format!("Spread its keys over {spread} partitions: no assignment helps");
     let found = Found::because(why, action).naming([&hot.topic]).figure("topic", &hot.topic);

@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
+use super::Surroundings;
 use crate::assign::Assignor;
 use crate::health::{Direction, Drain, NoDrain};
-use crate::monitor::plan::{Change, Question};
+use crate::monitor::plan::{Change, Outcome, PoolGrowth};
 use crate::monitor::view::GroupView;
 
 #[derive(Debug, Clone, Default)]
@@ -20,23 +21,42 @@ pub(crate) struct Predictions {
     pub without_java: Option<String>,
     /// The option that only adds members: their number in all, and its drain time.
     pub scaled: Option<(usize, Drain)>,
+    /// The pools that the recommended change adds members to, or else those that are behind. Empty if there is only one.
+    pub pools: Vec<PoolGrowth>,
+    /// Another assignment would help, or some partitions are much busier than the others.
+    pub is_skewed: bool,
+    /// The list of options recommends leaving the group alone.
+    pub needs_no_change: bool,
     pub slow_member: Option<SlowMember>,
     /// The drain time if the slow member stopped.
     pub drain_without_slow: Drain,
-    /// The drain time of the present members under the lag-balanced plan, whether or not they can follow it.
+    /// The drain time of the present members under an assignor that would be enough, and that they cannot use.
     pub balanced_drain: Drain,
 }
 
 impl Predictions {
-    pub(super) fn of(group: &GroupView) -> Self {
+    /// The other assignment that the list of options recommends.
+    pub(super) fn advised_plan(&self) -> Option<&Plan> {
+        self.plan.as_ref().filter(|plan| plan.gains)
+    }
+
+    pub(super) fn of(group: &GroupView, around: &Surroundings) -> Self {
         let shown = group.drains.unwrap_or_default().group.drain;
         // A group whose capacity about equals its input has no drain time that could be shown, and still needs advice.
         let stagnates = shown == Drain::None(NoDrain::Uncertain) && group.direction == Direction::Flat;
-        let best = group.scaling_options().next();
+        let (options, basis) = (group.simulated_options(), group.basis.as_deref());
+        let best = options.recommended();
         let question = best.and_then(|option| option.change.reassignment());
-        let without_java = group.scaling_options().find(|option| !option.change.needs_java());
-        let without_slow = group.simulated_options().iter().find(|option| matches!(option.change, Change::Without(_)));
-        let balanced = group.held().and_then(|_| group.plan()).filter(|plan| plan.question == Question::default());
+        let without_java = options.helpful().find(|option| !option.change.needs_java());
+        let slow_member = basis.and_then(|basis| basis.slow_member(&group.capacity_errors()));
+        let mut of_slow_member =
+            basis.zip(slow_member).into_iter().flat_map(|(basis, slow)| basis.slow_member_options(&slow));
+        let without_slow = of_slow_member.find(|option| matches!(option.change, Change::Without(_)));
+        let balanced = options.rows().iter().find(|row| row.obstacle.is_some() && row.outcome == Outcome::InTime);
+        let pools = match best.filter(|best| best.more_members > 0) {
+            Some(scale_out) => scale_out.pools.clone(),
+            None => basis.map(|basis| basis.pools_behind(around.drain_within)).unwrap_or_default(),
+        };
         Self {
             drain: if stagnates { group.drain_at_present_rates() } else { shown },
             plan: best.zip(question.as_ref()).zip(group.metrics.as_ref()).map(|((option, question), metrics)| Plan {
@@ -48,15 +68,19 @@ impl Predictions {
                 gains: matches!(option.drain.drain, Drain::In(_)),
             }),
             plan_is_approximate: best.is_some_and(|option| option.approximate),
-            plan_adds: question.map_or(0, |question| question.members.unsigned_abs() as usize),
-            without_java: without_java.map(|option| format!("{} ({})", option.change, option.effect())),
-            scaled: group.scaling_options().find_map(|option| match option.change {
+            plan_adds: best.map_or(0, |option| option.more_members),
+            without_java: without_java.map(|option| format!("{} ({})", option.label(), option.effect())),
+            scaled: options.helpful().find_map(|option| match option.change {
                 Change::Members(members) => Some((members, option.drain.drain)),
                 _ => None,
             }),
-            slow_member: group.basis.as_ref().and_then(|basis| basis.slow_member(&group.capacity_errors())),
+            pools,
+            is_skewed: options.better_assignment().is_some()
+                || basis.is_some_and(|basis| basis.has_busy_partitions(around.drain_within)),
+            needs_no_change: best.is_some_and(|option| option.change == Change::Leave),
+            slow_member,
             drain_without_slow: without_slow.map_or(Drain::Unknown, |option| option.drain.drain),
-            balanced_drain: balanced.map_or(Drain::Unknown, |plan| plan.drains.group.drain),
+            balanced_drain: balanced.map_or(Drain::Unknown, |option| option.drain.drain),
         }
     }
 }

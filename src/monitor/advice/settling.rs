@@ -3,12 +3,13 @@
 
 use std::time::Duration;
 
+use super::speeds::lacks_capacity;
 use super::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, Provenance, Remedy};
-use crate::health::Severity;
-use crate::health::rebalances::GroupEventKind;
-use crate::health::tuning::{COMPLETE, PAGES_AFTER, PATIENCE};
+use crate::health::rebalances::{GroupEventKind, Rebalance};
+use crate::health::tuning::{COMMIT_GRACE, COMPLETE, MAX_GAP_WITHIN_ROLLOUT, PAGES_AFTER, PATIENCE};
 use crate::health::verdict::rules;
 use crate::health::what_changed::WhatChanged;
+use crate::health::{Change, Severity};
 use crate::model::figures::{duration, plural};
 use crate::monitor::view::GroupView;
 
@@ -62,6 +63,60 @@ pub(super) fn unsettled(case: &Case<'_>) -> Option<(Duration, Disturbance)> {
     (ago < COMPLETE || history.ongoing.is_some() || !have_committed()).then_some((ago, disturbance))
 }
 
+/// Whether the member that is furthest from catching up was there before the last rebalance, and so still has the
+/// capacity that was measured. Its new partitions and their input are facts.
+pub(super) fn bottleneck_has_survived(case: &Case<'_>) -> bool {
+    if unsettled(case).is_some_and(|(_, what)| !matches!(what, Disturbance::Rebalance | Disturbance::Restart)) {
+        return false;
+    }
+    // After a deployment or a switch of the assignor, every member is a new one.
+    let has_replaced_all = |change: &Change| change.is_deployment() || change.assignor.is_some();
+    if case.tried().any(|change| has_replaced_all(change) && case.now.since(change.ended) < PATIENCE) {
+        return false;
+    }
+    let Some(bottleneck) = case.drains.and_then(|drains| case.members.get(drains.last?)) else { return false };
+    let recent = case.rebalances.list.iter().take_while(|rebalance| age(case, rebalance) < COMPLETE);
+    let is_new = recent.flat_map(|rebalance| &rebalance.joined.list).any(|joined| joined.id == bottleneck.id);
+    bottleneck.capacity.is_some() && !is_new && lacks_capacity(case)
+}
+
+/// Whether someone may be in the middle of a cure, which a second step would only disturb. A new assignor takes effect
+/// with the last restart of a rollout, and the members of a scale-out join within seconds of each other.
+pub(super) fn may_be_rolling_out(case: &Case<'_>) -> bool {
+    if unsettled(case).is_some_and(|(_, what)| what == Disturbance::Restart) {
+        return true;
+    }
+    let mut rebalances = case.rebalances.list.iter().filter(|rebalance| follows_trouble(case, age(case, rebalance)));
+    rebalances.any(|rebalance| match (rebalance.gone.count, rebalance.joined.count) {
+        (1.., _) => age(case, rebalance) <= MAX_GAP_WITHIN_ROLLOUT,
+        (0, 1..) => age(case, rebalance) <= COMMIT_GRACE,
+        (0, 0) => false,
+    })
+}
+
+fn age(case: &Case<'_>, rebalance: &Rebalance) -> Duration {
+    case.now.since(rebalance.ended.minus(case.rebalances.clock_ahead.unwrap_or_default()))
+}
+
+/// Whether the group was already in trouble this long ago.
+fn follows_trouble(case: &Case<'_>, ago: Duration) -> bool {
+    case.incident().is_some_and(|incident| ago < case.around.at.since(incident.began))
+}
+
+/// The advice to wait after an event. What came after the oldest late record did not make it late, so that is told with
+/// the step, and not as Why.
+fn waiting_after(case: &Case<'_>, event: String, ago: Duration, action: &str) -> Found {
+    let step = format!("{action} ({})", lower_first(&event));
+    let found = Found::because(event, action).figure("ago_ms", ago);
+    let was_behind = case.is_behind() && case.time_lag.at_least() > Some(ago + COMMIT_GRACE);
+    if was_behind || follows_trouble(case, ago) { Found { why: None, action: step, ..found } } else { found }
+}
+
+fn lower_first(sentence: &str) -> String {
+    let mut characters = sentence.chars();
+    characters.next().into_iter().flat_map(char::to_lowercase).chain(characters).collect()
+}
+
 pub(crate) const AWAIT_EFFECT: Remedy = Remedy {
     name: "await_effect",
     source: CONSUMER_GROUPS,
@@ -69,7 +124,8 @@ pub(crate) const AWAIT_EFFECT: Remedy = Remedy {
     answers: Answers::Any,
     #[cfg(test)]
     docs: "The group has not [settled](#three-rules) yet. Or members were added or replaced, or the assignor changed, less than 5 min ago, and the throughput since \
-           is not known yet. Another assignor also gets that time if the group reads more than it receives. New members without partitions are no change. Figures: `ago_ms`.",
+           is not known yet. Another assignor also gets that time if the group reads more than it receives. New members without partitions are no change. \
+           Figures: `ago_ms`, `cause` (the remedy whose cause has outlasted the change).",
 };
 
 pub(super) fn await_commits(case: &Case<'_>) -> Option<Found> {
@@ -88,8 +144,15 @@ pub(super) fn await_commits(case: &Case<'_>) -> Option<Found> {
         Disturbance::OngoingRebalance => "A rebalance began",
     };
     let action = "Wait for the members' next commits before you change anything";
-    let found = Found::because(format!("{what} {} ago", duration(ago)), action);
-    Some(Found { provenance: Some(Provenance::Observed), ..found.figure("ago_ms", ago) })
+    let event = format!("{what} {} ago", duration(ago));
+    let found = match disturbance {
+        Disturbance::Restart | Disturbance::Rebalance | Disturbance::OngoingRebalance => {
+            waiting_after(case, event, ago, action)
+        }
+        // These have made the backlog that is left.
+        _ => Found::because(event, action).figure("ago_ms", ago),
+    };
+    Some(Found { provenance: Some(Provenance::Observed), ..found })
 }
 
 pub(super) fn await_effect(case: &Case<'_>) -> Option<Found> {
@@ -102,17 +165,15 @@ pub(super) fn await_effect(case: &Case<'_>) -> Option<Found> {
     }
     let input: f64 = case.speeds.owners.iter().map(|owner| owner.input).sum();
     let action = match change.after {
-        None => "Wait until the effect of that change is measured",
+        None => "Wait until the effect of the change is measured",
         // Under a new assignment, each member's rates need some minutes to forget the old one. Until then they would
         // advise yet another plan, although the group gains as a whole.
-        Some(output) if change.assignor.is_some() && output > input => {
-            "Wait: it reads more than it receives since then"
-        }
+        Some(output) if change.assignor.is_some() && output > input => "Wait: it reads more than it receives now",
         Some(_) => return None,
     };
     let why = match change.members {
         (0, started) => format!("{} started {} ago", plural(started, "member"), duration(ago)),
         _ => format!("Changed {} ago: {what}", duration(ago)),
     };
-    Some(Found::because(why, action).figure("ago_ms", ago))
+    Some(waiting_after(case, why, ago, action))
 }

@@ -85,6 +85,18 @@ fn owners(case: &Case<'_>) -> Vec<Owner> {
     owners.collect()
 }
 
+/// When traffic moves to some members, the others have less to read. The group's output falls, and no speed does.
+fn has_traffic_moved(case: &Case<'_>, owners: &[Owner]) -> bool {
+    let is_as_fast_as_ever = |owner: &Owner| match (owner.speed, owner.speed_before) {
+        (None, _) => false,
+        (Some(speed), Some(before)) => RATE_ROSE * speed >= before && owner.input > RATE_ROSE * before,
+        // Nothing shows that this member was ever faster, and its busy partitions explain why it is behind.
+        (Some(_), None) => case.basis.as_ref().is_some_and(|basis| basis.has_busy_partitions(case.around.drain_within)),
+    };
+    let behind = || owners.iter().filter(|owner| owner.is_behind);
+    (1..owners.len()).contains(&behind().count()) && behind().all(is_as_fast_as_ever)
+}
+
 /// Empty unless the group is too slow.
 #[derive(Default)]
 pub(super) struct Speeds {
@@ -118,6 +130,7 @@ impl Speeds {
         // Fewer members read less, and none of them is slower for it.
         let has_shrunk = !had_enough_members(case) && case.changes.last().is_some_and(|it| it.members.1 < it.members.0);
         let has_fallen = rise.is_some_and(|rise| matches!(rise.cause, RiseCause::OutputDown | RiseCause::Both));
+        let has_fallen = has_fallen && !has_traffic_moved(case, &owners);
         let fall = match before.zip(output_now.or(output_during)) {
             // An output of 0 is a stop, which has rules of its own.
             Some((before, now)) if has_fallen && !has_more_input && !has_shrunk && 0.0 < now && now < before.output => {
@@ -225,6 +238,8 @@ pub(super) fn is_overloaded(case: &Case<'_>) -> bool {
     // Without a measured speed, only more input shows that a member which is behind has too much to read.
     let grows_with_input = case.speeds.has_more_input && case.direction == Direction::Rising;
     let loses = |owner: &Owner| owner.speed.map_or(grows_with_input, |speed| speed < owner.input);
-    let has_better_plan = case.predicted.plan.as_ref().is_some_and(|plan| plan.gains);
-    case.speeds.is_too_slow && (lacks_capacity(case) || has_better_plan || case.speeds.behind().any(loses))
+    if !case.speeds.is_too_slow || case.predicted.needs_no_change {
+        return false;
+    }
+    lacks_capacity(case) || case.predicted.advised_plan().is_some() || case.speeds.behind().any(loses)
 }

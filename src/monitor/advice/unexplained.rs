@@ -4,7 +4,7 @@ use super::speeds::{Shift, is_overloaded};
 use super::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, Remedy, SILENT_MEMBERS, STUCK_RECORD};
 use crate::health::tuning::MOSTLY_SILENT;
 use crate::health::{Severity, Verdict};
-use crate::model::figures::{duration, rate};
+use crate::model::figures::{count, duration, plural, rate};
 
 /// The first step for any verdict that is trouble.
 pub(crate) fn place_to_look(verdict: Verdict) -> Option<&'static str> {
@@ -78,4 +78,21 @@ pub(super) fn overload_or_slowdown(case: &Case<'_>) -> Option<Found> {
     };
     let found = Found::because(why, "Check whether a record takes longer than before");
     Some(found.adding("If not, it needs more members or another assignment."))
+}
+
+/// Some members are behind and others are not, and the cure depends on records that the group may never read.
+pub(super) fn unknown_start(case: &Case<'_>) -> Option<Found> {
+    let is_uneven = case.speeds.owners.iter().any(|owner| !owner.is_behind);
+    if is_uneven && case.judgement.severity <= Severity::Warn { ask_for_start(case) } else { None }
+}
+
+pub(super) fn ask_for_start(case: &Case<'_>) -> Option<Found> {
+    let (partitions, records) = case.possible_backlog()?;
+    let why = format!(
+        "It may or may not read {} records in {} without a commit",
+        count(records),
+        plural(partitions, "partition")
+    );
+    let setting = case.client.dialect().offset_reset;
+    Some(Found::because(why, format!("Look up its {setting}, and pass that as --assume-reset to get a forecast")))
 }

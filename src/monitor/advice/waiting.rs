@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use super::frameworks::Delay;
 use super::speeds::Owner;
+use super::unexplained::ask_for_start;
 use super::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, MORE_MEMBERS, Remedy, rate};
 use crate::health::changes::Change;
 use crate::health::lag_rise::RiseCause;
@@ -101,7 +102,14 @@ pub(crate) const DRAINING: Remedy = Remedy {
 };
 
 pub(super) fn draining(case: &Case<'_>) -> Option<Found> {
-    if case.judgement.severity > Severity::Warn || !drains(case) {
+    if !drains(case) {
+        return None;
+    }
+    // The severity rests on the measured lag, which may be a small part of what the group has to read.
+    if let Some(question) = ask_for_start(case) {
+        return Some(question);
+    }
+    if case.judgement.severity > Severity::Warn {
         return None;
     }
     let (action, time) = match case.predicted.drain {

@@ -14,12 +14,11 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 
-use super::group::{self, PlanInputs};
+use super::group;
 use super::layout::Layout;
 use super::rest::RowUpdate;
 use super::verdicts::JudgedAt;
 use super::view::{GroupView, PartitionView};
-use crate::health::Reset;
 use crate::health::evidence::Speed;
 use crate::model::{At, FlatGroup, Name, Snapshot, TopicSet};
 use row::PackedRow;
@@ -47,7 +46,6 @@ pub(super) struct Sources {
     /// The brokers and the topics.
     pub metadata: Arc<Snapshot>,
     pub speeds: Vec<Speed>,
-    pub reset: Reset,
     pub judged_at: JudgedAt,
 }
 
@@ -111,8 +109,8 @@ impl GroupView {
     pub(super) fn unpack(&mut self) {
         let Some(packed) = self.packed.take() else { return };
         self.partitions = packed.partitions();
-        let Sources { group, metadata, speeds, reset, judged_at, .. } = packed.sources;
-        group::complete(self, &group, &speeds, PlanInputs { metadata: &metadata, reset }, judged_at);
+        let Sources { group, metadata, speeds, judged_at, .. } = packed.sources;
+        group::complete(self, &group, &speeds, &metadata, judged_at);
         // Sorting by gain makes plans, which then lack the owner of each row.
         self.lazy_plan.forget();
     }

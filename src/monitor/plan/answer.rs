@@ -1,13 +1,13 @@
 //! From a [`Basis`] and a [`Question`] to a [`PlanView`].
 
 use std::collections::HashMap;
+use std::time::Duration;
 
 use super::load::{DrainRange, Loads, MemberLoad};
 use super::pauses::Pauses;
 use super::solver::{Solved, Solver};
 use super::view::{DrainView, Fit, MemberChange, PlanView, PlannedMember};
-use super::{Basis, Drawbacks, Held, Question, QuestionError, ways};
-use crate::assign::by_rate::USABLE;
+use super::{Basis, Drawbacks, Held, PoolGrowth, Question, QuestionError, ways};
 use crate::assign::metrics::Metrics;
 use crate::assign::moves::{Moves, Owner};
 use crate::assign::{Assignment, Assignor, GroupInput};
@@ -133,7 +133,11 @@ impl Basis {
             hash_order: question.assignor.depends_on_hash_order(),
             moves: moves.count(),
             forced: moves.forced.len(),
-            assumptions: self.assumptions_of(question, &drains).into_iter().chain(cost_assumption).collect(),
+            assumptions: self
+                .assumptions_of(question, &drains, solver.within)
+                .into_iter()
+                .chain(cost_assumption)
+                .collect(),
             members,
             metrics,
             drains,
@@ -199,7 +203,7 @@ impl Basis {
         members
     }
 
-    fn assumptions_of(&self, question: &Question, drains: &DrainView) -> Vec<String> {
+    fn assumptions_of(&self, question: &Question, drains: &DrainView, within: Duration) -> Vec<String> {
         let reset = Some(self.reset.words().to_owned()).filter(|_| !self.uncommitted.is_empty());
         let mut assumptions: Vec<String> = reset.into_iter().chain(self.assumptions.iter().cloned()).collect();
         if drains.group.assumed {
@@ -207,7 +211,10 @@ impl Basis {
             assumptions.push(format!("unmeasured members count as the median ({measured} of {of} measured)"));
         }
         if question.members > 0 {
-            assumptions.push("new members subscribe to the same topics as most members".to_owned());
+            let pools = self.grow_pools(question.members as usize, within);
+            let topics = pools.iter().map(PoolGrowth::label).reduce(|all, next| format!("{all}, or to {next}"));
+            let topics = topics.as_deref().unwrap_or("the same topics as most members");
+            assumptions.push(format!("new members subscribe to {topics}"));
         }
         if !question.partitions.is_empty() {
             assumptions.push("new partitions are empty and receive nothing".to_owned());
@@ -223,10 +230,9 @@ impl Solver<'_> {
         if !solved.is_by_rate {
             return remarks;
         }
-        let is_tight = |(input, capacity): &(f64, Option<f64>)| capacity.is_some_and(|it| *input > USABLE * it + 1e-9);
         if solved.drain() == Drain::Never {
             remarks.push("no assignment found that drains the lag; it grows most slowly under this one".to_owned());
-        } else if self.loads(solved).iter().any(is_tight) {
+        } else if !self.has_headroom(solved) {
             remarks.push("a member has less than 5 % of its capacity to spare".to_owned());
         }
         let counts = || solved.assignment.members.iter().map(Vec::len);

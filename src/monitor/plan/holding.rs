@@ -4,7 +4,9 @@
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use super::change::Choice;
 use super::{Basis, Held, Terms};
+use crate::health::Pace;
 use crate::model::At;
 use crate::monitor::view::GroupView;
 
@@ -13,6 +15,21 @@ const SHORTEST_HOLD: Duration = Duration::from_secs(15);
 const LONGEST_HOLD: Duration = Duration::from_secs(300);
 /// A change by this share outdates them.
 const DRIFT: f64 = 0.15;
+/// A held recommendation yields to a change that was the cheapest cure in so many samples in a row, which span a minute.
+const SAMPLES_TO_YIELD: usize = 3;
+const SAMPLE_EVERY: Duration = Duration::from_secs(30);
+/// It must have had this share of the capacity to spare besides its headroom. A change that is just short of working has a
+/// lucky minute now and then. A nearer case is decided when the figures are renewed.
+const MARGIN_TO_YIELD: f64 = 0.03;
+
+/// The rates of one poll since the figures settled.
+#[derive(Debug)]
+struct Sample {
+    pace: Pace,
+    at: At,
+    /// Among the rows of the settled review.
+    cheapest_cure: OnceLock<Option<Choice>>,
+}
 
 /// The figures of one poll. They are reviewed when something first asks.
 #[derive(Debug)]
@@ -28,6 +45,8 @@ pub(in crate::monitor) struct HeldFigures {
     settled: Arc<Figures>,
     /// For when the newest poll does not bear out what follows from the settled ones.
     recent: Arc<Figures>,
+    /// Oldest first. They stay until new figures settle, so that advice which has yielded does not come back.
+    samples: Vec<Arc<Sample>>,
     terms: Terms,
 }
 
@@ -43,34 +62,73 @@ impl HeldFigures {
         let Some(basis) = group.basis.as_ref().filter(is_planned).filter(|_| group.metrics.is_some()) else {
             return held.filter(|held| now.since(held.settled.at) < LONGEST_HOLD);
         };
-        let new = || Arc::new(Figures { basis: Arc::clone(basis), at: now, review: OnceLock::new() });
-        let (settled, recent) = match held.filter(|held| held.settled.basis.has_shape_of(basis)) {
-            Some(held) if now.since(held.recent.at) < SHORTEST_HOLD => (held.settled, held.recent),
-            Some(held)
-                if now.since(held.settled.at) < LONGEST_HOLD && held.settled.basis.is_close_to(basis, within) =>
-            {
-                (held.settled, new())
+        let figures = |basis: Arc<Basis>| Arc::new(Figures { basis, at: now, review: OnceLock::new() });
+        let newest = || figures(Arc::clone(basis));
+        let (settled, recent, mut samples) = match held.filter(|held| held.settled.basis.has_shape_of(basis)) {
+            Some(held) if now.since(held.recent.at) < SHORTEST_HOLD => (held.settled, held.recent, held.samples),
+            Some(held) if held.settled.basis.is_close_to(basis, within) => {
+                if now.since(held.settled.at) < LONGEST_HOLD {
+                    (held.settled, newest(), held.samples)
+                } else {
+                    (figures(basis.with_mean_input(&held.samples).into()), newest(), Vec::new())
+                }
             }
             _ => {
-                let figures = new();
-                (Arc::clone(&figures), figures)
+                let figures = newest();
+                (Arc::clone(&figures), figures, Vec::new())
             }
         };
-        let held = Self { settled, recent, terms: Terms { client: group.client(), within } };
+        if now.since(samples.last().map_or(settled.at, |last| last.at)) >= SAMPLE_EVERY {
+            samples.push(Arc::new(Sample { pace: basis.pace.clone(), at: now, cheapest_cure: OnceLock::new() }));
+        }
+        let held = Self { settled, recent, samples, terms: Terms { client: group.client(), within } };
         group.lazy_plan.hold(held.clone());
         Some(held)
     }
 
     /// The first review that the newest figures bear out, or else their own.
     pub(super) fn review(&self, newest: &Basis) -> Arc<Held> {
-        let held = [&self.settled, &self.recent].into_iter();
-        let mut reviews = held.map(|it| it.review.get_or_init(|| it.basis.lasting_review(self.terms).into()));
-        let valid = reviews.find(|review| newest.bears_out(review, self.terms));
-        valid.map_or_else(|| newest.review(self.terms).into(), Arc::clone)
+        let review_of =
+            |figures: &Figures| Arc::clone(figures.review.get_or_init(|| figures.basis.review(self.terms).into()));
+        let yielded = self.yielded(&review_of(&self.settled)).map(Arc::new);
+        let mut reviews = yielded.into_iter().chain([&*self.settled, &*self.recent].into_iter().map(review_of));
+        reviews.find(|review| newest.bears_out(review, self.terms)).unwrap_or_else(|| newest.review(self.terms).into())
+    }
+
+    /// The settled review with a cheaper recommendation, if one has worked for a while.
+    fn yielded(&self, settled: &Held) -> Option<Held> {
+        let recommended = settled.choices.first()?;
+        let cure_at = |sample: &Arc<Sample>| {
+            *sample.cheapest_cure.get_or_init(|| {
+                let mut basis = Basis { pace: sample.pace.clone(), ..Basis::clone(&self.settled.basis) };
+                basis.pace.capacity.values_mut().for_each(|capacity| *capacity *= 1.0 - MARGIN_TO_YIELD);
+                basis.cheapest_cure(settled, self.terms)
+            })
+        };
+        let lasting = self.samples.windows(SAMPLES_TO_YIELD).filter_map(|run| {
+            let cure = cure_at(&run[0])?;
+            run.iter().all(|sample| cure_at(sample) == Some(cure)).then_some(cure)
+        });
+        let cheapest = lasting.min_by_key(|cure| cure.cost())?;
+        (cheapest.cost() < recommended.cost()).then(|| settled.recommending(cheapest))
     }
 }
 
 impl Basis {
+    /// The group with the mean input of this poll and of earlier ones. While nothing has changed, one poll that happens to
+    /// flatter an assignor must not decide the next five minutes.
+    fn with_mean_input(&self, samples: &[Arc<Sample>]) -> Self {
+        let mut mean = self.clone();
+        for (polls, sample) in (2..).zip(samples) {
+            for pair in mean.pace.written.iter_mut().flatten().zip(sample.pace.written.iter().flatten()) {
+                if let (Some(mean), Some(rate)) = pair {
+                    *mean += (rate - *mean) / f64::from(polls);
+                }
+            }
+        }
+        mean
+    }
+
     /// Whether the same members own, and could own, the same partitions.
     fn has_shape_of(&self, other: &Self) -> bool {
         let (ours, theirs) = (&self.input, &other.input);

@@ -10,13 +10,16 @@ use super::view::{PlanView, Way};
 use super::{Basis, Drawbacks, Held, HeldFigures, Question};
 use crate::assign::Assignor;
 use crate::health::Drain;
+use crate::health::evidence::Start;
 use crate::model::Name;
 use crate::monitor::view::{GroupView, MemberView, PartitionView};
 
 /// A plan that is made on demand.
 #[derive(Debug, Clone, Default)]
 pub struct LazyPlan {
-    question: Question,
+    pub(in crate::monitor) question: Question,
+    /// Where the group is taken to begin in partitions without a commit.
+    pub(in crate::monitor) start: Start,
     origin: Origin,
     figures: Option<HeldFigures>,
     /// What follows from them.
@@ -77,7 +80,8 @@ impl LazyPlan {
     /// The same group's plan for another question, with its answer.
     pub(super) fn answered(&self, answer: Answer, partitions: &[PartitionView], origin: Origin) -> Self {
         let (question, made) = (answer.plan.question.clone(), Some(Placed::new(answer, partitions)).into());
-        Self { question, origin, figures: self.figures.clone(), held: self.held.clone(), made, ..Self::default() }
+        let (start, figures, held) = (self.start, self.figures.clone(), self.held.clone());
+        Self { question, start, origin, figures, held, made, ..Self::default() }
     }
 
     pub(super) fn hold(&mut self, figures: HeldFigures) {
@@ -202,7 +206,7 @@ impl GroupView {
             return advised.assignor == Assignor::LagBalanced;
         }
         let has_other_step = self.advice().iter().any(|advice| !advice.is_secondary())
-            || self.options().first().is_some_and(|best| !best.change.needs_java());
+            || self.options().helpful().next().is_some_and(|best| !best.change.needs_java());
         let drains = |plan: &PlanView| matches!(plan.drains.group.drain, Drain::In(_));
         !has_other_step && self.would_gain() && self.plan().is_some_and(drains)
     }

@@ -1,18 +1,26 @@
 //! How many members a group needs for its lag to fall, or to be gone in time.
 
-use std::ops::RangeInclusive;
 use std::time::Duration;
 
+use super::Basis;
+use super::change::Choice;
+use super::options::WORTHWHILE;
 use super::solver::Solver;
-use super::{Basis, Question};
 use crate::assign::{Assignor, Protocol, TopicPartition};
 use crate::health::Drain;
 use crate::model::{GroupKind, Name};
-use crate::monitor::advice::{Needed, USABLE_CAPACITY};
+use crate::monitor::advice::Needed;
 use crate::monitor::view::GroupView;
 
-/// Under range, more members can be worse. So this many numbers of members are tried one by one.
+/// A built-in assignor is blind to load, so one more member can be worse. This many numbers are tried one by one.
 const TRIED_IN_TURN: usize = 16;
+
+/// What a number of members must achieve.
+#[derive(Clone, Copy)]
+struct Goal {
+    within: Duration,
+    needs_headroom: bool,
+}
 
 impl Basis {
     /// The numbers of members that would be enough, if the group's own assignor deals them their partitions. `None` if
@@ -25,14 +33,8 @@ impl Basis {
             let by_range = Self { assignor: Some(Assignor::Range.name().into()), ..self.clone() };
             return by_range.needed(within).filter(|needed| needed.to_fall.is_some());
         }
-        let (solver, assignor) =
-            (Solver::new(self, None).draining_within(within), self.own_assignor().unwrap_or_default());
-        let cautious = solver.with_capacity(USABLE_CAPACITY).needed(assignor, within)?;
-        if cautious.in_time.is_some() {
-            return Some(cautious);
-        }
-        let Needed { to_fall, in_time, most } = solver.needed(assignor, within)?;
-        Some(Needed { to_fall: cautious.to_fall.or(to_fall.and(Some(most))), in_time: in_time.and(Some(most)), most })
+        let solver = Solver::new(self, None).draining_within(within);
+        Some(solver.needed(self.own_assignor().unwrap_or_default())?.0)
     }
 
     /// More members than this have nothing to do.
@@ -41,38 +43,11 @@ impl Basis {
         let topics = (0..self.input.topics.len() as u32).filter(read);
         topics.map(|topic| self.input.topics[topic as usize].count() as usize).sum()
     }
-
-    /// No more members than this get partitions from an assignor. Range deals each topic by itself.
-    fn most_owners(&self, assignor: Assignor) -> usize {
-        let members = &self.input.members;
-        if !assignor.is_range() || members.windows(2).any(|pair| pair[0].topics != pair[1].topics) {
-            return self.readable_partitions();
-        }
-        self.input.topics.iter().map(|topic| topic.count() as usize).max().unwrap_or(0)
-    }
-
-    /// The assignor that stands for the group's own if only the number of members changes. `None` if the group follows
-    /// a plan, since more members need a new one.
-    pub(super) fn scaled_assignor(&self) -> Option<Assignor> {
-        let own = self.own_assignor();
-        (own != Some(Assignor::LagBalanced)).then(|| own.unwrap_or_default())
-    }
-
-    /// Whether the group needs other settings to get this assignor's result.
-    pub(super) fn is_switch(&self, assignor: Assignor) -> bool {
-        self.scaled_assignor() != Some(assignor)
-    }
-
-    /// The question for this many members in all.
-    pub(super) fn question_for(&self, assignor: Assignor, members: usize) -> Option<Question> {
-        let more = i32::try_from(members.checked_sub(self.input.members.len())?).ok()?;
-        Some(Question { members: more, ..Question::of(assignor) })
-    }
 }
 
 impl GroupView {
-    /// [`Basis::most_owners`] for a group that may be packed, or scaled to zero. `None` if its members share partitions,
-    /// or get whole tasks.
+    /// The most members that can get a partition, also of a group that is packed or scaled to zero. `None` if its members
+    /// share partitions, or get whole tasks.
     pub(crate) fn max_members(&self) -> Option<usize> {
         let name = self.assignor.as_ref().map(Name::raw);
         let protocol = match self.kind {
@@ -95,20 +70,64 @@ impl GroupView {
 }
 
 impl Solver<'_> {
-    fn needed(&self, assignor: Assignor, within: Duration) -> Option<Needed> {
-        let most = self.basis.readable_partitions();
-        let falls = |drain| matches!(drain, Drain::Done | Drain::In(_));
-        let to_fall = self.first_enough(assignor, self.least_members(Duration::MAX)?..=most, falls);
-        let in_time = to_fall.and_then(|fall| self.fewest_in_time(assignor, within, fall..=most));
-        Some(Needed { to_fall, in_time, most })
+    /// The member counts for an assignor, and the one to advise. `None` without rates.
+    pub(super) fn needed(&self, assignor: Assignor) -> Option<(Needed, Option<usize>)> {
+        self.least_members(self.within)?;
+        let members = self.fewest_in_time(assignor, usize::MAX).or_else(|| self.fewest_near_best(assignor));
+        let is_in_time =
+            |members: &usize| self.drain_with(assignor, *members).is_some_and(|(time, _)| time <= self.within);
+        let falls = Goal { within: Duration::MAX, needs_headroom: true };
+        let needed = Needed {
+            to_fall: members.and_then(|members| self.fewest(assignor, falls, members - 1)).or(members),
+            in_time: members.filter(is_in_time),
+            most: self.basis.readable_partitions(),
+        };
+        Some((needed, members))
+    }
+
+    /// The change to this many members, or else to the most that can work. `None` if the group has that many.
+    pub(super) fn scale_out(&self, assignor: Assignor, members: Option<usize>) -> Option<Choice> {
+        let members = members.unwrap_or_else(|| self.basis.most_members(assignor, self.within));
+        let more_members = members.saturating_sub(self.basis.input.members.len());
+        (more_members > 0).then_some(Choice { assignor, more_members })
+    }
+
+    /// Runs an assignor on more members. Returns the drain time if there is one, and whether all have headroom.
+    pub(super) fn drain_with(&self, assignor: Assignor, members: usize) -> Option<(Duration, bool)> {
+        let solved = self.solve(&self.scale_out(assignor, Some(members))?.question()).ok()?;
+        let time = match solved.drain() {
+            Drain::Done => Duration::ZERO,
+            Drain::In(time) => time,
+            Drain::Never | Drain::None(_) | Drain::Unknown => return None,
+        };
+        Some((time, self.has_headroom(&solved)))
+    }
+
+    /// The fewest members, more than there are and at most `most`, with which the lag is gone in time.
+    pub(super) fn fewest_in_time(&self, assignor: Assignor, most: usize) -> Option<usize> {
+        self.fewest(assignor, Goal { within: self.within, needs_headroom: true }, most)
+    }
+
+    /// The fewest members that do about as well as one for each partition. One large backlog can make every count late,
+    /// and one busy partition can leave every count without headroom.
+    fn fewest_near_best(&self, assignor: Assignor) -> Option<usize> {
+        let most = self.basis.most_members(assignor, self.within);
+        let (best, needs_headroom) = self.drain_with(assignor, most)?;
+        // Half of a marked gain, so that the smaller count does not give one away.
+        let near_best = best.div_f64(f64::midpoint(WORTHWHILE, 1.0));
+        self.fewest(assignor, Goal { within: near_best.max(self.within), needs_headroom }, most).or(Some(most))
     }
 
     /// Fewer members than this cannot be enough, however even their partitions are. `None` without rates.
     fn least_members(&self, within: Duration) -> Option<usize> {
-        let capacity = self.pace.typical().filter(|capacity| *capacity > 0.0 && self.pace.none.is_none())?;
-        let written: f64 = self.pace.written.iter().flatten().copied().sum::<Option<f64>>()?;
-        let backlog: f64 = self.pace.backlog.iter().flatten().map(|backlog| *backlog as f64).sum();
-        Some((((written + backlog / within.as_secs_f64().max(1.0)) / capacity).floor() as usize).saturating_add(1))
+        let capacity = self.fastest();
+        if capacity <= 0.0 || self.pace.none.is_some() || !self.basis.knows_input() {
+            return None;
+        }
+        let input: f64 = self.inputs().iter().sum();
+        let owned = self.basis.input.members.iter().flat_map(|member| &member.owned);
+        let backlog: f64 = owned.map(|tp| self.pace.backlog(*tp) as f64).sum();
+        Some(((input + backlog / within.as_secs_f64().max(1.0)) / capacity).ceil() as usize)
     }
 
     /// The write rates of the partitions that members can get, the highest first.
@@ -128,34 +147,19 @@ impl Solver<'_> {
         self.pace.capacities(&self.basis.input).flatten().chain(self.pace.typical()).fold(0.0, f64::max)
     }
 
-    /// The fewest members, more than there are, with which the lag is gone in time.
-    pub(super) fn fewest_in_time(
-        &self,
-        assignor: Assignor,
-        within: Duration,
-        members: RangeInclusive<usize>,
-    ) -> Option<usize> {
-        let in_time = |drain| drain == Drain::Done || matches!(drain, Drain::In(time) if time <= within);
-        self.first_enough(assignor, self.least_members(within)?.max(*members.start())..=*members.end(), in_time)
-    }
-
-    /// The smallest number of members with a drain time that is `enough`. After [`TRIED_IN_TURN`], it looks
-    /// further and further ahead, and then between the last two numbers.
-    fn first_enough(
-        &self,
-        assignor: Assignor,
-        members: RangeInclusive<usize>,
-        enough: impl Fn(Drain) -> bool,
-    ) -> Option<usize> {
-        let drain = |members: usize| self.drain(&self.basis.question_for(assignor, members)?);
+    /// The smallest number of members that reaches a goal. After [`TRIED_IN_TURN`], it looks further and further ahead,
+    /// and then between the last two numbers.
+    fn fewest(&self, assignor: Assignor, goal: Goal, most: usize) -> Option<usize> {
         let (inputs, fastest) = (self.inputs(), self.fastest());
-        let is_enough =
-            |members: usize| least_peak_input(&inputs, members) <= fastest && drain(members).is_some_and(&enough);
-        let (least, most) = members.into_inner();
-        let most = most.min(self.basis.most_owners(assignor));
-        let first = least.max(self.basis.input.members.len() + 1);
-        let (mut under, mut step) =
-            (most.min(first.saturating_add(if assignor.is_range() { TRIED_IN_TURN } else { 0 })), 1);
+        let reaches_goal = |(time, has_headroom)| time <= goal.within && (has_headroom || !goal.needs_headroom);
+        let is_enough = |members: usize| {
+            least_peak_input(&inputs, members) <= fastest
+                && self.drain_with(assignor, members).is_some_and(reaches_goal)
+        };
+        let most = most.min(self.basis.most_members(assignor, self.within));
+        let first = self.least_members(goal.within)?.max(self.basis.input.members.len() + 1);
+        let in_turn = if assignor.is_built_in() { TRIED_IN_TURN } else { 0 };
+        let (mut under, mut step) = (most.min(first.saturating_add(in_turn)), 1);
         if let Some(members) = (first..=under).find(|members| is_enough(*members)) {
             return Some(members);
         }

@@ -1,36 +1,27 @@
-//! The search for what to recommend: assignor and member count together, the cheapest change first.
+//! The costly part of the [list of options](super::options): the plan, the member counts, and what each assignor would
+//! assign. A review finds them once, and they are held while the members own the same partitions.
 
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::options::is_worthwhile;
-use super::solver::Solver;
+use super::change::Choice;
+use super::options::Comparison;
+use super::solver::{Solved, Solver};
 use super::{Basis, Question};
 use crate::assign::client::Client;
-use crate::assign::metrics::Metrics;
 use crate::assign::{Assignment, Assignor, TopicPartition};
-use crate::health::Drain;
-use crate::monitor::advice::{Needed, USABLE_CAPACITY};
+use crate::monitor::advice::Needed;
 
-/// The assignors to try. The classic sticky ones are missing: a switch restarts the members, and their result depends on
-/// the order of the restarts.
-const CANDIDATES: [Assignor; 5] =
-    [Assignor::RoundRobin, Assignor::Range, Assignor::ServerRange, Assignor::Uniform, Assignor::LagBalanced];
+/// Two changes at once are offered only if they save this many members.
+const MEMBERS_SAVED_BY_SWITCH: usize = 2;
 
-/// An assignor, and how many members to add.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Choice {
-    pub assignor: Assignor,
-    pub more_members: usize,
-}
-
-/// The plans and the recommendation that a review chose. They hold while the members own the same partitions.
+/// What a review found. Saved plans have it, too.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Held {
     /// The lag-balanced plans, with the number of members that each adds.
     plans: Vec<(usize, Vec<Vec<TopicPartition>>)>,
-    /// What the built-in assignors among the choices would assign. That does not depend on lags, so no poll need run them again.
+    /// What the built-in assignors would assign. That does not depend on lags, so no poll need run them again.
     #[serde(skip)]
     built_in: Vec<(Choice, Assignment)>,
     /// The recommended change drains the lag in time.
@@ -38,44 +29,14 @@ pub(crate) struct Held {
     is_in_time: bool,
     /// What would help, the recommendation first.
     pub(super) choices: Vec<Choice>,
+    /// The rows that add members, whether or not they help. Plans of 0.6.0 and earlier have only those in `choices`.
+    #[serde(default)]
+    scale_outs: Vec<Choice>,
     /// How many members the group's own assignor needs.
     pub needed: Option<Needed>,
     /// Its `--drain-within`, for what-if questions. Saved plans do not have it.
     #[serde(skip)]
     pub(super) within: Option<Duration>,
-}
-
-impl Choice {
-    const BALANCED: Self = Self { assignor: Assignor::LagBalanced, more_members: 0 };
-
-    pub(crate) fn question(self) -> Question {
-        Question { members: i32::try_from(self.more_members).unwrap_or(i32::MAX), ..Question::of(self.assignor) }
-    }
-}
-
-impl Held {
-    /// The lag-balanced plan that answers a question, if this has one.
-    pub(super) fn assignment(&self, question: &Question) -> Option<Assignment> {
-        let is_answer = |more_members| Choice { more_members, ..Choice::BALANCED }.question() == *question;
-        self.plans.iter().find(|(more, _)| is_answer(*more)).map(|(_, members)| Assignment { members: members.clone() })
-    }
-
-    pub(super) fn built_in_assignment(&self, question: &Question) -> Option<Assignment> {
-        self.built_in
-            .iter()
-            .find(|(choice, _)| choice.question() == *question)
-            .map(|(_, assignment)| assignment.clone())
-    }
-
-    /// Whether each plan gives existing partitions to the members that it is for. A file may say anything.
-    pub(crate) fn fits(&self, basis: &Basis) -> bool {
-        let partitions: usize = basis.input.topics.iter().map(|topic| topic.count() as usize).sum();
-        self.choices.iter().all(|choice| choice.more_members <= partitions)
-            && self.plans.iter().all(|(more, members)| {
-                members.len().checked_sub(*more) == Some(basis.input.members.len())
-                    && members.iter().flatten().all(|tp| basis.input.exists(*tp))
-            })
-    }
 }
 
 /// What a review needs besides the group.
@@ -86,149 +47,125 @@ pub(crate) struct Terms {
     pub within: Duration,
 }
 
-/// How well a change does, the best first.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Effect {
-    InTime,
-    Late,
-    /// Without rates: the largest member lag.
-    Evener(u128),
-}
+impl Held {
+    /// The lag-balanced plan that answers a question, if this has one.
+    pub(super) fn assignment(&self, question: &Question) -> Option<Assignment> {
+        let is_answer = |more_members| Choice { assignor: Assignor::LagBalanced, more_members }.question() == *question;
+        self.plans.iter().find(|(more, _)| is_answer(*more)).map(|(_, members)| Assignment { members: members.clone() })
+    }
 
-/// A change that is worth making.
-#[derive(Debug, Clone, Copy)]
-struct Candidate {
-    choice: Choice,
-    effect: Effect,
-    /// In tenths of a member.
-    cost: usize,
-}
+    pub(super) fn built_in_assignment(&self, question: &Question) -> Option<Assignment> {
+        self.built_in
+            .iter()
+            .find(|(choice, _)| choice.question() == *question)
+            .map(|(_, assignment)| assignment.clone())
+    }
 
-struct Review<'a> {
-    basis: &'a Basis,
-    terms: Terms,
-    /// The drain time and the largest member lag now.
-    now: (Drain, u128),
+    /// The changes that add members, the cheapest first.
+    pub(super) fn scale_outs(&self) -> Vec<Choice> {
+        let mut all = if self.scale_outs.is_empty() { self.choices.clone() } else { self.scale_outs.clone() };
+        all.retain(|choice| choice.more_members > 0);
+        all.sort_by_key(|choice| choice.cost());
+        all
+    }
+
+    /// Whether each plan gives existing partitions to the members that it is for. A file may say anything.
+    pub(crate) fn fits(&self, basis: &Basis) -> bool {
+        let partitions: usize = basis.input.topics.iter().map(|topic| topic.count() as usize).sum();
+        self.choices.iter().chain(&self.scale_outs).all(|choice| choice.more_members <= partitions)
+            && self.plans.iter().all(|(more, members)| {
+                members.len().checked_sub(*more) == Some(basis.input.members.len())
+                    && members.iter().flatten().all(|tp| basis.input.exists(*tp))
+            })
+    }
+
+    /// The same review with another recommendation, which drains in time.
+    pub(super) fn recommending(&self, cure: Choice) -> Self {
+        let others = self.choices.iter().copied().filter(|choice| *choice != cure);
+        Self { choices: std::iter::once(cure).chain(others).collect(), is_in_time: true, ..self.clone() }
+    }
+
+    /// Runs the assignor of a row, and keeps its result.
+    fn add(&mut self, solver: &Solver<'_>, choice: Choice) {
+        let Ok(Solved { assignment, .. }) = solver.solve(&choice.question()) else { return };
+        if choice.more_members > 0 {
+            self.scale_outs.push(choice);
+            // Which pool gets a new member follows the newest figures, and the assignment must agree with that.
+            if solver.basis.input.has_several_pools() {
+                return;
+            }
+        }
+        if choice.assignor == Assignor::LagBalanced {
+            self.plans.push((choice.more_members, assignment.members));
+        } else {
+            self.built_in.push((choice, assignment));
+        }
+    }
 }
 
 impl Basis {
-    /// Chooses the plan and the recommendation.
+    /// Finds the rows of the list, and chooses the recommendation.
     pub(crate) fn review(&self, terms: Terms) -> Held {
-        let review = Review::of(self, terms);
         let mut held = Held { within: Some(terms.within), ..Held::default() };
-        if review.now.0 == Drain::Done || self.is_blocked() || self.current().is_empty() {
+        if Comparison::of(self, &held, terms).is_none() {
             return held;
         }
-        let (fresh, mut candidates) = (Solver::new(self, None).draining_within(terms.within), Vec::<Candidate>::new());
-        held.plans.extend(fresh.solve(&Choice::BALANCED.question()).ok().map(|best| (0, best.assignment.members)));
-        held.needed = self.needed(terms.within);
-        let solver = Solver::new(self, Some(&held));
-        let own = held.needed.and_then(|needed| needed.in_time.or(needed.to_fall)).zip(self.scaled_assignor());
-        let own = own.map(|(members, assignor)| Choice { assignor, more_members: members - self.input.members.len() });
-        candidates.extend(own.and_then(|choice| review.rate(&solver, choice)));
-        let mut plans = Vec::new();
-        for assignor in review.assignors() {
-            let alone = Choice { assignor, more_members: 0 };
-            let has_room = assignor == Assignor::LagBalanced || !solver.overloads(&alone.question());
-            candidates.extend(review.rate(&solver, alone).filter(|_| has_room));
+        let solver = Solver::new(self, None).draining_within(terms.within);
+        for assignor in self.other_assignors() {
+            held.add(&solver, Choice::switch_to(assignor));
         }
-        for assignor in review.assignors() {
-            let cheapest = candidates.iter().filter(|it| it.effect == Effect::InTime).map(|it| it.cost).min();
-            let Some((choice, assignment)) = review.with_more_members(&fresh, assignor, cheapest) else { continue };
-            plans.extend((assignor == Assignor::LagBalanced).then_some((choice.more_members, assignment.members)));
-            let with_plan = Held { plans: plans.clone(), ..Held::default() };
-            candidates.extend(review.rate(&Solver::new(self, Some(&with_plan)), choice));
+        let needs_members = self.cheapest_cure(&held, terms).is_none();
+        if let Some((needed, members)) = solver.needed(self.own_assignor().unwrap_or_default()) {
+            held.needed = Some(needed);
+            // If no count works, the row has the highest one, and so shows that.
+            if let Some(choice) = solver.scale_out(self.own_assignor().unwrap_or_default(), members) {
+                held.add(&solver, choice);
+            }
+            if let Some(choice) = needs_members.then(|| switch_with_members(&solver, needed, terms)).flatten() {
+                held.add(&solver, choice);
+            }
         }
-        held.plans.extend(plans);
-        if let Some(unswitched) = review.without_switch(&fresh, &candidates) {
-            let members = self.input.members.len() + unswitched.choice.more_members;
-            let at_most = |count: Option<usize>| Some(count.map_or(members, |count| count.min(members)));
-            held.needed = held.needed.map(|it| Needed { to_fall: at_most(it.to_fall), in_time: Some(members), ..it });
-            candidates.retain(|other| other.choice.assignor != unswitched.choice.assignor);
-            candidates.push(unswitched);
-        }
-        candidates.sort_by_key(|candidate| (candidate.effect, candidate.cost));
-        held.choices = candidates.iter().map(|candidate| candidate.choice).collect();
-        held.is_in_time = candidates.first().is_some_and(|first| first.effect == Effect::InTime);
+        let mut helpful: Vec<_> = Comparison::of(self, &held, terms).iter().flat_map(Comparison::rows).collect();
+        helpful.retain(|(_, row)| row.helps() && row.obstacle.is_none());
+        helpful.sort_by_key(|(_, row)| row.outcome);
+        held.is_in_time = helpful.first().is_some_and(|(_, row)| row.is_cure());
+        held.choices = helpful.into_iter().map(|(choice, _)| choice).collect();
         held
     }
 
-    /// A review for several polls.
-    pub(super) fn lasting_review(&self, terms: Terms) -> Held {
-        let (held, solver) = (self.review(terms), Solver::new(self, None));
-        let choices = held.choices.iter().filter(|choice| choice.assignor.is_built_in());
-        let built_in =
-            choices.filter_map(|choice| Some((*choice, solver.solve(&choice.question()).ok()?.assignment))).collect();
-        Held { built_in, ..held }
+    /// The first change of a review's list that drains in time with these figures.
+    pub(super) fn cheapest_cure(&self, held: &Held, terms: Terms) -> Option<Choice> {
+        Comparison::of(self, held, terms)?.rows().find(|(_, row)| row.is_cure()).map(|(choice, _)| choice)
     }
 
-    /// Whether what a review recommended still does what it was chosen for.
+    /// Whether what a review recommended still does what it was chosen for. It may use up its headroom: that is there
+    /// for the noise in the rates.
     pub(super) fn bears_out(&self, held: &Held, terms: Terms) -> bool {
-        let (review, solver) = (Review::of(self, terms), Solver::new(self, Some(held)));
-        let holds = |now: Candidate| now.effect == Effect::InTime || !held.is_in_time;
-        held.choices.first().is_none_or(|choice| review.rate(&solver, *choice).is_some_and(holds))
+        let Some(comparison) = Comparison::of(self, held, terms) else { return held.choices.is_empty() };
+        let Some(choice) = held.choices.first() else {
+            return !comparison.rows().any(|(_, row)| row.helps() && row.obstacle.is_none());
+        };
+        comparison.row(*choice).is_some_and(|row| row.helps() && (!held.is_in_time || row.drains_within(terms.within)))
     }
 }
 
-impl<'a> Review<'a> {
-    fn of(basis: &'a Basis, terms: Terms) -> Self {
-        let now = basis.now();
-        Self { basis, terms, now: (now.drains.group.drain, now.metrics.largest_lag) }
+/// Another assignor with more members, if the group's own needs many more. Range keeps neighbours together, so it may
+/// take a member for each of 200 partitions to separate two busy ones.
+fn switch_with_members(solver: &Solver<'_>, own: Needed, terms: Terms) -> Option<Choice> {
+    let basis = solver.basis;
+    let own_assignor = basis.own_assignor()?;
+    let mut most = own.in_time.map_or(usize::MAX, |members| members.saturating_sub(MEMBERS_SAVED_BY_SWITCH));
+    let mut best = None;
+    for assignor in basis.other_assignors() {
+        if assignor == own_assignor || basis.obstacle(assignor, terms.client).is_some() {
+            continue;
+        }
+        let Some(members) = solver.fewest_in_time(assignor, most) else { continue };
+        // If as many would do under the group's own assignor but for the headroom, only noise favours the switch.
+        if solver.drain_with(own_assignor, members).is_none_or(|(time, _)| time > terms.within) {
+            best = solver.scale_out(assignor, Some(members));
+            most = members - 1;
+        }
     }
-
-    /// The assignors that the group can switch to. A new plan is a switch, too.
-    fn assignors(&self) -> impl Iterator<Item = Assignor> + '_ {
-        // An application with an assignor of its own probably depends on it.
-        let own = self.basis.own_assignor().zip(self.basis.protocol);
-        CANDIDATES.into_iter().filter(move |assignor| {
-            own.is_some_and(|(_, protocol)| assignor.protocols().contains(&protocol))
-                && self.basis.is_switch(*assignor)
-                && self.terms.client.setting(*assignor).is_some()
-                && !self.terms.client.differs(*assignor)
-        })
-    }
-
-    /// A setting is cheaper than a class, and either is cheaper than a member. Two changes at once must save two members.
-    fn cost(&self, Choice { assignor, more_members }: Choice) -> usize {
-        let switch = if assignor.is_built_in() { 5 } else { 9 } + if more_members > 0 { 10 } else { 0 };
-        10 * more_members + if self.basis.is_switch(assignor) { switch } else { 0 }
-    }
-
-    /// `None` if the change is not worth making.
-    fn rate(&self, solver: &Solver<'_>, choice: Choice) -> Option<Candidate> {
-        let plan = solver.solve(&choice.question()).ok()?;
-        let (drain, largest_lag) = (plan.drain(), Metrics::of(&plan.asked, &plan.assignment).largest_lag);
-        let effect = match drain {
-            Drain::In(time) if time <= self.terms.within => Effect::InTime,
-            Drain::In(_) => Effect::Late,
-            _ => Effect::Evener(largest_lag),
-        };
-        let candidate = Candidate { choice, effect, cost: self.cost(choice) };
-        is_worthwhile(self.now, (drain, largest_lag)).then_some(candidate)
-    }
-
-    /// The fewest members with which another assignor is in time, with headroom, if that costs less than `cheapest`.
-    fn with_more_members(
-        &self,
-        solver: &Solver<'_>,
-        assignor: Assignor,
-        cheapest: Option<usize>,
-    ) -> Option<(Choice, Assignment)> {
-        let (now, cautious) = (self.basis.input.members.len(), solver.with_capacity(USABLE_CAPACITY));
-        let choice = |members: usize| Choice { assignor, more_members: members - now };
-        let mut affordable =
-            (now + 1..=self.basis.readable_partitions()).map(|members| (members, self.cost(choice(members))));
-        let most = affordable.rfind(|(_, cost)| cheapest.is_none_or(|cheapest| *cost < cheapest))?.0;
-        let members = cautious.fewest_in_time(assignor, self.terms.within, 0..=most)?;
-        Some((choice(members), cautious.solve(&choice(members).question()).ok()?.assignment))
-    }
-
-    /// The members of the best change without its switch of the assignor, if they keep half of their headroom. Noise in the
-    /// rates alone can favour another assignment by that much.
-    fn without_switch(&self, solver: &Solver<'_>, candidates: &[Candidate]) -> Option<Candidate> {
-        let best = candidates.iter().min_by_key(|it| (it.effect, it.cost))?.choice;
-        let assignor = self.basis.scaled_assignor().filter(|own| *own != best.assignor && best.more_members > 0)?;
-        let tolerant = solver.with_capacity(f64::midpoint(USABLE_CAPACITY, 1.0));
-        self.rate(&tolerant, Choice { assignor, ..best }).filter(|it| it.effect == Effect::InTime)
-    }
+    best
 }

@@ -17,8 +17,8 @@ pub(super) struct Solver<'a> {
     /// The basis's pace, weighted by `costs` if there are any.
     pub pace: Cow<'a, Pace>,
     pub costs: Option<Vec<f64>>,
-    /// A plan that lasts is preferred only if it drains within this time.
-    within: Duration,
+    /// The time in which the lag should be gone.
+    pub within: Duration,
     /// Its plans are the answers to their questions.
     held: Option<&'a Held>,
 }
@@ -62,7 +62,7 @@ impl Basis {
     }
 
     /// The group with the changes that the question asks for.
-    fn asked(&self, question: &Question) -> Result<Cow<'_, GroupInput>, QuestionError> {
+    fn asked(&self, question: &Question, within: Duration) -> Result<Cow<'_, GroupInput>, QuestionError> {
         if self.assigns_tasks() {
             return Err(QuestionError::Tasks);
         }
@@ -80,7 +80,7 @@ impl Basis {
         Ok(match question.members {
             ..0 => Cow::Owned(what_if::with_fewer_members(&asked, by)?),
             0 => asked,
-            _ => Cow::Owned(what_if::with_more_members(&asked, by)),
+            _ => Cow::Owned(self.with_more_members(&asked, by, within)),
         })
     }
 }
@@ -98,20 +98,13 @@ impl<'a> Solver<'a> {
         Self { within, ..self }
     }
 
-    /// The same group with only this share of each measured capacity.
-    pub(super) fn with_capacity(&self, share: f64) -> Self {
-        let mut cautious = self.clone();
-        cautious.pace.to_mut().capacity.values_mut().for_each(|capacity| *capacity *= share);
-        cautious
-    }
-
-    /// When the lag would be gone; `None` if the question makes no sense for this group.
-    pub(super) fn drain(&self, question: &Question) -> Option<Drain> {
-        Some(self.solve(question).ok()?.drain())
+    /// The group as it is.
+    pub(super) fn unchanged(&self) -> Solved<'a> {
+        self.judge(Cow::Borrowed(&self.basis.input), self.basis.current())
     }
 
     pub(super) fn solve(&self, question: &Question) -> Result<Solved<'a>, QuestionError> {
-        let asked = self.basis.asked(question)?;
+        let asked = self.basis.asked(question, self.within)?;
         if question.assignor != Assignor::LagBalanced {
             let held = self.held.and_then(|held| held.built_in_assignment(question));
             let assignment = held.map_or_else(|| assign(&asked, question.assignor), Ok)?;
@@ -203,10 +196,13 @@ impl<'a> Solver<'a> {
         unchanged.filter(is_no_slower).unwrap_or(planned)
     }
 
-    /// The input of each member under a plan, and its capacity if that is known.
-    pub(super) fn loads(&self, solved: &Solved<'_>) -> Vec<(f64, Option<f64>)> {
-        let input = |held: &Vec<_>| held.iter().filter_map(|tp| self.pace.written(*tp)).sum();
-        solved.assignment.members.iter().map(input).zip(self.pace.capacities(&solved.asked)).collect()
+    /// Whether every member has capacity to spare, also one that gets no backlog. Unknown capacities do not object.
+    pub(super) fn has_headroom(&self, solved: &Solved<'_>) -> bool {
+        let pace = self.pace_for(solved);
+        solved.assignment.members.iter().zip(pace.capacities(&solved.asked)).all(|(assigned, capacity)| {
+            let input: f64 = assigned.iter().filter_map(|tp| pace.written(*tp)).sum();
+            capacity.is_none_or(|capacity| input <= by_rate::USABLE * capacity + 1e-9)
+        })
     }
 }
 

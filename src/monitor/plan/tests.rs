@@ -253,8 +253,11 @@ fn a_plan_says_what_pauses_on_the_way() {
 }
 
 fn changes(basis: &Basis, client: Client) -> Vec<Change> {
-    let options = basis.options(&basis.review(terms(client)), &CapacityErrors::new());
-    options.into_iter().map(|option| option.change).collect()
+    let mut options = basis.options(&basis.review(terms(client)), terms(client));
+    if let Some(slow) = basis.slow_member(&CapacityErrors::new()) {
+        options = options.with_slow_member(basis, &slow);
+    }
+    options.helpful().map(|option| option.change.clone()).collect()
 }
 
 #[test]
@@ -293,10 +296,7 @@ fn a_slow_member_is_stopped_only_if_the_others_have_room() {
 fn no_option_blames_a_member_that_one_more_commit_would_clear() {
     let mut basis = basis(Protocol::Classic);
     basis.pace.capacity = ["m0", "m1", "m2"].map(Name::new).into_iter().zip([7.0, 12.0, 12.0]).collect();
-    let is_blamed = |error| {
-        let options = basis.options(&Held::default(), &[("m0".into(), error)].into());
-        options.iter().any(|option| option.change == Change::Replace("m0".into()))
-    };
+    let is_blamed = |error| basis.slow_member(&[("m0".into(), error)].into()).is_some_and(|slow| slow.member == 0);
     assert_eq!([1.0, 4.0].map(is_blamed), [true, false]);
 }
 

@@ -10,9 +10,10 @@ use super::Incident;
 use super::story::{Moment, Story};
 use crate::model::Name;
 use crate::model::figures::{and_more, count, plural};
+use crate::monitor::plan::PlanOption;
 use crate::monitor::view::GroupView;
 use crate::report::document::{Cell, Part, Table, Title};
-use crate::wording::member;
+use crate::wording::{member, plan};
 
 /// The most partitions that are listed for a member.
 const LISTED: usize = 6;
@@ -70,7 +71,20 @@ pub(super) fn folded(incident: &Incident, story: &Story) -> Option<Part> {
     listed.sort();
     let part = if labels.len() > MAX_MEMBERS { format!("{MAX_MEMBERS} of ") } else { String::new() };
     let table = Table { head, rows: listed.into_iter().map(row).collect() };
-    Some(Part::Folded(format!("Assignments of {part}{}", plural(labels.len(), "member")), vec![Part::Table(table)]))
+    let tables = std::iter::once(table).chain(options(incident, worst)).map(Part::Table).collect();
+    Some(Part::Folded(format!("Assignments of {part}{}", plural(labels.len(), "member")), tables))
+}
+
+/// The list of options, if the group needed one of them.
+fn options(incident: &Incident, moment: &Moment) -> Option<Table> {
+    let options = moment.group.options();
+    let recommended = options.recommended().filter(|option| option.helps() && !option.change.is_of_one_member())?;
+    let row = |option: &PlanOption| {
+        let mark = if option == recommended { " (recommended)" } else { "" };
+        [option.label() + mark, option.effect(), plan::effort(option, moment.group.setup())].map(Cell::from).into()
+    };
+    let head = [format!("OPTION AT {}", incident.time(moment.at)), "FORECAST".to_owned(), "WHAT IT TAKES".to_owned()];
+    Some(Table { head: head.map(Title::Text).into(), rows: options.rows().iter().map(row).collect() })
 }
 
 /// Whether another moment shows more than the worst one: other owners, or a lag of another time.

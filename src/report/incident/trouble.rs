@@ -5,6 +5,7 @@ use std::sync::OnceLock;
 
 use super::story::Moment;
 use crate::health::Severity;
+use crate::monitor::advice::settling::AWAIT_EFFECT;
 
 /// Each sample keeps a view of the group, and its advice takes several plans to compute.
 const MAX_SAMPLES: usize = 16;
@@ -61,7 +62,12 @@ impl Trouble {
         let advised = || self.samples.iter().chain(&self.worst).filter(|moment| remedy(moment).is_some());
         let frequency = |moment: &Moment| {
             let same = || advised().filter(|other| remedy(other) == remedy(moment));
-            (same().count(), same().filter(|other| other.group.members.len() == moment.group.members.len()).count())
+            // A moment at which lagtop only waits for a change to settle explains nothing, however many there are.
+            (
+                remedy(moment) != Some(AWAIT_EFFECT.name),
+                same().count(),
+                same().filter(|other| other.group.members.len() == moment.group.members.len()).count(),
+            )
         };
         advised().max_by_key(|moment| (frequency(moment), moment.weight())).or(self.worst.as_ref())
     }

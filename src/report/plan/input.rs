@@ -11,12 +11,13 @@ use thiserror::Error;
 use uuid::Uuid;
 
 use super::names::MemberNames;
+use crate::assign::client::Client;
 use crate::assign::{FormerMember, GroupInput, MemberInput, Protocol, TopicInput, TopicPartition};
 use crate::health::{Pace, Reset};
 use crate::metadata::changes::Observation;
 use crate::metadata::what_if::Reader;
 use crate::model::{Name, millis};
-use crate::monitor::plan::{Basis, CapacityErrors, Held, PlanOption};
+use crate::monitor::plan::{Basis, CapacityErrors, Held, Options};
 use crate::report::hash::Input as Metadata;
 
 /// A group at one moment, with everything that a plan for it needs.
@@ -171,7 +172,9 @@ pub(crate) struct MemberDetails {
     /// The plans and the recommendation that a screen shows for the group.
     pub held: Option<Held>,
     /// What answers the diagnosis of a group that was observed in trouble. A file has only speeds to go by.
-    pub options: Option<Vec<PlanOption>>,
+    pub options: Option<Options>,
+    /// The client of a group that was observed. The member ids of a KIP-848 group do not reveal it.
+    pub client: Option<Client>,
 }
 
 impl MemberDetails {
@@ -181,6 +184,7 @@ impl MemberDetails {
             capacity_errors: CapacityErrors::new(),
             held: None,
             options: None,
+            client: None,
         }
     }
 }
@@ -278,7 +282,7 @@ impl Saved {
         let saved = Self::from_input(input)?;
         let held = held.filter(|held| held.fits(&saved.basis));
         let names = names.map_or_else(|| MemberNames::from_ids(&saved.basis.input.members), MemberNames);
-        Ok((saved, MemberDetails { names, capacity_errors, held, options: None }))
+        Ok((saved, MemberDetails { names, capacity_errors, held, options: None, client: None }))
     }
 
     fn from_input(input: Input) -> Result<Self, InputError> {

@@ -7,8 +7,9 @@ use serde::Serialize;
 use super::input::{Input, Saved};
 use super::{Moved, PlanReport};
 use crate::model::{Name, millis};
-use crate::monitor::plan::{Basis, Change, PlanOption, Question};
+use crate::monitor::plan::Question;
 use crate::report::hash::GroupRow;
+use crate::report::json::options::OptionRow;
 use crate::report::json::plans::{self, DrainRow, GroupDrainRow, Judged, Plan, WayRow};
 
 #[derive(Debug, Serialize)]
@@ -23,7 +24,9 @@ pub(super) struct Report<'a> {
     likely_drain: Option<LikelyDrain>,
     moves: Vec<Move<'a>>,
     way: Option<WayRow>,
-    options: Vec<OptionRow<'a>>,
+    /// The rows that help and that the group can use, the best first.
+    options: Vec<OptionRow>,
+    all_options: Vec<OptionRow>,
     /// With more partitions: what the group does by itself once they are there.
     by_itself: Option<GroupRow>,
     input: Input,
@@ -89,6 +92,7 @@ pub(super) fn plan<'a>(report: &'a PlanReport<'a>) -> Report<'a> {
         lag: load.lag,
         drains: plans::drain(*drain),
     });
+    let row = |option| OptionRow::of(option, &report.options, report.setup, basis.input.members.len());
     Report {
         schema: crate::report::json::SCHEMA,
         version: env!("CARGO_PKG_VERSION"),
@@ -118,46 +122,9 @@ pub(super) fn plan<'a>(report: &'a PlanReport<'a>) -> Report<'a> {
             .map(|Moved { topic, id, from, to }| Move { topic, partition: id.partition, from, to })
             .collect(),
         way: report.way.as_ref().map(|way| plans::way_from(way, basis.setup())),
-        options: report.options.iter().map(|option| option_row(option, basis)).collect(),
+        options: report.options.helpful().map(row).collect(),
+        all_options: report.options.rows().iter().map(row).collect(),
         by_itself: report.by_itself.as_ref().map(GroupRow::of),
         input: Input::of(report.saved).with_details(&report.members),
-    }
-}
-
-#[derive(Debug, Serialize)]
-struct OptionRow<'a> {
-    change: &'static str,
-    assignor: Option<&'static str>,
-    members: Option<usize>,
-    member: Option<&'a Name>,
-    property: Option<String>,
-    /// `null` if it depends on a client library that is not known.
-    value: Option<String>,
-    drains: DrainRow,
-    largest_lag: u128,
-    moves: usize,
-    approximate: bool,
-}
-
-fn option_row<'a>(option: &'a PlanOption, basis: &Basis) -> OptionRow<'a> {
-    let (setup, now) = (basis.setup(), basis.input.members.len());
-    let (assignor, members, member) = match &option.change {
-        Change::Assignor(assignor, more) => (Some(*assignor), (*more > 0).then_some(now + more), None),
-        Change::Members(members) => (None, Some(*members), None),
-        Change::Without(member) | Change::Replace(member) => (None, None, Some(member)),
-    };
-    let property =
-        assignor.and_then(|it| setup.client.setting(it)).map(|(name, _)| format!("{}{name}", setup.prefix()));
-    OptionRow {
-        change: option.change.name(),
-        assignor: assignor.map(crate::assign::Assignor::name),
-        members,
-        member,
-        property,
-        value: assignor.filter(|it| setup.client.knows_value(*it)).and_then(|it| setup.value(it)),
-        drains: plans::drain(option.drain),
-        largest_lag: option.largest_lag,
-        moves: option.moves,
-        approximate: option.approximate,
     }
 }

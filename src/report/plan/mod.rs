@@ -5,16 +5,17 @@ pub(crate) mod describe;
 pub mod input;
 mod json;
 mod names;
+mod settings;
 mod text;
 
-use crate::assign::{Assignor, Protocol, TopicPartition};
+use crate::assign::TopicPartition;
+use crate::assign::switch::Setup;
 use crate::metadata::edit::{Count, Edit};
 use crate::metadata::what_if::{Foreseen, foresee};
 use crate::model::{Name, name};
 use crate::monitor::advice::plan_command;
-use crate::monitor::plan::{Answer, Answered, Change, PlanOption, Question, QuestionError, Terms};
+use crate::monitor::plan::{Answer, Answered, Change, Options, PlanOption, Question, QuestionError, Terms};
 use crate::monitor::view::{PlanView, Way};
-use crate::wording::plan_properties::{Planned, properties};
 
 pub(crate) use input::MemberDetails;
 pub use input::{InputError, Saved};
@@ -43,7 +44,8 @@ pub struct PlanReport<'a> {
     answer: Answer,
     way: Option<Way>,
     /// What the group can do, whatever the question.
-    options: Vec<PlanOption>,
+    options: Options,
+    setup: Setup,
     /// What the partitions that the question adds would do by themselves.
     by_itself: Option<Foreseen>,
     /// Whether the text has the statistics of both assignments.
@@ -83,66 +85,40 @@ impl<'a> PlanReport<'a> {
             let edits: Vec<Edit> = question.partitions.iter().map(count).collect();
             foresee(observation, [reader.clone()], &edits).ok()?.groups.pop()
         });
-        let terms = Terms { client: basis.client(), within: crate::monitor::DRAIN_WITHIN };
-        let held = members.held.clone().unwrap_or_else(|| basis.review(terms));
-        let options = members.options.clone().unwrap_or_else(|| basis.options(&held, &members.capacity_errors));
+        let setup = Setup { client: members.client.unwrap_or_else(|| basis.client()), ..basis.setup() };
+        let options = members.options.clone().unwrap_or_else(|| {
+            let terms = Terms { client: setup.client, within: crate::monitor::DRAIN_WITHIN };
+            let options = basis.options(&members.held.clone().unwrap_or_else(|| basis.review(terms)), terms);
+            match basis.slow_member(&members.capacity_errors) {
+                Some(slow) => options.with_slow_member(basis, &slow),
+                None => options,
+            }
+        });
         let way = basis.way(&answer.plan);
-        Ok(Self { saved, members, options, now: basis.now(), way, answer, by_itself, with_statistics: false })
+        Ok(Self { saved, members, options, setup, now: basis.now(), way, answer, by_itself, with_statistics: false })
     }
 
     pub(crate) fn with_statistics(self, with_statistics: bool) -> Self {
         Self { with_statistics, ..self }
     }
 
-    /// Why the group cannot use the Java assignor that follows a plan, and the best that it can do instead.
-    pub(crate) fn obstacle(&self) -> Option<String> {
-        let basis = &self.saved.basis;
-        let why = match basis.protocol {
-            Some(Protocol::Classic) if basis.client().setting(Assignor::LagBalanced).is_some() => return None,
-            Some(Protocol::Classic) => {
-                format!("only Java consumers can follow a plan, and this group uses {}", basis.client().name())
-            }
-            _ => "only classic groups can follow a plan; the broker assigns this one".to_owned(),
-        };
-        Some(match self.options.first() {
-            Some(best) => format!("{why}. The best that it can do: {}", self.option(best)),
-            None => format!("{why}. No other change is known to help"),
-        })
-    }
-
-    fn properties(&self) -> String {
-        let basis = &self.saved.basis;
-        let of_topic = |topic: usize| {
-            (0..self.answer.partitions(topic)).filter_map(move |number| {
-                let partition = TopicPartition { topic: topic as u32, partition: number as u32 };
-                Some((partition, self.answer.owner(topic, number as i32)?))
-            })
-        };
-        let owners = (0..basis.input.topics.len()).flat_map(of_topic).collect();
-        let name_of = |id: &Name| self.members.names.name(id).clone();
-        properties(&Planned {
-            group: &self.saved.group,
-            basis,
-            plan: self.plan(),
-            drain_range: self.answer.drain_range(),
-            owners,
-            drawbacks: self.answer.drawbacks.sentences(&name_of),
-            name_of: &name_of,
-        })
-    }
-
     fn instruction(&self, change: &Change) -> Option<String> {
-        change.instruction(self.saved.basis.setup(), |more_members| plan_command(None, &self.saved.group, more_members))
+        change.instruction(self.setup, |more_members| plan_command(None, &self.saved.group, more_members))
+    }
+
+    /// A change, with the short name of the member that it is about.
+    fn label(&self, option: &PlanOption) -> String {
+        let mut option = option.clone();
+        if let Change::Without(member) | Change::Replace(member) = &mut option.change {
+            *member = self.members.names.name(member).clone();
+        }
+        option.label()
     }
 
     /// A change with its effect and its setting.
     fn option(&self, option: &PlanOption) -> String {
         let setting = self.instruction(&option.change).map(|setting| format!("; set {setting}"));
-        let mut change = option.change.clone();
-        if let Change::Without(member) | Change::Replace(member) = &mut change {
-            *member = self.members.names.name(member).clone();
-        }
-        format!("{change}: {}{}", option.effect(), setting.unwrap_or_default())
+        format!("{}: {}{}", self.label(option), option.effect(), setting.unwrap_or_default())
     }
 
     /// The report as text.

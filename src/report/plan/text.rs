@@ -13,12 +13,13 @@ use crate::metadata::what_if::Foreseen;
 use crate::model::Name;
 use crate::model::figures::duration;
 use crate::model::name::safe;
-use crate::monitor::plan::{Change, Question};
+use crate::monitor::plan::{Change, PlanOption, Question};
 use crate::monitor::view::{DrainView, Fit, MemberChange, PlannedMember};
 use crate::report::document::escape_markdown;
 use crate::report::grid::Column::{self, Figures, Text};
 use crate::report::grid::Grid;
 use crate::wording::figures::likely_time;
+use crate::wording::plan::effort;
 
 /// The most moves that are listed.
 const LISTED: usize = 50;
@@ -264,7 +265,7 @@ fn frontier(page: &mut Page, report: &PlanReport<'_>) {
 
 /// The settings that give the plan, or why there are none.
 fn how(report: &PlanReport<'_>) -> String {
-    let (client, plan) = (report.saved.basis.client(), report.plan());
+    let (client, plan) = (report.setup.client, report.plan());
     let is_planned = plan.assignor == Assignor::LagBalanced;
     if let Some(obstacle) = report.obstacle().filter(|_| is_planned) {
         return obstacle;
@@ -280,13 +281,28 @@ fn how(report: &PlanReport<'_>) -> String {
     }
 }
 
-/// The changes that would help, each with its effect and its setting.
+/// The list of options, and how to carry out those that help.
 fn options(page: &mut Page, report: &PlanReport<'_>) {
-    if !report.options.is_empty() {
-        page.title("What this group can do, the recommended change first");
+    let options = &report.options;
+    if options.rows().is_empty() {
+        return;
     }
-    for option in &report.options {
-        let option = page.text(&report.option(option));
-        page.item(&option);
+    page.title("Options, the cheapest first");
+    let row = |option: &PlanOption| {
+        let mark = if Some(option) == options.recommended() { " (recommended)" } else { "" };
+        let cells =
+            [report.label(option) + mark, option.effect(), option.moves.to_string(), effort(option, report.setup)];
+        cells.iter().map(|cell| page.text(cell)).collect()
+    };
+    let rows = options.rows().iter().map(row).collect();
+    page.table(&[Text("OPTION"), Text("FORECAST"), Figures("MOVES"), Text("WHAT IT TAKES")], rows);
+    let setting =
+        |option: &PlanOption| Some(format!("{}: set {}", option.label(), report.instruction(&option.change)?));
+    let settings: Vec<String> = options.helpful().filter_map(setting).map(|line| page.text(&line)).collect();
+    if !settings.is_empty() {
+        page.line("");
+    }
+    for setting in &settings {
+        page.item(setting);
     }
 }

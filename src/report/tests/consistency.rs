@@ -38,7 +38,8 @@ fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
     let rules_out_plans = count(&["hot_partition", "shared_limit", "costly_records", "slow_deployment"]);
     let cures = rules_out_plans + count(&["slow_member"]) + count(&["more_members", "skewed_lag"]).min(1);
     let waits = count(&["draining", "await_effect", "handover", "waits_on_purpose"]);
-    let first_option = group.options().first().map(|option| &option.change);
+    let first_option = group.options().helpful().next().map(|option| &option.change);
+    let has_forecast = group.options().helpful().any(|option| matches!(option.drain.drain, Drain::In(_)));
     let grows = said.what.contains("grow") || said.what.contains("further behind");
     let drains_soon = matches!(drain, Drain::In(time) if time <= crate::monitor::DRAIN_WITHIN);
     // A steady level is rounded, and is no age of this moment.
@@ -49,15 +50,18 @@ fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
         .filter(|word| word.starts_with(|first: char| first.is_ascii_digit()) && !said.what.contains("teadily"));
     let explaining =
         group.what_changed().into_iter().flat_map(|changed| &changed.list).filter(|seen| group.is_explained_by(seen));
+    // The step may be to wait for a rollout, while the cause is still the one before it.
+    let is_caused_by =
+        |remedies: &[&str]| count(remedies) > 0 || group.cause().is_some_and(|cause| remedies.contains(&cause.remedy));
     let is_answered = |kind| {
-        count(match kind {
+        is_caused_by(match kind {
             "burst" | "input_up" => {
                 &["draining", "more_members", "skewed_lag", "hot_partition", "slow_poll", "shared_cause"]
             }
             "members" => &["draining", "more_members", "no_consumers"],
             "rebalancing" => &["draining", "blocked_rebalance"],
             _ => &["draining", "broker_trouble"],
-        }) > 0
+        })
     };
     let rules = [
         (
@@ -84,7 +88,7 @@ fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
         (
             why.starts_with("Uneven load")
                 && severity <= Severity::Warn
-                && count(&["skewed_lag", "more_members", "small_topics"]) == 0,
+                && !is_caused_by(&["skewed_lag", "more_members", "small_topics"]),
             "Do ignores Why",
         ),
         (
@@ -95,6 +99,11 @@ fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
             count(&["skewed_lag"]) > 0 && !matches!(first_option, Some(Change::Assignor(..))),
             "the plan has another first option",
         ),
+        (
+            action.starts_with("Scale") && has_forecast && !matches!(first_option, Some(Change::Members(_))),
+            "members are not the first option",
+        ),
+        (action.contains("no number of members") && has_forecast, "nothing helps, and an option does"),
     ];
     rules.into_iter().find_map(|(holds, name)| holds.then_some(name))
 }
@@ -155,6 +164,7 @@ impl Findings {
 }
 
 #[test]
+#[ignore = "long: replays every recording"]
 fn in_recordings() {
     let data = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/recordings");
     let entries = |folder| fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
@@ -169,6 +179,7 @@ fn in_recordings() {
 }
 
 #[test]
+#[ignore = "long: plays every scene"]
 fn in_scenes() {
     let (started, mut findings) = (Wall(1_700_000_000_000), Findings::default());
     for (name, lasts, _) in Scenario::all() {

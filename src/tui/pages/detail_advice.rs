@@ -6,7 +6,7 @@ use crate::monitor::advice::{SKEWED_LAG, Setting};
 use crate::monitor::plan::Change;
 use crate::monitor::view::GroupView;
 use crate::tui::pages::Entry;
-use crate::wording::{advice, plan_properties};
+use crate::wording::{advice, plan, plan_properties};
 
 /// The start of a group's page.
 pub(super) fn first_step(group: &GroupView, look: &Look) -> Vec<Entry> {
@@ -67,12 +67,20 @@ pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
         entries.extend(lines.map(|(index, line)| Entry::new(if index == 0 { "  config.toml" } else { " " }, line)));
         entries.push(Entry::new("  source", advice.source));
     }
-    for (rank, option) in group.options().iter().enumerate() {
-        if rank == 0 {
-            entries.push(Entry::title("What this group can do, the recommended change first"));
+    let (options, advised) = (group.options().rows(), group.options().recommended());
+    if !options.is_empty() {
+        entries.push(Entry::title("Options, the cheapest first"));
+    }
+    for option in options {
+        let label = if Some(option) == advised { "recommended" } else { "option" };
+        entries.push(Entry::new(label, format!("{}: {}", option.label(), option.effect())));
+        if option.helps() {
+            let label = if option.obstacle.is_some() { "  but" } else { "  takes" };
+            entries.push(Entry::new(label, plan::effort(option, group.setup())));
         }
-        entries.push(Entry::new(format!("option {}", rank + 1), format!("{}: {}", option.change, option.effect())));
-        entries.extend(instruction(group, &option.change).map(|setting| Entry::new("  set", setting)));
+        if option.helps() && option.obstacle.is_none() {
+            entries.extend(instruction(group, &option.change).map(|setting| Entry::new("  set", setting)));
+        }
     }
     entries
 }

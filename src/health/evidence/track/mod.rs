@@ -73,6 +73,8 @@ pub(super) struct Reading<'a> {
     pub rewound: Option<Rewound>,
     /// The records that the commit leapt over in this poll.
     pub skipped: u64,
+    /// This poll has its first commit, which lies in the older half of the records that it had without one.
+    pub began_near_log_start: bool,
 }
 
 /// A commit that moved forward.
@@ -122,6 +124,10 @@ impl Track {
             self.assign(poll.owner.and_then(|index| group.description.members.get(index)).map(|it| &it.id), now);
         }
         let (before, unmoved_before) = (self.commit.map(|(offset, _)| offset), self.unmoved_for(now));
+        // A consumer that began at the end just before lagtop looked also commits below the end that lagtop saw, but not
+        // that far below.
+        let middle = poll.facts.start.zip(self.anomalies.uncommitted_from).map(|(start, end)| start.midpoint(end));
+        let began_near_log_start = poll.commit.is_some_and(|commit| Some(commit.offset) < middle);
         let advance = if poll.facts.unread { None } else { self.commit(poll, log, context) };
         // Read this before the lag clears it, so that a commit that moved back to the log end is reported once, too.
         let rewound = self.anomalies.rewound;
@@ -179,6 +185,7 @@ impl Track {
             unmoved_before,
             rewound,
             skipped: 0,
+            began_near_log_start,
             track: self,
         }
     }

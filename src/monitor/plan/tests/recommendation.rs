@@ -53,7 +53,8 @@ fn changes_of(reviews: &[Held]) -> [usize; 2] {
 #[test]
 fn noise_changes_the_plan_and_the_recommendation_once_in_five_minutes_at_most() {
     let mut noise = (1..).map(|step: u32| 1.0 + 0.08 * f64::from(step * step).sin());
-    let mut polls = vec![skewed([60.0, 38.0, 27.0], 12.5); 60];
+    // Round robin leaves the first member exactly its headroom.
+    let mut polls = vec![skewed([60.0, 38.0, 27.0], 17.5); 60];
     for basis in &mut polls {
         basis.pace.written.iter_mut().flatten().flatten().for_each(|rate| *rate *= noise.next().unwrap());
     }
@@ -77,4 +78,36 @@ fn a_plan_is_replaced_when_a_partition_gets_busy() {
         changes_of(&held([basis.clone(), changed].into_iter()))[0]
     });
     assert_eq!(new_plans, [0, 1]);
+}
+
+#[test]
+fn a_held_recommendation_yields_once_a_cheaper_one_has_worked_for_a_minute() {
+    // Round robin leaves the first member 97 of 100, and then 92. That is too small a change for new figures.
+    let [tight, roomy] = [67.0, 62.0].map(|busiest| skewed([busiest, 38.0, 27.0], 15.0));
+    let planned_polls = |polls: Vec<Basis>| {
+        held(polls.into_iter()).iter().filter(|review| review.choices[0].assignor == Assignor::LagBalanced).count()
+    };
+    assert_eq!(planned_polls([vec![tight.clone()], vec![roomy.clone(); 9], vec![tight.clone(); 2]].concat()), 6);
+    assert_eq!(planned_polls([vec![tight.clone()], vec![roomy; 4], vec![tight; 7]].concat()), 12);
+}
+
+#[test]
+fn the_list_has_the_rows_that_do_not_help_and_those_that_the_client_lacks() {
+    let rows = |basis: &Basis| {
+        let terms = terms(Client::Librdkafka);
+        let options = basis.options(&basis.review(terms), terms);
+        let describe =
+            |row: &PlanOption| format!("{}: {}, {}", row.label(), row.outcome.name(), row.obstacle.is_none());
+        options.rows().iter().map(describe).collect::<Vec<_>>().join("; ")
+    };
+    assert_eq!(
+        rows(&group(2, &[(80.0, 3000), (80.0, 3000), (10.0, 0), (10.0, 0)])),
+        "leave it: no_gain, true; roundrobin assignor: in_time, true; lag-balanced assignor: in_time, false; \
+         4 members: in_time, true"
+    );
+    assert_eq!(
+        rows(&group(2, &[(120.0, 3000), (10.0, 0), (10.0, 0), (10.0, 0)])),
+        "leave it: no_gain, true; roundrobin assignor: no_gain, true; lag-balanced assignor: no_gain, false; \
+         4 members: no_gain, true"
+    );
 }

@@ -1,0 +1,80 @@
+//! The list of options as JSON, for snapshots and plans. docs/reference/advice.md describes it.
+
+use serde::Serialize;
+
+use super::plans::{self, DrainRow};
+use crate::assign::Assignor;
+use crate::assign::switch::Setup;
+use crate::model::Name;
+use crate::monitor::plan::{Change, Options, PlanOption};
+use crate::monitor::view::GroupView;
+use crate::wording::plan::effort;
+
+#[derive(Debug, Serialize)]
+pub(in crate::report) struct OptionRow {
+    change: &'static str,
+    assignor: Option<&'static str>,
+    members: Option<usize>,
+    member: Option<Name>,
+    property: Option<String>,
+    /// `null` if it depends on a client library that is not known.
+    value: Option<String>,
+    drains: DrainRow,
+    largest_lag: u128,
+    moves: usize,
+    approximate: bool,
+    outcome: &'static str,
+    usable: bool,
+    recommended: bool,
+    /// What it takes, or why it is not usable.
+    takes: String,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pools: Vec<PoolRow>,
+}
+
+#[derive(Debug, Serialize)]
+struct PoolRow {
+    topics: Vec<Name>,
+    members_now: usize,
+    members: usize,
+}
+
+impl OptionRow {
+    pub(in crate::report) fn of(option: &PlanOption, list: &Options, setup: Setup, members_now: usize) -> Self {
+        let (assignor, member) = match &option.change {
+            Change::Assignor(assignor, _) => (Some(*assignor), None),
+            Change::Without(member) | Change::Replace(member) => (None, Some(member.clone())),
+            Change::Leave | Change::Members(_) => (None, None),
+        };
+        let usable = option.obstacle.is_none();
+        let to_set = if usable { assignor } else { None };
+        let setting = to_set.and_then(|assignor| setup.client.setting(assignor));
+        let pools = option.pools.iter();
+        Self {
+            change: option.change.name(),
+            assignor: assignor.map(Assignor::name),
+            members: (option.more_members > 0).then_some(members_now + option.more_members),
+            member,
+            property: setting.map(|(name, _)| format!("{}{name}", setup.prefix())),
+            value: to_set
+                .filter(|assignor| setup.client.knows_value(*assignor))
+                .and_then(|assignor| setup.value(assignor)),
+            drains: plans::drain(option.drain),
+            largest_lag: option.largest_lag,
+            moves: option.moves,
+            approximate: option.approximate,
+            outcome: option.outcome.name(),
+            usable,
+            recommended: Some(option) == list.recommended(),
+            takes: effort(option, setup),
+            pools: pools
+                .map(|pool| PoolRow { topics: pool.topics.clone(), members_now: pool.members, members: pool.target() })
+                .collect(),
+        }
+    }
+}
+
+pub(super) fn of_group(group: &GroupView) -> Vec<OptionRow> {
+    let list = group.options();
+    list.rows().iter().map(|option| OptionRow::of(option, list, group.setup(), group.members_now())).collect()
+}

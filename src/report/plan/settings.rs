@@ -1,0 +1,111 @@
+//! `--format properties`: the consumer settings that give a group a better assignment. Only classic Java consumers can
+//! follow a plan. Other groups get the setting for a built-in assignor.
+
+use super::PlanReport;
+use crate::assign::{Assignor, Protocol, TopicPartition};
+use crate::model::Name;
+use crate::monitor::plan::Change;
+use crate::wording::plan_properties::{Planned, comment, properties};
+
+const DOWNGRADE: [&str; 3] = [
+    "Java consumers can follow the lag-balanced plan only on the classic protocol. lagtop does not recommend that downgrade.",
+    "It takes one rolling restart, and records that were not committed are read again.",
+    "Remove group.remote.assignor for it. To return, also set group.protocol=consumer and remove the strategy.",
+];
+
+impl PlanReport<'_> {
+    fn may_be_java(&self) -> bool {
+        self.setup.client.setting(Assignor::LagBalanced).is_some()
+    }
+
+    /// Why the group cannot use the Java assignor that follows a plan, and the best that it can do instead.
+    pub(super) fn obstacle(&self) -> Option<String> {
+        let why = match self.saved.basis.protocol {
+            Some(Protocol::Classic) if self.may_be_java() => return None,
+            Some(Protocol::Classic) => {
+                format!("only Java consumers can follow a plan, and this group uses {}", self.setup.client.name())
+            }
+            _ => "only classic groups can follow a plan; the broker assigns this one".to_owned(),
+        };
+        Some(match self.options.helpful().next() {
+            Some(best) => format!("{why}. The best that it can do: {}", self.option(best)),
+            None if self.options.rows().is_empty() => why,
+            None => format!("{why}. No other change is known to help"),
+        })
+    }
+
+    pub(crate) fn why_no_properties(&self) -> Option<String> {
+        if self.built_in().is_some() || self.can_downgrade() { None } else { self.obstacle() }
+    }
+
+    /// The built-in assignor that was asked for, or else the best one that helps with the members that were asked for.
+    fn built_in(&self) -> Option<Assignor> {
+        let (question, protocol) = (&self.plan().question, self.saved.basis.protocol?);
+        // Kafka calls both of them range.
+        let is_server_range = protocol == Protocol::Consumer && question.assignor == Assignor::Range;
+        let asked = if is_server_range { Assignor::ServerRange } else { question.assignor };
+        if asked.is_built_in() {
+            return (asked.protocols().contains(&protocol) && self.setup.value(asked).is_some()).then_some(asked);
+        }
+        self.options.helpful().find_map(|option| match option.change {
+            Change::Assignor(assignor, more) if usize::try_from(question.members) == Ok(more) => Some(assignor),
+            _ => None,
+        })
+    }
+
+    fn can_downgrade(&self) -> bool {
+        let plan = self.plan();
+        let has_plan = plan.assignor == Assignor::LagBalanced && plan.moves > 0;
+        self.saved.basis.protocol == Some(Protocol::Consumer) && self.may_be_java() && has_plan
+    }
+
+    pub(super) fn properties(&self) -> String {
+        if self.obstacle().is_none() || self.why_no_properties().is_some() {
+            return self.planned_properties();
+        }
+        let mut lines = Vec::new();
+        if let Some(best) = self.options.recommended() {
+            lines.push(comment(&format!(
+                "The best option for {}: {} ({}).",
+                self.saved.group,
+                self.label(best),
+                best.effect()
+            )));
+        }
+        let built_in = self.built_in();
+        if let Some(assignor) = built_in {
+            lines.push(comment(&format!("The {assignor} assignor takes {}.", self.setup.effort(assignor))));
+            lines.extend(self.setup.settings(assignor));
+        }
+        if self.can_downgrade() {
+            lines.push(String::new());
+            lines.extend(DOWNGRADE.map(comment));
+            let downgrade = format!("{}{}group.protocol=classic", self.planned_properties(), self.setup.prefix());
+            // A client refuses to start with settings of both protocols, so only one of the two ways can be active.
+            let sign = |line: &str| if built_in.is_some() && !line.starts_with('#') { "#" } else { "" };
+            lines.extend(downgrade.lines().map(|line| format!("{}{line}", sign(line))));
+        }
+        lines.join("\n") + "\n"
+    }
+
+    fn planned_properties(&self) -> String {
+        let basis = &self.saved.basis;
+        let of_topic = |topic: usize| {
+            (0..self.answer.partitions(topic)).filter_map(move |number| {
+                let partition = TopicPartition { topic: topic as u32, partition: number as u32 };
+                Some((partition, self.answer.owner(topic, number as i32)?))
+            })
+        };
+        let owners = (0..basis.input.topics.len()).flat_map(of_topic).collect();
+        let name_of = |id: &Name| self.members.names.name(id).clone();
+        properties(&Planned {
+            group: &self.saved.group,
+            basis,
+            plan: self.plan(),
+            drain_range: self.answer.drain_range(),
+            owners,
+            drawbacks: self.answer.drawbacks.sentences(&name_of),
+            name_of: &name_of,
+        })
+    }
+}
