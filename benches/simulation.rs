@@ -1,4 +1,5 @@
 //! Scores verdicts and advice on seeded workloads: `cargo bench --bench simulation -- FIRST COUNT`.
+//! A further argument runs only one part: `verdicts`, `advice` or `skew`.
 //! The seeds that miss a goal follow each table. docs/reference/accuracy.md has the method and the results.
 #![allow(clippy::print_stdout, clippy::expect_used, dead_code, unused_imports)]
 
@@ -11,6 +12,7 @@ use std::num::NonZero;
 
 use diagnosis::simulator::follow::Followed;
 use diagnosis::simulator::score::{Score, Watch};
+use diagnosis::simulator::skew::{Effect, FirstStep};
 use diagnosis::simulator::workload::Fault;
 
 /// A condition with its name.
@@ -104,12 +106,68 @@ fn advice(first: u64, count: u64) {
     }
 }
 
+fn skew(first: u64, count: u64) {
+    heading("Skewed groups", first, count);
+    let steps = for_seeds(first, count, FirstStep::of);
+    let curable = || steps.iter().filter(|step| step.fewest_members.is_some());
+    row("some option drains in time", curable().count(), steps.len());
+    let kinds: [Named<FirstStep>; 8] = [
+        ("all", |_| true),
+        ("Java", |step| step.shape.is_java && !step.shape.is_kip_848),
+        ("librdkafka", |step| !step.shape.is_java && !step.shape.is_kip_848),
+        ("KIP-848", |step| step.shape.is_kip_848),
+        ("backlog", |step| step.shape.is_backlog),
+        ("steady input", |step| !step.shape.is_backlog),
+        ("new group", |step| step.shape.is_new),
+        ("several pools", |step| step.shape.pools > 1),
+    ];
+    for (kind, is_meant) in kinds {
+        let meant = || curable().filter(|step| is_meant(step));
+        row(
+            &format!("the first step drains: {kind}"),
+            meant().filter(|step| step.effect <= Effect::Drains).count(),
+            meant().count(),
+        );
+    }
+    let checks: [Named<FirstStep>; 3] = [
+        ("the first step is in time", |step| step.effect == Effect::InTime),
+        ("twice the members drain", |step| step.doubling <= Effect::Drains),
+        ("twice the members are in time", |step| step.doubling == Effect::InTime),
+    ];
+    for (check, holds) in checks {
+        row(check, curable().filter(|step| holds(step)).count(), curable().count());
+    }
+    row("a sentence contradicts the list", steps.iter().filter_map(|step| step.contradiction).count(), steps.len());
+    let sum = |of: fn(&FirstStep) -> usize| curable().map(of).sum::<usize>();
+    let (added, fewest) = (sum(|step| step.added_members), sum(|step| step.fewest_members.unwrap_or(0)));
+    println!(
+        "\nMembers added: {added}. The fewest that would do: {fewest}. Doubling adds {}.\n",
+        sum(|it| it.doubling_adds)
+    );
+    for step in steps
+        .iter()
+        .filter(|it| (it.fewest_members.is_some() && it.effect == Effect::Fails) || it.contradiction.is_some())
+    {
+        println!("- {step:?}");
+    }
+}
+
 fn main() {
     let numbers: Vec<u64> = std::env::args().filter_map(|argument| argument.parse().ok()).collect();
     let (first, count) = if let [first, count] = numbers[..] { (first, count) } else { (0, 200) };
-    let [with, without] = [true, false].map(|has_history| Watch::FirstLook { has_history });
-    for watch in [Watch::Hour, with, without, Watch::Disturbed, Watch::Night] {
-        verdicts(watch, first, count);
+    let parts: Vec<String> =
+        std::env::args().filter(|it| ["verdicts", "advice", "skew"].contains(&it.as_str())).collect();
+    let is_wanted = |name: &str| parts.is_empty() || parts.iter().any(|part| part == name);
+    if is_wanted("verdicts") {
+        let [with, without] = [true, false].map(|has_history| Watch::FirstLook { has_history });
+        for watch in [Watch::Hour, with, without, Watch::Disturbed, Watch::Night] {
+            verdicts(watch, first, count);
+        }
     }
-    advice(first, count);
+    if is_wanted("advice") {
+        advice(first, count);
+    }
+    if is_wanted("skew") {
+        skew(first, count);
+    }
 }

@@ -14,6 +14,7 @@ mod remedies;
 mod replay;
 mod severity;
 mod simulator;
+mod skew;
 mod workloads;
 
 use lagtop::health::{Drain, Judgement};

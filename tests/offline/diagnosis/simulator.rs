@@ -8,12 +8,16 @@
 //! | `pinned` | the stored workloads of regression tests |
 //! | `score` | verdicts held against the truth |
 //! | `follow` | advice held against the truth, by following it |
+//! | `skewed_group` | groups with uneven lag, their clients and their assignors |
+//! | `skew` | the first step for those, held against the truth |
 
 mod consumer;
 pub(crate) mod follow;
 pub(crate) mod observer;
 mod pinned;
 pub(crate) mod score;
+pub(crate) mod skew;
+mod skewed_group;
 pub(crate) mod workload;
 
 use fastrand::Rng;
