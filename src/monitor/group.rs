@@ -47,7 +47,9 @@ pub(super) fn build(
     let evidence = progress::observe(memory, (id, group), &polled.polls, &rebalances, context);
     let start = match (settings.reset, settings.reset_by_duration) {
         (Some(reset), _) => Start::Given(reset),
-        (None, Some(duration)) => Start::by_duration(duration, &polled.polls, context.now),
+        (None, Some(duration)) => {
+            memory.tracker.start.by_duration(duration, &polled.polls, evidence.rebalanced_at.unwrap_or(context.now))
+        }
         (None, None) if rules.has_default_reset || preferences.reset != Reset::default() => {
             Start::Given(preferences.reset)
         }

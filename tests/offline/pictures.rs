@@ -31,7 +31,7 @@ fn answers(picture: &str) -> Vec<&'static str> {
         "tutorial/storm" => SLOW_POLL.into(),
         "tutorial/hash" => vec!["Do Nothing"],
         "tutorial/past" => {
-            vec!["Why A burst of records arrived", "Do Move partitions with the lag-balanced plan and add member"]
+            vec!["Why A burst of records arrived", "Do Wait for the members' next commits"]
         }
         "tour" => [
             [SKEW, MOVE],

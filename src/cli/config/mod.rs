@@ -228,6 +228,8 @@ mod tests {
         let page = include_str!("../../../docs/reference/configuration.md");
         let example = page.split_once("```toml\n").unwrap().1.split_once("```").unwrap().0;
         assert_eq!(example, EXAMPLE);
+        // Any value of this key turns its inference off, so a copy of the example must not set it.
+        let example = &example.replace("# assume-reset", "assume-reset");
         let config = Config::read(&Document { text: example, path: "x".into(), environment: &|_| None }, Some("test"));
         assert_eq!(config.unwrap().arguments.len(), KEYS.len());
         for key in top_level_keys() {

@@ -170,6 +170,8 @@ pub(crate) struct GroupEvidence {
     pub standalone: Speed,
     /// How long ago the group last committed, at least.
     pub last_commit_age: Duration,
+    /// When the last rebalance ended.
+    pub rebalanced_at: Option<At>,
 }
 
 /// What is remembered about the offsets of a group.
@@ -298,6 +300,7 @@ impl Tracker {
             members: self.speeds(&poll.description.members, poll),
             standalone: self.unassigned.as_ref().map(|consumer| consumer.speed(poll.now)).unwrap_or_default(),
             last_commit_age,
+            rebalanced_at: context.rebalanced_at,
         }
     }
 

@@ -53,23 +53,21 @@ impl Start {
         if keeps_up && owned.iter().any(has_old_records) { Self::Newest } else { Self::Unknown }
     }
 
-    /// What `auto.offset.reset=by_duration` comes to (KIP-1106): `earliest` if all records without a commit are known to
-    /// be younger than `duration`, and `latest` if all are older.
-    pub(crate) fn by_duration(duration: Duration, partitions: &[PartitionPoll<'_>], now: At) -> Self {
-        let cutoff = now.minus(duration);
-        let uncommitted = partitions.iter().filter(|partition| partition.commit.is_none());
-        let of_each = uncommitted.filter_map(|partition| {
-            let (log, start, (end, _)) = (partition.log?, partition.facts.start?, partition.facts.end?);
-            let (oldest, newest) = (log.written(start)?, log.written(end.saturating_sub(1))?);
-            Some(if oldest.earliest >= Some(cutoff) || partition.retention.is_some_and(|kept| kept <= duration) {
-                Self::Given(Reset::Earliest)
-            } else if newest.latest < cutoff {
-                Self::Given(Reset::Latest)
-            } else {
-                Self::Unknown
-            })
-        });
-        of_each.reduce(|all, next| if all == next { all } else { Self::Unknown }).unwrap_or_default()
+    /// What `auto.offset.reset=by_duration` comes to (KIP-1106) for a group that has shown this start. A consumer counts
+    /// back from the moment when it gets the partition, which was at `assigned` or earlier. So the ages of records can
+    /// prove that it will read them all, but not that it has skipped any.
+    pub(crate) fn by_duration(self, duration: Duration, partitions: &[PartitionPoll<'_>], assigned: At) -> Self {
+        let is_covered = |partition: &PartitionPoll<'_>| {
+            let oldest = partition.log.zip(partition.facts.start).and_then(|(log, start)| log.written(start));
+            partition.facts.start == partition.facts.end.map(|(end, _)| end)
+                || partition.retention.is_some_and(|kept| kept <= duration)
+                || oldest.is_some_and(|oldest| oldest.earliest >= Some(assigned.minus(duration)))
+        };
+        if partitions.iter().filter(|partition| partition.commit.is_none()).all(is_covered) {
+            return Self::Given(Reset::Earliest);
+        }
+        // That it reads old records does not mean here that it began at the oldest.
+        if self == Self::Newest { self } else { Self::Unknown }
     }
 }
 
@@ -79,7 +77,7 @@ mod tests {
     use crate::health::{LogHistory, PartitionFacts};
 
     #[test]
-    fn a_reset_by_duration_is_known_only_if_it_covers_all_records_or_none() {
+    fn a_reset_by_duration_counts_from_the_assignment_and_never_hides_a_backlog() {
         let (minute, mut log) = (|minute: i64| At(60_000 * minute), LogHistory::default());
         for (at, end) in [(0, 0), (10, 100), (30, 100)] {
             log.end(minute(at), end, Duration::from_secs(3600));
@@ -95,10 +93,12 @@ mod tests {
             is_compacted: false,
             retention: None,
         }];
-        let start = |minutes: u64| Start::by_duration(Duration::from_secs(60 * minutes), &partitions, minute(30));
+        let start = |(shown, assigned): (Start, i64)| {
+            shown.by_duration(Duration::from_secs(900), &partitions, minute(assigned))
+        };
         assert_eq!(
-            [60, 25, 5].map(start),
-            [Start::Given(Reset::Earliest), Start::Unknown, Start::Given(Reset::Latest)]
+            [(Start::Unknown, 12), (Start::Oldest, 20), (Start::Unknown, 30), (Start::Newest, 30)].map(start),
+            [Start::Given(Reset::Earliest), Start::Unknown, Start::Unknown, Start::Newest]
         );
     }
 }

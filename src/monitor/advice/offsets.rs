@@ -240,8 +240,9 @@ pub(crate) const FIRST_COMMIT: Remedy = Remedy {
 };
 
 pub(super) fn first_commit(case: &Case<'_>) -> Option<Found> {
-    // A group that starts at the oldest record skips nothing.
-    if case.assumed_backlog().is_some() {
+    // A group that starts at the oldest record skips nothing. But a member without other work would have reached those
+    // records, so then the assumption is in doubt.
+    if case.assumed_backlog().is_some() && case.partitions.iter().any(PartitionView::has_backlog) {
         return None;
     }
     let waits = |partition: &&PartitionView| {

@@ -36,6 +36,11 @@ impl Disturbance {
 
 /// The last disturbance and how long ago it was, unless the group has settled since.
 pub(super) fn unsettled(case: &Case<'_>) -> Option<(Duration, Disturbance)> {
+    open_disturbances(case).min()
+}
+
+/// Each disturbance that the group has not settled from, and how long ago it was.
+fn open_disturbances(case: &Case<'_>) -> impl Iterator<Item = (Duration, Disturbance)> {
     let history = &case.rebalances;
     let restart = history.side.iter().find(|event| matches!(event.what, GroupEventKind::StaticRestarted(_)));
     let disturbances = [
@@ -45,28 +50,34 @@ pub(super) fn unsettled(case: &Case<'_>) -> Option<(Duration, Disturbance)> {
             .and_then(WhatChanged::lost_coordinator)
             .map(|lost| (lost.began, Disturbance::LostCoordinator { broker: lost.broker })),
         restart.map(|event| (event.wall, Disturbance::Restart)),
-        history
-            .list
-            .first()
-            .map(|last| (last.ended.minus(history.clock_ahead.unwrap_or_default()), Disturbance::Rebalance)),
+        history.list.first().map(|last| (case.now.minus(age(case, last)), Disturbance::Rebalance)),
         history.ongoing.as_ref().map(|ongoing| (case.now.minus(ongoing.lasting), Disturbance::OngoingRebalance)),
     ];
-    let (ago, disturbance) = disturbances.into_iter().flatten().map(|(at, what)| (case.now.since(at), what)).min()?;
+    let all = disturbances.into_iter().flatten().map(|(at, what)| (case.now.since(at), what));
+    all.filter(|(ago, _)| !has_settled_since(case, *ago))
+}
+
+fn has_settled_since(case: &Case<'_>, ago: Duration) -> bool {
     // A member that really hangs never commits again, so its page must not go without a cause for long.
     if ago > if case.has_stopped() { PAGES_AFTER } else { PATIENCE } {
-        return None;
+        return true;
     }
     let have_committed = || {
         let measured = case.owners(|row| row.signs.new_owners == 0 && row.signs.silent < ago && row.output().is_some());
         case.owners(|row| case.is_unusual(row)).is_subset(&measured)
     };
-    (ago < COMPLETE || history.ongoing.is_some() || !have_committed()).then_some((ago, disturbance))
+    ago >= COMPLETE && case.rebalances.ongoing.is_none() && have_committed()
 }
 
 /// Whether the member that is furthest from catching up was there before the last rebalance, and so still has the
 /// capacity that was measured. Its new partitions and their input are facts.
 pub(super) fn bottleneck_has_survived(case: &Case<'_>) -> bool {
-    if unsettled(case).is_some_and(|(_, what)| !matches!(what, Disturbance::Rebalance | Disturbance::Restart)) {
+    // An outage spoils the measured speeds, even if a rebalance has followed it.
+    if open_disturbances(case).any(|(_, what)| !matches!(what, Disturbance::Rebalance | Disturbance::Restart)) {
+        return false;
+    }
+    // New partitions have no input rate for some seconds. Until then, no option has a forecast.
+    if case.loads().highest().is_none() {
         return false;
     }
     // After a deployment or a switch of the assignor, every member is a new one.
@@ -83,14 +94,17 @@ pub(super) fn bottleneck_has_survived(case: &Case<'_>) -> bool {
 /// Whether someone may be in the middle of a cure, which a second step would only disturb. A new assignor takes effect
 /// with the last restart of a rollout, and the members of a scale-out join within seconds of each other.
 pub(super) fn may_be_rolling_out(case: &Case<'_>) -> bool {
-    if unsettled(case).is_some_and(|(_, what)| what == Disturbance::Restart) {
+    if open_disturbances(case).any(|(_, what)| what == Disturbance::Restart) {
         return true;
     }
-    let mut rebalances = case.rebalances.list.iter().filter(|rebalance| follows_trouble(case, age(case, rebalance)));
-    rebalances.any(|rebalance| match (rebalance.gone.count, rebalance.joined.count) {
-        (1.., _) => age(case, rebalance) <= MAX_GAP_WITHIN_ROLLOUT,
-        (0, 1..) => age(case, rebalance) <= COMMIT_GRACE,
-        (0, 0) => false,
+    case.rebalances.list.iter().any(|rebalance| {
+        let ago = age(case, rebalance);
+        match rebalance.gone.count {
+            0 => ago <= COMMIT_GRACE,
+            _ if follows_trouble(case, ago) => ago <= MAX_GAP_WITHIN_ROLLOUT,
+            // A restart from before the trouble is no cure, but its member may be about to come back.
+            _ => ago <= COMPLETE,
+        }
     })
 }
 
@@ -103,8 +117,8 @@ fn follows_trouble(case: &Case<'_>, ago: Duration) -> bool {
     case.incident().is_some_and(|incident| ago < case.around.at.since(incident.began))
 }
 
-/// The advice to wait after an event. What came after the oldest late record did not make it late, so that is told with
-/// the step, and not as Why.
+/// The advice to wait after an event. What came after the oldest late record did not make it late, so the event goes
+/// into the step, and not into Why.
 fn waiting_after(case: &Case<'_>, event: String, ago: Duration, action: &str) -> Found {
     let step = format!("{action} ({})", lower_first(&event));
     let found = Found::because(event, action).figure("ago_ms", ago);

@@ -127,7 +127,7 @@ impl Change {
         }
     }
 
-    /// How to make the change, if it takes a setting. `plan_command` prints the plan with so many more members.
+    /// How to make the change, if it takes a setting. `plan_command` prints the plan with a number of added members.
     pub(crate) fn instruction(&self, setup: Setup, plan_command: impl Fn(usize) -> Option<String>) -> Option<String> {
         let Self::Assignor(assignor, more_members) = *self else { return None };
         let setting = setup.instruction(assignor)?;

@@ -5,6 +5,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use super::change::Choice;
+use super::pools::required_rate;
 use super::{Basis, Held, Terms};
 use crate::health::Pace;
 use crate::model::At;
@@ -15,11 +16,11 @@ const SHORTEST_HOLD: Duration = Duration::from_secs(15);
 const LONGEST_HOLD: Duration = Duration::from_secs(300);
 /// A change by this share outdates them.
 const DRIFT: f64 = 0.15;
-/// A held recommendation yields to a change that was the cheapest cure in so many samples in a row, which span a minute.
+/// A held recommendation yields to a change that was the cheapest cure in this many samples in a row, which span a minute.
 const SAMPLES_TO_YIELD: usize = 3;
 const SAMPLE_EVERY: Duration = Duration::from_secs(30);
-/// It must have had this share of the capacity to spare besides its headroom. A change that is just short of working has a
-/// lucky minute now and then. A nearer case is decided when the figures are renewed.
+/// It must have had this share of the capacity to spare besides its headroom. A change that is just short of working has an
+/// occasional lucky minute. A nearer case is decided when the figures are renewed.
 const MARGIN_TO_YIELD: f64 = 0.03;
 
 /// The rates of one poll since the figures settled.
@@ -95,7 +96,8 @@ impl HeldFigures {
         reviews.find(|review| newest.bears_out(review, self.terms)).unwrap_or_else(|| newest.review(self.terms).into())
     }
 
-    /// The settled review with a cheaper recommendation, if one has worked for a while.
+    /// The settled review with a better recommendation, if one has worked for a while: a cheaper one, or one that is
+    /// in time where the held one is late.
     fn yielded(&self, settled: &Held) -> Option<Held> {
         let recommended = settled.choices.first()?;
         let cure_at = |sample: &Arc<Sample>| {
@@ -110,7 +112,7 @@ impl HeldFigures {
             run.iter().all(|sample| cure_at(sample) == Some(cure)).then_some(cure)
         });
         let cheapest = lasting.min_by_key(|cure| cure.cost())?;
-        (cheapest.cost() < recommended.cost()).then(|| settled.recommending(cheapest))
+        (cheapest.cost() < recommended.cost() || !settled.is_in_time).then(|| settled.recommending(cheapest))
     }
 }
 
@@ -153,9 +155,8 @@ impl Basis {
                 .all(|(before, now)| is_close(before, now, capacity.max(before)))
     }
 
-    /// The rate at which each partition must be read for its backlog to be gone in time.
     fn demands(&self, within: Duration) -> impl Iterator<Item = f64> {
         let partitions = self.pace.written.iter().flatten().zip(self.pace.backlog.iter().flatten());
-        partitions.map(move |(input, backlog)| input.unwrap_or(0.0) + *backlog as f64 / within.as_secs_f64().max(1.0))
+        partitions.map(move |(input, backlog)| required_rate(*input, *backlog, within))
     }
 }

@@ -69,7 +69,7 @@ impl Options {
     /// The changes that the group can make and that would help, the best first. Of two that do as well, the cheaper
     /// one is better.
     pub(crate) fn helpful(&self) -> impl Iterator<Item = &PlanOption> {
-        let mut helpful: Vec<_> = self.rows.iter().filter(|row| row.helps() && row.obstacle.is_none()).collect();
+        let mut helpful: Vec<_> = self.rows.iter().filter(|row| row.is_advisable()).collect();
         helpful.sort_by_key(|row| (Some(&row.change) != self.preferred.as_ref(), row.outcome));
         helpful.into_iter()
     }
@@ -225,6 +225,11 @@ impl PlanOption {
     /// Whether it is a change for the better.
     pub(crate) fn helps(&self) -> bool {
         self.change != Change::Leave && self.outcome != Outcome::NoGain
+    }
+
+    /// Whether it helps, and the group can make it.
+    pub(crate) fn is_advisable(&self) -> bool {
+        self.helps() && self.obstacle.is_none()
     }
 
     /// Whether the group can make this change, and needs no other.

@@ -34,10 +34,14 @@ impl PoolGrowth {
     }
 }
 
+/// The rate at which a partition must be read for its backlog to be gone in time.
+pub(super) fn required_rate(input: Option<f64>, backlog: u64, within: Duration) -> f64 {
+    input.unwrap_or(0.0) + backlog as f64 / within.as_secs_f64().max(1.0)
+}
+
 impl Basis {
-    /// The rate at which a partition must be read for its backlog to be gone in time.
     fn demand(&self, tp: TopicPartition, within: Duration) -> f64 {
-        self.pace.written(tp).unwrap_or(0.0) + self.pace.backlog(tp) as f64 / within.as_secs_f64().max(1.0)
+        required_rate(self.pace.written(tp), self.pace.backlog(tp), within)
     }
 
     /// Whether the busiest partition with a backlog stands out in its topic. Then only the members that separate it help.

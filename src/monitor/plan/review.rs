@@ -26,7 +26,7 @@ pub(crate) struct Held {
     built_in: Vec<(Choice, Assignment)>,
     /// The recommended change drains the lag in time.
     #[serde(default)]
-    is_in_time: bool,
+    pub(super) is_in_time: bool,
     /// What would help, the recommendation first.
     pub(super) choices: Vec<Choice>,
     /// The rows that add members, whether or not they help. Plans of 0.6.0 and earlier have only those in `choices`.
@@ -126,7 +126,7 @@ impl Basis {
             }
         }
         let mut helpful: Vec<_> = Comparison::of(self, &held, terms).iter().flat_map(Comparison::rows).collect();
-        helpful.retain(|(_, row)| row.helps() && row.obstacle.is_none());
+        helpful.retain(|(_, row)| row.is_advisable());
         helpful.sort_by_key(|(_, row)| row.outcome);
         held.is_in_time = helpful.first().is_some_and(|(_, row)| row.is_cure());
         held.choices = helpful.into_iter().map(|(choice, _)| choice).collect();
@@ -143,7 +143,7 @@ impl Basis {
     pub(super) fn bears_out(&self, held: &Held, terms: Terms) -> bool {
         let Some(comparison) = Comparison::of(self, held, terms) else { return held.choices.is_empty() };
         let Some(choice) = held.choices.first() else {
-            return !comparison.rows().any(|(_, row)| row.helps() && row.obstacle.is_none());
+            return !comparison.rows().any(|(_, row)| row.is_advisable());
         };
         comparison.row(*choice).is_some_and(|row| row.helps() && (!held.is_in_time || row.drains_within(terms.within)))
     }

@@ -35,7 +35,15 @@ impl PlanReport<'_> {
     }
 
     pub(crate) fn why_no_properties(&self) -> Option<String> {
-        if self.built_in().is_some() || self.can_downgrade() { None } else { self.obstacle() }
+        // Client ids only suggest a library. Where the member ids leave Java possible, the plan is printed with a warning.
+        let basis = &self.saved.basis;
+        let may_follow_plan =
+            basis.protocol == Some(Protocol::Classic) && basis.client().setting(Assignor::LagBalanced).is_some();
+        if may_follow_plan || self.has_other_settings() { None } else { self.obstacle() }
+    }
+
+    fn has_other_settings(&self) -> bool {
+        self.built_in().is_some() || self.can_downgrade()
     }
 
     /// The built-in assignor that was asked for, or else the best one that helps with the members that were asked for.
@@ -60,8 +68,9 @@ impl PlanReport<'_> {
     }
 
     pub(super) fn properties(&self) -> String {
-        if self.obstacle().is_none() || self.why_no_properties().is_some() {
-            return self.planned_properties();
+        let Some(obstacle) = self.obstacle() else { return self.planned_properties() };
+        if !self.has_other_settings() {
+            return format!("{}\n{}", comment(&format!("Warning: {obstacle}.")), self.planned_properties());
         }
         let mut lines = Vec::new();
         if let Some(best) = self.options.recommended() {

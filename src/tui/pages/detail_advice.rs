@@ -78,7 +78,7 @@ pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
             let label = if option.obstacle.is_some() { "  but" } else { "  takes" };
             entries.push(Entry::new(label, plan::effort(option, group.setup())));
         }
-        if option.helps() && option.obstacle.is_none() {
+        if option.is_advisable() {
             entries.extend(instruction(group, &option.change).map(|setting| Entry::new("  set", setting)));
         }
     }

@@ -5,11 +5,12 @@ use lagtop::health::{Drain, NoDrain, PartitionLag};
 use lagtop::model::At;
 use lagtop::monitor::Monitor;
 use lagtop::monitor::view::GroupView;
+use lagtop::recording::Stream;
 
 use super::drain;
 use super::observed::{begins_with, lacks, says};
 use super::production::output;
-use super::replay::{at, throughout};
+use super::replay::{at, replay, throughout};
 use super::simulator::skew::{Effect, FirstStep};
 use super::simulator::{CommitStyle, Simulation};
 use crate::support::{lagtop, run};
@@ -106,6 +107,18 @@ fn a_rebalance_after_the_trouble_began_is_not_the_cause_in_the_review() {
     let review = run(&mut lagtop(&["report", recording, "--format", "markdown"])).out;
     assert!(review.contains("Uneven load") && !review.contains("It rebalanced"), "{review}");
     assert!(review.contains("WHAT IT TAKES"), "{review}");
+}
+
+#[test]
+fn no_poll_after_a_rebalance_advises_members_where_one_move_is_the_cure() {
+    let file = std::fs::File::open(concat!(env!("CARGO_MANIFEST_DIR"), "/assets/incident.lagtop")).expect("a file");
+    let mut stream = Stream::open(file).expect("a recording");
+    let moments = replay(std::iter::from_fn(|| stream.next_frame().expect("a frame")));
+    let billing = moments.iter().filter(|(_, group)| group.id.raw() == "billing");
+    let steps: Vec<_> =
+        billing.filter_map(|(_, group)| group.advice().first()).map(|step| step.text().to_owned()).collect();
+    assert!(steps.iter().filter(|step| step.contains("lag-balanced plan")).count() > 10, "{steps:#?}");
+    assert!(!steps.iter().any(|step| step.starts_with("Scale") || step.contains("and add")), "{steps:#?}");
 }
 
 #[test]
