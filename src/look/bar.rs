@@ -18,17 +18,6 @@ pub(crate) fn bar(value: u128, largest: u128, width: u16, glyphs: &Glyphs) -> St
     if bar.trim().is_empty() { glyphs.bar[7].to_owned() } else { bar }
 }
 
-/// A bar for a ratio in `width` cells, split at 1: the part below, padded to where the mark of 1 belongs, and the part above.
-/// The mark takes a cell. `largest` fills the others.
-pub(crate) fn gauge(ratio: f64, largest: f64, width: u16, glyphs: &Glyphs) -> (String, String) {
-    const PER_UNIT: f64 = 10_000.0;
-    let cells = width.saturating_sub(1);
-    // One far too high a ratio must leave room for the others.
-    let below = (f64::from(cells) / largest.clamp(1.0, 2.0)).floor() as u16;
-    let part = |value: f64, full: f64, cells| bar((value * PER_UNIT) as u128, (full * PER_UNIT) as u128, cells, glyphs);
-    (format!("{:1$}", part(ratio, 1.0, below), usize::from(below)), part(ratio - 1.0, largest - 1.0, cells - below))
-}
-
 /// A sparkline of the values in at most `width` cells. It starts at 0, so that a change of a few percent does not look
 /// like a steep rise. The highest value leaves a gap to the line above. The scale reaches at least `least_top`.
 /// An unknown value is a blank.
@@ -57,16 +46,6 @@ mod tests {
 
     fn glyphs(charset: Charset) -> &'static Glyphs {
         Look { theme: Theme::mono(), charset, zone: Zone::default() }.glyphs()
-    }
-
-    #[test]
-    fn gauges_share_the_place_of_the_mark() {
-        let parts = |ratio, largest| {
-            let (below, above) = gauge(ratio, largest, 7, glyphs(Charset::Unicode));
-            format!("{below}|{above}")
-        };
-        assert_eq!([0.0, 0.5, 1.25, 1.5].map(|ratio| parts(ratio, 1.5)), ["    |", "━━  |", "━━━━|━", "━━━━|━━"]);
-        assert_eq!([parts(0.5, 0.5), parts(9.0, 9.0)], ["━━━   |", "━━━|━━━"]);
     }
 
     #[test]

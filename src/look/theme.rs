@@ -29,9 +29,21 @@ pub enum Role {
 
 const MAX_FILE_BYTES: u64 = 1 << 20;
 
-/// The names of the roles in a theme file, in the order of [`Role`].
-const ROLES: [&str; 11] =
-    ["text", "ok", "warn", "critical", "unknown", "muted", "accent", "selection", "border", "chart", "found"];
+/// The names of the roles in a theme file: those of [`Role`] in their order, and then the highlight.
+const ROLES: [&str; 12] = [
+    "text",
+    "ok",
+    "warn",
+    "critical",
+    "unknown",
+    "muted",
+    "accent",
+    "selection",
+    "border",
+    "chart",
+    "found",
+    "highlight",
+];
 
 /// A built-in theme.
 struct Embedded {
@@ -151,6 +163,11 @@ impl Theme {
 
     pub fn style(&self, role: Role) -> Style {
         self.styles[role as usize]
+    }
+
+    /// The style of idle members, rebalances, hash changes and partitions that move. The released [`Role`] gets no variant.
+    pub(crate) fn highlight(&self) -> Style {
+        self.styles[ROLES.len() - 1]
     }
 
     /// Text in the nearest colour that the terminal can show.

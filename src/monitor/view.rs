@@ -248,7 +248,7 @@ impl GroupView {
         let plan = plan.filter(|plan| plan.question.without.is_empty() || self.is_plan_requested());
         plan.zip(self.metrics.as_ref()).is_some_and(|(plan, now)| {
             super::plan::is_worthwhile((drain, now.largest_lag), (plan.drains.group.drain, plan.metrics.largest_lag))
-        }) && !self.advice().iter().any(crate::monitor::advice::Advice::rules_out_plans)
+        }) && !self.is_plan_ruled_out()
     }
 
     /// How many records less a member has under the plan. Negative if it has more; `None` without a plan.

@@ -99,6 +99,10 @@ impl<'a> Context<'a> {
         text.into().styled(self.look.style(role))
     }
 
+    pub(super) fn highlighted(&self, text: impl Into<Cell>) -> Cell {
+        text.into().styled(self.look.theme.highlight())
+    }
+
     pub(super) fn muted(&self, text: impl Into<Cell>) -> Cell {
         self.paint(Role::Muted, text)
     }

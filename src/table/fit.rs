@@ -13,19 +13,11 @@ pub(crate) struct Offer {
     pub least: usize,
     pub wanted: usize,
     pub is_right: bool,
-    /// It has words, which are cut below `wanted`. Optional columns give way to that.
+    /// It has words, which are cut below `wanted`.
     pub has_words: bool,
+    /// The room beyond its least width that no optional column may take.
+    pub reserved: usize,
 }
-
-impl Offer {
-    /// The room beyond its least width that no optional column may take. A long sentence would leave none for them.
-    fn reserved(&self) -> usize {
-        let lacks = self.wanted - self.least;
-        if self.priority == Priority::Name { lacks } else { lacks.min(MAX_RESERVED) }
-    }
-}
-
-const MAX_RESERVED: usize = 10;
 
 /// A column that is shown. `x` counts from the left edge of the table.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -59,8 +51,8 @@ fn take(fixed: &[Offer], rest: &[Offer], width: usize, gap: usize, is_first_page
     for offer in rest {
         // On later pages, the user has asked for the other columns.
         let gives_way = matches!(offer.priority, Priority::Optional(_)) && is_first_page;
-        let needs_room = |it: &&Offer| gives_way && it.has_words && !matches!(it.priority, Priority::Optional(_));
-        let reserved: usize = shown.iter().filter(needs_room).map(Offer::reserved).sum();
+        let needs_room = |it: &&Offer| gives_way && !matches!(it.priority, Priority::Optional(_));
+        let reserved: usize = shown.iter().filter(needs_room).map(|offer| offer.reserved).sum();
         let index = shown.partition_point(|other| other.position < offer.position);
         shown.insert(index, *offer);
         if span(&shown, gap) + reserved > width {
@@ -112,7 +104,7 @@ mod tests {
     /// The index and the width of each column.
     fn shown(width: usize, page: usize) -> Vec<(usize, usize)> {
         let columns = [(Fixed, 5, 5), (Name, 10, 30), (Optional(1), 9, 9), (Essential(0), 6, 6), (Optional(0), 4, 8)];
-        let offer = |(index, (priority, least, wanted))| Offer {
+        let offer = |(index, (priority, least, wanted)): (usize, (Priority, usize, usize))| Offer {
             index,
             position: index,
             priority,
@@ -120,6 +112,7 @@ mod tests {
             wanted,
             is_right: false,
             has_words: true,
+            reserved: wanted - least,
         };
         let placed = fit(columns.into_iter().enumerate().map(offer).collect(), width, 1, page);
         placed.iter().map(|placed| (placed.index, placed.width)).collect()

@@ -14,7 +14,7 @@ use crate::model::{GroupState, Name, Probe};
 use crate::monitor::Question;
 use crate::monitor::view::GroupView;
 use crate::wording::figures::{drain, duration, plural, rate, ratio, round_time};
-use crate::wording::plan_effect::{self, PlanEffect};
+use crate::wording::plan_effect::{self, PlanEffect, has_lag_to_balance};
 use crate::wording::verdict::{self, is_quiet};
 use crate::wording::{group_summary, rebalance};
 
@@ -244,14 +244,9 @@ fn largest(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     or_dash(group.metrics.as_ref().map(|metrics| format!("{bound}{}", cx.count(metrics.largest_lag))))
 }
 
-/// Whether the row of a group says what its plan would do.
-pub(crate) fn tells_plan(group: &GroupView) -> bool {
-    !is_quiet(group) || group.drains.is_some_and(|drains| matches!(drains.group.drain, Drain::In(_) | Drain::Never))
-}
-
 /// As much of a group as its row on screen needs.
 pub(crate) fn listed(group: &Arc<GroupView>) -> &GroupView {
-    if tells_plan(group) { group.unpacked() } else { group }
+    if has_lag_to_balance(group) { group.unpacked() } else { group }
 }
 
 /// On screen, the title of lagtop's own assignor says what it does.
@@ -262,7 +257,7 @@ fn plan_title(cx: &Context<'_>) -> &'static str {
 
 /// The effect of the group's plan.
 fn plan(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
-    if !tells_plan(group) {
+    if !has_lag_to_balance(group) {
         return cx.muted("-");
     }
     let Some(effect) = plan_effect::plan_effect(group, cx.look) else {
@@ -272,8 +267,6 @@ fn plan(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     if !cx.is_print {
         // The panel below has the drain time.
         return match effect {
-            // No assignment lasts in a storm.
-            PlanEffect::Gain { .. } if group.rebalances.frequency.storm.is_some() => cx.muted("-"),
             PlanEffect::Gain { moves, .. } => format!("helps: {}", plural(moves, "move")).into(),
             PlanEffect::Nothing => cx.muted("no gain"),
             PlanEffect::Unknown => cx.muted("?"),

@@ -1,27 +1,30 @@
 //! The table of a group's members: the current assignment on the left and, if it is worth showing, the plan on the right.
-//! The bars of both have the same scale. They show loads if the rates are known, and otherwise lags.
+
+use ratatui::style::Style;
 
 use super::Priority::{Essential, Fixed, Name as RowName, Optional};
 use super::cell::{or_dash, when};
 use super::groups::{WITH_WORD, quiet_scale};
+use super::partition_bar::PartitionBar;
 use super::partitions::backlog;
 use super::sorting::SortKey;
 use super::{Cell, Column, Context, Medium, Table};
 use crate::health::Severity;
-use crate::look::bar::{bar, gauge};
-use crate::look::text;
+use crate::look::Look;
 use crate::look::theme::Role;
 use crate::model::GroupKind;
-use crate::monitor::plan::MemberLoad;
+use crate::monitor::plan::{Bars, Measure, MemberLoad, Side};
 use crate::monitor::view::{GroupView, MemberChange, MemberView, PlanView, PlannedMember};
 use crate::wording::plan_effect::{is_bystander, shown_plan};
 use crate::wording::verdict::ShownVerdict;
-use crate::wording::{member, verdict};
+use crate::wording::{member, plan, verdict};
 
 /// The greatest and the least width of a bar.
 const BAR: (usize, usize) = (48, 10);
-/// The least width with room for verdicts beside a plan.
-const WITH_VERDICT_AND_PLAN: usize = 110;
+/// The numbers of the partitions need this much more than the least width.
+const BAR_RESERVED: usize = 20;
+/// Below this, every load would read 0 %.
+const MIN_SHOWN_LOAD: f64 = 0.005;
 /// The column between the current assignment and the plan.
 pub(crate) const DIVIDER: &str = "divider";
 
@@ -51,12 +54,14 @@ impl<'a> MemberRow<'a> {
     }
 
     /// Why the member has no figures.
-    pub(crate) fn remark(self) -> Option<(String, Role)> {
+    pub(crate) fn remark(self, look: &Look) -> Option<(String, Style)> {
         match member::idle(self.member) {
             _ if !self.group.kind.reads_partitions() => None,
-            _ if self.is_new() => Some(("NEW".to_owned(), Role::Text)),
-            Some(reason) => Some((format!("IDLE {reason}"), Role::Text)),
-            None => self.member.partitions.is_none().then(|| (member::unreadable(self.member), Role::Unknown)),
+            _ if self.is_new() => Some(("NEW".to_owned(), Style::new())),
+            Some(reason) => Some((format!("IDLE {reason}"), look.theme.highlight())),
+            None => {
+                self.member.partitions.is_none().then(|| (member::unreadable(self.member), look.style(Role::Unknown)))
+            }
         }
     }
 
@@ -92,7 +97,7 @@ impl<'a> MemberRow<'a> {
     /// A cell of the planned assignment.
     fn then<T: Into<Cell>>(self, cell: impl FnOnce(&PlannedMember) -> T) -> Cell {
         self.planned().map_or_else(Cell::default, |planned| match planned.presence {
-            MemberChange::Leaves => " ".into(),
+            MemberChange::Leaves => "-".into(),
             _ => cell(planned).into(),
         })
     }
@@ -100,6 +105,10 @@ impl<'a> MemberRow<'a> {
     /// On a narrow screen, the bars leave their room to the figures of the plan.
     fn has_bars(self, cx: &Context<'_>) -> bool {
         cx.width >= WITH_WORD || self.planned().is_none()
+    }
+
+    fn bars(self) -> Bars<'a> {
+        Bars { group: self.group, has_plan: self.plan.is_some() }
     }
 
     fn load(self) -> Option<MemberLoad> {
@@ -115,19 +124,21 @@ impl<'a> MemberRow<'a> {
         if self.group.judgement.severity == Severity::Critical { Role::Critical } else { Role::Warn }
     }
 
-    /// Equal loads have one colour in both halves. `role` is for a bar of lag. A bar is never empty, so that its column stays while there is no lag.
-    fn bar(self, load: Option<MemberLoad>, lag: u128, role: Role, cx: &Context<'_>) -> Cell {
-        let (width, glyphs) = (cx.room as u16, cx.look.glyphs());
-        let Some(load) = load else {
-            let metrics = self.group.metrics.iter().chain(self.plan.map(|plan| &plan.metrics));
-            let largest = metrics.map(|metrics| metrics.largest_lag).fold(self.quiet_scale(), u128::max);
-            return cx.paint(role, format!("{:1}", bar(lag, largest, width, glyphs)));
+    /// Equal loads have one colour in both halves. `lag_role` is for a bar of lag.
+    fn bar(self, side: Side, lag_role: Role, cx: &Context<'_>) -> Cell {
+        let bars = self.bars();
+        let value = bars.value(self.index, side);
+        let (scale, role) = match bars.measure() {
+            Measure::Lag => (bars.scale().max(self.quiet_scale() as f64), lag_role),
+            Measure::Load => (bars.scale(), if value > 1.0 { self.overload_role() } else { Role::Ok }),
         };
-        let planned = self.planned().and_then(|_| self.group.planned_loads());
-        let highest = [Some(self.group.loads()), planned].into_iter().filter_map(|loads| loads?.highest());
-        let (below, above) = gauge(load.ratio, highest.fold(0.0, |most, (_, it)| it.ratio.max(most)), width, glyphs);
-        let role = if load.ratio > 1.0 { self.overload_role() } else { Role::Ok };
-        cx.paint(role, below).then(cx.muted(cx.look.sign("┃", "|"))).then(cx.paint(role, above))
+        let bar = PartitionBar {
+            segments: bars.segments(self.index, side),
+            length: value / scale,
+            capacity: (bars.measure() == Measure::Load).then(|| 1.0 / scale),
+            style: cx.look.style(role),
+        };
+        bar.draw(cx.room, cx.look)
     }
 
     /// Records in flight must not fill the bars of a healthy group.
@@ -157,15 +168,19 @@ impl Table for Members {
         })
         .up('h', |it| SortKey::text(&member::host(it.member)))
         .shrinks_to(15),
-        C::new("bar", "", Essential(2), |it, cx| when(it.has_bars(cx), || it.now(|| current_bar(it, cx))))
-            .width(BAR.0)
-            .shrinks_to(BAR.1)
-            .only(Medium::Screen),
+        C::new("bar", "", Essential(2), |it, cx| {
+            when(it.has_bars(cx), || it.now(|| it.bar(Side::Current, lag_role(it), cx)))
+        })
+        .titled(|it, cx| plan::legend(it.bars(), cx.room.min(BAR.0 - 1), cx.look).into())
+        .width(BAR.0)
+        .shrinks_to(BAR.1)
+        .reserving(BAR_RESERVED)
+        .only(Medium::Screen),
         C::new("load", "LOAD", Essential(4), |it, cx| load(it, it.load(), cx))
             .down(' ', |it| SortKey::figure(it.load().map(|load| load.ratio)))
             .figures(5)
             .only(Medium::Screen),
-        C::new("partitions", "PARTITIONS", Optional(0), |it, _| it.now(|| or_dash(it.held())))
+        C::new("partitions", "PARTITIONS", Optional(3), |it, _| it.now(|| or_dash(it.held())))
             .titled(|_, cx| if cx.is_print { "PART" } else { "PARTITIONS" }.into())
             .down('p', |it| SortKey::number(it.held()))
             .figures(3),
@@ -178,7 +193,8 @@ impl Table for Members {
             }
             it.now(|| cx.lag(&it.member.totals, (is_known && it.held().is_some()).then(|| it.lag())))
         })
-        .down('l', by_lag)
+        .down('l', |it| SortKey::number(Some(it.lag())))
+        .initially(by_relevance)
         .figures(7),
         C::new("behind", "BEHIND", Optional(1), |it, cx| {
             it.now(|| cx.behind(it.member.time_lag, it.group.kind != GroupKind::Share && it.member.totals.has_known()))
@@ -187,16 +203,17 @@ impl Table for Members {
         .figures(7),
         // The room for the frames of both halves.
         C::new(DIVIDER, "", Essential(1), |it, _| when(it.planned().is_some(), || "  ")).only(Medium::Screen),
-        C::new("planned-bar", "", Essential(3), |it, cx| {
+        C::new("planned-bar", "* moves", Essential(3), |it, cx| {
             it.then(|plan| match plan.partitions {
                 _ if !it.has_bars(cx) => Cell::default(),
-                0 => "IDLE".into(),
-                _ if plan.moves_backlog => it.bar(it.planned_load(), plan.lag, Role::Text, cx),
-                _ => it.bar(it.planned_load(), plan.lag, lag_role(it), cx),
+                0 => cx.highlighted("IDLE"),
+                _ if plan.moves_backlog => it.bar(Side::Planned, Role::Text, cx),
+                _ => it.bar(Side::Planned, lag_role(it), cx),
             })
         })
         .width(BAR.0)
         .shrinks_to(BAR.1)
+        .reserving(BAR_RESERVED)
         .only(Medium::Screen),
         C::new("planned-load", "LOAD", Essential(5), |it, cx| load(it, it.planned_load(), cx))
             .down(' ', |it| SortKey::figure(it.planned_load().map(|load| load.ratio)))
@@ -206,28 +223,31 @@ impl Table for Members {
             .down('t', |it| SortKey::number(it.planned().map(|plan| plan.partitions)))
             .figures(3)
             .only(Medium::Screen),
-        C::new("planned-lag", "LAG", Essential(7), |it, cx| it.then(|plan| cx.count(plan.lag)))
+        C::new("planned-lag", "LAG", Essential(6), |it, cx| it.then(|plan| cx.count(plan.lag)))
             .down('a', |it| SortKey::number(it.planned().map(|plan| plan.lag)))
             .figures(6)
             .only(Medium::Screen),
-        C::new("moves", "MOVES", Essential(6), moves)
-            .down('o', |it| SortKey::number(it.group.member_gain(it.index)))
+        C::new("moves", "MOVES", Optional(2), moves)
+            .down('o', |it| SortKey::number(it.planned().map(|plan| plan.gained + plan.lost)))
             .only(Medium::Screen),
         C::new("client", "CLIENT ID", Optional(7), |it, cx| {
             when(cx.is_print || !it.group.kind.reads_partitions(), || cx.name(&it.member.client_id))
         })
         .shrinks_to(16),
         C::new("id", "MEMBER ID", Optional(8), |it, cx| cx.name(&it.member.id)).only(Medium::Print),
-        C::new("remark", "NOTE", Essential(8), |it, cx| cx.text(&it.remark().map(|it| it.0).unwrap_or_default()))
-            .sentences(0)
-            .only(Medium::Print),
+        C::new("remark", "NOTE", Essential(8), |it, cx| {
+            cx.text(&it.remark(cx.look).map(|it| it.0).unwrap_or_default())
+        })
+        .sentences(0)
+        .only(Medium::Print),
     ];
 }
 
-/// Beside a plan, those that give or receive a backlog come first, and those without any last.
-fn by_lag(row: MemberRow<'_>) -> SortKey {
+/// Beside a plan, the members that it changes come first, and those without a backlog last.
+fn by_relevance(row: MemberRow<'_>) -> SortKey {
     let rank = match row.planned() {
-        Some(planned) if planned.moves_backlog => 2,
+        Some(planned) if planned.moves_backlog => 3,
+        Some(planned) if planned.gained + planned.lost > 0 && row.group.would_gain() => 2,
         Some(_) => u128::from(!is_bystander(row.group, row.index)),
         None => 0,
     };
@@ -238,23 +258,10 @@ fn by_lag(row: MemberRow<'_>) -> SortKey {
 fn state(row: MemberRow<'_>, cx: &Context<'_>) -> Cell {
     let shown = verdict::shown(&row.member.judgement, true);
     row.now(|| match row.member.idle {
-        _ if row.is_new()
-            || (row.planned().is_some()
-                && !cx.is_print
-                && (cx.width < WITH_VERDICT_AND_PLAN || row.group.offers_plan())) =>
-        {
-            Cell::default()
-        }
-        Some(_) => cx.state(ShownVerdict { severity: Severity::Note, ..shown }, "IDLE", WITH_WORD),
+        _ if row.is_new() || (row.planned().is_some() && !cx.is_print) => Cell::default(),
+        Some(_) => cx.highlighted(cx.state(ShownVerdict { severity: Severity::Note, ..shown }, "IDLE", WITH_WORD)),
         None => cx.verdict(shown, WITH_WORD),
     })
-}
-
-fn current_bar(row: MemberRow<'_>, cx: &Context<'_>) -> Cell {
-    if row.member.is_quiet() {
-        return cx.muted(text::first_fitting(["no writes".to_owned()], cx.room));
-    }
-    row.bar(row.load(), row.lag(), lag_role(row), cx)
 }
 
 fn lag_role(row: MemberRow<'_>) -> Role {
@@ -266,6 +273,9 @@ fn lag_role(row: MemberRow<'_>) -> Role {
 }
 
 fn load(row: MemberRow<'_>, load: Option<MemberLoad>, cx: &Context<'_>) -> Cell {
+    if row.bars().highest_load() < MIN_SHOWN_LOAD {
+        return Cell::default();
+    }
     load.map_or_else(Cell::default, |load| {
         cx.paint(if load.ratio > 1.0 { row.overload_role() } else { Role::Text }, load.to_string())
     })

@@ -6,7 +6,8 @@ pub(crate) mod events;
 pub(crate) mod fit;
 pub(crate) mod groups;
 pub(crate) mod members;
-mod notes;
+pub(crate) mod notes;
+mod partition_bar;
 pub(crate) mod partitions;
 pub(crate) mod printed;
 pub(crate) mod problems;
@@ -68,10 +69,14 @@ pub struct Column<T: Table> {
     pub(crate) letter: char,
     descends: bool,
     key: Option<KeyOf<T>>,
+    /// The order until the user sorts the table, if that is not quite the column's own. It gets no sort mark.
+    initial_key: Option<KeyOf<T>>,
     pub(crate) is_right: bool,
     /// The least and the greatest width on screen. The least keeps columns from jumping while figures change.
     widths: (usize, usize),
     shrinks_to: Option<usize>,
+    /// The room beyond its least width that no optional column may take.
+    reserved: usize,
     pub(crate) medium: Medium,
 }
 
@@ -79,6 +84,8 @@ pub struct Column<T: Table> {
 const NAME_WIDTHS: (usize, usize) = (60, 24);
 /// The greatest width of a sentence on screen.
 const SENTENCE_WIDTH: usize = 500;
+/// With more, a long sentence would leave no room for optional columns.
+const RESERVED_FOR_WORDS: usize = 10;
 
 impl<T: Table> Column<T> {
     const fn new(name: &'static str, title: &'static str, priority: Priority, cell: CellOf<T>) -> Self {
@@ -91,9 +98,11 @@ impl<T: Table> Column<T> {
             letter: ' ',
             descends: false,
             key: None,
+            initial_key: None,
             is_right: false,
             widths: (0, NAME_WIDTHS.0),
             shrinks_to: if matches!(priority, Priority::Name) { Some(NAME_WIDTHS.1) } else { None },
+            reserved: if matches!(priority, Priority::Name) { NAME_WIDTHS.0 } else { RESERVED_FOR_WORDS },
             medium: Medium::Both,
         }
     }
@@ -108,13 +117,21 @@ impl<T: Table> Column<T> {
         Self { descends: true, ..self.up(letter, key) }
     }
 
+    const fn initially(self, key: KeyOf<T>) -> Self {
+        Self { initial_key: Some(key), ..self }
+    }
+
     /// Figures of about this width, aligned to the right.
     const fn figures(self, width: usize) -> Self {
         Self { is_right: true, widths: (width, self.widths.1), ..self }
     }
 
     const fn width(self, width: usize) -> Self {
-        Self { widths: (width, width), ..self }
+        Self { widths: (width, width), reserved: 0, ..self }
+    }
+
+    const fn reserving(self, reserved: usize) -> Self {
+        Self { reserved, ..self }
     }
 
     const fn shrinks_to(self, width: usize) -> Self {
@@ -156,7 +173,16 @@ impl<T: Table> Column<T> {
         let share = context.width / if self.priority == Priority::Name { 3 } else { 2 };
         let least = self.shrinks_to.map_or(width, |least| least.min(share).min(width));
         let (priority, is_right, has_words) = (self.priority, self.is_right, self.widths.0 < self.widths.1);
-        Offer { index, position: index, priority, least, wanted: width, is_right, has_words }
+        Offer {
+            index,
+            position: index,
+            priority,
+            least,
+            wanted: width,
+            reserved: self.reserved.min(width - least),
+            is_right,
+            has_words,
+        }
     }
 
     /// The cells of these rows, each in at most `room` terminal cells.

@@ -80,7 +80,8 @@ impl Table for Partitions {
             .figures(6),
         C::new("lag", "LAG", Essential(0), |it, cx| or_dash(verdict::lag(it.partition, cx.look)))
             .titled(|it, _| it.title("BACKLOG", "LAG"))
-            .down('l', |it| SortKey::number(backlog(it.partition)))
+            .down('l', |it| SortKey::number(it.partition.lag.records()))
+            .initially(|it| SortKey::number(backlog(it.partition)))
             .figures(6),
         C::new("state", "STATE", Essential(1), |it, cx| {
             let words = verdict::unusual_state(it.partition, cx.view.now);

@@ -14,6 +14,8 @@ pub struct Sort<T> {
     pub by: usize,
     /// Reverses the column's usual direction.
     pub reversed: bool,
+    /// The rows have the initial order of the column, and not its exact one.
+    is_initial: bool,
     table: PhantomData<T>,
 }
 
@@ -32,7 +34,7 @@ pub enum SortChange {
 impl<T: Table> Default for Sort<T> {
     fn default() -> Self {
         let index = T::COLUMNS.iter().position(|column| column.name == T::ORDER).unwrap_or(0);
-        Self { by: index, reversed: false, table: PhantomData }
+        Self { by: index, reversed: false, is_initial: T::COLUMNS[index].initial_key.is_some(), table: PhantomData }
     }
 }
 
@@ -51,13 +53,14 @@ impl<T: Table> Sort<T> {
         };
         let Some(&index) = index else { return false };
         // The same column again turns the order around.
-        (self.reversed, self.by) = (index == self.by && !self.reversed, index);
+        let is_again = change == SortChange::Reverse || self.mark(index).is_some();
+        (self.reversed, self.by, self.is_initial) = (is_again && !self.reversed, index, false);
         true
     }
 
     /// `Some(descending)` if the rows are sorted by this column.
     pub fn mark(self, column: usize) -> Option<bool> {
-        (self.by == column).then(|| self.descending())
+        (self.by == column && !self.is_initial).then(|| self.descending())
     }
 
     pub(crate) fn column(self) -> &'static Column<T> {
@@ -69,7 +72,8 @@ impl<T: Table> Sort<T> {
     }
 
     pub(crate) fn key(self, row: T::Row<'_>) -> SortKey {
-        self.column().key.map_or_else(SortKey::default, |key| key(row))
+        let key = self.column().initial_key.filter(|_| self.is_initial).or(self.column().key);
+        key.map_or_else(SortKey::default, |key| key(row))
     }
 
     /// The items in the order of their rows. Equal rows keep their order.

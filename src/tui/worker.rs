@@ -18,7 +18,7 @@ use crate::monitor::view::{GroupView, View};
 use crate::playback::{Answer, Control, Deck};
 use crate::source::{Input, Source};
 use crate::state_file::StateFile;
-use crate::table::groups::tells_plan;
+use crate::wording::plan_effect::has_lag_to_balance;
 
 /// How many rebuilt groups go to the screen at a time. Fewer arrive only with their view.
 const BATCH_GROUPS: usize = 32;
@@ -174,7 +174,7 @@ pub(super) fn prepare(view: &View, on_screen: &[Name]) {
         // Without a backlog, only a group that is too large to be packed takes long.
         if is_large(group) && (has_backlog(group) || is_shown && group.packed.is_none()) {
             group.unpacked().prepare();
-        } else if is_shown && tells_plan(group) {
+        } else if is_shown && has_lag_to_balance(group) {
             group.unpacked().plan();
         }
     }

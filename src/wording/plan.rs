@@ -2,13 +2,14 @@
 
 use std::time::Duration;
 
+use crate::assign::Assignor;
 use crate::assign::switch::Setup;
 use crate::health::{Drain, MemberForecast, Verdict};
+use crate::look::{Look, text};
 use crate::monitor::Question;
-use crate::monitor::advice::Advice;
-use crate::monitor::plan::{Change, PlanOption};
+use crate::monitor::plan::{Bars, Change, Measure, PlanOption};
 use crate::monitor::view::{Fit, GroupView, PlanView};
-use crate::wording::figures::{likely_time, plural, round_time};
+use crate::wording::figures::{likely_time, plural};
 use crate::wording::plan_effect::is_blocked;
 use crate::wording::verdict;
 
@@ -48,7 +49,7 @@ pub(crate) fn outcome_then(group: &GroupView, plan: &PlanView) -> String {
         _ if plan.moves == 0 => "no move would help".to_owned(),
         _ if !plan.question.without.is_empty() => "without a silent member".to_owned(),
         // The forecast takes the members' speeds as they are, and the diagnosis says that those would change.
-        _ if group.advice().iter().any(Advice::rules_out_plans) => format!("{moves}; would not cure the cause"),
+        _ if group.is_plan_ruled_out() => format!("{moves}; would not cure the cause"),
         Drain::Done => moves,
         _ => format!("{moves}; {}", outcome(plan.drains.group, group.planned_drain_range())),
     }
@@ -63,14 +64,40 @@ fn outcome(forecast: MemberForecast, range: Option<(Duration, Duration)>) -> Str
     }
 }
 
-/// The best assignor that needs only a setting, if it would help.
-pub(crate) fn built_in(group: &GroupView) -> Option<String> {
-    group.options().helpful().find_map(|option| match (&option.change, option.drain.drain) {
-        (Change::Assignor(assignor, 0), Drain::In(time)) if assignor.is_built_in() => {
-            Some(format!("or {assignor}: {}, about {}", plural(option.moves, "move"), round_time(time)))
-        }
-        _ => None,
-    })
+/// Such as `Load now: range`.
+pub(crate) fn title_now(group: &GroupView, measure: Measure, look: &Look) -> String {
+    let assignor = group.assignor.as_ref().map(|name| format!(": {}", look.name(name, 24))).unwrap_or_default();
+    format!("{} now{assignor}", measure.title())
+}
+
+/// Such as `Load if lag-balanced`, or `Lag with 2 more members`.
+pub(crate) fn title_then(group: &GroupView, plan: &PlanView, measure: Measure) -> String {
+    let (measure, asked) = (measure.title(), question(&plan.question));
+    match members(&plan.question) {
+        _ if plan.assignor == Assignor::LagBalanced => format!("{measure} if {asked}"),
+        Some(members) if group.own_assignor() == Some(plan.assignor) => format!("{measure} with {members}"),
+        _ => format!("{measure} with {asked}"),
+    }
+}
+
+/// What the numbers in the bars are partitions of, in at most `room` cells: `orders`, or `o: orders, r: refunds`.
+pub(crate) fn legend(bars: Bars<'_>, room: usize, look: &Look) -> String {
+    const MAX_NAMED_TOPICS: usize = 4;
+    const MIN_NAME_WIDTH: usize = 8;
+    let topics = bars.legend();
+    if let [only] = topics[..] {
+        return look.names([&only.topic], room).concat();
+    }
+    let naming = |count: usize| {
+        let more = if count < topics.len() { format!(" +{}", topics.len() - count) } else { String::new() };
+        let name_width = ((room + ", ".len()).saturating_sub(more.len()) / count).saturating_sub("a: , ".len());
+        // All topics are shortened together, so that what they have in common goes first.
+        let names =
+            look.names(topics.iter().take(MAX_NAMED_TOPICS).map(|topic| &topic.topic), name_width.max(MIN_NAME_WIDTH));
+        let named = topics.iter().zip(names).take(count).map(|(topic, name)| format!("{}: {name}", topic.letter));
+        named.collect::<Vec<_>>().join(", ") + &more
+    };
+    text::first_fitting((1..=topics.len().min(MAX_NAMED_TOPICS)).rev().map(naming), room)
 }
 
 /// Why the group cannot have this plan, or may get another one than lagtop predicts.
@@ -111,28 +138,23 @@ pub(crate) fn effort(option: &PlanOption, setup: Setup) -> String {
     }
 }
 
-/// Why the plan is not the answer for a group that is behind. `key` draws the assignor that is advised instead.
-pub(crate) fn why_not(group: &GroupView, key: &str) -> Option<String> {
-    let is_behind = matches!(group.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp);
-    if !is_behind || group.shows_plan() {
+/// Why no plan is drawn for a group that is behind.
+pub(crate) fn why_not(group: &GroupView) -> Option<String> {
+    if !matches!(group.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp) {
         return None;
     }
-    if let Some(advised) = group.advised_switch() {
-        return Some(format!("press {key} to see {}", advised.assignor));
-    }
     let plan = group.plan()?;
+    if group.is_plan_ruled_out() {
+        return Some("no assignment would cure the cause".to_owned());
+    }
     if matches!(plan.drains.group.drain, Drain::Unknown | Drain::None(_)) {
         let missing = if group.possible_backlog().is_some() { "the whole lag is" } else { "the rates are" };
         return Some(format!("no plan until {missing} known"));
     }
-    if group.would_gain() {
-        let caveat = caveat(group, plan).map(|caveat| format!("lag-balanced would help: {caveat}"));
-        return caveat.or_else(|| Some("lag-balanced is not the first step".to_owned()));
-    }
     let options = group.options();
     match options.better_assignment() {
         Some(better) => Some(format!("the {} would help", better.label())),
-        None if options.rows().is_empty() && !group.advice().iter().any(Advice::rules_out_plans) => None,
+        None if options.rows().is_empty() => None,
         None => Some("no other assignment would help".to_owned()),
     }
 }

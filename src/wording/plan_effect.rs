@@ -4,6 +4,7 @@ use crate::health::{Drain, MemberForecast, Verdict};
 use crate::look::Look;
 use crate::monitor::view::{GroupView, PlanView};
 use crate::wording::figures::{count, plural};
+use crate::wording::verdict::is_quiet;
 
 /// The effect of a plan: a shorter time until the lag is gone or, failing that, a smaller largest lag of a member.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -18,9 +19,15 @@ pub(crate) enum PlanEffect {
     Unknown,
 }
 
-/// The plan, if it is the answer. Only the Assignment tab shows any other.
+/// Whether a group has a backlog that a plan could be about. Records in flight are uneven, too.
+pub(crate) fn has_lag_to_balance(group: &GroupView) -> bool {
+    !is_quiet(group) || group.drains.is_some_and(|drains| matches!(drains.group.drain, Drain::In(_) | Drain::Never))
+}
+
+/// The plan if it would help, whatever Do advises and whichever client the group has. The Assignment tab shows any other.
 pub(crate) fn shown_plan(group: &GroupView) -> Option<&PlanView> {
-    group.plan().filter(|_| group.shows_plan())
+    let is_shown = group.is_plan_next_step() || (has_lag_to_balance(group) && group.would_gain());
+    if is_shown { group.plan() } else { None }
 }
 
 /// The effect of the group's plan, or `None` without a plan, and where balancing is beside the point.
@@ -66,6 +73,7 @@ pub(crate) fn is_blocked(group: &GroupView) -> bool {
 fn without_gain(group: &GroupView) -> Option<PlanEffect> {
     match group.drain_at_present_rates() {
         _ if !matches!(group.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp) => None,
+        _ if group.is_plan_ruled_out() => Some(PlanEffect::Nothing),
         Drain::Unknown | Drain::None(_) => Some(PlanEffect::Unknown),
         Drain::Done | Drain::In(_) | Drain::Never => Some(PlanEffect::Nothing),
     }

@@ -5,9 +5,10 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use super::capacity::MORE_MEMBERS;
 use super::waiting::DRAINING;
 use super::{Advice, Case, Limit, Needed, Planner, Predictions, Retention, SKEWED_LAG, SLOW_MEMBER};
-use super::{Figure, SMALL_TOPICS, Surroundings, plan_command};
+use super::{Figure, Provenance, SMALL_TOPICS, Surroundings, plan_command};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::switch::Setup;
@@ -19,7 +20,7 @@ use crate::model::{Name, Topic};
 use crate::monitor::assessment::Assessment;
 use crate::monitor::memory::GroupMemory;
 use crate::monitor::parallel;
-use crate::monitor::plan::{Change, Options, Outcome, Question, Terms, recommending};
+use crate::monitor::plan::{Change, Options, Outcome, PlanOption, Question, Terms, recommending};
 use crate::monitor::preferences::Preferences;
 use crate::monitor::view::{GroupView, View};
 
@@ -172,8 +173,46 @@ impl GroupView {
 
     /// Whether its cause leaves room for another assignment or more members.
     fn may_scale(&self) -> bool {
-        let is_cleared = self.shared_cause().is_some_and(|cause| cause.clears_consumers());
-        !self.lazy_advice.is_hidden && !is_cleared && !self.advice().iter().any(Advice::rules_out_scaling)
+        !self.lazy_advice.is_hidden && !self.has_outside_cause() && !self.advice().iter().any(Advice::rules_out_scaling)
+    }
+
+    fn has_outside_cause(&self) -> bool {
+        self.shared_cause().is_some_and(|cause| cause.clears_consumers())
+    }
+
+    /// Whether no assignment would cure its trouble, whatever the forecasts say. In a storm, none would last.
+    pub(crate) fn is_plan_ruled_out(&self) -> bool {
+        let is_in_storm = self.rebalances.frequency.storm.is_some() && self.advised_switch().is_none();
+        is_in_storm || self.has_outside_cause() || self.advice().iter().any(Advice::rules_out_plans)
+    }
+
+    /// The what-if question that draws an option.
+    pub(crate) fn question_of(&self, option: &PlanOption) -> Option<Question> {
+        match option.change {
+            Change::Members(_) => Some(Question {
+                members: option.more_members.try_into().ok()?,
+                ..Question::of(self.own_assignor().unwrap_or_default())
+            }),
+            _ => option.change.reassignment(),
+        }
+    }
+
+    /// The option that Do is about: the one that the user asked for, or else the advised one.
+    pub(crate) fn marked_option(&self) -> Option<&PlanOption> {
+        let options = self.options();
+        let question =
+            if self.is_plan_requested() { Some(self.lazy_plan.question.clone()) } else { self.advised_switch() };
+        if question.is_some() {
+            return options.rows().iter().find(|option| self.question_of(option) == question);
+        }
+        let (step, recommended) = (self.advice().first()?, options.recommended()?);
+        let is_meant = match recommended.change {
+            Change::Leave => step.is(&DRAINING),
+            Change::Members(_) => step.is(&MORE_MEMBERS) && step.provenance() == Some(Provenance::Inferred),
+            Change::Without(_) | Change::Replace(_) => step.is(&SLOW_MEMBER),
+            Change::Assignor(..) => false,
+        };
+        is_meant.then_some(recommended)
     }
 
     /// What it can do about its lag. The list is empty if its cause makes the forecasts void.

@@ -54,7 +54,7 @@ pub(crate) use predictions::{Predictions, SlowMember};
 pub(crate) use producers::NO_INPUT;
 pub(crate) use settling::Disturbance;
 pub(crate) use shared::SHARED_CAUSE;
-use slowness::{COSTLY_RECORDS, SHARED_LIMIT, SLOW_DEPLOYMENT, SLOW_MEMBER};
+use slowness::{COSTLY_RECORDS, SHARED_LIMIT, SLOW_MEMBER};
 use stopped::{NO_CONSUMERS, SILENT_MEMBERS};
 pub(crate) use unexplained::place_to_look;
 
@@ -221,9 +221,9 @@ impl Advice {
         is_own_cause && !leave_room.iter().any(|remedy| self.is(remedy))
     }
 
-    /// Whether its cause is the one of the backlog, and stays under any other assignment.
-    pub(crate) fn rules_out_plans(&self) -> bool {
-        [HOT_PARTITION, SHARED_LIMIT, COSTLY_RECORDS, SLOW_DEPLOYMENT].iter().any(|remedy| self.is(remedy))
+    /// Whether its cause stays under any other assignment. A wait and an unknown cause leave that open.
+    fn rules_out_plans(&self) -> bool {
+        self.rules_out_scaling() && !self.is(&settling::AWAIT_EFFECT) && self.provenance() != Some(Provenance::Unknown)
     }
 
     /// The advice in a sentence or two.

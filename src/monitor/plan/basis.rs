@@ -198,7 +198,7 @@ fn topic_input(name: &Name, topic: Option<&Topic>, cluster: Option<&Cluster>, in
 }
 
 /// The weight of a partition in a plan, in records. One without a commit follows later.
-fn counted(lag: &PartitionLag) -> u64 {
+pub(super) fn counted(lag: &PartitionLag) -> u64 {
     match lag {
         PartitionLag::Stale { last, .. } => *last,
         lag => lag.readable().unwrap_or(0),

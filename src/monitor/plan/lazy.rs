@@ -5,11 +5,11 @@ use std::borrow::Cow;
 use std::sync::{Arc, OnceLock};
 
 use super::answer::Answer;
+use super::bars::{self, TopicLetter};
 use super::load::{DrainRange, Loads};
 use super::view::{PlanView, Way};
 use super::{Basis, Drawbacks, Held, HeldFigures, Question};
 use crate::assign::Assignor;
-use crate::health::Drain;
 use crate::health::evidence::Start;
 use crate::model::Name;
 use crate::monitor::view::{GroupView, MemberView, PartitionView};
@@ -28,6 +28,7 @@ pub struct LazyPlan {
     way: OnceLock<Option<Box<Way>>>,
     /// Those of the current assignment.
     loads: OnceLock<Box<Loads>>,
+    topic_letters: OnceLock<Box<[TopicLetter]>>,
 }
 
 /// Why a view has the plan that it has.
@@ -45,6 +46,8 @@ struct Placed {
     plan: PlanView,
     /// By place in [`GroupView::partitions`].
     owners: Vec<Option<usize>>,
+    /// The same by member. Only a plan that is drawn needs it.
+    partitions: OnceLock<Vec<Vec<usize>>>,
     loads: Loads,
     drawbacks: Drawbacks,
 }
@@ -58,6 +61,7 @@ impl Placed {
         Box::new(Self {
             plan: answer.plan,
             owners,
+            partitions: OnceLock::new(),
             loads: answer.loads.into_iter().collect(),
             drawbacks: answer.drawbacks,
         })
@@ -91,7 +95,7 @@ impl LazyPlan {
 
     /// Forgets the plan, because the group's basis has changed.
     pub(in crate::monitor) fn forget(&mut self) {
-        (self.held, self.made, self.way, self.loads) = Default::default();
+        (self.held, self.made, self.way, self.loads, self.topic_letters) = Default::default();
     }
 
     fn held(&self, basis: &Basis) -> Option<&Held> {
@@ -118,6 +122,7 @@ impl From<PlanView> for LazyPlan {
             made: Some(Box::new(Placed {
                 plan,
                 owners: Vec::new(),
+                partitions: OnceLock::new(),
                 loads: Loads::default(),
                 drawbacks: Drawbacks::default(),
             }))
@@ -197,23 +202,35 @@ impl GroupView {
         }
     }
 
-    /// Whether the plan is the answer: it is asked for, or it drains the lag and nothing else is advised.
-    pub(crate) fn shows_plan(&self) -> bool {
-        if self.is_plan_requested() {
-            return true;
-        }
-        if let Some(advised) = self.advised_switch() {
-            return advised.assignor == Assignor::LagBalanced;
-        }
-        let has_other_step = self.advice().iter().any(|advice| !advice.is_secondary())
-            || self.options().helpful().next().is_some_and(|best| !best.change.needs_java());
-        let drains = |plan: &PlanView| matches!(plan.drains.group.drain, Drain::In(_));
-        !has_other_step && self.would_gain() && self.plan().is_some_and(drains)
+    /// Whether Do is about the plan: it was asked for, or it is the recommended option.
+    pub(crate) fn is_plan_next_step(&self) -> bool {
+        self.is_plan_requested()
+            || self.advised_switch().is_some_and(|advised| advised.assignor == Assignor::LagBalanced)
     }
 
-    /// Whether the plan is the answer, or would help although no assignor is advised.
+    /// Whether the plan is the one to copy: Do is about it, or it would help and no other assignor is advised.
     pub(crate) fn offers_plan(&self) -> bool {
-        self.shows_plan() || (self.would_gain() && self.advised_switch().is_none())
+        self.is_plan_next_step() || (self.would_gain() && self.advised_switch().is_none())
+    }
+
+    /// The partitions that the plan gives a member, as indexes into [`Self::partitions`].
+    pub(crate) fn planned_partitions(&self, member: usize) -> &[usize] {
+        let Some(placed) = self.placed() else { return &[] };
+        let by_member = placed.partitions.get_or_init(|| {
+            let mut by_member = vec![Vec::new(); placed.plan.members.len()];
+            for (index, owner) in placed.owners.iter().enumerate() {
+                if let Some(partitions) = owner.and_then(|owner| by_member.get_mut(owner)) {
+                    partitions.push(index);
+                }
+            }
+            by_member
+        });
+        by_member.get(member).map_or(&[], Vec::as_slice)
+    }
+
+    /// Sorted by topic.
+    pub(super) fn topic_letters(&self) -> &[TopicLetter] {
+        self.lazy_plan.topic_letters.get_or_init(|| bars::topic_letters(&self.partitions))
     }
 
     /// The shortest and the longest likely drain time under the plan.

@@ -5,6 +5,7 @@
 //! [`PlanView`]: crate::monitor::view::PlanView
 
 mod answer;
+mod bars;
 mod basis;
 mod change;
 mod costs;
@@ -35,6 +36,7 @@ use view::DrainView;
 
 pub use crate::health::Reset;
 pub use answer::{Answer, Answered};
+pub(crate) use bars::{Bars, Measure, Segment, Side};
 pub use basis::{Facts, rounded};
 pub(crate) use change::Change;
 pub(crate) use drawbacks::Drawbacks;

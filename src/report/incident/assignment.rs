@@ -13,6 +13,7 @@ use crate::model::figures::{and_more, count, plural};
 use crate::monitor::plan::PlanOption;
 use crate::monitor::view::GroupView;
 use crate::report::document::{Cell, Part, Table, Title};
+use crate::wording::plan_effect::shown_plan;
 use crate::wording::{member, plan};
 
 /// The most partitions that are listed for a member.
@@ -21,7 +22,14 @@ const MAX_MEMBERS: usize = 8;
 /// An assignment that stays the same for less than this is listed once.
 const LATER: Duration = Duration::from_secs(60);
 
-/// The assignments side by side; `None` if the group had no members.
+/// The picture of the two assignments at the worst moment, and the options then.
+pub(super) fn beside_plan(incident: &Incident, story: &Story) -> impl Iterator<Item = Part> {
+    let worst = story.typical();
+    let picture = super::bars::figure(worst.group.as_recommended(), &incident.time(worst.at), &incident.look);
+    picture.map(Part::Figure).into_iter().chain(options(incident, worst).map(Part::Table))
+}
+
+/// The assignments as a table; `None` if the group had no members.
 pub(super) fn folded(incident: &Incident, story: &Story) -> Option<Part> {
     let worst = story.typical();
     let mut moments = vec![&story.first, worst, &story.last];
@@ -41,7 +49,7 @@ pub(super) fn folded(incident: &Incident, story: &Story) -> Option<Part> {
         return None;
     }
     let recommended = worst.group.as_recommended();
-    let planned = Planned::of(recommended);
+    let planned = shown_plan(recommended);
     let is_planned = |moment: &Moment| planned.is_some() && moment.at == worst.at;
     let mut head = vec![Title::Text("MEMBER".to_owned())];
     for moment in moments.iter().copied() {
@@ -57,8 +65,8 @@ pub(super) fn folded(incident: &Incident, story: &Story) -> Option<Part> {
             let place = places.get(label).copied();
             let nothing = || "-".to_owned();
             cells.push(place.map_or_else(nothing, |place| held(&moment.group, place)).into());
-            if let Some(planned) = planned.as_ref().filter(|_| is_planned(moment)) {
-                cells.push(place.map_or_else(nothing, |place| planned.held(recommended, place)).into());
+            if is_planned(moment) {
+                cells.push(place.map_or_else(nothing, |place| under_plan(recommended, place)).into());
             }
         }
         cells
@@ -71,8 +79,7 @@ pub(super) fn folded(incident: &Incident, story: &Story) -> Option<Part> {
     listed.sort();
     let part = if labels.len() > MAX_MEMBERS { format!("{MAX_MEMBERS} of ") } else { String::new() };
     let table = Table { head, rows: listed.into_iter().map(row).collect() };
-    let tables = std::iter::once(table).chain(options(incident, worst)).map(Part::Table).collect();
-    Some(Part::Folded(format!("Assignments of {part}{}", plural(labels.len(), "member")), tables))
+    Some(Part::Folded(format!("Assignments of {part}{}", plural(labels.len(), "member")), vec![Part::Table(table)]))
 }
 
 /// The list of options, if the group needed one of them.
@@ -106,25 +113,9 @@ fn held(group: &GroupView, place: usize) -> String {
     }
 }
 
-/// The places of the partitions that each member gets under the plan.
-struct Planned(Vec<Vec<usize>>);
-
-impl Planned {
-    fn of(group: &GroupView) -> Option<Self> {
-        let mut members =
-            vec![Vec::new(); group.plan().filter(|_| group.would_gain() || group.is_plan_requested())?.members.len()];
-        for place in 0..group.partitions.len() {
-            if let Some(partitions) = group.planned_owner(place).and_then(|owner| members.get_mut(owner)) {
-                partitions.push(place);
-            }
-        }
-        Some(Self(members))
-    }
-
-    fn held(&self, group: &GroupView, place: usize) -> String {
-        let lag = group.plan().and_then(|plan| plan.members.get(place)).map_or(0, |member| member.lag);
-        self.0.get(place).map_or_else(String::new, |partitions| listed(group, partitions, lag))
-    }
+fn under_plan(group: &GroupView, member: usize) -> String {
+    let lag = group.plan().and_then(|plan| plan.members.get(member)).map_or(0, |planned| planned.lag);
+    listed(group, group.planned_partitions(member), lag)
 }
 
 /// Partitions and their lag: `orders 0 2, payments 1 (lag 1.2M)`.

@@ -29,6 +29,7 @@ pub(super) fn parts(incident: &Incident, story: &Story) -> Vec<Part> {
     }
     let mut parts = vec![Part::List(items), lag(incident, story)];
     parts.extend(rates(incident, story));
+    parts.extend(assignment::beside_plan(incident, story));
     parts.extend(assignment::folded(incident, story));
     parts.push(rebalances::folded(incident, story));
     parts

@@ -2,6 +2,7 @@
 //! screens, and written in the same words.
 
 mod assignment;
+mod bars;
 mod causes;
 mod chart;
 mod curve;

@@ -9,13 +9,18 @@ use crate::tui::canvas::Frames;
 use crate::tui::pages::summary::needed_rows;
 use crate::tui::state::{State, Tab};
 
+use crate::wording::plan_effect::shown_plan;
 use crate::wording::{changes, rebalance};
 
 /// The least width with the chart beside the summary.
-const WIDE: u16 = 120;
+pub(super) const WIDE: u16 = 120;
 /// The least rows in a panel of evidence.
 const EVIDENCE_ROWS: u16 = 3;
 const MAX_CAUSE_ROWS: u16 = 4;
+/// Where rows are short, this many members show who gives and who takes.
+const MIN_MEMBER_ROWS: u16 = 4;
+/// The marked option, and the plan's.
+const MIN_OPTION_ROWS: u16 = 2;
 
 /// The areas of one group. Those that a screen lacks are empty.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -25,6 +30,7 @@ pub(in crate::tui) struct GroupAreas {
     pub tabs: Rect,
     /// Both assignments.
     pub members: Rect,
+    pub options: Rect,
     pub moves: Rect,
     pub changes: Rect,
     pub topics: Rect,
@@ -85,6 +91,20 @@ pub(super) fn summary_height(state: &State, group: &GroupView, panel: Rect) -> u
     if is_small { 0 } else { rows(needed_rows(state, group, panel)) + Frames::at(state.size).rows() }
 }
 
+/// The least height of the two assignments.
+pub(super) fn members_height(state: &State, group: &GroupView) -> u16 {
+    rows(group.members.len()).min(MIN_MEMBER_ROWS) + 1 + Frames::at(state.size).rows()
+}
+
+/// The least height of Options, and that with all rows and their titles. Both are 0 without options.
+pub(super) fn options_heights(state: &State, group: &GroupView) -> [u16; 2] {
+    let frame = Frames::at(state.size).rows();
+    match rows(state.listed_options(group).len()) {
+        0 => [0, 0],
+        options => [options.min(MIN_OPTION_ROWS) + frame, options + 1 + frame],
+    }
+}
+
 fn has_history(group: &GroupView) -> bool {
     group.trend.len() > 1 && !group.trend_span.is_zero()
 }
@@ -104,6 +124,13 @@ fn head(state: &State, group: &GroupView, area: Rect, tabs: u16) -> (GroupAreas,
         _ => 7,
     };
     let columns = Layout::horizontal([Fill(1), Percentage(if has_chart { 35 } else { 0 })]);
+    // Further facts give way to the two assignments and the options.
+    let lines = if shown_plan(group).is_some() {
+        let taken = tabs + frames.rows() + members_height(state, group) + options_heights(state, group)[1];
+        lines.min(area.height.saturating_sub(taken).max(2 + u16::from(has_chart)))
+    } else {
+        lines
+    };
     let height = (lines + frames.rows()).max(summary_height(state, group, columns.split(area)[0]));
     // Rows that are too few for a table have room for further facts.
     let height = if tabs == 0 && area.height < height + 2 + frames.rows() { area.height } else { height };
@@ -112,7 +139,7 @@ fn head(state: &State, group: &GroupView, area: Rect, tabs: u16) -> (GroupAreas,
     (GroupAreas { summary, chart, tabs: indented(tabs), ..GroupAreas::default() }, rest)
 }
 
-/// The members come first. The moves or the partitions, and then the chart and the changes, get what they leave.
+/// The members and the options come first. The moves or the partitions, and then the chart and the changes, get what they leave.
 fn assignment(state: &State, group: &GroupView, mut areas: GroupAreas, area: Rect) -> GroupAreas {
     let frames = Frames::at(state.size);
     let smallest = 2 + frames.rows();
@@ -121,15 +148,18 @@ fn assignment(state: &State, group: &GroupView, mut areas: GroupAreas, area: Rec
     }
     let members = group.members.len();
     let wanted = if members == 0 { 0 } else { rows(members) + 1 + frames.rows() };
-    let moves = state.offered_plan(group).map_or(0, |plan| plan.moves);
+    let moves = shown_plan(group).map_or(0, |plan| plan.moves);
     let (has_moves, move_rows) = (moves > 0, rows(moves) + frames.rows());
+    let [least, whole] = options_heights(state, group);
+    let spare = area.height.saturating_sub(members_height(state, group));
+    let for_options = if spare >= least { whole.min(spare) } else { 0 };
     // A hundred members must not push out the moves, which are a part of the answer.
-    let for_moves =
-        if has_moves && area.height >= 4 * smallest { move_rows.clamp(smallest, area.height / 3) } else { 0 };
-    let height = wanted.min(area.height - for_moves);
+    let room = area.height - for_options;
+    let for_moves = if has_moves && room >= 4 * smallest { move_rows.clamp(smallest, room / 3) } else { 0 };
+    let height = wanted.min(room - for_moves);
     let mut rest;
-    [areas.members, rest] =
-        split(area, if height > 0 && area.height - height < smallest { area.height } else { height });
+    [areas.members, rest] = split(area, if height > 0 && room - height < smallest { room } else { height });
+    [areas.options, rest] = split(rest, for_options);
 
     let has_partitions = !group.partitions.is_empty();
     let has_changes = state.wall().is_some_and(|now| !changes::recent(group, 1, now, &state.look).is_empty());

@@ -15,6 +15,7 @@ use crate::tui::canvas::Frames;
 use crate::tui::pages;
 use crate::tui::state::clusters::Clusters;
 use crate::tui::state::{Focus, Screen, State};
+use crate::wording::plan_effect::shown_plan;
 pub(super) use group::{GroupAreas, below_list, of_tab};
 
 /// The smallest usable screen, in columns and rows.
@@ -27,6 +28,8 @@ const WITH_CAPTION: u16 = 16;
 const EVENT_DETAILS: u16 = 8;
 /// The height of a summary of three rows.
 const SUMMARY_ONLY: u16 = 5;
+/// The list keeps this many groups above the two assignments.
+const MIN_LISTED_GROUPS: usize = 3;
 
 /// The areas that every screen has.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -113,16 +116,29 @@ pub(super) fn of_list(state: &State, body: Rect) -> ListAreas {
     }
 }
 
-/// Rows go to the summary, then to the groups in trouble, and then to the members.
+/// Rows go to the summary, to the two assignments if the plan would help, to the groups in trouble, and to the options.
 fn list_of_groups(state: &State, body: Rect, tally: u16) -> ListAreas {
     let usual = list(state, body, tally, state.groups.len());
     let Some(group) = state.selected_group().filter(|_| !usual.below.is_empty()) else { return usual };
     let both = usual.table.union(usual.below);
-    let in_trouble = (state.counts.critical + state.counts.warning).min(state.groups.len());
-    let wanted = usual.table.height.max(rows(in_trouble) + 1 + Frames::at(state.size).rows());
+    let height_for = |groups: usize| rows(groups.min(state.groups.len())) + 1 + Frames::at(state.size).rows();
+    let for_trouble = height_for((state.counts.critical + state.counts.warning).max(MIN_LISTED_GROUPS));
+    let summary = group::summary_height(state, group, both);
     // A tall screen keeps some members, even if hundreds of groups are in trouble.
-    let below = (both.height / 3).max(SUMMARY_ONLY).max(group::summary_height(state, group, both));
-    let [table, below] = Layout::vertical([Length(wanted.min(both.height.saturating_sub(below))), Fill(1)]).areas(both);
+    let below = (both.height / 3).max(SUMMARY_ONLY).max(summary);
+    let mut table = usual.table.height.max(for_trouble).min(both.height.saturating_sub(below));
+    if shown_plan(group).is_some() && summary > 0 {
+        // A third row is for a sentence that wraps beside the chart.
+        let summary = summary + u16::from(both.width >= group::WIDE);
+        let beside_plan = both.height.saturating_sub(summary + group::members_height(state, group));
+        let beside_options = beside_plan.saturating_sub(group::options_heights(state, group)[0]);
+        table = table.min(if beside_options >= for_trouble {
+            beside_options
+        } else {
+            beside_plan.max(height_for(MIN_LISTED_GROUPS))
+        });
+    }
+    let [table, below] = Layout::vertical([Length(table), Fill(1)]).areas(both);
     ListAreas { table, below, ..usual }
 }
 
@@ -230,9 +246,9 @@ mod tests {
             let of_tabs = Tab::ALL.map(|tab| of_tab(&state, group, tab, body));
             for areas in of_tabs.into_iter().chain([below_list(&state, of_list(&state, body).below)]) {
                 let GroupAreas { summary, chart, tabs, members, moves, changes, topics, partitions, .. } = areas;
-                let GroupAreas { causes, lanes, rebalances, page, outlook, .. } = areas;
+                let GroupAreas { causes, lanes, rebalances, page, outlook, options, .. } = areas;
                 let all = [summary, chart, tabs, members, moves, changes, topics, partitions];
-                let all = all.into_iter().chain([causes, lanes, rebalances, page, outlook]);
+                let all = all.into_iter().chain([causes, lanes, rebalances, page, outlook, options]);
                 let all: Vec<Rect> = all.filter(|area| !area.is_empty()).collect();
                 for (index, area) in all.iter().enumerate() {
                     assert_eq!(area.intersection(body), *area, "{size:?} {areas:?}");

@@ -4,16 +4,16 @@
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 
-use crate::assign::Assignor;
 use crate::health::{Drain, Severity};
 use crate::look::text;
 use crate::look::theme::Role;
-use crate::monitor::view::{GroupView, PlanView};
+use crate::monitor::plan::{Bars, Measure};
+use crate::monitor::view::{GroupView, PlanView, PlannedMember};
+use crate::table::Priority::Optional;
 use crate::table::Table;
 use crate::table::fit::Placed;
 use crate::table::members::{DIVIDER, MemberRow, Members};
 use crate::tui::canvas::{BOLD, Canvas, Frames, Label, Panel};
-use crate::tui::keymap::{Change, Command};
 use crate::tui::state::{Focus, State};
 use crate::tui::widgets::table::Listed;
 use crate::wording::figures::plural;
@@ -27,7 +27,13 @@ pub(super) fn table<'a>(state: &'a State, group: &'a GroupView) -> Listed<'a, Me
         Some((MemberRow { plan, ..MemberRow::at(group, index)? }, is_fresh, selected))
     });
     let mut table = Listed::new(state, rows).of_list(Focus::Members, state.member_sort, None);
-    table.subject = format!("{} {} {}", group.id, plan.is_some(), group.offers_plan());
+    table.subject = format!("{} {}", group.id, plan.is_some());
+    // Two bars leave room for one figure each: the one that they show.
+    table.priorities = match (plan, measure(state, group)) {
+        (None, _) => &[],
+        (Some(_), Measure::Load) => &[("planned-lag", Optional(0))],
+        (Some(_), Measure::Lag) => &[("load", Optional(0)), ("planned-load", Optional(0))],
+    };
     table
 }
 
@@ -46,7 +52,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
     // The frames of both halves run through the table, so they are drawn after it.
     table.draw_with(canvas, inner, |canvas, row, index, columns| {
         let member = table.rows[index].row;
-        let Some(((remark, role), x)) = member.remark().zip(x_of(columns, &["bar", "load", "partitions", "lag"]))
+        let Some(((remark, style), x)) =
+            member.remark(canvas.look).zip(x_of(columns, &["bar", "load", "partitions", "lag"]))
         else {
             return;
         };
@@ -54,13 +61,13 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
         let remark = if has_state { remark.trim_start_matches("IDLE ") } else { &remark };
         let place = Rect { x, width: divider.map_or(row.right(), |line| line - 1).saturating_sub(x), ..row };
         canvas.clear(place);
-        canvas.paragraph(place, remark, canvas.look.style(role));
+        canvas.paragraph(place, remark, style);
     });
     let is_fresh = state.is_fresh_group(group);
     let (window, has_focus) = (state.members.window(), table.has_focus());
     let hidden = state.members.len() - window.len();
-    let mut now = Panel { has_focus, ..current(canvas, group, is_fresh) };
-    let why_not = is_fresh.then(|| plan::why_not(group, &state.keymap.key(Command::Ask(Change::Assignor)))).flatten();
+    let mut now = Panel { has_focus, ..current(canvas, state, group) };
+    let why_not = is_fresh.then(|| plan::why_not(group)).flatten();
     if let Some(why_not) = why_not.filter(|_| plan.is_none()) {
         let outcome = &now.footer.0;
         let both = if outcome.is_empty() { why_not } else { format!("{outcome}; {why_not}") };
@@ -68,13 +75,23 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
     }
     if hidden > 0 {
         let idle = group.idle.saturating_sub(table.rows.iter().filter(|it| it.row.member.idle.is_some()).count());
-        let idle = if idle > 0 && state.members.filter.is_empty() { format!(", {idle} idle") } else { String::new() };
-        now.bottom_right = Label(format!("{hidden} more{idle}"), canvas.look.style(Role::Muted));
+        let is_changed = |member: &&PlannedMember| member.gained + member.lost > 0;
+        let shows_all_moves = plan.is_some_and(|(plan, _)| {
+            let shown = table.rows.iter().filter_map(|shown| shown.row.planned());
+            shown.filter(is_changed).count() == plan.members.iter().filter(is_changed).count()
+        });
+        now.bottom_right = match idle {
+            1.. if state.members.filter.is_empty() => {
+                Label(format!("{hidden} more, {idle} idle"), canvas.look.theme.highlight())
+            }
+            _ if shows_all_moves => Label(format!("{hidden} more unchanged"), canvas.look.style(Role::Muted)),
+            _ => Label(format!("{hidden} more"), canvas.look.style(Role::Muted)),
+        };
     }
     now.draw(canvas, left);
     if let Some((plan, x)) = plan {
         let right = Rect { x: x + 1, width: area.right().saturating_sub(x + 1), ..area };
-        Panel { has_focus, ..planned(canvas, right, group, plan, is_fresh) }.draw(canvas, right);
+        Panel { has_focus, ..planned(canvas, right, state, group, plan) }.draw(canvas, right);
     }
     canvas.scrollbar(area, window.start, window.len(), state.members.len());
     if state.members.is_empty() {
@@ -82,9 +99,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
     }
 }
 
-/// A bar means load once that is known.
-fn measure(group: &GroupView) -> &'static str {
-    if group.loads().highest().is_some() { "Load" } else { "Lag" }
+fn measure(state: &State, group: &GroupView) -> Measure {
+    Bars { group, has_plan: state.drawn_plan(group).is_some() }.measure()
 }
 
 /// The style of a forecast: only one that never ends is a reason to act.
@@ -93,39 +109,29 @@ fn outcome_style(canvas: &Canvas<'_>, group: &GroupView, drain: Drain) -> Style 
     if is_trouble { canvas.look.style(verdict::shape_role(group)) } else { BOLD }
 }
 
-fn current(canvas: &Canvas<'_>, group: &GroupView, is_fresh: bool) -> Panel {
+fn current(canvas: &Canvas<'_>, state: &State, group: &GroupView) -> Panel {
     let (look, muted) = (canvas.look, canvas.look.style(Role::Muted));
     if !group.kind.reads_partitions() {
         let footer = Label(format!("{} groups commit no offsets, so they have no lag and no plan", group.kind), muted);
         return Panel { footer, ..Panel::titled("Members") };
     }
-    let assignor = group.assignor.as_ref().map(|name| format!(": {}", look.name(name, 24))).unwrap_or_default();
     let drain = group.drains.unwrap_or_default().group.drain;
-    let outcome = plan::outcome_now(group).filter(|_| is_fresh).unwrap_or_default();
+    let outcome = plan::outcome_now(group).filter(|_| state.is_fresh_group(group)).unwrap_or_default();
     let of = if group.last_generation { " of the last generation" } else { "" };
     Panel {
         top_right: Label(format!("{}{of}", plural(group.members_now(), "member")), muted),
         footer: Label(outcome, outcome_style(canvas, group, drain)),
-        ..Panel::titled(format!("{} now{assignor}", measure(group)))
+        ..Panel::titled(plan::title_now(group, measure(state, group), look))
     }
 }
 
-fn planned(canvas: &Canvas<'_>, area: Rect, group: &GroupView, plan: &PlanView, is_fresh: bool) -> Panel {
-    let (room, question) = (canvas.frames.label_room(area), plan::question(&plan.question));
-    let is_own = group.own_assignor() == Some(plan.assignor);
-    let change = plan::members(&plan.question).filter(|_| is_own && plan.assignor != Assignor::LagBalanced);
-    let subject = match change {
-        Some(members) => format!("with {members}"),
-        None if plan.assignor == Assignor::LagBalanced => format!("if {question}"),
-        None => format!("with {question}"),
-    };
-    let titles = if group.advised_switch().is_some() && !group.shows_plan() {
-        [format!("For comparison: {question}"), format!("vs. {question}")]
-    } else {
-        [format!("{} {subject}", measure(group)), question]
-    };
-    let title = text::first_fitting(titles, room);
-    let outcome = if is_fresh { plan::outcome_then(group, plan) } else { String::new() };
+fn planned(canvas: &Canvas<'_>, area: Rect, state: &State, group: &GroupView, plan: &PlanView) -> Panel {
+    let room = canvas.frames.label_room(area);
+    let title = text::first_fitting(
+        [plan::title_then(group, plan, measure(state, group)), plan::question(&plan.question)],
+        room,
+    );
+    let outcome = if state.is_fresh_group(group) { plan::outcome_then(group, plan) } else { String::new() };
     let outcome = match canvas.frames {
         Frames::Whole if text::width(&outcome) > room => outcome.replace("catches up in ", ""),
         _ => outcome,

@@ -38,10 +38,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
         return;
     }
     let top = lags.iter().flatten().copied().fold(1, u64::max);
-    // From 0, a backlog that moves between 300k and 320k would be a line along the top.
-    let lowest = lags.iter().flatten().copied().min().unwrap_or(0);
-    let bottom = if lowest > top / 2 && count(lowest) != count(top) { lowest } else { 0 };
-    canvas.put_right(scale.x, scale.bottom() - 1, SCALE - 1, &count(bottom), muted);
+    // From any other start, a fall from 11k to 10k would look like a full drain.
+    canvas.put_right(scale.x, scale.bottom() - 1, SCALE - 1, "0", muted);
     canvas.put_right(scale.x, scale.y, SCALE - 1, &count(top), muted);
 
     // A time in which the lag could not be read is a gap in the line, and no lag of 0.
@@ -54,7 +52,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
     let last = (lags.len() - 1) as f64;
     let chart = Chart::new(lines.collect()).style(look.style(Role::Text));
     canvas.widget(
-        chart.x_axis(Axis::default().bounds([0.0, last])).y_axis(Axis::default().bounds([bottom as f64, top as f64])),
+        chart.x_axis(Axis::default().bounds([0.0, last])).y_axis(Axis::default().bounds([0.0, top as f64])),
         plot,
     );
 

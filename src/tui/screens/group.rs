@@ -5,7 +5,7 @@ use ratatui::style::{Modifier, Style};
 use ratatui::text::Line;
 use ratatui::widgets::Tabs;
 
-use super::{assignment, changes, chart, group_summary, lanes, moves, page, partitions, rebalances};
+use super::{assignment, changes, chart, group_summary, lanes, moves, options, page, partitions, rebalances};
 use crate::look::text;
 use crate::look::theme::Role;
 use crate::model::Name;
@@ -46,6 +46,7 @@ pub(super) fn draw_in(canvas: &mut Canvas<'_>, areas: &GroupAreas, state: &State
     chart::draw(canvas, areas.chart, state, group, &changes);
     changes::draw(canvas, areas.changes, state, &changes);
     assignment::draw(canvas, areas.members, state, group);
+    options::draw(canvas, areas.options, state, group);
     moves::draw(canvas, areas.moves, state, group);
     partitions::draw(canvas, areas, state, group);
 }

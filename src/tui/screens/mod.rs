@@ -13,6 +13,7 @@ mod groups;
 mod header;
 mod lanes;
 mod moves;
+mod options;
 mod page;
 mod palette;
 mod partitions;

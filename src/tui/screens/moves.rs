@@ -14,6 +14,7 @@ use crate::tui::canvas::{Canvas, Label, Panel};
 use crate::tui::state::State;
 use crate::wording::figures::{count, rate};
 
+use crate::wording::plan_effect::shown_plan;
 use crate::wording::{member, plan};
 
 /// The width of a rate and of a lag, and the gap between two columns.
@@ -23,18 +24,16 @@ const GAP: u16 = 2;
 const WITH_FIGURES: u16 = 56;
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView) {
-    let Some(plan) = state.offered_plan(group).filter(|_| !area.is_empty()) else { return };
+    let Some(plan) = shown_plan(group).filter(|_| !area.is_empty()) else { return };
     let (look, muted, inner) = (canvas.look, canvas.look.style(Role::Muted), canvas.frames.inner(area));
     let all = group.partitions.iter().enumerate().map(|(index, partition)| (partition, group.planned_owner(index)));
     let mut moves: Vec<_> = all.filter(|(partition, to)| to.is_some() && *to != partition.owner).collect();
     // What is in flight changes with every poll, and must not change the order.
     moves.sort_by_key(|(partition, _)| Reverse(partition.lag.records().filter(|_| !partition.rates.in_flight)));
     let hidden = moves.split_off(moves.len().min(inner.height.into())).len();
-    let built_in = plan::built_in(group).filter(|_| !group.is_plan_requested() && state.is_fresh_group(group));
     Panel {
         top_right: Label(plan::caveat(group, plan).unwrap_or_default().to_owned(), muted),
         footer: Label(if hidden > 0 { format!("{hidden} more") } else { String::new() }, muted),
-        bottom_right: Label(built_in.unwrap_or_default(), muted),
         ..Panel::titled("Moves")
     }
     .draw(canvas, area);

@@ -3,13 +3,16 @@
 use std::sync::Arc;
 
 use crate::assign::Assignor;
+use crate::health::Drain;
 use crate::model::Name;
+use crate::monitor::plan::PlanOption;
 use crate::monitor::view::{Fit, GroupView, PlanView};
 use crate::monitor::{Question, QuestionError, what_if};
 use crate::tui::keymap::Change;
 use crate::tui::state::breakdown::Summing;
 use crate::tui::state::{Screen, State, Tab};
 use crate::wording::plan_effect::shown_plan;
+use crate::wording::verdict::is_quiet;
 
 /// A question about the open group, and the view that answers it.
 #[derive(Debug)]
@@ -39,14 +42,54 @@ impl State {
         asked.filter(|asked| asked.id == group.id).unwrap_or_else(|| group.as_recommended())
     }
 
-    /// The plan in the right half. The list has that half only where it is the answer.
+    /// The plan in the right half. The list has that half only if the plan would help.
     pub(in crate::tui) fn drawn_plan<'a>(&self, group: &'a GroupView) -> Option<&'a PlanView> {
-        if matches!(self.tab(), Some((Tab::Assignment, _))) { group.plan() } else { shown_plan(group) }
+        // A plan counts an unknown lag as 0, which must not be shown as a figure.
+        let has_lag = group.shown_lag().is_some();
+        if has_lag && matches!(self.tab(), Some((Tab::Assignment, _))) { group.plan() } else { shown_plan(group) }
     }
 
-    /// The same, unless it is only there for comparison.
-    pub(in crate::tui) fn offered_plan<'a>(&self, group: &'a GroupView) -> Option<&'a PlanView> {
+    /// The same, unless Do is about another assignor, or the plan would not help.
+    fn offered_plan<'a>(&self, group: &'a GroupView) -> Option<&'a PlanView> {
         self.drawn_plan(group).filter(|_| group.offers_plan())
+    }
+
+    /// The rows of Options. The left half has the forecast for leaving the group alone, so that is a row only if Do means it.
+    pub(in crate::tui) fn listed_options<'a>(&self, group: &'a GroupView) -> Vec<&'a PlanOption> {
+        if !self.is_fresh_group(group) || (is_quiet(group) && shown_plan(group).is_none()) {
+            return Vec::new();
+        }
+        let [leave, changes @ ..] = group.options().rows() else { return Vec::new() };
+        if !changes.iter().any(|option| matches!(option.drain.drain, Drain::In(_) | Drain::Never)) {
+            return Vec::new();
+        }
+        group.marked_option().filter(|marked| *marked == leave).into_iter().chain(changes).collect()
+    }
+
+    /// What `a` draws for a group with options: the one that Do means, the others, and then the assignors without a row.
+    /// `None` if the user has asked for something else, such as other members, which must then stay.
+    fn next_option(&self) -> Option<Question> {
+        let group = self.asked_group()?.unpacked().as_recommended();
+        let mut options = self.listed_options(group);
+        let marked = options.iter().position(|option| Some(*option) == group.marked_option());
+        options.rotate_left(marked.unwrap_or(0));
+        let mut questions: Vec<Question> = options.into_iter().filter_map(|option| group.question_of(option)).collect();
+        let first = questions.first()?.clone();
+        for other in Assignor::ALL.into_iter().filter(|assignor| is_offered(group, *assignor)).map(Question::of) {
+            if !questions.contains(&other) {
+                questions.push(other);
+            }
+        }
+        let drawn = match (&self.asked, self.offered_plan(group)) {
+            (Some(asked), _) => &asked.question,
+            (None, Some(plan)) if plan.question == first || group.is_plan_requested() => &plan.question,
+            (None, _) => return Some(first),
+        };
+        // A plan that is drawn without being asked for ends the round, so nothing may come after it.
+        let usual = self.offered_plan(group).map(|plan| &plan.question);
+        questions.sort_by_key(|question| Some(question) == usual);
+        let position = questions.iter().position(|question| question == drawn)?;
+        Some(questions.swap_remove((position + 1) % questions.len()))
     }
 
     /// The question about the open group that the screen answers.
@@ -140,6 +183,7 @@ impl State {
         question.without.clear();
         // The advice has a number of members of its own, which must not replace one that the user has chosen.
         let advised = group.advised_switch().filter(|advised| advised.assignor.is_built_in() && self.asked.is_none());
+        let advised = self.next_option().or(advised);
         let was_chosen = self.asked.as_ref().is_some_and(|asked| asked.is_assignor_chosen);
         let changes_members = matches!(change, Change::More | Change::Fewer);
         if changes_members && self.asked.is_none() {
@@ -174,13 +218,13 @@ impl State {
     }
 }
 
-/// The next assignor that the group's protocol supports, or that is not part of Kafka.
+/// Whether the group's protocol supports an assignor, or it is not part of Kafka.
+fn is_offered(group: &GroupView, assignor: Assignor) -> bool {
+    !assignor.is_built_in() || group.basis.as_ref().is_some_and(|basis| basis.fit(assignor) != Fit::NotThisProtocol)
+}
+
 fn next_assignor(group: &GroupView, now: Assignor) -> Assignor {
-    let offered = |assignor: &Assignor| {
-        let fits = group.basis.as_ref().is_some_and(|basis| basis.fit(*assignor) != Fit::NotThisProtocol);
-        fits || !assignor.is_built_in()
-    };
     let place = Assignor::ALL.iter().position(|assignor| *assignor == now).map_or(0, |place| place + 1);
     let all = Assignor::ALL.iter().cycle().skip(place).take(Assignor::ALL.len());
-    all.copied().find(offered).unwrap_or(now)
+    all.copied().find(|assignor| is_offered(group, *assignor)).unwrap_or(now)
 }

@@ -29,14 +29,16 @@ fn fault_of(bench: &Bench) -> Option<&'static str> {
     {
         return Some("the summary is cut");
     }
-    let panels = [areas.chart, areas.changes, areas.members, areas.moves, areas.partitions];
+    let panels = [areas.chart, areas.changes, areas.members, areas.options, areas.moves, areas.partitions];
     if panels.into_iter().any(|panel| !panel.is_empty() && within(Frames::Whole.inner(panel)).is_empty()) {
         return Some("a panel is empty");
     }
-    let names_plan = action.contains("lag-balanced");
-    let has_other_step = !names_plan && group.advice().iter().any(|advice| !advice.is_secondary());
+    let is_plan_drawn = state.drawn_plan(group).is_some() && within(areas.members).contains("lagbalanced");
+    if group.would_gain() && !crate::wording::verdict::is_quiet(group) && !is_plan_drawn {
+        return Some("a plan that would help is not drawn");
+    }
     match state.drawn_plan(group) {
-        Some(_) if has_other_step => Some("a plan is drawn beside another step"),
+        Some(_) if group.is_plan_ruled_out() => Some("a plan is drawn that the cause rules out"),
         Some(plan) if action.starts_with("Move ") && !action.starts_with(&format!("Move {} ", plan.moves)) => {
             Some("Do has other moves than the plan")
         }
@@ -63,5 +65,5 @@ fn a_plan_leaves_nothing_with_a_member_that_has_crashed() {
     let group = view.group(&Name::new("shipping")).unwrap();
     let crashed = group.members.iter().position(|member| member.name().raw() == "shipping-2").unwrap();
     assert_eq!(group.plan().unwrap().members[crashed].partitions, 0);
-    assert!(!group.shows_plan());
+    assert!(crate::wording::plan_effect::shown_plan(group).is_none());
 }

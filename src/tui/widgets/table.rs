@@ -34,6 +34,8 @@ pub(crate) struct Listed<'a, T: Table> {
     pub subject: String,
     /// The filter's field for the names of the rows.
     pub field: Option<Field>,
+    /// The columns that matter more or less than usual for these rows.
+    pub priorities: &'static [(&'static str, Priority)],
 }
 
 /// What is done in the same way to every table.
@@ -53,7 +55,17 @@ impl<'a, T: Table> Listed<'a, T> {
             Shown { row, is_fresh }
         };
         let rows = rows.enumerate().map(shown).collect();
-        Self { state, list: None, choice: None, sort: None, rows, selected, subject: String::new(), field: None }
+        Self {
+            state,
+            list: None,
+            choice: None,
+            sort: None,
+            rows,
+            selected,
+            subject: String::new(),
+            field: None,
+            priorities: &[],
+        }
     }
 
     pub(crate) fn of_list(self, list: Focus, sort: Sort<T>, choice: Option<columns::Table>) -> Self {
@@ -70,13 +82,25 @@ impl<'a, T: Table> Listed<'a, T> {
         let offer = |index: usize| {
             let (column, needed) = (&T::COLUMNS[index], kept.get(index).copied().unwrap_or(0));
             let offer = column.offer(index, needed.max(title_width(&column.title(&self.rows, &context))), &context);
-            let Some(chosen) = chosen else {
+            // An order that the user has chosen cannot be read without its column.
+            let is_sorted = self.sort.is_some_and(|sort| sort != Sort::default() && sort.by == index);
+            let (position, priority) = if let Some(chosen) = chosen {
+                let position =
+                    chosen.iter().position(|name| *name == column.name).or(is_sorted.then_some(chosen.len()))?;
+                (position, Priority::Essential(position as u8))
+            } else {
                 let is_hidden = self.choice.is_some_and(|table| own.hides(table, column.name));
-                return (needed > 0 && column.medium != Medium::OnRequest && !is_hidden).then_some(offer);
+                if !is_sorted && (needed == 0 || column.medium == Medium::OnRequest || is_hidden) {
+                    return None;
+                }
+                let changed = self.priorities.iter().find(|(name, _)| *name == column.name);
+                (offer.position, changed.map_or(offer.priority, |(_, priority)| *priority))
             };
-            let position = chosen.iter().position(|name| *name == column.name)?;
-            let priority =
-                if offer.priority > Priority::Name { Priority::Essential(position as u8) } else { offer.priority };
+            let priority = match offer.priority {
+                Priority::Fixed | Priority::Name => offer.priority,
+                _ if is_sorted => Priority::Fixed,
+                _ => priority,
+            };
             Some(Offer { position, priority, ..offer })
         };
         (0..T::COLUMNS.len()).filter_map(offer).collect()

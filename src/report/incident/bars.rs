@@ -1,0 +1,105 @@
+//! The current assignment beside the plan, as the dashboard draws them.
+
+use std::fmt::Write;
+
+use crate::look::Look;
+use crate::model::figures::count;
+use crate::monitor::plan::{Bars, Measure, Side};
+use crate::monitor::view::GroupView;
+use crate::report::document::{Figure, escape_html};
+use crate::wording::plan;
+use crate::wording::plan_effect::shown_plan;
+
+const MAX_MEMBERS: usize = 8;
+const NAME_CHARACTERS: usize = 24;
+const LEGEND_CHARACTERS: usize = 100;
+/// Sizes in pixels.
+const NAME_WIDTH: f64 = 180.0;
+const BAR_WIDTH: f64 = 330.0;
+const HALF_WIDTH: f64 = 410.0;
+const ROW_HEIGHT: usize = 24;
+const CHARACTER_WIDTH: f64 = 7.0;
+
+/// `None` unless the plan would have helped at that time.
+pub(super) fn figure(group: &GroupView, time: &str, look: &Look) -> Option<Figure> {
+    let plan = shown_plan(group)?;
+    let bars = Bars { group, has_plan: true };
+    let is_unchanged =
+        |member: usize| plan.members.get(member).is_none_or(|planned| planned.gained + planned.lost == 0);
+    let mut members: Vec<usize> = (0..group.members.len()).collect();
+    members.sort_by(|a, b| bars.value(*b, Side::Current).total_cmp(&bars.value(*a, Side::Current)));
+    members.sort_by_key(|member| is_unchanged(*member));
+    members.truncate(MAX_MEMBERS);
+
+    let outcome = plan::outcome_then(group, plan);
+    let words = format!("With {} at {time}: {outcome}.", plan::question(&plan.question));
+    let (width, height) = (NAME_WIDTH + 2.0 * HALF_WIDTH, ROW_HEIGHT * (members.len() + 3));
+    let mut svg =
+        format!("<svg viewBox=\"0 0 {width} {height}\" role=\"img\" aria-label=\"{}\">\n", escape_html(&words));
+    let names: Vec<_> = members.iter().map(|member| group.members[*member].name()).collect();
+    for (row, name) in (1..).zip(look.names(&names, NAME_CHARACTERS)) {
+        label(&mut svg, (0.0, row), "", &name);
+    }
+    let halves = [
+        (
+            Side::Current,
+            NAME_WIDTH,
+            format!("{} at {time}", bars.measure().title()),
+            plan::outcome_now(group).unwrap_or_default(),
+        ),
+        (Side::Planned, NAME_WIDTH + HALF_WIDTH, plan::title_then(group, plan, bars.measure()), outcome),
+    ];
+    for (side, left, title, outcome) in halves {
+        label(&mut svg, (left, 0), "mark", &title);
+        for (row, member) in (1..).zip(&members) {
+            bar(&mut svg, (left, row), bars, *member, side);
+        }
+        label(&mut svg, (left, members.len() + 1), "mark", &outcome);
+    }
+    if members.len() < group.members.len() {
+        label(&mut svg, (0.0, members.len() + 1), "", &format!("{} more", group.members.len() - members.len()));
+    }
+    let legend = format!("Partitions of {}; * moves", plan::legend(bars, LEGEND_CHARACTERS, look));
+    label(&mut svg, (NAME_WIDTH, members.len() + 2), "", &legend);
+    Some(Figure { svg: svg + "</svg>\n", words })
+}
+
+fn bar(svg: &mut String, (left, row): (f64, usize), bars: Bars<'_>, member: usize, side: Side) {
+    let value = bars.value(member, side);
+    let length = BAR_WIDTH * (value / bars.scale()).min(1.0);
+    let (class, figure) = match bars.loads(side).and_then(|loads| loads.of(member)) {
+        Some(load) if bars.measure() == Measure::Load => {
+            (if value > 1.0 { "critical" } else { "ok" }, load.to_string())
+        }
+        _ => ("unknown", count(value as u128)),
+    };
+    // The whole bar lies below the segments, so thousands of partitions that are thinner than a pixel need no element.
+    rectangle(svg, (left, row), length, class);
+    let mut x = left;
+    for segment in bars.segments(member, side) {
+        let (width, name) = (segment.share * length, segment.label());
+        if width >= 2.0 {
+            rectangle(svg, (x, row), width, &format!("{} segment", if segment.moves { "note" } else { class }));
+        }
+        if width >= CHARACTER_WIDTH * (name.len() + 1) as f64 {
+            label(svg, (x + CHARACTER_WIDTH / 2.0, row), "verdict", &name);
+        }
+        x += width;
+    }
+    if bars.measure() == Measure::Load {
+        let (x, top) = (left + BAR_WIDTH / bars.scale(), ROW_HEIGHT * row);
+        let _ = writeln!(svg, "<path class=\"event\" d=\"M{x:.1} {top}v{ROW_HEIGHT}\"/>");
+    }
+    label(svg, (left + BAR_WIDTH + CHARACTER_WIDTH, row), "", &figure);
+}
+
+fn rectangle(svg: &mut String, (x, row): (f64, usize), width: f64, class: &str) {
+    let y = ROW_HEIGHT * row + 3;
+    // Writing to a string cannot fail.
+    let _ = writeln!(svg, "<rect class=\"{class}\" x=\"{x:.1}\" y=\"{y}\" width=\"{width:.1}\" height=\"18\"/>");
+}
+
+fn label(svg: &mut String, (x, row): (f64, usize), class: &str, words: &str) {
+    let y = ROW_HEIGHT * row + 16;
+    let _ = writeln!(svg, "<text class=\"{class}\" x=\"{x:.1}\" y=\"{y}\">{}</text>", escape_html(words));
+}
