@@ -81,6 +81,11 @@ impl fmt::Display for Pattern {
     }
 }
 
+/// Whether a text has what regular expressions usually have. People bring those from kafka_exporter and k9s.
+pub(crate) fn looks_like_regex(text: &str) -> bool {
+    text.starts_with('^') || text.ends_with('$') || text.contains(".*")
+}
+
 /// The globs of a list. A comma within `{}` or `[]`, or after a backslash, belongs to its glob.
 pub(crate) fn split(list: &str) -> Vec<&str> {
     let (mut depth, mut is_escaped) = (0_usize, false);

@@ -236,7 +236,7 @@ fn members(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
 
 fn rebalances(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     let count = rebalance::per_hour(group, cx.look);
-    if group.rebalances.frequency.per_hour == 0 { cx.muted(count) } else { count.into() }
+    if group.rebalances.frequency.per_hour == 0 { cx.muted(count) } else { cx.highlighted(count) }
 }
 
 fn largest(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {

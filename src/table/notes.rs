@@ -1,5 +1,9 @@
 //! The notes of a group's row: lost records, the cause of its trouble, and the three highlights.
 
+use std::sync::Arc;
+
+use ratatui::style::Style;
+
 use super::groups::GroupRow;
 use super::{Cell, Context};
 use crate::health::Severity;
@@ -31,7 +35,7 @@ const CAUSES: [(&str, &str); 23] = [
     ("silent_members", "member hangs"),
     ("no_consumers", "no consumer"),
     ("waits_on_purpose", "constant delay"),
-    ("await_effect", "just changed"),
+    ("await_effect", "settling"),
     ("slow_deployment", "slow deployment?"),
     ("shared_limit", "shared limit?"),
     ("costly_records", "costly records?"),
@@ -41,16 +45,21 @@ const CAUSES: [(&str, &str); 23] = [
     ("more_members", "too few members"),
 ];
 
+const UNEVEN_LAG: &str = "uneven lag";
+const TOO_FEW_PARTITIONS: &str = "too few partitions";
+const LAG_GROWS: &str = "lag grows";
+const NO_INPUT: &str = "no input";
+
 struct Note {
-    role: Role,
+    style: Style,
     full: String,
     short: String,
 }
 
 impl Note {
-    fn new(role: Role, words: impl Into<String>) -> Self {
+    fn new(style: Style, words: impl Into<String>) -> Self {
         let full = words.into();
-        Self { role, short: full.clone(), full }
+        Self { style, short: full.clone(), full }
     }
 }
 
@@ -66,35 +75,57 @@ pub(super) fn cell(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     while notes.len() > 1 && width(&notes) > cx.room {
         notes.pop();
     }
-    let cells = notes.into_iter().map(|note| cx.paint(note.role, note.full));
+    let cells = notes.into_iter().map(|note| Cell::from(note.full).styled(note.style));
     cells.reduce(|all, next| all.then(", ").then(next)).unwrap_or_default()
 }
 
 /// The most important first. A narrow column has room for one or two.
 fn notes(GroupRow { group, has_metadata_news, .. }: GroupRow<'_>, cx: &Context<'_>) -> Vec<Note> {
-    let is_in_trouble = group.judgement.severity <= Severity::Warn;
-    let lost = u128::from(group.lost_records().unwrap_or(0)) + group.totals.lost;
-    let lost = (lost > 1 && !cx.is_print).then(|| Note::new(Role::Critical, format!("lost {}", count(lost))));
-    let storm = rebalance::storm(group, cx.look).map(|full| Note { role: Role::Warn, full, short: "storm".to_owned() });
-    // Idle members are a warning while partitions wait elsewhere.
-    let role = if is_in_trouble { Role::Warn } else { Role::Text };
-    let idle = (group.idle > 0).then(|| Note::new(role, format!("{} idle", group.idle)));
+    let (plain, highlight) = (cx.look.style(Role::Text), cx.look.theme.highlight());
+    let lost = lost(group).filter(|_| !cx.is_print);
+    let lost = lost.map(|lost| Note::new(cx.look.style(Role::Critical), format!("lost {}", count(lost))));
+    let storm = rebalance::storm(group, cx.look).map(|storm| Note::new(highlight, storm));
+    let idle = (group.idle > 0).then(|| Note::new(highlight, format!("{} idle", group.idle)));
     let hash = has_metadata_news.then(|| hash_note(group, cx));
-    let cause = (is_in_trouble && !cx.is_print).then(|| cause(group)).flatten().map(|it| Note::new(Role::Text, it));
-    let grows = (group.is_falling_behind() && !cx.is_print).then(|| Note::new(Role::Text, "lag grows"));
+    let cause =
+        (is_in_trouble(group) && !cx.is_print).then(|| cause(group)).flatten().map(|words| Note::new(plain, words));
+    let grows = (group.is_falling_behind() && !cx.is_print).then(|| Note::new(plain, LAG_GROWS));
     let silence = group.assessment().silence().map(|time| Note {
-        role,
-        full: format!("no input for {}", round_time(time)),
-        short: "no input".to_owned(),
+        style: if is_in_trouble(group) { cx.look.style(Role::Warn) } else { plain },
+        full: format!("{NO_INPUT} for {}", round_time(time)),
+        short: NO_INPUT.to_owned(),
     });
-    [lost, cause, storm, silence, idle, hash, grows].into_iter().flatten().collect()
+    [lost, storm, cause, silence, idle, hash, grows].into_iter().flatten().collect()
+}
+
+/// Whether a filter accepts the words of one of the notes. It has fields of its own for idle members and storms.
+pub(crate) fn any(group: &Arc<GroupView>, accepts: &dyn Fn(&str) -> bool) -> bool {
+    // A cause takes plans to find, so most searches must not ask for it.
+    let mut causes = CAUSES.iter().map(|(_, words)| *words).chain([UNEVEN_LAG, TOO_FEW_PARTITIONS]);
+    (lost(group).is_some() && accepts("lost"))
+        || (group.is_falling_behind() && accepts(LAG_GROWS))
+        || (group.assessment().silence().is_some() && accepts(NO_INPUT))
+        || (group.metadata_news().is_some() && accepts(metadata_change(group)))
+        || (is_in_trouble(group) && causes.any(accepts) && cause(group.unpacked()).is_some_and(accepts))
+}
+
+fn is_in_trouble(group: &GroupView) -> bool {
+    group.judgement.severity <= Severity::Warn
+}
+
+fn lost(group: &GroupView) -> Option<u128> {
+    Some(u128::from(group.lost_records().unwrap_or(0)) + group.totals.lost).filter(|lost| *lost > 1)
+}
+
+fn metadata_change(group: &GroupView) -> &'static str {
+    if hash_changes::is_hashed(group) { "hash changed" } else { "topic changed" }
 }
 
 fn hash_note(group: &GroupView, cx: &Context<'_>) -> Note {
-    let (what, short) = if hash_changes::is_hashed(group) { ("hash", "new hash") } else { ("topic", "topics") };
+    let what = metadata_change(group);
     let time = metadata::last_change_time(group).filter(|_| !cx.is_print);
     let time = time.map(|wall| format!(" {}", cx.look.zone.minute(wall, cx.view.wall(cx.now)))).unwrap_or_default();
-    Note { role: Role::Text, full: format!("{what} changed{time}"), short: short.to_owned() }
+    Note { style: cx.look.theme.highlight(), full: format!("{what}{time}"), short: what.to_owned() }
 }
 
 fn cause(group: &GroupView) -> Option<&'static str> {
@@ -103,11 +134,11 @@ fn cause(group: &GroupView) -> Option<&'static str> {
         // More members may be the only cure that the client has, and still none is missing.
         if group.is_unevenly_assigned() {
             let is_overloaded = group.loads().highest().is_some_and(|(_, load)| load.ratio > 1.0);
-            return Some(if is_overloaded { "uneven load" } else { "uneven lag" });
+            return Some(if is_overloaded { "uneven load" } else { UNEVEN_LAG });
         }
         // No number of members helps. Beside "2 idle", "too few members" would be wrong.
         if first.is(&MORE_MEMBERS) && first.figure("target").is_none() {
-            return Some("too few partitions");
+            return Some(TOO_FEW_PARTITIONS);
         }
     }
     CAUSES.iter().find(|(remedy, _)| *remedy == first.remedy).map(|(_, words)| *words)

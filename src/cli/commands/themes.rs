@@ -45,11 +45,12 @@ fn listed(coloured: bool, depth: Depth) -> String {
         let line = format!("{name:14}{}\n", Theme::what(name));
         // Without colours, all themes look the same.
         let Some(theme) = Theme::load(name, depth).ok().filter(|_| coloured) else { return line };
-        let words = SAMPLE.map(|(word, role)| {
-            let style: ContentStyle = theme.style(Role::Text).patch(theme.style(role)).into_crossterm();
+        let samples = SAMPLE.into_iter().map(|(word, role)| (word, theme.style(role)));
+        let words = samples.chain([("2 idle", theme.highlight())]).map(|(word, style)| {
+            let style: ContentStyle = theme.style(Role::Text).patch(style).into_crossterm();
             style.apply(format!(" {word} ")).to_string()
         });
-        format!("{line}{:13}{}\n\n", "", words.concat())
+        format!("{line}{:13}{}\n\n", "", words.collect::<String>())
     };
     let themes: String = Theme::names().into_iter().map(theme).collect();
     themes + CHOOSE

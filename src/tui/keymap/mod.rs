@@ -142,8 +142,8 @@ const LISTS: &[Place] = &[Groups, Slices, Group, Problems, Rebalances, Events];
 /// The same, and the page that lists topics.
 const ROWS: &[Place] = &[Groups, Slices, Group, Problems, Rebalances, Events, Metadata];
 
-/// The places that can be a tab of a group's screen.
-const TABS: &[Place] = &[Group, Rebalances, Metadata, Page];
+/// The list of groups, and the places that can be a tab of a group's screen.
+const TABS: &[Place] = &[Groups, Group, Rebalances, Metadata, Page];
 /// The places that show a plan.
 const PLANS: &[Place] = &[Groups, Group];
 
@@ -182,23 +182,28 @@ pub(super) static BINDINGS: &[Binding] = &[
     bind(Command::Open, "open", &[Enter, Right, Char('l')], "open the selected row; an event opens at its time")
         .only(ROWS)
         .hint("open", &[Groups, Slices, Problems, Rebalances, Events]),
-    bind(Command::NextPane, "next-pane", &[Tab, BackTab], "the group's next tab; with Shift, the one before")
+    bind(Command::NextPane, "next-pane", &[Tab, BackTab], "the next highlighted group, or tab; Shift goes back")
         .only(TABS)
         .hint("next tab", TABS),
     bind(Command::Filter, "filter", &[Char('/')], "filter as you type; Enter keeps it, Esc clears it")
         .only(LISTS)
         .hint("filter", &[Groups, Slices, Problems, Rebalances, Events]),
-    bind(Command::Ask(Change::Assignor), "next-assignor", &[Char('a')], "what if: each other assignor")
-        .only(PLANS)
-        .hint("assignors", PLANS),
+    bind(
+        Command::Ask(Change::Assignor),
+        "next-assignor",
+        &[Char('a')],
+        "what if: each option, and each other assignor",
+    )
+    .only(PLANS)
+    .hint("assignors", PLANS),
     bind(
         Command::Ask(Change::More),
         "more-members",
         &[Char('+'), Char('=')],
-        "what if: add a member, with the same assignor",
+        "what if: one more member, with the same assignor",
     )
     .only(PLANS)
-    .hint("add a member", PLANS),
+    .hint("try one more", PLANS),
     bind(Command::Copy, "copy", &[Char('y')], "copy the plan or the step, or else the name")
         .only(&[Groups, Slices, Group, Problems, Rebalances, Events, Page])
         .hint("copy name", &[Groups, Group, Page]),

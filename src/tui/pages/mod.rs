@@ -93,6 +93,8 @@ const LEGEND: &[(&str, &str)] = &[
         "LOAD",
         "a member's input divided by its capacity; above the mark of 100 %, its lag grows; ~ assumes the capacity",
     ),
+    ("0==1*== +3", "a member's partitions: * moves under the plan, +3 counts the rest; a letter stands for a topic"),
+    ("tight", "an option that leaves a member less than 5 % of its capacity to spare"),
     ("idle", "members without partitions"),
     ("storm 9/5m", "9 rebalances within 5 minutes, which is too many (--storm)"),
     ("hash changed", "the hash of a topic changed (KIP-1101), which rebalances the group; m says why"),
@@ -101,9 +103,10 @@ const LEGEND: &[(&str, &str)] = &[
 
 /// The terms of a filter.
 const FILTER: &[(&str, &str)] = &[
-    ("pay", "anywhere in the row: names, topics, members, hosts, verdict, state; smart case"),
+    ("pay", "anywhere in the row: names, topics, members, hosts, verdict, state, notes; smart case"),
     ("topic:pay", "only in topics; also group: owner: host: member: client: broker: assignor: verdict: state: type:"),
     ("billing*", "a whole name; * is any text, ? any character"),
+    ("^bill  bill.*eu", "a regular expression, if it has ^, $ or .*"),
     ("topic=pay", "exactly this name"),
     ("idle: storm:", "groups with idle members; groups that rebalance too often"),
     ("pay|fraud", "either of them"),

@@ -90,6 +90,9 @@ fn word(state: &State, binding: &Binding) -> Option<String> {
     let tab = state.tab().map(|(tab, _)| tab);
     let group = state.tab().map_or_else(|| state.shown_group(), |(_, id)| state.group(id));
     let applies = match binding.command {
+        Command::NextPane if state.place() == Place::Groups => {
+            return state.has_highlights().then(|| "highlights".to_owned());
+        }
         Command::NextPane => tab.is_some(),
         Command::Quit => state.overview == Overview::None,
         Command::Ask(_) => tab != Some(Tab::Partitions) && group.is_some_and(|group| group.basis.is_some()),

@@ -51,31 +51,42 @@ pub(super) fn draw_in(canvas: &mut Canvas<'_>, areas: &GroupAreas, state: &State
     partitions::draw(canvas, areas, state, group);
 }
 
+/// How much the title of a tab says.
+#[derive(Clone, Copy)]
+enum Form {
+    WithHighlight,
+    Name,
+    Abbreviated,
+}
+
 /// The titles of the tabs, in as few words as this width needs. The open one has brackets, which show without colours.
-fn titles(state: &State, group: &GroupView, open: Tab, width: u16) -> [(String, Role); 5] {
-    let storm = rebalance::storm(group, &state.look);
-    let title = |tab: Tab, is_short: bool| {
-        let (long, short, role) = match tab {
-            Tab::Assignment => ("Assignment".to_owned(), "Plan", Role::Muted),
-            Tab::Partitions => ("Partitions".to_owned(), "Part.", Role::Muted),
-            Tab::Rebalances => match &storm {
-                Some(storm) => (format!("Rebalances: {storm}"), "Rebal.", Role::Warn),
-                None => ("Rebalances".to_owned(), "Rebal.", Role::Muted),
-            },
-            Tab::TopicHash if state.has_metadata_news(group) => ("Topic hash: new".to_owned(), "Hash", Role::Text),
-            Tab::TopicHash => ("Topic hash".to_owned(), "Hash", Role::Muted),
-            Tab::Details => ("Details".to_owned(), "Details", Role::Muted),
+fn titles(state: &State, group: &GroupView, open: Tab, width: u16) -> [(String, Style); 5] {
+    let look = &state.look;
+    let title = |tab: Tab, form: Form| {
+        let (name, abbreviation, highlight) = match tab {
+            Tab::Assignment => ("Assignment", "Plan", (group.idle > 0).then(|| format!("{} idle", group.idle))),
+            Tab::Partitions => ("Partitions", "Part.", None),
+            Tab::Rebalances => ("Rebalances", "Rebal.", rebalance::storm(group, look)),
+            Tab::TopicHash => ("Topic hash", "Hash", state.has_metadata_news(group).then(|| "new".to_owned())),
+            Tab::Details => ("Details", "Details", None),
         };
-        let words = if is_short { short } else { &long };
-        (if tab == open { format!("[{words}]") } else { format!(" {words} ") }, role)
+        let words = match (form, &highlight) {
+            (Form::WithHighlight, Some(highlight)) => &format!("{name}: {highlight}"),
+            (Form::Abbreviated, _) => abbreviation,
+            _ => name,
+        };
+        let style = if highlight.is_some() { look.theme.highlight() } else { look.style(Role::Muted) };
+        (if tab == open { format!("[{words}]") } else { format!(" {words} ") }, style)
     };
-    let long = Tab::ALL.map(|tab| title(tab, false));
-    let fits = long.iter().map(|(words, _)| text::width(words)).sum::<usize>() <= usize::from(width);
-    if fits { long } else { Tab::ALL.map(|tab| title(tab, true)) }
+    let in_form = |form| Tab::ALL.map(|tab| title(tab, form));
+    let fits = |titles: &[(String, Style); 5]| {
+        titles.iter().map(|(words, _)| text::width(words)).sum::<usize>() <= usize::from(width)
+    };
+    [Form::WithHighlight, Form::Name].into_iter().map(in_form).find(fits).unwrap_or_else(|| in_form(Form::Abbreviated))
 }
 
 /// The spaces between two titles.
-fn gap(titles: &[(String, Role)], width: u16) -> usize {
+fn gap(titles: &[(String, Style)], width: u16) -> usize {
     let used: usize = titles.iter().map(|(words, _)| text::width(words)).sum();
     (usize::from(width).saturating_sub(used) / (titles.len() - 1)).min(2)
 }
@@ -83,7 +94,7 @@ fn gap(titles: &[(String, Role)], width: u16) -> usize {
 fn tabs(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView, open: Tab) {
     let (look, titles) = (canvas.look, titles(state, group, open, area.width));
     let divider = " ".repeat(gap(&titles, area.width));
-    let lines = titles.into_iter().map(|(words, role)| Line::styled(words, look.style(role)));
+    let lines = titles.into_iter().map(|(words, style)| Line::styled(words, style));
     let highlight = Style::new().remove_modifier(Modifier::DIM).patch(look.style(Role::Accent)).patch(BOLD);
     let tabs = Tabs::new(lines).select(open as usize).highlight_style(highlight).divider(divider).padding("", "");
     canvas.widget(tabs, area);

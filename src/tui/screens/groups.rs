@@ -6,6 +6,7 @@ use ratatui::style::Style;
 
 use crate::look::theme::Role;
 use crate::monitor::view::{Counts, GroupView, NO_GROUPS, TallyPart};
+use crate::table::Priority;
 use crate::table::groups::{GroupRow, Groups, listed};
 use crate::tui::canvas::{Canvas, Label, Panel};
 use crate::tui::layout;
@@ -16,6 +17,9 @@ use crate::tui::state::{Focus, Freshness, State};
 use crate::tui::widgets::table::Listed;
 use crate::wording::figures::plural;
 use crate::wording::selection::{NO_READERS, suggestion};
+
+/// The least width at which the rebalances of the last hour go before other figures.
+const WITH_REBALANCES: u16 = 120;
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     let areas = layout::of_list(state, area);
@@ -77,6 +81,10 @@ pub(super) fn table_of<'a>(
     };
     let mut table = Listed::new(state, groups.map(row)).of_list(Focus::Groups, state.group_sort, Some(Table::Groups));
     table.field = Some(Field::Group);
+    if state.size.0 >= WITH_REBALANCES && state.view.groups.iter().any(|group| group.rebalances.frequency.per_hour > 0)
+    {
+        table.priorities = &[("rebalances", Priority::Essential(4))];
+    }
     table
 }
 

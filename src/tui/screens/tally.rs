@@ -1,6 +1,7 @@
 //! The line above the groups: how many are in trouble, the three highlights, and what lagtop cannot read.
 
 use ratatui::layout::Rect;
+use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use crate::look::theme::Role;
@@ -15,8 +16,8 @@ const GAP: &str = "  ";
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     let (counts, is_fresh) = (state.counts, state.is_fresh());
-    let span = |(words, role): (String, Role)| {
-        Span::styled(words + GAP, canvas.look.style(if is_fresh { role } else { Role::Muted }))
+    let span = |(words, style): (String, Style)| {
+        Span::styled(words + GAP, if is_fresh { style } else { canvas.look.style(Role::Muted) })
     };
     let severities = [
         (counts.critical, format!("{} critical", counts.critical), Role::Critical),
@@ -26,8 +27,11 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
         (state.tally.dormant, format!("{} dormant", state.tally.dormant), Role::Muted),
     ];
     let was = (!is_fresh && counts != Counts::default()).then(|| Span::styled("was: ", canvas.look.style(Role::Muted)));
-    let mut left: Line<'_> =
-        severities.into_iter().filter(|(count, ..)| *count > 0).map(|(_, words, role)| span((words, role))).collect();
+    let mut left: Line<'_> = severities
+        .into_iter()
+        .filter(|(count, ..)| *count > 0)
+        .map(|(_, words, role)| span((words, canvas.look.style(role))))
+        .collect();
     left.spans.splice(0..0, was);
     // The short forms come first, and then the last notes go.
     let room = usize::from(area.width).saturating_sub(left.width()) + GAP.len();
@@ -44,7 +48,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
 }
 
 /// The most important first.
-fn notes(state: &State, is_short: bool) -> Vec<(String, Role)> {
+fn notes(state: &State, is_short: bool) -> Vec<(String, Style)> {
     let gaps = state.view.problems.iter().filter(|problem| problem.is_access_gap()).count();
     let key = state.keymap.key(Command::Problems);
     let hint = if is_short { String::new() } else { format!(" (press {key})") };
@@ -59,12 +63,13 @@ fn notes(state: &State, is_short: bool) -> Vec<(String, Role)> {
     // A classic group has no hash.
     let change = if changed.contains(&false) { "topic change" } else { "hash change" };
     let highlights = [
-        (idle, if is_short { format!("{idle} idle") } else { plural(idle, "idle member") }, Role::Text),
-        (storms, plural(storms, "storm"), Role::Warn),
-        (changed.len(), plural(changed.len(), change), Role::Text),
+        (idle, if is_short { format!("{idle} idle") } else { plural(idle, "idle member") }),
+        (storms, plural(storms, "storm")),
+        (changed.len(), plural(changed.len(), change)),
     ];
-    let highlights = highlights.into_iter().filter(|(count, ..)| *count > 0).map(|(_, words, role)| (words, role));
-    problems.into_iter().chain(history).chain(highlights).collect()
+    let highlights =
+        highlights.into_iter().filter(|(count, ..)| *count > 0).map(|(_, words)| (words, state.look.theme.highlight()));
+    problems.into_iter().chain(history).map(|(words, role)| (words, state.look.style(role))).chain(highlights).collect()
 }
 
 /// The lag and the traffic of all groups.

@@ -1,11 +1,13 @@
 //! The filter of a list. A row must match all terms: `bill` matches anywhere in a row, `topic:pay` only in its topics,
 //! `topic=pay` a whole topic, and `billing*` a whole text with a wildcard. `a|b` matches either, and `!` negates a term.
-//! Lower case ignores case (smart case).
+//! A term with `^`, `$` or `.*` is a regular expression. Lower case ignores case (smart case).
 
 use std::cell::RefCell;
 use std::ops::Range;
 
 use regex::Regex;
+
+use crate::model::pattern::looks_like_regex;
 
 /// What a term can search.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -51,6 +53,9 @@ pub trait Searched {
     /// Whether someone has to act on it.
     fn is_in_trouble(&self) -> bool;
 }
+
+/// Whether a test accepts one of a row's notes. They belong to no field, so only a plain word finds them.
+pub(crate) type Notes<'a> = &'a dyn Fn(&dyn Fn(&str) -> bool) -> bool;
 
 /// The fields that a word without the name of a field searches. The numbers of brokers would match everywhere.
 fn anywhere() -> impl Iterator<Item = Field> {
@@ -145,12 +150,17 @@ impl Filter {
 
     /// Whether the terms match a row, in trouble or not.
     pub fn finds(&self, row: &impl Searched) -> bool {
-        self.finds_in(row, || None)
+        self.finds_in(row, || None, &|_| false)
     }
 
     /// The same for a row whose [`texts`] may be known. Only words without a field ask for them.
-    pub(crate) fn finds_in<'a>(&self, row: &impl Searched, texts: impl Fn() -> Option<&'a str>) -> bool {
-        self.terms.iter().all(|term| term.accepts(row, &texts))
+    pub(crate) fn finds_in<'a>(
+        &self,
+        row: &impl Searched,
+        texts: impl Fn() -> Option<&'a str>,
+        notes: Notes<'_>,
+    ) -> bool {
+        self.terms.iter().all(|term| term.accepts(row, &texts, notes))
     }
 
     /// Whether this filter can only match rows that a filter with the text `before` matches, because the user has typed
@@ -209,20 +219,33 @@ impl Term {
         Some(Self { field: Some(field), negated, texts: Alternative::all(value, whole && !value.is_empty()) })
     }
 
-    fn accepts<'a>(&self, row: &impl Searched, texts: &impl Fn() -> Option<&'a str>) -> bool {
-        self.texts.iter().any(|text| text.is_in(row, self.field, texts)) != self.negated
+    fn accepts<'a>(&self, row: &impl Searched, texts: &impl Fn() -> Option<&'a str>, notes: Notes<'_>) -> bool {
+        self.texts.iter().any(|text| text.is_in(row, self.field, texts, notes)) != self.negated
     }
 }
 
 impl Alternative {
     /// The texts between bars. An empty one does not count: the user is still typing.
     fn all(value: &str, whole: bool) -> Vec<Self> {
+        // What is no valid expression, such as `*.*`, is still a glob.
+        if !whole
+            && looks_like_regex(value)
+            && let Ok(pattern) = Regex::new(&format!("{}{}", flags(value), value.trim_end_matches('|')))
+        {
+            return vec![Self { pattern: Some(pattern), plain: None }];
+        }
         let parse = |text| Self { pattern: pattern(text, whole), plain: plain(text).filter(|_| !whole) };
         let texts: Vec<Self> = value.split('|').filter(|text| !text.is_empty()).map(parse).collect();
         if texts.is_empty() { vec![parse(value)] } else { texts }
     }
 
-    fn is_in<'a>(&self, row: &impl Searched, field: Option<Field>, texts: &impl Fn() -> Option<&'a str>) -> bool {
+    fn is_in<'a>(
+        &self,
+        row: &impl Searched,
+        field: Option<Field>,
+        texts: &impl Fn() -> Option<&'a str>,
+        notes: Notes<'_>,
+    ) -> bool {
         let is = |text: &str| match &self.plain {
             Some(plain) if text.is_ascii() => contains(text.as_bytes(), plain.as_bytes()),
             _ => self.pattern.as_ref().is_some_and(|pattern| pattern.is_match(text)),
@@ -231,7 +254,7 @@ impl Alternative {
             Some((plain, texts)) => texts.contains(plain),
             None => anywhere().any(|field| row.has(field, &is)),
         };
-        field.map_or_else(everywhere, |field| row.has(field, &is))
+        field.map_or_else(|| everywhere() || notes(&is), |field| row.has(field, &is))
     }
 }
 
@@ -246,10 +269,14 @@ fn contains(text: &[u8], word: &[u8]) -> bool {
     word.is_empty() || text.windows(word.len()).any(|part| part.eq_ignore_ascii_case(word))
 }
 
+fn flags(text: &str) -> &'static str {
+    if text.chars().any(char::is_uppercase) { "(?s)" } else { "(?si)" }
+}
+
 /// The pattern that finds `text`. It matches a part of a text, unless `whole` is set or `text` has wildcards (`*` for
 /// any text, `?` for any character). The text between wildcards is captured in groups.
 fn pattern(text: &str, whole: bool) -> Option<Regex> {
-    let case = if text.chars().any(char::is_uppercase) { "(?s)" } else { "(?si)" };
+    let case = flags(text);
     if !whole && !text.contains(['*', '?']) {
         return Regex::new(&format!("{case}{}", regex::escape(text))).ok();
     }
@@ -321,6 +348,12 @@ mod tests {
             ("*-eu", "billing-eu", true),
             ("b?lling", "billing", true),
             ("a.c", "abc", false),
+            ("^order", "order-app", true),
+            ("^order", "reorder", false),
+            ("order.*", "order-app", true),
+            ("^(a|b)-app$", "b-app", true),
+            ("*.*", "prod.billing", true),
+            ("group=prod.*", "production", false),
             ("ledger|fraud", "fraud-check", true),
             ("ledger|fraud", "billing", false),
             ("!ledger|fraud", "fraud-check", false),
@@ -393,7 +426,7 @@ mod tests {
         let all = texts(&row).unwrap();
         for word in ["pay", "LAGGING", "lagging", "10.0.3", "bill pay", "!pay", "s\nr", "pays"] {
             let filter = Filter::new(word);
-            assert_eq!(filter.finds_in(&row, || Some(&all)), filter.finds(&row), "{word:?}");
+            assert_eq!(filter.finds_in(&row, || Some(&all), &|_| false), filter.finds(&row), "{word:?}");
         }
         assert_eq!(texts(&Text("组")), None);
         let trouble = Filter { only_trouble: true, ..Filter::new("pay") };

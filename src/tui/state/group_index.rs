@@ -9,6 +9,7 @@ use std::sync::Arc;
 use crate::model::{At, Name};
 use crate::monitor::view::{GroupView, TallyPart};
 use crate::table::groups::Groups;
+use crate::table::notes;
 use crate::table::sorting::{Sort, SortKey};
 use crate::tui::state::breakdown::Summing;
 use crate::tui::state::filter::{self, Filter};
@@ -28,10 +29,10 @@ struct Known {
 }
 
 impl Known {
-    fn new(group: &GroupView, key: SortKey, filter: &Filter) -> Self {
+    fn new(group: &Arc<GroupView>, key: SortKey, filter: &Filter) -> Self {
         Self {
             key,
-            found: filter.finds(group),
+            found: filter.finds_in(&**group, || None, &|accepts| notes::any(group, accepts)),
             texts: OnceCell::new(),
             tally: TallyPart::of(group),
             metadata_news: group.metadata_news(),
@@ -95,7 +96,7 @@ impl GroupIndex {
     }
 
     /// Takes in one group ahead of its view.
-    pub(crate) fn replace(&mut self, index: usize, group: &GroupView, filter: &Filter) {
+    pub(crate) fn replace(&mut self, index: usize, group: &Arc<GroupView>, filter: &Filter) {
         if let Some(known) = self.known.get_mut(index) {
             (*known, self.unsorted) = (Known::new(group, self.ranking.key(group, self.sort), filter), true);
         }
@@ -134,7 +135,8 @@ impl GroupIndex {
         // A longer word finds fewer groups.
         let narrows = filter.narrows(&self.filter);
         for (known, group) in self.known.iter_mut().zip(groups) {
-            known.found = (known.found || !narrows) && filter.finds_in(&**group, || known.texts(group));
+            known.found = (known.found || !narrows)
+                && filter.finds_in(&**group, || known.texts(group), &|accepts| notes::any(group, accepts));
         }
         filter.text().clone_into(&mut self.filter);
         self.stale = true;

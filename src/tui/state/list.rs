@@ -136,6 +136,11 @@ impl<K: Ord + Clone> List<K> {
         rows.iter().zip(window).map(|((key, place), index)| (key, *place, index == self.index))
     }
 
+    /// The rows after the selected one, and then from the top up to it.
+    pub(in crate::tui) fn others_in_turn(&self) -> impl DoubleEndedIterator<Item = &(K, usize)> {
+        self.rows.iter().skip(self.index + 1).chain(self.rows.iter().take(self.index))
+    }
+
     /// Whether the order must not change, because the cursor has just moved.
     pub fn holds(&self, now: Duration) -> bool {
         self.moved_at.is_some_and(|moved| now < moved + HOLD)

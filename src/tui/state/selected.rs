@@ -17,6 +17,27 @@ impl State {
         if *self.screen() == Screen::Groups { self.selected_group() } else { self.open_group() }
     }
 
+    /// Whether any group has idle members, a storm of rebalances, or a change of its topics.
+    pub(in crate::tui) fn has_highlights(&self) -> bool {
+        self.counts.idle_members + self.counts.storms > 0 || self.groups_with_metadata_news().next().is_some()
+    }
+
+    /// Moves the cursor to the next such group, or to the one before.
+    pub(in crate::tui) fn select_highlighted(&mut self, is_forward: bool) {
+        let is_highlighted = |group: &GroupView| {
+            group.idle > 0 || group.rebalances.frequency.storm.is_some() || self.has_metadata_news(group)
+        };
+        let found = {
+            let groups = self.groups.others_in_turn().filter_map(|(_, index)| self.view.groups.get(*index));
+            let mut ids = groups.filter(|group| is_highlighted(group)).map(|group| group.id.clone());
+            if is_forward { ids.next() } else { ids.next_back() }
+        };
+        match found {
+            Some(id) => self.groups.select_key(&id),
+            None => self.say("no other group has idle members, a storm or a changed topic"),
+        }
+    }
+
     /// The selected row of the open breakdown.
     pub fn selected_slice(&self) -> Option<&Slice> {
         self.slices.1.selected().and_then(|(_, place)| self.slices.0.get(*place))

@@ -3,6 +3,7 @@
 use crate::model::Name;
 use crate::monitor::metadata::view::Change;
 use crate::monitor::view::{Breakdown, Dimension};
+use crate::tui::keymap::Place;
 use crate::tui::state::filter::Filter;
 use crate::tui::state::list::AnyList;
 use crate::tui::state::list::List;
@@ -35,10 +36,11 @@ pub(super) fn show_tab(state: &mut State, id: Name, tab: Tab) {
     }
 }
 
-/// Shows the tab that is this many to the right.
+/// Shows the tab that is this many to the right. The list of groups has no tabs, and steps through its highlights instead.
 pub(super) fn switch_tab(state: &mut State, by: isize) {
     match state.tab() {
         Some((tab, id)) => show_tab(state, id.clone(), tab.beside(by)),
+        None if state.place() == Place::Groups => state.select_highlighted(by > 0),
         None => state.say_briefly("this page has no tabs"),
     }
 }
