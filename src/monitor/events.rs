@@ -21,6 +21,8 @@ pub(super) struct Reported {
     other: Option<(Rank, At)>,
     /// Topics that members subscribe to.
     subscribed: Option<TopicSet>,
+    /// Those of them that were seen with a commit, sorted.
+    committed: Vec<Name>,
     /// When the newest of the reported commits that moved back was seen.
     back: Option<At>,
     /// The same for commits that leapt, and the count of skipped records then.
@@ -57,9 +59,40 @@ impl Reported {
             line(seen, what);
         }
         for topic in self.left(group, subscribed) {
+            if self.has_vanished(group, &topic) {
+                line(
+                    now,
+                    GroupEventKind::Metadata { subject: topic.clone(), text: super::metadata::DELETED.to_owned() },
+                );
+            }
             line(now, GroupEventKind::TopicLeft { topic });
         }
+        self.note_commits(group);
         lines.into_iter()
+    }
+
+    fn note_commits(&mut self, group: &GroupView) {
+        // Without a subscriber, commits may expire or be deleted by hand.
+        let subscribed = self.subscribed.as_ref().filter(|_| !group.members.is_empty());
+        let is_subscribed = |topic: &Name| subscribed.is_some_and(|topics| topics.binary_search(topic).is_ok());
+        self.committed.retain(is_subscribed);
+        for rows in group.partitions.chunk_by(|a, b| a.topic == b.topic) {
+            let Err(index) = self.committed.binary_search(&rows[0].topic) else { continue };
+            if is_subscribed(&rows[0].topic) && rows.iter().any(|row| row.commit.is_some()) {
+                self.committed.insert(index, rows[0].topic.clone());
+            }
+        }
+    }
+
+    /// Whether a topic that has just left the subscription was deleted. A client with a pattern drops such a topic before
+    /// lagtop reads its metadata again. But Kafka keeps the commits of a subscribed topic for as long as that exists.
+    fn has_vanished(&self, group: &GroupView, topic: &Name) -> bool {
+        self.committed.contains(topic)
+            && group.problems.is_empty()
+            // Without the log, a revoked ACL hides the commits in the same way.
+            && group.evidence == Evidence::Log
+            && !group.partitions.iter().any(|row| row.topic == *topic && row.commit.is_some())
+            && !group.saw_deletion_of(topic)
     }
 
     /// The last reported verdict and the start of the new one, if the new one is worth an event.

@@ -6,13 +6,14 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::health::rebalances::{Cause, CauseKind, Rebalance};
 use crate::look::Look;
 use crate::metadata::changes::{BrokerChange, Change, Effect, RackCause, TopicChange};
 use crate::metadata::edit::Edit;
 use crate::metadata::what_if::Impact;
 use crate::model::{Name, Wall};
 use crate::monitor::metadata::{examples, has_hash, what_if};
-use crate::monitor::view::{Consequence, GroupView, MetadataChange, MetadataLine, Noticed, View};
+use crate::monitor::view::{Consequence, GroupView, MetadataChange, MetadataLine, Noticed, Outcome, View};
 use crate::wording::figures::{and_more, capital, plural};
 use crate::wording::metadata::has_rebalanced;
 
@@ -24,9 +25,22 @@ const SAME_CAUSE_WITHIN: Duration = Duration::from_secs(60);
 #[derive(Debug, Default)]
 pub(crate) struct HashChanges {
     /// Newest first.
-    pub sentences: Vec<(Option<Wall>, String)>,
+    pub list: Vec<HashChange>,
     /// The changes that rebalance nothing, in words.
     pub harmless: Option<String>,
+}
+
+#[derive(Debug)]
+pub(crate) struct HashChange {
+    pub time: Option<Wall>,
+    pub sentence: String,
+    /// The old and the new hash of each topic, with the group's epochs.
+    pub hashes: Vec<String>,
+}
+
+/// A hash in hexadecimal digits. Kafka gives 0 to a topic that does not exist.
+pub(crate) fn hash(hash: i64) -> String {
+    if hash == 0 { "none".to_owned() } else { format!("{hash:016x}") }
 }
 
 /// The changes that one cause made.
@@ -70,17 +84,43 @@ pub(crate) fn changes(view: &View, group: Option<&GroupView>, look: &Look) -> Ha
                 .extend(view.metadata_feed.iter().map(|it| &*it.change).filter(|it| it.effect == Effect::KeepsHash));
         }
     }
-    let watched = episodes.iter().map(|episode| (episode.first().wall, episode.sentence(view, group, look)));
+    let watched = episodes.iter().map(|episode| HashChange {
+        time: episode.first().wall,
+        sentence: episode.sentence(view, group, look),
+        hashes: episode.hashes(group, look),
+    });
     let groups = view.groups.iter().map(Arc::as_ref).filter(|other| group.is_none_or(|group| group.id == other.id));
     let earlier = groups.flat_map(|other| {
         let name = if group.is_some() { "this group".to_owned() } else { look.name(&other.id, NAME_WIDTH) };
         other.unwatched_metadata_changes().map(move |(rebalance, cause)| {
-            (Some(rebalance.began), format!("{}, and {name} rebalanced.", super::metadata::of_cause(cause, look)))
+            let sentence = format!("{}, and {name} rebalanced.", super::metadata::of_cause(cause, look));
+            HashChange {
+                time: Some(rebalance.began),
+                sentence,
+                hashes: stored_hashes(rebalance, cause, look).into_iter().collect(),
+            }
         })
     });
-    let mut sentences: Vec<_> = watched.chain(earlier).collect();
-    sentences.sort_by_key(|(wall, _)| std::cmp::Reverse(*wall));
-    HashChanges { sentences, harmless: harmless_words(&harmless) }
+    let deleted = group.into_iter().flat_map(GroupView::unwatched_deletions).map(|(time, topic)| HashChange {
+        time: Some(time),
+        sentence: format!("{} was deleted, and this group's commits went with it.", look.name(topic, NAME_WIDTH)),
+        hashes: Vec::new(),
+    });
+    let mut list: Vec<_> = watched.chain(earlier).chain(deleted).collect();
+    list.sort_by_key(|change| std::cmp::Reverse(change.time));
+    HashChanges { list, harmless: harmless_words(&harmless) }
+}
+
+/// The hashes that the coordinator stored before and after a rebalance.
+fn stored_hashes(rebalance: &Rebalance, cause: &Cause, look: &Look) -> Option<String> {
+    let CauseKind::Metadata { from: Some(before), to: Some(after) } = cause.kind else { return None };
+    Some(format!("its hash: {}", old_to_new((before, after), rebalance.from.zip(rebalance.to), look)))
+}
+
+fn old_to_new((before, after): (i64, i64), epochs: Option<(i32, i32)>, look: &Look) -> String {
+    let arrow = look.glyphs().to;
+    let epochs = epochs.map(|(from, to)| format!(", epoch {from} {arrow} {to}")).unwrap_or_default();
+    format!("{} {arrow} {}{epochs}", hash(before), hash(after))
 }
 
 impl Episode<'_> {
@@ -105,6 +145,19 @@ impl Episode<'_> {
         }
         effects.push(self.rebalances(view, group, look));
         format!("{cause}. That {}.", effects.join(", and "))
+    }
+
+    /// Such as `orders: 1f03… → 9ac2…, epoch 7 → 8`, for each of the group's own topics.
+    fn hashes(&self, group: Option<&GroupView>, look: &Look) -> Vec<String> {
+        let outcomes = group.filter(|group| is_hashed(group)).into_iter().flat_map(|group| &group.metadata.changes);
+        let own = outcomes.filter(|outcome| self.lines.iter().any(|line| line.change.number == outcome.change.number));
+        let line = |outcome: &Outcome| {
+            let epochs =
+                if let Consequence::Bumped { from, to, .. } = outcome.consequence { Some((from, to)) } else { None };
+            let topic = look.name(&outcome.change.what.subject(), NAME_WIDTH);
+            Some(format!("{topic}: {}", old_to_new(outcome.change.hash?, epochs, look)))
+        };
+        own.filter_map(line).collect()
     }
 
     fn cause(&self, view: &View, look: &Look) -> String {
@@ -132,27 +185,33 @@ impl Episode<'_> {
         let all = self.lines.iter().flat_map(|line| line.groups.iter().map(move |entry| (line, entry)));
         let affected =
             all.filter(|(_, (.., consequence))| !matches!(consequence, Consequence::None | Consequence::Undone));
-        let (mut names, mut is_over) = (BTreeSet::new(), true);
+        let (mut rebalanced, mut awaited) = (BTreeSet::new(), BTreeSet::new());
         for (line, (id, _, consequence)) in affected {
-            names.insert(id);
             let known = view.groups.binary_search_by(|it| it.id.cmp(id)).ok().map(|index| &view.groups[index]);
-            if group.is_none_or(|group| group.id == *id) {
-                is_over &= known.is_none_or(|known| has_rebalanced(known, &line.change, *consequence));
+            // A classic client notices a change at its next metadata refresh, up to five minutes later.
+            match known.map(|known| has_rebalanced(known, &line.change, *consequence)) {
+                Some(true) => _ = rebalanced.insert(id),
+                Some(false) => _ = awaited.insert(id),
+                None => {}
             }
         }
-        let verb = if is_over { "rebalanced" } else { "rebalances" };
+        awaited.retain(|id| !rebalanced.contains(id));
         // The feed names only the first groups of a topic.
         let at_least = if self.lines.iter().any(|line| line.more > 0) { "at least " } else { "" };
-        match group {
-            _ if names.is_empty() => "rebalanced no group".to_owned(),
-            Some(group) => match names.len() - usize::from(names.contains(&group.id)) {
-                0 => format!("{verb} this group"),
-                others => format!("{verb} this group and {at_least}{}", plural(others, "other")),
-            },
+        let named = |names: &BTreeSet<&Name>| match group {
+            Some(group) if !names.contains(&group.id) => format!("{at_least}{}", plural(names.len(), "other group")),
+            Some(_) if names.len() == 1 => "this group".to_owned(),
+            Some(_) => format!("this group and {at_least}{}", plural(names.len() - 1, "other")),
             None => {
                 let listed: Vec<String> = names.iter().take(3).map(|name| look.name(name, NAME_WIDTH)).collect();
-                format!("{verb} {at_least}{}{}", listed.join(", "), and_more(names.len() - listed.len()))
+                format!("{at_least}{}{}", listed.join(", "), and_more(names.len() - listed.len()))
             }
+        };
+        match (rebalanced.is_empty(), awaited.is_empty()) {
+            (true, true) => "rebalanced no group".to_owned(),
+            (false, true) => format!("rebalanced {}", named(&rebalanced)),
+            (true, false) => format!("will rebalance {}", named(&awaited)),
+            (false, false) => format!("rebalanced {}, but not yet {}", named(&rebalanced), named(&awaited)),
         }
     }
 }

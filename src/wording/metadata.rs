@@ -46,6 +46,9 @@ pub(crate) fn last_change(group: &GroupView, now: Option<Wall>, look: &Look) -> 
         Noticed::Metadata(Change::Topic { change: TopicChange::Racks { .. }, .. }) => {
             format!("The racks of {subject} changed{when}")
         }
+        Noticed::Metadata(Change::Topic { change: TopicChange::Deleted { .. }, .. }) => {
+            format!("{subject} was deleted{when}")
+        }
         other => format!("{subject} changed{when} ({other})"),
     };
     Some(match consequence {

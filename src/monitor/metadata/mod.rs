@@ -26,6 +26,7 @@ use view::{Consequence, GroupMetadata, MetadataChange, MetadataLine, Noticed};
 
 pub use crate::metadata::edit::{Edit, FORMS, edits};
 pub use crate::metadata::what_if::{EditError, Foreseen, Foresight, Impact, Reader};
+pub(super) use news::DELETED;
 pub use topics::describe;
 pub use what_if::{around, examples, readers, what_if};
 

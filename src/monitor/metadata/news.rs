@@ -1,7 +1,12 @@
 //! The newest metadata change that matters to a group. Its rebalances also show those from before lagtop started.
 
-use crate::health::rebalances::{Cause, CauseKind, Rebalance};
-use crate::monitor::view::GroupView;
+use crate::health::rebalances::{Cause, CauseKind, GroupEventKind, Rebalance};
+use crate::metadata::changes::{Change, TopicChange};
+use crate::model::{Name, Wall};
+use crate::monitor::view::{GroupView, Noticed};
+
+/// The text of the event for a deleted topic. The released event has no other field for the kind of a change.
+pub(in crate::monitor) const DELETED: &str = "deleted";
 
 impl GroupView {
     /// The rebalances that metadata caused, newest first, if lagtop has watched no such change itself.
@@ -12,6 +17,23 @@ impl GroupView {
             let grown = rebalance.causes.iter().find(|it| matches!(it.kind, CauseKind::Partitions { .. }));
             let hashed = || rebalance.causes.iter().find(|it| matches!(it.kind, CauseKind::Metadata { .. }));
             Some((&**rebalance, grown.or_else(hashed)?))
+        })
+    }
+
+    /// Whether the metadata showed that this topic of the group was deleted.
+    pub(in crate::monitor) fn saw_deletion_of(&self, topic: &Name) -> bool {
+        self.metadata.changes.iter().any(|outcome| {
+            matches!(&outcome.change.what, Noticed::Metadata(Change::Topic { topic: deleted, change: TopicChange::Deleted { .. } }) if deleted == topic)
+        })
+    }
+
+    /// The topics whose deletion only the loss of their commits showed, each with its time.
+    pub(crate) fn unwatched_deletions(&self) -> impl Iterator<Item = (Wall, &Name)> {
+        self.rebalances.side.iter().filter_map(move |event| match &event.what {
+            GroupEventKind::Metadata { subject, text } if text == DELETED && !self.saw_deletion_of(subject) => {
+                Some((event.wall, subject))
+            }
+            _ => None,
         })
     }
 

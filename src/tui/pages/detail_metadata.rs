@@ -5,6 +5,7 @@ use crate::monitor::view::{Consequence, Explanation, GroupView, HashState, Metad
 use crate::tui::pages::Entry;
 use crate::tui::state::State;
 use crate::wording::figures::{and_more, duration, plural};
+use crate::wording::hash_changes::hash;
 
 /// The most partitions or brokers that a warning names.
 const NAMED: usize = 8;
@@ -15,13 +16,7 @@ pub(super) fn of_group(state: &State, group: &GroupView) -> Vec<Entry> {
         return Vec::new();
     }
     let mut entries = vec![Entry::title("Topics and their hashes"), Entry::new("group hash", comparison(state, group))];
-    entries.extend(metadata.topics.iter().map(|topic| {
-        let mut words = vec![plural(topic.partitions, "partition"), format!("replicas {}", where_it_is(state, topic))];
-        words.extend(topic.id.map(|id| format!("id {}", print_id(id))));
-        words.extend(topic.hash.map(|hash| format!("hash {}", full(hash))));
-        words.extend(topic.changed.as_ref().map(|change| format!("changed {} ago", duration(state.since(change.at)))));
-        Entry::new(topic.name.to_string(), words.join("; "))
-    }));
+    entries.extend(metadata.topics.iter().map(|topic| of_topic(state, topic)));
     entries.extend(
         metadata.topics.iter().flat_map(|topic| rack_warnings(topic)).map(|warning| Entry::new("racks", warning)),
     );
@@ -35,6 +30,18 @@ pub(super) fn of_group(state: &State, group: &GroupView) -> Vec<Entry> {
     }));
     entries.extend(metadata.changes.iter().map(|outcome| change(state, outcome)));
     entries
+}
+
+/// A topic with all that goes into its hash.
+pub(super) fn of_topic(state: &State, topic: &TopicMetadata) -> Entry {
+    let mut words = vec![plural(topic.partitions, "partition"), format!("replicas: {}", where_it_is(state, topic))];
+    words.extend(topic.id.map(|id| format!("id {}", print_id(id))));
+    words.extend(topic.hash.map(|value| format!("hash {}", hash(value))));
+    if topic.presence == Presence::Gone {
+        words = vec![if topic.changed.is_some() { "deleted" } else { "deleted, or never created" }.to_owned()];
+    }
+    words.extend(topic.changed.as_ref().map(|change| format!("changed {} ago", duration(state.since(change.at)))));
+    Entry::new(topic.name.to_string(), words.join("; "))
 }
 
 /// Replicas that share one rack, and brokers whose rack is uncertain.
@@ -63,7 +70,6 @@ fn rack_warnings(topic: &TopicMetadata) -> Vec<String> {
 fn change(state: &State, Outcome { change, consequence }: &Outcome) -> Entry {
     let time =
         change.wall.map_or_else(|| duration(state.since(change.at)), |wall| state.look.zone.time(wall, state.wall()));
-    let hash = |hash: i64| if hash == 0 { "none".to_owned() } else { full(hash) };
     let hashes =
         change.hash.map(|(before, after)| format!("hash {} {} {}", hash(before), state.look.glyphs().to, hash(after)));
     let words =
@@ -74,7 +80,8 @@ fn change(state: &State, Outcome { change, consequence }: &Outcome) -> Entry {
 /// The comparison of the computed hash with the stored one, in words.
 fn comparison(state: &State, group: &GroupView) -> String {
     let metadata = &*group.metadata;
-    let [computed, stored] = [metadata.computed, metadata.stored].map(|hash| hash.map_or_else(|| "-".to_owned(), full));
+    let [computed, stored] =
+        [metadata.computed, metadata.stored].map(|value| value.map_or_else(|| "-".to_owned(), hash));
     let epoch = metadata.epoch.map_or_else(String::new, |epoch| format!(" in epoch {epoch}"));
     let figures = match metadata.state {
         HashState::NotUsed => return "none: classic clients rejoin when they see a new partition count".to_owned(),
@@ -132,19 +139,12 @@ fn became(state: &State, consequence: Consequence, change: &MetadataChange) -> O
 
 /// The replicas by rack, or why they are unknown.
 fn where_it_is(state: &State, topic: &TopicMetadata) -> String {
-    match topic.presence {
-        Presence::Gone => return "none: no such topic".to_owned(),
-        Presence::Unknown | Presence::Denied => return "not read".to_owned(),
-        Presence::Present => {}
+    if topic.presence != Presence::Present {
+        return "not read".to_owned();
     }
     let rack = |(rack, replicas): &(Option<Name>, usize)| match rack {
-        Some(rack) => format!("{}:{replicas}", state.look.name(rack, 16)),
-        None => format!("no rack:{replicas}"),
+        Some(rack) => format!("{replicas} in rack {}", state.look.name(rack, 16)),
+        None => format!("{replicas} without a rack"),
     };
-    topic.racks.iter().map(rack).collect::<Vec<_>>().join(" ")
-}
-
-/// The hash in hexadecimal digits.
-fn full(hash: i64) -> String {
-    format!("{hash:016x}")
+    topic.racks.iter().map(rack).collect::<Vec<_>>().join(", ")
 }

@@ -45,7 +45,7 @@ pub(super) fn topic_hash(canvas: &mut Canvas<'_>, areas: &GroupAreas, state: &St
     let panel = hash_panel(canvas, past, state, Some(group));
     scrolled(canvas, areas.page, state, &Page::Metadata(Some(group.id.clone())), panel);
     let (look, key) = (canvas.look, state.keymap.key(Command::WhatIf));
-    let footer = Label(format!("{key} asks about a change of your own"), look.style(Role::Muted));
+    let footer = Label(format!("Press {key} to simulate another change"), look.style(Role::Muted));
     let inner = Panel { footer, ..Panel::titled(future) }.draw(canvas, areas.outlook);
 
     let widest = state.hash_outlook.iter().map(|(change, _)| text::width(change)).max().unwrap_or(0) as u16;
