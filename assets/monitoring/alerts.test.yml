@@ -235,7 +235,7 @@ tests:
         exp_alerts:
           - exp_labels: { bootstrap: "b:9092", severity: warning }
             exp_annotations:
-              summary: lagtop cannot read some groups or partitions
+              summary: lagtop cannot read some groups or partitions or its selection has a pattern that matches nothing
               command: lagtop doctor -b 'b:9092'
       - eval_time: 16m
         alertname: LagtopNoData

@@ -266,7 +266,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: lagtop cannot read some groups or partitions
+          summary: lagtop cannot read some groups or partitions or its selection has a pattern that matches nothing
           command: *doctor
 
       - alert: LagtopStateNotSaved

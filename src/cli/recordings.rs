@@ -96,6 +96,15 @@ pub(super) fn open(
     Ok((tape, warnings))
 }
 
+/// Names the patterns of `--group` that match no group at any time of a recording.
+pub(super) fn warn_of_unmatched(selection: &Selection, tape: &Tape) {
+    if !selection.has_all_groups()
+        && let Some(problem) = selection.unmatched(group_ids(tape).iter().map(Name::raw), At::default())
+    {
+        say(&problem.to_string());
+    }
+}
+
 /// The time of a recording that a text means: a time of day, or one relative to the beginning (`+5m`) or the end (`-5m`).
 pub(super) fn moment(tape: &Tape, text: &str, zone: &Zone) -> Result<At, UsageError> {
     let (first, last) = tape.range();
@@ -154,8 +163,12 @@ pub(super) fn readings_at(
         }
         if pseudonyms.is_none() {
             let ids = view.groups.iter().map(|group| &group.id).chain(&others);
-            let near_miss = selection.near_miss(ids.map(Name::raw), view.now);
-            Arc::make_mut(&mut view.problems).extend(near_miss);
+            if let Some(unmatched) = selection.unmatched(ids.map(Name::raw), view.now) {
+                // The recorder's own patterns matter less than the reader's.
+                let problems = Arc::make_mut(&mut view.problems);
+                problems.retain(|problem| !problem.is_unmatched_pattern());
+                problems.push(unmatched);
+            }
         }
         let vanished = monitor.vanished().into_iter().filter(|group| now == last && is_selected(group));
         Reading {

@@ -29,7 +29,7 @@ pub fn run(mut args: Args) -> anyhow::Result<ExitCode> {
         log_to_file(&settings.log)?
     };
     let Some(command) = &args.command else {
-        return commands::dashboard::run(&args.dashboard, settings, clusters, journal);
+        return commands::dashboard::run(&args, settings, clusters, journal);
     };
     let is_report = matches!(
         command,

@@ -52,7 +52,7 @@ pub(super) fn prepare(settings: &Settings, polling: Polling) -> Result<Start, Us
 pub(super) fn simulation(settings: &Settings, polling: Polling) -> Result<demo::Options, UsageError> {
     let (watch, simulation) = (&settings.watch, settings.simulation.unwrap_or_default());
     let selection = Arc::new(watch.selection()?);
-    let near_miss = selection.near_miss(demo::group_ids(), At::default());
+    let near_miss = selection.unmatched(demo::group_ids(), At::default());
     let (groups, topics) = (Arc::clone(&selection), selection);
     Ok(demo::Options {
         interval: polling.interval,

@@ -10,11 +10,13 @@ use thiserror::Error;
 use crate::frame::Settings;
 use crate::model::figures::and_more;
 use crate::model::nearest::resembles;
-use crate::model::pattern::{LazyGlob, Pattern, split};
+use crate::model::pattern::{LazyGlob, Pattern, looks_like_regex, split};
 use crate::model::{At, Description, Missing, Name, Problem, Scope, TopicPartitions, name};
 
 /// The most groups to suggest.
 const SUGGESTIONS: usize = 3;
+/// The most patterns without a match that are named. Each takes a search among all groups.
+const MAX_NAMED_PATTERNS: usize = 10;
 
 /// A glob with a syntax error.
 #[derive(Debug, Error, PartialEq, Eq)]
@@ -96,25 +98,62 @@ impl Selection {
         self.topics.is_empty() || any_matches(&self.topics, topic.raw())
     }
 
-    /// If none of these groups is selected: a problem that suggests those that the user may have meant.
-    pub(crate) fn near_miss<'a>(&self, groups: impl Iterator<Item = &'a str> + Clone, since: At) -> Option<Problem> {
-        if groups.clone().any(|group| self.group(group)) {
+    /// A problem that names the patterns which match none of these groups. Beside a group that is fine, a misspelt name
+    /// would otherwise read as "all is well".
+    pub(crate) fn unmatched<'a>(&self, groups: impl Iterator<Item = &'a str>, since: At) -> Option<Problem> {
+        // `*` says what no pattern at all says.
+        let mut patterns = self.groups.iter().filter(|pattern| pattern.text() != "*").peekable();
+        patterns.peek()?;
+        let groups: BTreeSet<&str> = groups.collect();
+        let has_match =
+            |pattern: &Pattern| groups.contains(pattern.text()) || groups.iter().any(|group| pattern.is_match(group));
+        let unmatched: Vec<&str> = patterns.filter(|pattern| !has_match(pattern)).map(Pattern::text).collect();
+        if unmatched.is_empty() {
             return None;
         }
-        let is_near = |group: &&str| self.groups.iter().any(|it| resembles(it.text().trim_matches('*'), group));
-        let near: BTreeSet<&str> = groups.filter(is_near).filter(|it| !self.excludes(it)).collect();
-        // Pseudonyms replace what is in quotes.
-        let named: Vec<String> = near.iter().take(SUGGESTIONS).map(|it| format!("\"{}\"", name::safe(it))).collect();
-        let more = and_more(near.len() - named.len());
-        let remedy = Some(format!("did you mean {}{more}?", named.join(", ")));
-        let (cause, missing) = (Name::new("a pattern must match the whole group id"), Missing::SelectedGroup);
-        (!near.is_empty()).then_some(Problem { scope: Scope::Cluster, missing, cause, remedy, lasting: false, since })
+        let hints = unmatched.iter().take(MAX_NAMED_PATTERNS).filter_map(|pattern| self.hint(pattern, &groups));
+        Some(Problem {
+            scope: Scope::Cluster,
+            missing: Missing::SelectedGroup,
+            cause: Name::new(format!("no visible group matches {}", quoted(&unmatched, MAX_NAMED_PATTERNS))),
+            remedy: hints.reduce(|all, next| format!("{all} {next}")),
+            lasting: false,
+            since,
+        })
+    }
+
+    /// What the user may have meant by a pattern that matches none of these groups.
+    fn hint(&self, pattern: &str, groups: &BTreeSet<&str>) -> Option<String> {
+        if looks_like_regex(pattern) || pattern.contains('|') || pattern.contains(".+") {
+            let as_glob = pattern.trim_matches(['^', '$']).replace(".*", "*").replace(".+", "*").replace("\\.", ".");
+            let as_glob = as_glob.replace('(', "{").replace(')', "}").replace('|', ",");
+            let has_match = |glob: &String| {
+                matchers(std::slice::from_ref(glob))
+                    .is_ok_and(|globs| groups.iter().any(|group| any_matches(&globs, group)))
+            };
+            // An expression need not match the whole id, as a glob must.
+            let meant = [as_glob.clone(), as_glob + "*"].into_iter().find(has_match);
+            let meant = meant.map_or_else(|| ".".to_owned(), |glob| format!(": did you mean {}?", quoted(&[&glob], 1)));
+            return Some(format!(
+                "{} looks like a regular expression, but --group takes globs{meant}",
+                quoted(&[pattern], 1)
+            ));
+        }
+        let is_near = |group: &&str| resembles(pattern.trim_matches('*'), group) && !self.excludes(group);
+        let near: Vec<&str> = groups.iter().copied().filter(is_near).collect();
+        (!near.is_empty()).then(|| format!("did you mean {}?", quoted(&near, SUGGESTIONS)))
     }
 
     /// See [`leave_out`].
     pub fn leave_out(&self, description: &mut Description) {
         leave_out(description, |topic| self.topic(topic));
     }
+}
+
+/// The first names, and how many more there are. Pseudonyms replace what is in quotes.
+fn quoted(names: &[&str], limit: usize) -> String {
+    let named: Vec<String> = names.iter().take(limit).map(|text| format!("\"{}\"", name::safe(text))).collect();
+    named.join(", ") + &and_more(names.len() - named.len())
 }
 
 /// Removes topics that are not selected from the members' assignments, and counts the removed partitions.
@@ -207,11 +246,26 @@ mod tests {
     #[test]
     fn a_part_of_an_id_or_a_slip_suggests_groups() {
         let groups = ["prod.payments.ledger-writer.v1", "prod.payments.ledger-writer.v2", "prod.fraud.v1", "billing"];
-        let remedy = |typed: &str| selection(&[typed], &["*.v1"]).near_miss(groups.into_iter(), At(0))?.remedy;
+        let remedy = |typed: &str| selection(&[typed], &["*.v1"]).unmatched(groups.into_iter(), At(0))?.remedy;
         for typed in ["ledger-writer", "Ledger*", "ledger-writter", "prod.payment.ledger-writer.v2"] {
             assert_eq!(remedy(typed).unwrap(), "did you mean \"prod.payments.ledger-writer.v2\"?", "{typed}");
         }
-        assert_eq!(["billing", "billing,ledger", "shipping", "fraud"].map(remedy), [None, None, None, None]);
+        assert_eq!(["billing", "shipping", "fraud"].map(remedy), [None, None, None]);
+    }
+
+    #[test]
+    fn each_pattern_without_a_match_is_named_also_beside_one_that_has_a_match() {
+        let groups = ["a,b", "click-app", "order-app"];
+        let said = |typed: &str| Some(selection(&[typed], &[]).unmatched(groups.into_iter(), At(0))?.to_string());
+        assert_eq!(
+            said("order-app,clik-app,x*").unwrap(),
+            r#"no visible group matches "clik-app", "x*" (did you mean "click-app"?)"#
+        );
+        assert_eq!(["*", "a,b", "order*,click-app"].map(said), [None, None, None]);
+        for (expression, glob) in [(".*", "*"), ("^order", "order*"), ("^(click|order)-.+$", "{click,order}-*")] {
+            let hint = format!("looks like a regular expression, but --group takes globs: did you mean \"{glob}\"?");
+            assert!(said(expression).unwrap().contains(&hint), "{:?}", said(expression));
+        }
     }
 
     #[test]

@@ -68,7 +68,7 @@ missing! {
     Metadata "metadata"
     Racks "racks"
     Groups "list of groups"
-    /// No group is selected, but some have similar ids.
+    /// A pattern of `--group` matches no group.
     SelectedGroup "selected group"
     /// Some coordinators did not list their groups.
     SomeGroups "complete list of groups"
@@ -163,6 +163,10 @@ impl Problem {
         }
     }
 
+    pub(crate) fn is_unmatched_pattern(&self) -> bool {
+        self.missing == Missing::SelectedGroup
+    }
+
     /// The broker that is slow for all its clients.
     pub(crate) fn slow_broker(&self) -> Option<i32> {
         let Scope::Broker(id) = self.scope else { return None };
@@ -239,7 +243,7 @@ impl fmt::Display for Problem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.missing {
             Missing::Topic => write!(f, "cannot describe {}: {}", self.scope, self.cause)?,
-            Missing::TimelyAnswers => write!(f, "{}", self.cause)?,
+            Missing::TimelyAnswers | Missing::SelectedGroup => write!(f, "{}", self.cause)?,
             _ if ReplicaProblem::of(&self.missing).is_some() => write!(f, "{}: {}", self.scope, self.cause)?,
             _ => write!(f, "{}: no {}: {}", self.scope, self.missing(), self.cause)?,
         }

@@ -403,6 +403,10 @@ impl Monitor {
         view.progress = facts.progress.unwrap_or_default();
         view.log.clone_from(&facts.log);
         view.problems = Arc::new(facts.problems.clone().unwrap_or_default());
+        // `--owner` gives the collector the globs of the owner's rules, and a rule need not have a group in each cluster.
+        if self.rules.selects_owners() && !self.groups.is_empty() {
+            Arc::make_mut(&mut view.problems).retain(|problem| !problem.is_unmatched_pattern());
+        }
         if facts.listing.is_some() {
             view.feed = Feed::Live;
         }

@@ -340,6 +340,11 @@ fn difference(a: u128, b: u128) -> i128 {
 }
 
 impl View {
+    /// The problem that names the patterns of `--group` which match no group.
+    pub(crate) fn unmatched_patterns(&self) -> Option<&Problem> {
+        self.problems.iter().find(|problem| problem.is_unmatched_pattern())
+    }
+
     fn seen_at(&self, group: &GroupView, told: Option<At>) -> Option<At> {
         let follows_log = group.evidence == Evidence::Log && group.log_gap.is_none();
         seen_at(told, follows_log, self.log.as_ref())

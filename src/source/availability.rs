@@ -11,6 +11,8 @@ use crate::model::{At, Missing, Problem, Scope};
 pub(crate) struct Availability {
     has_listed_groups: bool,
     outage: Option<Outage>,
+    /// What was last said about patterns without a match.
+    unmatched: Option<String>,
 }
 
 #[derive(Debug)]
@@ -25,12 +27,14 @@ struct Outage {
 pub(crate) enum Change {
     Lost { cause: String },
     Restored { after: Duration },
+    UnmatchedPatterns(String),
 }
 
 impl fmt::Display for Change {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Lost { cause } => write!(f, "cannot read the cluster, still trying: {cause}"),
+            Self::UnmatchedPatterns(problem) => f.write_str(problem),
             Self::Restored { after } => write!(f, "the cluster is back after {}", duration(*after)),
         }
     }
@@ -58,8 +62,15 @@ impl Availability {
             let remedy = problem.remedy().map(|remedy| format!(" ({remedy})")).unwrap_or_default();
             return self.lose(snapshot.at, format!("{}{remedy}", problem.cause), problem.lasting);
         }
-        let outage = self.outage.take_if(|_| self.has_listed_groups)?;
-        Some(Change::Restored { after: snapshot.at.since(outage.since) })
+        if let Some(outage) = self.outage.take_if(|_| self.has_listed_groups) {
+            return Some(Change::Restored { after: snapshot.at.since(outage.since) });
+        }
+        let unmatched = problems.iter().find(|problem| problem.is_unmatched_pattern()).map(ToString::to_string);
+        if unmatched == self.unmatched {
+            return None;
+        }
+        self.unmatched.clone_from(&unmatched);
+        unmatched.map(Change::UnmatchedPatterns)
     }
 
     fn lose(&mut self, at: At, cause: String, lasting: bool) -> Option<Change> {

@@ -63,7 +63,7 @@ pub struct Profile {
 /// How the dashboard ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Exit {
-    /// The user chose another profile: lagtop starts again with these arguments.
+    /// The user chose another profile or other groups: lagtop starts again with these arguments.
     Again(Vec<OsString>),
     /// The user quit.
     Quit,
@@ -97,6 +97,7 @@ pub(crate) struct Watched {
     pub profile: Option<(Name, Option<Color>)>,
     pub interval_ms: u64,
     pub selects_topics: bool,
+    pub reselection: Option<super::Reselection>,
 }
 
 impl Watched {
@@ -110,6 +111,6 @@ impl Watched {
         let Options { label, profile, interval_ms, selects_topics, .. } = options;
         let (label, profile, interval_ms, selects_topics) =
             (label.clone(), profile.clone(), *interval_ms, *selects_topics);
-        Self { source, deck, monitor, state_file, label, profile, interval_ms, selects_topics }
+        Self { source, deck, monitor, state_file, label, profile, interval_ms, selects_topics, reselection: None }
     }
 }

@@ -80,7 +80,9 @@ pub(crate) async fn run_all(
     input::start(keys, tell_keys)?;
     let look = Look { theme: options.theme, charset: options.charset, zone: options.zone };
     let (mut states, mut links) = (Vec::new(), Vec::new());
-    for Watched { source, deck, monitor, state_file, label, profile, interval_ms, selects_topics } in watched {
+    for Watched { source, deck, monitor, state_file, label, profile, interval_ms, selects_topics, reselection } in
+        watched
+    {
         states.push(State {
             message: options.note.clone().map(|note| (note, NOTE)),
             replay: options.replay,
@@ -89,6 +91,7 @@ pub(crate) async fn run_all(
             profiles: options.profiles.clone(),
             profile,
             selects_topics,
+            reselection,
             columns: options.columns.clone(),
             summing: Summing::Due,
             start_at: monitor.own_group(),

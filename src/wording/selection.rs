@@ -1,12 +1,10 @@
 //! What the selection of groups and topics leaves to show.
 
-use crate::model::Missing;
 use crate::monitor::view::{GroupView, View};
 
-/// The groups that the user may have meant, if none is selected.
+/// The groups that the user may have meant by a pattern that matches none.
 pub(crate) fn suggestion(view: &View) -> Option<String> {
-    let problem = view.problems.iter().find(|problem| problem.missing == Missing::SelectedGroup)?;
-    problem.remedy().map(Into::into)
+    view.unmatched_patterns()?.remedy().map(Into::into)
 }
 
 /// What to say if `--topic` leaves no group.

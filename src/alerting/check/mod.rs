@@ -16,7 +16,7 @@ use crate::health::verdict::{COMPLETE, Distance};
 use crate::health::{Reason, Severity, TimeLag, Verdict};
 use crate::model::figures::{and_more, duration, plural};
 use crate::model::pattern::Pattern;
-use crate::model::{At, GroupState};
+use crate::model::{At, GroupState, Problem};
 use crate::monitor::view::{GroupView, PartitionView, View};
 pub(crate) use limits::{Limit, Measure};
 pub(crate) use outcome::{Outcome, Status};
@@ -97,6 +97,13 @@ impl Check {
             let text = format!("{group}{more}: vanished while critical: its offsets expired, or it was deleted");
             outcome = Outcome::settled(Status::Critical, text);
         }
+        // A critical group decides the status, and must not hide that another one is not watched.
+        if outcome.status == Status::Critical
+            && reading.has_all_groups()
+            && let Some(unmatched) = self.unmatched_patterns(&reading.view)
+        {
+            outcome.text = format!("{}; {unmatched}", outcome.text);
+        }
         let dormant =
             judged.iter().filter(|(outcome, group)| outcome.status == Status::Ok && group.is_dormant()).count();
         if dormant > 0 {
@@ -126,12 +133,15 @@ impl Check {
         if !reading.has_all_groups() {
             return Some("not all groups could be listed and read in time (see lagtop doctor)".to_owned());
         }
-        let matches_none =
-            |pattern: &&Pattern| !reading.view.groups.iter().any(|group| pattern.is_match(group.id.raw()));
-        let unmatched = self.patterns.iter().find(matches_none);
-        unmatched
-            .map(|pattern| format!("no visible group matches {pattern}"))
-            .or_else(|| reading.topic_gap(&self.topics))
+        self.unmatched_patterns(&reading.view).or_else(|| reading.topic_gap(&self.topics))
+    }
+
+    fn unmatched_patterns(&self, view: &View) -> Option<String> {
+        let matches_none = |pattern: &&Pattern| !view.groups.iter().any(|group| pattern.is_match(group.id.raw()));
+        let unmatched = self.patterns.iter().filter(matches_none).map(Pattern::to_string);
+        let unmatched = unmatched.reduce(|all, next| all + ", " + &next)?;
+        let hint = view.unmatched_patterns().and_then(Problem::remedy).map(|hint| format!(" ({hint})"));
+        Some(format!("no visible group matches {unmatched}{}", hint.unwrap_or_default()))
     }
 
     fn judge(&self, group: &GroupReading<'_>, reading: &Reading) -> Outcome {

@@ -87,7 +87,8 @@ impl Scrape {
         out.gauge("lagtop_cluster_info", "The id of the cluster that answered last.", id)?;
         out.scalar("lagtop_up", "Whether the cluster is being read.", Some(is_up.into()))?;
         let incomplete = view.groups.len() - groups.iter().filter(|group| group.is_complete).count();
-        let is_complete = is_up && reading.has_all_groups() && self.has_all_topics && incomplete == 0;
+        let do_patterns_match = self.has_all_topics && view.unmatched_patterns().is_none();
+        let is_complete = is_up && reading.has_all_groups() && do_patterns_match && incomplete == 0;
         out.scalar(
             "lagtop_complete",
             "Whether all selected groups are listed and wholly known.",

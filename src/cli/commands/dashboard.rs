@@ -2,19 +2,19 @@
 
 use std::process::ExitCode;
 
-use crate::cli::args::Dashboard;
+use crate::cli::args::Args;
 use crate::cli::clusters::Each;
 use crate::cli::connection::Connection;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
-use crate::cli::terminal::{deck, screen, show, show_several, warn_on_screen};
+use crate::cli::terminal::{deck, finish, screen, show_several, warn_on_screen};
 use crate::journal::Journal;
 use crate::model::Name;
 use crate::source::live;
 use crate::tui;
 
 pub(in crate::cli) fn run(
-    args: &Dashboard,
+    args: &Args,
     settings: &Settings,
     clusters: &[Each<Settings>],
     journal: Journal,
@@ -23,12 +23,19 @@ pub(in crate::cli) fn run(
         let options =
             screen(settings, journal, Name::new(settings.provenance.profile.clone().unwrap_or_default()), false)?;
         let prepare = |settings: &Settings| Ok(sources::prepare(settings, Polling::every(settings.interval()))?);
-        return show_several(clusters, prepare, tui::Options { profiles: args.profiles.clone(), ..options });
+        return show_several(clusters, prepare, tui::Options { profiles: args.dashboard.profiles.clone(), ..options });
     }
     let launch = sources::launch(settings, &Connection::of(&settings.cluster)?, Polling::every(settings.interval()))?;
     let options = screen(settings, journal, Name::new(launch.settings.cluster()), false)?;
     let profile = settings.provenance.profile.as_ref().map(|name| (Name::new(name), settings.screen.profile_color));
-    let options = tui::Options { profiles: args.profiles.clone(), profile, ..options };
+    let options = tui::Options { profiles: args.dashboard.profiles.clone(), profile, ..options };
     let deck = deck(&settings.recording, settings.blank_monitor())?;
-    show(|| live::start(launch), deck, settings.monitor(warn_on_screen)?, options)
+    let (monitor, runtime) = (settings.monitor(warn_on_screen)?, sources::runtime()?);
+    let source = runtime.block_on(async { live::start(launch) });
+    let mut reselection = args.reselection.clone();
+    if let Some(reselection) = &mut reselection {
+        reselection.groups.clone_from(&settings.watch.groups);
+    }
+    let watched = tui::Watched { reselection, ..tui::Watched::only(source, deck, monitor, &options) };
+    finish(runtime, vec![watched], None, options)
 }

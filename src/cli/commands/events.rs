@@ -10,7 +10,7 @@ use crate::alerting::events::EventCursor;
 use crate::cli::args::monitoring::{EventFormat, Events};
 use crate::cli::error::UsageError;
 use crate::cli::logging::say;
-use crate::cli::recordings::open;
+use crate::cli::recordings::{open, warn_of_unmatched};
 use crate::cli::settings::Settings;
 use crate::cli::sources;
 use crate::health::rebalances::GroupEvent;
@@ -36,7 +36,7 @@ fn of_cluster(format: EventFormat, settings: &Settings) -> anyhow::Result<()> {
                 say(&change.to_string());
             }
             let view = watcher.reading().view;
-            if !was_read && view.listing.is_some() && view.groups.is_empty() {
+            if !was_read && view.listing.is_some() && view.groups.is_empty() && view.unmatched_patterns().is_none() {
                 say("no visible group matches the selection yet");
             }
             was_read |= view.listing.is_some();
@@ -54,6 +54,7 @@ fn of_recording(format: EventFormat, settings: &Settings) -> anyhow::Result<()> 
     for warning in &damage {
         say(warning);
     }
+    warn_of_unmatched(&selection, &tape);
     let (state_file, monitor) = settings.monitor(say)?;
     let (mut cursor, mut has_match) = (EventCursor::with_history(), false);
     let is_selected = |event: &&GroupEvent| selection.group(event.group.raw()) || event.what.is_of_cluster();

@@ -142,10 +142,11 @@ fn saved(outcome: &Outcome, name: &str) -> anyhow::Result<(Saved, MemberDetails)
             let listed = plural(listing.total, "group");
             return Err(anyhow!("group {typed} not found among {listed} listed groups: {}", report::gap(view)));
         }
-        return Err(anyhow!(
-            "group {typed} not found among {} visible groups; `lagtop snapshot` lists them",
-            listing.total
-        ));
+        let hint = view
+            .unmatched_patterns()
+            .and_then(|problem| problem.remedy())
+            .unwrap_or("`lagtop snapshot` lists them".into());
+        return Err(anyhow!("group {typed} not found among {} visible groups; {hint}", listing.total));
     };
     let Some(basis) = &group.basis else {
         return Err(anyhow!("no plan for group {}: {}", group.id, why_not(group)));

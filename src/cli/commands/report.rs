@@ -12,7 +12,7 @@ use anyhow::Context;
 use crate::cli::args::{Report, ReportFormat};
 use crate::cli::error::UsageError;
 use crate::cli::logging::say;
-use crate::cli::recordings::{moment, open, selects};
+use crate::cli::recordings::{moment, open, selects, warn_of_unmatched};
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
 use crate::frame::{Frame, Pseudonyms};
@@ -54,6 +54,9 @@ pub(in crate::cli) fn run(args: &Report, settings: &Settings) -> anyhow::Result<
     }
     for warning in &damage {
         say(warning);
+    }
+    if !is_live && pseudonyms.is_none() {
+        warn_of_unmatched(&selection, &tape);
     }
     let selects = selects(&selection, pseudonyms.as_ref());
     // A collector has applied the selection already.

@@ -66,8 +66,10 @@ impl Listing {
         state.listed_groups = state.listed_groups.max(list.groups.len());
         let now = state.clock.now();
         state.selection.resolve(list.groups.iter().map(|row| row.id.raw()));
-        let near_miss = state.selection.near_miss(list.groups.iter().map(|row| row.id.raw()), now);
-        match near_miss.filter(|_| list.errors.is_empty()) {
+        // librdkafka does not list every type of group, so the log may know more.
+        let known = list.groups.iter().map(|row| &row.id).chain(state.groups.names());
+        let unmatched = state.selection.unmatched(known.map(Name::raw), now);
+        match unmatched.filter(|_| list.errors.is_empty() && self.leaderless.0.is_empty()) {
             Some(Problem { scope, missing, cause: text, remedy, lasting, .. }) => {
                 state.problems.set(scope, missing, Cause { text, remedy, lasting }, now);
             }

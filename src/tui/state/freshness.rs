@@ -142,13 +142,14 @@ impl State {
         Some(format!("ANOTHER CLUSTER has answered for {age}: {to}, not {from}. Old data was discarded."))
     }
 
-    /// A shared cause, and a slow broker.
+    /// A shared cause, a slow broker, and patterns that match no group.
     fn cluster_news(&self) -> Option<String> {
         let slow = self.view.problems.iter().find(|problem| problem.missing == Missing::TimelyAnswers);
         let delayed = slow.map(|slow| format!("DELAYED {}.", slow.cause));
         let is_shared = self.shared_causes.first().is_some_and(|cause| cause.groups > 0);
         let label = if is_shared { "SHARED CAUSE" } else { "WARNING" };
         let shared = headline(&self.shared_causes).map(|cause| format!("{label} {cause}"));
-        [shared, delayed].into_iter().flatten().reduce(|first, second| format!("{first} {second}"))
+        let unmatched = self.view.unmatched_patterns().map(|problem| format!("NOT WATCHED {problem}"));
+        [shared, delayed, unmatched].into_iter().flatten().reduce(|first, second| format!("{first} {second}"))
     }
 }

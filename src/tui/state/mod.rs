@@ -20,6 +20,7 @@ pub(super) mod list;
 pub(super) mod narration;
 pub(super) mod palette;
 mod ranking;
+pub(super) mod reselection;
 pub(super) mod searched;
 pub(super) mod selected;
 mod tab;
@@ -166,6 +167,8 @@ pub struct State {
     pub(in crate::tui) profile: Option<(Name, Option<Color>)>,
     /// The user selected topics, so groups that read none of them are left out.
     pub(in crate::tui) selects_topics: bool,
+    /// `None` where the selection cannot be changed, as in a replay.
+    pub(in crate::tui) reselection: Option<reselection::Reselection>,
     /// The group that gets the cursor as soon as it is listed.
     pub(in crate::tui) start_at: Option<Name>,
     /// The groups that the user has marked.
@@ -270,6 +273,7 @@ impl State {
             profiles: Vec::new(),
             profile: None,
             selects_topics: false,
+            reselection: None,
             start_at: None,
             marked: BTreeSet::new(),
             clicked: None,

@@ -119,6 +119,7 @@ fn find(state: &State, text: &str) -> Vec<Entry> {
         found.extend(typed(state, text).map(|entry| (u32::MAX, entry)));
         found.extend(asked(text));
     }
+    found.extend(other_groups(state, text, &wanted));
     found.sort_by_key(|(fits, _)| std::cmp::Reverse(*fits));
     found.truncate(LISTED);
     found.into_iter().map(|(_, entry)| entry).collect()
@@ -200,6 +201,32 @@ fn asked(text: &str) -> Option<(u32, Entry)> {
     };
     let run = Run::WhatIf(changes.to_owned());
     Some((fits, Entry { words: text.trim().to_owned(), help, key: String::new(), run }))
+}
+
+/// `watch GLOBS` replaces the selection. `group NAME` offers to add a group, below the watched ones that match.
+fn other_groups(state: &State, text: &str, wanted: &[String]) -> Option<(u32, Entry)> {
+    let selection = state.reselection.as_ref()?;
+    let entry = |words: &str, help: &str, arguments| Entry {
+        words: words.to_owned(),
+        help: help.to_owned(),
+        key: String::new(),
+        run: Run::Again(arguments),
+    };
+    let text = text.trim();
+    match text.split_once(' ').map(|(command, value)| (command, value.trim())) {
+        // A bad glob would end the new process at once.
+        Some(("watch" | "group", pattern)) if globset::Glob::new(pattern).is_err() => None,
+        Some(("watch", patterns)) => {
+            Some((u32::MAX, entry(text, "start again with only these groups", selection.only([patterns]))))
+        }
+        Some(("group", id)) if state.view.group(&Name::new(id)).is_none() => {
+            Some((0, entry(text, "not watched: start again with it, too", selection.adding(id)?)))
+        }
+        _ => {
+            let help = "start again with all groups, or those that you name";
+            Some((fits("watch *", help, wanted)?, entry("watch *", help, selection.only(["*"]))))
+        }
+    }
 }
 
 /// A command whose value is any text that the user typed.

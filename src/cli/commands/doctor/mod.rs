@@ -143,6 +143,8 @@ fn add_facts(checkup: &mut Checkup, facts: &Snapshot, log_took: Option<Duration>
         0 => "no visible groups: there are none, or you need DESCRIBE on them".to_owned(),
         total => plural(total, "group"),
     };
+    let unmatched = problems.iter().filter(|problem| problem.is_unmatched_pattern());
+    let found = unmatched.fold(found, |found, problem| format!("{found}; {problem}"));
     checkup.answer = Some(Finding { name: "groups", ok: true, found, remedy: None, took_ms: None });
     checkup.log = facts.log.as_ref().filter(|log| log.partitions > 0).map(|log| LogLine {
         partitions: log.partitions,
