@@ -34,10 +34,9 @@ const MAIN_FLAGS: [(&str, &str); 8] = [
 ];
 
 /// The flags that `--help` only names, because a first look needs none of them.
-const RARE_FLAGS: [&str; 18] = [
+const RARE_FLAGS: [&str; 17] = [
     "advice",
     "assume-reset",
-    "collector",
     "color",
     "drain-within",
     "history",

@@ -48,6 +48,17 @@ pub(super) fn prepare(settings: &Settings, polling: Polling) -> Result<Start, Us
     Ok(Box::new(|| live::start(launch)))
 }
 
+/// Starts a collector for the dashboard, inside a runtime. A command of the user's first gets the terminal for its prompts.
+pub(super) fn for_dashboard(settings: &Settings, launch: Launch) -> Start {
+    let Some(program) = settings.cluster.collector.as_ref().and(launch.command.first()).cloned() else {
+        return Box::new(|| live::start(launch));
+    };
+    Box::new(move || {
+        say(&format!("starting the collector for {} with {}", safe(launch.settings.cluster()), safe(&program)));
+        tokio::runtime::Handle::current().block_on(live::start_before_dashboard(launch))
+    })
+}
+
 /// The options of the simulated cluster.
 pub(super) fn simulation(settings: &Settings, polling: Polling) -> Result<demo::Options, UsageError> {
     let (watch, simulation) = (&settings.watch, settings.simulation.unwrap_or_default());

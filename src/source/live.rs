@@ -11,6 +11,7 @@ use tokio::process::{Child, ChildStdin, ChildStdout, Command};
 use tokio::sync::mpsc;
 
 use super::backoff::Backoff;
+use super::keyboard::Keyboard;
 use super::watchdog::{POLL_TIMEOUT, Watchdog};
 use super::{Input, Source};
 use crate::clock::Clock;
@@ -31,9 +32,25 @@ pub struct Launch {
 
 /// Starts a collector and keeps one running until the source is dropped.
 pub fn start(launch: Launch) -> Source {
+    start_with(launch, Keyboard::Free)
+}
+
+/// The same for a dashboard, whose command may ask for a passphrase or a host key. This returns when the first collector
+/// has answered or ended. Later ones cannot read the terminal.
+pub(crate) async fn start_before_dashboard(launch: Launch) -> Source {
+    let (keyboard, returned) = Keyboard::lend();
+    let source = start_with(launch, keyboard);
+    returned.await;
+    source
+}
+
+fn start_with(launch: Launch, keyboard: Keyboard) -> Source {
     let (inputs, receiver) = mpsc::channel(64);
     let (orders, order_receiver) = mpsc::channel(64);
-    tokio::spawn(Keeper::new(launch, inputs, order_receiver).run());
+    let clock = Clock::start();
+    tokio::spawn(
+        Keeper { launch, inputs, orders: order_receiver, clock, on_screen: None, greeted: false, keyboard }.run(),
+    );
     Source { inputs: receiver, orders }
 }
 
@@ -68,13 +85,10 @@ struct Keeper {
     clock: Clock,
     on_screen: Option<Vec<Name>>,
     greeted: bool,
+    keyboard: Keyboard,
 }
 
 impl Keeper {
-    fn new(launch: Launch, inputs: mpsc::Sender<Input>, orders: mpsc::Receiver<Order>) -> Self {
-        Self { launch, inputs, orders, clock: Clock::start(), on_screen: None, greeted: false }
-    }
-
     fn now(&self) -> At {
         self.clock.now()
     }
@@ -91,6 +105,7 @@ impl Keeper {
                     if self.greeted { Death::Lost(Name::from(text)) } else { Death::Final(Name::from(text)) }
                 }
             };
+            self.keyboard.take_back();
             match death {
                 Death::Unwanted => return,
                 Death::Final(cause) => {
@@ -114,6 +129,7 @@ impl Keeper {
         for variable in &self.launch.hide {
             command.env_remove(variable);
         }
+        self.keyboard.restrict(&mut command);
         command.spawn()
     }
 
@@ -167,7 +183,7 @@ impl Keeper {
         else {
             return Death::Lost(Name::new("the collector has no pipes"));
         };
-        let last_words = tokio::spawn(listen(stderr));
+        let last_words = tokio::spawn(listen(stderr, self.keyboard.clone()));
         let offset = self.now();
         let first = [Order::Settings(self.launch.settings.clone()), Order::OnScreen(self.on_screen.clone())];
         for order in &first {
@@ -191,6 +207,9 @@ impl Keeper {
         let words = tokio::time::timeout(Duration::from_millis(500), last_words).await;
         let words = words.ok().and_then(Result::ok).unwrap_or_default();
         let cause = obituary(status, &words);
+        if let Some(remedy) = self.keyboard.remedy_for_refusal(status, &words) {
+            return Death::Final(Name::from(format!("{}; {remedy}", cause.raw().trim_end_matches('.'))));
+        }
         // Before the first frame, these exit codes mean bad usage or configuration (2), or a command that cannot run.
         match status.and_then(|status| status.code()) {
             Some(2 | 126 | 127) if !self.greeted => Death::Final(cause),
@@ -224,7 +243,7 @@ impl Keeper {
                         Err(_) => return End::Silent(POLL_TIMEOUT),
                     }
                 }
-                silence = watchdog.expired() => return End::Silent(silence),
+                silence = watchdog.expired(), if !self.keyboard.is_lent() => return End::Silent(silence),
             }
         }
     }
@@ -243,6 +262,11 @@ impl Keeper {
             })?;
             let Some(mut frame) = frame else { return Ok(fatal) };
             self.greeted = true;
+            if self.keyboard.is_lent() {
+                // The first collector's clock has only just begun. Counting the prompts would put the next one's times ahead.
+                self.clock = Clock::start();
+                self.keyboard.take_back();
+            }
             self.follow(&frame);
             watchdog.observe_frame(&frame);
             if let Frame::Note(note) = &frame
@@ -288,12 +312,13 @@ async fn write(stdin: &mut ChildStdin, order: &Order) -> std::io::Result<()> {
 const LONGEST_LINE: usize = 4 << 10;
 
 /// Copies the child's stderr to our log. Returns the last lines.
-async fn listen(stderr: impl AsyncRead + Unpin) -> Vec<String> {
+async fn listen(stderr: impl AsyncRead + Unpin, keyboard: Keyboard) -> Vec<String> {
     let mut stderr = BufReader::new(stderr);
     let mut last = VecDeque::new();
     while let Some(line) = next_line(&mut stderr).await {
         let line = name::safe(String::from_utf8_lossy(&line).trim_end()).into_owned();
         tracing::info!(target: "collector", "{line}");
+        keyboard.show(&line);
         if last.len() == 5 {
             last.pop_front();
         }

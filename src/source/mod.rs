@@ -4,6 +4,7 @@
 pub(crate) mod availability;
 mod backoff;
 pub mod demo;
+mod keyboard;
 pub mod live;
 pub mod recording;
 mod watchdog;

@@ -3,6 +3,7 @@
 mod dashboard;
 mod glance;
 mod reports;
+mod ssh;
 #[path = "../support/mod.rs"]
 mod support;
 mod tasks;

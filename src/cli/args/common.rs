@@ -69,7 +69,7 @@ pub struct Cluster {
     /// client runs, and again before the token ends.
     #[arg(long, value_name = "COMMAND")]
     pub token_command: Option<String>,
-    /// Run the collector elsewhere: 'ssh jump lagtop' starts `ssh jump lagtop collect --orders`.
+    /// Read the cluster from another host: 'ssh jump lagtop' starts `ssh jump lagtop collect --orders`.
     #[arg(long, value_name = "COMMAND")]
     pub collector: Option<String>,
     /// Reach a broker at another address than it advertises, as behind `ssh -L` or `kubectl port-forward` (repeatable).

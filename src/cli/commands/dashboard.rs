@@ -19,19 +19,25 @@ pub(in crate::cli) fn run(
     clusters: &[Each<Settings>],
     journal: Journal,
 ) -> anyhow::Result<ExitCode> {
+    let launch_of = |settings: &Settings| -> anyhow::Result<live::Launch> {
+        Ok(sources::launch(settings, &Connection::of(&settings.cluster)?, Polling::every(settings.interval()))?)
+    };
     if !clusters.is_empty() {
         let options =
             screen(settings, journal, Name::new(settings.provenance.profile.clone().unwrap_or_default()), false)?;
-        let prepare = |settings: &Settings| Ok(sources::prepare(settings, Polling::every(settings.interval()))?);
+        let prepare = |settings: &Settings| Ok(sources::for_dashboard(settings, launch_of(settings)?));
         return show_several(clusters, prepare, tui::Options { profiles: args.dashboard.profiles.clone(), ..options });
     }
-    let launch = sources::launch(settings, &Connection::of(&settings.cluster)?, Polling::every(settings.interval()))?;
+    let launch = launch_of(settings)?;
     let options = screen(settings, journal, Name::new(launch.settings.cluster()), false)?;
     let profile = settings.provenance.profile.as_ref().map(|name| (Name::new(name), settings.screen.profile_color));
     let options = tui::Options { profiles: args.dashboard.profiles.clone(), profile, ..options };
     let deck = deck(&settings.recording, settings.blank_monitor())?;
     let (monitor, runtime) = (settings.monitor(warn_on_screen)?, sources::runtime()?);
-    let source = runtime.block_on(async { live::start(launch) });
+    let source = {
+        let _inside = runtime.enter();
+        sources::for_dashboard(settings, launch)()
+    };
     let mut reselection = args.reselection.clone();
     if let Some(reselection) = &mut reselection {
         reselection.groups.clone_from(&settings.watch.groups);

@@ -1,5 +1,6 @@
 //! `lagtop man`: manual pages, made from the arguments.
 
+use std::io::{self, IsTerminal};
 use std::process::ExitCode;
 
 use anyhow::Context;
@@ -11,17 +12,23 @@ use crate::model::name::safe;
 use crate::model::nearest::did_you_mean;
 use crate::report::print_text;
 
-/// Prints the manual page of lagtop or of one of its commands.
+/// Prints the manual page of lagtop or of one of its commands: as text on a terminal, and otherwise as roff, for `man`.
 pub(in crate::cli) fn run(args: &Man) -> anyhow::Result<ExitCode> {
-    print_text(page(args.command.as_deref())?)?;
+    let name = args.command.as_deref();
+    if io::stdout().is_terminal() {
+        // A jump host or a container seldom has `man`.
+        print_text(subject(name)?.render_long_help().to_string())?;
+    } else {
+        print_text(page(name)?)?;
+    }
     Ok(ExitCode::SUCCESS)
 }
 
-fn page(command: Option<&str>) -> anyhow::Result<Vec<u8>> {
+fn subject(command: Option<&str>) -> Result<clap::Command, UsageError> {
     let mut whole = Args::command();
     // This gives each command its full name and the arguments that all commands have.
     whole.build();
-    let page = match command {
+    Ok(match command {
         None => whole,
         Some(name) => {
             let unknown = || {
@@ -30,9 +37,12 @@ fn page(command: Option<&str>) -> anyhow::Result<Vec<u8>> {
             };
             whole.find_subcommand(name).ok_or_else(unknown)?.clone()
         }
-    };
+    })
+}
+
+fn page(command: Option<&str>) -> anyhow::Result<Vec<u8>> {
     let mut text = Vec::new();
-    clap_mangen::Man::new(page).render(&mut text).context("making the manual page")?;
+    clap_mangen::Man::new(subject(command)?).render(&mut text).context("making the manual page")?;
     Ok(text)
 }
 
