@@ -34,7 +34,7 @@ const MAIN_FLAGS: [(&str, &str); 8] = [
 ];
 
 /// The flags that `--help` only names, because a first look needs none of them.
-const RARE_FLAGS: [&str; 17] = [
+const RARE_FLAGS: [&str; 18] = [
     "advice",
     "assume-reset",
     "color",
@@ -46,6 +46,7 @@ const RARE_FLAGS: [&str; 17] = [
     "keep",
     "keep-frames",
     "lag",
+    "log-file",
     "log-history",
     "max-size",
     "mouse",

@@ -58,6 +58,10 @@ impl AssignmentState {
 }
 
 impl IdleReason {
+    /// A topic has grown, and the classic group's leader has not refreshed its metadata yet. The released enum gets no new
+    /// variant, so this is a wait for partitions that no member has to give up.
+    pub(crate) const AWAITS_METADATA: Self = Self::WaitsForRevocation { partitions: 0 };
+
     /// Whether the reason depends on what the members subscribe to.
     pub fn needs_subscriptions(self) -> bool {
         matches!(self, Self::NothingSubscribed | Self::MoreMembersThanPartitions { .. } | Self::LeftOut)
@@ -108,6 +112,7 @@ impl fmt::Display for IdleReason {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Rebalancing => f.write_str("rebalancing"),
+            &Self::AWAITS_METADATA => f.write_str("new partitions await a metadata refresh"),
             Self::WaitsForRevocation { partitions: 1 } => {
                 f.write_str("waiting for 1 partition that another member still has")
             }

@@ -44,6 +44,8 @@ pub const COMPLETE: Duration = seconds(60);
 pub const ARRIVES: Duration = PATIENCE;
 /// The window of the write rate where there are no commits to measure between.
 pub(crate) const INPUT_WINDOW: Duration = seconds(30);
+/// This many rebalances an hour are frequent.
+pub(crate) const FREQUENT_REBALANCES: usize = 5;
 /// How far a commit's timestamp may lie before the poll that did not see it yet, or after the one that did. Otherwise
 /// the coordinator's clock differs from ours, and the time of the poll counts.
 pub(crate) const MAX_COMMIT_DELAY: Duration = seconds(3);

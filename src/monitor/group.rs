@@ -203,6 +203,8 @@ fn judge(view: &mut GroupView, basis: Basis, members: &mut [MemberView]) {
                 _ if basis.assigns_tasks() => IdleReason::of_unknown_tasks(count, basis.tasks(), at),
                 _ => IdleReason::of(&basis.input, place, at),
             };
+            let is_waiting = reason == IdleReason::LeftOut && has_unnoticed_partitions(view, member);
+            let reason = if is_waiting { IdleReason::AWAITS_METADATA } else { reason };
             member.idle = Some(reason);
             member.idle_assumed = assumed && reason.needs_subscriptions();
         }
@@ -217,6 +219,17 @@ fn judge(view: &mut GroupView, basis: Basis, members: &mut [MemberView]) {
     }
     // Streams groups have no plan and take no what-if questions, since they do not assign single partitions.
     view.basis = view.kind.is_consumer().then(|| Arc::new(basis));
+}
+
+/// Whether a topic of a classic member has owners for its first partitions, but none for its last. The clients see added
+/// partitions at their next metadata refresh, which may take five minutes, so the assignor has not dealt those yet.
+fn has_unnoticed_partitions(view: &GroupView, member: &MemberView) -> bool {
+    let is_subscribed =
+        |topic: &Name| member.subscription.as_ref().is_none_or(|topics| topics.binary_search(topic).is_ok());
+    let mut topics = view.partitions.chunk_by(|a, b| a.topic == b.topic);
+    view.kind == GroupKind::Classic && topics.any(|rows| {
+        matches!(rows, [first, .., last] if first.owner.is_some() && last.owner.is_none() && is_subscribed(&first.topic))
+    })
 }
 
 /// How far a member without partitions is in the group's rebalance.

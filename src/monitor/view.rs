@@ -36,7 +36,8 @@ use crate::health::verdict::Readers;
 pub use crate::health::verdict::{CommitSigns, Hidden};
 
 /// What to say if brokers list no groups at all.
-pub const NO_GROUPS: &str = "No visible groups. To list a group, you need DESCRIBE on it.";
+pub const NO_GROUPS: &str =
+    "There are no consumer groups yet. If the cluster has ACLs, a group is visible only with DESCRIBE on it.";
 
 /// Everything that there is to show. Cheap to clone: successive views share the groups.
 #[derive(Debug, Clone, Default, PartialEq)]

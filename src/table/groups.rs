@@ -7,6 +7,7 @@ use super::Priority::{Essential, Fixed, Name as RowName, Optional};
 use super::cell::{or_dash, when};
 use super::sorting::SortKey;
 use super::{Cell, Column, Context, Medium, Table, notes};
+use crate::health::tuning::FREQUENT_REBALANCES;
 use crate::health::{Drain, Verdict};
 use crate::look::bar::spark;
 use crate::look::theme::Role;
@@ -19,7 +20,7 @@ use crate::wording::verdict::{self, is_quiet};
 use crate::wording::{group_summary, rebalance};
 
 /// The least width with room for the verdict's word.
-pub(super) const WITH_WORD: usize = 60;
+pub(crate) const WITH_WORD: usize = 60;
 /// The sparkline of a healthy group is full at this many seconds of input, so that records in flight look flat.
 const QUIET_SCALE_SECONDS: f64 = 60.0;
 
@@ -114,7 +115,7 @@ impl Table for Groups {
         })
         .up('a', |it| it.group.assignor.as_ref().map_or_else(SortKey::default, SortKey::text))
         .shrinks_to(10),
-        C::new(PLAN_COLUMN, "BALANCE BY LAG", Optional(3), plan)
+        C::new(PLAN_COLUMN, "BALANCE BY LAG", Optional(0), plan)
             .titled(|_, cx| plan_title(cx).into())
             .down('y', |it| SortKey::number(it.group.gain())),
         C::new("notes", "NOTES", Essential(2), notes::cell)
@@ -236,7 +237,12 @@ fn members(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
 
 fn rebalances(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {
     let count = rebalance::per_hour(group, cx.look);
-    if group.rebalances.frequency.per_hour == 0 { cx.muted(count) } else { cx.highlighted(count) }
+    match group.rebalances.frequency.per_hour {
+        0 => cx.muted(count),
+        // Every start and each deployment brings some.
+        few if few < FREQUENT_REBALANCES && group.storm_count().is_none() => count.into(),
+        _ => cx.highlighted(count),
+    }
 }
 
 fn largest(GroupRow { group, .. }: GroupRow<'_>, cx: &Context<'_>) -> Cell {

@@ -9,7 +9,7 @@ use super::partition_bar::PartitionBar;
 use super::partitions::backlog;
 use super::sorting::SortKey;
 use super::{Cell, Column, Context, Medium, Table};
-use crate::health::Severity;
+use crate::health::{Severity, Verdict};
 use crate::look::Look;
 use crate::look::theme::Role;
 use crate::model::GroupKind;
@@ -168,14 +168,12 @@ impl Table for Members {
         })
         .up('h', |it| SortKey::text(&member::host(it.member)))
         .shrinks_to(15),
-        C::new("bar", "", Essential(2), |it, cx| {
-            when(it.has_bars(cx), || it.now(|| it.bar(Side::Current, lag_role(it), cx)))
-        })
-        .titled(|it, cx| plan::legend(it.bars(), cx.room.min(BAR.0 - 1), cx.look).into())
-        .width(BAR.0)
-        .shrinks_to(BAR.1)
-        .reserving(BAR_RESERVED)
-        .only(Medium::Screen),
+        C::new("bar", "", Essential(2), |it, cx| when(it.has_bars(cx), || it.now(|| current_bar(it, cx))))
+            .titled(|it, cx| plan::legend(it.bars(), cx.room.min(BAR.0 - 1), cx.look).into())
+            .width(BAR.0)
+            .shrinks_to(BAR.1)
+            .reserving(BAR_RESERVED)
+            .only(Medium::Screen),
         C::new("load", "LOAD", Essential(4), |it, cx| load(it, it.load(), cx))
             .down(' ', |it| SortKey::figure(it.load().map(|load| load.ratio)))
             .figures(5)
@@ -191,7 +189,12 @@ impl Table for Members {
             if is_known && it.lag() > it.member.totals.lag && it.group.assumed_backlog().is_some() {
                 return it.now(|| format!("~{}{}", cx.count(it.lag()), if cx.is_print { "" } else { " " }));
             }
-            it.now(|| cx.lag(&it.member.totals, (is_known && it.held().is_some()).then(|| it.lag())))
+            it.now(|| {
+                cx.lag(
+                    &it.member.totals,
+                    (is_known && it.held().is_some() && it.group.shown_lag().is_some()).then(|| it.lag()),
+                )
+            })
         })
         .down('l', |it| SortKey::number(Some(it.lag())))
         .initially(by_relevance)
@@ -264,11 +267,22 @@ fn state(row: MemberRow<'_>, cx: &Context<'_>) -> Cell {
     })
 }
 
+/// A member whose partitions receive nothing is as good as idle. Its bar has no length, so it has room to say that.
+fn current_bar(row: MemberRow<'_>, cx: &Context<'_>) -> Cell {
+    const NO_WRITES: &str = " no writes";
+    let bar = |room| row.bar(Side::Current, lag_role(row), &cx.with_room(room));
+    match cx.room.checked_sub(NO_WRITES.len()) {
+        Some(room @ 5..) if row.member.is_quiet() => bar(room).then(cx.muted(NO_WRITES)),
+        _ => bar(cx.room),
+    }
+}
+
 fn lag_role(row: MemberRow<'_>) -> Role {
     match row.member.judgement.severity {
         Severity::Critical | Severity::Warn => verdict::shown(&row.member.judgement, true).role(),
-        _ if row.group.judgement.severity <= Severity::Warn => Role::Text,
-        _ => Role::Chart,
+        // A slow drain is a warning only for the whole group.
+        _ if row.member.judgement.verdict == Verdict::CatchingUp => verdict::shown(&row.group.judgement, true).role(),
+        _ => Role::Text,
     }
 }
 

@@ -72,11 +72,16 @@ pub(super) fn cell(row: GroupRow<'_>, cx: &Context<'_>) -> Cell {
             notes[index].full = std::mem::take(&mut notes[index].short);
         }
     }
+    let (highlight, mut hidden) = (cx.look.theme.highlight(), Vec::new());
     while notes.len() > 1 && width(&notes) > cx.room {
-        notes.pop();
+        hidden.extend(notes.pop());
     }
+    // A highlight without room leaves its colour in the row, so that the user opens the group.
+    let more = format!(" +{}", hidden.len());
+    let shows_more = hidden.iter().any(|note| note.style == highlight) && width(&notes) + more.len() <= cx.room;
     let cells = notes.into_iter().map(|note| Cell::from(note.full).styled(note.style));
-    cells.reduce(|all, next| all.then(", ").then(next)).unwrap_or_default()
+    let cell = cells.reduce(|all, next| all.then(", ").then(next)).unwrap_or_default();
+    if shows_more { cell.then(cx.highlighted(more)) } else { cell }
 }
 
 /// The most important first. A narrow column has room for one or two.

@@ -148,3 +148,21 @@ fn a_group_that_matches_nothing_gets_a_suggestion() {
         assert!(ran.code == Some(1) && ran.err.contains("did you mean \"billing\"?"), "{line}: {ran:?}");
     }
 }
+
+#[test]
+fn every_command_names_a_misspelt_pattern_beside_a_right_one_and_keeps_its_exit_code() {
+    let recording = crate::support::recordings::path("new-group-backlog");
+    let said = |args: &[&str]| {
+        let ran = run(lagtop(args).arg(&recording));
+        (ran.code, ran.out + &ran.err)
+    };
+    for (command, expected) in [("snapshot", 0), ("events", 0), ("report", 0), ("check", 3)] {
+        let (code, text) = said(&[command, "-g", "seven,biling"]);
+        assert!(
+            code == Some(expected) && text.contains("biling") && text.contains("did you mean \"billing\"?"),
+            "{command}: {text}"
+        );
+    }
+    let (_, metrics) = said(&["snapshot", "--format", "prometheus", "-g", ".*"]);
+    assert!(metrics.contains("lagtop_complete 0"), "{metrics}");
+}

@@ -144,10 +144,10 @@ fn the_right_half_shows_lag_balanced_and_who_receives_the_backlog() {
     let text = texts.flat_map(|(_, text)| text.split_whitespace()).collect::<Vec<_>>().join(" ");
     for words in [
         "Switch to the roundrobin assignor",
-        "For comparison: lag-balanced",
+        "Load if lag-balanced",
         "#2034",
         "#eeda",
-        "69 moves, but no code",
+        "69 a setting",
         "3 moves; catches up in",
     ] {
         assert!(text.contains(words), "{words} in {text}");

@@ -22,7 +22,7 @@ const NAMED: [(&str, &str); 4] = [("Enter", "\r"), ("Tab", "\t"), ("Esc", "\x1b"
 /// The tasks on the simulated cluster, where `billing` is in trouble and selected.
 const TASKS: [Task; 29] = [
     task("which group is worst, and why", &[], &["VERDICT", "╭ billing: ", "payments-0"]),
-    task("since when", &[], &["What changed", "input rose"]),
+    task("since when", &["Enter"], &["What changed", "input rose"]),
     task("when will the lag be gone", &[], &["DRAINS"]),
     task("what would balancing by lag change", &[], &["Load if lag-balanced", "catches up in"]),
     task("who owns a partition", &["Enter", "Tab"], &["PARTITION", "CONSUMER", "payments-0"]),
@@ -30,7 +30,7 @@ const TASKS: [Task; 29] = [
     task("who is idle", &[], &[" idle"]),
     task("members now and then", &["Enter"], &["Load now: range", "lag-balanced"]),
     task("two more members", &["Enter", "+", "+"], &["Load with 2 more members"]),
-    task("another assignor", &["Enter", "a"], &["Load with lag-based"]),
+    task("another assignor", &["Enter", "a"], &["Load with ", "Options"]),
     task("rebalances and their causes", &["e"], &["WHY", "joined"]),
     task("metadata changes", &["m"], &["[Topic hash", "A classic group has no hash"]),
     task("every figure", &["d"], &["[Details]", "Next step"]),

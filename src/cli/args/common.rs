@@ -69,7 +69,7 @@ pub struct Cluster {
     /// client runs, and again before the token ends.
     #[arg(long, value_name = "COMMAND")]
     pub token_command: Option<String>,
-    /// Read the cluster from another host: 'ssh jump lagtop' starts `ssh jump lagtop collect --orders`.
+    /// Read the cluster from another host, as in 'ssh jump lagtop'. lagtop appends `collect --orders`.
     #[arg(long, value_name = "COMMAND")]
     pub collector: Option<String>,
     /// Reach a broker at another address than it advertises, as behind `ssh -L` or `kubectl port-forward` (repeatable).

@@ -297,7 +297,15 @@ impl Consumer {
 
 /// How fast a log grows, where there are no commits to measure between.
 pub(crate) fn input_rate(log: &LogHistory, now: At) -> Option<Rate> {
-    [INPUT_WINDOW, SHORTEST].into_iter().find_map(|span| log.produced_before(span, now))
+    /// Fewer records at once are ordinary traffic.
+    const MIN_FILLING_RECORDS: i64 = 100;
+    // Filling a new topic is no rate, so a window must begin after the first sample that has those records. The
+    // search of the past dates the very first record by itself, so this asks for the second.
+    let first_records = log.written(1).filter(|written| written.earliest.is_some()).map(|written| written.latest);
+    let filled = first_records.filter(|at| *at <= now && log.end_at(*at) >= Some(MIN_FILLING_RECORDS));
+    let mut windows =
+        [INPUT_WINDOW, SHORTEST].into_iter().filter(|span| filled.is_none_or(|at| now.since(at) >= *span));
+    windows.find_map(|span| log.produced_before(span, now))
 }
 
 impl Reading<'_> {

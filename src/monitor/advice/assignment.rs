@@ -7,14 +7,12 @@ use super::{Answers, Case, Evidence, Found, Remedy, Setting, Subject, plan_comma
 use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::switch::Setup;
+use crate::health::tuning::FREQUENT_REBALANCES;
 use crate::health::verdict::rules;
 use crate::health::{Drain, IdleReason, Severity};
 use crate::model::figures::{count, plural};
 use crate::model::{GroupKind, Name};
 use crate::monitor::view::MemberView;
-
-/// This many rebalances an hour are frequent.
-const FREQUENT: usize = 5;
 
 /// Adds the setting that selects an assignor, and what the switch needs. An unknown client gets no value, since each
 /// library refuses the others' spelling.
@@ -87,7 +85,7 @@ pub(super) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
     } else {
         let action = format!("Switch to the {} assignor{more}", plan.assignor.kafka_name());
         let text = format!("{action}: {effect}, {moves}.");
-        Found { action: format!("{action}: {moves}, but no code"), ..Found::new(text) }
+        Found { action, ..Found::new(text) }
     };
     let found = found.about(Subject::Load).explained_by(case.more_input());
     let mut found = found.figure("moves", plan.moves).figure("more_members", adds);
@@ -126,7 +124,7 @@ pub(super) fn eager_protocol(case: &Case<'_>) -> Option<Found> {
         .filter(|began| case.now.since(*began) < HOUR && (Some(*began) <= cured || case.may_be_cure(*began)))
         .count();
     let (rebalances, members) = (case.rebalances.frequency.per_hour, case.members.len());
-    if rebalances < FREQUENT + explained || members < 2 {
+    if rebalances < FREQUENT_REBALANCES + explained || members < 2 {
         return None;
     }
     let cost = case.rebalances.cost.as_ref();

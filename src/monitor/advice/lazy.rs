@@ -287,11 +287,10 @@ impl GroupView {
 
     /// Makes the plans and the advice, so that a screen need not.
     pub(crate) fn prepare(&self) {
-        self.plan();
         self.options();
-        self.as_recommended().plan();
-        self.loads();
-        self.as_recommended().loads();
+        self.prepare_bars();
+        self.as_recommended().options();
+        self.as_recommended().prepare_bars();
     }
 
     /// What would help, the root cause first.

@@ -212,12 +212,20 @@ pub(crate) const COMMITS_NOTHING: Remedy = Remedy {
     evidence: Evidence::Rates,
     answers: Answers::Only(&[&rules::COMMITS_NOTHING]),
     #[cfg(test)]
-    docs: "Records arrive, and a group that is known for 3 min has members but no commit. Figures: `partitions`. \
+    docs: "Records arrive, and a group that is known for 3 min has members but no commit. A console consumer without `--group` gets this at once. Figures: `partitions`. \
            Settings: `enable.auto.commit`.",
 };
 
 pub(super) fn commits_nothing(case: &Case<'_>) -> Option<Found> {
     let (finding, _) = case.finding(&rules::COMMITS_NOTHING)?;
+    // kafka-console-consumer.sh turns auto-commit off when it makes up the group id.
+    if case.id.raw().starts_with("console-consumer-") {
+        let why = "A console consumer commits nothing by default, so its lag cannot be known";
+        return Some(
+            Found::because(why.to_owned(), "Start it with --group NAME to see its lag")
+                .figure("partitions", finding.count),
+        );
+    }
     let written: f64 = case.partitions.iter().filter_map(PartitionView::input).sum();
     if case.members.is_empty() || is_new(case) || written <= 0.0 {
         return None;

@@ -228,6 +228,13 @@ impl GroupView {
         by_member.get(member).map_or(&[], Vec::as_slice)
     }
 
+    /// Makes the plan, and all that the bars of both assignments need.
+    pub(in crate::monitor) fn prepare_bars(&self) {
+        self.loads();
+        self.topic_letters();
+        self.planned_partitions(0);
+    }
+
     /// Sorted by topic.
     pub(super) fn topic_letters(&self) -> &[TopicLetter] {
         self.lazy_plan.topic_letters.get_or_init(|| bars::topic_letters(&self.partitions))

@@ -19,8 +19,6 @@ pub(super) struct TopicRole {
     pub partitions: usize,
     /// Records per second that are written to each partition.
     pub rate: u64,
-    /// The same while everybody is busy, which is more than most members can process.
-    pub peak: u64,
     /// How many records retention leaves in each partition.
     pub kept: i64,
 }
@@ -77,28 +75,28 @@ const GROUP: GroupRole = GroupRole {
     reads_committed: false,
 };
 
-const fn topic(name: &'static str, partitions: usize, (rate, peak): (u64, u64), kept: i64) -> TopicRole {
-    TopicRole { name, partitions, rate, peak, kept }
+const fn topic(name: &'static str, partitions: usize, rate: u64, kept: i64) -> TopicRole {
+    TopicRole { name, partitions, rate, kept }
 }
 
 pub(super) const TOPICS: &[TopicRole] = &[
-    topic("payments", 12, (250, 1600), 20_000_000),
-    topic("orders", 6, (300, 900), 5_000_000),
-    topic("carts", 6, (300, 700), 4_000_000),
-    topic("stock-asia", 2, (60, 190), 3_000_000),
-    topic("stock-eu", 2, (70, 190), 3_000_000),
-    topic("stock-us", 2, (50, 190), 3_000_000),
-    topic("audit-log", 3, (20, 20), 2_000_000),
-    topic("events-daily", 4, (40, 40), 96_000),
-    topic("fraud-v2", 4, (60, 600), 2_000_000),
-    topic("parcels", 8, (90, 500), 2_000_000),
-    topic("ledger", 4, (30, 600), 1_000_000),
-    topic("sensors", 4, (120, 120), 2_000_000),
-    topic("clicks", 6, (150, 450), 2_000_000),
-    topic(HIDDEN, 2, (1, 1), 50_000),
-    topic("prod.payments.transactions.v1", 20, (40, 40), 500_000),
-    topic("prod.payments.refunds.v1", 2, (5, 5), 100_000),
-    topic("prod.notifications.outbox.v1", 1, (8, 8), 100_000),
+    topic("payments", 12, 250, 20_000_000),
+    topic("orders", 6, 300, 5_000_000),
+    topic("carts", 6, 300, 4_000_000),
+    topic("stock-asia", 2, 60, 3_000_000),
+    topic("stock-eu", 2, 70, 3_000_000),
+    topic("stock-us", 2, 50, 3_000_000),
+    topic("audit-log", 3, 20, 2_000_000),
+    topic("events-daily", 4, 40, 96_000),
+    topic("fraud-v2", 4, 60, 2_000_000),
+    topic("parcels", 8, 90, 2_000_000),
+    topic("ledger", 4, 30, 1_000_000),
+    topic("sensors", 4, 120, 2_000_000),
+    topic("clicks", 6, 150, 2_000_000),
+    topic(HIDDEN, 2, 1, 50_000),
+    topic("prod.payments.transactions.v1", 20, 40, 500_000),
+    topic("prod.payments.refunds.v1", 2, 5, 100_000),
+    topic("prod.notifications.outbox.v1", 1, 8, 100_000),
 ];
 
 pub(super) const GROUPS: &[GroupRole] = &[

@@ -193,19 +193,15 @@ async fn send(frames: Vec<Frame>, reader: &mpsc::Sender<Input>) -> Result<(), ()
 }
 
 /// The polls of the history: when each is made, and the time until the next one. The older, the further apart, as in all
-/// histories. There is one close look while everybody is busy, because that shows how fast consumers are. `from` is how
-/// long ago the scenario began.
+/// histories. `from` is how long ago the scenario began.
 fn polls(history: Duration, from: Duration) -> Vec<(Duration, Duration)> {
-    let look = from + scenes::BUSY;
+    const RECENT: Duration = Duration::from_secs(300);
     let (mut polls, mut left) = (Vec::new(), history);
     while !left.is_zero() {
-        let coarse = CLOSE.max(Duration::from_secs(left.as_secs() / 5)).min(left.saturating_sub(from));
-        let step = match left {
-            _ if left <= from => SINCE,
-            _ if left > look => coarse.min(left.saturating_sub(look)),
-            _ if left + 5 * CLOSE > look => CLOSE,
-            _ => coarse,
-        };
+        // Rare polls look like rare commits. The last ones are closer, so that no group still has such a rhythm.
+        let parts = if left > from + RECENT { 5 } else { 15 };
+        let coarse = CLOSE.max(Duration::from_secs(left.as_secs() / parts)).min(left.saturating_sub(from));
+        let step = if left <= from { SINCE } else { coarse };
         polls.push((history.saturating_sub(left), step.min(left)));
         left = left.saturating_sub(step);
     }

@@ -124,12 +124,6 @@ impl Simulation {
                     PartitionEvent::EndsTransaction => log.open = None,
                 });
             }
-            Happening::Peak(begins) => {
-                for topic in &mut cluster.topics {
-                    let rate = if begins { topic.role.peak } else { topic.role.rate };
-                    topic.logs.iter_mut().for_each(|log| log.rate = rate);
-                }
-            }
             Happening::AddPartitions(topic, count) => cluster.add_partitions(topic, count),
             Happening::ServesFetches(id, serves) => cluster.hung = (!serves).then_some(id),
             Happening::StopBroker(id) => {

@@ -195,7 +195,7 @@ pub(super) static BINDINGS: &[Binding] = &[
         "what if: each option, and each other assignor",
     )
     .only(PLANS)
-    .hint("assignors", PLANS),
+    .hint("options", PLANS),
     bind(
         Command::Ask(Change::More),
         "more-members",

@@ -150,9 +150,9 @@ fn assignment(state: &State, group: &GroupView, mut areas: GroupAreas, area: Rec
     let wanted = if members == 0 { 0 } else { rows(members) + 1 + frames.rows() };
     let moves = shown_plan(group).map_or(0, |plan| plan.moves);
     let (has_moves, move_rows) = (moves > 0, rows(moves) + frames.rows());
-    let [least, whole] = options_heights(state, group);
+    let [_, whole] = options_heights(state, group);
     let spare = area.height.saturating_sub(members_height(state, group));
-    let for_options = if spare >= least { whole.min(spare) } else { 0 };
+    let for_options = if spare > frames.rows() { whole.min(spare) } else { 0 };
     // A hundred members must not push out the moves, which are a part of the answer.
     let room = area.height - for_options;
     let for_moves = if has_moves && room >= 4 * smallest { move_rows.clamp(smallest, room / 3) } else { 0 };

@@ -9,9 +9,10 @@ use crate::look::text;
 use crate::look::theme::Role;
 use crate::monitor::plan::{Bars, Measure};
 use crate::monitor::view::{GroupView, PlanView, PlannedMember};
-use crate::table::Priority::Optional;
+use crate::table::Priority::{Essential, Optional};
 use crate::table::Table;
 use crate::table::fit::Placed;
+use crate::table::groups::WITH_WORD;
 use crate::table::members::{DIVIDER, MemberRow, Members};
 use crate::tui::canvas::{BOLD, Canvas, Frames, Label, Panel};
 use crate::tui::state::{Focus, State};
@@ -31,6 +32,8 @@ pub(super) fn table<'a>(state: &'a State, group: &'a GroupView) -> Listed<'a, Me
     // Two bars leave room for one figure each: the one that they show.
     table.priorities = match (plan, measure(state, group)) {
         (None, _) => &[],
+        // Without bars, only the figures say what moves.
+        (Some(_), _) if usize::from(state.size.0) < WITH_WORD => &[("moves", Essential(5))],
         (Some(_), Measure::Load) => &[("planned-lag", Optional(0))],
         (Some(_), Measure::Lag) => &[("load", Optional(0)), ("planned-load", Optional(0))],
     };
@@ -128,7 +131,12 @@ fn current(canvas: &Canvas<'_>, state: &State, group: &GroupView) -> Panel {
 fn planned(canvas: &Canvas<'_>, area: Rect, state: &State, group: &GroupView, plan: &PlanView) -> Panel {
     let room = canvas.frames.label_room(area);
     let title = text::first_fitting(
-        [plan::title_then(group, plan, measure(state, group)), plan::question(&plan.question)],
+        [
+            plan::title_then(group, plan, measure(state, group)),
+            plan::question(&plan.question),
+            plan.assignor.to_string(),
+            "then".to_owned(),
+        ],
         room,
     );
     let outcome = if state.is_fresh_group(group) { plan::outcome_then(group, plan) } else { String::new() };
@@ -139,6 +147,6 @@ fn planned(canvas: &Canvas<'_>, area: Rect, state: &State, group: &GroupView, pl
     Panel {
         top_right: Label(plan::caveat(group, plan).unwrap_or_default().to_owned(), canvas.look.style(Role::Muted)),
         footer: Label(outcome, outcome_style(canvas, group, plan.drains.group.drain)),
-        ..Panel::titled(if title.is_empty() { plan.assignor.to_string() } else { title })
+        ..Panel::titled(title)
     }
 }

@@ -71,7 +71,10 @@ fn titles(state: &State, group: &GroupView, open: Tab, width: u16) -> [(String, 
             Tab::Details => ("Details", "Details", None),
         };
         let words = match (form, &highlight) {
-            (Form::WithHighlight, Some(highlight)) => &format!("{name}: {highlight}"),
+            // The open Assignment tab has the idle members in its rows.
+            (Form::WithHighlight, Some(highlight)) if (tab, open) != (Tab::Assignment, Tab::Assignment) => {
+                &format!("{name}: {highlight}")
+            }
             (Form::Abbreviated, _) => abbreviation,
             _ => name,
         };

@@ -100,7 +100,7 @@ fn causes(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView,
         causes.push((rest.iter().map(|(count, _)| count).sum(), plural(rest.len(), "other cause")));
     }
     for ((count, words), y) in causes.iter().zip(inner.y..inner.bottom()) {
-        let x = canvas.put(inner.x, y, inner.width, &format!("{count:>3}  "), BOLD);
+        let x = canvas.put(inner.x, y, inner.width, &format!("{:>9}  ", plural(*count, "time") + ":"), BOLD);
         canvas.paragraph(Rect::new(x, y, inner.right().saturating_sub(x), 1), words, Style::new());
     }
 }

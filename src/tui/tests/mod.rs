@@ -9,6 +9,7 @@ pub(crate) mod fixtures;
 mod glance;
 mod keys;
 mod metadata;
+mod mission;
 mod packed;
 mod prepared;
 mod real_names;
@@ -187,7 +188,7 @@ fn what_if() {
     bench.press("-x");
     insta::assert_snapshot!("what_if_fewer", bench.text());
     bench.press("0");
-    assert!(bench.text().contains("For comparison: lag-balanced ─"), "{}", bench.text());
+    assert!(bench.text().contains("Load if lag-balanced ─"), "{}", bench.text());
     bench.press(&"-".repeat(8));
     assert!(bench.text().contains("cannot remove 8 of"), "{}", bench.text());
     bench.press("++++++++");
@@ -201,8 +202,11 @@ fn what_if() {
     assert!(!is_asked(&bench));
     bench.press("a");
     assert!(is_asked(&bench));
-    bench.press("aaa");
-    assert!(!is_asked(&bench), "four assignors could be: {}", bench.text());
+    let round = (2..10).find(|_| {
+        bench.press("a");
+        !is_asked(&bench)
+    });
+    assert_eq!(round, Some(5), "four assignors, and a third member: {}", bench.text());
     bench.key(Key::Esc);
     bench.open("reports").press("a+-x0");
     assert!(bench.text().contains("this group has no plan"), "{}", bench.text());

@@ -46,7 +46,7 @@ fn names_come_before_optional_columns_and_never_look_alike() {
 #[test]
 fn the_three_highlights_show_at_80_columns() {
     let table = bench((80, 24)).lines()[4..10].join("\n");
-    assert!(table.contains("3 idle") && table.contains("storm, topics"), "{table}");
+    assert!(table.contains("3 idle") && table.contains("/5m +1"), "{table}");
 }
 
 #[test]
@@ -108,7 +108,7 @@ fn both_halves_have_their_titles_and_loads_at_80_columns() {
     let mut bench = bench((80, 24));
     bench.open(LARGE).press("aa");
     let (lines, head) = (bench.lines(), usize::from(bench.find("MEMBER").1));
-    assert!(lines[head - 1].contains("Load now: range") && lines[head - 1].contains("Load with lag-based"));
+    assert!(lines[head - 1].contains("Load now: range") && lines[head - 1].contains("Load if lag-balanced"));
     let (now, then) = lines[head].split_once('│').unwrap();
     assert!(now.contains("LOAD") && then.contains("LOAD"), "{}", bench.text());
 }

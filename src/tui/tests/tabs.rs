@@ -54,19 +54,19 @@ fn a_plan_that_no_setting_applies_is_not_copied() {
 #[test]
 fn the_list_answers_a_question_about_the_selected_group() {
     let mut bench = Bench::new((120, 40));
-    for assignor in ["roundrobin", "sticky"] {
+    for title in ["Load with roundrobin", "Load if lag-balanced", "Load with lag-based"] {
         bench.press("a");
-        assert!(bench.text().contains(&format!("Load with {assignor}")), "{}", bench.text());
+        assert!(bench.text().contains(title), "{}", bench.text());
     }
     bench.press("jk");
-    assert!(bench.text().contains("press a to see roundrobin"), "another group ends it: {}", bench.text());
+    assert!(bench.text().contains("Load if lag-balanced"), "another group ends it: {}", bench.text());
 }
 
 #[test]
 fn rebalances_open_with_a_count_by_cause_and_a_lane_for_each_member() {
     let mut bench = Bench::with(fixtures::coordinator_log::view(), (120, 40));
     bench.open("billing").press("e");
-    let (_, causes) = bench.find("6  pay-7f3 probably took too long between polls");
+    let (_, causes) = bench.find("6 times:  pay-7f3 probably took too long between polls");
     let lanes = bench.lines().into_iter().skip(causes.into()).filter(|line| line.contains('━'));
     let departures: Vec<_> = lanes.map(|lane| (lane[..7].to_owned(), lane.matches('✕').count())).collect();
     assert_eq!(

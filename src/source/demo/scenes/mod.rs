@@ -47,11 +47,6 @@ const EACH: Time = 11;
 const END_OF_TOUR: Caption =
     Caption { says: "That was the tour. Look around, or see each scene in full: lagtop demo --list", shows: "groups" };
 
-/// Part of every scenario's history: a busy time in which consumers fell behind. Since then it is known how fast they are.
-const PEAK: [Step; 2] = [at(-2800, &[Happening::Peak(true)]), at(-1300, &[Happening::Peak(false)])];
-/// How long ago everybody was behind.
-pub(super) const BUSY: Duration = Duration::from_secs(1400);
-
 /// A lesson. All times are in seconds since it begins. Negative times are in the history that the demo starts with.
 struct Scene {
     name: &'static str,
@@ -102,8 +97,6 @@ pub(super) enum Happening {
     Partition(&'static str, Option<usize>, PartitionEvent),
     /// A topic gets this many more partitions.
     AddPartitions(&'static str, usize),
-    /// Every topic gets as much as in its busiest hour, or as much as usual again.
-    Peak(bool),
     StopBroker(i32),
     /// A broker answers the fetches of consumers, or does not.
     ServesFetches(i32, bool),
@@ -193,8 +186,7 @@ impl Scenario {
             step.happens.iter().map(move |what| Scheduled { at, what, every })
         };
         let scenes = self.scenes().flat_map(|(begins, scene)| scene.steps.iter().map(move |step| (begins, step)));
-        let peak = PEAK.iter().map(|step| (0, step));
-        peak.chain(scenes).flat_map(|(begins, step)| of_step(begins, step)).collect()
+        scenes.flat_map(|(begins, step)| of_step(begins, step)).collect()
     }
 
     /// What the narrator says, with the times in milliseconds.
