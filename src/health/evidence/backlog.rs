@@ -1,5 +1,5 @@
 //! A partition beside its owner. Clients work through one partition's fetch before the next, so a partition may stand
-//! still for minutes and share the trend of its owner. This file decides when it may, and concludes the evidence.
+//! still for minutes and share the trend of its owner. This file decides when it may.
 
 use std::time::Duration;
 
@@ -8,11 +8,9 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::consumer::{ConsumerState, Frontier, Reader};
 use super::limit::Standstill;
 use super::track::Reading;
-use super::{AgeTrend, CommitSigns, Context, PartitionEvidence};
-use crate::health::membership::{self, StalledPartition};
+use super::{AgeTrend, Context};
 use crate::health::tuning::{
-    ARRIVES, COMMIT_GRACE, CRASH_LOOP_OWNERS, CRASH_LOOP_TIME, DRAINS_FOR, FIRST_PATIENCE, LEAST_PATIENCE, LONG_CYCLE,
-    LONGEST_CYCLE, OVERTAKEN_BY, PATIENCE, PAUSE_SPREAD, RHYTHM_MARGIN, SHORTEST,
+    COMMIT_GRACE, DRAINS_FOR, FIRST_PATIENCE, LEAST_PATIENCE, LONGEST_CYCLE, OVERTAKEN_BY, PATIENCE, PAUSE_SPREAD,
 };
 use crate::health::{Direction, TimeLag};
 use crate::model::{At, Name};
@@ -63,6 +61,15 @@ impl Backlog {
         matches!(self.turn, Turn::Overtaken { .. } | Turn::Stuck)
     }
 
+    pub(super) fn is_stuck(&self) -> bool {
+        self.turn == Turn::Stuck
+    }
+
+    /// What stays when the backlog is gone.
+    pub(super) fn cleared(self) -> Self {
+        Self { turn: self.turn, in_turn_at: self.in_turn_at, ..Self::NONE }
+    }
+
     /// Whether the owner has read nothing that arrived after the partition stopped.
     pub(super) fn is_first_in_line(&self) -> bool {
         matches!(self.turn, Turn::Waits | Turn::Doubtful)
@@ -79,7 +86,7 @@ impl Backlog {
     }
 
     /// Adds the throughput of its owner. Returns the lowest one of that owner, and of the last other one.
-    fn compare_owners(&mut self, id: &Name, throughput: Option<f64>) -> (Option<f32>, Option<f32>) {
+    pub(super) fn compare_owners(&mut self, id: &Name, throughput: Option<f64>) -> (Option<f32>, Option<f32>) {
         let id = xxh3_64(id.raw().as_bytes());
         match (throughput.map(|it| it as f32), &mut self.owners) {
             (Some(rate), [Some((last, lowest)), _]) if *last == id => *lowest = lowest.min(rate),
@@ -191,152 +198,84 @@ fn follow_turn(
     }
 }
 
-/// The evidence about the owner's partition with this index.
-pub(super) fn conclude(
-    reading: &mut Reading<'_>,
-    index: usize,
-    owner: &ConsumerState<'_>,
-    context: &Context<'_>,
-) -> PartitionEvidence {
-    let (group, now) = (context.poll, context.poll.now);
-    let (mut rates, own_direction) = owner.rates(reading, index, context);
-    let age = reading.age.map_or(Duration::ZERO, |age| age.time);
-    let is_exact = matches!(reading.time_lag, TimeLag::Known { .. });
-    let stalled_for = reading.track.stalled_for(now).min(if is_exact { age } else { Duration::MAX });
-    let rhythm = reading.track.rhythm().unwrap_or_default().max(context.rhythm);
-    let patience = patience(reading, owner, rhythm, context);
+/// How long a commit has stood still, and what its owner did meanwhile.
+#[derive(Clone, Copy)]
+pub(super) struct Stall {
+    pub standstill: Standstill,
+    /// The part of the standstill in which its owner could have committed.
+    pub silent: Duration,
+    pub patience: Duration,
+    pub owner_moves: bool,
+    pub is_overtaken: bool,
+}
 
-    let open_transaction = if group.is_past { 0 } else { reading.log.open_transaction(group.fresh) };
-    let held_at = reading.follow_transaction(open_transaction, context);
-    // An owner does not pass over what it cannot read.
-    let readable_for = held_at.map_or(stalled_for, |at| stalled_for.min(now.since(at)));
-    follow_turn(reading, owner, (readable_for, patience), context);
-    let backlog @ Backlog { turn, in_turn_at, .. } = reading.track.trouble.backlog;
-    let is_overtaken = backlog.is_overtaken();
+impl Stall {
+    /// Takes in a poll. `held_at` is when a transaction last held the commit.
+    pub(super) fn follow(
+        reading: &mut Reading<'_>,
+        owner: &ConsumerState<'_>,
+        held_at: Option<At>,
+        context: &Context<'_>,
+    ) -> Self {
+        let (now, age) = (context.poll.now, reading.age.unwrap_or_default().time);
+        let is_exact = matches!(reading.time_lag, TimeLag::Known { .. });
+        let lasting = reading.track.stalled_for(now).min(if is_exact { age } else { Duration::MAX });
+        let rhythm = reading.track.rhythm().unwrap_or_default().max(context.rhythm);
+        let patience = patience(reading, owner, rhythm, context);
 
-    // The first new owner gets time for a commit of its own. So does one whose last commits may have been in the
-    // partitions that it gave up. Neither takes back a proof.
-    let within = |ago: Option<Duration>| ago.is_some_and(|ago| ago <= patience);
-    let handover = reading.track.anomalies.handover.map(|handover| handover.first);
-    let excused = handover.max(owner.shrunk_at.filter(|_| !within(owner.moved_ago))).filter(|_| turn != Turn::Stuck);
-    let silent = excused.map_or(readable_for, |since| readable_for.min(now.since(since)));
-    let is_stuck = is_overtaken && silent > patience;
-    let lately = |ago: Option<Duration>| within(ago.map(|ago| ago + COMMIT_GRACE));
-    let is_handed_over =
-        reading.poll.owner.is_none() || handover.is_some() || within(owner.shrunk_at.map(|at| now.since(at)));
-    let owner_moves = lately(owner.moved_ago) || (turn == Turn::Stuck && is_handed_over);
-    let in_turn = within(owner.moved_ago)
-        && !is_overtaken
-        && !stalled_for.is_zero()
-        && reading.track.unmoved_for(now) > owner.standstill;
+        // An owner does not pass over what it cannot read.
+        let readable_for = held_at.map_or(lasting, |at| lasting.min(now.since(at)));
+        follow_turn(reading, owner, (readable_for, patience), context);
+        let backlog = reading.track.trouble.backlog;
+        let is_overtaken = backlog.is_overtaken();
 
-    let out_of_turn = backlog.out_of_turn(stalled_for, now);
-    let standstill = Standstill { lasting: stalled_for, out_of_turn, in_turn, rhythm };
-    let allowance = context.limits.apply(reading, owner, standstill, context);
-
-    // A lower bound does not show that records are young. Their number may show that they are not.
-    let is_young = || age <= group.thresholds.time_lag && (is_exact || !reading.outlasts_any_cycle(now));
-    rates.in_flight = allowance.in_rhythm || (rates.in_flight && is_young());
-    rates.awaits_commit = allowance.awaits_commit;
-    if rhythm >= LONG_CYCLE {
-        rates.since_commit = reading.written_after_commit(rhythm.mul_f64(RHYTHM_MARGIN), now).unwrap_or(0);
+        // The first new owner gets time for a commit of its own. So does one whose last commits may have been in the
+        // partitions that it gave up. Neither takes back a proof.
+        let within = |ago: Option<Duration>| ago.is_some_and(|ago| ago <= patience);
+        let handover = reading.track.anomalies.handover.map(|handover| handover.first);
+        let began = handover.max(owner.shrunk_at.filter(|_| !within(owner.moved_ago))).filter(|_| !backlog.is_stuck());
+        let silent = began.map_or(readable_for, |since| readable_for.min(now.since(since)));
+        let is_handed_over =
+            reading.poll.owner.is_none() || handover.is_some() || within(owner.shrunk_at.map(|at| now.since(at)));
+        let owner_moves =
+            within(owner.moved_ago.map(|ago| ago + COMMIT_GRACE)) || (backlog.is_stuck() && is_handed_over);
+        let in_turn = within(owner.moved_ago)
+            && !is_overtaken
+            && !lasting.is_zero()
+            && reading.track.unmoved_for(now) > owner.standstill;
+        let standstill = Standstill { lasting, out_of_turn: backlog.out_of_turn(lasting, now), in_turn, rhythm };
+        Self { standstill, silent, patience, owner_moves, is_overtaken }
     }
-    let has_backlog = reading.records() > 0 && !rates.in_flight;
 
-    let arrives = rates.written.is_some_and(|rate| rate.per_second > 0.0);
-    let unread = if arrives { Direction::Rising } else { Direction::Flat };
-    let watched = reading.track.since.map_or(Duration::ZERO, |since| now.since(since));
-    let has_moved = reading.track.moved.is_some();
-    let (direction, trends) = if has_backlog {
-        let (trend, age_trend) = trends(reading, owner, allowance.limit.time(), now);
-        let (direction, trend) = match (turn, trend) {
-            _ if is_stuck || owner.stands_still => (unread, unread),
-            (Turn::Passed(_), Direction::Falling) if !has_moved && age > 2 * stalled_for => {
-                (own_direction, Direction::Unknown)
-            }
-            (Turn::Overtaken { .. } | Turn::Stuck, _) | (Turn::Doubtful, Direction::Falling) => {
-                (own_direction, Direction::Unknown)
-            }
-            _ => (own_direction, trend),
-        };
-        (direction, Some((trend, age_trend)))
-    } else {
-        if reading.offset.is_some() {
-            reading
-                .track
-                .trouble
-                .resolve(|it| (it.backlog, it.ages) = (Backlog { turn, in_turn_at, ..Backlog::NONE }, None));
-        }
-        (if watched >= SHORTEST && reading.offset.is_some() { Direction::Flat } else { Direction::Unknown }, None)
-    };
-
-    if let Some(member) = reading.poll.owner.and_then(|it| group.description.members.get(it)).filter(|_| has_backlog) {
-        let backlog = &mut reading.track.trouble.to_mut().backlog;
-        (rates.slowest, rates.slowest_before) = backlog.compare_owners(&member.id, owner.busy_rate());
+    /// Whether something happened within the patience.
+    pub(super) fn is_recent(self, ago: Option<Duration>) -> bool {
+        ago.is_some_and(|ago| ago <= self.patience)
     }
-    // A backlog without a trend leaves nothing to keep.
-    reading.track.trouble.resolve(|_| ());
-    let pace = rates.consumed.map_or(0.0, |rate| rate.per_second);
-    reading.track.purge.observe(reading.poll.facts.start, reading.offset, pace);
-    let is_safe = rates.in_flight || reading.track.purge.follows_commit() || group.is_past;
-    let moves = within(reading.track.moved.map(|at| now.since(at)));
-    let alone = reading.is_read_alone(context);
-    let (track, log) = (&*reading.track, reading.log);
-    let signs = CommitSigns {
-        watched,
-        silent,
-        patience,
-        moves,
-        has_moved,
-        // A new owner commits the offset at which it starts.
-        repeats: lately(track.recommitted.map(|at| now.since(at)))
-            && track
-                .anomalies
-                .handover
-                .is_none_or(|handover| now.since(handover.last) + COMMIT_GRACE >= LEAST_PATIENCE),
-        owner_moves,
-        unheld: (alone && moves) || (within(owner.moved_alone_ago) && (in_turn || is_overtaken)),
-        alone,
-        in_turn,
-        owner_trend: trends.map(|(trend, _)| trend),
-        age_trend: trends.map(|(_, age)| age),
-        stalled_for: out_of_turn,
-        new_owners: track.anomalies.handover.map_or(0, |handover| handover.owners),
-        crash_loop: (!rates.in_flight).then(|| crash_loop(reading, owner, out_of_turn, context)).flatten(),
-        run_period: allowance.run_period,
-        dormancy: None,
-        group_committed: context.has_committed,
-        record_found: reading.poll.without_records == Some(0) && !(context.has_reached_end && reading.records() == 1),
-        away: reading.time_lag.at_least().and_then(|time| track.away_within(time, now)),
-        arrives: log.grew_before(ARRIVES, now),
-        rewound: reading.rewound,
-        skipped: track.anomalies.skip,
-        time_to_loss: if is_safe { None } else { time_to_loss(reading, pace) },
-    };
-    PartitionEvidence {
-        lag: reading.lag,
-        measured: reading.measured,
-        doubtful: match (reading.lag.records(), reading.poll.without_records) {
-            (Some(lag), _) if reading.poll.is_compacted => lag,
-            (Some(lag), Some(offsets @ 1..)) => offsets.min(lag),
-            (lag, _) => u64::from(lag.is_some() && reading.control_record),
-        },
-        control_record: reading.control_record,
-        time_lag: reading.time_lag,
-        open_transaction,
-        open_for: if open_transaction > 0 { log.open_for(now, group.fresh) } else { TimeLag::None },
-        awaits_transaction: within(held_at.map(|at| now.since(at))),
-        direction,
-        rates,
-        signs,
-        limit: allowance.limit,
-        is_interpolated: reading.is_late_by_interpolation(context),
-        ..PartitionEvidence::default()
+
+    /// Whether nobody works on the partition, so that only its input moves its lag.
+    pub(super) fn is_unread(self, owner: &ConsumerState<'_>) -> bool {
+        (self.is_overtaken && self.silent > self.patience) || owner.stands_still
+    }
+}
+
+/// The owner's trend, unless the partition may have been passed over.
+pub(super) fn shared_trend(reading: &Reading<'_>, trend: Direction, stall: Stall) -> Direction {
+    let is_older_than_watch =
+        reading.track.moved.is_none() && reading.age.unwrap_or_default().time > 2 * stall.standstill.lasting;
+    match (reading.track.trouble.backlog.turn, trend) {
+        (Turn::Passed(_), Direction::Falling) if is_older_than_watch => Direction::Unknown,
+        (Turn::Overtaken { .. } | Turn::Stuck, _) | (Turn::Doubtful, Direction::Falling) => Direction::Unknown,
+        _ => trend,
     }
 }
 
 /// The trend of a backlog by its owner's rates, and whether its age is steady.
-fn trends(reading: &mut Reading<'_>, owner: &ConsumerState<'_>, limit: Duration, now: At) -> (Direction, AgeTrend) {
+pub(super) fn trends(
+    reading: &mut Reading<'_>,
+    owner: &ConsumerState<'_>,
+    limit: Duration,
+    now: At,
+) -> (Direction, AgeTrend) {
     let (age, pause) = (reading.age.unwrap_or_default(), owner.late_after.unwrap_or_default() / 2);
     let trouble = reading.track.trouble.to_mut();
     let trend = trouble.backlog.follow(owner, now);
@@ -348,37 +287,4 @@ fn trends(reading: &mut Reading<'_>, owner: &ConsumerState<'_>, limit: Duration,
     // What an owner reads at a steady age may be its input, not its limit.
     trouble.backlog.owners = [None; 2];
     (Direction::Flat, AgeTrend::Steady(level))
-}
-
-/// How long until retention reaches a commit that moves by `pace` records a second: by the speed of the log start, or
-/// by the age of the oldest record once that has used up half of `retention.ms`.
-fn time_to_loss(reading: &Reading<'_>, pace: f64) -> Option<Duration> {
-    let offset = reading.offset.filter(|offset| reading.poll.facts.start <= Some(*offset))?;
-    let near = reading.poll.retention.zip(reading.time_lag.at_least()).filter(|(retention, age)| *age > *retention / 2);
-    let by_age = near.and_then(|(retention, age)| {
-        let ageing = Some(1.0 - pace * age.as_secs_f64() / reading.records() as f64).filter(|it| *it > 0.0)?;
-        Duration::try_from_secs_f64(retention.saturating_sub(age).as_secs_f64() / ageing).ok()
-    });
-    reading.log.time_to_loss(offset, pace).into_iter().chain(by_age).min()
-}
-
-/// How many owners in a row stopped at the commit, if that is a crash loop.
-fn crash_loop(
-    reading: &Reading<'_>,
-    owner: &ConsumerState<'_>,
-    stalled_for: Duration,
-    context: &Context<'_>,
-) -> Option<usize> {
-    let group = context.poll;
-    if stalled_for < CRASH_LOOP_TIME || group.is_deploying {
-        return None;
-    }
-    // The restarts of a static member cause no rebalance.
-    let is_static = owner.reader == Reader::StaticMember && reading.track.trouble.backlog.is_overtaken();
-    let restarts = reading.track.anomalies.handover.map(|handover| usize::from(handover.owners));
-    let stalled = StalledPartition { topic: reading.poll.topic, partition: reading.poll.partition, stalled_for };
-    let assignor = group.description.assignor.as_ref();
-    let departures =
-        group.rebalances_now.and_then(|now| membership::crash_loop(&stalled, group.rebalances, assignor, now));
-    departures.max(restarts.filter(|restarts| is_static && *restarts >= CRASH_LOOP_OWNERS))
 }

@@ -88,10 +88,10 @@ pub(super) fn follow_course(
             && signs.silent >= 2 * SHORTEST;
         let age = reading.time_lag.at_least().unwrap_or_default();
         // Nothing that was learned excuses more records than `--lag`.
-        let excuse = evidence.limit.excuse(age, likely_age).filter(|_| !is_over_lag(reading, context));
-        let has_grown = course == Some(Course::Growing) || (hangs && excuse.is_none());
-        signs.age_trend = Some(match excuse {
-            Some(excuse) => excuse.age_trend(has_grown, signs.owner_trend, age),
+        let usual = evidence.limit.usual_wait(age, likely_age).filter(|_| !is_over_lag(reading, context));
+        let has_grown = course == Some(Course::Growing) || (hangs && usual.is_none());
+        signs.age_trend = Some(match usual {
+            Some(usual) => usual.age_trend(has_grown, signs.owner_trend, age),
             None if has_grown => AgeTrend::Growing,
             None => AgeTrend::Unsettled,
         });

@@ -1,5 +1,5 @@
 //! The limit in force for a partition's records. This is the only place that applies what was
-//! [`learned`](crate::health::learned), so whatever lagtop excuses beyond `--time-lag` is excused here.
+//! [`learned`](crate::health::learned). The assessment grants its excuses from the result.
 
 use std::time::Duration;
 
@@ -133,7 +133,7 @@ impl Limits {
 
 /// A usual wait that a backlog is still within.
 #[derive(Clone, Copy)]
-pub(super) struct Excuse {
+pub(super) struct UsualWait {
     kind: WaitKind,
     peak: Duration,
 }
@@ -155,17 +155,17 @@ impl Limit {
         wait <= RaisedLimit::Usual(WaitKind::Absence, usual).time()
     }
 
-    /// What excuses records that are at least `age` old, and probably `likely_age`.
-    pub(super) fn excuse(self, age: Duration, likely_age: Duration) -> Option<Excuse> {
+    /// The usual wait that covers records which are at least `age` old, and probably `likely_age`.
+    pub(super) fn usual_wait(self, age: Duration, likely_age: Duration) -> Option<UsualWait> {
         let Self::Raised(RaisedLimit::Usual(kind, peak)) = self else { return None };
         // A lower bound within the limit does not show that a backlog is.
         let age = if kind == WaitKind::Backlog { likely_age } else { age };
-        (age <= self.time()).then_some(Excuse { kind, peak })
+        (age <= self.time()).then_some(UsualWait { kind, peak })
     }
 }
 
-impl Excuse {
-    /// The trend of a backlog with this excuse. `by_rates` is the direction that its owner's rates show.
+impl UsualWait {
+    /// The trend of a backlog within this wait. `by_rates` is the direction that its owner's rates show.
     pub(super) fn age_trend(self, has_grown: bool, by_rates: Option<Direction>, age: Duration) -> AgeTrend {
         if has_grown {
             // A usual wait only delays the page for a backlog that grows. Until then it is a warning.

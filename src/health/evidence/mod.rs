@@ -7,9 +7,10 @@
 //! | `ages` | how long its records wait: a steady level |
 //! | `consumer` | one member's rates and trend, by the model in `progress` |
 //! | `backlog` | a partition beside its owner: in turn or passed over |
+//! | `conclusion` | the steps that put a partition's evidence together |
 //! | `lateness` | a member's backlog against the limit: growing or draining |
 //! | `waits` | why a partition's records wait, and what that teaches |
-//! | `limit` | the limit in force, and what it excuses |
+//! | `limit` | the limit in force |
 //! | `transaction` | a commit that an open transaction holds |
 //! | `comparison` | what only several partitions together show |
 //! | `start` | where the group begins in a partition without a commit |
@@ -21,6 +22,7 @@ mod ages;
 mod backlog;
 mod carry_over;
 mod comparison;
+mod conclusion;
 mod consumer;
 mod lateness;
 mod limit;
@@ -260,7 +262,7 @@ impl Tracker {
             let state = consumer.observe(owned, member, &context);
             for (index, reading) in owned.iter_mut().enumerate() {
                 confirmed_pause = confirmed_pause.max(reading.learn_pause(&state, &context));
-                evidence[reading.index] = backlog::conclude(reading, index, &state, &context);
+                evidence[reading.index] = conclusion::conclude(reading, index, &state, &context);
                 has_backlog |= evidence[reading.index].signs.age_trend.is_some();
             }
             lateness::follow_course(owned, &mut evidence, &state, &context);

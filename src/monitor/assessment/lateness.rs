@@ -1,8 +1,8 @@
 //! Whether the records of a partition are late, and which way its backlog goes.
 
+use super::excuse::may_owe_nothing;
 use crate::health::evidence::Limit;
-use crate::health::verdict::{Distance, Position, Silence, Uncommitted};
-use crate::health::{AgeTrend, Direction, Reason, TimeLag, Verdict};
+use crate::health::{AgeTrend, Direction, PartitionLag, TimeLag, Verdict};
 use crate::monitor::view::PartitionView;
 
 /// The worst comes last.
@@ -33,19 +33,17 @@ impl Lateness {
         matches!(self, Self::Late(_))
     }
 
-    /// `row` has the findings of the rules, which know what an offset may hold instead of a record.
     pub(super) fn of(row: &PartitionView, limit: Limit) -> Self {
-        let has_no_record = row.judgement.reasons.iter().any(|finding| match finding.reason {
-            Reason::Distance(Distance::CaughtUp)
-            | Reason::Unreadable(_)
-            | Reason::Unused(_)
-            | Reason::Position(Position::PastEnd { .. })
-            // A client that commits one too low has read it.
-            | Reason::Silence(Silence::LastRecord { .. }) => true,
-            Reason::Uncommitted(Uncommitted::NoCommit { .. }) => row.time_lag == TimeLag::Unknown,
-            _ => false,
-        });
-        if has_no_record || row.control_record {
+        let has_no_record = match row.lag {
+            PartitionLag::TopicGone
+            | PartitionLag::PartitionGone
+            | PartitionLag::PastEnd { .. }
+            | PartitionLag::NoCommit { held: Some(0) }
+            | PartitionLag::NotInitialised { held: Some(0) } => true,
+            PartitionLag::NoCommit { .. } => row.time_lag == TimeLag::Unknown && row.signs.group_committed,
+            lag => lag.records().is_some_and(|records| records <= row.without_records),
+        };
+        if has_no_record || row.control_record || may_owe_nothing(row) {
             Self::NothingWaits
         } else if row.rates.in_flight || row.time_lag.is_at_most(limit.time()) {
             Self::OnTime

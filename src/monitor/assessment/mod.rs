@@ -1,6 +1,7 @@
 //! How bad it is. [`assess`] decides that once for each group and poll, in the steps of docs/reference/health-rules.md. No other file
 //! sets a group's severity: rules rate single findings, and screens, alerts and advice read the result.
 
+mod excuse;
 mod input;
 mod lateness;
 
@@ -12,11 +13,12 @@ use super::forecasts;
 use super::memory::GroupMemory;
 use super::verdicts::{self, JudgedAt};
 use super::view::{GroupView, PartitionView};
-use crate::health::evidence::{Limit, OnTimeSoon, PartitionEvidence, Recovery};
+use crate::health::evidence::{Limit, OnTimeSoon, PartitionEvidence};
 use crate::health::incident::Incidents;
 use crate::health::inflow::InputStop;
 use crate::health::verdict::{Distance, Remark, Unresolved};
 use crate::health::{Finding, Judgement, Reason, Severity, Verdict};
+use excuse::Excuses;
 use input::InputSilence;
 pub(crate) use lateness::{Lateness, Trend};
 
@@ -26,6 +28,7 @@ pub(crate) struct Assessment {
     pub partition: Option<usize>,
     pub limit: Limit,
     pub lateness: Lateness,
+    pub excuses: Excuses,
     pub ground: Ground,
     /// One of its topics receives nothing any more, whether or not that decides.
     pub input_stop: Option<Arc<InputStop>>,
@@ -46,6 +49,8 @@ pub(crate) enum Ground {
     NoTrend,
     /// It catches up, but is not known to be done within this time.
     SlowDrain(Duration),
+    /// The partition with this index is late and has no excuse, although no rule objects.
+    Unexcused(usize),
     /// A topic is under `min.insync.replicas`.
     Starved,
     /// A busy topic has received nothing for this long.
@@ -83,6 +88,7 @@ pub(super) fn assess(
     let partition = (0..evidence.len()).max_by_key(|index| (lateness_of(*index), evidence[*index].time_lag.at_least()));
     let limit = partition.map_or_else(|| context.rules.of(&group.id).limit(), |index| evidence[index].limit);
     let lateness = partition.map(lateness_of).unwrap_or_default();
+    let excuses = Excuses::of(group, evidence, context.preferences.drain_within);
 
     // 3. The severity. The user's own limit comes first, and makes each late partition critical.
     let misses_own_limit = group.partitions.iter().zip(evidence).any(|(row, evidence)| misses_own_limit(row, evidence));
@@ -99,22 +105,24 @@ pub(super) fn assess(
     let has_readers = at.membership.count > 0 || (group.simple && findings.verdict == Verdict::Ok);
     let signs = Signs {
         findings: &findings,
+        excuses: &excuses,
         misses_own_limit,
         silence: is_present.then(|| input::follow_silence(group, memory, context)).flatten(),
         input_stop: input_stop.as_deref().filter(|_| has_readers),
         is_starved: is_present && has_readers && group.problems.iter().any(|problem| problem.starved_topic().is_some()),
         incidents: &memory.incidents,
     };
-    let (severity, verdict, ground) = signs.decide(group, evidence, context);
+    let (severity, verdict, ground) = signs.decide(group, context);
 
     group.judgement = ground.word(severity, verdict, findings, group);
-    group.lazy_advice.assessment = Assessment { partition, limit, lateness, ground, input_stop };
+    group.lazy_advice.assessment = Assessment { partition, limit, lateness, excuses, ground, input_stop };
 }
 
 /// What the severity follows from.
 struct Signs<'a> {
     /// What the rules found, with the rank of the gravest finding.
     findings: &'a Judgement,
+    excuses: &'a Excuses,
     misses_own_limit: bool,
     silence: Option<InputSilence>,
     input_stop: Option<&'a InputStop>,
@@ -124,12 +132,7 @@ struct Signs<'a> {
 
 impl Signs<'_> {
     /// The first ground that holds. The gravest come first, so none needs to correct another.
-    fn decide(
-        &self,
-        group: &GroupView,
-        evidence: &[PartitionEvidence],
-        context: &BuildContext<'_>,
-    ) -> (Severity, Verdict, Ground) {
+    fn decide(&self, group: &GroupView, context: &BuildContext<'_>) -> (Severity, Verdict, Ground) {
         let (found, verdict) = self.findings.rank();
         if self.misses_own_limit {
             return (Severity::Critical, verdict, Ground::OwnLimit);
@@ -156,9 +159,11 @@ impl Signs<'_> {
         if found == Severity::Warn {
             return (found, verdict, Ground::Finding);
         }
-        let within = context.preferences.drain_within;
-        if found == Severity::Note && !drains_within(group, evidence, within) {
-            return (Severity::Warn, verdict, Ground::SlowDrain(within));
+        if let Some(partition) = self.excuses.refused {
+            return match verdict {
+                Verdict::CatchingUp => (Severity::Warn, verdict, Ground::SlowDrain(context.preferences.drain_within)),
+                _ => (Severity::Warn, verdict.min(Verdict::Lagging), Ground::Unexcused(partition)),
+            };
         }
         // Kafka holds the high watermark of such a topic: consumers get nothing, and look caught up.
         if self.is_starved {
@@ -218,13 +223,6 @@ pub(super) fn mark_late_rows(rows: &mut [PartitionView], limit: Limit) {
     }
 }
 
-/// Whether each partition that catches up has turned, and is drained within this time.
-fn drains_within(group: &GroupView, evidence: &[PartitionEvidence], within: Duration) -> bool {
-    let mut draining =
-        group.partitions.iter().zip(evidence).filter(|(row, _)| row.judgement.verdict == Verdict::CatchingUp);
-    draining.all(|(_, evidence)| matches!(evidence.recovery, Recovery::Within(time) if time <= within))
-}
-
 impl Ground {
     /// The released form of a decision: the findings, with this ground among them.
     fn word(self, severity: Severity, verdict: Verdict, findings: Judgement, group: &GroupView) -> Judgement {
@@ -240,6 +238,11 @@ impl Ground {
                 lead_with(Unresolved { verdict, severity, lasting, time: group.time_lag }.into());
             }
             Self::Silence(silence) => lead_with(Remark::no_input(silence.lasting).into()),
+            Self::Unexcused(index) => {
+                let (time, threshold) = (group.partitions[index].time_lag, group.thresholds.time_lag);
+                lead_with(Distance::Behind { time, estimate: None, threshold, growing: false }.into());
+                reasons[0].partition = Some(index);
+            }
             Self::Starved => lead_with(Remark::Problems { count: group.problems.len() }.into()),
             Self::InputStopped(lasting) => reasons.push(Finding::new(severity, verdict, Remark::no_input(lasting))),
             // These have no rule of their own, so the gravest findings stand for them.

@@ -1,5 +1,6 @@
 //! The steps that led to a group's severity, with their figures. They say why it is OK as well as why it is critical.
 
+use crate::health::Severity;
 use crate::health::evidence::Limit;
 use crate::look::Look;
 use crate::monitor::advice::Provenance;
@@ -10,13 +11,24 @@ use crate::wording::figures::{duration, rate};
 use crate::wording::verdict;
 
 pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
-    let steps = [
+    let mut steps = vec![
         Entry::title("Assessment"),
         Entry::new("1 limit", limit(group)),
         Entry::new("2 late", lateness(group, look)),
-        Entry::new("3 severity", format!("{}: {}", group.judgement.severity.name(), ground(group))),
     ];
-    steps.into_iter().chain(cause(group).map(|cause| Entry::new("4 cause", cause))).collect()
+    steps.extend(excuses(group).map(|excuse| Entry::new("  excuse", excuse)));
+    steps.push(Entry::new("3 severity", format!("{}: {}", group.judgement.severity.name(), ground(group))));
+    steps.extend(cause(group).map(|cause| Entry::new("4 cause", cause)));
+    steps
+}
+
+/// Why a group with late records is no warning. Beside trouble, an excuse would only confuse.
+fn excuses(group: &GroupView) -> impl Iterator<Item = String> {
+    let granted = group.assessment().excuses.granted.iter().filter(|_| group.judgement.severity > Severity::Warn);
+    granted.filter_map(|(index, excuse)| {
+        let place = group.partitions.get(*index)?.name();
+        Some(format!("{place}: {}. That ends {}", excuse.evidence(), excuse.expiry()))
+    })
 }
 
 fn cause(group: &GroupView) -> Option<String> {
@@ -94,6 +106,7 @@ fn ground(group: &GroupView) -> String {
         Ground::OwnLimit => "it is beyond its own limit, and not known to be on time within --drain-within".to_owned(),
         Ground::NoTrend => "nothing shows yet that the backlog drains".to_owned(),
         Ground::SlowDrain(within) => format!("it catches up, but is not known to be done within {}", duration(within)),
+        Ground::Unexcused(_) => "records are late, and nothing excuses that".to_owned(),
         Ground::Starved => "a topic is under min.insync.replicas, so its lag says nothing".to_owned(),
         Ground::InputStopped(lasting) => format!("a busy topic has had no input for {}", duration(lasting)),
         Ground::FallingBehind => "it receives more than it can read, so it will be late".to_owned(),
