@@ -82,6 +82,8 @@ impl Settings {
         rules.extend(std::mem::take(&mut preferences.thresholds.rules).iter().map(GroupRule::from).chain(other_rules));
         let mut rules = RuleBook::new(preferences.thresholds.default, rules, owners);
         rules.has_default_reset = provenance.has_reset;
+        rules.has_default_abandoned_after |=
+            provenance.settings.iter().any(|it| it.key == "thresholds.abandoned-after");
         let rules = Arc::new(rules);
         let screen = flags.screen.cloned().unwrap_or(Screen { utc: flags.utc, ..Screen::default() });
         Ok(Self {

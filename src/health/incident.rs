@@ -169,6 +169,15 @@ impl Incidents {
         index.ok().map(|index| (self.partitions[index].severity, self.partitions[index].verdict))
     }
 
+    /// Whether a partition of this topic was critical, and has not recovered.
+    pub(crate) fn is_critical_in(&self, topic: &Name) -> bool {
+        let from = self.partitions.partition_point(|open| open.topic < *topic);
+        self.partitions[from..]
+            .iter()
+            .take_while(|open| open.topic == *topic)
+            .any(|open| open.severity == Severity::Critical)
+    }
+
     /// Whether a group that is gone now was paged for until then. Its commits may vanish a poll before it does.
     pub(crate) fn was_critical_to_the_end(&self, now: At) -> bool {
         let Some(last) = self.list.as_ref().and_then(|list| list.last()) else { return false };

@@ -1,12 +1,16 @@
-//! What the comings and goings of members show: a job that runs on a schedule, and owners that all stop at one offset.
+//! What the comings and goings of members show: a job that runs on a schedule, owners that all stop at one offset, and
+//! a listener that has left.
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::rebalances::{DepartedMember, DepartureCause, Move, Rebalance};
+use super::rebalances::{DepartedMember, DepartureCause, MAX_REBALANCES, Move, Rebalance, Summary};
 use super::tuning::{CRASH_LOOP_OWNERS, CRASH_LOOP_TIME, MIN_ABSENCE, MIN_POLL_INTERVAL};
 use crate::assign::client::Client;
 use crate::model::{Name, Wall};
+
+/// Kubernetes gives up a rollout that makes no progress for this long, by default.
+const SLOWEST_ROLLOUT_STEP: Duration = Duration::from_secs(600);
 
 /// The time from run to run of a job that has come back at least twice at similar intervals, is away for most of
 /// the time, and is not overdue. `rebalances` are newest first.
@@ -46,7 +50,7 @@ pub(crate) fn crash_loop(
     let (mut owners, mut evicted, mut newest) = (0_usize, 0, None);
     let recent = rebalances.iter().take_while(|rebalance| now.since(rebalance.ended) <= stalled.stalled_for);
     for (index, rebalance) in recent.enumerate() {
-        let owner = departed_owner(rebalance, stalled);
+        let owner = departed_owner(rebalance, stalled.topic, stalled.partition);
         // Polls miss a member that dies at once. They only see an empty group rebalance and end up empty.
         let unseen = rebalance.emptied && rebalance.log.is_none();
         if owner.is_none() && !unseen {
@@ -85,12 +89,33 @@ pub(crate) fn moved_within(
     recent.any(|rebalance| move_of(rebalance, topic, partition).is_some())
 }
 
+/// The last owner of a partition, if it left while the other members stayed. A deployment that drops a topic also takes
+/// its owner away, but brings a new member at about that time.
+pub(crate) fn lost_listener<'a>(topic: &Name, partition: i32, history: &'a Summary) -> Option<&'a DepartedMember> {
+    let departure = history.list.iter().find(|rebalance| move_of(rebalance, topic, partition).is_some())?;
+    let listener = departed_owner(departure, topic, partition).filter(|_| !departure.emptied)?;
+    let (from, until) = (departure.began.minus(SLOWEST_ROLLOUT_STEP), departure.ended.plus(SLOWEST_ROLLOUT_STEP));
+    for rebalance in history.list.iter().skip_while(|rebalance| rebalance.began > until) {
+        // Members that are as old as the listener did not replace it.
+        let is_its_arrival =
+            rebalance.began < departure.began && rebalance.joined.list.iter().any(|who| who.id == listener.who.id);
+        if is_its_arrival || rebalance.ended < from {
+            return Some(listener);
+        }
+        if rebalance.joined.count > 0 {
+            return None;
+        }
+    }
+    // A history that begins later, or has dropped its oldest entries, may lack the new member.
+    (history.since? <= from && history.list.len() < MAX_REBALANCES).then_some(listener)
+}
+
 fn move_of<'a>(rebalance: &'a Rebalance, topic: &Name, partition: i32) -> Option<&'a Move> {
     let moves = &rebalance.moves.as_ref()?.list;
     moves.get(moves.binary_search_by(|it| (&it.topic, it.partition).cmp(&(topic, partition))).ok()?)
 }
 
-fn departed_owner<'a>(rebalance: &'a Rebalance, stalled: &StalledPartition<'_>) -> Option<&'a DepartedMember> {
-    let owner = move_of(rebalance, stalled.topic, stalled.partition)?.from.as_ref()?;
+fn departed_owner<'a>(rebalance: &'a Rebalance, topic: &Name, partition: i32) -> Option<&'a DepartedMember> {
+    let owner = move_of(rebalance, topic, partition)?.from.as_ref()?;
     rebalance.gone.list.iter().find(|gone| gone.who.is(owner))
 }

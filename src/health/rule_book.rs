@@ -84,6 +84,8 @@ pub(crate) struct GroupSettings {
     pub is_named: bool,
     /// Its `time_lag` is its own, and so exact.
     pub has_own_limit: bool,
+    /// The user has set its `abandoned_after`, which then also ends a page.
+    pub has_abandoned_after: bool,
     pub ownership: Option<Arc<Ownership>>,
 }
 
@@ -110,6 +112,8 @@ pub(crate) struct RuleBook {
     default: Thresholds,
     /// The user has set `assume-reset` for all groups, so lagtop does not infer it.
     pub has_default_reset: bool,
+    /// The same for `abandoned-after`.
+    pub has_default_abandoned_after: bool,
     /// For each key, the last matching rule that sets it wins.
     rules: Vec<GroupRule>,
     /// The patterns of `--owner`. Without any, all groups are selected.
@@ -125,7 +129,9 @@ impl From<&Rules> for RuleBook {
 
 impl RuleBook {
     pub(crate) fn new(default: Thresholds, rules: Vec<GroupRule>, owners: Vec<Pattern>) -> Self {
-        Self { default, rules, owners, ..Self::default() }
+        // A program that uses the library can only show its choice by another value.
+        let has_default_abandoned_after = default.abandoned_after != Thresholds::default().abandoned_after;
+        Self { default, has_default_abandoned_after, rules, owners, ..Self::default() }
     }
 
     pub(crate) fn set_own_group(&self, group: OwnGroup) {
@@ -147,6 +153,7 @@ impl RuleBook {
         GroupSettings {
             reset: settings.reset.or(own.and_then(|own| own.reset)),
             reset_by_duration: own.and_then(|own| own.reset_by_duration),
+            has_abandoned_after: settings.has_abandoned_after || self.has_default_abandoned_after,
             ..settings
         }
     }
@@ -184,6 +191,7 @@ impl RuleBook {
             reset_by_duration: None,
             is_named: last().any(|it| it.singles_out_groups()),
             has_own_limit: time_lag.is_some(),
+            has_abandoned_after: last().any(|it| it.abandoned_after.is_some()),
             ownership: (ownership != Ownership::default()).then(|| Arc::new(ownership)),
         }
     }

@@ -5,6 +5,7 @@ use std::time::Duration;
 use globset::GlobMatcher;
 
 use super::Reset;
+use super::tuning::DORMANT_AFTER;
 use crate::model::Name;
 
 /// The thresholds above which a group lags.
@@ -20,7 +21,7 @@ pub struct Thresholds {
 
 impl Default for Thresholds {
     fn default() -> Self {
-        Self { lag: None, time_lag: Duration::from_secs(60), abandoned_after: Duration::from_secs(600) }
+        Self { lag: None, time_lag: Duration::from_secs(60), abandoned_after: DORMANT_AFTER }
     }
 }
 

@@ -50,6 +50,7 @@ pub(super) fn observe(
         limit: settings.limit(),
         is_named: settings.is_named,
         has_lasting_incident: memory.has_lasting_incident(now),
+        may_abandon: &|topic| settings.has_abandoned_after || !memory.incidents.is_critical_in(topic),
         keep: preferences.keep,
         drain_within: preferences.drain_within,
     };

@@ -11,10 +11,11 @@ use super::view::{GroupView, MemberView, PartitionView};
 use crate::assign::client::is_cooperative;
 use crate::health::evidence::PartitionEvidence;
 use crate::health::incident::{Incidents, Judged};
+use crate::health::membership::lost_listener;
 use crate::health::tuning::{COMPLETE, SECOND_ROUND_WITHIN};
 use crate::health::verdict::{
     GroupSigns, Grouped, Hidden, Owner, PartitionSigns, Rebalancing, Remark, Unread, is_quiet, judge, judge_group,
-    judge_member,
+    judge_member, judge_without_listener,
 };
 use crate::health::{Judgement, Reason, Severity, Verdict};
 use crate::model::{At, GroupKind, GroupState, Name, Wall};
@@ -106,7 +107,13 @@ pub(super) fn judge_rows(group: &mut GroupView, at: JudgedAt) {
 
 fn judge_partitions(group: &mut GroupView, at: JudgedAt) {
     for index in 0..group.partitions.len() {
-        group.partitions[index].judgement = judge(&partition_signs(group, &group.partitions[index], at));
+        let row = &group.partitions[index];
+        let signs = partition_signs(group, row, at);
+        let has_lost_listener = signs.owner == (Owner::Nobody { subscribed: false })
+            && row.lag.records() > Some(0)
+            && lost_listener(&row.topic, row.partition, &group.rebalances).is_some();
+        group.partitions[index].judgement =
+            if has_lost_listener { judge_without_listener(&signs) } else { judge(&signs) };
     }
 }
 

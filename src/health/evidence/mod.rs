@@ -89,6 +89,8 @@ pub(crate) struct GroupPoll<'a> {
     pub is_named: bool,
     /// An incident has been open for long enough to have paged.
     pub has_lasting_incident: bool,
+    /// Whether time alone may make this topic abandoned.
+    pub may_abandon: &'a dyn Fn(&Name) -> bool,
     pub keep: Duration,
     pub drain_within: Duration,
 }

@@ -8,7 +8,7 @@ use super::rebalance::{DepartedMember, GroupEvent, GroupEventKind, MemberIdentit
 use crate::model::{GroupDefaults, GroupKind, Name};
 
 /// The most rebalances that are kept.
-pub(super) const KEPT: usize = 500;
+pub(crate) const KEPT: usize = 500;
 /// The most members and moves that a group's rebalances list together. Beyond that, older ones keep only their counts.
 const DETAILS: usize = 20_000;
 

@@ -41,6 +41,7 @@ mod transition;
 
 pub use cause::{Cause, CauseKind, Certainty, DepartureCause, DepartureEvidence};
 pub use cost::{COMPARED, Compared, Cost, HourlyCost, Pace};
+pub(crate) use finished::KEPT as MAX_REBALANCES;
 pub(crate) use frequency::FIVE_MINUTES;
 pub use frequency::{Frequency, SLOTS, Storm};
 pub use group::ReadAt;

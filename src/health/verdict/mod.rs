@@ -29,6 +29,7 @@ pub use group::{GroupSigns, Grouped, judge_group, judge_member};
 pub use partition::judge;
 pub use position::Position;
 pub use readers::Readers;
+pub(crate) use readers::judge_without_listener;
 use reason::Explains;
 pub(crate) use reason::number;
 pub use reason::{Reason, Records};

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::distance::{self, Distance};
 use super::rules::{self, Rule, declare};
-use super::{Explains, Finding, Owner, PartitionSigns, Reason, Records, Severity, Verdict};
+use super::{Explains, Finding, Judgement, Owner, PartitionSigns, Reason, Records, Severity, Verdict, judge};
 use crate::health::tuning::DORMANT_AFTER;
 use crate::health::{Dormancy, TimeLag};
 use crate::model::figures::duration;
@@ -20,8 +20,9 @@ declare! {
     NO_OWNER = "no_owner", "the same; OK, note without lag",
         "a member subscribes to the topic, but the partition has no owner although the group is Stable. Without a \
          commit, its whole log waits";
-    NOT_SUBSCRIBED = "not_subscribed", "STOPPED; note, then warn",
-        "no member subscribes to the topic, but it is not abandoned yet";
+    NOT_SUBSCRIBED = "not_subscribed", "STOPPED; note, then warn or critical",
+        "no member subscribes to the topic, but it is not abandoned yet. Critical if its last reader left while the \
+         other members stayed and none joined; a warning if a deployment may have dropped the topic";
     STANDALONE = "standalone", "by the age",
         "no members, but the commit advanced twice (once if the group never had members)";
     BETWEEN_RUNS = "between_runs", "OK, note",
@@ -95,6 +96,18 @@ pub(super) fn nobody(signs: &PartitionSigns, lag: Records, symptom: &Finding) ->
         Owner::Member | Owner::Unsettled => return None,
     };
     Some(Finding::new(severity, Verdict::Stopped, reason))
+}
+
+/// The verdict on a partition whose only listener has left. That is a stop like that of a whole group, and no change of the
+/// subscription. It is apart from `judge` because the released signs cannot get another field.
+pub(crate) fn judge_without_listener(signs: &PartitionSigns) -> Judgement {
+    let mut judgement = judge(&PartitionSigns { owner: Owner::Nobody { subscribed: true }, ..*signs });
+    for finding in &mut judgement.reasons {
+        if let Reason::Readers(Readers::NoOwner { lag }) = finding.reason {
+            finding.reason = Readers::NotSubscribed { lag }.into();
+        }
+    }
+    judgement
 }
 
 /// The finding if no records wait, but new ones would have no consumer.

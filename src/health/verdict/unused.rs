@@ -14,8 +14,8 @@ declare! {
     PARTITION_GONE = "partition_gone", "EMPTY, note",
         "the same for the partition";
     ABANDONED = "abandoned", "EMPTY, note",
-        "all subscriptions are known, none has the topic, and it has had neither an owner nor a commit for 10 min \
-         (`abandoned-after`)";
+        "all subscriptions are known, none has the topic, and it has had neither an owner nor a commit for a day \
+         (`abandoned-after`). It ends no page, unless you have set that key";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -9,9 +9,11 @@ use super::{
 };
 use crate::assign::client::Client;
 use crate::health::Severity;
-use crate::health::tuning::OVERTAKEN_BY;
+use crate::health::membership::lost_listener;
+use crate::health::tuning::{CRASH_LOOP_OWNERS, OVERTAKEN_BY};
 use crate::health::verdict::rules;
-use crate::model::figures::{and_more, count, duration};
+use crate::model::GroupKind;
+use crate::model::figures::{and_more, capital, count, duration};
 use crate::monitor::view::PartitionView;
 
 /// The default of `metadata.max.age.ms`. Members that have not found a partition by then do not look for it.
@@ -136,7 +138,7 @@ pub(crate) const NO_CONSUMERS: Remedy = Remedy {
     docs: "Records have waited too long in partitions without an owner: the group has no members, no member \
            subscribes to their topic any more, or the assignor left them out. If they have no commit, it warns of the \
            records that their first owner may skip. Members that have not found them after 5 min must rejoin, and those of \
-           kafka-go at once. Figures: `partitions`, `topic`, `held`. \
+           kafka-go at once. A quick restart of a static member does not do that. Figures: `partitions`, `topic`, `held`. \
            Settings: `auto.offset.reset`, or `time-lag` if it may be a job.",
 };
 
@@ -148,13 +150,14 @@ pub(super) fn no_consumers(case: &Case<'_>) -> Option<Found> {
         found
     } else if *rule == rules::NO_OWNER {
         Found::new(format!(
-            "Restart a member, so that {}{} is assigned.",
+            "{}, so that {}{} is assigned.",
+            capital(how_to_rebalance(case, "restart a member")),
             partition.name(),
             and_more(finding.count - 1)
         ))
         .adding(&format!("If it is not, check the assignor and who may read {topic}."))
     } else if *rule == rules::NOT_SUBSCRIBED {
-        Found::new(format!("Find the application that read {topic}, and check whether it should be running."))
+        without_subscriber(case, partition)
     } else if case.framework.hides_failures {
         Found::new(format!("Check {}: a failed task leaves the group like a stopped one.", case.log("its log")))
     } else if let Some(blocked) = silence_before_leaving(case) {
@@ -166,6 +169,30 @@ pub(super) fn no_consumers(case: &Case<'_>) -> Option<Found> {
     let found = found.naming([topic]).figure("partitions", finding.count).figure("topic", topic);
     let found = found.about(Subject::Rebalances).explained_by(case.loss_of_members());
     Some(if *rule == rules::NO_MEMBERS { case.unless_by_design(found, "job") } else { found })
+}
+
+/// Deleted offsets cannot be brought back, so that step is never the first.
+fn without_subscriber(case: &Case<'_>, partition: &PartitionView) -> Found {
+    let topic = &partition.topic;
+    let found = if let Some(listener) = lost_listener(topic, partition.partition, &case.rebalances) {
+        let who = case.name_of(&listener.who);
+        let why = format!("{who}, the last reader of {topic}, left while the other members stayed");
+        Found::because(why, format!("Check the log of {who} for a poll timeout, an error or a shutdown")).naming([&who])
+    } else {
+        Found::new(format!(
+            "Check whether the group should still read {topic}: a deployment dropped it, or its listener failed."
+        ))
+    };
+    found.adding(
+        "If the topic was dropped on purpose, set abandoned-after for this group, or remove the group's offsets in it \
+         with kafka-consumer-groups.sh --delete-offsets.",
+    )
+}
+
+/// A static member that is back within its session gets its old assignment, without a rebalance.
+fn how_to_rebalance(case: &Case<'_>, restart: &'static str) -> &'static str {
+    let are_static = case.kind == GroupKind::Classic && case.members.iter().all(|member| member.instance_id.is_some());
+    if are_static { "add a member, or stop a static one until its session ends" } else { restart }
 }
 
 /// New partitions have no commit, so their first owner begins where `auto.offset.reset` says. By default that is the end.
@@ -180,8 +207,10 @@ fn unassigned_without_commit(case: &Case<'_>) -> Option<Found> {
     let may_skip = !matches!(case.client, Client::KafkaGo | Client::FranzGo);
     let precaution = format!("{reset} to the oldest record, or {} records may be skipped", count(records));
     let action = match (needs_rejoin, may_skip) {
-        (true, true) => format!("Set {precaution}; then restart the members"),
-        (true, false) => "Restart a member: they find it only when they rejoin".to_owned(),
+        (true, true) => format!("Set {precaution}; then {}", how_to_rebalance(case, "restart the members")),
+        (true, false) => {
+            format!("{}: they find it only when they rejoin", capital(how_to_rebalance(case, "restart a member")))
+        }
         (false, true) => format!("Before any restart, set {precaution}"),
         (false, false) => "Wait: members find new partitions within 5 min".to_owned(),
     };

@@ -303,6 +303,7 @@ impl Track {
         let unassigned = self.trouble.unassigned.filter(|_| self.owner.is_some());
         let moved_lately = |now| membership::moved_within(poll.topic, poll.partition, group.rebalances, long, now);
         at_rest
+            && (group.may_abandon)(poll.topic)
             && unassigned.is_none_or(|(since, _)| group.now.since(since) >= long)
             && !group.rebalances_now.is_some_and(moved_lately)
     }
