@@ -282,9 +282,12 @@ impl Tracker {
         }
         if !poll.is_past {
             let open_wait = readings.iter().filter_map(|reading| reading.track.trouble.wait).reduce(Wait::join);
-            let has_advanced = readings.iter().any(|reading| reading.advance.is_some());
+            // A service with hourly input commits for a minute in each hour, and is on time for all of it.
+            let is_prompt =
+                !poll.description.members.is_empty() && open_wait.is_none() && context.stale_since.is_none();
+            let is_running = is_prompt || readings.iter().any(|reading| reading.advance.is_some());
             let on_time = time_lag.max(RaisedLimit::Rhythm(context.rhythm).time());
-            self.learned.waits.observe(open_wait, has_advanced, on_time, wall);
+            self.learned.waits.observe(open_wait, is_running, on_time, wall);
         }
         let is_at_end = |it: &Reading<'_>| it.advance.and(it.poll.owner).is_some() && it.lag.records() == Some(0);
         self.learned.has_reached_end = context.has_reached_end || (!poll.is_past && readings.iter().any(is_at_end));

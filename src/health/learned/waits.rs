@@ -1,14 +1,20 @@
-//! The waits that a group has come back from within a week. The second highest of each kind is usual for it.
+//! The waits that a group has come back from within a week. The second highest of each kind is usual for it, unless the
+//! group is a job with a schedule that such a wait does not fit.
 
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use crate::health::tuning::USUAL_FOR;
+use crate::health::tuning::{PEAK_SPREAD, USUAL_FOR};
 use crate::model::Wall;
 
 /// The most waits of one kind. Only the two highest decide; the others follow when those expire.
 const MAX_WAITS_PER_KIND: usize = 5;
+/// This many of the newest absences are kept besides. They show the schedule, and two outages are not half of them.
+const RECENT_ABSENCES: usize = 5;
+/// Two lengths or times are alike if they differ by no more than the wait divided by this.
+const TOLERANCE: u32 = 4;
+const DAY: Duration = Duration::from_secs(24 * 3600);
 
 /// Why records wait. A wait that was of several kinds counts as the last of them in this order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -69,15 +75,24 @@ pub(super) struct PastWait {
     pub ended: Wall,
 }
 
+impl PastWait {
+    /// Whether a later wait ended on another day, at about the same time of day.
+    fn recurs_daily_as(self, later: Self) -> bool {
+        let apart = later.ended.since(self.ended);
+        let drift = Duration::from_secs(apart.as_secs() % DAY.as_secs());
+        apart > DAY / 2 && drift.min(DAY.saturating_sub(drift)) <= self.peak.min(later.peak) / TOLERANCE
+    }
+}
+
 #[derive(Debug, Clone, Default)]
 pub(crate) struct WaitHistory {
-    /// Oldest first. One that two later ones of its kind reach can never decide, and is dropped.
+    /// Oldest first. One that two later ones of its kind reach is dropped, unless it is a recent absence.
     pub(super) waits: Vec<PastWait>,
     /// One for each kind of stop, so that no wait of another kind makes an outage look like a schedule.
     pub(super) since_pause: Uptime,
     pub(super) since_absence: Uptime,
-    /// When it last committed outside a stop.
-    committed: Option<Wall>,
+    /// When it was last seen to run outside a stop.
+    ran_at: Option<Wall>,
     /// Commits up to this far apart are in its rhythm.
     cycle: Duration,
 }
@@ -103,8 +118,9 @@ impl Uptime {
 }
 
 impl WaitHistory {
-    /// Takes in a poll: the wait that is open, and whether a commit moved. Commits up to `on_time` apart are in rhythm.
-    pub(crate) fn observe(&mut self, open: Option<Wait>, has_advanced: bool, on_time: Duration, now: Wall) {
+    /// Takes in a poll: the wait that is open, and whether a commit moved or members had nothing late. Commits up to
+    /// `on_time` apart are in rhythm.
+    pub(crate) fn observe(&mut self, open: Option<Wait>, is_running: bool, on_time: Duration, now: Wall) {
         self.cycle = on_time;
         let absence = open.and_then(|wait| wait.length_as(WaitKind::Absence));
         // Each commit cycle of a sink is a wait, but no stop.
@@ -112,9 +128,9 @@ impl WaitHistory {
         self.since_absence.follow(absence, self.peaks(WaitKind::Absence).max());
         self.since_pause.follow(pause, self.peaks(WaitKind::Pause).max());
         if absence.or(pause).is_some() {
-            self.committed = None;
-        } else if has_advanced {
-            let ran_for = self.committed.replace(now).map_or(Duration::ZERO, |last| now.since(last).min(on_time));
+            self.ran_at = None;
+        } else if is_running {
+            let ran_for = self.ran_at.replace(now).map_or(Duration::ZERO, |last| now.since(last).min(on_time));
             self.since_absence.time += ran_for;
             self.since_pause.time += ran_for;
             // Three outages on one afternoon look like a schedule, until the service runs for longer than they lasted.
@@ -157,31 +173,49 @@ impl WaitHistory {
         }
         self.waits.push(new);
         let of_kind = |waits: &[PastWait], index: &usize| waits[*index].kind == new.kind;
-        for index in (0..self.waits.len()).rev() {
+        let recent = if new.kind == WaitKind::Absence { RECENT_ABSENCES } else { 0 };
+        let older = |waits: &[PastWait]| -> Vec<usize> {
+            (0..waits.len()).rev().filter(|index| of_kind(waits, index)).skip(recent).collect()
+        };
+        for index in older(&self.waits) {
             let later = (index + 1..self.waits.len()).filter(|later| of_kind(&self.waits, later));
             let reached = later.filter(|later| self.waits[*later].peak >= self.waits[index].peak).count();
-            if of_kind(&self.waits, &index) && reached >= 2 {
+            if reached >= 2 {
                 self.waits.remove(index);
             }
         }
-        let same = (0..self.waits.len()).filter(|index| of_kind(&self.waits, index));
-        if same.clone().count() > MAX_WAITS_PER_KIND
-            && let Some(lowest) = same.min_by_key(|index| self.waits[*index].peak)
+        let older = older(&self.waits);
+        if older.len() > MAX_WAITS_PER_KIND
+            && let Some(lowest) = older.into_iter().min_by_key(|index| (self.waits[*index].peak, *index))
         {
             self.waits.remove(lowest);
         }
     }
 
-    fn peaks(&self, kind: WaitKind) -> impl Iterator<Item = Duration> {
+    fn peaks(&self, kind: WaitKind) -> impl DoubleEndedIterator<Item = Duration> {
         self.waits.iter().filter(move |wait| wait.kind == kind).map(|wait| wait.peak)
     }
 
-    /// The second highest wait of a kind.
+    /// The median of the newest absences, if most of them are about that long. A job that runs on demand has none.
+    fn schedule(&self) -> Option<Duration> {
+        let mut recent: Vec<Duration> = self.peaks(WaitKind::Absence).rev().take(RECENT_ABSENCES).collect();
+        recent.sort_unstable();
+        let median = *recent.get(recent.len() / 2)?;
+        let alike = recent.iter().filter(|peak| peak.abs_diff(median) <= median / TOLERANCE).count();
+        (alike > RECENT_ABSENCES / 2).then_some(median)
+    }
+
+    /// The longest wait of a kind that the group has had twice. A stop that is far longer than a job's schedule was an
+    /// outage, unless it recurs at one time of day, as when the job rests at night.
     pub(super) fn usual(&self, kind: WaitKind) -> Option<Duration> {
-        let peaks = self.peaks(kind).map(Some);
-        let (_, second) =
-            peaks.fold((None, None), |(highest, second), peak| (peak.max(highest), second.max(peak.min(highest))));
-        second
+        let waits = || self.waits.iter().copied().filter(|wait| wait.kind == kind);
+        let schedule = self.schedule().filter(|_| kind != WaitKind::Backlog);
+        let longest = schedule.map_or(Duration::MAX, |schedule| schedule.mul_f64(PEAK_SPREAD));
+        let pairs =
+            waits().enumerate().flat_map(|(index, first)| waits().skip(index + 1).map(move |later| (first, later)));
+        let repeats =
+            pairs.filter(|(first, later)| first.peak.min(later.peak) <= longest || first.recurs_daily_as(*later));
+        repeats.map(|(first, later)| first.peak.min(later.peak)).max()
     }
 }
 
@@ -229,9 +263,31 @@ mod tests {
         let waits = (0..)
             .step_by(100)
             .zip(peaks)
-            .map(|(from, peak)| (watched(WaitKind::Absence, from, from + peak), from + peak));
+            .map(|(from, peak)| (watched(WaitKind::Backlog, from, from + peak), from + peak));
         assert_eq!(waits.map(|(wait, until)| add(&mut history, wait, until)).last(), Some(Some(52)));
         assert_eq!(history.waits.len(), MAX_WAITS_PER_KIND);
+    }
+
+    /// The usual absence of a job that has come back after each of these times, in minutes.
+    fn after_absences(lengths: impl IntoIterator<Item = u32>) -> Option<u64> {
+        let (mut history, mut now) = (WaitHistory::default(), 0);
+        lengths.into_iter().fold(None, |_, length| {
+            now += length + 1;
+            add(&mut history, watched(WaitKind::Absence, now - length, now), now)
+        })
+    }
+
+    #[test]
+    fn two_outages_of_an_hourly_job_are_not_usual_but_two_nights_are() {
+        let with_runs_between = |runs| after_absences([vec![59; 6], vec![479], vec![59; runs], vec![479, 59]].concat());
+        assert_eq!([0, 3, 22, 16].map(with_runs_between), [Some(59), Some(59), Some(59), Some(479)]);
+    }
+
+    #[test]
+    fn a_job_may_change_its_schedule_or_have_none() {
+        assert_eq!(after_absences([14, 14, 14, 14, 59, 59]), Some(14));
+        assert_eq!(after_absences([14, 14, 14, 14, 59, 59, 59]), Some(59));
+        assert_eq!(after_absences([200, 5, 170, 20, 8, 60, 35]), Some(170));
     }
 
     #[test]
