@@ -17,7 +17,7 @@ use crate::health::evidence::{Limit, OnTimeSoon, PartitionEvidence};
 use crate::health::incident::Incidents;
 use crate::health::inflow::InputStop;
 use crate::health::verdict::{Distance, Remark, Unresolved};
-use crate::health::{Finding, Judgement, Reason, Severity, Verdict};
+use crate::health::{Finding, Judgement, PartitionLag, Reason, Severity, Verdict};
 use excuse::Excuses;
 use input::InputSilence;
 pub(crate) use lateness::{Lateness, Trend};
@@ -51,6 +51,8 @@ pub(crate) enum Ground {
     SlowDrain(Duration),
     /// The partition with this index is late and has no excuse, although no rule objects.
     Unexcused(usize),
+    /// It has no members, and a partition has records but no commit. Nothing shows whether they were meant to be read.
+    Uncommitted,
     /// A topic is under `min.insync.replicas`.
     Starved,
     /// A busy topic has received nothing for this long.
@@ -169,6 +171,9 @@ impl Signs<'_> {
         if self.is_starved {
             return (Severity::Warn, Verdict::Unknown, Ground::Starved);
         }
+        if verdict == Verdict::Empty && group.partitions.iter().any(may_be_unread) {
+            return (Severity::Unknown, Verdict::Unknown, Ground::Uncommitted);
+        }
         if verdict != Verdict::Ok {
             return (found, verdict, Ground::Finding);
         }
@@ -186,6 +191,10 @@ impl Signs<'_> {
         }
         (found, verdict, Ground::Finding)
     }
+}
+
+fn may_be_unread(row: &PartitionView) -> bool {
+    matches!(row.lag, PartitionLag::NoCommit { held: Some(1..) }) && row.signs.dormancy.is_none()
 }
 
 fn misses_own_limit(row: &PartitionView, evidence: &PartitionEvidence) -> bool {
@@ -242,6 +251,11 @@ impl Ground {
                 let (time, threshold) = (group.partitions[index].time_lag, group.thresholds.time_lag);
                 lead_with(Distance::Behind { time, estimate: None, threshold, growing: false }.into());
                 reasons[0].partition = Some(index);
+            }
+            Self::Uncommitted => {
+                reasons.retain(|finding| !matches!(finding.reason, Reason::Readers(_)));
+                reasons.sort_by_key(|finding| finding.verdict != verdict);
+                reasons.iter_mut().take(1).for_each(|lead| lead.severity = severity);
             }
             Self::Starved => lead_with(Remark::Problems { count: group.problems.len() }.into()),
             Self::InputStopped(lasting) => reasons.push(Finding::new(severity, verdict, Remark::no_input(lasting))),

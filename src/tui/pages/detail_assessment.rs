@@ -107,6 +107,7 @@ fn ground(group: &GroupView) -> String {
         Ground::NoTrend => "nothing shows yet that the backlog drains".to_owned(),
         Ground::SlowDrain(within) => format!("it catches up, but is not known to be done within {}", duration(within)),
         Ground::Unexcused(_) => "records are late, and nothing excuses that".to_owned(),
+        Ground::Uncommitted => "it has no members, and a partition without a commit has records".to_owned(),
         Ground::Starved => "a topic is under min.insync.replicas, so its lag says nothing".to_owned(),
         Ground::InputStopped(lasting) => format!("a busy topic has had no input for {}", duration(lasting)),
         Ground::FallingBehind => "it receives more than it can read, so it will be late".to_owned(),
