@@ -138,6 +138,7 @@ impl Backlog {
         if owner.frontier.is_some() && self.has_trend() {
             self.longest_batch = self.longest_batch.max(owner.last_pause);
         }
+        self.longest_batch = self.longest_batch.max(owner.background_batch());
         // An owner that has more to read than before may no longer gain.
         let is_void = owner.stands_still || (owner.has_grown && self.fell_at.is_some());
         let trend = if is_void { Direction::Unknown } else { owner.trend.unwrap_or(self.trend) };

@@ -357,6 +357,15 @@ impl ConsumerState<'_> {
         self.progress.throughput().filter(|_| self.progress.is_saturated())
     }
 
+    /// Whether its backlog grows, although commits that are ahead of the work may hide that.
+    pub(super) fn is_outrun(&self) -> bool {
+        self.progress.is_outrun() && self.trend == Some(Direction::Rising)
+    }
+
+    pub(super) fn background_batch(&self) -> Duration {
+        self.progress.background_batch()
+    }
+
     /// By how many records its commits may be ahead of its work.
     pub(super) fn commit_lead(&self) -> u64 {
         self.progress.commit_lead() as u64

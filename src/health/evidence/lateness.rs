@@ -89,7 +89,7 @@ pub(super) fn follow_course(
         let age = reading.time_lag.at_least().unwrap_or_default();
         // Nothing that was learned excuses more records than `--lag`.
         let usual = evidence.limit.usual_wait(age, likely_age).filter(|_| !is_over_lag(reading, context));
-        let has_grown = course == Some(Course::Growing) || (hangs && usual.is_none());
+        let has_grown = course == Some(Course::Growing) || owner.is_outrun() || (hangs && usual.is_none());
         signs.age_trend = Some(match usual {
             Some(usual) => usual.age_trend(has_grown, signs.owner_trend, age),
             None if has_grown => AgeTrend::Growing,

@@ -6,6 +6,7 @@
 //!
 //! `series` keeps the samples, `window` chooses which of them count, and this file draws the conclusions.
 
+mod bounds;
 mod cost;
 mod series;
 mod window;
@@ -19,6 +20,7 @@ use super::tuning::{
 use super::{Direction, Rate};
 use crate::assign::client::CommitBatch;
 use crate::model::At;
+use bounds::SpeedBounds;
 pub(crate) use cost::CostFit;
 use series::Series;
 pub(crate) use series::{CommitTime, Offsets};
@@ -31,6 +33,8 @@ pub(crate) struct ConsumerProgress {
     window: Option<Window>,
     /// The usual time from commit to commit.
     cycle: Option<Duration>,
+    /// Set if the window rests on them.
+    bounds: Option<SpeedBounds>,
     /// Records per second, and when that was measured.
     capacity: Option<(f64, At)>,
     behind: bool,
@@ -68,7 +72,7 @@ impl ConsumerProgress {
     /// says whether the offsets were committed at `at`, not at some time before.
     pub(crate) fn restart(&mut self, at: At, at_commit: bool, offsets: &[Offsets]) {
         self.series.restart(at, at_commit, offsets);
-        self.window = None;
+        (self.window, self.bounds) = (None, None);
     }
 
     /// Adds a commit that advanced at least one partition, and renews the estimate.
@@ -76,11 +80,15 @@ impl ConsumerProgress {
         self.series.push(time, offsets, self.cycle.map(late_after));
         self.cycle = self.series.cycle().or(self.cycle);
         self.behind = self.series.newest().is_some_and(|sample| sample.behind);
-        self.window = Window::choose(self.series.samples(), self.commit_lead());
-        let Some(window) = self.window else { return };
-        if !window.output_span.outweighs(self.commit_lead(), self.series.samples()) {
-            return;
+        let (samples, lead) = (self.series.samples(), self.commit_lead());
+        self.window = Window::choose(samples, lead);
+        let has_enough = self.window.is_some_and(|window| window.output_span.outweighs(lead, samples));
+        self.bounds = if has_enough || lead == 0.0 { None } else { self.bounds_of_busy_member() };
+        if let Some(bounds) = self.bounds {
+            (self.window, self.behind) = (Some(Window::within(bounds, samples)), true);
         }
+        let is_exact = has_enough || self.bounds.is_some_and(SpeedBounds::are_narrow);
+        let Some(window) = self.window.filter(|_| is_exact) else { return };
         if window.saturated && !self.is_partial {
             // A surplus within the noise would give a drain time to a lag that does not fall.
             let level = window.direction() == Direction::Flat && window.throughput < (1.0 + RATE_NOISE) * window.input;
@@ -89,6 +97,27 @@ impl ConsumerProgress {
         } else if self.capacity.is_some_and(|(capacity, _)| window.throughput > (1.0 + RATE_NOISE) * capacity) {
             self.capacity = None;
         }
+    }
+
+    /// A sink that keeps up has bounds, too, but those are of its input.
+    fn bounds_of_busy_member(&self) -> Option<SpeedBounds> {
+        let samples = self.series.samples();
+        SpeedBounds::of(samples).filter(|bounds| {
+            Window::within(*bounds, samples).direction() == Direction::Rising
+                || (self.is_saturated() && bounds.are_narrow())
+        })
+    }
+
+    /// Whether even the highest speed that its commits allow is below its input.
+    pub(crate) fn is_outrun(&self) -> bool {
+        self.bounds.is_some() && self.direction() == Some(Direction::Rising)
+    }
+
+    /// How long a batch takes, if its commits may be ahead. A commit that is ahead and then an exact one have the same
+    /// offset, so such a member is silent for two batches.
+    pub(crate) fn background_batch(&self) -> Duration {
+        let step = self.commits_in_background.then(|| self.series.longest_recent_step());
+        step.filter(|step| *step > BATCHED_CYCLE).unwrap_or_default().min(PATIENCE)
     }
 
     /// Keeps the capacity of an earlier estimate for the same consumer, unless this one has its own.
@@ -121,7 +150,7 @@ impl ConsumerProgress {
     /// How long after a commit the next one is late; `None` before the second commit.
     pub(crate) fn late_after(&self) -> Option<Duration> {
         let pause = self.window.map_or(Duration::ZERO, |window| window.usual_pause);
-        self.cycle.map(|cycle| late_after(cycle).max(pause + pause / 2))
+        self.cycle.map(|cycle| late_after(cycle).max(pause + pause / 2).max(late_after(self.background_batch())))
     }
 
     /// How long the batch that it took after its last commit may last. `waiting` has the records that each partition

@@ -43,6 +43,8 @@ pub(super) struct Sample {
     pub commits: u32,
     pub consumed: f64,
     pub written: f64,
+    /// The records that the commit left.
+    pub lag: f64,
     /// The seconds since then in which there was something to commit.
     active: f64,
     /// The commit left more lag than a consumer that keeps up would.
@@ -184,11 +186,21 @@ impl Series {
             commits,
             consumed: base.consumed + consumed,
             written: base.written + written,
+            lag,
             active: last.active + at.since(last.at).min(time.waited).as_secs_f64(),
             behind,
             saturated: busy && behind && (base.behind || lag_before > normal_lag),
             after_pause: false,
         }
+    }
+
+    /// The longer of its last two steps, without the time in which nothing waited.
+    pub(super) fn longest_recent_step(&self) -> Duration {
+        let steps = self.samples.windows(2).rev().take(2).map(|pair| {
+            Duration::from_secs_f64(pair[1].active - pair[0].active)
+                / pair[1].commits.wrapping_sub(pair[0].commits).max(1)
+        });
+        steps.max().unwrap_or_default()
     }
 
     /// The median time from commit to commit, or the longest that a batch of a backlog took. Time without lag does not

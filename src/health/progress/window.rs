@@ -5,6 +5,7 @@
 
 use std::time::Duration;
 
+use super::bounds::SpeedBounds;
 use super::series::Sample;
 use crate::health::Direction;
 use crate::health::tuning::{
@@ -140,6 +141,25 @@ impl Window {
             has_stalled,
             usual_pause: usual_pause.unwrap_or_default(),
         })
+    }
+
+    /// The window of a member that was busy throughout, and whose speed is only known within these bounds.
+    pub(super) fn within(bounds: SpeedBounds, samples: &[Sample]) -> Self {
+        let span = Span::new(samples, bounds.first, samples.len() - 1);
+        let (committed, throughput) = (span.throughput(samples), bounds.middle());
+        Self {
+            output_span: span,
+            input_span: span,
+            has_bursts: false,
+            commits: span.commits(samples),
+            input: span.input(samples),
+            throughput,
+            correction: if committed > 0.0 { throughput / committed } else { 1.0 },
+            error: bounds.error() + MIN_RATE_ERROR * throughput,
+            saturated: true,
+            has_stalled: false,
+            usual_pause: Duration::ZERO,
+        }
     }
 
     pub(super) fn direction(&self) -> Direction {

@@ -250,6 +250,17 @@ impl<'a> Case<'a> {
         self.known_quota().into_iter().fold(found, |found, quota| found.adding(&format!("Or {quota} holds it back.")))
     }
 
+    /// Adds what a restart costs with Java's KIP-848 client, whose auto-commit may cover the batch in hand.
+    pub(super) fn before_restart(&self, found: Found) -> Found {
+        if self.kind != GroupKind::Consumer || !matches!(self.client, Client::Java | Client::Unknown) {
+            return found;
+        }
+        found.adding(
+            "Java's auto-commit may be a batch ahead, so killing the member can skip records. If it is only slow, lower \
+             max.poll.records instead.",
+        )
+    }
+
     fn known_quota(&self) -> Option<String> {
         let (fetch_quotas, identities) = (&self.around.fetch_quotas, &self.members);
         let own =

@@ -216,7 +216,8 @@ pub(super) fn slow_member(case: &Case<'_>) -> Option<Found> {
         .adding("If its replacement is as slow, the cause is in the records.")
         .or_else(&COSTLY_RECORDS);
     let (id, host) = (case.members.get(member), case.host(member));
-    let found = found
+    let found = case
+        .before_restart(found)
         .naming([&label])
         .figures([("member", id.map(|it| &it.id)), ("client_id", id.map(|it| &it.client_id)), ("host", host.as_ref())])
         .figure("capacity", speed)

@@ -108,7 +108,7 @@ pub(super) fn silent_members(case: &Case<'_>) -> Option<Found> {
             Found::new(format!("Check {place}, then restart it."))
                 .adding("If the next owner stops there too, a record is stuck.")
         };
-        found.naming([&label]).or_else(&STUCK_RECORD)
+        case.before_restart(found).naming([&label]).or_else(&STUCK_RECORD)
     };
     found.why.get_or_insert_with(|| format!("{label}{} stopped committing, but did not leave", and_more(silent - 1)));
     let found = if_static(case, member).iter().fold(found, |found, hint| found.adding(hint));
