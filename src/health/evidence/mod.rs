@@ -377,6 +377,12 @@ impl Tracker {
         self.members.iter().flat_map(|(_, consumer)| consumer.costly_partitions())
     }
 
+    /// Whether a commit has been stuck since before its partition changed hands.
+    pub(crate) fn was_stuck_before_handover(&self) -> bool {
+        let mut tracks = self.topics.iter().flat_map(|(_, tracks)| tracks);
+        tracks.any(|track| track.anomalies.handover.is_some_and(|handover| handover.was_stuck))
+    }
+
     /// Notes that the commits were the same at `seen`. Returns false, and notes nothing, if polls are missing.
     pub(crate) fn confirm(&mut self, seen: At, now: At, fresh: Duration) -> bool {
         let mut looks = self.looks;

@@ -27,6 +27,8 @@ pub(crate) struct BrokerTrouble {
     pub state: BrokerState,
     pub began: Wall,
     pub last_seen: Wall,
+    /// The part of that time in which each poll saw it so.
+    pub seen_for: Duration,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -34,6 +36,7 @@ pub(crate) struct BrokerHistory {
     /// Oldest first.
     pub troubles: Arc<Vec<BrokerTrouble>>,
     seen_up: BTreeSet<i32>,
+    last_poll: Option<Wall>,
 }
 
 impl BrokerHistory {
@@ -45,13 +48,21 @@ impl BrokerHistory {
         now: Wall,
     ) {
         self.seen_up.extend(up);
+        let last_poll = self.last_poll.replace(now);
         // A broker that was down from the first poll on may have been down for days. Its loss has no time.
         for (broker, state) in in_trouble.filter(|(broker, _)| self.seen_up.contains(broker)) {
             let troubles = Arc::make_mut(&mut self.troubles);
             let earlier = troubles.iter_mut().rfind(|trouble| (trouble.broker, trouble.state) == (broker, state));
             match earlier {
-                Some(trouble) if now.since(trouble.last_seen) <= SLOW_BROKER_PAUSE => trouble.last_seen = now,
-                _ => troubles.push(BrokerTrouble { broker, state, began: now, last_seen: now }),
+                Some(trouble) if now.since(trouble.last_seen) <= SLOW_BROKER_PAUSE => {
+                    if last_poll == Some(trouble.last_seen) {
+                        trouble.seen_for += now.since(trouble.last_seen);
+                    }
+                    trouble.last_seen = now;
+                }
+                _ => {
+                    troubles.push(BrokerTrouble { broker, state, began: now, last_seen: now, seen_for: Duration::ZERO })
+                }
             }
         }
         let is_kept = |trouble: &BrokerTrouble| now.since(trouble.last_seen) <= KEPT_FOR;

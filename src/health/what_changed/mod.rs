@@ -252,8 +252,8 @@ impl Evidence<'_> {
             }
             // A consumer that commits each record feels a slow broker before lagtop's own requests take seconds.
             BrokerState::Slow => {
-                // But a blip of seconds explains nothing that began minutes before it.
-                let is_blip = trouble.last_seen.since(trouble.began) < LONGEST_BLIP;
+                // But blips of seconds explain nothing that began minutes before them.
+                let is_blip = trouble.seen_for < LONGEST_BLIP;
                 self.lag_rise.is_some_and(|rise| rise.cause == RiseCause::OutputDown)
                     && began_within(if is_blip { FAILOVER_TIME } else { SLOW_BROKER_PAUSE })
                     && was_seen_within(SLOW_BROKER_PAUSE)

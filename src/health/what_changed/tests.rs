@@ -77,7 +77,8 @@ fn members_that_left_explain_only_a_rise_that_began_then() {
 #[test]
 fn a_broker_explains_trouble_that_began_with_its_own_and_only_while_that_lasts() {
     let explanation = |broker, state, began, last_seen| {
-        let trouble = BrokerTrouble { broker, state, began: second(began), last_seen: second(last_seen) };
+        let (began, last_seen) = (second(began), second(last_seen));
+        let trouble = BrokerTrouble { broker, state, began, last_seen, seen_for: last_seen.since(began) };
         Scene { brokers: vec![trouble], ..Scene::default() }.explanation()
     };
     assert_eq!(explanation(2, BrokerState::Lost, 12, 300).as_deref(), Some("broker 2, its coordinator, was lost"));

@@ -45,6 +45,7 @@ pub(crate) const SLOW_POLL: Remedy = Remedy {
         &rules::CRASH_LOOP,
         &rules::NO_MEMBERS,
         &rules::NO_OWNER,
+        &rules::NOT_SUBSCRIBED,
         &rules::NEVER_CONSUMED,
         &rules::COMMITS_NOTHING,
         &rules::UNRESOLVED,

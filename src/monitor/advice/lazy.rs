@@ -12,6 +12,7 @@ use super::{Figure, Provenance, SMALL_TOPICS, Surroundings, plan_command};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::switch::Setup;
+use crate::health::Verdict;
 use crate::health::rule_book::{GroupSettings, Ownership};
 use crate::health::shared_cause::SharedCause;
 use crate::health::what_changed::{BrokerHistory, Observation, WhatChanged};
@@ -84,6 +85,8 @@ impl GroupView {
                 .costly_partitions()
                 .map(|(topic, partition, speed)| (topic.clone(), partition, speed))
                 .collect(),
+            was_stuck_before_handover: self.judgement.verdict == Verdict::Stalled
+                && tracker.was_stuck_before_handover(),
             bootstrap: bootstrap(view),
             fetch_quotas: Arc::clone(&view.cluster.fetch_quotas),
             brokers: Arc::clone(&brokers.troubles),

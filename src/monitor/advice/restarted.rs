@@ -21,13 +21,14 @@ pub(crate) const RESTORING: Remedy = Remedy {
     #[cfg(test)]
     docs: "A new member of a Kafka Streams application has not committed a late partition, or has no active task yet. It \
            may be restoring its state stores or warming up, and a restart can begin that again. Not after three owners at \
-           one offset. Figures: `partitions`.",
+           one offset, nor if the commit was stuck before the restart. Figures: `partitions`.",
 };
 
 pub(super) fn restoring(case: &Case<'_>) -> Option<Found> {
     let is_behind = case.is_behind() || case.has_stopped();
     if !(case.framework.has_standbys || case.kind == GroupKind::Streams)
         || !is_behind
+        || case.around.was_stuck_before_handover
         || case.judgement.severity > Severity::Warn
     {
         return None;

@@ -204,7 +204,8 @@ impl Track {
         if self.owner.as_ref() != Some(owner) {
             // The first owner that lagtop sees may have had it for long.
             if self.since.is_some() {
-                let first = Handover { first: now, last: now, owners: 0, follows_absence };
+                let was_stuck = self.trouble.backlog.is_stuck();
+                let first = Handover { first: now, last: now, owners: 0, follows_absence, was_stuck };
                 let handover = self.anomalies.to_mut().handover.get_or_insert(first);
                 (handover.last, handover.owners) = (now, handover.owners.saturating_add(1));
             }

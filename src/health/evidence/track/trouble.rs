@@ -74,6 +74,8 @@ pub(in super::super) struct Handover {
     pub owners: u8,
     /// The partition had no owner for a while before the first of them, as between two runs of a job.
     pub follows_absence: bool,
+    /// The commit was stuck under the owner before them.
+    pub was_stuck: bool,
 }
 
 /// A commit that is past the end of its log.
