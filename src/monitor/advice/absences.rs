@@ -60,6 +60,15 @@ pub(super) fn of(group: &GroupView, client: Client, now: Wall) -> Vec<Absence<'_
     absences
 }
 
+/// The host and the number of the members that left in the last 5 min, if they all came from it and stayed for seconds.
+pub(super) fn short_lived(group: &GroupView, now: Wall) -> Option<(&Name, usize)> {
+    let (returned, still_away) = pair_up(group, now);
+    let recent: Vec<_> = returned.iter().chain(&still_away).filter(|it| now.since(it.left) <= RETURN_WINDOW).collect();
+    let host = &recent.first()?.gone.who.host;
+    let are_alike = recent.iter().all(|absence| absence.is_crash_loop() && absence.gone.who.host == *host);
+    (are_alike && recent.len() > 1).then_some((host, recent.len()))
+}
+
 /// Matches each departure with the next arrival of the same member id, or else of the same client id on the same host.
 /// Returns those that came back, and those that still may.
 fn pair_up<'a>(group: &'a GroupView, now: Wall) -> (Vec<Absence<'a>>, Vec<Absence<'a>>) {

@@ -94,6 +94,7 @@ const UNSETTLED: &[Row] = &[
 /// What makes rebalances cheaper. It would only distract from a cause.
 const TUNING: &[Row] = &[
     (&departures::SLOW_POLL, departures::slow_poll),
+    (&departures::SESSION_TIMEOUT, departures::killed_in_rollout),
     (&departures::SESSION_TIMEOUT, departures::session_timeout),
     (&departures::RESTARTS, departures::restarts),
     (&assignment::EAGER_PROTOCOL, assignment::eager_protocol),

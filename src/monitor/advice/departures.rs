@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::absences::{Absence, RETURN_WINDOW};
+use super::absences::{Absence, HOUR, RETURN_WINDOW};
 use super::{Answers, Case, Evidence, Found, Remedy, Setting, Subject, longer_than};
 use crate::assign::client::Client;
 use crate::health::Verdict;
@@ -189,7 +189,8 @@ pub(crate) const SESSION_TIMEOUT: Remedy = Remedy {
     #[cfg(test)]
     docs: "Members lost their session in the last hour, and were back within 5 min. Until a session ends, its \
            partitions are not read. A client that lost it three times keeps crashing, and gets no setting. \
-           Neither does one that lost it when a broker was lost. \
+           Neither does one that lost it when a broker was lost. If three members in a row lost it as their \
+           successors joined, the application does not close its consumer. \
            Figures: `expired`, `longest_ms`, `session_ms`. Settings: `session.timeout.ms` \
            and `group.instance.id`, and for librdkafka `max.poll.interval.ms`. Other protocols have \
            `consumer.session.timeout.ms`, `share.session.timeout.ms` or `streams.session.timeout.ms`, which need \
@@ -228,6 +229,24 @@ pub(super) fn session_timeout(case: &Case<'_>) -> Option<Found> {
         longer_session(case, found.figure("longest_ms", absence).figure("session_ms", session), gone, value)?;
     found.settings.extend(instance_id.map(Setting::named));
     Some(found)
+}
+
+/// A member that is killed sends no leave request, so its successor waits until its session has ended. A longer session
+/// would only make that worse.
+pub(super) fn killed_in_rollout(case: &Case<'_>) -> Option<Found> {
+    let recent = case.rebalances.list.iter().take_while(|rebalance| case.now.since(rebalance.ended) < HOUR);
+    let killed = recent.filter(|rebalance| rebalance.gone.count > 0).map_while(|rebalance| {
+        let (gone, successor) = (rebalance.gone.list.first()?, rebalance.joined.list.first()?);
+        let is_replaced = gone.who.instance_id.is_none() && names(gone) != [&successor.client_id, &successor.host];
+        (gone.why.verdict == DepartureCause::Crashed && is_replaced).then_some(rebalance.gone.count)
+    });
+    let killed: Vec<usize> = killed.collect();
+    let members: usize = killed.iter().sum();
+    let why = format!(
+        "{members} members vanished without leaving as they were replaced, so the group waited for their sessions"
+    );
+    let found = Found::because(why, "Close the consumer when its process gets SIGTERM");
+    (killed.len() >= CRASHES).then(|| found.figure("expired", members).about(Subject::Rebalances))
 }
 
 /// The setting for the session timeout, and the broker's cap on it if that is low by default. Members of classic groups

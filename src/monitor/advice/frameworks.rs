@@ -26,6 +26,8 @@ pub(super) struct Framework {
     pub hides_failures: bool,
     /// A member without partitions may keep a standby of another's state. Only the streams protocol shows that.
     pub has_standbys: bool,
+    /// It may hold back the commit of each partition until that has filled a file.
+    pub buffers: bool,
 }
 
 /// Why a framework's commits are late without a fault.
@@ -49,6 +51,7 @@ const PLAIN: Framework = Framework {
     waits: None,
     hides_failures: false,
     has_standbys: false,
+    buffers: false,
 };
 
 /// The first one that matches counts.
@@ -61,6 +64,7 @@ static FRAMEWORKS: &[Framework] = &[
             "partition.assignment.strategy", "auto.offset.reset"),
         status: Some(("connect-", "the connector's status (GET /connectors/NAME/status)")),
         hides_failures: true,
+        buffers: true,
         ..PLAIN
     },
     // Kafka Streams

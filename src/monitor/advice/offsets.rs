@@ -27,7 +27,8 @@ pub(crate) const STUCK_RECORD: Remedy = Remedy {
     docs: "A running consumer does not get past an offset, or successive owners stop there. The commit is where the \
            failing batch begins, so the bad record may be a later one: take its offset from the consumer's log. If \
            several partitions stand still, up to three are named. No reset is offered for several partitions, or if \
-           the member may hang. Figures: `topic`, `partition`, `offset`, `partitions`.",
+           the member may hang. A quiet partition of a Connect sink may be buffering instead, and a consumer that assigns \
+           itself may be gone; the advice then begins with that. Figures: `topic`, `partition`, `offset`, `partitions`.",
 };
 
 /// A partition whose commit is still the one that the incident proved to be stuck.
@@ -79,6 +80,10 @@ pub(super) fn stuck_record(case: &Case<'_>) -> Option<Found> {
     let place = ["--topic", partition.topic.raw(), "--partition", &number, "--offset", &at];
     let found =
         found.checked_by(case.command("kafka-console-consumer.sh", &[&place[..], &["--max-messages", "1"]].concat()));
+    if let Some((why, action)) = other_than_a_record(case, partition).filter(|_| *rule != rules::CRASH_LOOP) {
+        let text = format!("{why}. {action}. Otherwise search {log} for offset {offset}.");
+        return Some(Found { text, ..found }.brief(why, action));
+    }
     // Only an owner that still commits shows that it does not hang.
     let commits = |it: &PartitionView| {
         it.owner == partition.owner
@@ -109,6 +114,20 @@ pub(super) fn stuck_record(case: &Case<'_>) -> Option<Found> {
         found.action.push_str("; if it shows no error, restart the member");
     }
     Some(found.command(reset_command(case, partition, &["--to-offset", &next])))
+}
+
+/// What also stops one partition beside others with this kind of consumer, and how to check it. No reset is safe then.
+fn other_than_a_record(case: &Case<'_>, stopped: &PartitionView) -> Option<(String, String)> {
+    let name = stopped.name();
+    if case.simple && case.members.is_empty() {
+        let why = format!("{name} has stopped while others go on, and its consumer assigns itself");
+        return Some((why, format!("Check that the process that reads {name} is running")));
+    }
+    let is_quiet = case.partitions.iter().any(|other| other.input() > stopped.input().map(|input| 2.0 * input));
+    (case.framework.buffers && is_quiet).then(|| {
+        let why = format!("{name} gets few records, so the sink may still be buffering them");
+        (why, "Check the connector's flush size, and let it rotate by time or raise the group's time-lag".to_owned())
+    })
 }
 
 pub(crate) const LEFT_BEHIND: Remedy = Remedy {

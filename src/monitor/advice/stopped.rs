@@ -76,11 +76,16 @@ pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
 pub(super) fn silent_despite_rebalances(case: &Case<'_>) -> Option<Found> {
     let (_, worst) = case.storm_count().and(case.finding(&rules::SILENT))?;
     let (silent, place) = (case.owners(|row| row.has(&rules::SILENT)).len(), case.log("their logs"));
-    let why = format!("{silent} members keep rejoining, and commit nothing");
+    let why = match silent {
+        2.. => format!("{silent} members keep rejoining, and commit nothing"),
+        // One member may also hang in a storm that others make.
+        _ if usize::from(worst.signs.new_owners) < CRASH_LOOP_OWNERS && case.members.len() > 1 => return None,
+        _ => format!("The owner of {} keeps rejoining, and commits nothing", worst.name()),
+    };
     let action =
         format!("Search {place} for a record that fails, from offset {} of {} on", worst.commit?, worst.name());
     let found = Found::because(why, action).naming([&worst.topic]).either(&STUCK_RECORD, &SHARED_LIMIT);
-    (silent > 1).then(|| found.figure("members", silent))
+    Some(found.figure("members", silent))
 }
 
 pub(super) fn silent_members(case: &Case<'_>) -> Option<Found> {

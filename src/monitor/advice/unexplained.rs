@@ -1,10 +1,13 @@
 //! Where to look if no remedy explains a verdict.
 
+use super::absences::short_lived;
 use super::speeds::{Shift, is_overloaded};
 use super::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, Remedy, SILENT_MEMBERS, STUCK_RECORD};
 use crate::health::tuning::MOSTLY_SILENT;
 use crate::health::{Severity, Verdict};
+use crate::model::GroupKind;
 use crate::model::figures::{count, duration, plural, rate};
+use crate::monitor::symptoms;
 
 /// The first step for any verdict that is trouble.
 pub(crate) fn place_to_look(verdict: Verdict) -> Option<&'static str> {
@@ -26,12 +29,13 @@ pub(crate) const WHERE_TO_LOOK: Remedy = Remedy {
     answers: Answers::Any,
     #[cfg(test)]
     docs: "The severity is warn or critical, and nothing points to one cause. It says what was seen, and where a cause may \
-           show. Figures: `cause`, `member`.",
+           show: the host of members that stay for seconds, or the locks of a share group. Figures: `cause`, `member`.",
 };
 
 pub(super) fn where_to_look(case: &Case<'_>) -> Option<Found> {
     let judgement = &case.judgement;
     let place = place_to_look(judgement.verdict).filter(|_| judgement.severity <= Severity::Warn)?;
+    let place = place_for_these_members(case).unwrap_or_else(|| place.to_owned());
     let rates = case.rates.consumed.zip(case.rates.written);
     let seen =
         rates.map(|(read, input)| format!(" It reads {}; {} arrive.", rate(read.per_second), rate(input.per_second)));
@@ -39,6 +43,29 @@ pub(super) fn where_to_look(case: &Case<'_>) -> Option<Found> {
     let found = if judgement.verdict == Verdict::Rewound { found } else { case.unless_throttled(found) };
     let status = case.framework.status(&case.id);
     Some(status.into_iter().fold(found, |found, status| found.adding(&format!("Begin with {status}."))))
+}
+
+/// A nearer place to look, by what is known about the members.
+fn place_for_these_members(case: &Case<'_>) -> Option<String> {
+    if case.kind == GroupKind::Share && (case.has_stopped() || case.judgement.verdict == Verdict::Lagging) {
+        // Records whose lock has expired are delivered again, so the members work and the group gets nowhere.
+        return Some(
+            "Check whether a batch outlasts share.record.lock.duration.ms; if so, lower max.poll.records".to_owned(),
+        );
+    }
+    if case.judgement.verdict != Verdict::Rebalancing {
+        return None;
+    }
+    if let Some((host, members)) = short_lived(case, case.now) {
+        let host = symptoms::host(host)?;
+        return Some(format!(
+            "Look for a health check or a crash loop on {host}: {members} members from there stayed for seconds"
+        ));
+    }
+    let mut recent = case.rebalances.list.iter().take_while(|it| case.now.since(it.ended) <= case.storm.window);
+    // Polls miss a member that comes and goes between two of them.
+    let all_stayed = case.rebalances.ongoing.is_none() && recent.all(|it| it.log.is_some() && it.gone.count == 0);
+    all_stayed.then(|| "No member left, so check what was added or reconfigured".to_owned())
 }
 
 /// A member that commits nothing has no speed. It would pass for the slowest one, although it may hang.
