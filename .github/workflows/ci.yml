@@ -21,6 +21,12 @@ jobs:
           # As in the packages. A checkout usually takes the system's.
           LAGTOP_OPENSSL: built-in
 
+  portability:
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v4
+      - run: .ci/portability
+
   advisories:
     runs-on: ubuntu-24.04
     steps:
