@@ -14,6 +14,8 @@ const MAX_WAITS_PER_KIND: usize = 5;
 const RECENT_ABSENCES: usize = 5;
 /// Two lengths or times are alike if they differ by no more than the wait divided by this.
 const TOLERANCE: u32 = 4;
+/// After an outage of a service, this many more of that length teach nothing, however soon they follow.
+const OUTAGES_IN_A_ROW: u32 = 2;
 const DAY: Duration = Duration::from_secs(24 * 3600);
 
 /// Why records wait. A wait that was of several kinds counts as the last of them in this order.
@@ -112,7 +114,12 @@ impl Uptime {
             self.open_stop = self.open_stop.max(stop);
         } else if let Some(ended) = self.open_stop.take() {
             // A restart of 2 min each hour must not keep an outage of 2 h usual, so it only takes back its own length.
-            self.time = if longest > Some(ended) { self.time.saturating_sub(ended) } else { Duration::ZERO };
+            self.time = self.time.saturating_sub(ended);
+            // What is left keeps a bad afternoon from looking like a schedule. But a service that has become a job must
+            // not page for as long as it once ran.
+            if longest <= Some(ended) {
+                self.time = self.time.min(OUTAGES_IN_A_ROW * ended);
+            }
         }
     }
 }
@@ -300,6 +307,14 @@ mod tests {
             })[1]
         };
         assert_eq!([5, 1000].map(after_two_nights), [Some(420), None]);
+    }
+
+    #[test]
+    fn a_service_becomes_a_job_only_after_five_stops_in_a_row() {
+        let mut history = WaitHistory::default();
+        run(&mut history, 0..1000);
+        let stop = |from| add(&mut history, watched(WaitKind::Absence, from, from + 60), from + 60);
+        assert_eq!([1000, 1061, 1122, 1183, 1244].map(stop), [None, None, None, None, Some(60)]);
     }
 
     #[test]
