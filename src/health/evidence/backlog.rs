@@ -10,7 +10,8 @@ use super::limit::Standstill;
 use super::track::Reading;
 use super::{AgeTrend, Context};
 use crate::health::tuning::{
-    COMMIT_GRACE, DRAINS_FOR, FIRST_PATIENCE, LEAST_PATIENCE, LONGEST_CYCLE, OVERTAKEN_BY, PATIENCE, PAUSE_SPREAD,
+    BATCH_MARGIN, COMMIT_GRACE, DRAINS_FOR, FIRST_PATIENCE, LEAST_PATIENCE, LONGEST_CYCLE, OVERTAKEN_BY, PATIENCE,
+    PAUSE_SPREAD,
 };
 use crate::health::{Direction, TimeLag};
 use crate::model::{At, Name};
@@ -138,7 +139,7 @@ impl Backlog {
         if owner.frontier.is_some() && self.has_trend() {
             self.longest_batch = self.longest_batch.max(owner.last_pause);
         }
-        self.longest_batch = self.longest_batch.max(owner.background_batch());
+        self.longest_batch = self.longest_batch.max(owner.background_batch().mul_f64(BATCH_MARGIN));
         // An owner that has more to read than before may no longer gain.
         let is_void = owner.stands_still || (owner.has_grown && self.fell_at.is_some());
         let trend = if is_void { Direction::Unknown } else { owner.trend.unwrap_or(self.trend) };

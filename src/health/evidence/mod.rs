@@ -377,6 +377,13 @@ impl Tracker {
         self.members.iter().flat_map(|(_, consumer)| consumer.costly_partitions())
     }
 
+    /// The members whose capacity is only roughly known, each with its upper bound.
+    pub(crate) fn rough_capacities(&self) -> impl Iterator<Item = (Name, f64)> {
+        self.members
+            .iter()
+            .filter_map(|(id, consumer)| consumer.progress.capacity_at_most().map(|most| (id.clone(), most)))
+    }
+
     /// Whether a commit has been stuck since before its partition changed hands.
     pub(crate) fn was_stuck_before_handover(&self) -> bool {
         let mut tracks = self.topics.iter().flat_map(|(_, tracks)| tracks);

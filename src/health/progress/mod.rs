@@ -4,7 +4,8 @@
 //! the next, so only the sum over a consumer's partitions is steady. That sum is sampled at commits, never between them,
 //! which removes the sawtooth from the lag.
 //!
-//! `series` keeps the samples, `window` chooses which of them count, and this file draws the conclusions.
+//! `series` keeps the samples, `window` chooses which of them count, `bounds` stands in while commits may be ahead of the
+//! work, and this file draws the conclusions.
 
 mod bounds;
 mod cost;
@@ -37,6 +38,8 @@ pub(crate) struct ConsumerProgress {
     bounds: Option<SpeedBounds>,
     /// Records per second, and when that was measured.
     capacity: Option<(f64, At)>,
+    /// How high that may be, if it is only the middle of two bounds.
+    capacity_at_most: Option<f64>,
     behind: bool,
     /// A member of a KIP-848 group. Its Java client commits on a thread of its own, with or without the batch in hand.
     pub commits_in_background: bool,
@@ -94,6 +97,7 @@ impl ConsumerProgress {
             let level = window.direction() == Direction::Flat && window.throughput < (1.0 + RATE_NOISE) * window.input;
             let capacity = if level { window.throughput.min(window.input) } else { window.throughput };
             self.capacity = Some((capacity, time.at));
+            self.capacity_at_most = self.bounds.map(|bounds| bounds.most);
         } else if self.capacity.is_some_and(|(capacity, _)| window.throughput > (1.0 + RATE_NOISE) * capacity) {
             self.capacity = None;
         }
@@ -122,7 +126,9 @@ impl ConsumerProgress {
 
     /// Keeps the capacity of an earlier estimate for the same consumer, unless this one has its own.
     pub(crate) fn inherit_capacity(&mut self, earlier: &Self) {
-        self.capacity = self.capacity.or(earlier.capacity);
+        if self.capacity.is_none() {
+            (self.capacity, self.capacity_at_most) = (earlier.capacity, earlier.capacity_at_most);
+        }
     }
 
     pub(crate) fn cycle(&self) -> Option<Duration> {
@@ -215,6 +221,11 @@ impl ConsumerProgress {
     /// Its most recent throughput with a backlog, in records per second.
     pub(crate) fn capacity(&self, now: At) -> Option<f64> {
         self.capacity.filter(|(_, at)| now.since(*at) <= CAPACITY_LIFETIME).map(|(capacity, _)| capacity)
+    }
+
+    /// The upper bound of a capacity that is only roughly known.
+    pub(crate) fn capacity_at_most(&self) -> Option<f64> {
+        self.capacity.and(self.capacity_at_most)
     }
 
     /// The trend of its total lag; `None` if there are too few commits.

@@ -61,7 +61,13 @@ impl BrokerHistory {
                     trouble.last_seen = now;
                 }
                 _ => {
-                    troubles.push(BrokerTrouble { broker, state, began: now, last_seen: now, seen_for: Duration::ZERO })
+                    troubles.push(BrokerTrouble {
+                        broker,
+                        state,
+                        began: now,
+                        last_seen: now,
+                        seen_for: Duration::ZERO,
+                    });
                 }
             }
         }

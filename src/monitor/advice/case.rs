@@ -33,6 +33,8 @@ pub(crate) struct Surroundings {
     pub disturbed: Option<(Wall, Disturbance)>,
     /// The partitions whose records cost their owner more than its others, and how fast it reads them.
     pub costly: Box<[(Name, i32, f64)]>,
+    /// The ids of the members whose capacity is only roughly known, each with its upper bound.
+    pub rough_capacities: Box<[(Name, f64)]>,
     /// A commit has been stuck since before its partition changed hands.
     pub was_stuck_before_handover: bool,
     /// The value for `--bootstrap-server`.

@@ -85,6 +85,7 @@ impl GroupView {
                 .costly_partitions()
                 .map(|(topic, partition, speed)| (topic.clone(), partition, speed))
                 .collect(),
+            rough_capacities: tracker.rough_capacities().collect(),
             was_stuck_before_handover: self.judgement.verdict == Verdict::Stalled
                 && tracker.was_stuck_before_handover(),
             bootstrap: bootstrap(view),

@@ -57,6 +57,12 @@ impl Owner {
     }
 }
 
+/// Set if a member's capacity is only roughly known. It has then only slowed if even this is less than before.
+fn upper_bound(case: &Case<'_>, member: usize) -> Option<f64> {
+    let id = &case.members.get(member)?.id;
+    case.around.rough_capacities.iter().find(|(rough, _)| rough == id).map(|(_, most)| *most)
+}
+
 fn owners(case: &Case<'_>) -> Vec<Owner> {
     let behind = case.owners(|row| case.is_unusual(row));
     let mut assigned = vec![Vec::new(); case.members.len()];
@@ -71,7 +77,8 @@ fn owners(case: &Case<'_>) -> Vec<Owner> {
         let output = partitions.iter().map(|partition| partition.output()).sum::<Option<f64>>();
         // A member that keeps up reads only what arrives, so its output is no measure of its speed.
         // Nor is that of a KIP-848 member, whose commits may be a batch ahead of its work.
-        let speed = case.members[member].capacity.or(output.filter(|_| is_behind && case.kind != GroupKind::Consumer));
+        let capacity = case.members[member].capacity.map(|capacity| upper_bound(case, member).unwrap_or(capacity));
+        let speed = capacity.or(output.filter(|_| is_behind && case.kind != GroupKind::Consumer));
         Owner {
             member,
             is_behind,
@@ -140,7 +147,9 @@ impl Speeds {
         };
         let follows_input = has_more_input && has_more_output;
         let speeds = Self { is_too_slow: true, owners, follows_input, has_more_input, fall, slowdown: None };
-        Self { slowdown: speeds.find_slowdown(case.predicted.slow_member), ..speeds }
+        // The peers of such a member commit ahead, too, and then only seem to keep up.
+        let slowest = case.predicted.slow_member.filter(|slow| upper_bound(case, slow.member).is_none());
+        Self { slowdown: speeds.find_slowdown(slowest), ..speeds }
     }
 
     pub(super) fn behind(&self) -> impl Iterator<Item = &Owner> + Clone {
