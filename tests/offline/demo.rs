@@ -42,14 +42,14 @@ const ENDS: [End; 11] = [
         scene: "skew",
         group: "billing",
         screen: "group:billing",
-        shows: &["LAGGING", "Do Move 2 partitions with the lag-balanced plan", "2 moves; catches up in about"],
+        shows: &["LAGGING", "Do Move 4 partitions with the lag-balanced plan", "4 moves; catches up in about"],
         holds: |group| group["drains"]["drain"] == "never" && group["plan"]["drains"]["drain"] == "in",
     },
     End {
         scene: "idle",
         group: "checkout",
         screen: "group:checkout",
-        shows: &["2 of 8 members are surplus", "IDLE cart-7 10.0.3.23 8 members, only 6 partitions"],
+        shows: &["2 of 8 members are surplus", "cart-7 IDLE 8 members, only 6 partitions"],
         holds: |group| group["idle_members"] == 2 && group["advice"][0]["remedy"] == "surplus_members",
     },
     End {

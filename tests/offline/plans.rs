@@ -148,7 +148,7 @@ fn the_right_half_shows_lag_balanced_and_who_receives_the_backlog() {
         "#2034",
         "#eeda",
         "69 a setting",
-        "3 moves; catches up in",
+        "3 moves; about 9m",
     ] {
         assert!(text.contains(words), "{words} in {text}");
     }

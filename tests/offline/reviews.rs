@@ -20,9 +20,11 @@ fn an_incident_is_one_page() {
     let file = path.display().to_string();
     record_demo(&file, &[]);
     let page = report(&file, &[]);
-    for part in ["<h1>Consumer groups of demo</h1>", "billing", "would have moved", "Assignments of", "<svg"] {
+    for part in ["<h1>Consumer groups of demo</h1>", "billing", "Load if lag-balanced", "Assignments of", "<svg"] {
         assert!(page.contains(part), "{part}: {page}");
     }
+    let storm = report(&file, &["--group", "fraud-check"]);
+    assert!(storm.contains("would have moved"), "{storm}");
     // It runs nothing and loads nothing.
     for part in ["<script", "://", "src=", "@import", "url("] {
         assert!(!page.contains(part), "{part}: {page}");
