@@ -152,8 +152,8 @@ impl Selection {
 
 /// The first names, and how many more there are. Pseudonyms replace what is in quotes.
 fn quoted(names: &[&str], limit: usize) -> String {
-    let named: Vec<String> = names.iter().take(limit).map(|text| format!("\"{}\"", name::safe(text))).collect();
-    named.join(", ") + &and_more(names.len() - named.len())
+    let shown: Vec<String> = names.iter().take(limit).map(|text| format!("\"{}\"", name::safe(text))).collect();
+    shown.join(", ") + &and_more(names.len() - shown.len())
 }
 
 /// Removes topics that are not selected from the members' assignments, and counts the removed partitions.

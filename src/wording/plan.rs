@@ -94,8 +94,8 @@ pub(crate) fn legend(bars: Bars<'_>, room: usize, look: &Look) -> String {
         // All topics are shortened together, so that what they have in common goes first.
         let names =
             look.names(topics.iter().take(MAX_NAMED_TOPICS).map(|topic| &topic.topic), name_width.max(MIN_NAME_WIDTH));
-        let named = topics.iter().zip(names).take(count).map(|(topic, name)| format!("{}: {name}", topic.letter));
-        named.collect::<Vec<_>>().join(", ") + &more
+        let entries = topics.iter().zip(names).take(count).map(|(topic, name)| format!("{}: {name}", topic.letter));
+        entries.collect::<Vec<_>>().join(", ") + &more
     };
     text::first_fitting((1..=topics.len().min(MAX_NAMED_TOPICS)).rev().map(naming), room)
 }

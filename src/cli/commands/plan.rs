@@ -19,7 +19,7 @@ use crate::cli::sources::{self, Polling};
 use crate::health::Drain;
 use crate::health::verdict::Unread;
 use crate::model::figures::{and_more, plural};
-use crate::model::{Name, rfc3339};
+use crate::model::{Name, Problem, rfc3339};
 use crate::monitor::metadata::around;
 use crate::monitor::view::{Feed, GroupView, View};
 use crate::monitor::{Question, QuestionError};
@@ -142,10 +142,7 @@ fn saved(outcome: &Outcome, name: &str) -> anyhow::Result<(Saved, MemberDetails)
             let listed = plural(listing.total, "group");
             return Err(anyhow!("group {typed} not found among {listed} listed groups: {}", report::gap(view)));
         }
-        let hint = view
-            .unmatched_patterns()
-            .and_then(|problem| problem.remedy())
-            .unwrap_or("`lagtop snapshot` lists them".into());
+        let hint = view.unmatched_patterns().and_then(Problem::remedy).unwrap_or("`lagtop snapshot` lists them".into());
         return Err(anyhow!("group {typed} not found among {} visible groups; {hint}", listing.total));
     };
     let Some(basis) = &group.basis else {
