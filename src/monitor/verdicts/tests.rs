@@ -5,6 +5,7 @@
 mod advice;
 mod consumers;
 mod events;
+mod excuses;
 mod figures;
 mod input;
 mod invariance;

@@ -4,9 +4,11 @@
 
 mod causes;
 mod days;
+mod false_ok;
 mod incidents;
 mod invariants;
 mod learned;
+mod members;
 mod observed;
 mod production;
 mod recovery;

@@ -188,11 +188,11 @@ fn what_the_coordinator_recorded_tells_at_once_what_is_abandoned() {
     let mut scene = Scene::new(&[&[]]);
     (scene.commits, scene.ends, scene.starts) = (vec![Some(900), Some(990)], vec![1000, 1000], vec![0, 0]);
     scene.subscribed = Some(vec!["other"]);
-    scene.committed = vec![Wall(1_000), Wall(600_999)];
+    scene.committed = vec![Wall(1_000), Wall(86_400_999)];
     assert_eq!(scene.look().totals.abandoned, 0);
-    scene.committed = vec![Wall(1_000), Wall(601_000)];
+    scene.committed = vec![Wall(1_000), Wall(86_401_000)];
     let group = scene.look();
-    assert_eq!((group.totals.lag, group.totals.abandoned), (10, 1), "nothing for 10 min before its newest commit");
+    assert_eq!((group.totals.lag, group.totals.abandoned), (10, 1), "nothing for a day before its newest commit");
 }
 
 #[test]

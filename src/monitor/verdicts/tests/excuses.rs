@@ -1,0 +1,59 @@
+//! What keeps a group with late records below a warning, and what ends that.
+
+use super::*;
+
+fn excuses(group: &GroupView) -> Vec<String> {
+    group.assessment().excuses.granted.iter().map(|(_, excuse)| format!("{excuse:?}")).collect()
+}
+
+#[test]
+fn the_rhythm_of_a_sink_excuses_it_until_a_commit_is_late() {
+    let mut scene = Scene::new(&[&[0]]);
+    let group = scene.for_seconds(580, |scene, second| {
+        scene.write(10);
+        if second % 120 == 0 {
+            scene.read_all();
+        }
+    });
+    assert_eq!((excuses(&group), group.judgement.severity), (vec!["Rhythm".to_owned()], Severity::Ok));
+    let group = scene.for_seconds(120, |scene, _| scene.write(10));
+    assert_eq!((excuses(&group), group.assessment().excuses.refused), (vec![], Some(0)));
+    assert!(group.judgement.severity <= Severity::Warn);
+}
+
+#[test]
+#[ignore = "long: simulates a day"]
+fn a_day_without_a_subscriber_ends_a_warning_but_no_page() {
+    for (hangs_first, expected) in [(false, Severity::Ok), (true, Severity::Critical)] {
+        let mut scene = Scene::new(&[&[0, 1]]);
+        scene.for_seconds(400, |scene, _| {
+            scene.write(10);
+            if !hangs_first {
+                scene.read_all();
+            }
+        });
+        (scene.members, scene.subscribed) = (vec![vec![]], Some(vec!["other"]));
+        let group = scene.for_seconds(700, |scene, _| scene.write(10));
+        assert_eq!(group.judgement.severity, expected.min(Severity::Warn));
+        let group = scene.for_seconds(24 * 3600, |_, _| {});
+        assert_eq!(group.judgement.severity, expected.min(Severity::Note));
+        assert_eq!(excuses(&group) == ["Abandoned(86400s)"], !hangs_first);
+    }
+}
+
+#[test]
+fn a_restart_does_not_turn_a_stuck_record_into_a_restoration() {
+    let mut scene = Scene::new(&[&[0, 1], &[2]]);
+    scene.assignor = Some("stream");
+    let pass_over_first = |scene: &mut Scene, second| {
+        let stuck = scene.commits[0];
+        scene.write(10);
+        scene.read_all();
+        if second > 60 {
+            scene.commits[0] = stuck;
+        }
+    };
+    assert_eq!(scene.for_seconds(300, pass_over_first).advice()[0].remedy, "stuck_record");
+    scene.members.reverse();
+    assert_eq!(scene.for_seconds(300, pass_over_first).advice()[0].remedy, "stuck_record");
+}
