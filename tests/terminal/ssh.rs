@@ -1,5 +1,7 @@
 //! `--collector` through a real sshd on loopback. The far end runs the simulated cluster.
 
+#![allow(clippy::expect_used)]
+
 use std::fs;
 use std::net::{TcpListener, TcpStream};
 use std::process::Command;

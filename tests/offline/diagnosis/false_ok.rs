@@ -64,9 +64,9 @@ fn earlier_outages_excuse_no_later_one() {
         simulation.burst_seconds = if design == Design::BatchInput { 2 * CYCLE } else { 5 };
         simulation.style = if design == Design::Sink { CommitStyle::All(CYCLE) } else { CommitStyle::Advanced(5) };
         for outage in 0..3 {
-            let (healthy, faulty) = (simulation.rng.i64(10..14), simulation.rng.i64(6..9));
+            let (healthy, broken) = (simulation.rng.i64(10..14), simulation.rng.i64(6..9));
             false_oks(&mut simulation, design, None, healthy);
-            let found = false_oks(&mut simulation, design, Some(fault), faulty);
+            let found = false_oks(&mut simulation, design, Some(fault), broken);
             assert_eq!(found.first(), None, "seed {seed}, {design:?}, {fault:?}, outage {outage}");
         }
     }
