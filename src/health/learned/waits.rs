@@ -12,8 +12,10 @@ use crate::model::Wall;
 const MAX_WAITS_PER_KIND: usize = 5;
 /// This many of the newest absences are kept besides. They show the schedule, and two outages are not half of them.
 const RECENT_ABSENCES: usize = 5;
-/// Two lengths or times are alike if they differ by no more than the wait divided by this.
-const TOLERANCE: u32 = 4;
+/// A clock starts a job this exactly: to a twentieth of its absence, or to the minute.
+const SCHEDULE_JITTER: (u32, Duration) = (20, Duration::from_secs(60));
+/// A daily wait ends at the same time of day, give or take its length divided by this.
+const DAILY_DRIFT: u32 = 4;
 /// After an outage of a service, this many more of that length teach nothing, however soon they follow.
 const OUTAGES_IN_A_ROW: u32 = 2;
 const DAY: Duration = Duration::from_secs(24 * 3600);
@@ -82,7 +84,7 @@ impl PastWait {
     fn recurs_daily_as(self, later: Self) -> bool {
         let apart = later.ended.since(self.ended);
         let drift = Duration::from_secs(apart.as_secs() % DAY.as_secs());
-        apart > DAY / 2 && drift.min(DAY.saturating_sub(drift)) <= self.peak.min(later.peak) / TOLERANCE
+        apart > DAY / 2 && drift.min(DAY.saturating_sub(drift)) <= self.peak.min(later.peak) / DAILY_DRIFT
     }
 }
 
@@ -208,8 +210,11 @@ impl WaitHistory {
         let mut recent: Vec<Duration> = self.peaks(WaitKind::Absence).rev().take(RECENT_ABSENCES).collect();
         recent.sort_unstable();
         let median = *recent.get(recent.len() / 2)?;
-        let alike = recent.iter().filter(|peak| peak.abs_diff(median) <= median / TOLERANCE).count();
-        (alike > RECENT_ABSENCES / 2).then_some(median)
+        let jitter = (median / SCHEDULE_JITTER.0).max(SCHEDULE_JITTER.1);
+        let alike = recent.iter().filter(|peak| peak.abs_diff(median) <= jitter).count();
+        // A run that is missed doubles the absence. One that is just somewhat longer shows that no clock sets them.
+        let varies = recent.iter().any(|peak| median + jitter < *peak && *peak <= median.mul_f64(PEAK_SPREAD));
+        (alike > RECENT_ABSENCES / 2 && !varies).then_some(median)
     }
 
     /// The longest wait of a kind that the group has had twice. A stop that is far longer than a job's schedule was an
@@ -295,6 +300,7 @@ mod tests {
         assert_eq!(after_absences([14, 14, 14, 14, 59, 59]), Some(14));
         assert_eq!(after_absences([14, 14, 14, 14, 59, 59, 59]), Some(59));
         assert_eq!(after_absences([200, 5, 170, 20, 8, 60, 35]), Some(170));
+        assert_eq!(after_absences([92, 86, 42, 41, 22, 35, 31, 37]), Some(86), "it wakes when enough records wait");
     }
 
     #[test]
