@@ -100,9 +100,10 @@ impl Task {
                 Event::Input(Some(input)) => self.take(*input),
                 Event::Input(None) => {
                     is_open = false;
-                    self.take(Input::Ended {
-                        failure: (!self.has_ended).then(|| Name::new("the data source stopped")),
-                    });
+                    // A second end would replace the failure that the source has named.
+                    if !self.has_ended {
+                        self.take(Input::Ended { failure: Some(Name::new("the data source stopped")) });
+                    }
                 }
             }
         }
