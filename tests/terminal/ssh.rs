@@ -86,7 +86,10 @@ fn ssh_asks_before_the_dashboard_opens_and_never_while_it_is_open() {
     assert!(!terminal.written().contains(PASSPHRASE));
     terminal.press("q");
     assert_eq!(terminal.ended(), 2);
-    terminal.restored();
+    // The cause is printed after the alternate screen is left, so that it stays in the terminal.
+    terminal.wait("the cause on the restored screen", |_| {
+        terminal.written().rsplit_once("\x1b[?1049l").is_some_and(|(_, after)| after.contains("ssh-agent"))
+    });
 }
 
 #[test]
