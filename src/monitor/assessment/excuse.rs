@@ -1,5 +1,5 @@
 //! Why a partition with late records may be less than a warning. This file grants every excuse, from the partition's
-//! evidence and without the findings of the rules. So a rule that overlooks late records cannot make a group OK.
+//! evidence. No finding of a rule grants one, so a rule that overlooks late records cannot make a group OK.
 //!
 //! An excuse only lifts that floor. It never lowers the severity of a finding.
 
@@ -9,7 +9,7 @@ use std::time::Duration;
 use crate::health::evidence::{Limit, PartitionEvidence, Recovery, is_held};
 use crate::health::learned::RaisedLimit;
 use crate::health::tuning::LONG_TRANSACTION;
-use crate::health::{AgeTrend, Dormancy, PartitionLag, TimeLag};
+use crate::health::{AgeTrend, Dormancy, PartitionLag, TimeLag, Verdict};
 use crate::model::figures::duration;
 use crate::monitor::view::{GroupView, PartitionView};
 
@@ -47,6 +47,11 @@ impl Excuse {
         if let Some(dormancy) = signs.dormancy {
             return Some(if dormancy == Dormancy::Throwaway { Self::GeneratedId } else { Self::Dormant });
         }
+        let drain = matches!(evidence.recovery, Recovery::Within(time) if time <= within).then_some(Self::Drain(within));
+        // Whatever caused a backlog that is being worked off, only the time to its end can excuse it.
+        if row.judgement.verdict == Verdict::CatchingUp {
+            return drain;
+        }
         let longest_transaction = LONG_TRANSACTION.max(given);
         if is_behind_transaction(row) && row.open_for.at_least() <= Some(longest_transaction) {
             return Some(Self::Transaction(longest_transaction));
@@ -65,9 +70,9 @@ impl Excuse {
         {
             return Some(Self::UsualWait(raised));
         }
-        if matches!(evidence.recovery, Recovery::Within(time) if time <= within) {
-            return Some(Self::Drain(within));
-        }
+        if drain.is_some() {
+ return drain;
+}
         if signs.away.is_some_and(|away| age.saturating_sub(away.time) <= given) {
             return Some(Self::Outage);
         }
