@@ -2,6 +2,7 @@
 //! pipes do not keep it apart from the dashboard, which would take a passphrase as commands.
 
 use std::io::{self, Write};
+use std::path::Path;
 use std::process::ExitStatus;
 
 use tokio::process::Command;
@@ -53,6 +54,10 @@ impl Keyboard {
         }
         // The kernel stops a background process that reads the terminal, whichever program it is.
         command.process_group(0);
+        // A wrapper such as sshpass answers on a terminal of its own, so the ssh inside it must still ask there.
+        if !Path::new(command.as_std().get_program()).ends_with("ssh") {
+            return;
+        }
         // OpenSSH 8.4 and later then do not try: they ask in the user's own window, or fail at once.
         command.env("SSH_ASKPASS_REQUIRE", "force");
         if std::env::var_os("SSH_ASKPASS").is_none() {
@@ -60,11 +65,50 @@ impl Keyboard {
         }
     }
 
-    /// What to do if ssh ended for want of an answer. No retry could ask either, and failed logins may lock the account.
-    pub(super) fn remedy_for_refusal(&self, status: Option<ExitStatus>, last_lines: &[String]) -> Option<&'static str> {
-        let is_refused = status?.code() == Some(SSH_FAILED)
-            && last_lines.iter().any(|line| SSH_REFUSALS.iter().any(|refusal| line.contains(refusal)));
-        (is_refused && !matches!(self, Self::Free))
-            .then_some("start lagtop again to log in, and use ssh-agent to let it reconnect")
+    /// The refusal, if ssh ended for want of an answer.
+    pub(super) fn refusal(&self, status: Option<ExitStatus>, last_lines: &[String]) -> Option<Refusal> {
+        if matches!(self, Self::Free) || status?.code() != Some(SSH_FAILED) {
+            return None;
+        }
+        let line = last_lines.iter().find(|line| SSH_REFUSALS.iter().any(|refusal| line.contains(refusal)))?;
+        let takes_only_keys = line.contains("(publickey") && !line.contains("password") && !line.contains("keyboard");
+        Some(if takes_only_keys && !self.is_lent() { Refusal::NeedsKey } else { Refusal::NeedsAnswer })
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Refusal {
+    /// A retry works once the agent has the key, or a certificate has been renewed.
+    NeedsKey,
+    /// No retry could ask either, and each empty password brings the account nearer to being locked.
+    NeedsAnswer,
+}
+
+#[cfg(test)]
+mod tests {
+    use std::os::unix::process::ExitStatusExt;
+
+    use super::*;
+
+    fn of_dashboard() -> Keyboard {
+        Keyboard::Dashboard { is_lent: watch::channel(false).0 }
+    }
+
+    #[test]
+    fn only_ssh_itself_is_told_not_to_ask() {
+        let is_told = ["ssh", "/usr/bin/ssh", "sshpass"].map(|program| {
+            let mut command = Command::new(program);
+            of_dashboard().restrict(&mut command);
+            command.as_std().get_envs().any(|(name, _)| name == "SSH_ASKPASS_REQUIRE")
+        });
+        assert_eq!(is_told, [true, true, false]);
+    }
+
+    #[test]
+    fn a_refused_key_is_tried_again_but_no_password() {
+        let lines = ["Permission denied (publickey).", "Permission denied (publickey,password).", "Connection refused"];
+        let status = Some(ExitStatus::from_raw(SSH_FAILED << 8));
+        let refusals = lines.map(|line| of_dashboard().refusal(status, &[line.to_owned()]));
+        assert_eq!(refusals, [Some(Refusal::NeedsKey), Some(Refusal::NeedsAnswer), None]);
     }
 }

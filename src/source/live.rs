@@ -11,7 +11,7 @@ use tokio::process::{Child, ChildStdin, ChildStdout, Command};
 use tokio::sync::mpsc;
 
 use super::backoff::Backoff;
-use super::keyboard::Keyboard;
+use super::keyboard::{Keyboard, Refusal};
 use super::watchdog::{POLL_TIMEOUT, Watchdog};
 use super::{Input, Source};
 use crate::clock::Clock;
@@ -207,8 +207,15 @@ impl Keeper {
         let words = tokio::time::timeout(Duration::from_millis(500), last_words).await;
         let words = words.ok().and_then(Result::ok).unwrap_or_default();
         let cause = obituary(status, &words);
-        if let Some(remedy) = self.keyboard.remedy_for_refusal(status, &words) {
-            return Death::Final(Name::from(format!("{}; {remedy}", cause.raw().trim_end_matches('.'))));
+        let with_remedy = |remedy: &str| Name::from(format!("{}; {remedy}", cause.raw().trim_end_matches('.')));
+        match self.keyboard.refusal(status, &words) {
+            Some(Refusal::NeedsKey) => return Death::Lost(with_remedy("add your key to ssh-agent")),
+            Some(Refusal::NeedsAnswer) => {
+                return Death::Final(with_remedy(
+                    "start lagtop again to log in, and use ssh-agent to let it reconnect",
+                ));
+            }
+            None => {}
         }
         // Before the first frame, these exit codes mean bad usage or configuration (2), or a command that cannot run.
         match status.and_then(|status| status.code()) {

@@ -85,11 +85,8 @@ fn ssh_asks_before_the_dashboard_opens_and_never_while_it_is_open() {
     assert_eq!(terminal.written().matches("Enter passphrase").count(), 1);
     assert!(!terminal.written().contains(PASSPHRASE));
     terminal.press("q");
-    assert_eq!(terminal.ended(), 2);
-    // The cause is printed after the alternate screen is left, so that it stays in the terminal.
-    terminal.wait("the cause on the restored screen", |_| {
-        terminal.written().rsplit_once("\x1b[?1049l").is_some_and(|(_, after)| after.contains("ssh-agent"))
-    });
+    assert_eq!(terminal.ended(), 0);
+    terminal.restored();
 }
 
 #[test]
