@@ -119,11 +119,13 @@ pub(super) fn stuck_record(case: &Case<'_>) -> Option<Found> {
 /// What also stops one partition beside others with this kind of consumer, and how to check it. No reset is safe then.
 fn other_than_a_record(case: &Case<'_>, stopped: &PartitionView) -> Option<(String, String)> {
     let name = stopped.name();
-    if case.simple && case.members.is_empty() {
+    // A process that repeats its commit is running.
+    if case.simple && case.members.is_empty() && !stopped.signs.repeats {
         let why = format!("{name} has stopped while others go on, and its consumer assigns itself");
         return Some((why, format!("Check that the process that reads {name} is running")));
     }
-    let is_quiet = case.partitions.iter().any(|other| other.input() > stopped.input().map(|input| 2.0 * input));
+    let input = stopped.input()?;
+    let is_quiet = case.partitions.iter().any(|other| other.input() > Some(2.0 * input));
     (case.framework.buffers && is_quiet).then(|| {
         let why = format!("{name} gets few records, so the sink may still be buffering them");
         (why, "Check the connector's flush size, and let it rotate by time or raise the group's time-lag".to_owned())
