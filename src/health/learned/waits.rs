@@ -221,7 +221,7 @@ impl WaitHistory {
     /// outage, unless it recurs at one time of day, as when the job rests at night.
     pub(super) fn usual(&self, kind: WaitKind) -> Option<Duration> {
         let waits = || self.waits.iter().copied().filter(|wait| wait.kind == kind);
-        let schedule = self.schedule().filter(|_| kind != WaitKind::Backlog);
+        let schedule = if kind == WaitKind::Backlog { None } else { self.schedule() };
         let longest = schedule.map_or(Duration::MAX, |schedule| schedule.mul_f64(PEAK_SPREAD));
         let pairs =
             waits().enumerate().flat_map(|(index, first)| waits().skip(index + 1).map(move |later| (first, later)));
@@ -278,6 +278,8 @@ mod tests {
             .map(|(from, peak)| (watched(WaitKind::Backlog, from, from + peak), from + peak));
         assert_eq!(waits.map(|(wait, until)| add(&mut history, wait, until)).last(), Some(Some(52)));
         assert_eq!(history.waits.len(), MAX_WAITS_PER_KIND);
+        // Absences stay, too, as long as they have no schedule beside which they would be outages.
+        assert_eq!(after_absences([33, 32, 31, 30, 29, 58, 28, 52, 27, 24, 21, 18, 15, 12, 9, 6]), Some(52));
     }
 
     /// The usual absence of a job that has come back after each of these times, in minutes.

@@ -196,11 +196,7 @@ impl Series {
 
     /// The longer of its last two steps, without the time in which nothing waited.
     pub(super) fn longest_recent_step(&self) -> Duration {
-        let steps = self.samples.windows(2).rev().take(2).map(|pair| {
-            Duration::from_secs_f64(pair[1].active - pair[0].active)
-                / pair[1].commits.wrapping_sub(pair[0].commits).max(1)
-        });
-        steps.max().unwrap_or_default()
+        self.samples.windows(2).rev().take(2).map(time_per_commit).max().unwrap_or_default()
     }
 
     /// The median time from commit to commit, or the longest that a batch of a backlog took. Time without lag does not
@@ -209,8 +205,7 @@ impl Series {
         let mut cycles = [Duration::ZERO; CYCLE_SAMPLES];
         let (mut count, mut longest_batch) = (0, Duration::ZERO);
         for (cycle, pair) in cycles.iter_mut().zip(self.samples().windows(2).rev()) {
-            *cycle = Duration::from_secs_f64(pair[1].active - pair[0].active)
-                / pair[1].commits.wrapping_sub(pair[0].commits).max(1);
+            *cycle = time_per_commit(pair);
             count += 1;
             if pair[1].saturated && !pair[1].after_pause {
                 longest_batch = longest_batch.max(*cycle);
@@ -219,6 +214,11 @@ impl Series {
         cycles[..count].sort_unstable();
         cycles[..count].get(count / 2).map(|median| longest_batch.max(*median))
     }
+}
+
+/// The time with lag that each commit between two successive samples took.
+fn time_per_commit(pair: &[Sample]) -> Duration {
+    Duration::from_secs_f64(pair[1].active - pair[0].active) / pair[1].commits.wrapping_sub(pair[0].commits).max(1)
 }
 
 #[cfg(test)]

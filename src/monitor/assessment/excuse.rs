@@ -47,7 +47,8 @@ impl Excuse {
         if let Some(dormancy) = signs.dormancy {
             return Some(if dormancy == Dormancy::Throwaway { Self::GeneratedId } else { Self::Dormant });
         }
-        let drain = matches!(evidence.recovery, Recovery::Within(time) if time <= within).then_some(Self::Drain(within));
+        let drain =
+            matches!(evidence.recovery, Recovery::Within(time) if time <= within).then_some(Self::Drain(within));
         // Whatever caused a backlog that is being worked off, only the time to its end can excuse it.
         if row.judgement.verdict == Verdict::CatchingUp {
             return drain;
@@ -71,8 +72,8 @@ impl Excuse {
             return Some(Self::UsualWait(raised));
         }
         if drain.is_some() {
- return drain;
-}
+            return drain;
+        }
         if signs.away.is_some_and(|away| age.saturating_sub(away.time) <= given) {
             return Some(Self::Outage);
         }
