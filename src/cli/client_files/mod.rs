@@ -19,17 +19,19 @@ mod syntax;
 mod tests;
 mod translation;
 
+use std::collections::BTreeMap;
 use std::fs::File;
 use std::path::Path;
 
 use java_properties::Malformed;
 use names::{is_java, is_printable};
+use secrecy::ExposeSecret;
 use syntax::{Dialect, MAX_FILE_BYTES, Variables};
 use translation::{Client, Translation};
 
 use super::error::UsageError;
 use super::input::locate_property;
-use super::property::{ClientFile, is_one_of};
+use super::property::{ClientFile, PropertyValue, is_one_of};
 use crate::kafka::is_known_property;
 use crate::model::name::safe;
 use crate::text_file::read_bytes;
@@ -60,14 +62,15 @@ pub(super) fn read(
     let malformed = |error: Malformed| UsageError::Other(format!("{name}, line {}: {}", error.line, error.cause));
     let default = if matches!(file, ClientFile::Any(_)) { Dialect::Java } else { Dialect::Librdkafka };
     let folder = file.path().parent().unwrap_or(Path::new(""));
-    let (spring::Application { mut entries, origins, warnings }, dialect) = if spring::is_spring(file.path(), &bytes) {
-        let application = spring::read(file.path(), &bytes, variables);
-        (application.map_err(|error| UsageError::Other(safe(&error.to_string()).into_owned()))?, Dialect::Java)
-    } else {
-        let (entries, dialect) = syntax::read(&bytes, default).map_err(malformed)?;
-        syntax::check_lines(&entries, false).map_err(malformed)?;
-        (spring::Application { entries, ..Default::default() }, dialect)
-    };
+    let (spring::Application { mut entries, origins, warnings, stand_ins }, dialect) =
+        if spring::is_spring(file.path(), &bytes) {
+            let application = spring::read(file.path(), &bytes, variables);
+            (application.map_err(|error| UsageError::Other(safe(&error.to_string()).into_owned()))?, Dialect::Java)
+        } else {
+            let (entries, dialect) = syntax::read(&bytes, default).map_err(malformed)?;
+            syntax::check_lines(&entries, false).map_err(malformed)?;
+            (spring::Application { entries, ..Default::default() }, dialect)
+        };
     let is_empty = entries.is_empty();
     // Going on would mean plaintext, whatever the file says.
     if is_empty && overrides.protocol.is_none() && !overrides.by_token {
@@ -86,7 +89,12 @@ pub(super) fn read(
     translation.client.warnings = warnings.iter().map(|warning| safe(warning).into_owned()).collect();
     translation.client.consumer = consumer::extract(&mut translation);
     match dialect {
-        Dialect::Java => java_client::translate(&mut translation, overrides)?,
+        Dialect::Java => {
+            // A store does not open with an encrypted password, and the encryption is what the user must hear of.
+            let blame = |error| stand_ins.values().next().map_or(error, |cause| UsageError::Other(safe(cause).into()));
+            java_client::translate(&mut translation, overrides).map_err(blame)?;
+            withhold_stand_ins(&mut translation.client, &stand_ins);
+        }
         Dialect::Librdkafka => {
             translation.ignore_all(|key| is_one_of(UNUSED, key) || is_java(key) && !is_known_property(key));
             let mut entries: Vec<_> = std::mem::take(&mut translation.entries).into_values().collect();
@@ -103,4 +111,15 @@ pub(super) fn read(
         }
     }
     Ok(translation.client)
+}
+
+/// Makes the values that only the application can work out an error, unless `-b` or `-X` replaces them.
+fn withhold_stand_ins(client: &mut Client, errors_by_origin: &BTreeMap<String, String>) {
+    for property in &mut client.properties {
+        if let (PropertyValue::Literal(value), Some(error)) = (&property.value, errors_by_origin.get(&property.origin))
+            && spring::stand_in(&property.key, value.expose_secret()).is_some()
+        {
+            property.value = PropertyValue::Unavailable(safe(error).into_owned());
+        }
+    }
 }

@@ -1,4 +1,4 @@
-//! The properties that Spring Boot gives a consumer, and the settings that lagtop refuses to guess about.
+//! The properties that Spring Boot gives a consumer.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -8,10 +8,9 @@ use super::environment::Environment;
 use super::error::SpringError;
 use crate::cli::client_files::consumer;
 use crate::cli::client_files::names::{is_about_security, java_names};
-use crate::cli::property::is_secret;
 
 const COMMON: &str = "spring.kafka.";
-const SERVERS: &str = "bootstrap.servers";
+pub(super) const SERVERS: &str = "bootstrap.servers";
 
 /// Spring's names, and the Java client's. Raw `properties.*` override these.
 const NAMES: &[(&str, &str)] = &[
@@ -32,51 +31,11 @@ const NAMES: &[(&str, &str)] = &[
 const CONNECTION_DETAILS: [(&str, &str); 2] =
     [("bootstrap-servers", SERVERS), ("security.protocol", "security.protocol")];
 
-/// Settings that bring in others, or that have their own way to a certificate or a login.
-const REFUSED: [&str; 13] = [
-    "spring.application.json",
-    "spring.cloud.config.uri",
-    "spring.cloud.stream.kafka.binder.brokers",
-    "spring.cloud.stream.kafka.binder.configuration.security.protocol",
-    "spring.cloud.stream.kafka.streams.binder.brokers",
-    "spring.config.additional-location",
-    "spring.config.import",
-    "spring.config.location",
-    "spring.config.name",
-    "spring.kafka.consumer.ssl.bundle",
-    "spring.kafka.jaas.enabled",
-    "spring.kafka.ssl.bundle",
-    "spring.kafka.streams.ssl.bundle",
-];
-
 /// Settings by the Java client's names.
 pub(super) type Bound = BTreeMap<String, Setting>;
 
 pub(super) fn is_connection(key: &str) -> bool {
     key == SERVERS || is_about_security(key)
-}
-
-/// Fails if something could change the connection that [`bind`] does not read.
-pub(super) fn check(environment: &Environment<'_>) -> Result<(), SpringError> {
-    let is_on = |setting: &Setting| {
-        !environment.resolve(setting).is_ok_and(|it| ["", "false"].contains(&&*it.value.trim().to_lowercase()))
-    };
-    let by_name = REFUSED.into_iter().find_map(|name| Some((environment.raw(name).filter(is_on)?, name)));
-    let of_binder = environment.below("spring.cloud.stream.").find_map(|(name, setting)| {
-        let connects =
-            ["broker", "bootstrap", "security.", "sasl.", "ssl.", "jaas."].iter().any(|it| name.contains(it));
-        (name.contains("kafka.") && connects).then(|| (setting.clone(), "the binder of spring.cloud.stream"))
-    });
-    let of_jvm = ["JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"].into_iter().find_map(|name| {
-        let connects = |options: &Setting| {
-            ["kafka", "profiles", "config", "cloud"].iter().any(|it| options.value.contains(&format!("-Dspring.{it}")))
-        };
-        Some((environment.variable(name).filter(connects)?, "-Dspring.*"))
-    });
-    by_name
-        .or(of_binder)
-        .or(of_jvm)
-        .map_or(Ok(()), |(setting, what)| Err(SpringError::Refused { origin: setting.origin(), what }))
 }
 
 /// The properties of the application's consumer, with their placeholders. Another client stands in only as a whole, so
@@ -121,12 +80,6 @@ pub(super) fn resolve(
 ) -> Result<Setting, SpringError> {
     let mut setting = environment.resolve(setting)?;
     let value = setting.value.trim();
-    let is_of_maven = !is_secret(key) && value.starts_with('@') || key == "sasl.jaas.config" && has_maven_token(value);
-    let is_encrypted = ["{cipher}", "ENC("].iter().any(|mark| value.contains(mark));
-    if is_of_maven || is_encrypted {
-        let what = if is_encrypted { "an encrypted value" } else { "Maven's @…@" };
-        return Err(SpringError::Refused { origin: setting.origin(), what });
-    }
     if key.ends_with("store.location") {
         setting.value = match value.strip_prefix("classpath:") {
             Some(resource) => folder.join(resource.trim_start_matches('/')).display().to_string(),
@@ -137,9 +90,4 @@ pub(super) fn resolve(
         setting.value = canonical(value).replace("read", "read_");
     }
     Ok(setting)
-}
-
-/// Whether an option of a login module is `"@kafka.user@"` or the like.
-fn has_maven_token(module: &str) -> bool {
-    module.split(['"', '\'']).any(|part| part.starts_with('@') && part.ends_with('@') && part.contains('.'))
 }

@@ -35,6 +35,10 @@ impl Setting {
         SpringError::Malformed { origin: self.origin(), cause }
     }
 
+    pub(super) fn not_followed(&self, what: &'static str) -> SpringError {
+        SpringError::NotFollowed { origin: self.origin(), what }
+    }
+
     pub(super) fn items(&self) -> impl Iterator<Item = &str> {
         self.value.split(',').map(str::trim).filter(|item| !item.is_empty())
     }
@@ -53,12 +57,14 @@ pub(super) struct Files<'a> {
     named: &'a Path,
     /// Its contents. It may be a pipe, which can be read only once.
     bytes: &'a [u8],
-    read: usize,
+    read: BTreeSet<PathBuf>,
+    /// The siblings that could not be read.
+    pub doubts: Vec<SpringError>,
 }
 
 impl<'a> Files<'a> {
     pub(super) fn new(named: &'a Path, bytes: &'a [u8]) -> Self {
-        Self { named, bytes, read: 0 }
+        Self { named, bytes, read: BTreeSet::new(), doubts: Vec::new() }
     }
 
     pub(super) fn folder(&self) -> &'a Path {
@@ -77,17 +83,10 @@ impl<'a> Files<'a> {
         files.filter_map(|file| Some(profile_of(&file.path())?.to_owned())).collect()
     }
 
-    /// Spring Cloud reads `bootstrap.yml` first, and may then fetch the connection from a server.
-    pub(super) fn check_bootstrap(&self) -> Result<(), SpringError> {
+    /// The documents of Spring Cloud's `bootstrap.yml`.
+    pub(super) fn bootstrap(&mut self) -> Result<Vec<Document>, SpringError> {
         let paths = EXTENSIONS.map(|extension| self.folder().join(format!("bootstrap.{extension}")));
-        let may_connect = |path: &&PathBuf| {
-            let text = syntax::text(&read_sibling(path).unwrap_or_default());
-            ["cloud", "kafka", "profiles"].iter().any(|word| text.contains(word))
-        };
-        let found = paths.iter().filter(|_| has_spring_name(self.named)).find(may_connect);
-        found.map_or(Ok(()), |path| {
-            Err(SpringError::Refused { origin: path.display().to_string(), what: "a bootstrap file" })
-        })
+        self.read_present(if has_spring_name(self.named) { &paths } else { &[] })
     }
 
     /// The documents in the files of a profile, or in those for all profiles. A later one wins.
@@ -98,23 +97,44 @@ impl<'a> Files<'a> {
             self.folders().iter().flat_map(|folder| names.iter().map(|name| folder.join(name))).collect()
         } else {
             // As with `spring.config.location`: kafka.yml, then kafka-prod.yml.
-            let stem = self.named.file_stem().unwrap_or_default().display();
-            let extension = self.named.extension().map(|it| format!(".{}", it.display())).unwrap_or_default();
-            vec![self.folder().join(format!("{stem}{suffix}{extension}"))]
+            vec![profile.map_or_else(|| self.named.to_owned(), |profile| with_profile(self.named, profile))]
         };
+        self.read_present(&paths)
+    }
+
+    fn read_present(&mut self, paths: &[PathBuf]) -> Result<Vec<Document>, SpringError> {
         let mut documents = Vec::new();
-        // A broken link is a file that cannot be read, and not one that is absent.
-        for path in paths.iter().filter(|path| path.symlink_metadata().is_ok()) {
-            let file = path.display().to_string();
-            self.read += 1;
-            if self.read > MAX_FILES {
-                return Err(SpringError::Limit { origin: file, limit: MAX_FILES, what: "files to merge" });
+        for path in paths.iter().filter(|path| !Self::is_absent(path)) {
+            match self.read(path) {
+                Ok(read) => documents.extend(read),
+                Err(error) if path == self.named || matches!(error, SpringError::Limit { .. }) => return Err(error),
+                Err(doubt) => self.doubts.push(doubt),
             }
-            let bytes = if path == self.named { Ok(self.bytes.to_vec()) } else { read_sibling(path) };
-            documents.extend(parse(path, &bytes.map_err(|cause| SpringError::Unreadable { file, cause })?)?);
         }
         Ok(documents)
     }
+
+    /// A broken link is a file that cannot be read, and not one that is absent.
+    pub(super) fn is_absent(path: &Path) -> bool {
+        path.symlink_metadata().is_err()
+    }
+
+    pub(super) fn read(&mut self, path: &Path) -> Result<Vec<Document>, SpringError> {
+        let file = path.display().to_string();
+        if self.read.len() == MAX_FILES && !self.read.contains(path) {
+            return Err(SpringError::Limit { origin: file, limit: MAX_FILES, what: "files to merge" });
+        }
+        self.read.insert(path.to_owned());
+        let bytes = if path == self.named { Ok(self.bytes.to_vec()) } else { read_sibling(path) };
+        parse(path, &bytes.map_err(|cause| SpringError::Unreadable { file, cause })?)
+    }
+}
+
+/// `kafka-prod.yml` for `kafka.yml`.
+pub(super) fn with_profile(path: &Path, profile: &str) -> PathBuf {
+    let stem = path.file_stem().unwrap_or_default().display();
+    let extension = path.extension().map(|it| format!(".{}", it.display())).unwrap_or_default();
+    path.with_file_name(format!("{stem}-{profile}{extension}"))
 }
 
 fn read_sibling(path: &Path) -> std::io::Result<Vec<u8>> {

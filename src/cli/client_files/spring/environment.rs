@@ -13,6 +13,14 @@ pub(super) struct Environment<'a> {
     pub variables: Variables<'a>,
 }
 
+/// What has happened while one value was resolved.
+#[derive(Default)]
+struct Expansion {
+    placeholders: usize,
+    /// The first placeholder that gave its default.
+    first_unset: Option<String>,
+}
+
 impl Environment<'_> {
     /// A setting as it is written.
     pub(super) fn raw(&self, name: &str) -> Option<Setting> {
@@ -44,13 +52,18 @@ impl Environment<'_> {
     }
 
     pub(super) fn resolve(&self, setting: &Setting) -> Result<Setting, SpringError> {
-        let mut budget = MAX_PLACEHOLDERS;
-        let value = self.expand(&setting.value, &mut budget).map_err(|cause| setting.malformed(cause))?;
+        let value = self.expand(&setting.value, &mut Expansion::default()).map_err(|cause| setting.malformed(cause))?;
         Ok(Setting { value, ..setting.clone() })
     }
 
+    /// The name in a `${NAME:default}` of this setting that is not set.
+    pub(super) fn unset_in(&self, setting: &Setting) -> Option<String> {
+        let mut expansion = Expansion::default();
+        self.expand(&setting.value, &mut expansion).ok().and(expansion.first_unset)
+    }
+
     /// Replaces `${NAME}` and `${NAME:default}`. Both parts may have placeholders of their own.
-    fn expand(&self, text: &str, budget: &mut usize) -> Result<String, &'static str> {
+    fn expand(&self, text: &str, expansion: &mut Expansion) -> Result<String, &'static str> {
         let (mut expanded, mut rest) = (String::new(), text);
         while let Some((before, open)) = rest.split_once("${")
             && let Some((placeholder, after)) = split_outside_braces(open, '}')
@@ -60,17 +73,21 @@ impl Environment<'_> {
                 expanded.extend([before, "${", placeholder, "}"]);
                 continue;
             }
-            *budget = budget
-                .checked_sub(1)
-                .ok_or("it needs more than 64 placeholders, or they refer to each other in a circle")?;
+            expansion.placeholders += 1;
+            if expansion.placeholders > MAX_PLACEHOLDERS {
+                return Err("it needs more than 64 placeholders, or they refer to each other in a circle");
+            }
             let (name, default) = split_outside_braces(placeholder, ':').unzip();
-            let found = self.raw(&self.expand(name.unwrap_or(placeholder), budget)?);
+            let found = self.raw(&self.expand(name.unwrap_or(placeholder), expansion)?);
+            if let (None, Some(name)) = (&found, name) {
+                expansion.first_unset.get_or_insert_with(|| name.to_owned());
+            }
             let value = found
                 .as_ref()
                 .map(|it| &*it.value)
                 .or(default)
                 .ok_or("a ${…} has no value: set its environment variable")?;
-            expanded.extend([before, &self.expand(value, budget)?]);
+            expanded.extend([before, &self.expand(value, expansion)?]);
             if expanded.len() as u64 > MAX_FILE_BYTES {
                 return Err("the value is larger than 1 MiB");
             }

@@ -1,24 +1,27 @@
 //! A Spring Boot application's files, as the properties that its consumer gets.
 //!
-//! What could change the connection is read as Spring Boot 3.5 reads it, or refused by its name.
+//! What could change the connection is read as Spring Boot 3.5 reads it, or else named in a warning.
 
 mod binding;
 mod documents;
 mod environment;
 mod error;
+mod imports;
 mod profiles;
 #[cfg(test)]
 mod tests;
+mod unfollowed;
 mod yaml;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use binding::is_connection;
+use binding::{Bound, SERVERS, is_connection};
 use documents::{Document, Files, Setting, has_spring_name, has_yaml_name, profile_of};
 use environment::Environment;
 use error::SpringError;
 use profiles::MAX_PROFILES;
+pub(super) use unfollowed::stand_in;
 
 use super::java_properties::Entry;
 use super::names::is_java;
@@ -34,6 +37,8 @@ pub(super) struct Application {
     /// The file and line, or the variable, of each key.
     pub origins: BTreeMap<String, String>,
     pub warnings: Vec<String>,
+    /// The origin of each [`stand_in`], and the error if lagtop needs its value.
+    pub stand_ins: BTreeMap<String, String>,
 }
 
 pub(super) fn is_spring(path: &Path, bytes: &[u8]) -> bool {
@@ -51,11 +56,11 @@ pub(super) fn is_spring(path: &Path, bytes: &[u8]) -> bool {
 /// Reads the file at `path`, whose contents are `bytes`, with its siblings.
 pub(super) fn read(path: &Path, bytes: &[u8], variables: Variables<'_>) -> Result<Application, SpringError> {
     let (file, mut files) = (path.display().to_string(), Files::new(path, bytes));
-    files.check_bootstrap()?;
-    let general = files.documents(None)?;
-    let all = Environment { documents: general.iter().collect(), variables };
-    let is_here = |document: &&Document| profiles::is_for_platform(document, &all);
-    let general: Vec<&Document> = general.iter().filter(is_here).collect();
+    let mut doubts = Vec::from_iter(files.bootstrap()?.iter().find_map(unfollowed::of_bootstrap));
+    let own = files.documents(None)?;
+    // An import may choose the profiles, and the profiles choose further imports. So imports are followed twice.
+    let early = imports::follow(&mut files, &Environment { documents: own.iter().collect(), variables }, None);
+    let general: Vec<&Document> = early.documents.iter().collect();
     let unconditional = general.iter().copied().filter(|document| profiles::condition(document).is_none());
     let base = Environment { documents: unconditional.collect(), variables };
 
@@ -71,23 +76,22 @@ pub(super) fn read(path: &Path, bytes: &[u8], variables: Variables<'_>) -> Resul
     {
         chosen.extend(agreed_profile(&general, &base, &file)?);
     }
-    let active = profiles::active(&chosen, &base, &file)?;
+    let active = match profiles::active(&chosen, &base, &file) {
+        Err(doubt @ SpringError::Malformed { .. }) => {
+            doubts.push(doubt);
+            vec![profile_of(path).unwrap_or("default").to_owned()]
+        }
+        active => active?,
+    };
     let specific = active.iter().map(|profile| files.documents(Some(profile))).collect::<Result<Vec<_>, _>>()?;
-    let environment =
-        with_profiles(general.iter().copied().chain(specific.iter().flatten().filter(is_here)), &active, variables)?;
-    check_late_profiles(&environment, &base)?;
-    binding::check(&environment)?;
-
-    let mut application = Application::default();
-    for (key, setting) in binding::bind(&environment) {
-        let setting = match binding::resolve(&key, &setting, &environment, files.folder()) {
-            // A group id such as `${random.uuid}` must not keep lagtop from connecting.
-            Err(_) if !is_connection(&key) => continue,
-            resolved => resolved?,
-        };
-        application.origins.insert(key.clone(), setting.origin());
-        application.entries.push(Entry { key, value: setting.value, line: setting.line.unwrap_or(0) });
-    }
+    let applying = with_profiles(own.iter().chain(specific.iter().flatten()), &active, variables)?;
+    let imported = imports::follow(&mut files, &applying, Some(&active));
+    let environment = with_profiles(imported.documents.iter(), &active, variables)?;
+    let bound = binding::bind(&environment);
+    unfollowed::check(&environment, &bound)?;
+    doubts.extend(files.doubts.drain(..).chain(imported.doubts).chain(late_profiles(&environment, &base)));
+    doubts.extend(unfollowed::doubts(&environment, &bound));
+    let mut application = Application::of(&bound, &environment, files.folder())?;
 
     let mut known = files.profiles();
     known.extend(general.iter().copied().flat_map(profiles::named_by).take(MAX_PROFILES).map(str::to_owned));
@@ -96,7 +100,9 @@ pub(super) fn read(path: &Path, bytes: &[u8], variables: Variables<'_>) -> Resul
     let misses_all = !known.is_empty() && !has_effect;
     let profiles = Vec::from_iter(known).join(", ");
     if !application.entries.iter().any(|entry| is_connection(&entry.key)) {
-        return Err(if misses_all {
+        return Err(if let Some(doubt) = doubts.into_iter().next() {
+            doubt
+        } else if misses_all {
             SpringError::NoProfile { file, profiles }
         } else {
             SpringError::NoConnection { file }
@@ -109,7 +115,55 @@ pub(super) fn read(path: &Path, bytes: &[u8], variables: Variables<'_>) -> Resul
             "{file} is read with the profile {active}. SPRING_PROFILES_ACTIVE chooses among: {profiles}"
         ));
     }
+    application.warnings.extend(overrides_of(path, &bound, &environment));
+    application.warnings.extend(doubts.iter().map(SpringError::as_warning));
+    application.warnings.dedup();
     Ok(application)
+}
+
+impl Application {
+    fn of(bound: &Bound, environment: &Environment<'_>, folder: &Path) -> Result<Self, SpringError> {
+        let mut application = Self::default();
+        for (key, written) in bound {
+            let setting = match binding::resolve(key, written, environment, folder) {
+                // A group id such as `${random.uuid}` must not keep lagtop from connecting.
+                Err(_) if !is_connection(key) => continue,
+                resolved => resolved?,
+            };
+            let origin = setting.origin();
+            match stand_in(key, setting.value.trim()) {
+                Some(_) if !is_connection(key) => continue,
+                Some(what) => _ = application.stand_ins.insert(origin.clone(), setting.not_followed(what).to_string()),
+                None => {}
+            }
+            // The default is mostly the broker on a developer's laptop.
+            if let Some(name) = environment.unset_in(written).filter(|_| key == SERVERS) {
+                application
+                    .warnings
+                    .push(format!("{origin}: {name} is not set, so the file gives its default address"));
+            }
+            application.origins.insert(key.clone(), origin);
+            application.entries.push(Entry { key: key.clone(), value: setting.value, line: setting.line.unwrap_or(0) });
+        }
+        Ok(application)
+    }
+}
+
+/// A sentence for each other file that replaces a part of the connection in the `named` one.
+fn overrides_of(named: &Path, bound: &Bound, environment: &Environment<'_>) -> Vec<String> {
+    let is_named = |setting: &Setting| Path::new(&*setting.source) == named;
+    let documents = environment.documents.iter().copied().filter(|document| document.values().all(is_named));
+    let own = binding::bind(&Environment { documents: documents.collect(), variables: &|_| None });
+    let mut keys_by_file: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for (key, setting) in bound.iter().filter(|(key, _)| is_connection(key) && is_java(key)) {
+        if setting.line.is_some() && !is_named(setting) && own.get(key).is_some_and(|own| own.value != setting.value) {
+            keys_by_file.entry(&setting.source).or_default().push(key);
+        }
+    }
+    keys_by_file
+        .iter()
+        .map(|(file, keys)| format!("{file} overrides {} of {}", keys.join(", "), named.display()))
+        .collect()
 }
 
 fn with_profiles<'a>(
@@ -125,12 +179,11 @@ fn with_profiles<'a>(
 }
 
 /// Before Spring Boot 2.4, a profile could include others. Since then, such an application does not start.
-fn check_late_profiles(environment: &Environment<'_>, base: &Environment<'_>) -> Result<(), SpringError> {
-    let mut specific =
-        environment.documents.iter().filter(|it| !base.documents.iter().any(|of_base| std::ptr::eq(**it, *of_base)));
-    specific.find_map(|document| document.get("spring.profiles.include")).map_or(Ok(()), |setting| {
-        Err(SpringError::Refused { origin: setting.origin(), what: "spring.profiles.include within a profile" })
-    })
+fn late_profiles(environment: &Environment<'_>, base: &Environment<'_>) -> Option<SpringError> {
+    const INCLUDE: &str = "spring.profiles.include";
+    let is_late = |setting: &&Setting| base.below(INCLUDE).all(|(_, early)| early.origin() != setting.origin());
+    let late = environment.below(INCLUDE).map(|(_, setting)| setting).find(is_late)?;
+    Some(late.not_followed("spring.profiles.include within a profile"))
 }
 
 /// If nothing chooses among the profiles of a file, those that have a connection must agree. Returns one of them.

@@ -84,19 +84,74 @@ fn the_producers_login_stays_with_its_cluster() {
     assert_eq!(of_yaml(producer, ""), "p login");
 }
 
+fn warnings(files: &[(&str, &str)], variables: &str) -> String {
+    read_files(files, variables).unwrap().warnings.join("\n")
+}
+
 #[test]
-fn what_is_not_followed_is_refused_by_name() {
+fn what_may_change_a_connection_is_a_warning_and_without_one_an_error() {
     for (line, variable, named) in [
-        ("spring.config.import: [a.yml]", "", "line 2: lagtop does not follow spring.config.import"),
-        ("spring.cloud.stream.kafka.binder.jaas.options.password: x", "", "spring.cloud.stream"),
-        ("spring.kafka.security.protocol: @protocol@", "", "Maven"),
-        ("spring.kafka.ssl.key-password: ENC(x)", "", "encrypted"),
+        ("spring.config.import: [a.yml]", "", "a.yml cannot be read"),
+        (
+            "spring.config.import: optional:configserver:http://u:hunter2@h",
+            "",
+            "line 2: lagtop does not follow spring.config.import",
+        ),
+        ("spring.cloud.stream.kafka.binder.jaas.options.password: hunter2", "", "spring.cloud.stream"),
+        ("spring.cloud.stream.kafka.binder.brokers: b", "", "spring.cloud.stream"),
+        ("spring.profiles.include: ${UNSET}", "", "line 2: a ${…} has no value"),
         ("", "SPRING_APPLICATION_JSON={}", "SPRING_APPLICATION_JSON"),
         ("", "JAVA_OPTS=-Dspring.profiles.active=prod", "JAVA_OPTS"),
     ] {
-        let error = of_yaml(&format!("%: a\n{line}"), variable);
-        assert!(error.contains(named) && error.contains("Write spring.kafka."), "{error}");
+        let text = format!("%: a\n{line}");
+        assert_eq!(of_yaml(&text, variable), "a");
+        let error = read_files(&[("application.yml", &format!("server.port: 80\n{line}"))], variable).err().unwrap();
+        for said in [warnings(&[("application.yml", &text)], variable), error] {
+            assert!(said.contains(named) && !said.contains("hunter2"), "{said}");
+        }
     }
+}
+
+#[test]
+fn what_surely_changes_it_is_refused_with_keys_that_work() {
+    for line in [
+        "spring.kafka.ssl.bundle: b",
+        "spring.kafka.jaas.enabled: true",
+        "spring.cloud.stream.kafka.binder.configuration.security.protocol: SSL",
+    ] {
+        let error = of_yaml(&format!("%: a\n{line}"), "");
+        let (_, keys) = error.split_once("kafka.properties: ").unwrap();
+        let pasted = keys.replace(" and", ",").replace(", ", "=v\n") + "=v";
+        assert_eq!(values(&[("kafka.properties", &pasted)], ""), "v v v v v v");
+    }
+    assert_eq!(of_yaml("%: a\nspring.kafka: {jaas.enabled: true, properties.sasl.jaas.config: own}", ""), "a own");
+}
+
+#[test]
+fn an_import_overrides_its_importer_once_and_follows_the_profiles() {
+    let files = [
+        (
+            "application.yml",
+            "%: ${HOSTS}\nspring.config.import: optional:file:absent.yml,classpath:.env[.properties],b.yml",
+        ),
+        (".env", "HOSTS=of-env"),
+        ("b.yml", "spring.config.import: ./b.yml\n---\nspring.config: {activate.on-profile: eu, import: c.yml}"),
+        ("b-prod.yml", "%: of-variant"),
+        ("c.yml", "%: of-nested"),
+    ];
+    let with = |profile: &str| values(&files, &format!("SPRING_PROFILES_ACTIVE={profile}"));
+    assert_eq!(["default", "prod", "eu"].map(with), ["of-env", "of-variant", "of-nested"]);
+    assert_eq!(warnings(&files, "SPRING_PROFILES_ACTIVE=default"), "");
+}
+
+#[test]
+fn a_sibling_that_wins_and_a_default_address_are_named() {
+    let with = |text| warnings(&[("application.yml", "%: a"), ("application.properties", text)], "");
+    assert!(with("%=b").contains("application.properties overrides bootstrap.servers of "));
+    assert_eq!(with("%=a"), "");
+    let files = [("application.yml", "%: ${KAFKA:localhost}")];
+    assert!(warnings(&files, "").ends_with("line 1: KAFKA is not set, so the file gives its default address"));
+    assert_eq!(warnings(&files, "KAFKA=k"), "");
 }
 
 #[test]
@@ -109,9 +164,9 @@ fn too_many_files_are_refused() {
 
 #[test]
 fn neither_an_empty_sibling_nor_a_bootstrap_file_goes_unmentioned() {
-    let with = |sibling| read_files(&[("application.yml", "%: dev"), sibling], "SPRING_PROFILES_ACTIVE=prod");
-    assert!(with(("application-prod.yml", "")).unwrap().warnings[0].contains("prod, which has no settings"));
-    assert!(
-        with(("bootstrap.yml", "spring.cloud.vault.host: v")).is_err_and(|error| error.contains("a bootstrap file"))
-    );
+    let with = |sibling| warnings(&[("application.yml", "%: dev"), sibling], "SPRING_PROFILES_ACTIVE=prod");
+    assert!(with(("application-prod.yml", "")).contains("prod, which has no settings"));
+    assert!(with(("application.yaml", "a: [")).contains("application.yaml"));
+    assert!(with(("bootstrap.yml", "spring.cloud.vault.host: v")).contains("a bootstrap file"));
+    assert_eq!(with(("bootstrap.yml", "spring.cloud.config: {enabled: false, uri: u}")), "");
 }
