@@ -7,7 +7,7 @@ use tempfile::NamedTempFile;
 
 use crate::connecting::closed_port;
 use crate::support::exporter::Exporter;
-use crate::support::issuer::{Issuer, SECRET};
+use crate::support::issuer::{Issuer, SECRET, assertion_key};
 use crate::support::{Cluster, ClusterSpec, DEADLINE, Ran, lagtop, run, wait_until};
 
 /// The same login for Kafka's handler, for Strimzi's and for librdkafka.
@@ -55,6 +55,18 @@ fn tokens_are_renewed_and_an_outage_of_the_issuer_passes() {
         let found = doctor(file, &[]).json();
         assert!(found["client"] == "native" && found["token"]["ok"] == true, "{found:#}");
         assert!(found["log"]["records"].as_u64() > Some(0), "librdkafka logs in, too: {found:#}");
+    }
+    let key = NamedTempFile::new().unwrap();
+    std::fs::write(&key, assertion_key()).unwrap();
+    let key_file = format!("assertion.private.key.file={}", key.path().display());
+    for login in [
+        &["sub.claim.name=sub"][..],
+        &["client.secret=unused", "grant.type=urn:ietf:params:oauth:grant-type:jwt-bearer", &key_file],
+        &["client.secret=unused", "metadata.authentication.type=azure_imds", "config=query=resource=kafka"],
+    ] {
+        let properties = login.iter().map(|property| format!("-Xsasl.oauthbearer.{property}"));
+        let ran = run(lagtop(&["snapshot", "--format=json", "-c"]).arg(files[2].path()).args(properties));
+        assert_eq!(ran.json()["groups"][0]["group"], "g", "{login:?}");
     }
     let other_audience = doctor(&files[0], &["-Xlagtop.oauth.audience=other"]);
     assert!(other_audience.out.contains("refuses the token"), "{other_audience:?}");
@@ -114,4 +126,33 @@ fn the_secret_goes_only_to_the_issuer_and_only_passing_faults_are_retried() {
     }
     issuer.fail(Some(("503 Down", "")));
     assert!(fails(&[], "HTTP 503").len() > 1);
+}
+
+#[test]
+fn any_certificate_of_the_chain_is_an_anchor_and_a_failure_names_its_likely_cause() {
+    let issuer = Issuer::start();
+    let [.., file] = files(&issuer, &format!("127.0.0.1:{}", closed_port()));
+    let says = |property: &str, variables: &[(&str, &str)], expected: &[&str]| {
+        let mut doctor = lagtop(&["doctor", "--format=json", "-X", property, "-c"]);
+        let token = run(doctor.arg(file.path()).envs(variables.iter().copied())).json()["token"].to_string();
+        assert!(expected.iter().all(|text| token.contains(text)) && !token.contains("hunter"), "{token}");
+    };
+    for certificate in &issuer.chain {
+        let store = NamedTempFile::new().unwrap();
+        std::fs::write(&store, certificate.to_pem().unwrap()).unwrap();
+        says(&format!("https.ca.location={}", store.path().display()), &[], &["valid for"]);
+    }
+    let other_name = issuer.url().replace("127.0.0.1", "localhost");
+    says(&format!("sasl.oauthbearer.token.endpoint.url={other_name}"), &[], &["TLS failed"]);
+    says("https.ca.location=probe", &[("KAFKA_OPTS", "-Djavax.net.ssl.trustStore=a")], &["TLS failed", "KAFKA_OPTS"]);
+    says("sasl.oauthbearer.client.secret=hunter+2", &[], &["invalid_client: lagtop:…", "header.urlencode=true"]);
+    let proxy = format!("127.0.0.1:{}", closed_port());
+    let variables = [("https_proxy", &*format!("http://me:hunter2@{proxy}")), ("no_proxy", "other")];
+    says(
+        "sasl.login.retry.backoff.max.ms=0",
+        &variables,
+        &[&format!("through the proxy {proxy}"), "cannot be reached"],
+    );
+    issuer.fail(Some(("403 No", r#"{"error":"access_denied","error_description":"No audience was given"}"#)));
+    says("client.id=a", &[], &["No audience was given", "-X lagtop.oauth.audience"]);
 }

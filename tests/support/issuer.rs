@@ -10,7 +10,7 @@ use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
 use openssl::hash::MessageDigest;
 use openssl::pkey::{PKey, Private};
 use openssl::rsa::Rsa;
-use openssl::sign::Signer;
+use openssl::sign::{Signer, Verifier};
 use openssl::ssl::{SslAcceptor, SslMethod};
 use openssl::x509::X509;
 use serde_json::json;
@@ -60,20 +60,25 @@ struct Script {
 pub(crate) struct Issuer {
     address: SocketAddr,
     script: Arc<Mutex<Script>>,
-    /// The PEM file of the authority that signed its certificate.
+    /// The PEM file of its root authority.
     pub authority: tempfile::NamedTempFile,
+    /// Its certificate, and that of the authority below the root.
+    pub chain: [X509; 2],
 }
 
 impl Issuer {
     pub(crate) fn start() -> Self {
-        let (signer, authority) = (Authority::new("issuer-authority"), tempfile::NamedTempFile::new().unwrap());
-        std::fs::write(&authority, signer.pem()).unwrap();
+        let (root, authority) = (Authority::new("issuer-root"), tempfile::NamedTempFile::new().unwrap());
+        std::fs::write(&authority, root.pem()).unwrap();
+        let signer = root.intermediate("issuer-authority");
         let identity = signer.sign("issuer", &["ip:127.0.0.1"], Validity::Now).pem();
+        let chain = [&identity, &signer.pem()].map(|pem| X509::from_pem(pem.as_bytes()).unwrap());
         let mut tls = SslAcceptor::mozilla_intermediate_v5(SslMethod::tls()).unwrap();
-        tls.set_certificate(&X509::from_pem(identity.as_bytes()).unwrap()).unwrap();
+        tls.set_certificate(&chain[0]).unwrap();
+        tls.add_extra_chain_cert(chain[1].clone()).unwrap();
         tls.set_private_key(&PKey::private_key_from_pem(identity.as_bytes()).unwrap()).unwrap();
         let (tls, listener) = (tls.build(), TcpListener::bind("127.0.0.1:0").unwrap());
-        let issuer = Self { address: listener.local_addr().unwrap(), script: Arc::default(), authority };
+        let issuer = Self { address: listener.local_addr().unwrap(), script: Arc::default(), authority, chain };
         let script = Arc::downgrade(&issuer.script);
         std::thread::spawn(move || {
             for stream in listener.incoming().flatten() {
@@ -119,7 +124,8 @@ fn answer(stream: impl Read + Write, script: &Mutex<Script>) -> io::Result<()> {
         String::from_utf8(STANDARD.decode(header("authorization:").unwrap_or_default()).unwrap()).unwrap();
     let mut script = script.lock().unwrap();
     let (status, body) = script.fault.clone().unwrap_or_else(|| {
-        if credentials == format!("lagtop:{SECRET}") {
+        let is_of_instance = head.starts_with("GET /token?resource=kafka ") && header("metadata:") == Some("true");
+        if credentials == format!("lagtop:{SECRET}") || has_valid_assertion(&form) || is_of_instance {
             let audience = form.split_once("audience=").map_or("kafka", |(_, audience)| audience);
             ("200 OK".to_owned(), json!({"access_token": signed_token(audience)}).to_string())
         } else {
@@ -128,6 +134,19 @@ fn answer(stream: impl Read + Write, script: &Mutex<Script>) -> io::Result<()> {
     });
     script.requests.push((credentials, form));
     write!(stream.get_mut(), "HTTP/1.1 {status}\r\nConnection: close\r\nContent-Length: {}\r\n\r\n{body}", body.len())
+}
+
+/// The key whose assertions the issuer accepts.
+pub(crate) fn assertion_key() -> Vec<u8> {
+    KEY.private_key_to_pem_pkcs8().unwrap()
+}
+
+fn has_valid_assertion(form: &str) -> bool {
+    let assertion = form.strip_prefix("grant_type=urn%3Aietf%3Aparams%3Aoauth%3Agrant-type%3Ajwt-bearer&assertion=");
+    assertion.and_then(|jwt| jwt.rsplit_once('.')).is_some_and(|(text, signature)| {
+        let mut verifier = Verifier::new(MessageDigest::sha256(), &KEY).unwrap();
+        verifier.verify_oneshot(&URL_SAFE_NO_PAD.decode(signature).unwrap(), text.as_bytes()).unwrap()
+    })
 }
 
 fn signed_token(audience: &str) -> String {

@@ -23,7 +23,7 @@ pub enum ConnectError {
 
 pub(in crate::kafka) const WITHOUT_PASSWORD: &str = "set sasl.username and sasl.password, such as sasl.password=prompt";
 pub(in crate::kafka) const OTHER_GRANT: &str =
-    "lagtop gets tokens only with a client id and a secret: use --token-command (docs/connect.md)";
+    "lagtop cannot get a token in this way: use --token-command (docs/connect.md)";
 const WITHOUT_MECHANISM: &str =
     "set sasl.mechanism to PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER: without it, the login is by Kerberos";
 

@@ -4,6 +4,7 @@
 #[cfg(feature = "msk-iam")]
 mod msk;
 mod oidc;
+mod proxy;
 
 use std::fs::File;
 use std::io::{ErrorKind, Read};
@@ -90,7 +91,7 @@ enum Source {
     Fixed(String),
     File(String),
     Command(String),
-    Issuer(Box<oidc::ClientCredentials>),
+    Issuer(Box<oidc::TokenRequest>),
     #[cfg(feature = "msk-iam")]
     MskIam(msk::MskIam),
 }
@@ -117,9 +118,7 @@ impl Tokens {
             },
             (None, Some(command)) => Source::Command(command.to_owned()),
             (None, None) if properties.flag("lagtop.msk.iam") == Some(true) => msk_source(properties)?,
-            (None, None) => {
-                oidc::ClientCredentials::of(properties)?.map(Box::new).map_or(Source::Missing, Source::Issuer)
-            }
+            (None, None) => oidc::TokenRequest::of(properties)?.map(Box::new).map_or(Source::Missing, Source::Issuer),
         };
         let mut instances = lock(&INSTANCES);
         instances.retain(|tokens| tokens.strong_count() > 0);

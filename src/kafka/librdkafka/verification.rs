@@ -45,9 +45,9 @@ pub(in crate::kafka) fn use_java_rules(context: &mut SslContextBuilder) {
     unsafe { SSL_CTX_set_cert_verify_callback(context.as_ptr(), verify, ptr::null_mut()) };
 }
 
-/// Applies the rules to a client of librdkafka, which hides its context. OpenSSL reports each new context, and only
+/// Applies the rules to a client of librdkafka or of HTTPS, which hides its context. OpenSSL reports each new context, and only
 /// those that this thread creates during `create` are changed.
-pub(super) fn with_java_rules<T>(create: impl FnOnce() -> T) -> T {
+pub(in crate::kafka) fn with_java_rules<T>(create: impl FnOnce() -> T) -> T {
     unsafe extern "C" fn on_new(
         context: *mut c_void,
         _: *mut c_void,

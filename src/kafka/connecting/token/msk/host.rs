@@ -13,7 +13,7 @@ use reqsign_core::{CommandExecute, CommandOutput, Context, Env, Error, FileRead,
 use ureq::http::{Request, Response};
 use ureq::tls::{RootCerts, TlsConfig, TlsProvider};
 
-use crate::kafka::connecting::token::COMMAND_TIMEOUT;
+use crate::kafka::connecting::token::{COMMAND_TIMEOUT, proxy};
 
 const SERVICE_TIMEOUT: Duration = Duration::from_secs(15);
 /// The credential endpoints of an instance or a container answer at once, or are not there.
@@ -52,11 +52,8 @@ impl HttpSend for Host {
     async fn http_send(&self, request: Request<Bytes>) -> Result<Response<Bytes>> {
         let tls = TlsConfig::builder().provider(TlsProvider::NativeTls).root_certs(RootCerts::PlatformVerifier).build();
         let config = ureq::Agent::config_builder().tls_config(tls).http_status_as_error(false).max_redirects(0);
-        let config = match request.uri().scheme_str() {
-            Some("https") => config.timeout_global(Some(SERVICE_TIMEOUT)),
-            _ => config.timeout_global(Some(LOCAL_TIMEOUT)).proxy(None),
-        };
-        let agent = config.build().new_agent();
+        let timeout = if request.uri().scheme_str() == Some("https") { SERVICE_TIMEOUT } else { LOCAL_TIMEOUT };
+        let agent = config.timeout_global(Some(timeout)).proxy(proxy::for_url(request.uri())).build().new_agent();
         let response =
             if request.method() == "GET" { agent.run(request.map(drop)) } else { agent.run(request.map(Vec::from)) };
         let (head, mut body) = response.map_err(failed)?.into_parts();

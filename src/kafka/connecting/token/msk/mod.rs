@@ -15,7 +15,7 @@ use reqsign_aws_v4::{
 };
 use reqsign_core::hash::{hex_hmac_sha256, hex_sha256, hmac_sha256};
 use reqsign_core::time::Timestamp;
-use reqsign_core::{Context, Error, OsEnv, ProvideCredential, Signer};
+use reqsign_core::{Context, Error, OsEnv, ProvideCredential, ProvideCredentialChain, Signer};
 use tracing::subscriber::NoSubscriber;
 
 use super::{Token, TokenError};
@@ -71,16 +71,24 @@ impl MskIam {
     async fn credential(&self, context: Context) -> Result<Credential, Error> {
         let chain = self.providers(&context).await?;
         let found = if let Some(role) = &self.role_arn {
-            let sts = Signer::new(context.clone(), chain, RequestSigner::new("sts", &self.region));
-            let role = AssumeRoleCredentialProvider::new(role.clone(), sts)
-                .with_role_session_name(self.session_name.clone())
-                .with_region(self.region.clone())
-                .with_regional_sts_endpoint();
-            role.provide_credential(&context).await?
+            self.assume_role(role, chain, &context).provide_credential(&context).await?
         } else {
             chain.provide_credential(&context).await?
         };
         found.ok_or_else(|| Error::credential_invalid("none were found"))
+    }
+
+    fn assume_role(
+        &self,
+        arn: &str,
+        source: DefaultCredentialProvider,
+        context: &Context,
+    ) -> AssumeRoleCredentialProvider {
+        let sts = Signer::new(context.clone(), source, RequestSigner::new("sts", &self.region));
+        AssumeRoleCredentialProvider::new(arn.to_owned(), sts)
+            .with_role_session_name(self.session_name.clone())
+            .with_region(self.region.clone())
+            .with_regional_sts_endpoint()
     }
 
     /// Where to look for credentials. A named profile never gives way to the identity of the pod, the container or the
@@ -92,7 +100,26 @@ impl MskIam {
         let Some(name) = self.profile.clone().or_else(of_variable) else { return Ok(all.build()) };
         let profile = SharedConfig::new().with_profile(&name).load(context).await?;
         let has = |keys: &[&str]| keys.iter().any(|key| profile.get(key).is_some());
-        if has(&CREDENTIAL_KEYS) {
+        let is_overridden = self.profile.is_none() && context.env_var("AWS_ACCESS_KEY_ID").is_some();
+        // `reqsign` only assumes the role of a profile whose source is another profile.
+        if let Some(arn) = profile.get("role_arn").filter(|_| !has(&["source_profile"]) && !is_overridden) {
+            let source = profile.get("credential_source").and_then(credential_source).ok_or_else(|| {
+                Error::config_invalid(format!(
+                    "lagtop cannot assume the role of the profile \"{name}\": it needs source_profile, or a \
+                     credential_source of Environment, Ec2InstanceMetadata or EcsContainer"
+                ))
+            })?;
+            let mut role = self.assume_role(arn, source, context);
+            if let Some(id) = profile.get("external_id") {
+                role = role.with_external_id(id.to_owned());
+            }
+            if let Some(session) = profile.get("role_session_name") {
+                role = role.with_role_session_name(session.to_owned());
+            }
+            // A chain would turn a refusal by STS into "none were found".
+            let assumed = role.provide_credential(context).await?;
+            Ok(DefaultCredentialProvider::with_chain(ProvideCredentialChain::new().push(Assumed(assumed))))
+        } else if has(&CREDENTIAL_KEYS) {
             let own = all.with_profile(name).no_web_identity().no_ecs().no_imds();
             Ok(if self.profile.is_some() { own.no_env() } else { own }.build())
         } else if self.profile.is_none() && (name == "default" || has(&["region", "output"])) {
@@ -136,6 +163,29 @@ impl MskIam {
     }
 }
 
+/// The credentials of a role that was just assumed.
+#[derive(Debug)]
+struct Assumed(Option<Credential>);
+
+impl ProvideCredential for Assumed {
+    type Credential = Credential;
+
+    async fn provide_credential(&self, _: &Context) -> Result<Option<Credential>, Error> {
+        Ok(self.0.clone())
+    }
+}
+
+/// The one place that the `credential_source` of a profile names.
+fn credential_source(name: &str) -> Option<DefaultCredentialProvider> {
+    let of_machine = DefaultCredentialProvider::builder().no_profile().no_sso().no_process().no_web_identity();
+    match name {
+        "Environment" => Some(of_machine.no_ecs().no_imds().build()),
+        "EcsContainer" => Some(of_machine.no_env().no_imds().build()),
+        "Ec2InstanceMetadata" => Some(of_machine.no_env().no_ecs().build()),
+        _ => None,
+    }
+}
+
 /// The region in the name of an MSK broker.
 fn region_of(host: &str) -> Option<&str> {
     let mut labels = host.trim_end_matches(".cn").strip_suffix(".amazonaws.com")?.rsplit('.');
@@ -173,18 +223,23 @@ mod tests {
         }
     }
 
-    /// Answers every request in this process, as STS does for a pod's web identity.
+    /// Answers every request in this process, as STS does for a pod's web identity, or for the keys `OFENV`.
     #[derive(Debug)]
     struct Sts;
 
     impl HttpSend for Sts {
-        async fn http_send(&self, _: Request<Bytes>) -> Result<Response<Bytes>, Error> {
-            Ok(Response::new(Bytes::from(
-                "<AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>\
-                 <AccessKeyId>OFPOD</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken>\
+        async fn http_send(&self, request: Request<Bytes>) -> Result<Response<Bytes>, Error> {
+            let (action, key) = match request.headers().get("authorization") {
+                None => ("AssumeRoleWithWebIdentity", "OFPOD"),
+                Some(signed) if signed.to_str().unwrap().contains("=OFENV/") => ("AssumeRole", "OFROLE0000000000"),
+                Some(_) => return Err(Error::unexpected("denied")),
+            };
+            Ok(Response::new(Bytes::from(format!(
+                "<{action}Response><{action}Result><Credentials>\
+                 <AccessKeyId>{key}</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken>\
                  <Expiration>2999-01-01T00:00:00Z</Expiration>\
-                 </Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>",
-            )))
+                 </Credentials></{action}Result></{action}Response>",
+            ))))
         }
     }
 
@@ -193,7 +248,9 @@ mod tests {
         const KEYS: &str = "AWS_ACCESS_KEY_ID=OFENV;AWS_SECRET_ACCESS_KEY=s";
         let file = tempfile::NamedTempFile::new().unwrap();
         let profiles = "[profile prod]\naws_access_key_id=OFPROFILE\naws_secret_access_key=s\n\
-                        [profile broken]\ncredential_process=false\n[profile bare]\nregion=eu-west-1\n";
+                        [profile broken]\ncredential_process=false\n[profile bare]\nregion=eu-west-1\n\
+                        [profile role]\nrole_arn=arn:aws:iam::123456789012:role/msk\ncredential_source=Environment\n\
+                        [profile web]\nrole_arn=arn:aws:iam::123456789012:role/msk\nweb_identity_token_file=f\n";
         std::fs::write(&file, profiles).unwrap();
         let pod = format!(
             "AWS_EC2_METADATA_DISABLED=true;AWS_REGION=eu-west-1;AWS_ROLE_ARN=arn:aws:iam::123456789012:role/pod;\
@@ -206,6 +263,9 @@ mod tests {
             ("prod", KEYS, "OFPROFILE"),
             ("prodd", "", "\"prodd\" does not exist"),
             ("broken", KEYS, "none were found"),
+            ("role", KEYS, "OFROLE"),
+            ("role", "", "credential"),
+            ("web", "", "the profile \"web\": it needs source_profile"),
             ("bare", "", "has no credentials"),
             ("", "AWS_PROFILE=prod", "OFPROFILE"),
             ("", "AWS_PROFILE=prodd", "\"prodd\" does not exist"),

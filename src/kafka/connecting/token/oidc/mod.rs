@@ -1,23 +1,28 @@
-//! Tokens from an OIDC issuer, by OAuth's client-credentials grant (RFC 6749, section 4.4). Encoding, timeouts and
-//! retries are those of Kafka's Java client (KIP-768).
+//! Tokens from an OIDC issuer. Timeouts and retries are those of Kafka's Java client (KIP-768).
+
+mod assertion;
+mod error;
+mod grant;
 
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use base64::Engine;
-use base64::engine::general_purpose::STANDARD;
 use openssl::x509::X509;
 use serde_json::Value;
-use ureq::http::{StatusCode, Uri};
+use ureq::http::{Request, Uri};
 use ureq::tls::{Certificate, RootCerts, TlsConfig, TlsProvider};
 
-use crate::kafka::connecting::connect_error::{ConnectError, OTHER_GRANT};
+use super::proxy;
+use crate::kafka::connecting::connect_error::ConnectError;
 use crate::kafka::connecting::properties::Properties;
+use crate::kafka::librdkafka::verification::with_java_rules;
 use crate::model::Name;
+pub(in crate::kafka) use error::GrantError;
+use grant::{Grant, Proof};
 
 const METHOD: &str = "sasl.oauthbearer.method";
-const GRANT: &str = "sasl.oauthbearer.grant.type";
 const ENDPOINT: &str = "sasl.oauthbearer.token.endpoint.url";
+const AZURE_INSTANCE_ENDPOINT: &str = "http://169.254.169.254/metadata/identity/oauth2/token";
 
 /// Java has no default, and waits for ever. That would stop every new connection.
 const TIMEOUT: Duration = Duration::from_secs(10);
@@ -27,76 +32,13 @@ const RETRY_FOR: Duration = Duration::from_secs(10);
 /// A token with many groups in its claims has some tens of kilobytes.
 const MAX_RESPONSE_BYTES: u64 = 256 << 10;
 
-/// Why an endpoint gave no token. It never quotes the response, which may repeat the secret.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub(in crate::kafka) enum GrantError {
-    #[error("it cannot be reached: {0}")]
-    Unreachable(Name),
-    #[error("TLS failed: {0}")]
-    Tls(Name),
-    #[error("HTTP {status}{}", .code.map(|code| format!(", {code}")).unwrap_or_default())]
-    Refused { status: StatusCode, code: Option<&'static str> },
-    #[error("its answer is larger than {} KiB", MAX_RESPONSE_BYTES >> 10)]
-    TooLarge,
-    #[error("its answer is not JSON with access_token")]
-    Malformed,
-}
-
-/// The errors of RFC 6749, section 5.2.
-const ERROR_CODES: [&str; 6] = [
-    "invalid_request",
-    "invalid_client",
-    "invalid_grant",
-    "unauthorized_client",
-    "unsupported_grant_type",
-    "invalid_scope",
-];
-
-impl GrantError {
-    /// Whether the same request may succeed later. A wrong secret is not tried again at once: issuers lock such clients out.
-    fn is_transient(&self) -> bool {
-        match self {
-            Self::Unreachable(_) => true,
-            Self::Refused { status, .. } => matches!(status.as_u16(), 408 | 429 | 500 | 502..=504),
-            Self::Tls(_) | Self::TooLarge | Self::Malformed => false,
-        }
-    }
-
-    pub(super) fn remedy(&self) -> &'static str {
-        match self {
-            _ if self.is_transient() => "check that the issuer is up, and sasl.oauthbearer.token.endpoint.url",
-            Self::Tls(_) => {
-                "name the issuer's authority: https.ca.location, or ssl.truststore.location in sasl.jaas.config"
-            }
-            Self::Refused { status, .. } if status.is_redirection() => {
-                "lagtop follows no redirect: write the final URL"
-            }
-            Self::Refused { status, .. } if matches!(status.as_u16(), 400 | 401 | 403) => {
-                "check sasl.oauthbearer.client.id, sasl.oauthbearer.client.secret and sasl.oauthbearer.scope"
-            }
-            _ => "check sasl.oauthbearer.token.endpoint.url: it is the token_endpoint of the issuer",
-        }
-    }
-}
-
-impl From<ureq::Error> for GrantError {
-    fn from(error: ureq::Error) -> Self {
-        match error {
-            ureq::Error::BodyExceedsLimit(_) => Self::TooLarge,
-            ureq::Error::NativeTls(cause) => Self::Tls(cause.to_string().into()),
-            ureq::Error::Io(cause) => Self::Unreachable(cause.to_string().into()),
-            ureq::Error::Protocol(_) => Self::Malformed,
-            other => Self::Unreachable(other.to_string().into()),
-        }
-    }
-}
-
 /// A request for a token. It has no `Debug`, because it holds the secret.
 #[derive(PartialEq, Eq)]
-pub(super) struct ClientCredentials {
+pub(super) struct TokenRequest {
     endpoint: Uri,
-    authorization: String,
-    form: String,
+    grant: Grant,
+    /// The scope and the audience.
+    wishes: Vec<(&'static str, String)>,
     /// The endpoint's own authorities, in DER. `None` stands for the public ones, never for those of the brokers.
     authorities: Option<Vec<Vec<u8>>>,
     connect_timeout: Duration,
@@ -105,7 +47,7 @@ pub(super) struct ClientCredentials {
     retry_for: Duration,
 }
 
-impl ClientCredentials {
+impl TokenRequest {
     /// `None` if the properties do not ask for OIDC.
     pub(super) fn of(properties: Properties<'_>) -> Result<Option<Self>, ConnectError> {
         if properties.get(METHOD).is_none() || properties.is(METHOD, "default") {
@@ -114,41 +56,15 @@ impl ClientCredentials {
         if !properties.is(METHOD, "oidc") {
             return Err(ConnectError::property(METHOD, "write oidc or default"));
         }
-        if properties.get(GRANT).is_some() && !properties.is(GRANT, "client_credentials") {
-            return Err(ConnectError::property(GRANT, OTHER_GRANT));
-        }
-        let is_http = |url: &Uri| matches!(url.scheme_str(), Some("http" | "https"));
-        let endpoint = properties.get(ENDPOINT).and_then(|url| url.trim().parse().ok()).filter(is_http);
-        let endpoint =
-            endpoint.ok_or_else(|| ConnectError::property(ENDPOINT, "OIDC needs a URL such as https://HOST/token"))?;
-
-        let credential = |part: &str| {
-            let name = format!("sasl.oauthbearer.client.{part}");
-            let value =
-                properties.get(&name).or(properties.get(&format!("sasl.oauthbearer.client.credentials.client.{part}")));
-            let value = value.ok_or_else(|| ConnectError::client(format!("OIDC needs {name}")))?.trim();
-            // The RFC asks for the encoding, but some issuers do not decode. So Kafka has it off by default.
-            let encodes = properties.flag("sasl.oauthbearer.header.urlencode") == Some(true);
-            Ok::<_, ConnectError>(if encodes {
-                form_urlencoded::byte_serialize(value.as_bytes()).collect()
-            } else {
-                value.to_owned()
-            })
-        };
-        let authorization =
-            format!("Basic {}", STANDARD.encode(format!("{}:{}", credential("id")?, credential("secret")?)));
-
-        let optional = [("scope", "sasl.oauthbearer.scope"), ("audience", "lagtop.oauth.audience")];
-        let form = form_urlencoded::Serializer::new(String::new())
-            .append_pair("grant_type", "client_credentials")
-            .extend_pairs(optional.iter().filter_map(|(field, name)| Some((field, properties.get(name)?.trim()))))
-            .finish();
+        let grant = Grant::of(properties)?;
+        let wishes = [("scope", "sasl.oauthbearer.scope"), ("audience", "lagtop.oauth.audience")];
+        let wishes = wishes.into_iter().filter_map(|(field, name)| Some((field, properties.get(name)?.trim().into())));
         let time =
             |name, default| properties.millis(name).map(|time| time.filter(|time| !time.is_zero()).unwrap_or(default));
         Ok(Some(Self {
-            endpoint,
-            authorization,
-            form,
+            endpoint: endpoint(properties, &grant)?,
+            grant,
+            wishes: wishes.collect(),
             authorities: authorities(properties)?,
             connect_timeout: time("sasl.login.connect.timeout.ms", TIMEOUT)?,
             read_timeout: time("sasl.login.read.timeout.ms", TIMEOUT)?,
@@ -157,10 +73,13 @@ impl ClientCredentials {
         }))
     }
 
-    /// The URL without its user and its query, which may hold secrets.
+    /// The URL and the proxy, without users and the query, which may hold secrets.
     pub(super) fn endpoint(&self) -> Name {
         let host = self.endpoint.authority().and_then(|it| it.as_str().rsplit('@').next()).unwrap_or_default();
-        format!("{}://{host}{}", self.endpoint.scheme_str().unwrap_or_default(), self.endpoint.path()).into()
+        let proxy =
+            proxy::for_url(&self.endpoint).map(|it| format!(" (through the proxy {}:{})", it.host(), it.port()));
+        let scheme = self.endpoint.scheme_str().unwrap_or_default();
+        format!("{scheme}://{host}{}{}", self.endpoint.path(), proxy.unwrap_or_default()).into()
     }
 
     /// Repeats [`Self::request`] while it fails for a passing reason.
@@ -179,18 +98,30 @@ impl ClientCredentials {
 
     /// The endpoint's response: JSON with `access_token`. Blocks.
     pub(super) fn request(&self) -> Result<String, GrantError> {
-        let mut response = self
-            .agent()
-            .post(&self.endpoint)
-            .header("Authorization", &self.authorization)
-            .header("Accept", "application/json")
-            .content_type("application/x-www-form-urlencoded")
-            .send(&self.form)?;
+        let Proof { header, form, mut secrets } = self.grant.proof()?;
+        let request = Request::builder().uri(&self.endpoint).header("Accept", "application/json");
+        let request = header.into_iter().fold(request, |request, (name, value)| request.header(name, value));
+        // The client makes its TLS context on this thread, and so trusts a store as it does for brokers.
+        let mut response = with_java_rules(|| {
+            if form.is_empty() {
+                return self.agent().run(request.body(())?);
+            }
+            let body =
+                form_urlencoded::Serializer::new(String::new()).extend_pairs(form.iter().chain(&self.wishes)).finish();
+            self.agent()
+                .run(request.method("POST").header("Content-Type", "application/x-www-form-urlencoded").body(body)?)
+        })?;
         let body = response.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_vec()?;
-        let json: Value = serde_json::from_slice(&body).unwrap_or_default();
-        if !response.status().is_success() {
-            let code = ERROR_CODES.into_iter().find(|code| json["error"] == *code);
-            return Err(GrantError::Refused { status: response.status(), code });
+        let (status, mut json) = (response.status(), serde_json::from_slice::<Value>(&body).unwrap_or_default());
+        if !status.is_success() {
+            secrets.extend(self.endpoint.query().map(str::to_owned));
+            let explanation = error::explanation(&json, &secrets);
+            return Err(GrantError::Refused { status, explanation, may_need_encoding: self.grant.may_need_encoding() });
+        }
+        // Google answers an assertion with an id token, and librdkafka takes that.
+        let is_jwt = |token: &Value| token.as_str().is_some_and(|token| token.split('.').count() == 3);
+        if matches!(self.grant, Grant::JwtBearer(_)) && !is_jwt(&json["access_token"]) && is_jwt(&json["id_token"]) {
+            json["access_token"] = json["id_token"].take();
         }
         if json["access_token"].is_string() { Ok(json.to_string()) } else { Err(GrantError::Malformed) }
     }
@@ -207,10 +138,20 @@ impl ClientCredentials {
             .timeout_connect(Some(self.connect_timeout))
             .timeout_recv_response(Some(self.read_timeout))
             .timeout_global(Some(self.connect_timeout + self.read_timeout));
-        // A proxy only tunnels TLS, but it would read the secret in plain HTTP.
-        let config = if self.endpoint.scheme_str() == Some("https") { config } else { config.proxy(None) };
-        config.build().new_agent()
+        config.proxy(proxy::for_url(&self.endpoint)).build().new_agent()
     }
+}
+
+fn endpoint(properties: Properties<'_>, grant: &Grant) -> Result<Uri, ConnectError> {
+    let mut url = properties.get(ENDPOINT).map(|url| url.trim().to_owned());
+    let mut options = properties.get("sasl.oauthbearer.config").unwrap_or_default().split(',');
+    if let (Grant::AzureInstance, Some(query)) = (grant, options.find_map(|it| it.trim().strip_prefix("query="))) {
+        let url = url.get_or_insert_with(|| AZURE_INSTANCE_ENDPOINT.to_owned());
+        url.extend([if url.contains('?') { "&" } else { "?" }, query]);
+    }
+    let is_http = |url: &Uri| matches!(url.scheme_str(), Some("http" | "https"));
+    let url = url.and_then(|url| url.parse().ok()).filter(is_http);
+    url.ok_or_else(|| ConnectError::property(ENDPOINT, "OIDC needs a URL such as https://HOST/token"))
 }
 
 fn authorities(properties: Properties<'_>) -> Result<Option<Vec<Vec<u8>>>, ConnectError> {
