@@ -186,5 +186,6 @@ impl Metadata {
 /// The topics of interest and the logs. Even unread, `__consumer_offsets` shows which groups have no coordinator.
 fn wanted_topics(state: &ClusterState) -> impl Iterator<Item = Name> {
     let logs = Log::BOTH.into_iter().filter(|log| *log == Log::Groups || state.needs_share_log);
-    state.topics_of_interest().cloned().chain(logs.map(|log| Name::new(log.topic())))
+    // A broker may fail the whole request for one topic without a name.
+    state.topics_of_interest().filter(|topic| !topic.is_empty()).cloned().chain(logs.map(|log| Name::new(log.topic())))
 }

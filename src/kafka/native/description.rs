@@ -30,6 +30,7 @@ pub(super) fn decode(api: GroupApi, coordinator: i32, response: &mut Response) -
     description.members.sort_unstable_by(|a, b| a.id.cmp(&b.id));
     TopicSet::share(description.members.iter_mut().filter_map(|member| member.subscription.as_mut()));
     for member in &mut description.members {
+        drop_nameless_topic(member);
         add_reconciliation(member, description.assignment_epoch);
     }
     Ok((kind, description))
@@ -109,6 +110,15 @@ fn with_epochs(state: &str, assignor: &str, epoch: i32, assignment_epoch: i32, m
     }
 }
 
+/// Some brokers give only the id of an assigned topic. Its partitions would seem to have no owner, so the member's
+/// assignment counts as undecodable.
+fn drop_nameless_topic(member: &mut Member) {
+    member.target.take_if(|target| target.contains_key(""));
+    if let Some(assignment) = member.assignment.take_if(|assignment| assignment.contains_key("")) {
+        member.undecodable = Some((size_of::<uuid::Uuid>() + size_of_val(&assignment[""][..])) as _);
+    }
+}
+
 /// Derives what a member must still give up, and whether it waits for others, from its assignment and its target.
 fn add_reconciliation(member: &mut Member, assignment_epoch: Option<i32>) {
     if let Member { assignment: Some(assigned), target: Some(target), log: Some(log), .. } = member
@@ -149,4 +159,19 @@ fn partitions(topics: impl Iterator<Item = (TopicName, Vec<i32>)>) -> TopicParti
         partitions.sort_unstable();
     }
     by_topic
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_assignment_without_the_name_of_its_topic_is_undecodable() {
+        let known = ["", "orders"].map(|topic| {
+            let mut member = Member { assignment: Some([(Name::new(topic), vec![0, 1])].into()), ..Member::default() };
+            drop_nameless_topic(&mut member);
+            (member.assignment.is_some(), member.undecodable)
+        });
+        assert_eq!(known, [(false, Some(24)), (true, None)]);
+    }
 }

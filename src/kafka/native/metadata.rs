@@ -36,20 +36,24 @@ pub(super) fn decode(mut response: Response) -> Result<ClusterMetadata, WireErro
         let (host, rack) = (Name::new(&*broker.host), broker.rack.as_deref().map(Name::new));
         Some((broker.node_id.0, Broker { host, port: broker.port.try_into().ok()?, rack, rack_pending: false }))
     });
-    let topics = metadata
-        .topics
-        .into_iter()
-        .map(|topic| Some((Name::from_bytes(topic.name.as_ref()?.as_bytes()), answer(topic)?)));
     Ok(ClusterMetadata {
         cluster_id: metadata.cluster_id.as_deref().map(Name::new),
         controller: known(metadata.controller_id),
         brokers: brokers.collect::<Option<_>>().ok_or_else(|| response.undecodable())?,
-        topics: topics.collect::<Option<_>>().ok_or_else(|| response.undecodable())?,
+        topics: metadata.topics.into_iter().filter_map(named_answer).collect(),
     })
 }
 
 fn known(BrokerId(id): BrokerId) -> Option<i32> {
     (id >= 0).then_some(id)
+}
+
+/// A bad entry spoils only its own topic. One without a name is the answer to no question.
+fn named_answer(topic: MetadataResponseTopic) -> Option<(Name, TopicAnswer)> {
+    let name = Name::from_bytes(topic.name.as_ref()?.as_bytes());
+    let misnumbered =
+        || CallError::Code { code: code::BAD_MESSAGE, text: "its partitions are not numbered from 0".into() };
+    Some((name, answer(topic).unwrap_or_else(|| TopicAnswer::Failed(misnumbered()))))
 }
 
 /// Returns `None` if the partitions are not numbered from 0.
@@ -72,4 +76,24 @@ fn answer(topic: MetadataResponseTopic) -> Option<TopicAnswer> {
     }
     let id = Some(topic.topic_id).filter(|id| !id.is_nil());
     Some(TopicAnswer::Described(Box::new(Topic { presence: Presence::Present, id, partitions, ..Topic::default() })))
+}
+
+#[cfg(test)]
+mod tests {
+    use kafka_protocol::messages::TopicName;
+    use kafka_protocol::messages::metadata_response::MetadataResponsePartition;
+
+    use super::*;
+
+    #[test]
+    fn a_bad_entry_spoils_only_itself() {
+        let entries = [(None, 0), (Some("gap"), 7), (Some("orders"), 0)].map(|(name, index)| {
+            let partitions = vec![MetadataResponsePartition::default().with_partition_index(index)];
+            MetadataResponseTopic::default().with_name(name.map(|it| TopicName(it.into()))).with_partitions(partitions)
+        });
+        assert!(matches!(
+            entries.map(named_answer),
+            [None, Some((_, TopicAnswer::Failed(_))), Some((_, TopicAnswer::Described(_)))]
+        ));
+    }
 }
