@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use crate::assign::Assignor;
 use crate::health::rebalances::Storm;
-use crate::health::rule_book::GroupSettings;
 use crate::health::{Reset, Rules};
 
 /// The user's settings for the view.
@@ -24,13 +23,6 @@ pub struct Preferences {
     pub advice: bool,
     /// The time within which a lag should be gone. Advice says how many members that takes.
     pub drain_within: Duration,
-}
-
-impl Preferences {
-    /// What a partition without a commit counts for in the plans of a group.
-    pub(crate) fn reset_of(&self, group: &GroupSettings) -> Reset {
-        group.reset.unwrap_or(self.reset)
-    }
 }
 
 impl Default for Preferences {

@@ -96,3 +96,21 @@ fn a_plan_names_its_price() {
     let notes = plan(&input.to_string(), &[]).json()["plan"]["notes"].to_string();
     assert!(notes.contains("puts b at 135%") && notes.contains("1 partition out of the reader's rack"), "{notes}");
 }
+
+#[test]
+fn a_paste_gets_the_list_of_options_or_says_what_it_lacks() {
+    let text = |name: &str, args: &[&str]| {
+        let path = format!("{}/tests/data/pastes/{name}.txt", env!("CARGO_MANIFEST_DIR"));
+        let ran = run(lagtop(&["plan", "--input", &path]).args(args));
+        ran.out + &ran.err
+    };
+    for (said, expected) in [
+        (text("plain", &[]), "roundrobin assignor (recommended)  largest member lag 910"),
+        (text("no-commit", &[]), "Drains now: unknown"),
+        (text("no-commit", &[]), "up to 2710 records have no commit"),
+        (text("no-commit", &["--assume-reset=latest"]), "Drains now: 0s"),
+        (text("members-verbose", &[]), "--describe --group NAME"),
+    ] {
+        assert!(said.contains(expected), "{said}");
+    }
+}

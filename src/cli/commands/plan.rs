@@ -89,11 +89,15 @@ fn read(
     let only = exact.or_else(|| groups.pop_first().filter(|_| groups.is_empty()));
     let (id, group) = only.ok_or_else(|| error(&format!("of its groups, name one with --group: {all}")))?;
     let id = args.group.as_deref().filter(|_| is_alone && group.is_unnamed).map_or(id, Name::new);
-    let reset = settings.preferences.reset_of(&settings.rules.of(&id));
+    let reset = settings.rules.of(&id).reset.or(settings.provenance.has_reset.then_some(settings.preferences.reset));
     let new_members = if group.has_owners() { 0 } else { std::mem::take(more_members) };
     let saved = group.into_saved(id, usize::try_from(new_members).unwrap_or(0)).map_err(|cause| error(&cause))?;
     let members = MemberDetails::from_ids(&saved.basis.input.members);
-    Ok((Saved { basis: saved.basis.with_reset(reset), ..saved }, members))
+    let basis = match reset {
+        Some(reset) => saved.basis.with_reset(reset),
+        None => describe::with_unknown_reset(saved.basis.with_reset(settings.preferences.reset)),
+    };
+    Ok((Saved { basis, ..saved }, members))
 }
 
 /// The group, as observed in a cluster or a recording.

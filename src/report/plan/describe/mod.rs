@@ -26,6 +26,11 @@ pub(crate) enum DescribeError {
          `rpk group describe` with its line TOPIC PARTITION … LAG"
     )]
     NoOffsets,
+    #[error(
+        "this is the output of --members, which has no lag; paste that of `kafka-consumer-groups.sh --bootstrap-server \
+         HOST:PORT --describe --group NAME` instead"
+    )]
+    OnlyMembers,
     #[error("line {0} does not fit the columns above it; paste the table without wrapped or cut lines")]
     Misaligned(usize),
     #[error("the table is wrapped, and line {0} cannot be joined with certainty; {REDIRECT}")]
@@ -93,8 +98,27 @@ pub(crate) fn read(text: &str) -> Result<BTreeMap<Name, DescribedGroup>, Describ
             }
         }
     }
+    let has_members = groups.values().any(|group| group.has_member_table);
     groups.retain(|_, group| !group.topics.is_empty());
-    if groups.is_empty() { Err(DescribeError::NoOffsets) } else { Ok(groups) }
+    if groups.is_empty() {
+        return Err(if has_members { DescribeError::OnlyMembers } else { DescribeError::NoOffsets });
+    }
+    Ok(groups)
+}
+
+/// A paste does not show whether its group will read the records that have no commit. They weigh nothing in the plan, since
+/// the end of a log may be far more than it holds. But they may wait, so their member is not known to be done.
+pub(crate) fn with_unknown_reset(mut basis: Basis) -> Basis {
+    for (TopicPartition { topic, partition }, records) in &basis.uncommitted {
+        basis.pace.backlog[*topic as usize][*partition as usize] = *records;
+    }
+    let records: u128 = basis.uncommitted.iter().map(|(_, records)| u128::from(*records)).sum();
+    if records > 0 {
+        let doubt =
+            format!("up to {records} records have no commit; if the group reads them, add --assume-reset earliest");
+        basis.assumptions.insert(0, doubt);
+    }
+    basis
 }
 
 /// The group in `GROUP billing`, `… --group billing` or `rpk group describe billing`.
