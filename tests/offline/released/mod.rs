@@ -1,6 +1,7 @@
 //! Guards for the promises of docs/reference/compatibility.md.
 #![allow(clippy::unwrap_used)]
 
+mod client_files;
 mod hidden_surface;
 mod library_paths;
 
@@ -23,7 +24,7 @@ use serde_json::Value;
 
 use crate::support::{lagtop, run};
 
-const RECORDINGS: [&str; 7] = [
+const RECORDINGS: [&str; 8] = [
     "0030ae0.frames",
     "266deeb.frames",
     "266deeb.lagtop",
@@ -31,6 +32,7 @@ const RECORDINGS: [&str; 7] = [
     "7b0f94a.lagtop",
     "b0fc2fd9.lagtop",
     "8f09a03b.lagtop",
+    "c1e4d6b9.lagtop",
 ];
 /// The moment of a8913ff.lagtop that its snapshot, plan and metrics show.
 const A8913FF_AT: &str = "05:23:20 UTC";
@@ -110,7 +112,7 @@ fn the_default_snapshot_has_every_json_path() {
     outputs.push(snapshot("a8913ff.lagtop", A8913FF_AT));
     // This group needs more members.
     outputs.push(snapshot("../recordings/overload/turn-batch.lagtop", "00:36:30Z"));
-    for release in ["0030ae0", "266deeb", "a8913ff", "7b0f94a", "b0fc2fd9", "8f09a03b"] {
+    for release in ["0030ae0", "266deeb", "a8913ff", "7b0f94a", "b0fc2fd9", "8f09a03b", "c1e4d6b9"] {
         assert_has_paths_of(&format!("{release}.snapshot.json"), &outputs);
     }
 }
@@ -130,9 +132,12 @@ fn a_saved_plan_opens_with_every_json_path() {
     let by_range = run(lagtop(&recorded).args(["--assignor", "range"])).json();
     assert_has_paths_of(file, &[plan, run(&mut lagtop(&recorded)).json(), by_range]);
 
-    for (release, group, at) in
-        [("7b0f94a", "billing", "-0s"), ("b0fc2fd9", "pay-billing", "+90s"), ("8f09a03b", "billing", "-0s")]
-    {
+    for (release, group, at) in [
+        ("7b0f94a", "billing", "-0s"),
+        ("b0fc2fd9", "pay-billing", "+90s"),
+        ("8f09a03b", "billing", "-0s"),
+        ("c1e4d6b9", "billing", "-0s"),
+    ] {
         let (file, recording) = (format!("{release}.plan.json"), path(&format!("{release}.lagtop")));
         let plan = run(&mut lagtop(&["plan", "--input", &path(&file), "--format", "json"])).json();
         assert_eq!(plan["current"], json_values(&read(&file))[0]["current"]);
@@ -156,6 +161,7 @@ fn events_have_every_json_path() {
     assert_has_paths_of("7b0f94a.events.jsonl", &events("7b0f94a.lagtop"));
     assert_has_paths_of("b0fc2fd9.events.jsonl", &events("b0fc2fd9.lagtop"));
     assert_has_paths_of("8f09a03b.events.jsonl", &events("8f09a03b.lagtop"));
+    assert_has_paths_of("c1e4d6b9.events.jsonl", &events("c1e4d6b9.lagtop"));
 }
 
 /// The type of each metric, and each metric with the names of its labels.
@@ -172,8 +178,11 @@ fn metric_shapes(exposition: &str) -> BTreeSet<String> {
 
 #[test]
 fn metrics_have_their_types_and_labels() {
-    for (release, at) in [("a8913ff", A8913FF_AT), ("7b0f94a", "-0s"), ("b0fc2fd9", "+90s"), ("8f09a03b", "-0s")] {
-        let flags = ["--format", "prometheus", "--per-partition", "--compat", "kafka-exporter", "--at", at];
+    for (release, at) in
+        [("a8913ff", A8913FF_AT), ("7b0f94a", "-0s"), ("b0fc2fd9", "+90s"), ("8f09a03b", "-0s"), ("c1e4d6b9", "-0s")]
+    {
+        let flags =
+            ["--format", "prometheus", "--per-partition", "--per-member", "--compat", "kafka-exporter", "--at", at];
         let current = metric_shapes(&run(lagtop(&["snapshot", &path(&format!("{release}.lagtop"))]).args(flags)).out);
         let released = metric_shapes(&read(&format!("{release}.metrics.txt")));
         assert!(released.contains("lagtop_topic_lag_records{group=,topic=}"), "{released:#?}");
@@ -183,7 +192,7 @@ fn metrics_have_their_types_and_labels() {
 }
 
 fn flags() -> String {
-    read("flags.txt") + &read("a8913ff.flags.txt") + &read("7b0f94a.flags.txt") + &read("8f09a03b.flags.txt")
+    ["", "a8913ff.", "7b0f94a.", "8f09a03b.", "c1e4d6b9."].map(|release| read(&format!("{release}flags.txt"))).concat()
 }
 
 /// A line of flags.txt.
