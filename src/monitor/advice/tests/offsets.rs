@@ -71,3 +71,21 @@ fn offsets_that_nobody_needs_can_be_deleted() {
     assert!(scene.says("not_subscribed").unwrap().contains("forgets its progress"));
     assert_eq!(Scene::new().says("not_subscribed"), None);
 }
+
+#[test]
+fn a_lone_member_that_keeps_rejoining_at_one_commit_points_to_a_record() {
+    let mut scene = Scene::new();
+    scene.rebalances.frequency.storm = Some(12);
+    scene.finds(
+        Verdict::Stopped,
+        Severity::Critical,
+        Silence::Silent { silent: seconds(300), patience: seconds(60) },
+        0,
+    );
+    let blames_record =
+        |scene: &Scene| scene.advice()[0].text().contains("a record that fails, from offset 1000 of t-0");
+    assert!(!blames_record(&scene), "the other member may make the storm");
+    scene.members.truncate(1);
+    scene.partitions.truncate(1);
+    assert!(blames_record(&scene), "{:?}", scene.advice());
+}
