@@ -242,7 +242,9 @@ impl Tracker {
         let context = self.begin(poll, partitions);
         self.forget_topics(poll, partitions);
         let mut topics = std::mem::take(&mut self.topics);
-        let mut evidence = vec![PartitionEvidence::default(); partitions.len()];
+        // A partition that cannot be read keeps this.
+        let unread = PartitionEvidence { limit: poll.limit, ..PartitionEvidence::default() };
+        let mut evidence = vec![unread; partitions.len()];
         let mut readings = read(&mut topics, partitions, &mut evidence, &context);
         self.usage.resume(&mut readings, &context);
         let shared = *poll.kind == GroupKind::Share;
