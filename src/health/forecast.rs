@@ -255,15 +255,25 @@ impl Pace {
 
     /// The first partition with a backlog that a member subscribes to but the plan does not assign.
     fn unheld(&self, group: &GroupInput, plan: &Assignment) -> Option<TopicPartition> {
-        // Most groups have no backlog.
-        let held = LazyCell::new(|| plan.members.concat().into_iter().collect::<foldhash::HashSet<_>>());
+        // Most groups have no backlog. For the others, each option of each poll comes here, and a set would cost too much.
+        let is_held = LazyCell::new(|| {
+            let mut is_held: Vec<Vec<bool>> = self.backlog.iter().map(|topic| vec![false; topic.len()]).collect();
+            for tp in plan.members.iter().flatten() {
+                if let Some(flag) = is_held.get_mut(tp.topic as usize).and_then(|it| it.get_mut(tp.partition as usize))
+                {
+                    *flag = true;
+                }
+            }
+            is_held
+        });
         let topics = self.backlog.iter().enumerate().filter(|(_, topic)| topic.iter().any(|backlog| *backlog > 0));
         let all = topics.flat_map(|(topic, partitions)| {
             let behind = partitions.iter().enumerate().filter(|(_, backlog)| **backlog > 0);
             behind.map(move |(number, _)| TopicPartition { topic: topic as u32, partition: number as u32 })
         });
         let read = |topic: u32| group.members.iter().any(|member| member.topics.contains(&topic));
-        all.into_iter().find(|tp| !held.contains(tp) && group.exists(*tp) && read(tp.topic))
+        all.into_iter()
+            .find(|tp| !is_held[tp.topic as usize][tp.partition as usize] && group.exists(*tp) && read(tp.topic))
     }
 }
 

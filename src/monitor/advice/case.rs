@@ -1,5 +1,6 @@
 //! The input of a remedy: a group's view and its surroundings, with the questions that remedies ask of them.
 
+use std::cell::OnceCell;
 use std::collections::BTreeSet;
 use std::ops::Deref;
 use std::sync::Arc;
@@ -59,6 +60,8 @@ pub(crate) struct Case<'a> {
     pub(super) speeds: Speeds,
     /// Every partition with a known lag was watched long enough for lags and rates to mean something.
     pub(super) is_watched: bool,
+    /// Many causes ask for this, and the answer takes two passes over all partitions.
+    pub(super) unsettled: OnceCell<Option<(Duration, Disturbance)>>,
 }
 
 impl Deref for Case<'_> {
@@ -81,7 +84,19 @@ impl<'a> Case<'a> {
         let (framework, absences) = (frameworks::of(group), absences::of(group, client, now));
         let is_watched =
             group.partitions.iter().all(|row| row.lag.records().is_none() || row.judgement.completeness >= 1.0);
-        let case = Self { group, around, now, client, predicted, planner, framework, absences, speeds, is_watched };
+        let case = Self {
+            group,
+            around,
+            now,
+            client,
+            predicted,
+            planner,
+            framework,
+            absences,
+            speeds,
+            is_watched,
+            unsettled: OnceCell::new(),
+        };
         Self { speeds: Speeds::of(&case), ..case }
     }
 

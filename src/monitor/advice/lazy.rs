@@ -256,10 +256,7 @@ impl GroupView {
         self.lazy_advice.simulated_options.get_or_init(|| {
             let (Some(basis), Some(advice)) = (&self.basis, &self.lazy_advice.basis) else { return Box::default() };
             let terms = Terms { client: self.client(), within: advice.drain_within };
-            Box::new(match self.held() {
-                Some(held) => basis.options(held, terms),
-                None => basis.options(&basis.review(terms), terms),
-            })
+            Box::new(self.held_options().unwrap_or_else(|| basis.options(&basis.review(terms), terms)))
         })
     }
 

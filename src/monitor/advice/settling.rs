@@ -36,7 +36,7 @@ impl Disturbance {
 
 /// The last disturbance and how long ago it was, unless the group has settled since.
 pub(super) fn unsettled(case: &Case<'_>) -> Option<(Duration, Disturbance)> {
-    open_disturbances(case).min()
+    *case.unsettled.get_or_init(|| open_disturbances(case).min())
 }
 
 /// Each disturbance that the group has not settled from, and how long ago it was.

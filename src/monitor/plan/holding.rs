@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use super::change::Choice;
 use super::pools::required_rate;
+use super::review::RatedReview;
 use super::{Basis, Held, Terms};
 use crate::health::Pace;
 use crate::model::At;
@@ -88,12 +89,14 @@ impl HeldFigures {
     }
 
     /// The first review that the newest figures bear out, or else their own.
-    pub(super) fn review(&self, newest: &Basis) -> Arc<Held> {
+    pub(super) fn review(&self, newest: &Basis) -> RatedReview {
         let review_of =
             |figures: &Figures| Arc::clone(figures.review.get_or_init(|| figures.basis.review(self.terms).into()));
         let yielded = self.yielded(&review_of(&self.settled)).map(Arc::new);
-        let mut reviews = yielded.into_iter().chain([&*self.settled, &*self.recent].into_iter().map(review_of));
-        reviews.find(|review| newest.bears_out(review, self.terms)).unwrap_or_else(|| newest.review(self.terms).into())
+        let reviews = yielded.into_iter().chain([&*self.settled, &*self.recent].into_iter().map(review_of));
+        let rate = |held: Arc<Held>| RatedReview { ratings: newest.rate(&held, self.terms), held };
+        let borne_out = reviews.map(rate).find(|review| review.is_borne_out(self.terms.within));
+        borne_out.unwrap_or_else(|| rate(newest.review(self.terms).into()))
     }
 
     /// The settled review with a better recommendation, if one has worked for a while: a cheaper one, or one that is

@@ -7,8 +7,9 @@ use std::sync::{Arc, OnceLock};
 use super::answer::Answer;
 use super::bars::{self, TopicLetter};
 use super::load::{DrainRange, Loads};
+use super::review::RatedReview;
 use super::view::{PlanView, Way};
-use super::{Basis, Drawbacks, Held, HeldFigures, Question};
+use super::{Basis, Drawbacks, Held, HeldFigures, Options, Question};
 use crate::assign::Assignor;
 use crate::health::evidence::Start;
 use crate::model::Name;
@@ -23,7 +24,7 @@ pub struct LazyPlan {
     origin: Origin,
     figures: Option<HeldFigures>,
     /// What follows from them.
-    held: OnceLock<Option<Arc<Held>>>,
+    held: OnceLock<Option<Arc<RatedReview>>>,
     made: OnceLock<Option<Box<Placed>>>,
     way: OnceLock<Option<Box<Way>>>,
     /// Those of the current assignment.
@@ -99,7 +100,11 @@ impl LazyPlan {
     }
 
     fn held(&self, basis: &Basis) -> Option<&Held> {
-        self.held.get_or_init(|| Some(self.figures.as_ref()?.review(basis))).as_deref()
+        Some(&self.review(basis)?.held)
+    }
+
+    fn review(&self, basis: &Basis) -> Option<&RatedReview> {
+        self.held.get_or_init(|| Some(self.figures.as_ref()?.review(basis).into())).as_deref()
     }
 
     fn make(&self, group: &GroupView) -> Option<Box<Placed>> {
@@ -191,6 +196,12 @@ impl GroupView {
     /// The plans and the recommendation that hold for a group with a backlog and known rates.
     pub(crate) fn held(&self) -> Option<&Held> {
         self.lazy_plan.held(self.basis.as_ref()?)
+    }
+
+    /// The list of options that follows from [`Self::held`].
+    pub(in crate::monitor) fn held_options(&self) -> Option<Options> {
+        let basis = self.basis.as_ref()?;
+        self.lazy_plan.review(basis).map(|review| basis.list(&review.held, review.ratings.as_ref()))
     }
 
     /// Whether the user asked for the plan, with a what-if question or `--plan-assignor`.

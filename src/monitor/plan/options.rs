@@ -51,6 +51,13 @@ pub(crate) struct Options {
     preferred: Option<Change>,
 }
 
+/// The rows of a review under the figures of one poll.
+#[derive(Debug)]
+pub(super) struct Ratings {
+    leave: PlanOption,
+    pub changes: Vec<(Choice, PlanOption)>,
+}
+
 /// Whether a change is worth a rebalance. Each side is a drain time and the largest member lag.
 pub(crate) fn is_worthwhile(before: (Drain, u128), after: (Drain, u128)) -> bool {
     match (before.0, after.0) {
@@ -115,13 +122,24 @@ impl Options {
 impl Basis {
     /// The list with the newest figures. The searches for plans and member counts are those of `held`.
     pub(crate) fn options(&self, held: &Held, terms: Terms) -> Options {
-        let Some(comparison) = Comparison::of(self, held, terms) else { return Options::default() };
-        let changes = comparison.rows().map(|(choice, row)| {
+        self.list(held, self.rate(held, terms).as_ref())
+    }
+
+    /// Forecasts each row of a review. `None` if the group has no options.
+    pub(super) fn rate(&self, held: &Held, terms: Terms) -> Option<Ratings> {
+        let comparison = Comparison::of(self, held, terms)?;
+        let changes = comparison.rows().collect();
+        Some(Ratings { leave: comparison.leave, changes })
+    }
+
+    pub(super) fn list(&self, held: &Held, ratings: Option<&Ratings>) -> Options {
+        let Some(Ratings { leave, changes }) = ratings else { return Options::default() };
+        let changes = changes.iter().map(|(choice, row)| {
             // This runs the group's own assignor, so it is left to the rows that are shown.
-            PlanOption { approximate: self.approximation(choice.assignor).is_some(), ..row }
+            PlanOption { approximate: self.approximation(choice.assignor).is_some(), ..row.clone() }
         });
         Options {
-            rows: std::iter::once(comparison.leave.clone()).chain(changes).collect(),
+            rows: std::iter::once(leave.clone()).chain(changes).collect(),
             preferred: held.choices.first().map(|choice| self.change(*choice)),
         }
     }
@@ -173,12 +191,12 @@ impl<'a> Comparison<'a> {
         switches.chain(self.held.scale_outs()).filter_map(|choice| Some((choice, self.row(choice)?)))
     }
 
-    pub(super) fn row(&self, choice: Choice) -> Option<PlanOption> {
+    fn row(&self, choice: Choice) -> Option<PlanOption> {
         let basis = self.solver.basis;
         let solved = self.solver.solve(&choice.question()).ok()?;
         let row = PlanOption::of(basis.change(choice), &solved);
         Some(PlanOption {
-            outcome: self.outcome(&row, self.solver.has_headroom(&solved)),
+            outcome: self.outcome(&row, &solved),
             obstacle: row.change.reassignment().and_then(|switch| basis.obstacle(switch.assignor, self.terms.client)),
             more_members: choice.more_members,
             pools: basis.grow_pools(choice.more_members, self.terms.within),
@@ -186,7 +204,7 @@ impl<'a> Comparison<'a> {
         })
     }
 
-    fn outcome(&self, row: &PlanOption, has_headroom: bool) -> Outcome {
+    fn outcome(&self, row: &PlanOption, solved: &Solved<'_>) -> Outcome {
         let (leave, within) = (&self.leave, self.terms.within);
         let is_in_time = row.drains_within(within);
         // From 32 to 29 minutes is a small gain, but a dearer change must not be advised beside one that is enough.
@@ -195,7 +213,7 @@ impl<'a> Comparison<'a> {
         {
             return Outcome::NoGain;
         }
-        match (has_headroom, is_in_time) {
+        match (self.solver.has_headroom(solved), is_in_time) {
             (true, true) => Outcome::InTime,
             (true, false) => Outcome::Helps,
             (false, _) => Outcome::NoHeadroom,

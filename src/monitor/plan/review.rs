@@ -1,12 +1,13 @@
 //! The costly part of the [list of options](super::options): the plan, the member counts, and what each assignor would
 //! assign. A review finds them once, and they are held while the members own the same partitions.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
 use super::change::Choice;
-use super::options::Comparison;
+use super::options::{Comparison, Ratings};
 use super::solver::{Solved, Solver};
 use super::{Basis, Question};
 use crate::assign::client::Client;
@@ -137,15 +138,25 @@ impl Basis {
     pub(super) fn cheapest_cure(&self, held: &Held, terms: Terms) -> Option<Choice> {
         Comparison::of(self, held, terms)?.rows().find(|(_, row)| row.is_cure()).map(|(choice, _)| choice)
     }
+}
 
-    /// Whether what a review recommended still does what it was chosen for. It may use up its headroom: that is there
+/// A review, rated with the newest figures. The ratings decide whether it still holds, and then become the list, so that a
+/// poll forecasts each row once.
+#[derive(Debug)]
+pub(super) struct RatedReview {
+    pub held: Arc<Held>,
+    pub ratings: Option<Ratings>,
+}
+
+impl RatedReview {
+    /// Whether what the review recommended still does what it was chosen for. It may use up its headroom: that is there
     /// for the noise in the rates.
-    pub(super) fn bears_out(&self, held: &Held, terms: Terms) -> bool {
-        let Some(comparison) = Comparison::of(self, held, terms) else { return held.choices.is_empty() };
-        let Some(choice) = held.choices.first() else {
-            return !comparison.rows().any(|(_, row)| row.is_advisable());
-        };
-        comparison.row(*choice).is_some_and(|row| row.helps() && (!held.is_in_time || row.drains_within(terms.within)))
+    pub(super) fn is_borne_out(&self, within: Duration) -> bool {
+        let mut rows = self.ratings.iter().flat_map(|ratings| &ratings.changes);
+        let Some(recommended) = self.held.choices.first() else { return !rows.any(|(_, row)| row.is_advisable()) };
+        rows.any(|(choice, row)| {
+            choice == recommended && row.helps() && (!self.held.is_in_time || row.drains_within(within))
+        })
     }
 }
 
