@@ -113,7 +113,7 @@ impl Settings {
         let monitor = self.blank_monitor();
         let Some(path) = &self.state else { return Ok((StateFile::default(), monitor)) };
         let selection = self.watch.selection()?;
-        let topics = if self.selects_topics() { self.watch.topics.clone() } else { Vec::new() };
+        let topics = if self.selects_topics() { matchers(&self.watch.topics)? } else { Vec::new() };
         let scope = Scope { topics, is_live: self.files.is_empty() && self.simulation.is_none() };
         Ok(StateFile::open(
             path,

@@ -237,6 +237,11 @@ impl Monitor {
         let mut partitions: Vec<SavedPartition> = partitions.collect();
         partitions
             .sort_by_key(|it| (it.trouble.is_none(), it.trouble, Reverse(it.written.map(|(wall, _)| Reverse(wall)))));
+        // The next run may read only one of the topics, so the worst partition of each comes first.
+        let mut topics = BTreeSet::new();
+        let (mut partitions, others): (Vec<_>, Vec<_>) =
+            partitions.into_iter().partition(|it| it.trouble.is_some() && topics.insert(it.topic.clone()));
+        partitions.extend(others);
         partitions.truncate(MAX_SAVED_PARTITIONS);
         let saved = SavedGroup::new(&tracker.learned, tracker.open_wait(), started.at(seen));
         let mut saved = saved.with_speeds(tracker.kept_up_with());

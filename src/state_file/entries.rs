@@ -1,19 +1,39 @@
 //! Which entries a run reads and replaces. An entry is replaced only by a run that read as much of its group, later.
+//!
+//! An incident belongs to its partitions. A run inherits those of its topics from every entry of the group, and takes them
+//! out of the other entries when it saves. So each partition's trouble is stored once, by the last run that read it.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::format::Section;
 use crate::health::learned::saved::SavedGroup;
 use crate::model::Name;
+use crate::model::pattern::{Pattern, split};
 use crate::monitor::SavedState;
 
 /// What a run looks at.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Scope {
     /// The patterns of `--topic`. Empty for all topics.
-    pub topics: Vec<String>,
+    pub topics: Vec<Pattern>,
     /// It watches a cluster, so it is later than every entry, whatever the clock says.
     pub is_live: bool,
+}
+
+impl Scope {
+    fn reads(&self, topic: &Name) -> bool {
+        self.topics.is_empty() || self.topics.iter().any(|pattern| pattern.is_match(topic.raw()))
+    }
+
+    fn patterns(&self) -> BTreeSet<&str> {
+        self.topics.iter().map(Pattern::text).collect()
+    }
+
+    /// Whether a section has the same patterns, in any order.
+    fn is_that_of(&self, section: &Section) -> bool {
+        self.patterns() == section.topics.iter().flat_map(|list| split(list)).collect()
+    }
 }
 
 #[derive(Default)]
@@ -31,16 +51,24 @@ impl Entries {
 
     /// The state of these groups for each cluster. Which cluster answers is not known yet.
     pub(super) fn selected(&self, is_selected: impl Fn(&Name) -> bool) -> Vec<SavedState> {
-        let mut clusters: BTreeMap<Option<Name>, BTreeMap<Name, SavedGroup>> = BTreeMap::new();
-        for section in
-            self.sections.iter().filter(|section| section.topics.is_empty() || section.topics == self.scope.topics)
-        {
-            let groups = clusters.entry(section.cluster_id.clone()).or_default();
-            for (id, group) in &section.groups {
-                if is_selected(id) && groups.get(id).is_none_or(|other| other.seen < group.seen) {
-                    groups.insert(id.clone(), group.clone());
-                }
+        let mut entries: BTreeMap<_, Vec<(bool, &SavedGroup)>> = BTreeMap::new();
+        for section in &self.sections {
+            let read_as_much = section.topics.is_empty() || self.scope.is_that_of(section);
+            for (id, group) in section.groups.iter().filter(|(id, _)| is_selected(id)) {
+                entries.entry((&section.cluster_id, id)).or_default().push((read_as_much, group));
             }
+        }
+        let mut clusters: BTreeMap<Option<Name>, BTreeMap<Name, SavedGroup>> = BTreeMap::new();
+        for ((cluster_id, id), mut entries) in entries {
+            // What was learned comes from the first.
+            entries.sort_by_key(|(read_as_much, group)| Reverse((*read_as_much, group.seen)));
+            let in_scope = entries.into_iter().map(|(_, group)| {
+                let mut group = group.clone();
+                group.retain_topics(|topic| self.scope.reads(topic));
+                group
+            });
+            let merged = in_scope.reduce(SavedGroup::inherit).map(|group| (id.clone(), group));
+            clusters.entry(cluster_id.clone()).or_default().extend(merged);
         }
         clusters.into_iter().map(|(cluster_id, groups)| SavedState { cluster_id, groups }).collect()
     }
@@ -53,12 +81,12 @@ impl Entries {
             section.groups.retain(|_, group| !group.is_expired(newest));
             !section.groups.is_empty()
         });
-        let mut own =
-            Section { cluster_id: cluster_id.clone(), topics: self.scope.topics.clone(), groups: BTreeMap::new() };
+        let topics = self.scope.patterns().into_iter().map(str::to_owned).collect();
+        let mut own = Section { cluster_id: cluster_id.clone(), topics, groups: BTreeMap::new() };
         if let Some(index) = self
             .sections
             .iter()
-            .position(|section| section.cluster_id == own.cluster_id && section.topics == own.topics)
+            .position(|section| section.cluster_id == own.cluster_id && self.scope.is_that_of(section))
         {
             own = self.sections.remove(index);
         }
@@ -67,9 +95,16 @@ impl Entries {
         }
         self.last_saved = (cluster_id.clone(), BTreeSet::new());
         for (id, group) in groups {
-            if self.scope.is_live || own.groups.get(id).is_none_or(|saved| saved.seen <= group.seen) {
-                own.groups.insert(id.clone(), group.clone());
-                self.last_saved.1.insert(id.clone());
+            let is_earlier = |saved: &SavedGroup| self.scope.is_live || saved.seen <= group.seen;
+            if !own.groups.get(id).is_none_or(is_earlier) {
+                continue;
+            }
+            own.groups.insert(id.clone(), group.clone());
+            self.last_saved.1.insert(id.clone());
+            for section in self.sections.iter_mut().filter(|section| section.cluster_id == *cluster_id) {
+                if let Some(other) = section.groups.get_mut(id).filter(|other| is_earlier(other)) {
+                    other.retain_topics(|topic| !self.scope.reads(topic));
+                }
             }
         }
         self.sections.insert(0, own);

@@ -18,6 +18,9 @@ pub(super) const MAX_GROUP_BYTES: usize = 900;
 pub(super) enum FormatError {
     #[error("it is damaged ({0})")]
     Damaged(#[from] serde_json::Error),
+    /// Some file systems leave that after a loss of power.
+    #[error("it is damaged (all its bytes are zero)")]
+    Zeroed,
     #[error("a newer lagtop wrote it (version {0})")]
     Newer(u32),
 }

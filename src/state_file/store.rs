@@ -84,8 +84,11 @@ impl Store {
         if self.is_unread {
             return Some(Wall::from(SystemTime::now()).plus(LOSS_IS_NEWS_FOR));
         }
+        // One that can be read is somebody's backup: lagtop would not have set it aside.
+        let present = set_aside::names(&self.path).take_while(|path| path.exists());
+        let unusable = present.filter(|path| matches!(read(path), Err(ReadError::Format(_))));
         // A rename sets the time of the last change of status.
-        let renamed = set_aside::names(&self.path).map_while(|path| Some(path.metadata().ok()?.ctime())).max()?;
+        let renamed = unusable.filter_map(|path| Some(path.metadata().ok()?.ctime())).max()?;
         Some(Wall(renamed.saturating_mul(1000)).plus(LOSS_IS_NEWS_FOR))
     }
 
@@ -181,7 +184,11 @@ fn read(path: &Path) -> Result<Vec<Section>, ReadError> {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
         file => file.map_err(ReadError::Inaccessible)?,
     };
-    let text = text_file::read(file, MAX_FILE_BYTES).map_err(|_| ReadError::NoState)?;
+    let bytes = text_file::read_bytes(file, MAX_FILE_BYTES).map_err(|_| ReadError::NoState)?;
+    if !bytes.is_empty() && bytes.iter().all(|byte| *byte == 0) {
+        return Err(FormatError::Zeroed.into());
+    }
+    let text = text_file::read(&bytes[..], MAX_FILE_BYTES).map_err(|_| ReadError::NoState)?;
     // `touch` and `mktemp` make an empty one.
     if text.trim().is_empty() {
         return Ok(Vec::new());

@@ -30,6 +30,12 @@ fn open(path: &Path) -> Store {
     Store::open(path, Scope::default(), warn)
 }
 
+/// `topics` has a blank between the values of `--topic`.
+fn scope(topics: &str, is_live: bool) -> Scope {
+    let lists: Vec<String> = topics.split_whitespace().map(str::to_owned).collect();
+    Scope { topics: crate::collector::matchers(&lists).unwrap(), is_live }
+}
+
 fn decode_first(text: &str) -> Result<SavedState, FormatError> {
     let Section { cluster_id, groups, .. } = decode(text)?.remove(0);
     Ok(SavedState { cluster_id, groups })
@@ -108,9 +114,10 @@ fn a_second_process_only_reads_until_the_first_has_ended() {
 fn what_cannot_be_used_is_set_aside_and_never_overwritten() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("state");
-    let cases: [(&[u8], &str, &str); 2] = [
+    let cases: [(&[u8], &str, &str); 3] = [
         (&VERSION_1.as_bytes()[..200], "state.old", "damaged"),
         (br#"{"lagtop_state": 2, "groups": []}"#, "state.old2", "a newer lagtop"),
+        (&[0; 900], "state.old3", "zero"),
     ];
     for (content, name, cause) in cases {
         fs::write(&path, content).unwrap();
@@ -122,6 +129,25 @@ fn what_cannot_be_used_is_set_aside_and_never_overwritten() {
         assert!(open(&path).lost_until().is_some(), "the next process knows of the loss");
         let warnings = WARNINGS.take();
         assert!(matches!(&warnings[..], [only] if only.contains(name) && only.contains(cause)), "{warnings:?}");
+    }
+}
+
+#[test]
+fn a_backup_is_no_loss() {
+    let folder = tempfile::tempdir().unwrap();
+    fs::write(folder.path().join("state.old"), VERSION_1).unwrap();
+    assert_eq!(open(&folder.path().join("state")).lost_until(), None);
+}
+
+#[test]
+fn an_incident_ends_for_all_selections_when_one_sees_its_partitions_recover() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("state");
+    fs::write(&path, VERSION_1).unwrap();
+    for (topics, stays_open) in [("other", true), ("pay*", false)] {
+        Store::open(&path, scope(topics, true), warn).save(&state("week", &[("billing", 1)]));
+        let billing = &open(&path).entries.selected(|_| true)[0].groups[&Name::new("billing")];
+        assert_eq!(billing.incident.is_some(), stays_open, "{topics}");
     }
 }
 
@@ -190,9 +216,19 @@ mod sequences;
 fn the_open_incidents_of_release_0_5_0_are_read_from_its_file_and_its_recording() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/released");
     let blocks = crate::recording::blocks(fs::File::open(folder.join("8f09a03b.lagtop")).unwrap()).unwrap().unwrap();
-    let recorded = blocks.iter().rev().find_map(crate::recording::Block::learned::<SavedState>).unwrap();
+    let recorded = blocks.iter().rev().find_map(crate::recording::Block::learned).unwrap();
     for state in [read(&folder.join("8f09a03b.state.json")), recorded] {
         assert_eq!(state.groups.keys().map(Name::raw).collect::<Vec<_>>(), ["billing", "mailer"]);
         assert!(text(&state).contains(r#""incident":{"began":1798675948441,"#), "{}", text(&state));
     }
+}
+
+#[test]
+fn each_section_of_release_0_6_0_is_read() {
+    let released = include_str!("../../tests/data/released/c1e4d6b9.state.json");
+    let (sections, mut written) = (decode(released).unwrap(), Vec::new());
+    assert_eq!(sections.iter().map(|section| section.topics.join(" ")).collect::<Vec<_>>(), ["payments", ""]);
+    assert!(sections.iter().all(|section| section.groups[&Name::new("billing")].incident.is_some()));
+    encode(&mut written, &sections[0], &sections[1..]).unwrap();
+    assert_eq!(String::from_utf8(written).unwrap(), released);
 }

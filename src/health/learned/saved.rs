@@ -164,6 +164,35 @@ impl SavedGroup {
         self.kept_up_with.iter().find(|(id, _)| *id == member).map(|(_, rate)| f64::from(*rate))
     }
 
+    /// Drops the partitions of other topics, and the incident if it was theirs alone.
+    pub(crate) fn retain_topics(&mut self, is_kept: impl Fn(&Name) -> bool) {
+        let had_trouble = self.has_troubled_partition();
+        self.partitions.retain(|partition| is_kept(&partition.topic));
+        if had_trouble && !self.has_troubled_partition() {
+            (self.incident, self.open_wait) = (None, None);
+        }
+    }
+
+    /// The same with the partitions that a run with other topics has saved of the group, and with their incident.
+    pub(crate) fn inherit(mut self, mut other: Self) -> Self {
+        other.partitions.retain(|new| {
+            !self.partitions.iter().any(|own| (&own.topic, own.partition) == (&new.topic, new.partition))
+        });
+        if other.has_troubled_partition() {
+            self.incident = self.incident.into_iter().chain(other.incident).min_by_key(|it| (it.latest.0, it.began));
+            (self.seen, self.vanished) = (self.seen.max(other.seen), false);
+            self.open_wait = self.open_wait.or(other.open_wait);
+        }
+        self.alive = self.alive.max(other.alive);
+        self.partitions.append(&mut other.partitions);
+        self.partitions.sort_by_key(|it| (it.trouble.is_none(), it.trouble));
+        self
+    }
+
+    fn has_troubled_partition(&self) -> bool {
+        self.partitions.iter().any(|partition| partition.trouble.is_some())
+    }
+
     /// Makes it smaller. The worst partition goes last, since it keeps the page. Returns false if nothing can go.
     pub(crate) fn drop_least_important(&mut self) -> bool {
         if self.kept_up_with.pop().is_some() {

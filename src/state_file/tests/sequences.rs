@@ -23,7 +23,8 @@ struct Run {
     polls: i64,
     is_live: bool,
     selects_group: bool,
-    selects_topic: bool,
+    topics: &'static str,
+    time_lag: Duration,
 }
 
 impl Run {
@@ -43,7 +44,7 @@ impl Run {
         };
         let mut description = Description { state: GroupState::Empty, ..Description::default() };
         let mut commits = Commits::default();
-        if self.selects_topic {
+        if self.topics != "other" {
             if now < DEATH {
                 let assignment = Some([(id.clone(), [0].into())].into());
                 (description.state, description.members) =
@@ -69,9 +70,10 @@ impl Run {
 
     /// The severity of the group at its end.
     fn on(self, path: &Path) -> Option<Severity> {
-        let topics = if self.selects_topic { Vec::new() } else { vec!["other".to_owned()] };
-        let scope = Scope { topics, is_live: self.is_live };
-        let (mut file, mut monitor) = StateFile::open(path, Monitor::default(), scope, |_| self.selects_group, warn);
+        let (scope, mut preferences) = (scope(self.topics, self.is_live), crate::monitor::Preferences::default());
+        preferences.thresholds.default.time_lag = self.time_lag;
+        let (mut file, mut monitor) =
+            StateFile::open(path, Monitor::new(preferences), scope, |_| self.selects_group, warn);
         monitor.fold(Frame::Hello(Hello {
             format: FORMAT,
             started: Wall(self.start + self.clock_error),
@@ -89,6 +91,7 @@ impl Run {
 #[test]
 fn no_run_loses_an_open_incident() {
     const CLUSTERS: [&str; 2] = ["eu", "us"];
+    const WITH_TOPIC: [&str; 5] = ["", "billing", "billing other", "other,billing", "bill*"];
     let check = |cluster, start| Run {
         cluster,
         start,
@@ -96,7 +99,8 @@ fn no_run_loses_an_open_incident() {
         polls: 1,
         is_live: true,
         selects_group: true,
-        selects_topic: true,
+        topics: "",
+        time_lag: Duration::from_secs(60),
     };
     for seed in 0..30 {
         let (mut rng, folder) = (Rng::with_seed(seed), tempfile::tempdir().unwrap());
@@ -107,7 +111,7 @@ fn no_run_loses_an_open_incident() {
             "only the state shows it"
         );
         for cluster in CLUSTERS {
-            Run { polls: 15, ..check(cluster, DEATH - 5 * MINUTE) }.on(&path);
+            Run { polls: 15, topics: WITH_TOPIC[rng.usize(..5)], ..check(cluster, DEATH - 5 * MINUTE) }.on(&path);
         }
         let mut runs = Vec::new();
         for _ in 0..8 {
@@ -118,7 +122,8 @@ fn no_run_loses_an_open_incident() {
                 is_live,
                 clock_error: if is_live { [0, -10 * MINUTE, -DAY, 10 * MINUTE, 30 * DAY][rng.usize(..5)] } else { 0 },
                 selects_group: rng.usize(..4) > 0,
-                selects_topic: rng.usize(..4) > 0,
+                topics: WITH_TOPIC.get(rng.usize(..7)).unwrap_or(&"other"),
+                time_lag: Duration::from_secs(rng.u64(15..3600)),
                 ..check(CLUSTERS[rng.usize(..2)], if is_live { now } else { rng.i64(DEATH - 2 * DAY..now) })
             };
             run.on(&path);
@@ -126,7 +131,7 @@ fn no_run_loses_an_open_incident() {
         }
         for cluster in CLUSTERS {
             assert_eq!(
-                check(cluster, now + 5 * MINUTE).on(&path),
+                Run { topics: WITH_TOPIC[rng.usize(..5)], ..check(cluster, now + 5 * MINUTE) }.on(&path),
                 Some(Severity::Critical),
                 "seed {seed}, {cluster}: {runs:?}"
             );
