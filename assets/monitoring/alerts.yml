@@ -75,13 +75,15 @@ groups:
 
       # It pages nobody. alertmanager.yml folds the group's own alerts into the one above while this one fires. It outlasts
       # those after a recovery, and ends once the group has been critical for two minutes and has no shared cause. Their own
-      # wait cannot see to that: `keep_firing_for` has kept them firing.
+      # wait cannot see to that: `keep_firing_for` has kept them firing. A group that flaps is never critical for that long,
+      # so the folding also ends 15 minutes after the cause.
       - alert: KafkaConsumerGroupFolded
         expr: >-
           max without (severity, shared_cause) (lagtop:group_shared_cause)
           or (
             max without (alertname, alertstate, severity) (ALERTS{alertname="KafkaConsumerGroupFolded",alertstate="firing"})
             and on (job, instance, group) last_over_time(lagtop:group_severity{severity="critical"}[6m])
+            and on (job, instance, group) last_over_time(lagtop_group_cause_info{shared_cause!=""}[15m])
             unless on (job, instance, group) (
               lagtop:group_severity{severity="critical"}
               unless on (job, instance, group) last_over_time(lagtop_group_severity{severity=~"ok|note|warn"}[2m])
@@ -131,10 +133,13 @@ groups:
             {{ with (first .).Labels }}: {{ .cause }}{{ with .subject }} ({{ . }}){{ end }}{{ end }}{{ else }}
             {{- with printf "lagtop:group_cause{job=%q,instance=%q,group=%q}" $labels.job $labels.instance $labels.group | query -}}
             {{ with (first .).Labels }}: {{ .rule }}{{ with .remedy }}; remedy: {{ . }}{{ end }}{{ end }}{{ end }}{{ end }}
-          # Unlike `command`, this knows what the exporter saw. It runs where the exporter does.
+          # Unlike `command`, this knows what the exporter saw. It runs where the exporter does. The shipped units keep the
+          # file below /var/lib/private, which only root may enter.
           recording: >-
             {{ with printf "last_over_time(lagtop_recording_info{job=%q,instance=%q}[10m])" $labels.job $labels.instance | query -}}
-            lagtop replay '{{ (first .).Labels.path }}' --from=-1m{{ end }}
+            {{ if match "^/var/lib/private/" (first .).Labels.path }}sudo {{ end -}}
+            lagtop replay '{{ (first .).Labels.path }}' --from=-1m
+            --open='{{ reReplaceAll "[^A-Za-z0-9._-]+" "*" $labels.group }}'{{ end }}
           command: &open >-
             lagtop -b '{{ $labels.bootstrap }}' --group='{{ reReplaceAll "[^A-Za-z0-9._-]+" "*" $labels.group }}'
 

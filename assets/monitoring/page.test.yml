@@ -5,7 +5,7 @@ tests:
     interval: 30s
     input_series:
       - {series: 'lagtop_info{bootstrap="b:9092"}', values: 1x40}
-      - {series: 'lagtop_recording_info{path="/night.lagtop"}', values: 1x40}
+      - {series: 'lagtop_recording_info{path="/var/lib/private/lagtop/night.lagtop"}', values: 1x40}
       - {series: 'lagtop_group_severity{owner="data",group="tickets",severity="critical"}', values: 1x40}
       - {series: 'lagtop_group_owner_info{owner="data",exported_owner="shop",group="tickets"}', values: 1x40}
       - {series: 'lagtop_group_diagnosis_info{group="tickets",cause="the cause is unknown"}', values: 1x3 stale}
@@ -17,7 +17,7 @@ tests:
           - exp_labels: {bootstrap: "b:9092", group: tickets, owner: shop, severity: critical}
             exp_annotations:
               summary: "Consumer group tickets is critical: a broker is slow or lost (broker 3)"
-              recording: lagtop replay '/night.lagtop' --from=-1m
+              recording: sudo lagtop replay '/var/lib/private/lagtop/night.lagtop' --from=-1m --open='tickets'
               command: lagtop -b 'b:9092' --group='tickets'
               runbook_url: ""
 
@@ -41,6 +41,19 @@ tests:
         exp_samples: []
       - {expr: *paged, eval_time: 10m30s, exp_samples: [{labels: '{group="fault"}', value: 1}]}
       - {expr: *paged, eval_time: 25m, exp_samples: [{labels: '{group="fault"}', value: 1}]}
+
+  - name: a group that flaps between critical and warn pages after the shared cause
+    interval: 30s
+    input_series:
+      - {series: 'lagtop_info{bootstrap="b:9092"}', values: 1x60}
+      - {series: 'lagtop_group_cause_info{group="flaps",shared_cause="standstill"}', values: 1x9 stale}
+      - series: 'lagtop_group_severity{group="flaps",severity="critical"}'
+        values: 1x9 stale 1x2 stale 1x2 stale 1x2 stale 1x2 stale 1x2 stale 1x2 stale 1x2 stale 1x2 stale 1x2
+      - series: 'lagtop_group_severity{group="flaps",severity="warn"}'
+        values: _x10 1 stale _x2 1 stale _x2 1 stale _x2 1 stale _x2 1 stale _x2 1 stale _x2 1 stale _x2 1 stale _x2 1 stale _x2
+    promql_expr_test:
+      - {expr: *paged, eval_time: 10m, exp_samples: []}
+      - {expr: *paged, eval_time: 21m, exp_samples: [{labels: '{group="flaps"}', value: 1}]}
 
   - name: someone is told of a lost state and of a recording that has stopped
     interval: 30s

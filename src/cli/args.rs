@@ -53,7 +53,7 @@ pub struct Args {
     pub command: Option<Command>,
     #[command(flatten)]
     pub dashboard: Dashboard,
-    /// Defaults for other flags, and thresholds for some groups [default: lagtop/config.toml in $XDG_CONFIG_HOME or
+    /// Read defaults and limits for single groups from this file [default: lagtop/config.toml in $XDG_CONFIG_HOME or
     /// ~/.config] [env: LAGTOP_CONFIG].
     #[arg(long, global = true, value_name = "FILE", help_heading = "Configuration")]
     pub config: Option<PathBuf>,
@@ -62,13 +62,15 @@ pub struct Args {
     #[arg(short = 'P', long, global = true, value_name = "NAME", help_heading = "Configuration")]
     #[arg(action = clap::ArgAction::Append)]
     pub profile: Option<String>,
-    /// Only the groups that the configuration file gives to this owner (repeatable).
+    /// Select the groups that have this owner in the configuration file.
     #[arg(long = "owner", global = true, value_name = "GLOB", help_heading = "Configuration")]
     pub(super) owners: Vec<String>,
-    /// Keep open incidents and learned limits in this file, so that a restart forgets nothing. One process writes it, and
-    /// others read it.
+    /// Keep open incidents and learned limits in this file across restarts. Only one process at a time writes the file.
     #[arg(long, global = true, value_name = "FILE", help_heading = "Configuration")]
     pub(super) state: Option<PathBuf>,
+    /// The value of `replay --open`.
+    #[arg(skip)]
+    pub(super) open: Option<String>,
     /// Where each setting comes from.
     #[arg(skip)]
     pub(super) provenance: Provenance,
@@ -101,9 +103,9 @@ pub enum Command {
     Report(Box<Report>),
     /// Show another assignment for one group, with its moves and its gains.
     Plan(Box<Plan>),
-    /// Find out why a cluster cannot be read, or not wholly: the way to each broker step by step, versions, and ACLs.
+    /// Find out why a cluster cannot be read: test the connection to each broker, and list missing ACLs.
     Doctor(Doctor),
-    /// Print topic hashes and group hashes (KIP-1101), and what the coordinator stored.
+    /// Print the topic hashes (KIP-1101), or predict which groups a change rebalances.
     Hash(Hash),
     /// Record what happens to the groups, without a terminal, for `lagtop replay`.
     Record(Box<Record>),
@@ -192,8 +194,8 @@ pub struct Record {
     /// The recording; `-` is standard output. An existing recording is continued.
     #[arg(short, long, value_name = "FILE")]
     pub output: PathBuf,
-    /// The most space for the recording, such as 500MB. When half of it is used, the file is renamed to FILE.1 and a new
-    /// one begins.
+    /// The size limit of the recording, such as 500MB. At half of the limit, lagtop renames the file to FILE.1 and starts a
+    /// new one.
     #[arg(long, value_name = "SIZE", value_parser = bytes)]
     pub max_size: Option<u64>,
     /// How long to record, from the first poll on; until Ctrl-C if not given.

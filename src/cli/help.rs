@@ -72,7 +72,7 @@ pub(super) fn brief(root: Command) -> Command {
         Some((place, help)) => arg.help(help).help_heading(None).display_order(place),
         None => arg.hide(true),
     };
-    root.about("top for Apache Kafka consumer groups. Without a command: the dashboard.")
+    root.about("top for Apache Kafka consumer groups. It opens the dashboard by default.")
         .mut_args(flag)
         .mut_subcommands(|command| {
             let command = match find(&MAIN_COMMANDS, command.get_name()) {
@@ -108,7 +108,7 @@ pub(super) fn spelled_out(mut words: Vec<OsString>) -> Vec<OsString> {
 /// The command line as `--help` shows it: each common flag beside its text. clap's long form takes three lines for each.
 pub(super) fn compact(command: Command) -> Command {
     let help = Arg::new("help").short('h').long("help").action(ArgAction::HelpShort).global(true);
-    let about = "top for Apache Kafka consumer groups. It only reads. Without a command: the dashboard.";
+    let about = "A read-only top for Apache Kafka consumer groups. Run it without a command for the dashboard.";
     let rare = RARE_FLAGS.map(|flag| format!("--{flag}")).join(" ");
     command
         .about(about)

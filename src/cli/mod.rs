@@ -24,6 +24,7 @@ mod logging;
 mod named;
 mod parse;
 mod property;
+mod recorded_limits;
 mod recordings;
 mod resolve;
 pub mod run;

@@ -9,6 +9,7 @@ use std::time::Duration;
 use super::error::UsageError;
 use super::help::is_address;
 use super::logging::say;
+use super::recorded_limits;
 use super::settings::Settings;
 use crate::alerting::reading::Reading;
 use crate::collector::Selection;
@@ -41,16 +42,26 @@ pub(super) fn cannot_record(path: &Path, error: &io::Error) -> UsageError {
     UsageError::Other(format!("the recording {} cannot be written: {error}", safe(&path.to_string_lossy())))
 }
 
-/// Opens the recordings and plain streams of the settings. Returns a sentence for each time span that they have lost.
+pub(super) struct Opened {
+    pub tape: Tape,
+    /// A sentence for each time span that is lost.
+    pub damage: Vec<String>,
+    /// The reader's settings, over the limits that were recorded at the last of the times.
+    pub settings: Settings,
+    /// There is a `FILE.1` that is not on the tape.
+    pub lacks_earlier_part: bool,
+}
+
+/// Opens the recordings and plain streams of the settings.
 /// `FILE.1` is read too, if one of the `times` needs it.
 /// With pseudonyms, all of it is read into memory, so that no name is left. The groups in them resolve `selection`.
 pub(super) fn open(
     settings: &Settings,
     selection: Option<&Selection>,
-    pseudonyms: Option<&mut Pseudonyms>,
+    mut pseudonyms: Option<&mut Pseudonyms>,
     depth: Verify,
     times: &[String],
-) -> Result<(Tape, Vec<String>), UsageError> {
+) -> Result<Opened, UsageError> {
     let (mut warnings, mut number) = (Vec::new(), 0);
     let mut read = |path: &Path| {
         number += 1;
@@ -76,24 +87,30 @@ pub(super) fn open(
     }
     let mut tape = Tape::of(all);
     // `--max-size` has moved the older half to another file.
-    if let [only] = &settings.files[..]
-        && let Ok(current) = only.canonicalize()
-        && earlier_part(&current).is_file()
+    let mut unread = match &settings.files[..] {
+        [only] => only.canonicalize().ok().map(|current| earlier_part(&current)).filter(|part| part.is_file()),
+        _ => None,
+    };
+    if let Some(part) = &unread
         && times.iter().any(|text| {
             moment(&tape, text, &settings.zone).is_ok_and(|at| at < tape.range().0.plus(STRETCH))
                 && !text.starts_with('+')
         })
-        && let Ok(earlier) = read(&earlier_part(&current))
+        && let Ok(earlier) = read(part)
     {
+        unread = None;
         tape = Tape::of(earlier.into_iter().chain(tape.into_blocks()).collect());
     }
     if let Some(selection) = selection.filter(|selection| selection.is_ambiguous()) {
         selection.resolve(group_ids(&tape).iter().map(Name::raw));
     }
-    if let Some(pseudonyms) = pseudonyms {
+    let last = times.iter().filter_map(|text| moment(&tape, text, &settings.zone).ok()).max();
+    let limits = recorded_limits::at(&tape, last.unwrap_or(tape.range().1)).unwrap_or_default();
+    if let Some(pseudonyms) = &mut pseudonyms {
         tape = anonymize(&tape, pseudonyms).map_err(|error| UsageError::Other(format!("--anonymize: {error}")))?;
     }
-    Ok((tape, warnings))
+    let settings = settings.over_recorded(&limits, pseudonyms.as_deref());
+    Ok(Opened { tape, damage: warnings, settings, lacks_earlier_part: unread.is_some() })
 }
 
 /// Names the patterns of `--group` that match no group at any time of a recording.
@@ -130,7 +147,8 @@ pub(super) fn readings_at(
     mut pseudonyms: Option<&mut Pseudonyms>,
 ) -> Result<(Vec<Reading>, Tape), UsageError> {
     let (selection, zone) = (settings.watch.selection()?, &settings.zone);
-    let (tape, damage) = open(settings, Some(&selection), pseudonyms.as_deref_mut(), Verify::Fully, times)?;
+    let Opened { tape, damage, settings, .. } =
+        open(settings, Some(&selection), pseudonyms.as_deref_mut(), Verify::Fully, times)?;
     for warning in &damage {
         say(warning);
     }

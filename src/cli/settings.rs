@@ -82,8 +82,7 @@ impl Settings {
         rules.extend(std::mem::take(&mut preferences.thresholds.rules).iter().map(GroupRule::from).chain(other_rules));
         let mut rules = RuleBook::new(preferences.thresholds.default, rules, owners);
         rules.has_default_reset = provenance.has_reset;
-        rules.has_default_abandoned_after |=
-            provenance.settings.iter().any(|it| it.key == "thresholds.abandoned-after");
+        rules.has_default_abandoned_after |= provenance.origin_of("thresholds.abandoned-after").is_some();
         let rules = Arc::new(rules);
         let screen = flags.screen.cloned().unwrap_or(Screen { utc: flags.utc, ..Screen::default() });
         Ok(Self {

@@ -9,7 +9,7 @@ use super::connection::Connection;
 use super::error::UsageError;
 use super::logging::say;
 use super::settings::Settings;
-use super::signals;
+use super::signals::{self, Hangup};
 use crate::alerting::watcher::{SourceEnded, Watcher};
 use crate::frame::order;
 use crate::model::name::safe;
@@ -148,17 +148,18 @@ pub(super) fn watch<T>(
     settings: &Settings,
     task: impl AsyncFnOnce(&mut Watcher) -> anyhow::Result<T>,
 ) -> anyhow::Result<Option<T>> {
-    watch_prepared(settings, prepare(settings, Polling::every(settings.interval()))?, task)
+    watch_prepared(settings, prepare(settings, Polling::every(settings.interval()))?, Hangup::Ends, task)
 }
 
 pub(super) fn watch_prepared<T>(
     settings: &Settings,
     start: Start,
+    hangup: Hangup,
     task: impl AsyncFnOnce(&mut Watcher) -> anyhow::Result<T>,
 ) -> anyhow::Result<Option<T>> {
     let (state_file, monitor) = settings.monitor(say)?;
     block_on(async {
-        let shutdown = signals::shutdown()?;
+        let shutdown = signals::shutdown(hangup)?;
         let mut watcher = Watcher::new(start(), monitor, state_file);
         let result = tokio::select! {
             result = task(&mut watcher) => result.map(Some),

@@ -28,8 +28,17 @@ const EVENT: u8 = 4;
 const NOTE: u8 = 5;
 const INTERRUPTED: u8 = 6;
 const PAST: u8 = 7;
-/// What the writer's monitor had learned. It is no fact, and no [`Frame`]: only a reader that skips the past asks for it.
 const LEARNED: u8 = 8;
+const LIMITS: u8 = 9;
+
+/// What the writer's monitor adds to a full snapshot. It is no fact, and no [`Frame`]: a reader has to ask for it.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Attachment {
+    /// What it had learned, for a reader that skips the past.
+    Learned,
+    /// The limits that it judged by.
+    Limits,
+}
 
 #[derive(Debug, Error)]
 pub enum FrameError {
@@ -76,9 +85,15 @@ pub(crate) fn encode_snapshot(
     body(if extent == Extent::Full { FULL } else { PARTIAL }, snapshot, out)
 }
 
-/// Appends what a monitor has learned.
-pub(crate) fn encode_learned(state: &impl serde::Serialize, out: &mut Vec<u8>) -> Result<(), FrameError> {
-    body(LEARNED, state, out)
+pub(crate) fn encode_attachment(
+    kind: Attachment,
+    value: &impl serde::Serialize,
+    out: &mut Vec<u8>,
+) -> Result<(), FrameError> {
+    match kind {
+        Attachment::Learned => body(LEARNED, value, out),
+        Attachment::Limits => body(LIMITS, value, out),
+    }
 }
 
 fn body<T: serde::Serialize>(kind: u8, value: &T, out: &mut Vec<u8>) -> Result<(), FrameError> {
@@ -99,8 +114,9 @@ pub struct Decoder {
     /// The number of bytes in the stream before `buffer`.
     before: u64,
     greeted: bool,
-    /// The payload of the last [`LEARNED`].
+    /// The payloads of the last attachments.
     learned: Option<Vec<u8>>,
+    limits: Option<Vec<u8>>,
 }
 
 impl Decoder {
@@ -139,6 +155,10 @@ impl Decoder {
                 NOTE => Some(Frame::Note(self.read::<Stamped<Note>>(payload)?)),
                 INTERRUPTED => Some(Frame::Interrupted(self.read::<Stamped<Name>>(payload)?)),
                 PAST => Some(Frame::Past(self.read::<Stamped<Past>>(payload)?)),
+                LIMITS => {
+                    self.limits = Some(payload.to_vec());
+                    None
+                }
                 LEARNED => {
                     self.learned = Some(payload.to_vec());
                     None
@@ -157,9 +177,13 @@ impl Decoder {
         }
     }
 
-    /// What the writer had learned, as of the frames so far. `None` if it saved nothing, or nothing that can be read.
-    pub(crate) fn learned<T: DeserializeOwned>(&self) -> Option<T> {
-        self.read(self.learned.as_deref()?).ok()
+    /// The last attachment of a kind among the frames so far. `None` if there is none that can be read.
+    pub(crate) fn attachment<T: DeserializeOwned>(&self, kind: Attachment) -> Option<T> {
+        let payload = match kind {
+            Attachment::Learned => &self.learned,
+            Attachment::Limits => &self.limits,
+        };
+        self.read(payload.as_deref()?).ok()
     }
 
     /// Checks the end of the stream, which must be between two frames.

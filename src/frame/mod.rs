@@ -21,8 +21,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::model::{At, Event, Name, Past, Snapshot, Wall};
 
+pub(crate) use codec::{Attachment, Extent, encode_attachment, encode_snapshot};
 pub use codec::{Decoder, FrameError, encode};
-pub(crate) use codec::{Extent, encode_learned, encode_snapshot};
 pub use order::{Order, Settings};
 pub use pseudonyms::Pseudonyms;
 

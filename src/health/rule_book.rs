@@ -58,10 +58,12 @@ impl GroupRule {
 
     /// Whether it singles its groups out. That a team owns a group does not say that the group is in use.
     fn singles_out_groups(&self) -> bool {
-        let has_limit =
-            self.lag.is_some() || [self.time_lag, self.abandoned_after, self.max_silence].iter().any(Option::is_some);
         let sets_something_else = self.reset.is_some() || self.ownership != Ownership::default();
-        self.groups.text() != "*" && (has_limit || !sets_something_else)
+        self.groups.text() != "*" && (self.has_limit() || !sets_something_else)
+    }
+
+    fn has_limit(&self) -> bool {
+        self.lag.is_some() || [self.time_lag, self.abandoned_after, self.max_silence].iter().any(Option::is_some)
     }
 }
 
@@ -96,8 +98,8 @@ impl GroupSettings {
     }
 }
 
-/// The group of the consumer whose file lagtop connects with.
-#[derive(Debug, Clone)]
+/// The group of the consumer whose file lagtop connects with, or the one that a replay opens.
+#[derive(Debug, Clone, Default)]
 pub(crate) struct OwnGroup {
     pub id: Name,
     pub reset: Option<Reset>,
@@ -132,6 +134,20 @@ impl RuleBook {
         // A program that uses the library can only show its choice by another value.
         let has_default_abandoned_after = default.abandoned_after != Thresholds::default().abandoned_after;
         Self { default, has_default_abandoned_after, rules, owners, ..Self::default() }
+    }
+
+    /// The same rules with other defaults, and over further rules, which they override.
+    pub(crate) fn over(&self, default: Thresholds, below: Vec<GroupRule>) -> Self {
+        Self {
+            has_default_reset: self.has_default_reset,
+            has_default_abandoned_after: self.has_default_abandoned_after,
+            ..Self::new(default, [below, self.rules.clone()].concat(), self.owners.clone())
+        }
+    }
+
+    /// The rules that can change a verdict.
+    pub(crate) fn judging_rules(&self) -> impl Iterator<Item = &GroupRule> {
+        self.rules.iter().filter(|rule| rule.has_limit() || rule.singles_out_groups())
     }
 
     pub(crate) fn set_own_group(&self, group: OwnGroup) {

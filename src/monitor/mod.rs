@@ -15,6 +15,7 @@ mod keeping_up;
 mod lag_curve;
 mod lag_rise;
 mod layout;
+pub(crate) mod limits;
 mod logs;
 mod members;
 mod memory;
@@ -436,7 +437,7 @@ impl Monitor {
         explained
     }
 
-    /// The group that the client's file names.
+    /// The group that the client's file or `replay --open` names.
     pub(crate) fn own_group(&self) -> Option<Name> {
         self.rules.own_group().map(|own| own.id.clone())
     }

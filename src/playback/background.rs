@@ -3,16 +3,17 @@
 use std::io;
 use std::time::{Duration, Instant};
 
-use crate::frame::Frame;
+use crate::frame::{Attachment, Frame};
 use crate::model::name::safe;
 use crate::model::{Name, Wall};
 use crate::monitor::Monitor;
 use crate::recording::{EncodedFrame, Encoder, Piece, Recorder, Status, Target, make_room};
 
-/// What a monitor has learned, to follow the full snapshot that it has just taken in. With it, a reader need not judge the
-/// polls before that. `None` before the cluster has answered.
-pub(super) fn learned_frame(monitor: &Monitor) -> Option<io::Result<EncodedFrame>> {
-    monitor.saved_state().map(|state| EncodedFrame::learned(&state))
+/// What follows the full snapshot that a monitor has just taken in: its limits, and what it has learned once the cluster has
+/// answered. With the latter, a reader need not judge the polls before that.
+pub(super) fn attachments(monitor: &Monitor) -> impl Iterator<Item = io::Result<EncodedFrame>> {
+    let learned = monitor.saved_state().map(|state| EncodedFrame::attachment(Attachment::Learned, &state));
+    learned.into_iter().chain([EncodedFrame::attachment(Attachment::Limits, &monitor.limits())])
 }
 
 /// The time between two attempts to open the file. It is also how long the first waits for the cluster's id.
@@ -20,6 +21,8 @@ const RETRY_AFTER: Duration = Duration::from_secs(10);
 
 pub(crate) struct BackgroundRecorder {
     target: Target,
+    /// Without links, so that an alert can tell when the file is in a folder that systemd opens only to root.
+    real_path: Name,
     /// `None` until the file is open, and after a failure.
     recorder: Option<Recorder>,
     encoder: Encoder,
@@ -43,8 +46,12 @@ pub(crate) struct RecordingState {
 
 impl BackgroundRecorder {
     pub(crate) fn start(target: Target, warn: fn(&str)) -> Self {
+        let target = target.behind_links();
+        let path = std::path::absolute(&target.path).unwrap_or_default();
+        let real_path = path.parent().and_then(|folder| Some(folder.canonicalize().ok()?.join(path.file_name()?)));
         Self {
-            target: target.behind_links(),
+            target,
+            real_path: Name::new(real_path.unwrap_or(path).to_string_lossy()),
             recorder: None,
             encoder: Encoder::default(),
             unwritten: None,
@@ -63,8 +70,8 @@ impl BackgroundRecorder {
 
     /// Sees the monitor after each snapshot.
     pub(crate) fn observe(&mut self, monitor: &Monitor) {
-        if let Some(learned) = std::mem::take(&mut self.is_state_due).then(|| learned_frame(monitor)).flatten() {
-            self.write(learned);
+        if std::mem::take(&mut self.is_state_due) {
+            attachments(monitor).for_each(|attachment| self.write(attachment));
         }
         if let Some(recorder) = &self.recorder {
             let Status { failure, written, .. } = recorder.status();
@@ -82,9 +89,8 @@ impl BackgroundRecorder {
     }
 
     pub(crate) fn state(&self) -> RecordingState {
-        let path = std::path::absolute(&self.target.path).unwrap_or_default();
         RecordingState {
-            path: Name::new(path.to_string_lossy()),
+            path: self.real_path.clone(),
             is_written: self.recorder.is_some() && self.failure.is_none(),
             beginning: self.recorder.as_ref().and_then(Recorder::beginning),
         }

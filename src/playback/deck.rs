@@ -8,7 +8,7 @@ use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 
 use super::live::{between_copies, is_large};
 use super::preview::without_history;
-use super::{News, Player, Timeline, learned_frame};
+use super::{News, Player, Timeline, attachments};
 use crate::frame::Frame;
 use crate::model::{At, Name};
 use crate::monitor::view::View;
@@ -223,10 +223,10 @@ impl Deck {
         }
     }
 
-    /// Keeps what a monitor has learned, right after a full snapshot.
-    pub(crate) fn keep_learned(&self, monitor: &Monitor) {
-        if let Some(learned) = (self.records || self.has_past()).then(|| learned_frame(monitor)).flatten() {
-            self.ask(Request::Frame(learned));
+    /// Keeps a monitor's limits and what it has learned, right after a full snapshot.
+    pub(crate) fn keep_attachments(&self, monitor: &Monitor) {
+        if self.records || self.has_past() {
+            attachments(monitor).for_each(|attachment| self.ask(Request::Frame(attachment)));
         }
     }
 
@@ -354,7 +354,7 @@ impl Runner {
 
     fn add(&mut self, frame: std::io::Result<EncodedFrame>) {
         if let (Ok(EncodedFrame::Hello(hello)), Some(recorder)) = (&frame, &self.recorder)
-            && let Err(error) = recorder.check_source(hello)
+            && let Err(error) = recorder.check_source(hello, None)
         {
             self.refuse_recording(&error);
         }
@@ -368,7 +368,7 @@ impl Runner {
     fn begin_recording(&mut self, target: Target) -> std::io::Result<()> {
         let mut recorder = Recorder::start(target)?;
         if let Some(hello) = self.player.hello() {
-            recorder.check_source(hello)?;
+            recorder.check_source(hello, None)?;
         }
         self.player.begin_recording().for_each(|piece| recorder.write(piece));
         self.recorder = Some(recorder);

@@ -16,7 +16,7 @@ use std::time::Duration;
 use super::constant_delay::ConstantDelays;
 use super::cursor::Cursor;
 use super::relevance::OnTheirOwn;
-use crate::frame::Frame;
+use crate::frame::{Attachment, Frame};
 use crate::health::Verdict;
 use crate::health::learned::WaitKind;
 use crate::health::learned::saved::SavedGroup;
@@ -141,7 +141,8 @@ impl<'a> Shortcut<'a> {
     /// What the recorder knew at the beginning of a block, about the cluster of a view.
     fn saved(&self, number: usize, view: &View) -> SavedState {
         let block = self.tape.block(number);
-        let saved = block.and_then(Block::learned::<SavedState>).filter(|state| state.cluster_id == view.cluster.id);
+        let saved = block.and_then(|block| block.attachment::<SavedState>(Attachment::Learned));
+        let saved = saved.filter(|state| state.cluster_id == view.cluster.id);
         // A recorder that began later than the tape may not have seen the waits of a group.
         let has_seen_all = block.is_some_and(|block| block.started == self.tape.started());
         let mut groups = saved.unwrap_or_default().groups;

@@ -27,7 +27,7 @@ use crate::model::At;
 use crate::monitor::view::View;
 use crate::monitor::{Monitor, Preferences};
 use crate::recording::{Follower, Tape};
-use background::learned_frame;
+use background::attachments;
 use crossing::Crossing;
 use cursor::Cursor;
 

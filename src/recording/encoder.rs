@@ -7,7 +7,7 @@ use xxhash_rust::xxh3::{Xxh3Default, xxh3_64};
 use super::columns::Columns;
 use super::zstd::Compressor;
 use super::{Head, VERSION};
-use crate::frame::{Frame, Hello, encode, encode_learned};
+use crate::frame::{Attachment, Frame, Hello, encode, encode_attachment};
 use crate::model::{At, Wall};
 
 /// zstd's level. Higher ones take much longer and save a few percent, since little is left to find.
@@ -40,8 +40,8 @@ pub(crate) enum EncodedFrame {
         kind: FrameKind,
         bytes: Vec<u8>,
     },
-    /// What a monitor has learned up to the full snapshot before it.
-    Learned(Vec<u8>),
+    /// It belongs to the full snapshot before it.
+    Attachment(Vec<u8>),
 }
 
 /// What a frame means for blocks and views.
@@ -67,10 +67,10 @@ impl EncodedFrame {
         Ok(Self::Stamped { at: frame.at().unwrap_or_default(), kind, bytes })
     }
 
-    pub(crate) fn learned(state: &impl serde::Serialize) -> io::Result<Self> {
+    pub(crate) fn attachment(kind: Attachment, value: &impl serde::Serialize) -> io::Result<Self> {
         let mut bytes = Vec::new();
-        encode_learned(state, &mut bytes).map_err(io::Error::other)?;
-        Ok(Self::Learned(bytes))
+        encode_attachment(kind, value, &mut bytes).map_err(io::Error::other)?;
+        Ok(Self::Attachment(bytes))
     }
 }
 
@@ -115,7 +115,7 @@ impl Encoder {
                 self.hello = Some(Hello { started, ..*hello });
                 return Ok(Vec::new());
             }
-            EncodedFrame::Learned(bytes) => {
+            EncodedFrame::Attachment(bytes) => {
                 if let Some(block) = &mut self.block {
                     block.waiting.extend(bytes);
                 }

@@ -94,10 +94,17 @@ impl Rotated {
         if rotated.hello.is_some() { Ok(rotated) } else { Err(rotated.conflict()) }
     }
 
-    /// Fails if it has another source than `new`.
-    pub(super) fn check_same_source(&self, new: &Hello) -> io::Result<()> {
+    pub(super) fn cluster_id(&self) -> Option<Name> {
+        blocks_of(&self.path).ok()?.iter().rev().find_map(cluster_of)
+    }
+
+    /// Fails if it has another source than `new`. Only the id of its cluster shows that another bootstrap list is none.
+    pub(super) fn check_same_source(&self, new: &Hello, cluster_id: Option<&Name>) -> io::Result<()> {
+        let has_same_id = || cluster_id.is_some() && self.cluster_id().as_ref() == cluster_id;
         // Each random key gives the cluster another pseudonym.
-        let is_same = |old: &Hello| check_same_kind(old, new).is_ok() && (new.pseudonyms || old.cluster == new.cluster);
+        let is_same = |old: &Hello| {
+            check_same_kind(old, new).is_ok() && (new.pseudonyms || old.cluster == new.cluster || has_same_id())
+        };
         if self.hello.as_ref().is_none_or(is_same) { Ok(()) } else { Err(self.conflict()) }
     }
 

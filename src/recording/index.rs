@@ -15,7 +15,7 @@ use super::zstd::is_whole;
 use super::{
     Head, LONGEST_HEAD, Piece, Reached, RecordingError, SIGNATURE_BYTES, Stream, VERSION, is_recording, unreadable,
 };
-use crate::frame::{Frame, Hello};
+use crate::frame::{Attachment, Frame, Hello};
 use crate::model::{At, Wall};
 
 /// How much of a file is searched at once.
@@ -77,11 +77,11 @@ impl Block {
         }
     }
 
-    /// What its writer had learned when it began, if it saved that. It lies between the first two snapshots.
-    pub(crate) fn learned<T: serde::de::DeserializeOwned>(&self) -> Option<T> {
+    /// What its writer attached when it began. It lies between the first two snapshots.
+    pub(crate) fn attachment<T: serde::de::DeserializeOwned>(&self, kind: Attachment) -> Option<T> {
         let mut stream = self.open(None).ok()?;
         std::iter::from_fn(|| stream.next_frame().ok().flatten()).filter(Frame::is_shown).nth(1);
-        stream.learned()
+        stream.attachment(kind)
     }
 
     /// Takes in what was appended to its file, if it is the last block there.

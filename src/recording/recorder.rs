@@ -11,7 +11,7 @@ use std::time::Duration;
 use super::Piece;
 use super::files::{self, Conflict, Rotated};
 use crate::frame::Hello;
-use crate::model::Wall;
+use crate::model::{Name, Wall};
 
 /// The most pieces that wait for a slow disk.
 const WAITING: usize = 1000;
@@ -99,9 +99,14 @@ impl Recorder {
     }
 
     /// Fails if the frames of this source do not belong with those on disk. Call it before the first write.
-    pub(crate) fn check_source(&self, hello: &Hello) -> io::Result<()> {
+    pub(crate) fn check_source(&self, hello: &Hello, cluster_id: Option<&Name>) -> io::Result<()> {
         self.found.continued.iter().try_for_each(|existing| files::check_same_kind(existing, hello))?;
-        self.found.rotated.iter().try_for_each(|rotated| rotated.check_same_source(hello))
+        self.found.rotated.iter().try_for_each(|rotated| rotated.check_same_source(hello, cluster_id))
+    }
+
+    /// The id of the cluster in `FILE.1`.
+    pub(crate) fn earlier_cluster(&self) -> Option<Name> {
+        self.found.rotated.as_ref()?.cluster_id()
     }
 
     /// When the oldest part on disk begins.
@@ -248,7 +253,7 @@ impl Writer {
 mod tests {
     use super::*;
     use crate::frame::{FORMAT, Frame, Stamped};
-    use crate::model::{At, Group, Name, Snapshot};
+    use crate::model::{At, Group, Snapshot};
     use crate::recording::{Encoder, Stream};
     use std::path::Path;
 

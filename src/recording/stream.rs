@@ -9,7 +9,7 @@ use super::columns::Columns;
 use super::parts::Parts;
 use super::zstd::Decompressor;
 use super::{Head, RecordingError, SIGNATURE_BYTES, VERSION, is_recording, unreadable};
-use crate::frame::{Decoder, Frame, Gap, Hello, Level, Note, Stamped};
+use crate::frame::{Attachment, Decoder, Frame, Gap, Hello, Level, Note, Stamped};
 use crate::model::figures::duration;
 use crate::model::{At, Wall};
 
@@ -149,9 +149,9 @@ impl Stream {
         self.reached
     }
 
-    /// What its writer had learned, if that was among the frames so far.
-    pub(super) fn learned<T: serde::de::DeserializeOwned>(&self) -> Option<T> {
-        self.decoder.learned()
+    /// The last attachment of a kind among the frames so far.
+    pub(super) fn attachment<T: serde::de::DeserializeOwned>(&self, kind: Attachment) -> Option<T> {
+        self.decoder.attachment(kind)
     }
 
     /// The next frame; `None` at the end. After an error, the stream has ended.

@@ -216,7 +216,7 @@ mod sequences;
 fn the_open_incidents_of_release_0_5_0_are_read_from_its_file_and_its_recording() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/released");
     let blocks = crate::recording::blocks(fs::File::open(folder.join("8f09a03b.lagtop")).unwrap()).unwrap().unwrap();
-    let recorded = blocks.iter().rev().find_map(crate::recording::Block::learned).unwrap();
+    let recorded = blocks.iter().rev().find_map(|block| block.attachment(crate::frame::Attachment::Learned)).unwrap();
     for state in [read(&folder.join("8f09a03b.state.json")), recorded] {
         assert_eq!(state.groups.keys().map(Name::raw).collect::<Vec<_>>(), ["billing", "mailer"]);
         assert!(text(&state).contains(r#""incident":{"began":1798675948441,"#), "{}", text(&state));

@@ -151,7 +151,7 @@ impl Task {
             }
         });
         if is_full {
-            self.deck.keep_learned(&self.monitor);
+            self.deck.keep_attachments(&self.monitor);
         }
         if is_shown {
             self.deck.look(&self.monitor);

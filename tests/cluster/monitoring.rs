@@ -118,11 +118,13 @@ fn alerts_and_checks_follow_an_incident() {
     prometheus.wait_for(r#"sum(kafka_consumergroup_lag{consumergroup="behind"}) == 6"#);
     let dashboard: Value =
         serde_json::from_reader(File::open(format!("{ASSETS}/grafana-dashboard.json")).unwrap()).unwrap();
-    for target in dashboard["panels"].as_array().unwrap().iter().flat_map(|panel| panel["targets"].as_array().unwrap())
-    {
-        prometheus.wait_for(
-            &target["expr"].as_str().unwrap().replace("$instance", &exporter.address).replace("$group", ".*"),
-        );
+    let query = |target: &Value| {
+        target["expr"].as_str().unwrap().replace("$instance", &exporter.address).replace("$group", ".*")
+    };
+    let targets = dashboard["panels"].as_array().unwrap().iter().flat_map(|panel| panel["targets"].as_array().unwrap());
+    let (tables, charts): (Vec<_>, Vec<_>) = targets.partition(|target| target["format"] == "table");
+    for chart in charts {
+        prometheus.wait_for(&query(chart));
     }
 
     // The consumer stops, and comes back.
@@ -130,6 +132,8 @@ fn alerts_and_checks_follow_an_incident() {
     members.pop().unwrap().close();
     kafka.produce("payments", 0, 50);
     prometheus.wait_for(alert);
+    let cause = r#"lagtop_group_diagnosis_info{group="billing",cause="records have no consumer"}"#;
+    prometheus.wait_for(&format!("{} and on (group, cause) {cause}", query(tables[0])));
     let (_, alerts) = get(&prometheus.address, "/api/v1/alerts").unwrap();
     assert!(alerts.contains(&format!("lagtop -b '{bootstrap}' --group='billing'")), "{alerts}");
     check(&["-g", "billing"], 2, "billing: STOPPED");

@@ -171,3 +171,21 @@ fn a_wrong_password_is_named_and_fails_a_timed_recording() {
     let last = ran.err.lines().last().unwrap();
     assert!(last.contains("nothing was read") && last.contains("authentication failed"), "{ran:?}");
 }
+
+#[test]
+fn a_changed_bootstrap_list_is_followed_but_no_other_cluster_is_replaced() {
+    let (folder, bootstrap) = (tempfile::tempdir().unwrap(), shared().bootstrap());
+    let record = |servers: &str, file: &str| {
+        let line = ["record", "-b", servers, "-g", "none", "--for", "3s", "--max-size", "1MB", "-o", file];
+        run(lagtop(&line).current_dir(&folder))
+    };
+    assert_eq!(record(&bootstrap, "own.1").code, Some(0));
+    let continued = record(&format!("{bootstrap},{bootstrap}"), "own");
+    assert_eq!(continued.code, Some(0), "{continued:?}");
+    let of_other = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/cluster-faults.lagtop");
+    std::fs::copy(of_other, folder.path().join("other.1")).unwrap();
+    let refused = record(&bootstrap, "other");
+    assert!(refused.code == Some(2) && refused.err.contains("would replace"), "{refused:?}");
+    let is_written = ["own", "other"].map(|file| folder.path().join(file).metadata().unwrap().len() > 0);
+    assert_eq!(is_written, [true, false]);
+}

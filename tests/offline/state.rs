@@ -116,6 +116,8 @@ fn a_report_reads_the_earlier_part_and_says_what_it_does_not_cover() {
         |from| run(lagtop(&["report", "night", "--format", "markdown", "--from", from]).current_dir(&folder)).out;
     let [long, short] = ["2020-01-01T00:00", "+1m"].map(report);
     assert!(long.contains("slow-drop") && long.contains("Not covered: 2020-01-01"), "{long}");
+    let newer = run(lagtop(&["report", "night", "--format", "markdown"]).current_dir(&folder)).out;
+    assert!(!newer.contains("slow-drop") && newer.contains("Not covered: the time before"), "{newer}");
     assert!(!short.contains("slow-drop") && !short.contains("Not covered"), "{short}");
 }
 

@@ -55,7 +55,7 @@ pub struct Cluster {
     /// Brokers to connect to first.
     #[arg(short = 'b', long, value_name = "HOST:PORT,...")]
     pub bootstrap_server: Option<String>,
-    /// Read connection settings from a client properties file: that of the Apache tools, librdkafka or Spring.
+    /// Read connection settings from the file of a Java, librdkafka or Spring Boot client.
     #[arg(short = 'c', long, value_name = "FILE")]
     pub command_config: Option<PathBuf>,
     /// Connect as kcat does with this file, such as ~/.config/kcat.conf.
@@ -65,8 +65,7 @@ pub struct Cluster {
     /// KEY=@FILE reads a file, KEY=env:NAME a variable.
     #[arg(short = 'X', long = "property", value_name = "KEY=VALUE")]
     pub properties: Vec<String>,
-    /// Log in by OAUTHBEARER with the token that this command prints, such as a cloud's signer. It runs where the Kafka
-    /// client runs, and again before the token ends.
+    /// Log in with the OAuth token that this command prints. The collector runs the command again before the token expires.
     #[arg(long, value_name = "COMMAND")]
     pub token_command: Option<String>,
     /// Read the cluster from another host, as in 'ssh jump lagtop'. lagtop appends `collect --orders`.
@@ -101,14 +100,14 @@ impl fmt::Debug for Cluster {
 #[derive(Debug, Clone, Default, ClapArgs)]
 #[command(next_help_heading = "Selection")]
 pub struct Watch {
-    /// Groups to watch (globs with commas between them, repeatable); all groups if not given.
+    /// Watch only these groups. Separate globs with commas, or repeat the flag.
     #[arg(short = 'g', long = "group", value_name = "GLOB")]
     pub groups: Vec<String>,
     /// Groups to leave out (glob, repeatable); overrides --group.
     #[arg(long = "exclude-group", value_name = "GLOB")]
     pub exclude_groups: Vec<String>,
-    /// Topics whose partitions count (globs, repeatable); all topics if not given. The dashboard and the table leave
-    /// out groups that read none of them.
+    /// Count only the partitions of these topics (globs, repeatable). Groups that read none of them are left out of the
+    /// dashboard and the table.
     #[arg(short = 't', long = "topic", value_name = "GLOB")]
     pub topics: Vec<String>,
     /// Time between two polls, such as 2s or 1m; at least 500ms.
@@ -121,7 +120,7 @@ pub struct Watch {
     /// How far back to read the coordinator log: a time such as 1h, or `all`. The default stops at about 20 MB.
     #[arg(long, value_name = "TIME|all", default_value = "6h", value_parser = history)]
     pub log_history: Option<History>,
-    /// Whether to judge groups on what was before the start. Without it, a group that is behind has no trend at first.
+    /// Whether to look up how groups did before lagtop started. With `off`, a lagging group has no trend at first.
     #[arg(long = "history", value_enum, default_value_t)]
     pub past: PastMode,
     /// The consumers' isolation.level, which no API reports. With read_committed, lag ends at the last stable offset,
@@ -151,7 +150,7 @@ pub struct Planning {
     /// lagtop infers it from the group's first commits.
     #[arg(long, value_enum, default_value_t, hide_default_value = true)]
     pub assume_reset: Reset,
-    /// How many rebalances of a group, in what time (at most 1h), are a storm.
+    /// How many rebalances within what time (at most 1h) count as a rebalance storm.
     #[arg(long, value_name = "COUNT/TIME", default_value_t)]
     pub storm: Storm,
     /// The assignor to compare with the current assignment: lag-balanced, lag-based, range, roundrobin, sticky,
@@ -167,11 +166,11 @@ pub struct Judging {
     /// A partition with a lag of more than N records is lagging, whatever its time lag. If not given, only time counts.
     #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = records)]
     pub lag: Option<u64>,
-    /// Older records are late. With --group, nothing that lagtop learns raises this limit.
+    /// How long records may wait before a group counts as behind. With --group, lagtop never learns a higher limit.
     #[arg(long, value_name = "TIME", default_value = "1m", value_parser = longer_than)]
     pub time_lag: Duration,
-    /// How much history of lags and commits to keep, from 1m to 24h. Any time needs the same memory: about
-    /// 2.5 KB a partition and 2 KB a partition of a group.
+    /// How much history of lags and commits to keep, from 1m to 24h. A longer history takes no more memory: about 2.5 KB
+    /// for each partition, and 2 KB for each group that reads it.
     #[arg(long, value_name = "TIME", default_value = "1h", value_parser = keep)]
     pub keep: Duration,
     /// Whether to say what would help a group (docs/reference/advice.md).
@@ -231,8 +230,8 @@ pub struct Recording {
     /// Record to this file while the dashboard is open. An existing recording is continued.
     #[arg(long, value_name = "FILE")]
     pub record: Option<PathBuf>,
-    /// The most space for the recording, such as 500MB. When half of it is used, the file is renamed to FILE.1 and a new
-    /// one begins.
+    /// The size limit of the recording, such as 500MB. At half of the limit, lagtop renames the file to FILE.1 and starts a
+    /// new one.
     #[arg(long, value_name = "SIZE", value_parser = bytes)]
     pub max_size: Option<u64>,
     /// How much of the past to keep in memory, so that `[` goes back to it; 0s: nothing. At most 64 MB, compressed.

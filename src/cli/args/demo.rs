@@ -20,13 +20,13 @@ pub struct Simulation {
 #[derive(Debug, ClapArgs)]
 #[command(after_help = "Examples:\n  lagtop demo\n  lagtop demo --scenario storm\n  lagtop demo --list")]
 pub struct Demo {
-    /// What happens: the tour, or one scene; skew@30s begins 30 seconds later.
+    /// Play the whole tour or one scene. skew@30s starts 30 seconds into the scene skew.
     #[arg(long, value_name = "NAME[@TIME]", default_value_t)]
     pub scenario: Scenario,
     /// List the scenarios.
     #[arg(long)]
     pub list: bool,
-    /// How many times faster than real time it goes, at most 60.
+    /// Run the simulation this many times faster than real time, at most 60.
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=60))]
     pub speed: u32,
     /// The seed of ids, offsets and small variations. The same seed gives the same figures.

@@ -31,7 +31,7 @@ pub struct Hash {
     /// (docs/reference/metadata-hash.md). Of all groups if none is given.
     #[arg(long, value_name = "CHANGE", num_args = 1..)]
     pub what_if: Vec<Edit>,
-    /// What it costs the brokers to notice changed metadata of these groups, in each of the ways that KIP-1101 compares.
+    /// Estimate the work that brokers need to detect metadata changes for these groups, under each strategy of KIP-1101.
     #[arg(long, hide = true)]
     pub cost: bool,
     /// Compute from a file instead of a cluster: the output of `lagtop hash --format json`, or topics with ids and racks

@@ -104,8 +104,8 @@ pub struct Exporter {
     /// Also record to this file, for `replay` and `report` after a page. An existing recording is continued.
     #[arg(long, value_name = "FILE")]
     pub(in crate::cli) record: Option<PathBuf>,
-    /// The most space for the recording, such as 500MB. When half of it is used, the file is renamed to FILE.1 and a new
-    /// one begins.
+    /// The size limit of the recording, such as 500MB. At half of the limit, lagtop renames the file to FILE.1 and starts a
+    /// new one.
     #[arg(long, value_name = "SIZE", value_parser = bytes)]
     pub(in crate::cli) max_size: Option<u64>,
     #[command(flatten)]

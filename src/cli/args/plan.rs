@@ -79,7 +79,7 @@ pub struct Plan {
     /// How far back to read the coordinator log: a time such as 1h, or `all`. The default stops at about 20 MB.
     #[arg(long, value_name = "TIME|all", default_value = "6h", value_parser = history)]
     pub log_history: Option<History>,
-    /// Whether to judge groups on what was before the start. Without it, a group that is behind has no trend at first.
+    /// Whether to look up how groups did before lagtop started. With `off`, a lagging group has no trend at first.
     #[arg(long = "history", value_enum, default_value_t)]
     pub past: PastMode,
     /// The consumers' isolation.level, which no API reports. With read_committed, lag ends at the last stable offset,

@@ -6,6 +6,8 @@ use super::anonymize::Anonymize;
 use super::common::{Judging, Log, Planning, Screen};
 
 #[derive(Debug, clap::Args)]
+// A released struct gets no new field, so the value of this flag is in `Args`.
+#[command(arg = clap::arg!(--open <GLOB> "Start with the cursor on this group"))]
 pub struct Replay {
     /// The recording; `-` is standard input. Several recordings of one cluster are played in a row.
     #[arg(required = true, value_name = "FILE")]

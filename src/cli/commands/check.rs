@@ -10,6 +10,7 @@ use crate::cli::clusters::{self, Each};
 use crate::cli::error::first_paragraph;
 use crate::cli::recordings::reading_at;
 use crate::cli::settings::Settings;
+use crate::cli::signals::Hangup;
 use crate::cli::sources::{self, Polling, Start};
 use crate::collector::matchers;
 use crate::monitor::view::View;
@@ -48,8 +49,10 @@ fn check(args: &args::Check, settings: &Settings) -> anyhow::Result<Check> {
 
 fn of_cluster(args: &args::Check, (check, settings): (&Check, &Settings), start: Start) -> anyhow::Result<Outcome> {
     let timeout = args.wait.unwrap_or(args.timeout);
-    sources::watch_prepared(settings, start, async |watcher| Ok(check.watch(watcher, timeout, show_progress).await?))?
-        .context("interrupted")
+    sources::watch_prepared(settings, start, Hangup::Ends, async |watcher| {
+        Ok(check.watch(watcher, timeout, show_progress).await?)
+    })?
+    .context("interrupted")
 }
 
 fn show_progress(view: &View) {

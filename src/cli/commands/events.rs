@@ -10,7 +10,7 @@ use crate::alerting::events::EventCursor;
 use crate::cli::args::monitoring::{EventFormat, Events};
 use crate::cli::error::UsageError;
 use crate::cli::logging::say;
-use crate::cli::recordings::{open, warn_of_unmatched};
+use crate::cli::recordings::{Opened, open, warn_of_unmatched};
 use crate::cli::settings::Settings;
 use crate::cli::sources;
 use crate::health::rebalances::GroupEvent;
@@ -50,7 +50,7 @@ fn of_cluster(format: EventFormat, settings: &Settings) -> anyhow::Result<()> {
 
 fn of_recording(format: EventFormat, settings: &Settings) -> anyhow::Result<()> {
     let selection = settings.watch.selection().map_err(UsageError::from)?;
-    let (tape, damage) = open(settings, Some(&selection), None, Verify::Fully, &[])?;
+    let Opened { tape, damage, ref settings, .. } = open(settings, Some(&selection), None, Verify::Fully, &[])?;
     for warning in &damage {
         say(warning);
     }

@@ -10,6 +10,7 @@ use crate::cli::args::Exporter;
 use crate::cli::error::UsageError;
 use crate::cli::logging::say;
 use crate::cli::settings::Settings;
+use crate::cli::signals::Hangup;
 use crate::cli::sources::{self, Polling};
 use crate::collector::matchers;
 use crate::playback::BackgroundRecorder;
@@ -19,7 +20,8 @@ pub(in crate::cli) fn run(args: &Exporter, settings: &Settings) -> anyhow::Resul
     let topics = matchers(&settings.watch.topics)?;
     let extras = args.series.extras(settings.selects_groups());
     let polling = Polling { all_topics: extras.has_all_topics(), ..Polling::every(settings.interval()) };
-    sources::watch_prepared::<()>(settings, sources::prepare(settings, polling)?, async |watcher| {
+    let start = sources::prepare(settings, polling)?;
+    sources::watch_prepared::<()>(settings, start, Hangup::EndsWithTerminal, async |watcher| {
         let listener = listen(&args.listen).await?;
         if let Some(path) = args.record.clone() {
             watcher.record(BackgroundRecorder::start(Target { path, max_size: args.max_size }, say));

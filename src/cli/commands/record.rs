@@ -8,15 +8,17 @@ use anyhow::{bail, ensure};
 use tokio::time::{Instant, sleep_until};
 
 use crate::cli::args::Record;
+use crate::cli::error::UsageError;
 use crate::cli::logging::say;
 use crate::cli::recordings::{cannot_record, start_recorder};
 use crate::cli::settings::Settings;
 use crate::cli::signals;
 use crate::cli::sources::{self, Polling};
-use crate::frame::Frame;
+use crate::frame::{Frame, Stamped};
+use crate::model::Name;
 use crate::model::figures::{byte_size, duration};
 use crate::model::name::safe;
-use crate::recording::{Encoder, Recorder};
+use crate::recording::{Encoder, Piece, Recorder};
 use crate::source::availability::Availability;
 use crate::source::{Input, Source};
 
@@ -33,9 +35,10 @@ pub(in crate::cli) fn run(args: &Record, settings: &Settings) -> anyhow::Result<
         availability: Availability::default(),
         began: Instant::now(),
         write_failure: None,
+        held_back: None,
     };
     let ended = sources::block_on(async {
-        let shutdown = signals::shutdown()?;
+        let shutdown = signals::shutdown(signals::Hangup::Ends)?;
         let mut source = start().anonymous(pseudonyms);
         let ended = tokio::select! {
             ended = recording.follow(&mut source) => ended,
@@ -56,6 +59,8 @@ struct Recording<'a> {
     began: Instant,
     /// The last failure that the user was told.
     write_failure: Option<String>,
+    /// `FILE.1` has another bootstrap list, so nothing is written until the cluster's id shows that it is the same one.
+    held_back: Option<Vec<Piece>>,
 }
 
 impl Recording<'_> {
@@ -84,14 +89,36 @@ impl Recording<'_> {
     }
 
     fn write(&mut self, frame: &Frame) -> anyhow::Result<()> {
-        if let Frame::Hello(hello) = frame {
-            self.recorder.check_source(hello).map_err(|error| cannot_record(&self.args.output, &error))?;
-        }
         if let Some(change) = self.availability.observe(frame) {
             announce(&change.to_string());
         }
-        self.encoder.push(frame)?.into_iter().for_each(|piece| self.recorder.write(piece));
+        let is_first = self.encoder.hello().is_none();
+        let pieces = self.encoder.push(frame)?;
+        match frame {
+            Frame::Hello(_) if is_first && self.check_source(None).is_err() => {
+                // What would not fit even with the same id is refused at once.
+                self.check_source(self.recorder.earlier_cluster().as_ref())?;
+                self.held_back = Some(Vec::new());
+            }
+            Frame::Full(Stamped { body, .. }) | Frame::Partial(Stamped { body, .. }) if self.held_back.is_some() => {
+                let cluster_id = body.cluster.as_ref().and_then(|cluster| cluster.id.as_ref());
+                if cluster_id.is_some() || body.progress.is_some_and(|progress| progress.all_seen) {
+                    self.check_source(cluster_id)?;
+                    self.held_back.take().into_iter().flatten().for_each(|piece| self.recorder.write(piece));
+                }
+            }
+            _ => {}
+        }
+        match &mut self.held_back {
+            Some(held_back) => held_back.extend(pieces),
+            None => pieces.into_iter().for_each(|piece| self.recorder.write(piece)),
+        }
         Ok(())
+    }
+
+    fn check_source(&self, cluster_id: Option<&Name>) -> Result<(), UsageError> {
+        let checked = self.encoder.hello().map_or(Ok(()), |hello| self.recorder.check_source(hello, cluster_id));
+        checked.map_err(|error| cannot_record(&self.args.output, &error))
     }
 
     fn report_status(&mut self) {
@@ -118,6 +145,11 @@ impl Recording<'_> {
 
     fn finish(mut self) -> anyhow::Result<()> {
         set_status_line("");
+        ensure!(
+            self.held_back.is_none(),
+            "nothing was recorded: the cluster has not said whether it is that of {}.1",
+            self.name
+        );
         self.encoder.flush()?.into_iter().for_each(|piece| self.recorder.write(piece));
         let (status, name) = (self.recorder.finish(), self.name);
         let cause = self.availability.outage().unwrap_or("no answer yet");

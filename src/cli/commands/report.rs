@@ -12,7 +12,7 @@ use anyhow::Context;
 use crate::cli::args::{Report, ReportFormat};
 use crate::cli::error::UsageError;
 use crate::cli::logging::say;
-use crate::cli::recordings::{moment, open, selects, warn_of_unmatched};
+use crate::cli::recordings::{Opened, moment, open, selects, warn_of_unmatched};
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
 use crate::frame::{Frame, Pseudonyms};
@@ -33,8 +33,9 @@ pub(in crate::cli) fn run(args: &Report, settings: &Settings) -> anyhow::Result<
     let selection = settings.watch.selection().map_err(UsageError::from)?;
     let mut pseudonyms = settings.anonymize.pseudonyms()?;
     let is_live = settings.files.is_empty();
-    let (tape, mut damage) = if is_live {
-        (recorded(watch(args, settings)?, pseudonyms.as_mut())?, Vec::new())
+    let Opened { tape, mut damage, settings, lacks_earlier_part } = if is_live {
+        let tape = recorded(watch(args, settings)?, pseudonyms.as_mut())?;
+        Opened { tape, damage: Vec::new(), settings: settings.clone(), lacks_earlier_part: false }
     } else {
         let last = args.last.map(|last| format!("-{}s", last.as_secs()));
         let times: Vec<String> = [args.from.clone(), args.to.clone(), last].into_iter().flatten().collect();
@@ -51,6 +52,13 @@ pub(in crate::cli) fn run(args: &Report, settings: &Settings) -> anyhow::Result<
     if let Some(from) = from.filter(|from| !is_live && tape.range().0.since(*from) >= Duration::from_secs(1)) {
         let [asked, begins] = [from, tape.range().0].map(|at| zone.moment(tape.started().at(at)));
         damage.insert(0, format!("Not covered: {asked} to {begins}, when the recording begins."));
+    }
+    if lacks_earlier_part && from.is_none() {
+        let begins = zone.moment(tape.started().at(tape.range().0));
+        damage.insert(
+            0,
+            format!("Not covered: the time before {begins}. To include it, also name the file that ends in .1."),
+        );
     }
     for warning in &damage {
         say(warning);

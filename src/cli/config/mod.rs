@@ -73,6 +73,11 @@ pub(super) struct Setting {
 }
 
 impl Provenance {
+    /// The flag, the variable or the line with which the user has set a key.
+    pub(super) fn origin_of(&self, key: &str) -> Option<&str> {
+        self.settings.iter().find(|it| it.key == key && it.origin != "default").map(|it| it.origin.as_str())
+    }
+
     pub(super) fn set(&mut self, key: &str, value: toml::Value, origin: String) {
         self.settings.retain(|setting| setting.key != key);
         self.settings.push(Setting { key: key.to_owned(), value, origin });

@@ -157,6 +157,7 @@ fn complete(mut line: CommandLine<'_>, mut config: Config, environment: Environm
     let matches = line.parse()?;
     record_origins(&line, innermost(line.root, &matches).1, &mut config.provenance);
     let mut args = Args::from_arg_matches(&matches)?;
+    args.open = matches.subcommand_matches("replay").and_then(|replay| replay.get_one("open").cloned());
     // The variable is set for all commands.
     args.owners.retain(|_| WITH_OWNERS.contains(&line.command.get_name()));
     add_tables(&mut args, config, environment)?;
