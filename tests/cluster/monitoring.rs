@@ -121,10 +121,10 @@ fn alerts_and_checks_follow_an_incident() {
     let query = |target: &Value| {
         target["expr"].as_str().unwrap().replace("$instance", &exporter.address).replace("$group", ".*")
     };
-    let targets = dashboard["panels"].as_array().unwrap().iter().flat_map(|panel| panel["targets"].as_array().unwrap());
-    let (tables, charts): (Vec<_>, Vec<_>) = targets.partition(|target| target["format"] == "table");
-    for chart in charts {
-        prometheus.wait_for(&query(chart));
+    let (of_trouble, others): (Vec<_>, Vec<_>) =
+        dashboard["panels"].as_array().unwrap().iter().partition(|panel| panel["title"] == "Groups in trouble");
+    for target in others.iter().flat_map(|panel| panel["targets"].as_array().unwrap()) {
+        prometheus.wait_for(&query(target));
     }
 
     // The consumer stops, and comes back.
@@ -133,7 +133,7 @@ fn alerts_and_checks_follow_an_incident() {
     kafka.produce("payments", 0, 50);
     prometheus.wait_for(alert);
     let cause = r#"lagtop_group_diagnosis_info{group="billing",cause="records have no consumer"}"#;
-    prometheus.wait_for(&format!("{} and on (group, cause) {cause}", query(tables[0])));
+    prometheus.wait_for(&format!("{} and on (group, cause) {cause}", query(&of_trouble[0]["targets"][0])));
     let (_, alerts) = get(&prometheus.address, "/api/v1/alerts").unwrap();
     assert!(alerts.contains(&format!("lagtop -b '{bootstrap}' --group='billing'")), "{alerts}");
     check(&["-g", "billing"], 2, "billing: STOPPED");

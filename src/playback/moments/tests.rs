@@ -11,8 +11,8 @@ use crate::model::{
     Presence, Progress, Snapshot, Topic, TopicOffsets, Wall,
 };
 use crate::monitor::SavedState;
-use crate::playback::{Player, learned_frame};
-use crate::recording::{Block, Encoder};
+use crate::playback::{Player, attachments};
+use crate::recording::Encoder;
 
 const STARTED: Wall = Wall(1_700_000_000_000);
 const HOUR: i64 = 3600;
@@ -89,7 +89,9 @@ fn tape(groups: &[(&str, Reader)], is_judged: bool) -> Tape {
             let is_full = matches!(frame, Frame::Full(_));
             monitor.fold(frame);
             if is_full {
-                encoder.push_encoded(learned_frame(&monitor).unwrap().unwrap()).unwrap();
+                for attachment in attachments(&monitor) {
+                    encoder.push_encoded(attachment.unwrap()).unwrap();
+                }
             }
         }
     }
@@ -221,7 +223,8 @@ fn the_player_takes_the_same_shortcut_and_never_starts_from_a_copy_that_has_seen
 fn the_first_format_of_what_a_recorder_has_learned_is_read() {
     let file = std::fs::File::open(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/learned-1.lagtop")).unwrap();
     let blocks = crate::recording::blocks(file).unwrap().unwrap();
-    let state = blocks.iter().find_map(Block::learned::<SavedState>).unwrap();
+    let state =
+        blocks.iter().find_map(|block| block.attachment::<SavedState>(crate::frame::Attachment::Learned)).unwrap();
     assert!(state.cluster_id.is_some());
     assert_eq!(state.groups.keys().map(Name::raw).collect::<Vec<_>>(), ["pay-billing", "search", "web-clicks"]);
 }
