@@ -59,9 +59,12 @@ pub(in crate::cli::client_files) fn stand_in(key: &str, value: &str) -> Option<&
     if ["{cipher}", "ENC("].iter().any(|mark| value.contains(mark)) {
         return Some("an encrypted value");
     }
-    // A password may well begin with `@`, so a secret must have a whole token such as `@kafka.password@`.
+    // A password may well begin with `@`, so a login must have a whole token such as `@kafka.password@`.
     let is_token = |part: &str| part.starts_with('@') && part.ends_with('@') && part.contains('.');
-    let is_of_maven = if is_secret(key) { value.split(['"', '\'']).any(is_token) } else { value.starts_with('@') };
+    let is_of_maven = match key {
+        LOGIN | "sasl.password" => value.split(['"', '\'']).any(is_token),
+        _ => !is_secret(key) && value.starts_with('@'),
+    };
     is_of_maven.then_some("Maven's @…@")
 }
 

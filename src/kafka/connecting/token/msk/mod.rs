@@ -117,7 +117,10 @@ impl MskIam {
                 role = role.with_role_session_name(session.to_owned());
             }
             // A chain would turn a refusal by STS into "none were found".
-            let assumed = role.provide_credential(context).await?;
+            let assumed = role.provide_credential(context).await.map_err(|error| {
+                let role = format!("the role of the profile \"{name}\"");
+                Error::credential_invalid(format!("{role} cannot be assumed with its credential_source: {error}"))
+            })?;
             Ok(DefaultCredentialProvider::with_chain(ProvideCredentialChain::new().push(Assumed(assumed))))
         } else if has(&CREDENTIAL_KEYS) {
             let own = all.with_profile(name).no_web_identity().no_ecs().no_imds();
