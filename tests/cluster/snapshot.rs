@@ -198,11 +198,14 @@ fn commits_past_the_end_below_the_start_and_of_a_deleted_topic() {
 fn rebalances_under_way() {
     let kafka = shared();
     kafka.create_topic("s.moving", 4);
+    // Apache's tool takes several looks, and on a busy machine a short session would end between them.
+    kafka.alter_config("GROUP", "s.moving-next", "consumer.session.timeout.ms", "45000");
+    let classic = GroupSpec::classic("s.moving-classic", "range").session_timeout(Duration::from_secs(45));
     // No member is idle while the assignment is still being made.
     let waits = "waiting for 2 partitions that other members still have";
     for (id, spec, state, idle) in [
         ("s.moving-next", GroupSpec::consumer("s.moving-next"), "Reconciling", Some(waits)),
-        ("s.moving-classic", GroupSpec::classic("s.moving-classic", "range"), "PreparingRebalance", None),
+        ("s.moving-classic", classic, "PreparingRebalance", None),
     ] {
         let spec = spec.topics(&["s.moving"]);
         let members = kafka.start_group(&spec, 1);
