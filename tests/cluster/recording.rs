@@ -1,12 +1,8 @@
 //! An incident on a real cluster, recorded while it happens. The recording must tell the same as the cluster itself.
-//!
-//! `assets/make recordings` runs this, too: LAGTOP_TEST_RECORDING names the file to write then, and the incident takes its
-//! time.
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 
 use std::fs::{self, File};
 use std::os::unix::process::CommandExt;
-use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use std::sync::mpsc;
 use std::time::Duration;
@@ -29,10 +25,8 @@ fn rebalances(report: &Value) -> Value {
 #[test]
 #[ignore = "long: waits for real brokers and clients"]
 fn an_incident_is_replayed_with_the_same_causes() {
-    let wanted = std::env::var_os("LAGTOP_TEST_RECORDING").map(PathBuf::from);
-    let pause = || std::thread::sleep(if wanted.is_some() { Duration::from_secs(45) } else { Duration::ZERO });
     let folder = tempfile::tempdir().unwrap();
-    let path = wanted.clone().unwrap_or_else(|| folder.path().join("incident.lagtop"));
+    let path = folder.path().join("incident.lagtop");
     let file = path.to_str().unwrap();
     let kafka = shared();
     let bootstrap = kafka.bootstrap();
@@ -59,19 +53,15 @@ fn an_incident_is_replayed_with_the_same_causes() {
                 (0..4).for_each(|partition| _ = kafka.produce("orders", partition, 20));
             }
         });
-        pause();
         // Without a commit, nothing tells a crash.
         wait_committed(&bootstrap, "billing", 6);
         (0..2).for_each(|partition| _ = kafka.produce("payments", partition, 4000));
         members.pop().unwrap().abandon();
         kafka.wait_stable(&billing, 2);
-        pause();
         members.extend([kafka.join(&billing, 3), kafka.join(&billing, 4)]);
         kafka.wait_stable(&billing, 4);
-        pause();
         kafka.create_partitions("payments", 8);
         kafka.wait_stable(&billing, 4);
-        pause();
     });
     let (mut live, mut played) = (Value::Null, Value::Null);
     // A recording that is still being written can be read, too.

@@ -23,16 +23,17 @@ const SLOW_POLL: [&str; 2] = ["Why fraud and more probably took up to between po
 /// How the Why and Do lines of a picture begin, without their figures. Drawing the pictures again does not change these.
 fn answers(picture: &str) -> Vec<&'static str> {
     match picture {
-        "groups-dark" | "groups-light" | "tutorial/worst" | "tutorial/plan" => vec![SKEW, MOVE],
-        "incident-dark" | "incident-light" => vec![SKEW, "Do Move partition with the lag-balanced plan"],
+        "groups-dark" | "groups-light" => vec![SKEW, MOVE],
+        "showcase-dark" | "showcase-light" | "tutorial/worst" | "tutorial/plan" => vec![
+            "Why Uneven load: billing gets more than it can read. Others have room",
+            "Do Switch to the roundrobin assignor",
+        ],
         "tutorial/idle" => {
             vec!["Why members idle: the assignor gave it nothing", "Do Switch to the roundrobin assignor"]
         }
         "tutorial/storm" => SLOW_POLL.into(),
         "tutorial/hash" => vec!["Do Nothing"],
-        "tutorial/past" => {
-            vec!["Why A burst of records arrived", "Do Wait for the members' next commits"]
-        }
+        "tutorial/cure" => vec!["Why Input rose", "Do Wait: it reads more than it receives now"],
         "tour" => [
             [SKEW, MOVE],
             ["Why Input rose", "Do Add partitions and members"],
@@ -89,6 +90,8 @@ fn the_first_picture_shows_idle_members_a_storm_and_a_hash_change() {
 
 #[test]
 fn a_grown_topic_is_told_with_the_rebalance_that_came_before_lagtop_noticed_it() {
-    let shown = words(include_str!("../../assets/incident-dark.svg")).join(" ");
+    let line = "snapshot assets/incident.lagtop --format svg --at -10s --screen group:billing --size 120x40";
+    let shown = words(&run(command(&[]).args(line.split(' ')).current_dir(env!("CARGO_MANIFEST_DIR"))).out).join(" ");
+    assert!(shown.contains("Uneven load") && shown.contains("Do Move partition with the lag balanced plan"), "{shown}");
     assert!(shown.contains("payments grew from partitions") && shown.contains("which rebalanced"), "{shown}");
 }

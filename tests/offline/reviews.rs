@@ -160,3 +160,12 @@ fn the_page_goes_to_the_file_that_is_named() {
     assert!(ran.code == Some(0) && ran.out.is_empty(), "{ran:?}");
     assert!(std::fs::read_to_string(file).unwrap().contains("metrics-writer"));
 }
+
+#[test]
+fn the_review_of_the_showcase_has_the_cure_and_the_whole_time_of_catching_up() {
+    let showcase = concat!(env!("CARGO_MANIFEST_DIR"), "/assets/showcase.lagtop");
+    let review = run(&mut command(&["report", showcase, "--format", "markdown"])).out;
+    for expected in ["Uneven load: billing-1", "CATCHING UP for 2m", "deployment, assignor roundrobin"] {
+        assert!(review.contains(expected), "{expected}: {review}");
+    }
+}

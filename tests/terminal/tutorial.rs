@@ -1,5 +1,9 @@
 //! Follows docs/tutorial.md: runs its commands, presses its keys, and waits for what it says that the reader sees.
+//!
+//! The reader types what follows "Press" or "Type" in backticks, and must then see each text that is in double quotes.
 #![allow(clippy::unwrap_used)]
+
+use regex::Regex;
 
 use crate::support::terminal::Terminal;
 use crate::support::{lagtop, run};
@@ -7,8 +11,12 @@ use crate::support::{lagtop, run};
 #[test]
 fn the_keys_of_the_tutorial_show_what_it_says() {
     let (folder, mut terminal, mut steps) = (tempfile::tempdir().unwrap(), None, 0);
-    for line in include_str!("../../docs/tutorial.md").lines() {
-        if let Some(command) = line.strip_prefix("lagtop ") {
+    let step = Regex::new(
+        r#"(?m)^lagtop (?<command>(?:demo|replay|report) .*)|(?i:press|type)\s`(?<keys>[^`]+)`|"(?<seen>[^"]+)""#,
+    );
+    for step in step.unwrap().captures_iter(include_str!("../../docs/tutorial.md")) {
+        let part = |name| step.name(name).map(|text| text.as_str().replace('\n', " "));
+        if let Some(command) = part("command") {
             let absolute = |word: &str| word.replace("assets/", concat!(env!("CARGO_MANIFEST_DIR"), "/assets/"));
             let words: Vec<String> = command.split(' ').map(absolute).collect();
             let words: Vec<&str> = words.iter().map(String::as_str).collect();
@@ -17,14 +25,12 @@ fn the_keys_of_the_tutorial_show_what_it_says() {
             } else {
                 terminal.insert(Terminal::start(&words, (100, 30), &[])).shows("billing");
             }
-        } else if let [keys, seen] = line.trim_matches('|').split('|').collect::<Vec<_>>()[..]
-            && seen.contains('"')
-        {
-            let terminal = terminal.as_mut().unwrap();
-            terminal.press(&keys.split('`').skip(1).step_by(2).collect::<String>().replace("Enter", "\r"));
-            for words in seen.split('"').skip(1).step_by(2) {
-                terminal.shows(words);
-            }
+        } else if let Some(keys) = part("keys") {
+            // The tutorial says once that Enter ends a command.
+            let keys = if keys.starts_with(':') { keys + "\r" } else { keys.replace("Enter", "\r") };
+            terminal.as_mut().unwrap().press(&keys);
+        } else if let Some(seen) = part("seen") {
+            terminal.as_mut().unwrap().shows(&seen);
             steps += 1;
         }
     }

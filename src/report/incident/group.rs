@@ -111,7 +111,10 @@ impl Incident {
     /// How long an episode had each verdict that means trouble, the worst first.
     fn troubles(&self, story: &Story, episode: &Episode) -> BTreeMap<Verdict, Duration> {
         let mut troubles: BTreeMap<Verdict, Duration> = BTreeMap::new();
-        for (place, span) in story.spans.iter().enumerate().filter(|(_, span)| span.severity <= Severity::Warn) {
+        // Catching up is a part of the incident, even once it is quick enough to be only a note.
+        let spans = story.spans.iter().enumerate();
+        for (place, span) in spans.filter(|(_, it)| it.severity <= Severity::Warn || it.verdict == Verdict::CatchingUp)
+        {
             let until = story.spans.get(place + 1).map_or(episode.until(), |next| next.at.min(episode.until()));
             if until > episode.began && span.at <= until {
                 *troubles.entry(span.verdict).or_default() += self.known(span.at.max(episode.began), until);
