@@ -136,3 +136,14 @@ fn every_link_of_the_manual_and_the_program_leads_somewhere() {
         }
     }
 }
+
+#[test]
+fn the_guides_show_what_their_commands_print() {
+    let pages = [include_str!("../../docs/monitoring.md"), include_str!("../../docs/apply-a-plan.md")].concat();
+    let samples: Vec<&str> = pages.split("$ lagtop ").skip(1).filter_map(|rest| rest.split("```").next()).collect();
+    assert!(samples.len() >= 3);
+    for (line, shown) in samples.iter().filter_map(|sample| sample.split_once('\n')) {
+        let printed = output(line);
+        assert!(shown.split("...\n").all(|part| printed.contains(part)), "lagtop {line} prints:\n{printed}");
+    }
+}
