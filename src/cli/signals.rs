@@ -55,11 +55,11 @@ pub(super) fn shutdown(meaning: Hangup) -> io::Result<impl Future<Output = ()>> 
     let catches_hangup = is_ignored(SignalKind::hangup()) == Some(false);
     let mut hangup = catches_hangup.then(|| signal(SignalKind::hangup())).transpose()?;
     let has_terminal = || io::stdin().is_terminal() || io::stderr().is_terminal();
-    let had_terminal = has_terminal();
+    let began_in_terminal = has_terminal();
     let hung_up = async move {
         loop {
             hangup.as_mut()?.recv().await?;
-            if meaning == Hangup::Ends || had_terminal && !has_terminal() {
+            if meaning == Hangup::Ends || began_in_terminal && !has_terminal() {
                 return Some(());
             }
             say("SIGHUP is ignored: restart lagtop to apply a changed configuration");
