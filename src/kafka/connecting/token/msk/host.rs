@@ -50,12 +50,15 @@ impl CommandExecute for Host {
 
 impl HttpSend for Host {
     async fn http_send(&self, request: Request<Bytes>) -> Result<Response<Bytes>> {
-        let tls = TlsConfig::builder().provider(TlsProvider::NativeTls).root_certs(RootCerts::PlatformVerifier).build();
-        let config = ureq::Agent::config_builder().tls_config(tls).http_status_as_error(false).max_redirects(0);
         let timeout = if request.uri().scheme_str() == Some("https") { SERVICE_TIMEOUT } else { LOCAL_TIMEOUT };
-        let agent = config.timeout_global(Some(timeout)).proxy(proxy::for_url(request.uri())).build().new_agent();
-        let response =
-            if request.method() == "GET" { agent.run(request.map(drop)) } else { agent.run(request.map(Vec::from)) };
+        let response = proxy::send(request.uri(), |proxy| {
+            let tls =
+                TlsConfig::builder().provider(TlsProvider::NativeTls).root_certs(RootCerts::PlatformVerifier).build();
+            let config = ureq::Agent::config_builder().tls_config(tls).http_status_as_error(false).max_redirects(0);
+            let agent = config.timeout_global(Some(timeout)).proxy(proxy).build().new_agent();
+            let request = request.clone();
+            if request.method() == "GET" { agent.run(request.map(drop)) } else { agent.run(request.map(Vec::from)) }
+        });
         let (head, mut body) = response.map_err(failed)?.into_parts();
         Ok(Response::from_parts(head, body.read_to_vec().map_err(failed)?.into()))
     }

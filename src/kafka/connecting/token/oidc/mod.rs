@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 
 use openssl::x509::X509;
 use serde_json::Value;
+use ureq::Proxy;
 use ureq::http::{Request, Uri};
 use ureq::tls::{Certificate, RootCerts, TlsConfig, TlsProvider};
 
@@ -99,18 +100,19 @@ impl TokenRequest {
     /// The endpoint's response: JSON with `access_token`. Blocks.
     pub(super) fn request(&self) -> Result<String, GrantError> {
         let Proof { header, form, mut secrets } = self.grant.proof()?;
-        let request = Request::builder().uri(&self.endpoint).header("Accept", "application/json");
-        let request = header.into_iter().fold(request, |request, (name, value)| request.header(name, value));
-        // The client makes its TLS context on this thread, and so trusts a store as it does for brokers.
-        let mut response = with_java_rules(|| {
+        let send = |proxy: Option<Proxy>| {
+            let request = Request::builder().uri(&self.endpoint).header("Accept", "application/json");
+            let request = header.iter().fold(request, |request, (name, value)| request.header(*name, value.as_str()));
             if form.is_empty() {
-                return self.agent().run(request.body(())?);
+                return self.agent(proxy).run(request.body(())?);
             }
             let body =
                 form_urlencoded::Serializer::new(String::new()).extend_pairs(form.iter().chain(&self.wishes)).finish();
-            self.agent()
+            self.agent(proxy)
                 .run(request.method("POST").header("Content-Type", "application/x-www-form-urlencoded").body(body)?)
-        })?;
+        };
+        // The client makes its TLS context on this thread, and so trusts a store as it does for brokers.
+        let mut response = with_java_rules(|| proxy::send(&self.endpoint, send))?;
         let body = response.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_vec()?;
         let (status, mut json) = (response.status(), serde_json::from_slice::<Value>(&body).unwrap_or_default());
         if !status.is_success() {
@@ -126,7 +128,7 @@ impl TokenRequest {
         if json["access_token"].is_string() { Ok(json.to_string()) } else { Err(GrantError::Malformed) }
     }
 
-    fn agent(&self) -> ureq::Agent {
+    fn agent(&self, proxy: Option<Proxy>) -> ureq::Agent {
         let roots = match &self.authorities {
             Some(own) => own.iter().map(|der| Certificate::from_der(der).to_owned()).into(),
             None => RootCerts::PlatformVerifier,
@@ -138,7 +140,7 @@ impl TokenRequest {
             .timeout_connect(Some(self.connect_timeout))
             .timeout_recv_response(Some(self.read_timeout))
             .timeout_global(Some(self.connect_timeout + self.read_timeout));
-        config.proxy(proxy::for_url(&self.endpoint)).build().new_agent()
+        config.proxy(proxy).build().new_agent()
     }
 }
 
