@@ -149,7 +149,15 @@ impl Speeds {
         let speeds = Self { is_too_slow: true, owners, follows_input, has_more_input, fall, slowdown: None };
         // The peers of such a member commit ahead, too, and then only seem to keep up.
         let slowest = case.predicted.slow_member.filter(|slow| upper_bound(case, slow.member).is_none());
-        Self { slowdown: speeds.find_slowdown(slowest), ..speeds }
+        let fall_in_rise = before.zip(output_during).filter(|_| has_fallen && !has_more_input && !has_shrunk);
+        let fall_in_rise = fall_in_rise.map(|(before, now)| Shift { before: before.output, now });
+        let slowdown = match (speeds.find_slowdown(slowest), fall_in_rise) {
+            (Some(Slowdown::One { speed, .. }), Some(fall)) if speeds.were_all_as_slow(speed, fall) => {
+                Some(Slowdown::All(fall))
+            }
+            (slowdown, _) => slowdown,
+        };
+        Self { slowdown, ..speeds }
     }
 
     pub(super) fn behind(&self) -> impl Iterator<Item = &Owner> + Clone {
@@ -199,6 +207,16 @@ impl Speeds {
         let sum = |of: fn(&Owner) -> Option<f64>| slowed.iter().filter_map(|owner| of(owner)).sum();
         let of_slowed = Shift { before: sum(|owner| owner.speed_before), now: sum(|owner| owner.speed) };
         Some(of_suspect.unwrap_or(Slowdown::All(self.fall.unwrap_or(of_slowed))))
+    }
+
+    /// Whether every member fell behind while the average one read about this speed. One slow member cannot do that to
+    /// its peers. When what they share recovers, some member is the last to show it, and that is no new cause.
+    fn were_all_as_slow(&self, speed: f64, fall: Shift) -> bool {
+        let average = fall.now / self.owners.len() as f64;
+        // A much lower average comes from a stop, which says nothing about speeds.
+        self.owners.len() > 1
+            && self.behind().count() == self.owners.len()
+            && (SLOWER * speed..=speed).contains(&average)
     }
 
     /// Whether a member that is slow beside its peers is the cause, and not just the slowest.

@@ -12,6 +12,14 @@ fn begins_with(group: &GroupView, remedy: &str, words: &str) -> bool {
 }
 
 #[test]
+fn the_last_member_to_show_that_a_database_has_recovered_is_not_slow() {
+    // Two Java KIP-848 members were equally slow, until their database was repaired at 19:39:34.
+    throughout("database-recovers/ledger", "19:39:24", "19:40:04", |it| {
+        begins_with(it, "shared_limit", "slowed together")
+    });
+}
+
+#[test]
 #[ignore = "long: replays whole recordings"]
 fn advice_that_failed_is_not_given_again() {
     // All members together are capped at 15 records a second. There were 3, and are 12 since 05:33.
