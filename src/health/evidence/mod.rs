@@ -40,7 +40,7 @@ use std::time::Duration;
 pub use signs::{AgeTrend, Away, Between, CommitSigns, Committed, Dormancy, PartitionRates, Rewound, Skip, SkipCause};
 
 use super::freshness::Looks;
-use super::learned::{Learned, RaisedLimit, Wait, WaitKind};
+use super::learned::{Learned, Wait, WaitKind};
 use super::rebalances::Rebalance;
 use super::tuning::{OUTPUT_FELL_CLEARLY, RECONNECT, SHORTEST};
 use super::{Direction, LogHistory, PartitionFacts, PartitionLag, Thresholds, TimeLag, membership};
@@ -283,13 +283,7 @@ impl Tracker {
             self.learned.confirm_pause(pause, elapsed, !poll.is_past, wall);
         }
         if !poll.is_past {
-            let open_wait = readings.iter().filter_map(|reading| reading.track.trouble.wait).reduce(Wait::join);
-            // A service with hourly input commits for a minute in each hour, and is on time for all of it.
-            let is_prompt =
-                !poll.description.members.is_empty() && open_wait.is_none() && context.stale_since.is_none();
-            let is_running = is_prompt || readings.iter().any(|reading| reading.advance.is_some());
-            let on_time = time_lag.max(RaisedLimit::Rhythm(context.rhythm).time());
-            self.learned.waits.observe(open_wait, is_running, on_time, wall);
+            waits::follow_uptime(&readings, &mut self.learned, &context);
         }
         let is_at_end = |it: &Reading<'_>| it.advance.and(it.poll.owner).is_some() && it.lag.records() == Some(0);
         self.learned.has_reached_end = context.has_reached_end || (!poll.is_past && readings.iter().any(is_at_end));

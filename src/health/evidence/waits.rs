@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::consumer::{ConsumerState, Reader};
 use super::track::Reading;
 use super::{Context, PartitionEvidence};
-use crate::health::learned::{Learned, Wait, WaitKind};
+use crate::health::learned::{Learned, RaisedLimit, Wait, WaitKind};
 
 /// The wait that a partition is in. It may have begun under the process before this one.
 pub(super) fn open_wait(reading: &Reading<'_>, context: &Context<'_>) -> Option<Wait> {
@@ -54,6 +54,22 @@ pub(super) fn follow(
             let wait = extended(open_wait(reading, context), reading, evidence, age, owner, context);
             reading.track.trouble.to_mut().wait = wait;
         }
+    }
+}
+
+/// Follows how long the whole group has run on time. That tells an outage of a service from the rest of a job.
+pub(super) fn follow_uptime(readings: &[Reading<'_>], learned: &mut Learned, context: &Context<'_>) {
+    let (group, now) = (context.poll, context.poll.wall(context.poll.now));
+    let open_wait = readings.iter().filter_map(|reading| reading.track.trouble.wait).reduce(Wait::join);
+    let is_on_time = open_wait.is_none() && context.stale_since.is_none();
+    let has_advanced = readings.iter().any(|reading| reading.advance.is_some());
+    // A service with hourly input commits for a minute in each hour, and is on time for all of it.
+    let is_running = has_advanced || (is_on_time && !group.description.members.is_empty());
+    let cycle = group.thresholds.time_lag.max(RaisedLimit::Rhythm(context.rhythm).time());
+    learned.waits.observe(open_wait, is_running, cycle, now);
+    // After a gap in the polls, nothing shows how long the records had waited.
+    if has_advanced && is_on_time && context.away.is_none() {
+        learned.waits.read_promptly(now);
     }
 }
 

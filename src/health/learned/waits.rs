@@ -18,6 +18,8 @@ const SCHEDULE_JITTER: (u32, Duration) = (20, Duration::from_secs(60));
 const DAILY_DRIFT: u32 = 4;
 /// After an outage of a service, this many more of that length teach nothing, however soon they follow.
 const OUTAGES_IN_A_ROW: u32 = 2;
+/// Input may happen to arrive just before a job starts, but not this often in a row.
+const PROMPT_RUNS_OF_SERVICE: u32 = 5;
 const DAY: Duration = Duration::from_secs(24 * 3600);
 
 /// Why records wait. A wait that was of several kinds counts as the last of them in this order.
@@ -99,6 +101,16 @@ pub(crate) struct WaitHistory {
     ran_at: Option<Wall>,
     /// Commits up to this far apart are in its rhythm.
     cycle: Duration,
+    prompt_runs: Option<PromptRuns>,
+}
+
+/// The batches of input that a group has read since its last stop. A service that scales to zero, or assigns itself, has
+/// no members between them that could show it to be on time.
+#[derive(Debug, Clone, Copy)]
+struct PromptRuns {
+    first_commit: Wall,
+    last_commit: Wall,
+    count: u32,
 }
 
 /// How long a group has run since its stops of one kind. A job is stopped for most of its time, and a service is not.
@@ -137,7 +149,7 @@ impl WaitHistory {
         self.since_absence.follow(absence, self.peaks(WaitKind::Absence).max());
         self.since_pause.follow(pause, self.peaks(WaitKind::Pause).max());
         if absence.or(pause).is_some() {
-            self.ran_at = None;
+            (self.ran_at, self.prompt_runs) = (None, None);
         } else if is_running {
             let ran_for = self.ran_at.replace(now).map_or(Duration::ZERO, |last| now.since(last).min(on_time));
             self.since_absence.time += ran_for;
@@ -146,6 +158,18 @@ impl WaitHistory {
             let mut waits = std::mem::take(&mut self.waits);
             waits.retain(|wait| self.may_be_by_design(wait.kind, wait.peak));
             self.waits = waits;
+        }
+    }
+
+    /// Takes in a poll in which a commit moved while nothing was late.
+    pub(crate) fn read_promptly(&mut self, now: Wall) {
+        let runs = self.prompt_runs.get_or_insert(PromptRuns { first_commit: now, last_commit: now, count: 1 });
+        runs.count += u32::from(now.since(runs.last_commit) > self.cycle);
+        runs.last_commit = now;
+        if runs.count >= PROMPT_RUNS_OF_SERVICE {
+            for uptime in [&mut self.since_absence, &mut self.since_pause] {
+                uptime.time = uptime.time.max(now.since(runs.first_commit));
+            }
         }
     }
 
@@ -295,6 +319,22 @@ mod tests {
     fn two_outages_of_an_hourly_job_are_not_usual_but_two_nights_are() {
         let with_runs_between = |runs| after_absences([vec![59; 6], vec![479], vec![59; runs], vec![479, 59]].concat());
         assert_eq!([0, 3, 22, 16].map(with_runs_between), [Some(59), Some(59), Some(59), Some(479)]);
+    }
+
+    #[test]
+    fn two_outages_are_not_usual_for_a_group_that_reads_each_batch_at_once() {
+        let after_two_outages = |hourly_batches: u32| {
+            let mut history = WaitHistory::default();
+            let [_, usual] = [0, 1440].map(|day| {
+                for now in (1..=hourly_batches).map(|batch| minute(day + 60 * batch)) {
+                    history.observe(None, true, MINUTE, now);
+                    history.read_promptly(now);
+                }
+                add(&mut history, watched(WaitKind::Absence, day + 600, day + 720), day + 720)
+            });
+            usual
+        };
+        assert_eq!([2, 5].map(after_two_outages), [Some(120), None]);
     }
 
     #[test]

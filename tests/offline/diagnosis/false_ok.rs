@@ -22,6 +22,8 @@ enum Design {
     BatchInput,
     Sink,
     Job,
+    /// Its input comes once in a cycle, and it has members only while records wait.
+    ScaledToZero,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -37,7 +39,11 @@ enum Fault {
 fn false_oks(simulation: &mut Simulation, design: Design, fault: Option<Fault>, cycles: i64) -> Vec<String> {
     let mut found = Vec::new();
     for minute in (0..cycles).flat_map(|_| 0..CYCLE / MINUTE) {
-        let has_work = design != Design::Job || minute == 0 || (simulation.running && simulation.age() > MINUTE / 2);
+        let has_work = match design {
+            Design::Job => minute == 0 || (simulation.running && simulation.age() > MINUTE / 2),
+            Design::ScaledToZero => simulation.age() > 0,
+            Design::Service | Design::BatchInput | Design::Sink => true,
+        };
         match (has_work && fault != Some(Fault::Dead), simulation.running) {
             (true, false) => simulation.start(),
             (runs, _) => simulation.running = runs,
@@ -56,12 +62,16 @@ fn false_oks(simulation: &mut Simulation, design: Design, fault: Option<Fault>, 
 #[test]
 fn earlier_outages_excuse_no_later_one() {
     let faults = [Fault::Dead, Fault::Hung, Fault::Slow, Fault::Stuck];
-    let designs = [Design::Service, Design::BatchInput, Design::Sink, Design::Job];
+    let designs = [Design::Service, Design::BatchInput, Design::Sink, Design::Job, Design::ScaledToZero];
     let cases = designs.into_iter().flat_map(|design| faults.map(|fault| (design, fault)));
-    for (seed, (design, fault)) in seeds(16).zip(cases.cycle()) {
+    for (seed, (design, fault)) in seeds(20).zip(cases.cycle()) {
         let mut simulation = Simulation::of(Rng::with_seed(seed), vec![CAPACITY], 2, 1.0);
         (simulation.poll_seconds, simulation.fetch_records) = (30, 20);
-        simulation.burst_seconds = if design == Design::BatchInput { 2 * CYCLE } else { 5 };
+        simulation.burst_seconds = match design {
+            Design::BatchInput => 2 * CYCLE,
+            Design::ScaledToZero => CYCLE,
+            Design::Service | Design::Sink | Design::Job => 5,
+        };
         simulation.style = if design == Design::Sink { CommitStyle::All(CYCLE) } else { CommitStyle::Advanced(5) };
         for outage in 0..3 {
             let (healthy, broken) = (simulation.rng.i64(10..14), simulation.rng.i64(6..9));
