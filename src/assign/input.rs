@@ -105,8 +105,10 @@ impl MemberInput {
 
 impl GroupInput {
     pub(crate) fn has_several_pools(&self) -> bool {
-        // The first comparison spares nearly every group the sorting.
-        self.members.windows(2).any(|pair| pair[0].topics != pair[1].topics && pair[0].pool() != pair[1].pool())
+        let Some((first, others)) = self.members.split_first() else { return false };
+        // The first comparison spares nearly every group the sorting. On slices it would call `memcmp`, which musl does
+        // one byte at a time.
+        others.iter().any(|other| other.topics.iter().ne(&first.topics) && other.pool() != first.pool())
     }
 
     /// The index of a rack in [`GroupInput::racks`]. Adds the rack if it is new. Clusters have few racks.

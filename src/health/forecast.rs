@@ -173,21 +173,26 @@ impl Pace {
         group: &'a GroupInput,
         assume: fn(Vec<f64>) -> Option<f64>,
     ) -> impl Iterator<Item = Option<f64>> + 'a {
+        // In a group that is behind, all members are usually measured, and each option of each poll comes here.
+        let by_pool = LazyCell::new(move || self.assumed_by_pool(group, assume));
+        let of_group = LazyCell::new(move || assume(self.capacity.values().copied().collect()));
+        group.members.iter().map(move |member| {
+            let of_pool = || if by_pool.is_empty() { None } else { by_pool.get(&member.pool()) };
+            let capacity = self.capacity.get(&member.id).or_else(of_pool).copied().or_else(|| *of_group)?;
+            // Without some room, it would not keep up all the time.
+            Some(capacity.max(self.keeps_up_with(&member.owned).unwrap_or(0.0) / (USABLE - 1e-6)))
+        })
+    }
+
+    /// Empty if the whole group is one pool.
+    fn assumed_by_pool(&self, group: &GroupInput, assume: fn(Vec<f64>) -> Option<f64>) -> BTreeMap<Vec<u32>, f64> {
         let mut measured: BTreeMap<Vec<u32>, Vec<f64>> = BTreeMap::new();
         if !self.capacity.is_empty() && group.has_several_pools() {
             for member in &group.members {
                 measured.entry(member.pool()).or_default().extend(self.capacity.get(&member.id));
             }
         }
-        let by_pool: BTreeMap<Vec<u32>, f64> =
-            measured.into_iter().filter_map(|(pool, capacities)| Some((pool, assume(capacities)?))).collect();
-        let of_group = assume(self.capacity.values().copied().collect());
-        group.members.iter().map(move |member| {
-            let of_pool = if by_pool.is_empty() { None } else { by_pool.get(&member.pool()) };
-            let capacity = self.capacity.get(&member.id).or(of_pool).copied().or(of_group)?;
-            // Without some room, it would not keep up all the time.
-            Some(capacity.max(self.keeps_up_with(&member.owned).unwrap_or(0.0) / (USABLE - 1e-6)))
-        })
+        measured.into_iter().filter_map(|(pool, capacities)| Some((pool, assume(capacities)?))).collect()
     }
 
     /// The forecast for `group` under the assignment `plan`, which moves `moves` partitions.
