@@ -2,8 +2,11 @@
 //! `http_proxy` for HTTPS, and knows no networks in `no_proxy`.
 
 use hyper_util::client::proxy::matcher::Matcher;
+use ureq::config::ConfigBuilder;
 use ureq::http::Uri;
-use ureq::{Error, Proxy};
+use ureq::tls::{RootCerts, TlsConfig, TlsProvider};
+use ureq::typestate::AgentScope;
+use ureq::{Agent, Error, Proxy};
 
 const VARIABLES: &[&str] = &["https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"];
 /// curl does not use these for HTTPS. A released lagtop does, so a machine may have no other way out.
@@ -11,6 +14,13 @@ const FALLBACK_VARIABLES: &[&str] = &["HTTP_PROXY", "http_proxy"];
 
 pub(super) fn for_url(url: &Uri) -> Option<Proxy> {
     choose(url, VARIABLES, |name| std::env::var(name).ok())
+}
+
+/// An agent that goes through this proxy and nowhere else: a redirect could take a secret to another host. The body of
+/// a refusal has its reason, so no status is an error.
+pub(super) fn agent(proxy: Option<Proxy>, roots: RootCerts) -> ConfigBuilder<AgentScope> {
+    let tls = TlsConfig::builder().provider(TlsProvider::NativeTls).root_certs(roots).build();
+    Agent::config_builder().tls_config(tls).http_status_as_error(false).max_redirects(0).proxy(proxy)
 }
 
 /// Makes a request with the proxy for its URL. If it has none and its host cannot be reached, `http_proxy` is tried.

@@ -11,7 +11,7 @@ use openssl::sign::Signer;
 use reqsign_core::crypto::CryptoProvider;
 use reqsign_core::{CommandExecute, CommandOutput, Context, Env, Error, FileRead, HttpSend, Result};
 use ureq::http::{Request, Response};
-use ureq::tls::{RootCerts, TlsConfig, TlsProvider};
+use ureq::tls::RootCerts;
 
 use crate::kafka::connecting::token::{COMMAND_TIMEOUT, proxy};
 
@@ -52,10 +52,8 @@ impl HttpSend for Host {
     async fn http_send(&self, request: Request<Bytes>) -> Result<Response<Bytes>> {
         let timeout = if request.uri().scheme_str() == Some("https") { SERVICE_TIMEOUT } else { LOCAL_TIMEOUT };
         let response = proxy::send(request.uri(), |proxy| {
-            let tls =
-                TlsConfig::builder().provider(TlsProvider::NativeTls).root_certs(RootCerts::PlatformVerifier).build();
-            let config = ureq::Agent::config_builder().tls_config(tls).http_status_as_error(false).max_redirects(0);
-            let agent = config.timeout_global(Some(timeout)).proxy(proxy).build().new_agent();
+            let agent =
+                proxy::agent(proxy, RootCerts::PlatformVerifier).timeout_global(Some(timeout)).build().new_agent();
             let request = request.clone();
             if request.method() == "GET" { agent.run(request.map(drop)) } else { agent.run(request.map(Vec::from)) }
         });

@@ -11,7 +11,7 @@ use openssl::x509::X509;
 use serde_json::Value;
 use ureq::Proxy;
 use ureq::http::{Request, Uri};
-use ureq::tls::{Certificate, RootCerts, TlsConfig, TlsProvider};
+use ureq::tls::{Certificate, RootCerts};
 
 use super::proxy;
 use crate::kafka::connecting::connect_error::ConnectError;
@@ -133,14 +133,11 @@ impl TokenRequest {
             Some(own) => own.iter().map(|der| Certificate::from_der(der).to_owned()).into(),
             None => RootCerts::PlatformVerifier,
         };
-        let config = ureq::Agent::config_builder()
-            .tls_config(TlsConfig::builder().provider(TlsProvider::NativeTls).root_certs(roots).build())
-            .http_status_as_error(false)
-            .max_redirects(0)
+        let config = proxy::agent(proxy, roots)
             .timeout_connect(Some(self.connect_timeout))
             .timeout_recv_response(Some(self.read_timeout))
             .timeout_global(Some(self.connect_timeout + self.read_timeout));
-        config.proxy(proxy).build().new_agent()
+        config.build().new_agent()
     }
 }
 
