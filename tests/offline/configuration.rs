@@ -145,18 +145,20 @@ fn utc_applies_to_the_moment_of_a_recording() {
 }
 
 #[test]
-#[ignore = "long: replays whole recordings"]
 fn a_report_leaves_out_excluded_groups() {
     let report = |more: &[&str]| {
         let args = ["report", "--demo", "--scenario", "storm@end", "--observe", "0s", "--format", "markdown"];
-        let file = concat!(env!("CARGO_MANIFEST_DIR"), "/assets/tour.lagtop");
-        [&args[..], &["report", file, "--format", "markdown"]].map(|args| {
+        let file = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/released/266deeb.lagtop");
+        [(&args[..], "fraud"), (&["report", file, "--format", "markdown"], "nightly")].map(|(args, group)| {
             let ran = run(command(args).args(more));
             assert_eq!(ran.code, Some(0), "{ran:?}");
-            ran.out.contains("fraud")
+            ran.out.contains(group)
         })
     };
-    assert_eq!((report(&[]), report(&["--exclude-group", "fraud*"])), ([true; 2], [false; 2]));
+    assert_eq!(
+        (report(&[]), report(&["--exclude-group", "fraud*", "--exclude-group", "night*"])),
+        ([true; 2], [false; 2])
+    );
 }
 
 #[test]
