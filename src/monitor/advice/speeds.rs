@@ -152,7 +152,7 @@ impl Speeds {
         let fall_in_rise = before.zip(output_during).filter(|_| has_fallen && !has_more_input && !has_shrunk);
         let fall_in_rise = fall_in_rise.map(|(before, now)| Shift { before: before.output, now });
         let slowdown = match (speeds.find_slowdown(slowest), fall_in_rise) {
-            (Some(Slowdown::One { speed, .. }), Some(fall)) if speeds.were_all_as_slow(speed, fall) => {
+            (Some(Slowdown::One { speed, .. }), Some(fall)) if speeds.is_last_to_recover(speed, fall) => {
                 Some(Slowdown::All(fall))
             }
             (slowdown, _) => slowdown,
@@ -209,14 +209,14 @@ impl Speeds {
         Some(of_suspect.unwrap_or(Slowdown::All(self.fall.unwrap_or(of_slowed))))
     }
 
-    /// Whether every member fell behind while the average one read about this speed. One slow member cannot do that to
-    /// its peers. When what they share recovers, some member is the last to show it, and that is no new cause.
-    fn were_all_as_slow(&self, speed: f64, fall: Shift) -> bool {
+    /// Whether every member fell behind while the average one read about this speed, and another is faster now. When a
+    /// shared database recovers, some member is the last to show it, and that is no new cause.
+    fn is_last_to_recover(&self, speed: f64, fall: Shift) -> bool {
         let average = fall.now / self.owners.len() as f64;
         // A much lower average comes from a stop, which says nothing about speeds.
-        self.owners.len() > 1
-            && self.behind().count() == self.owners.len()
-            && (SLOWER * speed..=speed).contains(&average)
+        (SLOWER * speed..=speed).contains(&average)
+            && self.owners.iter().all(|owner| owner.is_behind)
+            && self.owners.iter().any(|owner| owner.speed > Some(RATE_ROSE * speed))
     }
 
     /// Whether a member that is slow beside its peers is the cause, and not just the slowest.
