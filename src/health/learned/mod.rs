@@ -74,8 +74,9 @@ impl Learned {
 
     /// The wait of this kind that is usual for the group.
     pub(crate) fn usual(&self, kind: WaitKind) -> Option<Duration> {
-        let period =
-            self.run_period.filter(|period| kind == WaitKind::Absence && self.waits.may_be_by_design(kind, *period));
+        // The period only stands in for waits that lagtop has not watched. Regular input makes regular runs, too.
+        let period = self.run_period.filter(|_| kind == WaitKind::Absence && !self.waits.runs_on_input);
+        let period = period.filter(|period| self.waits.may_be_by_design(kind, *period));
         self.waits.usual(kind).max(period)
     }
 }

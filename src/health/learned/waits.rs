@@ -20,6 +20,8 @@ const DAILY_DRIFT: u32 = 4;
 const OUTAGES_IN_A_ROW: u32 = 2;
 /// Input may happen to arrive just before a job starts, but not this often in a row.
 const PROMPT_RUNS_OF_SERVICE: u32 = 5;
+/// This many runs show a period, so as many can show that no record waits for it.
+const RUNS_OF_PERIOD: u32 = 3;
 const DAY: Duration = Duration::from_secs(24 * 3600);
 
 /// Why records wait. A wait that was of several kinds counts as the last of them in this order.
@@ -102,6 +104,8 @@ pub(crate) struct WaitHistory {
     /// Commits up to this far apart are in its rhythm.
     cycle: Duration,
     prompt_runs: Option<PromptRuns>,
+    /// Its newest runs began when records arrived. That holds until it has come back from an absence.
+    pub(super) runs_on_input: bool,
 }
 
 /// The batches of input that a group has read since its last stop. A service that scales to zero, or assigns itself, has
@@ -166,6 +170,7 @@ impl WaitHistory {
         let runs = self.prompt_runs.get_or_insert(PromptRuns { first_commit: now, last_commit: now, count: 1 });
         runs.count += u32::from(now.since(runs.last_commit) > self.cycle);
         runs.last_commit = now;
+        self.runs_on_input |= runs.count >= RUNS_OF_PERIOD;
         if runs.count >= PROMPT_RUNS_OF_SERVICE {
             for uptime in [&mut self.since_absence, &mut self.since_pause] {
                 uptime.time = uptime.time.max(now.since(runs.first_commit));
@@ -189,6 +194,7 @@ impl WaitHistory {
 
     /// Learns from a wait that has ended. Its records became late at the age `limit`.
     pub(crate) fn came_back(&mut self, wait: Wait, limit: Duration, now: Wall) {
+        self.runs_on_input &= wait.kind != WaitKind::Absence;
         // Nobody knows what the group did while lagtop was not watching, so that time teaches nothing.
         let watched = wait.peak.min(wait.watched + limit);
         for kind in WaitKind::ALL {
@@ -335,6 +341,21 @@ mod tests {
             usual
         };
         assert_eq!([2, 5].map(after_two_outages), [Some(120), None]);
+    }
+
+    #[test]
+    fn the_period_of_its_input_excuses_no_absence() {
+        let period = Some(240 * MINUTE);
+        let mut learned = crate::health::learned::Learned { run_period: period, ..Default::default() };
+        let usual = [0, 240, 480].map(|now| {
+            learned.waits.observe(None, true, MINUTE, minute(now));
+            learned.waits.read_promptly(minute(now));
+            learned.usual(WaitKind::Absence)
+        });
+        assert_eq!(usual, [period, period, None]);
+        let outage = watched(WaitKind::Absence, 720, 730);
+        learned.waits.observe(Some(outage), false, MINUTE, minute(730));
+        assert_eq!(learned.usual(WaitKind::Absence), None);
     }
 
     #[test]
