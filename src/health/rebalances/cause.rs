@@ -51,7 +51,7 @@ pub enum CauseKind {
     Partitions { topic: Name, from: usize, to: usize },
     /// The assignor changed. In a classic group that is the chosen one, in other groups the one that a member asks for.
     Assignor { from: Option<Name>, to: Option<Name> },
-    /// Cooperative: this round assigns the partitions that were given up in the round before.
+    /// Cooperative: members gave up partitions in the round before, and have joined again to have them assigned.
     SecondRound,
     /// The cause is unknown. `Certain` means that no record has it: a member joined again, a configuration changed, or
     /// the assignment was computed again. `Likely` means that polls do not show it.

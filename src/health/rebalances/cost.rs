@@ -139,7 +139,7 @@ pub(super) struct Change<'a> {
 
     /// The assignor of a classic group.
     pub assignor: Option<&'a Name>,
-    /// Whether it assigns what a cooperative rebalance took away in the round before.
+    /// Whether it follows from the partitions that a cooperative rebalance took away.
     pub second_round: bool,
 }
 
@@ -194,7 +194,7 @@ impl Change<'_> {
 }
 
 impl Rebalance {
-    /// Whether it assigned the partitions that a cooperative rebalance had taken away.
+    /// Whether it followed from the partitions that a cooperative rebalance had taken away.
     pub fn is_second_round(&self) -> bool {
         self.causes.iter().any(|cause| cause.kind == CauseKind::SecondRound)
     }

@@ -25,36 +25,42 @@ pub(super) enum Held {
 /// Partitions that are unassigned at the moment, and the last owner of each. A cooperative rebalance takes a partition
 /// away in one round and assigns it in the next.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Free(BTreeMap<(Name, i32), Arc<MemberIdentity>>);
+pub(super) struct Free {
+    last_owners: BTreeMap<(Name, i32), Arc<MemberIdentity>>,
+    /// The last round took one of them from a member that still wants its topic. That member joins again at once.
+    pub awaits_rejoin: bool,
+}
 
 /// The most partitions that are remembered.
 const FREE: usize = 20_000;
 
 impl Free {
     pub(super) fn clear(&mut self) {
-        self.0.clear();
+        *self = Self::default();
     }
 
-    #[cfg(test)]
-    fn is_empty(&self) -> bool {
-        self.0.is_empty()
+    pub(super) fn is_empty(&self) -> bool {
+        self.last_owners.is_empty()
     }
 
     /// Whether one of them is assigned again.
     pub(super) fn is_handed_out<'a>(&self, held: impl Iterator<Item = &'a Option<PartitionTable>>) -> bool {
-        let free = |topic: &Name, partition: &i32| self.0.contains_key(&(topic.clone(), *partition));
         let mut topics = held.flatten().flat_map(PartitionTable::iter);
-        !self.0.is_empty() && topics.any(|(topic, partitions)| partitions.iter().any(|each| free(topic, each)))
+        !self.is_empty() && topics.any(|(topic, partitions)| self.contains_any(topic, partitions))
+    }
+
+    pub(super) fn contains_any(&self, topic: &Name, partitions: &[i32]) -> bool {
+        partitions.iter().any(|partition| self.last_owners.contains_key(&(topic.clone(), *partition)))
     }
 
     /// Forgets the partitions of topics that no member wants any more, since they will not be assigned again.
     pub(super) fn forget_unless(&mut self, wanted: impl Fn(&Name) -> bool) {
-        self.0.retain(|(topic, _), _| wanted(topic));
+        self.last_owners.retain(|(topic, _), _| wanted(topic));
     }
 
     fn put(&mut self, partition: (Name, i32), who: Arc<MemberIdentity>) {
-        if self.0.len() < FREE {
-            self.0.insert(partition, who);
+        if self.last_owners.len() < FREE {
+            self.last_owners.insert(partition, who);
         }
     }
 }
@@ -87,7 +93,7 @@ pub(super) fn extents<'a>(
         extent.highest = extent.highest.max(highest);
     };
     held.flatten().flat_map(PartitionTable::iter).for_each(|(topic, partitions)| add(topic, partitions));
-    free.0.keys().for_each(|(topic, partition)| add(topic, &[*partition]));
+    free.last_owners.keys().for_each(|(topic, partition)| add(topic, &[*partition]));
     extents
 }
 
@@ -128,7 +134,7 @@ pub(super) fn between(before: &[Holding], now: &[Holding], held: &Held, free: &m
         }
     }
     for (partition, gainers) in gained {
-        let mut holder = free.0.remove(&partition);
+        let mut holder = free.last_owners.remove(&partition);
         for to in gainers {
             let from = holder.take();
             // A member may get back what it had given up.

@@ -9,7 +9,7 @@ use super::members::{Roster, TrackedMember};
 use super::moves::{self, Extent, Free, Held, Holding};
 use super::rebalance::Moves;
 use crate::assign::client::is_cooperative;
-use crate::model::{Name, Wall};
+use crate::model::{Name, PartitionTable, Wall};
 
 pub(super) struct Transition<'a> {
     pub change: Change<'a>,
@@ -26,12 +26,13 @@ impl<'a> Transition<'a> {
             before: before.values().map(|member| (&*member.who, member.held.as_ref())).collect(),
             now: now.values().collect(),
             assignor,
-            second_round: assignor.is_some_and(is_cooperative) && free.is_handed_out(held(now)),
+            second_round: assignor.is_some_and(is_cooperative) && (free.awaits_rejoin || free.is_handed_out(held(now))),
             generation: None,
         };
         let was = moves::extents(held(before), free);
         let assigned = Held::Each(now.values().map(TrackedMember::partitions).sum());
         let moves = moves::between(&differing(before, now), &differing(now, before), &assigned, free);
+        free.awaits_rejoin = !free.is_empty() && before.values().any(|member| must_revoke(member, now, free));
         Self { change, moves, extents: [was, moves::extents(held(now), free)] }
     }
 
@@ -51,6 +52,16 @@ impl<'a> Transition<'a> {
             draft.cause(CauseKind::SecondRound, Certainty::Likely, wall);
         }
     }
+}
+
+/// Whether a member has lost a partition of a topic to which it is known to subscribe. It gives up those of other topics
+/// before it joins, which needs no further round.
+fn must_revoke(before: &TrackedMember, now: &Roster, free: &Free) -> bool {
+    let Some(subscribed) = now.get(&before.who.id).and_then(|member| member.subscription.as_ref()) else {
+        return false;
+    };
+    let mut topics = before.held.iter().flat_map(PartitionTable::iter);
+    topics.any(|(topic, partitions)| subscribed.contains(topic) && free.contains_any(topic, partitions))
 }
 
 /// What members of `these` have, if it differs from what they have in `others` or cannot be decoded.

@@ -143,10 +143,13 @@ fn a_topic_that_was_dropped_makes_no_second_round() {
     // The topic is wanted again. Its partitions are newly assigned.
     log.at(3000, [round(4, vec![of(&["t", "u"], &[0, 1])])]);
     assert_eq!(moved(&log.last()), (0, 2, 0, 2));
-    // A free partition is no second round while it stays free, even if its topic is wanted.
+    // A member that had to revoke joins again, whatever the leader assigns then.
     log.at(4000, [round(5, vec![of(&["t", "u"], &[0])]), round(6, vec![of(&["t", "u"], &[0])])]);
+    assert_eq!(causes(&log.last()), ["probably second round of a cooperative rebalance"]);
+    // After that, a free partition is no second round while it stays free, even if its topic is wanted.
+    log.at(4500, [round(7, vec![of(&["t", "u"], &[0])])]);
     assert_eq!(causes(&log.last()), ["cause not recorded"]);
-    log.at(5000, [round(7, vec![of(&["t", "u"], &[0, 1])])]);
+    log.at(5000, [round(8, vec![of(&["t", "u"], &[0, 1])])]);
     assert_eq!(causes(&log.last()), ["probably second round of a cooperative rebalance"]);
 }
 
