@@ -92,11 +92,13 @@ impl<'a> Shortcut<'a> {
 
         let (view, blocks) = (cursor.monitor.view(), [self.stretch, tape.block_at(self.moment)]);
         let [mut state, at_moment] = blocks.map(|number| self.saved(number, &view));
-        state.groups.retain(|id, it| view.group(id).is_some() && (it.has_waits() || sightings.came_back.contains(id)));
+        state
+            .groups
+            .retain(|id, it| view.group(id).is_some() && (it.affects_limit() || sightings.came_back.contains(id)));
         let unfinished = view.groups.iter().filter_map(|group| {
             let saved = state.groups.get(&group.id);
             let latest = saved.map(|saved| at_moment.groups.get(&group.id).unwrap_or(saved));
-            if delays.contains(&group.id) && !latest.is_some_and(SavedGroup::has_waits) {
+            if delays.contains(&group.id) && !latest.is_some_and(SavedGroup::affects_limit) {
                 return None;
             }
             let must_learn = saved.is_none() && sightings.came_back.contains(&group.id);
@@ -146,7 +148,7 @@ impl<'a> Shortcut<'a> {
         // A recorder that began later than the tape may not have seen the waits of a group.
         let has_seen_all = block.is_some_and(|block| block.started == self.tape.started());
         let mut groups = saved.unwrap_or_default().groups;
-        groups.retain(|_, it| has_seen_all || it.has_waits());
+        groups.retain(|_, it| has_seen_all || it.affects_limit());
         SavedState { cluster_id: view.cluster.id.clone(), groups }
     }
 }

@@ -59,6 +59,7 @@ impl Learned {
         (self.rhythm, self.waits.waits) = (other.rhythm, other.waits.waits);
         self.waits.since_pause.time = other.waits.since_pause.time;
         self.waits.since_absence.time = other.waits.since_absence.time;
+        self.waits.runs_on_input = other.waits.runs_on_input;
         self.has_reached_end |= other.has_reached_end;
     }
 

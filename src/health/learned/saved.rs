@@ -35,6 +35,9 @@ pub(crate) struct SavedGroup {
     on_time: Seconds,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     present: Option<Seconds>,
+    /// Without this, the coordinator log would show its runs as a schedule again after a restart.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    runs_on_input: bool,
     /// The kind, the peak and the end of each wait that it has come back from.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     waits: Vec<(WaitKind, Seconds, Wall)>,
@@ -140,6 +143,7 @@ impl SavedGroup {
             rhythm: rhythm.map(|rhythm| (rhythm.pause.into(), rhythm.confirmed)),
             on_time,
             present: (present != on_time).then_some(present),
+            runs_on_input: learned.waits.runs_on_input,
             waits: learned.waits.waits.iter().map(|wait| (wait.kind, wait.peak.into(), wait.ended)).collect(),
             open_wait: open_wait.map(|Wait { kind, began, peak, silence, watched }| SavedWait {
                 kind,
@@ -205,9 +209,9 @@ impl SavedGroup {
         lowest.map(|index| self.waits.remove(index)).is_some()
     }
 
-    /// Whether it has anything that could raise the group's limit.
-    pub(crate) fn has_waits(&self) -> bool {
-        self.rhythm.is_some() || !self.waits.is_empty()
+    /// Whether it has anything that could change the group's limit.
+    pub(crate) fn affects_limit(&self) -> bool {
+        self.rhythm.is_some() || !self.waits.is_empty() || self.runs_on_input
     }
 
     pub(crate) fn is_expired(&self, now: Wall) -> bool {
@@ -226,6 +230,7 @@ impl From<SavedGroup> for Learned {
         let mut waits = WaitHistory::default();
         waits.since_pause.time = saved.on_time.into();
         waits.since_absence.time = saved.present.unwrap_or(saved.on_time).into();
+        waits.runs_on_input = saved.runs_on_input;
         waits.waits =
             saved.waits.iter().map(|&(kind, peak, ended)| PastWait { kind, peak: peak.into(), ended }).collect();
         Self {

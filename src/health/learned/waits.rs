@@ -264,6 +264,7 @@ impl WaitHistory {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::health::learned::{Learned, SavedGroup};
 
     const MINUTE: Duration = Duration::from_secs(60);
 
@@ -346,7 +347,7 @@ mod tests {
     #[test]
     fn the_period_of_its_input_excuses_no_absence() {
         let period = Some(240 * MINUTE);
-        let mut learned = crate::health::learned::Learned { run_period: period, ..Default::default() };
+        let mut learned = Learned { run_period: period, ..Default::default() };
         let usual = [0, 240, 480].map(|now| {
             learned.waits.observe(None, true, MINUTE, minute(now));
             learned.waits.read_promptly(minute(now));
@@ -356,6 +357,12 @@ mod tests {
         let outage = watched(WaitKind::Absence, 720, 730);
         learned.waits.observe(Some(outage), false, MINUTE, minute(730));
         assert_eq!(learned.usual(WaitKind::Absence), None);
+
+        let file = serde_json::to_string(&SavedGroup::new(&learned, None, minute(730))).unwrap();
+        let restarted = Learned { run_period: period, ..serde_json::from_str::<SavedGroup>(&file).unwrap().into() };
+        let mut replayed = Learned { run_period: period, ..Default::default() };
+        replayed.adopt(learned);
+        assert_eq!([restarted, replayed].map(|later| later.usual(WaitKind::Absence)), [None; 2]);
     }
 
     #[test]
