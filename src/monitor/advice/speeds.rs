@@ -137,27 +137,18 @@ impl Speeds {
         // Fewer members read less, and none of them is slower for it.
         let has_shrunk = !had_enough_members(case) && case.changes.last().is_some_and(|it| it.members.1 < it.members.0);
         let has_fallen = rise.is_some_and(|rise| matches!(rise.cause, RiseCause::OutputDown | RiseCause::Both));
-        let has_fallen = has_fallen && !has_traffic_moved(case, &owners);
-        let fall = match before.zip(output_now.or(output_during)) {
+        let has_fallen = has_fallen && !has_more_input && !has_shrunk && !has_traffic_moved(case, &owners);
+        let fall_to = |output: Option<f64>| {
+            let shift = Shift { before: before?.output, now: output? };
             // An output of 0 is a stop, which has rules of its own.
-            Some((before, now)) if has_fallen && !has_more_input && !has_shrunk && 0.0 < now && now < before.output => {
-                Some(Shift { before: before.output, now })
-            }
-            _ => None,
+            (has_fallen && 0.0 < shift.now && shift.now < shift.before).then_some(shift)
         };
+        let fall = fall_to(output_now.or(output_during));
         let follows_input = has_more_input && has_more_output;
         let speeds = Self { is_too_slow: true, owners, follows_input, has_more_input, fall, slowdown: None };
         // The peers of such a member commit ahead, too, and then only seem to keep up.
         let slowest = case.predicted.slow_member.filter(|slow| upper_bound(case, slow.member).is_none());
-        let fall_in_rise = before.zip(output_during).filter(|_| has_fallen && !has_more_input && !has_shrunk);
-        let fall_in_rise = fall_in_rise.map(|(before, now)| Shift { before: before.output, now });
-        let slowdown = match (speeds.find_slowdown(slowest), fall_in_rise) {
-            (Some(Slowdown::One { speed, .. }), Some(fall)) if speeds.is_last_to_recover(speed, fall) => {
-                Some(Slowdown::All(fall))
-            }
-            (slowdown, _) => slowdown,
-        };
-        Self { slowdown, ..speeds }
+        Self { slowdown: speeds.find_slowdown(slowest, fall_to(output_during)), ..speeds }
     }
 
     pub(super) fn behind(&self) -> impl Iterator<Item = &Owner> + Clone {
@@ -178,18 +169,19 @@ impl Speeds {
         slower.reduce(|a, b| Shift { before: a.before + b.before, now: a.now + b.now })
     }
 
-    /// Did the speed fall? If so: for one member, or all? `slowest` is slow beside its peers.
-    fn find_slowdown(&self, slowest: Option<SlowMember>) -> Option<Slowdown> {
+    /// Did the speed fall? If so: for one member, or all? `slowest` is slow beside its peers, and `fall_in_rise`
+    /// is how the output fell while the lag rose.
+    fn find_slowdown(&self, slowest: Option<SlowMember>, fall_in_rise: Option<Shift>) -> Option<Slowdown> {
+        let of_member = |member, speed, reference| match fall_in_rise {
+            Some(fall) if self.is_last_to_recover(speed, fall) => Slowdown::All(fall),
+            _ => Slowdown::One { member, speed, reference },
+        };
         let compared = self.behind().filter(|owner| owner.speed.and(owner.speed_before).is_some()).count();
         let slowed: Vec<&Owner> = self.behind().filter(|owner| owner.has_slowed()).collect();
         // Members that got more input also seem slower than ever, if they had never been busy before.
         let has_fallen = self.fall.is_some() || (2 * slowed.len() > compared && !self.follows_input);
         if let Some(slow) = slowest.filter(|slow| self.stands_out(slow, &slowed, has_fallen)) {
-            return Some(Slowdown::One {
-                member: slow.member,
-                speed: slow.capacity,
-                reference: Reference::Peers(slow),
-            });
+            return Some(of_member(slow.member, slow.capacity, Reference::Peers(slow)));
         }
         if !has_fallen {
             return None;
@@ -202,7 +194,7 @@ impl Speeds {
         let of_suspect = suspect.and_then(|suspect| {
             let past = suspect.speed_before.filter(|_| suspect.has_slowed()).map(Reference::Past);
             let reference = past.or(self.fall.map(Reference::Output))?;
-            Some(Slowdown::One { member: suspect.member, speed: suspect.speed?, reference })
+            Some(of_member(suspect.member, suspect.speed?, reference))
         });
         let sum = |of: fn(&Owner) -> Option<f64>| slowed.iter().filter_map(|owner| of(owner)).sum();
         let of_slowed = Shift { before: sum(|owner| owner.speed_before), now: sum(|owner| owner.speed) };
