@@ -78,32 +78,31 @@ pub(super) struct Rotated {
     path: PathBuf,
     /// Its last hello; `None` if the file does not exist.
     hello: Option<Hello>,
-    /// As it was when the recorder started.
-    pub cluster_id: Option<Name>,
 }
 
 impl Rotated {
     /// Fails if the file exists and is no recording, or is being written.
     pub(super) fn inspect(current: &Path) -> io::Result<Self> {
-        let mut rotated = Self { path: earlier_part(current), hello: None, cluster_id: None };
+        let mut rotated = Self { path: earlier_part(current), hello: None };
         match fs::symlink_metadata(&rotated.path) {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(rotated),
-            Ok(about) if about.is_file() && !is_locked(&rotated.path) => {
-                let blocks = blocks_of(&rotated.path).unwrap_or_default();
-                rotated.hello = blocks.iter().rev().find_map(Block::hello);
-                rotated.cluster_id = blocks.iter().rev().find_map(cluster_of);
-            }
+            Ok(about) if about.is_file() && !is_locked(&rotated.path) => rotated.hello = last_hello(&rotated.path),
             _ => {}
         }
         if rotated.hello.is_some() { Ok(rotated) } else { Err(rotated.conflict()) }
     }
 
+    /// This may decode the whole file, so it is read only when the bootstrap list has changed.
+    pub(super) fn read_cluster_id(&self) -> Option<Name> {
+        blocks_of(&self.path).ok()?.iter().rev().find_map(cluster_of)
+    }
+
     /// Fails if it has another source than `new`. Only the id of its cluster shows that another bootstrap list is none.
     pub(super) fn check_same_source(&self, new: &Hello, cluster_id: Option<&Name>) -> io::Result<()> {
-        let has_same_id = cluster_id.is_some() && self.cluster_id.as_ref() == cluster_id;
+        let has_same_id = || cluster_id.is_some() && self.read_cluster_id().as_ref() == cluster_id;
         // Each random key gives the cluster another pseudonym.
         let is_same = |old: &Hello| {
-            check_same_kind(old, new).is_ok() && (new.pseudonyms || old.cluster == new.cluster || has_same_id)
+            check_same_kind(old, new).is_ok() && (new.pseudonyms || old.cluster == new.cluster || has_same_id())
         };
         if self.hello.as_ref().is_none_or(is_same) { Ok(()) } else { Err(self.conflict()) }
     }

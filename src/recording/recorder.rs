@@ -105,8 +105,8 @@ impl Recorder {
     }
 
     /// The id of the cluster in `FILE.1`.
-    pub(crate) fn earlier_cluster(&self) -> Option<&Name> {
-        self.found.rotated.as_ref()?.cluster_id.as_ref()
+    pub(crate) fn earlier_cluster(&self) -> Option<Name> {
+        self.found.rotated.as_ref()?.read_cluster_id()
     }
 
     /// When the oldest part on disk begins.

@@ -97,7 +97,7 @@ impl Recording<'_> {
         match frame {
             Frame::Hello(_) if is_first && self.check_source(None).is_err() => {
                 // What would not fit even with the same id is refused at once.
-                self.check_source(self.recorder.earlier_cluster())?;
+                self.check_source(self.recorder.earlier_cluster().as_ref())?;
                 self.held_back = Some(Vec::new());
             }
             Frame::Full(Stamped { body, .. }) | Frame::Partial(Stamped { body, .. }) if self.held_back.is_some() => {
