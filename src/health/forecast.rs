@@ -85,6 +85,12 @@ impl Drain {
 }
 
 impl NoDrain {
+    /// The reverse of [`Self::name`]. A reason that a later version has added still withholds the forecast.
+    pub(crate) fn named(name: &str) -> Self {
+        let reasons = [Self::Stopped, Self::Stalled, Self::Rewound, Self::NotKnown, Self::UpperBound];
+        reasons.into_iter().find(|reason| reason.name() == name).unwrap_or(Self::Uncertain)
+    }
+
     /// The name in JSON.
     pub fn name(self) -> &'static str {
         match self {

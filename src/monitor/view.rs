@@ -239,8 +239,9 @@ impl GroupView {
         Some(difference(now.largest_lag, plan.metrics.largest_lag))
     }
 
-    /// Whether the plan is worth its moves: the lag drains clearly sooner or, without drain times, the most loaded
-    /// member has clearly less of it. No assignment cures a consumer that hangs or is stuck, nor what the advice rules out.
+    /// Whether the plan is worth its moves: the lag, or that of some partitions, drains clearly sooner. Without drain
+    /// times, the most loaded member must have clearly less of it.
+    /// No assignment cures a consumer that hangs or is stuck, nor what the advice rules out.
     pub fn would_gain(&self) -> bool {
         let drain = self.drain_at_present_rates();
         let is_blocked = matches!(self.judgement.rank(), (Severity::Critical, Verdict::Stopped | Verdict::Stalled));
@@ -248,7 +249,8 @@ impl GroupView {
         // A silent member is a fault to mend, and no reason to rebalance the others.
         let plan = plan.filter(|plan| plan.question.without.is_empty() || self.is_plan_requested());
         plan.zip(self.metrics.as_ref()).is_some_and(|(plan, now)| {
-            super::plan::is_worthwhile((drain, now.largest_lag), (plan.drains.group.drain, plan.metrics.largest_lag))
+            let then = (plan.drains.group.drain, plan.metrics.largest_lag);
+            super::plan::is_worthwhile((drain, now.largest_lag), then) || self.gains_in_part()
         }) && !self.is_plan_ruled_out()
     }
 

@@ -2,12 +2,14 @@
 
 use std::time::Duration;
 
+use crate::assign::Assignor;
 use crate::health::rebalances::Summary;
-use crate::health::{Drain, IdleReason, Judgement, LagTotals, PartitionLag, Rate, Reason, TimeLag};
+use crate::health::{Drain, IdleReason, Judgement, LagTotals, MemberForecast, PartitionLag, Rate, Reason, TimeLag};
 use crate::model::{GroupKind, Name, Wall};
-use crate::monitor::advice::{self, Case, Predictions, Surroundings};
-pub use crate::monitor::advice::{Advice, Figure, Found, Limit, Needed, Plan, Planner, Remedy, Retention, Setting};
+use crate::monitor::advice::{self, Case, Prospects, Surroundings};
+pub use crate::monitor::advice::{Advice, Figure, Found, Limit, Needed, Planner, Remedy, Retention, Setting};
 use crate::monitor::assessment::Ground;
+use crate::monitor::plan::{Change, Options, Outcome, PlanOption};
 use crate::monitor::view::{CommitSigns, GroupView, MemberView, PartitionRates, PartitionView};
 
 /// Every remedy. The order decides nothing.
@@ -56,6 +58,18 @@ pub const REMEDIES: &[Remedy] = &[
 
 /// Settings that no API and no record shows. Advice names them, and never claims to know their value.
 pub const UNSEEN: [&str; 3] = ["auto.offset.reset", "enable.auto.commit", "max.poll.records"];
+
+/// The best other assignment that the group can have.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Plan {
+    pub assignor: Assignor,
+    pub moves: usize,
+    /// The largest lag of a member, now and under the plan.
+    pub largest: (u128, u128),
+    pub drain: Drain,
+    /// Whether the plan is worth its moves.
+    pub gains: bool,
+}
 
 pub struct Situation<'a> {
     pub kind: &'a GroupKind,
@@ -114,12 +128,30 @@ pub struct Partition<'a> {
 
 /// The advice for a group whose client is not known, the root cause first.
 pub fn advise(situation: &Situation<'_>) -> Vec<Advice> {
-    let predicted = Predictions { drain: situation.drain, plan: situation.plan.clone(), ..Predictions::default() };
+    let options = Options::of_rows(situation.rows(), situation.drain_within);
+    let prospects = Prospects { drain: situation.drain, options: &options, slow_member: None };
     let group = situation.to_view();
-    Case::new(&group, &situation.surroundings(), group.client(), predicted, situation.planner).advise()
+    Case::new(&group, &situation.surroundings(), group.client(), prospects, situation.planner).advise()
 }
 
 impl Situation<'_> {
+    /// Its plan as rows of a list of options.
+    pub(crate) fn rows(&self) -> Vec<PlanOption> {
+        let forecast = |drain| MemberForecast { drain, assumed: false };
+        let largest_lag = self.plan.as_ref().map_or(0, |plan| plan.largest.0);
+        let leave = PlanOption { drain: forecast(self.drain), largest_lag, ..PlanOption::default() };
+        let plan = self.plan.as_ref().filter(|plan| plan.gains).map(|plan| PlanOption {
+            change: Change::Assignor(plan.assignor, 0),
+            drain: forecast(plan.drain),
+            largest_lag: plan.largest.1,
+            moves: plan.moves,
+            is_by_rate: true,
+            outcome: Outcome::Helps,
+            ..PlanOption::default()
+        });
+        std::iter::once(leave).chain(plan).collect()
+    }
+
     pub(crate) fn surroundings(&self) -> Surroundings {
         let known = self.partitions.iter().filter(|partition| partition.retention != Retention::default());
         let retention = known.map(|partition| (partition.topic.clone(), partition.retention)).collect();

@@ -9,3 +9,4 @@ mod encodings;
 pub(crate) mod names;
 pub mod partition_history;
 pub(crate) mod simulation;
+mod way;

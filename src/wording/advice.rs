@@ -5,7 +5,7 @@ use crate::health::what_changed::{Observation, Observed};
 use crate::health::{Change, Drain};
 use crate::look::Look;
 use crate::model::Wall;
-use crate::monitor::advice::{Advice, SKEWED_LAG};
+use crate::monitor::advice::Advice;
 use crate::monitor::plan::Loads;
 use crate::monitor::view::{Fit, GroupView, PlanView};
 use crate::wording::figures::{capital, count, plural};
@@ -70,11 +70,6 @@ pub(crate) fn next_step(group: &GroupView, look: &Look) -> Option<NextStep> {
     Some(NextStep { action: action?, more: more - 1 })
 }
 
-/// Whether the next step is to apply the lag-balanced plan.
-fn is_about_plan(group: &GroupView) -> bool {
-    group.is_plan_requested() || group.advice().first().is_some_and(|it| it.is(&SKEWED_LAG) && it.command().is_some())
-}
-
 /// The built-in assignor that Do is about, if the group can switch to it.
 pub(crate) fn built_in_step(group: &GroupView) -> Option<Assignor> {
     let assignor = if group.is_plan_requested() {
@@ -99,7 +94,7 @@ pub(crate) const PROPERTY: &str = "property";
 
 /// The commands and settings of the first piece of advice, with their labels. Each can be pasted as it is.
 pub(crate) fn commands(group: &GroupView) -> Vec<(&'static str, String)> {
-    if let Some(plan) = plan_properties::of_shown(group).filter(|_| is_about_plan(group)) {
+    if let Some(plan) = plan_properties::of_shown(group).filter(|_| group.is_plan_next_step()) {
         return plan.lines().map(|line| (PROPERTY, line.to_owned())).collect();
     }
     if let Some(assignor) = built_in_step(group) {
@@ -146,6 +141,10 @@ fn of_plan(group: &GroupView, plan: &PlanView, look: &Look) -> String {
             (Drain::In(_) | Drain::Never, _) if !verdict::is_quiet(group) => format!("{subject} would not help."),
             _ => format!("{subject} would move {moves}."),
         };
+    }
+    // The highest load would be that of the hot partition, before and after.
+    if let Some(partial) = group.planned_partial_cure() {
+        return format!("{subject} would move {moves}: {partial}.");
     }
     let (bound, to) = (verdict::bound(&group.totals, look), look.glyphs().to);
     let loads = group.loads().highest().zip(group.planned_loads().and_then(Loads::highest));

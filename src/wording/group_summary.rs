@@ -97,7 +97,7 @@ fn facts(group: &GroupView, fresh: bool, now: Option<Wall>, look: &Look) -> Vec<
     ];
     let no_plan = group.no_plan().filter(|_| !verdict::is_quiet(group)).map(capital);
     let last = [(Subject::Rebalances, rebalances), (Subject::Access, problem(group)), (Subject::Other, no_plan)];
-    let drawbacks = if fresh && group.is_plan_next_step() { group.plan_drawbacks() } else { Vec::new() };
+    let drawbacks = if fresh { super::plan::drawbacks(group) } else { Vec::new() };
     let drawbacks = drawbacks.iter().map(|drawback| (Subject::Other, Some(capital(drawback))));
     let all = drawbacks.chain(first).chain(others.into_iter().map(|fact| (Subject::Other, Some(fact)))).chain(last);
     all.filter_map(|(subject, fact)| Some((subject, fact?))).collect()

@@ -7,9 +7,9 @@ use crate::assign::switch::Setup;
 use crate::health::{Drain, MemberForecast, Verdict};
 use crate::look::{Look, text};
 use crate::monitor::Question;
-use crate::monitor::plan::{Bars, Change, Measure, PlanOption};
+use crate::monitor::plan::{Bars, Change, Measure, PartialCure, PlanOption};
 use crate::monitor::view::{Fit, GroupView, PlanView};
-use crate::wording::figures::{likely_time, plural};
+use crate::wording::figures::{likely_time, plural, round_time};
 use crate::wording::plan_effect::is_blocked;
 use crate::wording::verdict;
 
@@ -45,13 +45,33 @@ pub(crate) fn outcome_now(group: &GroupView) -> Option<String> {
 /// The moves of the plan that is shown, and when it drains the lag.
 pub(crate) fn outcome_then(group: &GroupView, plan: &PlanView) -> String {
     let moves = plural(plan.moves, "move");
+    let partial = if group.would_gain() { group.planned_partial_cure() } else { None };
     match plan.drains.group.drain {
         _ if plan.moves == 0 => "no move would help".to_owned(),
         _ if !plan.question.without.is_empty() => "without a silent member".to_owned(),
         // The forecast takes the members' speeds as they are, and the diagnosis says that those would change.
         _ if group.is_plan_ruled_out() => format!("{moves}; would not cure the cause"),
         Drain::Done => moves,
-        _ => format!("{moves}; {}", outcome(plan.drains.group, group.planned_drain_range())),
+        _ => match partial {
+            Some(partial) => {
+                let verb = if partial.cured == 1 { "catches" } else { "catch" };
+                format!("{moves}; {} {verb} up in {}", cured_share(partial), cure_time(partial))
+            }
+            None => format!("{moves}; {}", outcome(plan.drains.group, group.planned_drain_range())),
+        },
+    }
+}
+
+/// The late partitions that catch up, such as `7 of 8`.
+pub(crate) fn cured_share(partial: &PartialCure) -> String {
+    format!("{} of {}", partial.cured, partial.late)
+}
+
+/// When they do, rounded.
+pub(crate) fn cure_time(partial: &PartialCure) -> String {
+    match partial.time.drain {
+        Drain::In(time) => round_time(time),
+        other => other.to_string(),
     }
 }
 
@@ -128,13 +148,30 @@ pub(crate) fn effort(option: &PlanOption, setup: Setup) -> String {
         return obstacle.to_string();
     }
     let members = plural(option.more_members, "more member");
-    match option.change {
+    let effort = match option.change {
         Change::Leave => "nothing".to_owned(),
         Change::Assignor(assignor, 0) => setup.effort(assignor).to_owned(),
         Change::Assignor(assignor, _) => format!("{members}, {}", setup.effort(assignor)),
         Change::Members(_) => members,
         Change::Without(_) => "one member fewer".to_owned(),
         Change::Replace(_) => "one new member".to_owned(),
+    };
+    match option.out_of_rack {
+        0 => effort,
+        partitions => format!("{effort}; {} out of the reader's rack", plural(partitions, "move")),
+    }
+}
+
+/// What the option that Do names costs in the long run, in sentences.
+pub(crate) fn drawbacks(group: &GroupView) -> Vec<String> {
+    if group.is_plan_next_step() {
+        return group.plan_drawbacks();
+    }
+    match group.marked_option() {
+        Some(option) if option.out_of_rack > 0 => {
+            vec![format!("that change moves {} out of the reader's rack", plural(option.out_of_rack, "partition"))]
+        }
+        _ => Vec::new(),
     }
 }
 

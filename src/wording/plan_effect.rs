@@ -4,6 +4,7 @@ use crate::health::{Drain, MemberForecast, Verdict};
 use crate::look::Look;
 use crate::monitor::view::{GroupView, PlanView};
 use crate::wording::figures::{count, plural};
+use crate::wording::plan;
 use crate::wording::verdict::is_quiet;
 
 /// The effect of a plan: a shorter time until the lag is gone or, failing that, a smaller largest lag of a member.
@@ -44,7 +45,9 @@ pub(crate) fn plan_effect(group: &GroupView, look: &Look) -> Option<PlanEffect> 
     };
     let at_most = if group.totals.at_most() { look.glyphs().at_most } else { "" };
     let lag = |lag| format!("{at_most}{}", count(lag));
-    let (now, then) = if sooner {
+    let (now, then) = if let Some(partial) = group.planned_partial_cure() {
+        (now.to_string(), format!("{} in {}", plan::cured_share(partial), plan::cure_time(partial)))
+    } else if sooner {
         (now.to_string(), then.to_string())
     } else {
         (lag(metrics.largest_lag), lag(plan.metrics.largest_lag))

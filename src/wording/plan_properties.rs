@@ -10,7 +10,7 @@ use crate::assign::{Assignor, Protocol, TopicPartition};
 use crate::model::Name;
 use crate::model::figures::{capital, plural};
 use crate::model::name::safe;
-use crate::monitor::plan::Basis;
+use crate::monitor::plan::{Basis, PartialCure};
 use crate::monitor::view::{GroupView, MemberChange, PlanView};
 use crate::wording::figures::likely_time;
 use crate::wording::plan;
@@ -24,6 +24,7 @@ pub(crate) struct Planned<'a> {
     pub basis: &'a Basis,
     pub plan: &'a PlanView,
     pub drain_range: Option<(Duration, Duration)>,
+    pub partial: Option<&'a PartialCure>,
     pub drawbacks: Vec<String>,
     /// Each partition with its owner, as an index into [`PlanView::members`].
     pub owners: Vec<(TopicPartition, usize)>,
@@ -55,6 +56,7 @@ pub(crate) fn of_shown(group: &GroupView) -> Option<String> {
         drain_range: group.planned_drain_range(),
         owners: owners.collect(),
         name_of: &|id| group.name_by_id(id),
+        partial: group.planned_partial_cure(),
         drawbacks: group.plan_drawbacks(),
     }))
 }
@@ -63,8 +65,9 @@ pub(crate) fn properties(planned: &Planned<'_>) -> String {
     let Planned { basis, plan, .. } = *planned;
     let moves = plural(plan.moves, "move");
     let drains = planned.drain_range.map_or_else(|| plan.drains.group.to_string(), likely_time);
+    let effect = planned.partial.map_or_else(|| format!("drain time {drains}"), ToString::to_string);
     let mut comments = vec![
-        format!("A plan for group {}: {moves}, drain time {drains}.", planned.group),
+        format!("A plan for group {}: {moves}, {effect}.", planned.group),
         "Give these settings to every member, with the class in lagtop's examples/planned-assignor.".to_owned(),
     ];
     let names = names(planned);

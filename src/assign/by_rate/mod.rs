@@ -3,8 +3,13 @@
 //! A member with backlog B, input λ and capacity μ catches up within T if λ + B ÷ T ≤ μ. For a given T that is bin
 //! packing, which `packing` solves by local search. `search` bisects T, and then saves moves. It is a heuristic:
 //! docs/reference/assignors.md says how far from the optimum it was seen. The same group always gives the same plan.
+//!
+//! One hopeless part must not end the search for the others. So `parts` plans pools that share no topic one by one, and
+//! `hot` gives a hot partition a member of its own.
 
+mod hot;
 mod packing;
+mod parts;
 mod search;
 #[cfg(test)]
 mod tests;
@@ -12,12 +17,13 @@ mod tests;
 use super::assignment::Assignment;
 use super::input::{GroupInput, TopicPartition};
 use super::lag_balanced::problem::Problem;
+pub(crate) use hot::HotPartition;
 pub(crate) use packing::Demand;
-use packing::Instance;
+use packing::{Instance, NOBODY};
+use parts::Part;
+use search::Best;
 pub(crate) use search::{Outcome, USABLE};
 
-/// The most pairs of member and topic for which the search keeps each topic spread.
-const MAX_SPREAD: usize = 1_000_000;
 /// A plan that also holds under even traffic may take this many times as long as the quickest one.
 const LASTING_SLOWDOWN: f64 = 2.0;
 
@@ -26,6 +32,8 @@ pub(crate) struct Rates<'a> {
     pub demand: &'a dyn Fn(TopicPartition) -> Demand,
     /// Records per second, in the order of the group's members.
     pub capacities: &'a [f64],
+    /// The partitions that are planned apart.
+    pub hot: &'a [HotPartition],
     /// A record of one topic may cost more than one of another, by an unknown factor. So a member that has more than its
     /// share of a topic gets no more of it.
     pub spreads_topics: bool,
@@ -34,60 +42,54 @@ pub(crate) struct Rates<'a> {
 }
 
 /// The plan with at most `max_moves` moves. Forced moves count first, and the plan makes them even if there are more.
+/// The outcome is that of the worst part, without the hot partitions.
 pub(crate) fn plan(group: &GroupInput, rates: &Rates<'_>, max_moves: Option<u32>) -> (Assignment, Outcome) {
     let problem = Problem::of(group);
     if problem.members == 0 || problem.homes.is_empty() {
         return (Assignment::empty(group.members.len()), Outcome::Drains);
     }
-    let reads = |member, topic| problem.reads(member, topic);
-    let quick = instance(&problem, rates, &reads, max_moves);
-    let best = quick.best();
-    let (simplest, even_inputs) = (best.simplest(), even_inputs(&problem, &quick.demands));
-    let deadline = rates.drain_within.min(LASTING_SLOWDOWN * best.packing.drain_time());
-    // Hot keys come and go, and an assignment stays. A member with many quiet partitions would be the next to fall behind.
-    let has_choice = best.outcome == Outcome::Drains && max_moves.is_none() && best.packing.drain_time() <= deadline;
-    if has_choice && !simplest.keeps_up_with(&even_inputs) {
-        let lasting = Instance { even_inputs, ..instance(&problem, rates, &reads, None) };
-        if let Some(best) = lasting.best_lasting(deadline) {
-            return (problem.assignment(&best.simplest().owners), best.outcome);
+    // Pools compete for a limited number of moves, so one search must see them all.
+    let parts = if max_moves.is_some() { vec![Part::whole(&problem)] } else { Part::split(&problem) };
+    let attempts: Vec<_> = parts.iter().map(|part| hot::attempts(part, &problem, rates, max_moves)).collect();
+    let bests: Vec<Best<'_>> = attempts.iter().map(hot::Attempts::best).collect();
+    // Parts that are in time need not finish before the slowest of them. That saves moves.
+    let times = bests.iter().map(Best::drain_time);
+    let soon_enough = times.filter(|time| *time <= rates.drain_within).fold(0.0, f64::max);
+    let mut owners = vec![NOBODY; problem.homes.len()];
+    for (part, best) in parts.iter().zip(&bests) {
+        let chosen = lasting_or_simplest(best, soon_enough, rates.drain_within);
+        for (partition, owner) in part.partitions.iter().zip(chosen) {
+            owners[*partition as usize] = part.members[owner as usize];
         }
     }
-    (problem.assignment(&simplest.owners), best.outcome)
+    let outcome = bests.iter().map(|best| best.outcome).max().unwrap_or(Outcome::Drains);
+    (problem.assignment(&owners), outcome)
+}
+
+/// The owners of a part's partitions. `soon_enough` and `drain_within` are seconds.
+fn lasting_or_simplest(best: &Best<'_>, soon_enough: f64, drain_within: f64) -> Vec<u32> {
+    let (quick, simplest) = (best.packing.instance(), best.simplest(soon_enough));
+    let deadline = drain_within.min(LASTING_SLOWDOWN * best.drain_time().max(soon_enough));
+    let is_unconstrained = quick.max_moves == usize::MAX && quick.pins.is_empty();
+    if best.outcome != Outcome::Drains || !is_unconstrained || best.drain_time() > deadline {
+        return simplest.owners;
+    }
+    // Hot keys come and go, and an assignment stays. A member with many quiet partitions would be the next to fall behind.
+    let even_inputs = even_inputs(quick);
+    if simplest.keeps_up_with(&even_inputs) {
+        return simplest.owners;
+    }
+    let lasting = Instance { even_inputs, ..quick.clone() };
+    lasting.best_lasting(deadline).map_or(simplest.owners, |best| best.simplest(soon_enough).owners)
 }
 
 /// For each partition, the mean input of its topic. Keys move between partitions, but never between topics.
-fn even_inputs(problem: &Problem, demands: &[Demand]) -> Vec<f64> {
-    let mean = |topic: u32| {
-        let inputs = problem.flat.of_topic(topic).map(|number| demands[number as usize].input);
-        inputs.clone().sum::<f64>() / inputs.count().max(1) as f64
-    };
-    let means: Vec<f64> = (0..problem.topics as u32).map(mean).collect();
-    (0..demands.len() as u32).map(|number| means[problem.flat.topic(number) as usize]).collect()
-}
-
-fn instance<'a>(
-    problem: &'a Problem,
-    rates: &Rates<'_>,
-    reads: &'a dyn Fn(u32, u32) -> bool,
-    max_moves: Option<u32>,
-) -> Instance<'a> {
-    let numbers = 0..problem.flat.len() as u32;
-    let demands: Vec<Demand> = numbers.clone().map(|number| (rates.demand)(problem.flat.partition(number))).collect();
-    let capacities: Vec<f64> = problem.by_rank.iter().map(|member| rates.capacities[*member as usize]).collect();
-    let share = |topic: u32| {
-        let input: f64 = problem.flat.of_topic(topic).map(|number| demands[number as usize].input).sum();
-        let subscribers = (0..).zip(&capacities).filter(|(member, _)| reads(*member, topic));
-        input / subscribers.map(|(_, capacity)| capacity).sum::<f64>().max(f64::MIN_POSITIVE)
-    };
-    let spreads = rates.spreads_topics && problem.named.len() > 1 && problem.members * problem.topics <= MAX_SPREAD;
-    Instance {
-        shares: if spreads { (0..problem.topics as u32).map(share).collect() } else { Vec::new() },
-        demands,
-        even_inputs: Vec::new(),
-        homes: &problem.homes,
-        topics: numbers.map(|number| problem.flat.topic(number)).collect(),
-        capacities,
-        reads: (!problem.equal).then_some(reads),
-        max_moves: max_moves.map_or(usize::MAX, |max| max.saturating_sub(problem.forced) as usize),
+fn even_inputs(instance: &Instance) -> Vec<f64> {
+    let mut even = Vec::with_capacity(instance.demands.len());
+    for same_topic in instance.topics.chunk_by(|a, b| a == b) {
+        let demands = &instance.demands[even.len()..][..same_topic.len()];
+        let mean = demands.iter().map(|demand| demand.input).sum::<f64>() / demands.len() as f64;
+        even.extend(std::iter::repeat_n(mean, demands.len()));
     }
+    even
 }

@@ -2,6 +2,8 @@
 
 use std::ops::{Add, Sub};
 
+use super::search::USABLE;
+
 /// The owner of a partition that has none, or whose owner must give it up.
 pub(super) const NOBODY: u32 = u32::MAX;
 /// In a larger group, a step looks at this many of the members with the most room, and at as many others in turn.
@@ -82,15 +84,18 @@ impl Returns {
 }
 
 /// A group as numbers.
-pub(super) struct Instance<'a> {
+#[derive(Clone)]
+pub(super) struct Instance {
     /// By partition.
     pub demands: Vec<Demand>,
-    pub homes: &'a [u32],
+    pub homes: Vec<u32>,
     pub topics: Vec<u32>,
+    /// The member that a hot partition must have, and [`NOBODY`] for the others. Empty if none is hot.
+    pub pins: Vec<u32>,
     /// By member.
     pub capacities: Vec<f64>,
-    /// Whether a member subscribes to a topic; `None` if all subscribe to all.
-    pub reads: Option<&'a dyn Fn(u32, u32) -> bool>,
+    /// Whether a member subscribes to a topic, by member and topic. Empty if all subscribe to all.
+    pub subscriptions: Vec<Vec<bool>>,
     /// Each topic's input ÷ the capacity of its subscribers. A member that has more than this share of a topic takes no
     /// more of it. Empty if topics need not be spread.
     pub shares: Vec<f64>,
@@ -99,6 +104,16 @@ pub(super) struct Instance<'a> {
     pub even_inputs: Vec<f64>,
     /// The most partitions that may be away from their homes.
     pub max_moves: usize,
+}
+
+impl Instance {
+    pub(super) fn reads(&self, member: u32, partition: u32) -> bool {
+        self.subscriptions.get(member as usize).is_none_or(|topics| topics[self.topics[partition as usize] as usize])
+    }
+
+    fn pin(&self, partition: u32) -> Option<u32> {
+        self.pins.get(partition as usize).copied().filter(|member| *member != NOBODY)
+    }
 }
 
 /// A partition goes to a member, which may give one back.
@@ -111,7 +126,7 @@ struct Step {
 
 #[derive(Clone)]
 pub(super) struct Packing<'a> {
-    of: &'a Instance<'a>,
+    of: &'a Instance,
     pub owners: Vec<u32>,
     held: Vec<Vec<u32>>,
     loads: Vec<Demand>,
@@ -121,6 +136,8 @@ pub(super) struct Packing<'a> {
     even_loads: Vec<f64>,
     /// Members that own something now, and so must keep something.
     is_working: Vec<bool>,
+    /// Members that keep up now, and must go on doing so. Empty if the goal sees to that.
+    is_protected: Vec<bool>,
     pub moves: usize,
     pub max_moves: usize,
     /// Shifts the samples of members and partitions from step to step.
@@ -129,23 +146,25 @@ pub(super) struct Packing<'a> {
 
 impl<'a> Packing<'a> {
     /// Partitions without an owner go to the subscribers with the most room under `goal`, the heaviest first.
-    pub(super) fn new(of: &'a Instance<'a>, owners: &[u32], goal: Goal) -> Self {
+    pub(super) fn new(of: &'a Instance, goal: Goal) -> Self {
         let members = of.capacities.len();
         let mut packing = Self {
             of,
-            owners: vec![NOBODY; owners.len()],
+            owners: vec![NOBODY; of.homes.len()],
             held: vec![Vec::new(); members],
             loads: vec![Demand::default(); members],
             topic_loads: vec![0.0; members * of.shares.len()],
             even_loads: vec![0.0; members],
             is_working: vec![false; members],
+            is_protected: Vec::new(),
             moves: 0,
             max_moves: of.max_moves,
             turn: 0,
         };
         of.homes.iter().filter(|home| **home != NOBODY).for_each(|home| packing.is_working[*home as usize] = true);
         let mut orphans = Vec::new();
-        for (partition, &owner) in (0..).zip(owners) {
+        for (partition, &home) in (0..).zip(&of.homes) {
+            let owner = of.pin(partition).unwrap_or(home);
             if owner == NOBODY || !packing.lasts_with(owner, partition, None) {
                 orphans.push(partition);
             } else {
@@ -157,7 +176,7 @@ impl<'a> Packing<'a> {
         for partition in orphans {
             let count = |member: &u32| packing.held[*member as usize].len();
             let need = |member: &u32| if weight(&partition) > 0.0 { packing.shortfall(*member, goal) } else { 0.0 };
-            let subscribers = (0..members as u32).filter(|member| packing.reads(*member, partition));
+            let subscribers = (0..members as u32).filter(|member| of.reads(*member, partition));
             let is_full = |member: &u32| !packing.lasts_with(*member, partition, None);
             let best = subscribers.min_by(|a, b| {
                 is_full(a).cmp(&is_full(b)).then(need(a).total_cmp(&need(b))).then(count(a).cmp(&count(b)))
@@ -165,6 +184,28 @@ impl<'a> Packing<'a> {
             packing.put(partition, best.unwrap_or(0));
         }
         packing
+    }
+
+    pub(super) fn instance(&self) -> &'a Instance {
+        self.of
+    }
+
+    /// From now on, no step makes a partition fall behind whose owner keeps up. The least growth in all could be had that
+    /// way: members at 150 % and 80 % grow faster than at 120 % and 110 %, but then every partition is late.
+    pub(super) fn protect_healthy_members(&mut self) {
+        let members = self.loads.iter().zip(&self.of.capacities).zip(&self.is_working);
+        let keeps_up = |((load, capacity), is_working): ((&Demand, &f64), &bool)| *is_working && load.input < *capacity;
+        self.is_protected = members.map(keeps_up).collect();
+    }
+
+    /// Whether a protected member stays below its limit with more input, or another one gets no protected partition.
+    fn is_harmless(&self, member: u32, taken: Option<u32>, more_input: f64) -> bool {
+        let is_protected = |member: u32| self.is_protected.get(member as usize) == Some(&true);
+        if !is_protected(member) {
+            return taken.is_none_or(|partition| !is_protected(self.of.homes[partition as usize]));
+        }
+        let (load, capacity) = (self.loads[member as usize], self.of.capacities[member as usize]);
+        more_input <= 0.0 || load.input + more_input <= USABLE * capacity
     }
 
     /// The time in seconds until the last member has caught up.
@@ -195,10 +236,6 @@ impl<'a> Packing<'a> {
         goal.shortfall(self.loads[member as usize] + more, self.of.capacities[member as usize])
     }
 
-    fn reads(&self, member: u32, partition: u32) -> bool {
-        self.of.reads.is_none_or(|reads| reads(member, self.of.topics[partition as usize]))
-    }
-
     /// Whether no member is overloaded if the partitions receive these inputs.
     pub(super) fn keeps_up_with(&self, inputs: &[f64]) -> bool {
         let input = |held: &Vec<u32>| held.iter().map(|partition| inputs[*partition as usize]).sum::<f64>();
@@ -222,14 +259,18 @@ impl<'a> Packing<'a> {
             load - given.map_or(0.0, |given| demands[given as usize].input)
                 <= shares[topic as usize] * capacities[member as usize] + 1e-9
         };
-        self.reads(member, partition)
+        self.of.reads(member, partition)
+            && self.of.pin(partition).is_none()
             && self.lasts_with(member, partition, given)
             && (shares.is_empty() || homes[partition as usize] == member || is_below_share())
     }
 
     fn is_allowed(&self, step @ Step { partition, to, back }: Step) -> bool {
         let from = self.owners[partition as usize];
+        let moved_input = self.transfer(step).input;
         self.moves.saturating_add_signed(self.added_moves(step)) <= self.max_moves
+            && self.is_harmless(to, Some(partition), moved_input)
+            && self.is_harmless(from, back, -moved_input)
             && self.may_take(to, partition, back)
             && match back {
                 Some(back) => self.may_take(from, back, Some(partition)),

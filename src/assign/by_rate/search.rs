@@ -7,7 +7,7 @@ pub(crate) const USABLE: f64 = 0.95;
 /// The same if no assignment leaves that much to spare. Rates are rounded, so a smaller surplus means nothing.
 const BARELY: f64 = 0.997;
 /// A plan may be this much worse than the best one, to save moves.
-const TOLERANCE: f64 = 1.1;
+pub(super) const TOLERANCE: f64 = 1.1;
 /// The search for the best time ends when it is known this closely.
 const PRECISION: f64 = 1.02;
 /// Then it tries harder for this share of the best time.
@@ -19,8 +19,8 @@ const MAX_IDLE_STEPS: usize = 30_000;
 /// The most moves for which it is worth trying to do without one more.
 const FEW_MOVES: usize = 16;
 
-/// What the best assignment achieves.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+/// What the best assignment achieves, the best first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Outcome {
     Drains,
     /// It drains, but some member has less than 5 % to spare.
@@ -49,7 +49,7 @@ impl Outcome {
     }
 }
 
-impl Instance<'_> {
+impl Instance {
     fn total(&self) -> (Demand, f64) {
         (self.demands.iter().fold(Demand::default(), |sum, demand| sum + *demand), self.capacities.iter().sum())
     }
@@ -76,7 +76,7 @@ impl Instance<'_> {
     }
 
     fn start(&self) -> Packing<'_> {
-        Packing::new(self, self.homes, Outcome::Drains.goal(self.least_time()))
+        Packing::new(self, Outcome::Drains.goal(self.least_time()))
     }
 
     fn idle_steps(&self) -> usize {
@@ -85,17 +85,26 @@ impl Instance<'_> {
 
     /// The packing with the shortest drain time that was found, or else with the slowest growth.
     pub(super) fn best(&self) -> Best<'_> {
+        self.best_draining().unwrap_or_else(|| self.slowest_growth())
+    }
+
+    /// The packing with the shortest drain time, if one that drains was found.
+    pub(super) fn best_draining(&self) -> Option<Best<'_>> {
         let (start, idle_steps) = (self.start(), self.idle_steps());
         let mut packing = start.clone();
         let outcome = [Outcome::Drains, Outcome::Tight].into_iter().find(|outcome| {
             let goal = outcome.goal(f64::INFINITY);
             self.least_excess(goal.usable) <= 0.0 && packing.repair(goal, 0.0, 4 * idle_steps)
-        });
-        let Some(outcome) = outcome else {
-            packing.repair(Outcome::Grows.goal(f64::INFINITY), PRECISION * self.least_excess(1.0), idle_steps);
-            return Best { packing, outcome: Outcome::Grows, start, idle_steps, deadline: f64::INFINITY };
-        };
-        self.shortened(packing, outcome, start, f64::INFINITY)
+        })?;
+        Some(self.shortened(packing, outcome, start, f64::INFINITY))
+    }
+
+    fn slowest_growth(&self) -> Best<'_> {
+        let (mut start, idle_steps) = (self.start(), self.idle_steps());
+        start.protect_healthy_members();
+        let mut packing = start.clone();
+        packing.repair(Outcome::Grows.goal(f64::INFINITY), PRECISION * self.least_excess(1.0), idle_steps);
+        Best { packing, outcome: Outcome::Grows, start, idle_steps, deadline: f64::INFINITY }
     }
 
     /// The best packing that also holds under [`Self::even_inputs`], if one drains within `deadline` seconds.
@@ -145,20 +154,20 @@ impl Instance<'_> {
 }
 
 impl<'a> Best<'a> {
-    /// The drain time in seconds, or the growth in records per second.
-    pub(super) fn score(&self, packing: &Packing<'_>) -> f64 {
-        match self.outcome {
-            Outcome::Grows => packing.excess(self.outcome.goal(f64::INFINITY)),
-            Outcome::Drains | Outcome::Tight => packing.drain_time(),
-        }
+    /// In seconds. It is infinite if the lag grows.
+    pub(super) fn drain_time(&self) -> f64 {
+        if self.outcome == Outcome::Grows { f64::INFINITY } else { self.packing.drain_time() }
     }
 
-    /// Of the packings within [`TOLERANCE`], the one with the fewest moves, and then the most even counts.
-    pub(super) fn simplest(&self) -> Packing<'a> {
-        let limit = (TOLERANCE * self.score(&self.packing)).min(self.deadline);
-        let (goal, enough) = match self.outcome {
-            Outcome::Grows => (self.outcome.goal(f64::INFINITY), limit),
-            Outcome::Drains | Outcome::Tight => (self.outcome.goal(limit), 0.0),
+    /// Of the packings within [`TOLERANCE`], the one with the fewest moves, and then the most even counts. No packing
+    /// needs to be quicker than `soon_enough`, in seconds.
+    pub(super) fn simplest(&self, soon_enough: f64) -> Packing<'a> {
+        let (goal, enough) = if self.outcome == Outcome::Grows {
+            let goal = self.outcome.goal(f64::INFINITY);
+            (goal, TOLERANCE * self.packing.excess(goal))
+        } else {
+            let limit = TOLERANCE * self.drain_time().max(soon_enough);
+            (self.outcome.goal(limit.min(self.deadline)), 0.0)
         };
         let mut simplest = self.packing.clone();
         simplest.simplify(goal, enough);

@@ -8,6 +8,8 @@ struct Incident {
     group: GroupInput,
     demands: Vec<Demand>,
     capacities: Vec<f64>,
+    /// The partitions that are planned apart.
+    hot: Vec<usize>,
 }
 
 fn tp(partition: usize) -> TopicPartition {
@@ -30,6 +32,7 @@ impl Incident {
             group: GroupInput { members: (0..capacities.len()).map(member).collect(), topics, ..GroupInput::default() },
             demands: inputs.iter().zip(backlogs).map(|(&input, &backlog)| Demand { input, backlog }).collect(),
             capacities: capacities.to_vec(),
+            hot: Vec::new(),
         }
     }
 
@@ -59,7 +62,15 @@ impl Incident {
 
     fn with_rates<T>(&self, run: impl FnOnce(&Rates<'_>) -> T) -> T {
         let demand = |tp: TopicPartition| self.demands[tp.partition as usize];
-        run(&Rates { demand: &demand, drain_within: 0.0, capacities: &self.capacities, spreads_topics: false })
+        let hopeless = |partition: &usize| HotPartition { partition: tp(*partition), seconds: f64::INFINITY };
+        let hot: Vec<HotPartition> = self.hot.iter().map(hopeless).collect();
+        run(&Rates {
+            demand: &demand,
+            drain_within: 0.0,
+            capacities: &self.capacities,
+            hot: &hot,
+            spreads_topics: false,
+        })
     }
 
     fn plan(&self, max_moves: Option<u32>) -> (Assignment, Outcome) {
@@ -139,6 +150,42 @@ fn with_little_or_nothing_to_spare_the_plan_is_the_least_bad() {
 }
 
 #[test]
+fn a_hot_partition_gets_a_member_of_its_own_and_the_others_are_planned_without_it() {
+    let inputs = [150.0, 5.0, 70.0, 60.0, 10.0, 10.0, 10.0, 10.0];
+    let backlogs = [9000.0, 300.0, 700.0, 600.0, 0.0, 0.0, 0.0, 0.0];
+    let incident = Incident { hot: vec![0], ..Incident::new(&inputs, &backlogs, &[100.0; 4]) };
+    let (plan, outcome) = incident.plan(None);
+    assert_eq!((outcome, &plan.members[0]), (Outcome::Drains, &vec![tp(0)]));
+    assert!(incident.loads(&plan).skip(1).all(|(load, _)| load.input <= 95.0), "{plan:?}");
+    let two =
+        Incident { hot: vec![0, 1], ..Incident::new(&[150.0, 120.0, 9.0, 9.0, 9.0, 9.0], &[900.0; 6], &[100.0; 3]) };
+    assert_eq!(two.plan(None).0.members.iter().map(Vec::len).collect::<Vec<_>>(), [1, 1, 4]);
+}
+
+#[test]
+fn no_member_that_keeps_up_is_overloaded_to_relieve_another() {
+    // Moving the 30 would slow the growth from 80/s to 60/s, and make two more partitions late.
+    let mut incident = Incident::new(&[150.0, 30.0, 40.0, 40.0], &[900.0, 900.0, 0.0, 0.0], &[100.0; 2]);
+    assert_eq!(incident.moves(&incident.plan(None).0), 0);
+    incident.hot = vec![0];
+    assert_eq!(incident.moves(&incident.plan(None).0), 0);
+    let mut dice = Dice(11);
+    for case in 0..100 {
+        let mut incident = Incident::random(&mut dice, 4, 3);
+        incident.demands.iter_mut().for_each(|demand| demand.input *= 1.5);
+        let late = |plan: &Assignment| -> Vec<TopicPartition> {
+            let members = plan.members.iter().zip(incident.loads(plan));
+            members
+                .filter(|(_, (load, capacity))| load.input >= *capacity)
+                .flat_map(|(owned, _)| owned.clone())
+                .collect()
+        };
+        let before = late(&Assignment::current(&incident.group));
+        assert!(late(&incident.plan(None).0).iter().all(|partition| before.contains(partition)), "{case}");
+    }
+}
+
+#[test]
 fn a_topic_of_unknown_cost_is_not_piled_on_one_member() {
     // m000 is overloaded by topic 0. m001 has the most room, but already has most of that topic.
     let mut group = Incident::new(&[0.0; 3], &[0.0; 3], &[0.0; 3]).group;
@@ -155,7 +202,7 @@ fn a_topic_of_unknown_cost_is_not_piled_on_one_member() {
     let most_of_topic = |spreads_topics| {
         let (plan, _) = plan(
             &group,
-            &Rates { demand: &demand, drain_within: 0.0, capacities: &[30.0, 110.0, 95.0], spreads_topics },
+            &Rates { demand: &demand, drain_within: 0.0, capacities: &[30.0, 110.0, 95.0], hot: &[], spreads_topics },
             Some(1),
         );
         let of_topic =
@@ -173,8 +220,18 @@ fn every_plan_is_sound_and_keeps_to_its_limit_of_moves() {
         let group = dice.group(members, partitions, case % 2 == 0);
         let capacities: Vec<f64> = (0..members).map(|_| dice.below(40) as f64).collect();
         let demand = |tp| Demand { input: (group.lag(tp) % 11) as f64, backlog: group.lag(tp) as f64 };
-        let rates =
-            Rates { demand: &demand, drain_within: 0.0, capacities: &capacities, spreads_topics: case % 3 == 0 };
+        let owned = group.members.iter().flat_map(|member| member.owned.iter().copied());
+        let seconds = if case % 4 < 2 { f64::INFINITY } else { 3600.0 };
+        let mut hot: Vec<_> =
+            owned.step_by(5).take(case % 3).map(|partition| HotPartition { partition, seconds }).collect();
+        hot.dedup_by_key(|hot| hot.partition);
+        let rates = Rates {
+            demand: &demand,
+            drain_within: 0.0,
+            capacities: &capacities,
+            hot: &hot,
+            spreads_topics: case % 3 == 0,
+        };
         let limit = Some(dice.below(8) as u32).filter(|_| case % 5 < 2);
         let (planned, _) = plan(&group, &rates, limit);
         crate::assign::dice::check_sound(Assignor::LagBalanced, &group, &planned);
@@ -198,7 +255,8 @@ fn small_groups_are_near_the_optimum() {
         let all = incident.all_assignments();
         let Some(optimum) = all.iter().map(|(seconds, _)| *seconds).reduce(f64::min) else { continue };
         let problem = Problem::of(&incident.group);
-        let best = incident.with_rates(|rates| instance(&problem, rates, &|_, _| true, None).best().packing.owners);
+        let best =
+            incident.with_rates(|rates| Part::whole(&problem).instance(&problem, rates, None).best().packing.owners);
         best_ratios.push(incident.seconds(&problem.assignment(&best), 1.0) / optimum);
         let (plan, _) = incident.plan(None);
         plan_ratios.push(incident.seconds(&plan, 1.0) / optimum);

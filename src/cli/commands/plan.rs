@@ -42,11 +42,21 @@ pub(in crate::cli) fn run(args: &Plan, settings: &Settings) -> anyhow::Result<Ex
         without: args.without.iter().map(|typed| members.names.id(typed)).collect(),
         partitions: args.partitions.iter().map(|(topic, count)| (Name::new(topic), *count)).collect(),
     };
+    let starts = members.is_start_unknown.then(|| saved.by_start());
     let report = PlanReport::with_details(&saved, members, &question).map_err(|error| refused(&error, &saved))?;
+    let mut report = report.with_statistics(args.stats);
+    if let Some(starts) = &starts {
+        report = report.with_starts(starts).map_err(|error| refused(&error, &saved))?;
+        if args.format == PlanFormat::Properties {
+            say(
+                "these settings assume auto.offset.reset=latest; if the group uses earliest, add --assume-reset earliest",
+            );
+        }
+    }
     if let Some(obstacle) = report.why_no_properties().filter(|_| args.format == PlanFormat::Properties) {
         return Err(UsageError::Other(format!("--format properties: {obstacle}")).into());
     }
-    let text = report.with_statistics(args.stats).print(args.format)?;
+    let text = report.print(args.format)?;
     report::print_text(&text)?;
     Ok(ExitCode::SUCCESS)
 }
@@ -78,7 +88,11 @@ fn read(
             say(&format!("--input {name} has only group {}; --group is ignored", saved.group));
         }
         members.held.take_if(|_| args.assume_reset.is_some_and(|reset| reset != saved.basis.reset));
-        let basis = if let Some(reset) = args.assume_reset { saved.basis.with_reset(reset) } else { saved.basis };
+        let basis = match args.assume_reset {
+            Some(reset) if std::mem::take(&mut members.is_start_unknown) => saved.basis.starting_at(reset),
+            Some(reset) => saved.basis.with_reset(reset),
+            None => saved.basis,
+        };
         return Ok((Saved { basis, ..saved }, members));
     }
     let mut groups = describe::read(&text).map_err(|cause| error(&cause))?;
@@ -152,23 +166,19 @@ fn saved(outcome: &Outcome, name: &str) -> anyhow::Result<(Saved, MemberDetails)
     let Some(basis) = &group.basis else {
         return Err(anyhow!("no plan for group {}: {}", group.id, why_not(group)));
     };
-    let mut basis = (**basis).clone();
-    if basis.pace.none.is_some() {
-        // Without a drain time now, questions about the saved file must not get one either.
-        basis.pace.capacity.clear();
-    }
     let saved = Saved {
         metadata: Some(around(view, group)),
         group: group.id.clone(),
         kind: group.kind.to_string(),
         taken_at: rfc3339(outcome.taken_at),
         simulated: view.cluster.simulated,
-        basis,
+        basis: (**basis).clone(),
     };
     let names = MemberNames(group.members.iter().map(|member| (member.id.clone(), member.name())).collect());
     let options = (!group.advice().is_empty()).then(|| group.options().clone());
     let (held, client) = (group.held().cloned(), Some(group.client()));
-    Ok((saved, MemberDetails { names, capacity_errors: group.capacity_errors(), held, options, client }))
+    let (capacity_errors, is_start_unknown) = (group.capacity_errors(), group.possible_backlog().is_some());
+    Ok((saved, MemberDetails { names, capacity_errors, held, options, client, is_start_unknown }))
 }
 
 fn why_not(group: &GroupView) -> String {

@@ -1,6 +1,7 @@
 //! Other assignors: for skewed lag, for frequent rebalances, and for several small topics.
 
 use super::absences::HOUR;
+use super::remainder::with_remainder;
 use super::settling::{Disturbance, unsettled};
 use super::speeds::{is_overloaded, lacks_capacity};
 use super::{Answers, Case, Evidence, Found, Remedy, Setting, Subject, plan_command};
@@ -12,6 +13,7 @@ use crate::health::verdict::rules;
 use crate::health::{Drain, IdleReason, Severity};
 use crate::model::figures::{count, plural};
 use crate::model::{GroupKind, Name};
+use crate::monitor::plan::{Change, PoolGrowth};
 use crate::monitor::view::MemberView;
 
 /// Adds the setting that selects an assignor, and what the switch needs. An unknown client gets no value, since each
@@ -27,8 +29,8 @@ fn switching(case: &Case<'_>, found: Found, to: Assignor) -> Found {
     let found = setup.cautions(to).fold(found.setting(setting.now(case.assignor.as_ref())), Found::adding);
     let found = match (client, to) {
         (Client::Java, Assignor::LagBalanced) => found,
-        (_, Assignor::LagBalanced) => match &case.predicted.without_java {
-            Some(other) => found.adding(&format!("Clients other than Java: {other}.")),
+        (_, Assignor::LagBalanced) => match case.predicted.options.helpful().find(|row| !row.change.needs_java()) {
+            Some(other) => found.adding(&format!("Clients other than Java: {} ({}).", other.label(), other.effect())),
             None => found,
         },
         (Client::Sarama, Assignor::CooperativeSticky) => found.adding("Older versions of sarama lack it."),
@@ -50,49 +52,50 @@ pub(crate) const SKEWED_LAG: Remedy = Remedy {
     docs: "Members receive more than they read, and the recommended [option](#options) is another assignor or a plan, perhaps \
            with more members. lagtop advises no further members until the last scale-out is measured. \
            Figures: `assignor`, `moves`, `more_members`, `largest_lag`, `planned_largest_lag`, \
-           `nearest_largest_lag` (under the best built-in assignor). Settings: `partition.assignment.strategy`, \
+           `nearest_largest_lag` (under the best built-in assignor), `cured` and `late` (partitions, if it cures a part). Settings: `partition.assignment.strategy`, \
            `group.remote.assignor`.",
 };
 
 pub(super) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
-    let plan = case.predicted.advised_plan()?;
+    let row = case.recommended_switch()?;
+    let Change::Assignor(assignor, adds) = row.change else { return None };
     if !is_overloaded(case) || (case.judgement.severity > Severity::Warn && !lacks_capacity(case)) {
         return None;
     }
     // Members that were just added may turn out to be enough, or to share a limit. Only a member that the assignment
     // still overloads, beside others with room, need not wait for that.
-    let is_still_overloaded = case.predicted.plan_adds == 0 && case.predicted.drain == Drain::Never;
+    let is_still_overloaded = adds == 0 && case.predicted.drain == Drain::Never;
     if case.has_unmeasured_scale_out() && !is_still_overloaded {
         return None;
     }
-    let (now, then) = plan.largest;
-    let effect = match (case.predicted.drain, plan.drain) {
-        (before @ (Drain::In(_) | Drain::Never), after @ Drain::In(_)) => format!("drains in {after} (now {before})"),
-        (_, after @ Drain::In(_)) => format!("drains in {after}"),
+    let (now, then) = (case.predicted.options.row(&Change::Leave)?.largest_lag, row.largest_lag);
+    let effect = match (case.predicted.drain, row.drain.drain, &row.cure.partial) {
+        (.., Some(partial)) => partial.cured_words(),
+        (before @ (Drain::In(_) | Drain::Never), after @ Drain::In(_), _) => {
+            format!("drains in {after} (now {before})")
+        }
+        (_, after @ Drain::In(_), _) => format!("drains in {after}"),
         _ => format!("largest member lag {} (now {})", count(then), count(now)),
     };
-    let (adds, moves) = (case.predicted.plan_adds, plural(plan.moves, "move"));
-    let pools = case.predicted.pools.iter();
-    let by_pool = pools.map(|pool| format!("{} for {}", plural(pool.more_members, "member"), pool.label()));
-    let added = by_pool.reduce(|all, next| format!("{all}, {next}")).unwrap_or_else(|| plural(adds, "member"));
+    let added = PoolGrowth::counted(&row.pools, |pool| pool.more_members).unwrap_or_else(|| plural(adds, "member"));
     let more = if adds > 0 { format!(" and add {added}") } else { String::new() };
     // The screen has the drain time under the plan, so Do leaves it out.
-    let partitions = plural(plan.moves, "partition");
-    let found = if plan.assignor == Assignor::LagBalanced {
+    let (moves, partitions) = (plural(row.moves, "move"), plural(row.moves, "partition"));
+    let found = if assignor == Assignor::LagBalanced {
         let text = format!("Apply the lag-balanced plan with lagtop's Java assignor{more}: {effect}, {moves}.");
         Found { action: format!("Move {partitions} with the lag-balanced plan{more}"), ..Found::new(text) }
             .command(plan_command(case.around.bootstrap.as_ref(), &case.id, adds))
     } else {
-        let action = format!("Switch to the {} assignor{more}", plan.assignor.kafka_name());
+        let action = format!("Switch to the {} assignor{more}", assignor.kafka_name());
         let text = format!("{action}: {effect}, {moves}.");
         Found { action, ..Found::new(text) }
     };
-    let found = found.about(Subject::Load).explained_by(case.more_input());
-    let mut found = found.figure("moves", plan.moves).figure("more_members", adds);
-    if case.predicted.plan_is_approximate {
+    let found = with_remainder(case, found, row).about(Subject::Load).explained_by(case.more_input());
+    let mut found = found.figure("moves", row.moves).figure("more_members", adds);
+    if row.approximate {
         found = found.adding("This is approximate: the client assigns differently than Java.");
     }
-    let found = switching(case, found.figure("largest_lag", now).figure("planned_largest_lag", then), plan.assignor);
+    let found = switching(case, found.figure("largest_lag", now).figure("planned_largest_lag", then), assignor);
     Some(found.figures([("nearest_largest_lag", case.planner.nearest().map(|(.., lag)| lag))]))
 }
 
@@ -182,7 +185,8 @@ fn small_topics(case: &Case<'_>) -> Option<Found> {
     }
     let left_out = |member: &&MemberView| member.idle == Some(IdleReason::LeftOut) && !member.idle_assumed;
     let idle = Some(case.members.iter().filter(left_out).count()).filter(|idle| *idle > 0)?;
-    let listed = case.predicted.advised_plan().map(|plan| plan.assignor).filter(|assignor| assignor.is_built_in());
+    let switch = case.recommended_switch().and_then(|row| row.change.reassignment());
+    let listed = switch.map(|question| question.assignor).filter(|assignor| assignor.is_built_in());
     let better = match own {
         _ if client == Client::KafkaGo => None,
         Assignor::Range if listed.is_some() => listed,
@@ -200,7 +204,7 @@ fn small_topics(case: &Case<'_>) -> Option<Found> {
     let found = match better {
         Some(better) => {
             let text = format!("Switch to the {better} assignor, to use the {members} that range leaves out.");
-            switching(case, Found::new(text), better)
+            switching(case, Found::new(text).row(Change::Assignor(better, 0)), better)
         }
         None => Found::new(format!(
             "Use one group per topic: kafka-go's balancers deal each topic by itself and leave {members} idle."

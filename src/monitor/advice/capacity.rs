@@ -1,6 +1,7 @@
 //! Groups whose members are as fast as ever, and too few.
 
-use super::speeds::{Owner, had_enough_members, is_late, is_overloaded, lacks_capacity};
+use super::remainder::with_remainder;
+use super::speeds::{Owner, had_enough_members, is_overloaded, lacks_capacity};
 use super::{
     Answers, CONSUMER_GROUPS, Case, Evidence, Found, HOT_PARTITION, Needed, Provenance, Remedy, SHARED_LIMIT, Setting,
     Subject,
@@ -8,7 +9,7 @@ use super::{
 use crate::health::what_changed::Observed;
 use crate::health::{Drain, Severity};
 use crate::model::figures::{duration, plural};
-use crate::monitor::plan::PoolGrowth;
+use crate::monitor::plan::{Change, Outcome, PlanOption, PoolGrowth};
 use crate::monitor::view::PartitionView;
 
 const IF_SHARED: &str = "If the throughput does not rise, look for a slow database or a quota.";
@@ -21,13 +22,13 @@ pub(crate) const MORE_MEMBERS: Remedy = Remedy {
     #[cfg(test)]
     docs: "Members receive more than they read, and no cheaper [option](#options) clears the lag within \
            `--drain-within`. lagtop simulates each number of members with the group's own assignor. A new member gets \
-           the median capacity of its pool, and the numbers count only the pools that are behind. If the load is even, more \
-           than twice the members is advised in a first step that shows whether the group scales. \
-           Without capacities, that step is the only number. lagtop does \
+           the median capacity of its pool, and the numbers count only the pools that are behind. Without capacities, \
+           it advises at most twice the members, which shows whether the group scales. lagtop does \
            not advise more members if the last scale-out is not measured yet, or did not help, or if another assignor would \
            use idle members. If members left when the lag began, it says to bring those back, unless as few kept up before. Figures: `members`, `most`, \
            `drain_within_ms`, `to_fall` and `in_time` (the members that shrink the lag, and that clear it in time), \
-           `first_step`, `target` (the number that Do names), `topic` (of the pool). Settings: `tasks.max`, `num.stream.threads`.",
+           `first_step` (the number at which the throughput must have risen), `target` (the number that Do names), \
+           `topic` (of the pool), `cured` and `late` (partitions, if it cures a part). Settings: `tasks.max`, `num.stream.threads`.",
 };
 
 pub(super) fn more_members(case: &Case<'_>) -> Option<Found> {
@@ -37,24 +38,26 @@ pub(super) fn more_members(case: &Case<'_>) -> Option<Found> {
         return None;
     }
     // The list of options has something cheaper.
-    if case.predicted.advised_plan().is_some() {
+    if case.recommended_switch().is_some() {
         return None;
     }
     let is_in_trouble = case.judgement.severity <= Severity::Warn;
-    let has_forecast = lacks_capacity(case) || (is_in_trouble && case.predicted.scaled.is_some());
     let scaled = Scaled::of(case);
+    let has_forecast = lacks_capacity(case) || (is_in_trouble && scaled.row.is_some());
     let found = match has_forecast.then(|| case.planner.needed(case.around.drain_within)).flatten() {
         Some(needed) => by_number(case, &scaled, needed),
         None if is_in_trouble => without_number(case, &scaled),
         None => return None,
     };
-    let found = match case.predicted.balanced_drain {
-        drain @ Drain::In(_) if case.predicted.drain == Drain::Never && !is_late(case, drain) => found.adding(&format!(
-            "The load is uneven: balanced, its present members would clear the lag in {drain}, but this group cannot use that assignment."
+    let is_out_of_reach = |row: &&PlanOption| row.obstacle.is_some() && row.outcome == Outcome::InTime;
+    let found = match case.predicted.options.rows().iter().find(is_out_of_reach) {
+        Some(balanced) if case.predicted.drain == Drain::Never => found.adding(&format!(
+            "The load is uneven: balanced, its present members would clear the lag in {}, but this group cannot use that assignment.",
+            balanced.drain.drain
         )),
         _ => found,
     };
-    let topics = case.predicted.pools.iter().filter_map(|pool| pool.topics.first());
+    let topics = scaled.pools.iter().filter_map(|pool| pool.topics.first());
     let found = found.naming(topics.clone()).figures([("topic", topics.clone().next())]);
     let found = found.figure("members", scaled.members).about(Subject::Load).explained_by(case.more_input());
     Some(match case.framework.member_count {
@@ -93,7 +96,9 @@ fn first_step(members: usize, partitions: usize) -> Option<usize> {
 
 /// The members that the advice counts: those of the pools that are behind, or else all.
 struct Scaled<'a> {
-    pools: &'a [PoolGrowth],
+    /// The option that only adds members, if it helps.
+    row: Option<&'a PlanOption>,
+    pools: Vec<PoolGrowth>,
     members: usize,
     /// The members of the other pools.
     others: usize,
@@ -102,33 +107,46 @@ struct Scaled<'a> {
 }
 
 impl<'a> Scaled<'a> {
-    fn of(case: &'a Case<'_>) -> Self {
-        let pools = &case.predicted.pools[..];
+    fn of(case: &Case<'a>) -> Self {
+        let row = case.predicted.options.helpful().find(|row| matches!(row.change, Change::Members(_)));
+        let pools = match (row, &case.basis) {
+            (Some(row), _) => row.pools.clone(),
+            (None, Some(basis)) => basis.pools_behind(case.around.drain_within),
+            (None, None) => Vec::new(),
+        };
         let sum = |of: fn(&PoolGrowth) -> usize| pools.iter().map(of).reduce(|a, b| a + b);
         let members = sum(|pool| pool.members).unwrap_or(case.members.len());
-        Self {
-            pools,
-            members,
-            others: case.members.len().saturating_sub(members),
-            partitions: sum(|pool| pool.partitions),
-        }
+        let partitions = sum(|pool| pool.partitions);
+        Self { row, pools, members, others: case.members.len().saturating_sub(members), partitions }
     }
 
     /// Such as ` for rebates`.
     fn topics(&self) -> String {
-        let labels: Vec<String> = self.pools.iter().map(PoolGrowth::label).collect();
-        if labels.is_empty() { String::new() } else { format!(" for {}", labels.join(", ")) }
+        match &self.pools[..] {
+            [] => String::new(),
+            pools if PoolGrowth::are_few(pools) => {
+                format!(" for {}", pools.iter().map(PoolGrowth::label).collect::<Vec<_>>().join(", "))
+            }
+            pools => format!(" in {} pools", pools.len()),
+        }
     }
 
-    /// Such as `Scale from 6 to 12 members for rebates`.
-    fn step_to(&self, target: usize) -> String {
-        if self.pools.len() < 2 || self.pools.iter().map(PoolGrowth::target).sum::<usize>() != target {
-            return format!("Scale from {} to {target} members{}", self.members, self.topics());
-        }
-        let step =
-            |pool: &PoolGrowth| format!("from {} to {} members for {}", pool.members, pool.target(), pool.label());
-        format!("Scale {}", self.pools.iter().map(step).collect::<Vec<_>>().join(", and "))
+    /// Such as `Scale from 6 to 12 members for rebates`. The step names the row with that many members.
+    fn step_to(&self, target: usize) -> Found {
+        let is_sized = self.pools.iter().map(PoolGrowth::target).sum::<usize>() == target;
+        let action = if is_sized && PoolGrowth::are_few(&self.pools) {
+            format!("Scale {}", self.pools.iter().map(PoolGrowth::step).collect::<Vec<_>>().join(", and "))
+        } else {
+            format!("Scale from {} to {target} members{}", self.members, self.topics())
+        };
+        Found::new(action).row(Change::Members(target + self.others))
     }
+}
+
+/// Ends the sentence of a step, both in Do and in the text.
+fn ending(step: Found, end: &str) -> Found {
+    let sentence = format!("{}{end}", step.action);
+    Found { text: sentence.clone(), action: sentence, ..step }
 }
 
 fn without_number(case: &Case<'_>, scaled: &Scaled<'_>) -> Found {
@@ -139,7 +157,7 @@ fn without_number(case: &Case<'_>, scaled: &Scaled<'_>) -> Found {
             "Add partitions and members{topics}, or speed up the consumers: no partition is left for another member."
         ));
     };
-    let found = Found::new(format!("{} first: more records arrive than are read.", scaled.step_to(step)));
+    let found = ending(scaled.step_to(step), " first: more records arrive than are read.");
     found.adding(IF_SHARED).or_else(&SHARED_LIMIT).figure("first_step", step).figure("target", step)
 }
 
@@ -148,24 +166,22 @@ fn by_number(case: &Case<'_>, scaled: &Scaled<'_>, needed: Needed) -> Found {
     let in_pools = |members: usize| members.saturating_sub(scaled.others);
     let (to_fall, in_time) = (needed.to_fall.map(in_pools), needed.in_time.map(in_pools));
     let most = scaled.partitions.unwrap_or(needed.most);
-    let to_shrink = to_fall.filter(|_| case.predicted.drain == Drain::Never);
-    // The row of the list has the newest forecast. A group that is assigned whole tasks has only the numbers.
-    let (goal, effect) = match case.predicted.scaled {
-        Some((members, drain @ Drain::In(_))) => (Some(in_pools(members)), format!("clear the lag in {drain}")),
-        _ if in_time.is_some() => (in_time, format!("clear the lag within {within}")),
-        _ => (to_shrink, "shrink the lag".to_owned()),
-    };
-    // A half step tests whether the group scales. Under a skew it would leave busy partitions together, and show nothing.
-    let is_worth_testing = Some(2 * now) < goal && case.scale_out().is_none() && !case.predicted.is_skewed;
-    let most_owners = scaled.partitions.or(case.max_members()).filter(|max| *max > now).unwrap_or(most);
-    let step = if is_worth_testing { first_step(now, most_owners) } else { None };
-    let found = match (goal, step) {
-        (Some(goal), Some(step)) => {
-            Found::new(format!("{} first; if the throughput rises too, {goal} would {effect}.", scaled.step_to(step)))
-                .adding(IF_SHARED)
-                .or_else(&SHARED_LIMIT)
+    let to_shrink = if case.predicted.drain == Drain::Never { to_fall } else { None };
+    // A group that is assigned whole tasks has no rows, and only the numbers.
+    let goal = scaled.row.map(|row| now + row.more_members).or(in_time).or(to_shrink);
+    let found = match (goal, scaled.row) {
+        (Some(goal), Some(row)) => match &row.cure.partial {
+            Some(partial) => {
+                let step = scaled.step_to(goal);
+                let text = format!("{}: {}.", step.action, partial.cured_words());
+                with_remainder(case, Found { text, ..step }, row)
+            }
+            None => ending(scaled.step_to(goal), &format!(", to clear the lag in {}.", row.drain.drain)),
+        },
+        (Some(goal), None) if in_time.is_some() => {
+            ending(scaled.step_to(goal), &format!(", to clear the lag within {within}."))
         }
-        (Some(goal), None) => Found::new(format!("{}, to {effect}.", scaled.step_to(goal))),
+        (Some(goal), None) => ending(scaled.step_to(goal), ", to shrink the lag."),
         (None, _) if case.predicted.drain == Drain::Never => Found::new(format!(
             "Add partitions and members{}, or speed up the consumers: with {}, no number of members keeps up.",
             scaled.topics(),
@@ -176,10 +192,29 @@ fn by_number(case: &Case<'_>, scaled: &Scaled<'_>, needed: Needed) -> Found {
             Found::new(format!("Speed up the consumers: no number of members clears the lag within {within}."))
         }
     };
+    // Nothing has shown yet that the group scales, and a database that all members share would stop it on the way. Under a
+    // skew, half the way would leave busy partitions together, and show nothing.
+    let is_untested = Some(2 * now) < goal && case.scale_out().is_none() && !is_skewed(case);
+    let most_owners = scaled.partitions.or(case.max_members()).filter(|max| *max > now).unwrap_or(most);
+    let checkpoint = if is_untested { first_step(now, most_owners) } else { None };
+    let found = match checkpoint {
+        Some(members) => found
+            .adding(&format!(
+                "If the throughput has not risen at {members}, stop and look for a slow database or a quota."
+            ))
+            .or_else(&SHARED_LIMIT),
+        None => found,
+    };
     let found = match to_shrink.zip(goal) {
         Some((fall, done)) if fall < done => found.adding(&format!("With {fall}, the lag would shrink.")),
         _ => found,
     };
-    let figures = [("to_fall", to_fall), ("in_time", in_time), ("first_step", step), ("target", step.or(goal))];
+    let figures = [("to_fall", to_fall), ("in_time", in_time), ("first_step", checkpoint), ("target", goal)];
     found.figure("most", most).figure("drain_within_ms", case.around.drain_within).figures(figures)
+}
+
+/// Whether another assignment would help, or some partitions are much busier than the others.
+fn is_skewed(case: &Case<'_>) -> bool {
+    case.predicted.options.better_assignment().is_some()
+        || case.basis.as_ref().is_some_and(|basis| basis.has_busy_partitions(case.around.drain_within))
 }

@@ -9,16 +9,17 @@ use std::time::Duration;
 use super::absences::{self, Absence};
 use super::frameworks::{self, Framework};
 use super::speeds::Speeds;
-use super::{Disturbance, Found, Planner, Predictions, Retention, Setting, longer_than};
+use super::{Disturbance, Found, Planner, Retention, Setting, SlowMember, longer_than};
 use crate::assign::client::Client;
 use crate::assign::{Assignor, Protocol};
 use crate::health::changes::Change;
 use crate::health::tuning::{LONGEST_CYCLE, MAX_GAP_WITHIN_ROLLOUT};
 use crate::health::verdict::rules::{self, Rule};
 use crate::health::what_changed::{BrokerTrouble, Observation, Observed};
-use crate::health::{Finding, Reason, Verdict};
+use crate::health::{Drain, Finding, Reason, Verdict};
 use crate::model::figures::count;
 use crate::model::{At, FetchQuota, GroupKind, MemberLog, Name, Wall};
+use crate::monitor::plan::{Options, PlanOption};
 use crate::monitor::view::{GroupView, MemberView, PartitionView};
 
 /// What advice depends on besides the group's view.
@@ -47,12 +48,22 @@ pub(crate) struct Surroundings {
     pub retention: Box<[(Name, Retention)]>,
 }
 
+/// What becomes of a group's lag.
+#[derive(Clone, Copy)]
+pub(crate) struct Prospects<'a> {
+    /// When the lag is gone under the current assignment.
+    pub drain: Drain,
+    /// The list as the rates give it.
+    pub options: &'a Options,
+    pub slow_member: Option<SlowMember>,
+}
+
 pub(crate) struct Case<'a> {
     group: &'a GroupView,
     pub(super) around: &'a Surroundings,
     pub(super) now: Wall,
     pub(super) client: Client,
-    pub(super) predicted: Predictions,
+    pub(super) predicted: Prospects<'a>,
     pub(super) planner: &'a dyn Planner,
     pub(super) framework: &'static Framework,
     /// Oldest first.
@@ -77,7 +88,7 @@ impl<'a> Case<'a> {
         group: &'a GroupView,
         around: &'a Surroundings,
         client: Client,
-        predicted: Predictions,
+        predicted: Prospects<'a>,
         planner: &'a dyn Planner,
     ) -> Self {
         let (now, speeds) = (around.now, Speeds::default());
@@ -98,6 +109,11 @@ impl<'a> Case<'a> {
             unsettled: OnceCell::new(),
         };
         Self { speeds: Speeds::of(&case), ..case }
+    }
+
+    /// The recommended row, if it is another assignor or a plan.
+    pub(super) fn recommended_switch(&self) -> Option<&'a PlanOption> {
+        self.predicted.options.recommended().filter(|row| row.is_by_rate && row.change.reassignment().is_some())
     }
 
     /// The rule behind the verdict. Trouble that only stays because it is unresolved has the rule that its verdict is about.

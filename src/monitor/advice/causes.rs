@@ -6,6 +6,7 @@ use super::{assignment, capacity, departures, members, observed, offsets, partit
 use super::{restarted, settling, shared, slowness, stopped, unexplained, waiting};
 use crate::health::{Severity, Verdict};
 use crate::model::Name;
+use crate::monitor::plan::Change;
 
 /// How lagtop knows a cause.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -190,5 +191,5 @@ fn covers(earlier: &Advice, later: &Advice) -> bool {
     earlier.remedy == later.remedy
         || (earlier.is(&departures::SLOW_POLL)
             && (later.subject() == Subject::Rebalances || later.is(&offsets::COMMITS_NOTHING)))
-        || (earlier.is(&assignment::SKEWED_LAG) && later.is(&assignment::SMALL_TOPICS))
+        || (matches!(earlier.row(), Some(Change::Assignor(..))) && later.is(&assignment::SMALL_TOPICS))
 }

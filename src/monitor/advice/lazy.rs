@@ -5,10 +5,9 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use super::capacity::MORE_MEMBERS;
-use super::waiting::DRAINING;
-use super::{Advice, Case, Limit, Needed, Planner, Predictions, Retention, SKEWED_LAG, SLOW_MEMBER};
-use super::{Figure, Provenance, SMALL_TOPICS, Surroundings, plan_command};
+use super::observed::BROKER_TROUBLE;
+use super::settling::AWAIT_EFFECT;
+use super::{Advice, Case, Limit, Needed, Planner, Prospects, Provenance, Retention, Surroundings, plan_command};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::switch::Setup;
@@ -16,7 +15,7 @@ use crate::health::Verdict;
 use crate::health::rule_book::{GroupSettings, Ownership};
 use crate::health::shared_cause::SharedCause;
 use crate::health::what_changed::{BrokerHistory, Observation, WhatChanged};
-use crate::health::{Drain, Severity};
+use crate::health::{Direction, Drain, NoDrain, Severity};
 use crate::model::{Name, Topic};
 use crate::monitor::assessment::Assessment;
 use crate::monitor::memory::GroupMemory;
@@ -180,6 +179,23 @@ impl GroupView {
         !self.lazy_advice.is_hidden && !self.has_outside_cause() && !self.advice().iter().any(Advice::rules_out_scaling)
     }
 
+    /// Whether its members' loads are a fact that its cause leaves standing. An unknown cause, a restart and a lost
+    /// coordinator all change nothing about one member that gets too much beside others with room.
+    fn has_measured_skew(&self) -> bool {
+        let is_beside_skew = self.cause().is_some_and(|cause| {
+            let has_lost_coordinator = self.what_changed().and_then(WhatChanged::lost_coordinator).is_some();
+            cause.provenance() == Some(Provenance::Unknown)
+                || cause.row().is_some()
+                || (has_lost_coordinator && (cause.is(&AWAIT_EFFECT) || cause.is(&BROKER_TROUBLE)))
+        });
+        let is_overloaded = || self.loads().highest().is_some_and(|(_, load)| load.ratio > 1.0);
+        is_beside_skew
+            && !self.lazy_advice.is_hidden
+            && !self.has_outside_cause()
+            && is_overloaded()
+            && self.is_unevenly_assigned()
+    }
+
     fn has_outside_cause(&self) -> bool {
         self.shared_cause().is_some_and(|cause| cause.clears_consumers())
     }
@@ -187,7 +203,8 @@ impl GroupView {
     /// Whether no assignment would cure its trouble, whatever the forecasts say. In a storm, none would last.
     pub(crate) fn is_plan_ruled_out(&self) -> bool {
         let is_in_storm = self.rebalances.frequency.storm.is_some() && self.advised_switch().is_none();
-        is_in_storm || self.has_outside_cause() || self.advice().iter().any(Advice::rules_out_plans)
+        let is_ruled_out_by_cause = self.advice().iter().any(Advice::rules_out_plans) && !self.has_measured_skew();
+        is_in_storm || self.has_outside_cause() || is_ruled_out_by_cause
     }
 
     /// The what-if question that draws an option.
@@ -203,35 +220,40 @@ impl GroupView {
 
     /// The option that Do is about: the one that the user asked for, or else the advised one.
     pub(crate) fn marked_option(&self) -> Option<&PlanOption> {
-        let options = self.options();
-        let question =
-            if self.is_plan_requested() { Some(self.lazy_plan.question.clone()) } else { self.advised_switch() };
-        if question.is_some() {
-            return options.rows().iter().find(|option| self.question_of(option) == question);
+        if self.is_plan_requested() {
+            let is_asked = |option: &&PlanOption| self.question_of(option).as_ref() == Some(&self.lazy_plan.question);
+            return self.options().rows().iter().find(is_asked);
         }
-        let (step, recommended) = (self.advice().first()?, options.recommended()?);
-        let is_meant = match recommended.change {
-            Change::Leave => step.is(&DRAINING),
-            Change::Members(_) => step.is(&MORE_MEMBERS) && step.provenance() == Some(Provenance::Inferred),
-            Change::Without(_) | Change::Replace(_) => step.is(&SLOW_MEMBER),
-            Change::Assignor(..) => false,
-        };
-        is_meant.then_some(recommended)
+        self.options().row(self.advised_change()?)
     }
 
-    /// What it can do about its lag. The list is empty if its cause makes the forecasts void.
+    /// What it can do about its lag, with the row that Do names as the recommended one. The list is empty if its cause
+    /// makes the forecasts void.
     pub(crate) fn options(&self) -> &Options {
         self.lazy_advice.options.get_or_init(|| {
-            let Some(basis) = self.basis.as_ref().filter(|_| self.may_scale()) else { return Box::default() };
+            let (Some(basis), Some(terms)) = (&self.basis, self.terms()) else { return Box::default() };
+            if !self.may_scale() && !self.has_measured_skew() {
+                return Box::default();
+            }
             let options = self.simulated_options().clone();
-            // The plan finds the slowest member, and the diagnosis decides whether that is the cause.
-            let is_cause = self.advice().iter().any(|advice| advice.is(&SLOW_MEMBER));
-            Box::new(match is_cause.then(|| basis.slow_member(&self.capacity_errors())).flatten() {
-                Some(slow) => options.with_slow_member(basis, &slow),
-                None if self.cause().is_some_and(|cause| cause.is(&DRAINING)) => options.while_draining(),
-                None => options,
+            let mut primary = self.advice().iter().filter(|advice| !advice.is_secondary());
+            Box::new(match primary.find_map(Advice::row) {
+                // The plan finds the slowest member, and the diagnosis decides whether that is the cause.
+                Some(change) if change.is_of_one_member() => match basis.slow_member(&self.capacity_errors()) {
+                    Some(slow) => options.with_slow_member(basis, &slow),
+                    None => options,
+                },
+                Some(change @ Change::Members(members)) => {
+                    options.with_members(basis, *members, terms).preferring(change.clone())
+                }
+                Some(change) if options.row(change).is_some() => options.preferring(change.clone()),
+                _ => options,
             })
         })
+    }
+
+    fn terms(&self) -> Option<Terms> {
+        Some(Terms { client: self.client(), within: self.lazy_advice.basis.as_ref()?.drain_within })
     }
 
     /// Whether its present members would be enough under another assignment, even if it cannot have that one.
@@ -239,7 +261,7 @@ impl GroupView {
         let options = self.simulated_options();
         // An assignment that only halves a wait of hours is not the cause, beside members that would end it in time.
         let best = options.recommended().map_or(Outcome::Helps, |best| best.outcome);
-        options.better_assignment().is_some_and(|row| matches!(row.drain.drain, Drain::In(_)) && row.outcome <= best)
+        options.better_assignment().is_some_and(|row| row.is_by_rate && row.outcome <= best)
     }
 
     /// How many members would drain its lag within `--drain-within`: those that it has, or more. `None` if no number is
@@ -254,24 +276,19 @@ impl GroupView {
 
     pub(super) fn simulated_options(&self) -> &Options {
         self.lazy_advice.simulated_options.get_or_init(|| {
-            let (Some(basis), Some(advice)) = (&self.basis, &self.lazy_advice.basis) else { return Box::default() };
-            let terms = Terms { client: self.client(), within: advice.drain_within };
+            let (Some(basis), Some(terms)) = (&self.basis, self.terms()) else { return Box::default() };
             Box::new(self.held_options().unwrap_or_else(|| basis.options(&basis.review(terms), terms)))
         })
     }
 
+    /// The row that Do names. Idle members need no backlog, so the assignor for them may be in no list.
+    pub(crate) fn advised_change(&self) -> Option<&Change> {
+        self.advice().first()?.row()
+    }
+
     /// The assignor or the plan that Do is about. It may add members.
     pub(crate) fn advised_switch(&self) -> Option<Question> {
-        let first = self.advice().first().filter(|first| first.is(&SKEWED_LAG) || first.is(&SMALL_TOPICS))?;
-        // Idle members need no backlog, and without one there are no options.
-        if first.is(&SMALL_TOPICS) {
-            let Figure::Name(name) = first.figure("assignor")? else { return None };
-            return Assignor::ALL
-                .into_iter()
-                .find(|it| it.kafka_name() == name.raw() && it.is_built_in())
-                .map(Question::of);
-        }
-        self.simulated_options().recommended()?.change.reassignment()
+        self.advised_change()?.reassignment()
     }
 
     /// The view whose plan is the recommended one. That is this view, unless the advice adds members to the plan.
@@ -300,8 +317,19 @@ impl GroupView {
     }
 
     fn diagnosis(&self) -> &[Advice] {
-        let advise = |around| Case::new(self, around, self.client(), Predictions::of(self, around), self).advise();
+        let advise = |around| Case::new(self, around, self.client(), self.prospects(), self).advise();
         self.lazy_advice.made.get_or_init(|| self.lazy_advice.basis.as_ref().map(advise).unwrap_or_default())
+    }
+
+    fn prospects(&self) -> Prospects<'_> {
+        let shown = self.drains.unwrap_or_default().group.drain;
+        // A group whose capacity about equals its input has no drain time that could be shown, and still needs advice.
+        let stagnates = shown == Drain::None(NoDrain::Uncertain) && self.direction == Direction::Flat;
+        Prospects {
+            drain: if stagnates { self.drain_at_present_rates() } else { shown },
+            options: self.simulated_options(),
+            slow_member: self.basis.as_ref().and_then(|basis| basis.slow_member(&self.capacity_errors())),
+        }
     }
 
     /// Step 4 of its assessment. It takes plans to find, so that waits until something shows it.

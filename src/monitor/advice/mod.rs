@@ -16,8 +16,9 @@ pub(crate) mod members;
 pub(crate) mod observed;
 pub(crate) mod offsets;
 pub(crate) mod partitions;
-mod predictions;
+mod planner;
 pub(crate) mod producers;
+mod remainder;
 pub(crate) mod restarted;
 pub(crate) mod settling;
 pub(crate) mod shared;
@@ -37,11 +38,12 @@ use crate::health::verdict::rules::{self, Rule};
 use crate::health::what_changed::Observation;
 use crate::model::figures::rate;
 use crate::model::{Name, millis};
+use crate::monitor::plan::Change;
 
 pub(crate) use assignment::SKEWED_LAG;
 use assignment::SMALL_TOPICS;
 use capacity::MORE_MEMBERS;
-pub(crate) use case::{Case, Surroundings, plan_command};
+pub(crate) use case::{Case, Prospects, Surroundings, plan_command};
 pub(crate) use causes::Provenance;
 use departures::RESTARTS;
 pub use lazy::LazyAdvice;
@@ -49,8 +51,8 @@ pub(super) use lazy::is_new_cluster;
 use offsets::STUCK_RECORD;
 use partitions::HOT_PARTITION;
 pub use partitions::{Limit, Retention};
-pub use predictions::{Needed, Plan, Planner};
-pub(crate) use predictions::{Predictions, SlowMember};
+pub(crate) use planner::SlowMember;
+pub use planner::{Needed, Planner};
 pub(crate) use producers::NO_INPUT;
 pub(crate) use settling::Disturbance;
 pub(crate) use shared::SHARED_CAUSE;
@@ -132,6 +134,8 @@ pub struct Found {
     command: Option<String>,
     check_command: Option<String>,
     configuration: Option<String>,
+    /// The row of the list of options that the action is.
+    row: Option<Change>,
     /// The facts that are Why, if it has no sentence for that.
     subject: Subject,
     /// Set if it is the cause of the group's trouble.
@@ -210,13 +214,18 @@ impl Advice {
         self.found.figures.iter().find(|(other, _)| *other == name).map(|(_, figure)| figure)
     }
 
+    /// The row of the list of options that it names.
+    pub(crate) fn row(&self) -> Option<&Change> {
+        self.found.row.as_ref()
+    }
+
     pub(crate) fn subject(&self) -> Subject {
         self.found.subject
     }
 
     /// Whether it names a cause that no change of members or assignor is known to cure.
     pub(crate) fn rules_out_scaling(&self) -> bool {
-        let leave_room = [waiting::DRAINING, SLOW_MEMBER, SKEWED_LAG, SMALL_TOPICS, MORE_MEMBERS];
+        let leave_room = [waiting::DRAINING, SLOW_MEMBER, SKEWED_LAG, SMALL_TOPICS, MORE_MEMBERS, HOT_PARTITION];
         let is_own_cause = self.provenance().is_some_and(|provenance| provenance != Provenance::Shared);
         is_own_cause && !leave_room.iter().any(|remedy| self.is(remedy))
     }
@@ -289,6 +298,10 @@ impl Found {
     /// Adds the figures that are known.
     fn figures<T: Into<Figure>>(self, figures: impl IntoIterator<Item = (&'static str, Option<T>)>) -> Self {
         figures.into_iter().fold(self, |found, (name, value)| value.into_iter().fold(found, |it, v| it.figure(name, v)))
+    }
+
+    fn row(self, change: Change) -> Self {
+        Self { row: Some(change), ..self }
     }
 
     fn about(self, subject: Subject) -> Self {

@@ -3,6 +3,8 @@
 
 use std::time::Duration;
 
+use super::assignment::skewed_lag;
+use super::capacity::more_members;
 use super::offsets::retained_records;
 use super::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, Remedy, Setting, longer_than, rate};
 use crate::health::tuning::{HOT, HOT_LAG_SHARE};
@@ -42,8 +44,10 @@ pub(crate) const HOT_PARTITION: Remedy = Remedy {
     answers: Answers::Slowness(&[]),
     #[cfg(test)]
     docs: "One partition has at least a fifth of the lag, and receives more than any member reads and 1.5 \
-           times the mean of the others of its topic. No assignment and no number of members helps. Figures: `topic`, \
-           `partition`, `share_of_lag`, `written`, `capacity`, `spread_over` (the partitions that its keys need).",
+           times the mean of the others of its topic. No assignment and no number of members cures that partition. If an \
+           [option](#options) cures other late partitions, that is the first step, with the figures and settings of \
+           `skewed_lag` or `more_members`. Figures: `topic`, `partition`, `share_of_lag`, `written`, `capacity`, \
+           `spread_over` (the partitions that its keys need).",
 };
 
 pub(super) fn hot_partition(case: &Case<'_>) -> Option<Found> {
@@ -67,8 +71,21 @@ pub(super) fn hot_partition(case: &Case<'_>) -> Option<Found> {
     }
     let spread = (input / (speed * LOAD_AFTER_SPREADING)).ceil() as usize;
     let why = format!("Hot partition: {} receives {}, and a member reads {}", hot.name(), rate(input), rate(speed));
-    let action = format!("Spread its keys over {spread} partitions: no assignment helps");
-    let found = Found::because(why, action).naming([&hot.topic]).figure("topic", &hot.topic);
+    // It stays behind under any option, but it must not keep other partitions from their cure.
+    let cures_others = |step: &Found| {
+        let row = step.row.as_ref().and_then(|change| case.predicted.options.row(change));
+        row.is_some_and(|row| row.is_advisable() && row.cure.partial.is_some())
+    };
+    let step = skewed_lag(case).or_else(|| more_members(case)).filter(cures_others);
+    let found = if let Some(mut step) = step {
+        // That is the topic of a pool, and this remedy names the topic of the partition.
+        step.figures.retain(|(name, _)| *name != "topic");
+        let text = format!("{why}. Its keys need {spread} partitions. {}", step.text);
+        Found { why: Some(why), text, ..step }
+    } else {
+        Found::because(why, format!("Spread its keys over {spread} partitions: no member can read it alone"))
+    };
+    let found = found.naming([&hot.topic]).figure("topic", &hot.topic);
     let found = found.figure("partition", hot.partition).figure("share_of_lag", share).explained_by(case.more_input());
     Some(found.figure("written", input).figure("capacity", speed).figure("spread_over", spread))
 }

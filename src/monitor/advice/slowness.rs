@@ -7,6 +7,7 @@ use super::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, MORE_MEMBERS, Remed
 use crate::health::tuning::{MEASURABLE_GROWTH, OUTPUT_FELL_CLEARLY, RATE_ROSE, SCALES, SLOWER};
 use crate::health::{Change, Drain};
 use crate::model::figures::{and_more, duration};
+use crate::monitor::plan;
 
 fn fell(Shift { before, now }: Shift) -> String {
     format!("fell from {} to {}", rate(before), rate(now))
@@ -222,7 +223,10 @@ pub(super) fn slow_member(case: &Case<'_>) -> Option<Found> {
         .figures([("member", id.map(|it| &it.id)), ("client_id", id.map(|it| &it.client_id)), ("host", host.as_ref())])
         .figure("capacity", speed)
         .figure("peer_rate", peers.peer_rate);
-    Some(match case.predicted.drain_without_slow {
+    let rows = case.basis.as_ref().map(|basis| basis.slow_member_options(&peers)).unwrap_or_default();
+    let without = rows.iter().find(|row| matches!(row.change, plan::Change::Without(_)));
+    let found = Found { row: rows.first().map(|replace| replace.change.clone()), ..found };
+    Some(match without.map(|row| row.drain.drain).unwrap_or_default() {
         drain @ Drain::In(time) if !matches!(case.predicted.drain, Drain::In(now) if now <= time) => {
             found.adding(&format!("Without it, the lag drains in {drain}.")).figure("drain_without_ms", time)
         }

@@ -6,6 +6,7 @@ use crate::health::tuning::{RATE_ROSE, SLOWER, SMALLEST_BACKLOG};
 use crate::health::verdict::rules;
 use crate::health::{Direction, Drain};
 use crate::model::GroupKind;
+use crate::monitor::plan::Change;
 use crate::monitor::view::PartitionView;
 
 /// A rate before and now, in records per second.
@@ -257,8 +258,9 @@ pub(super) fn is_overloaded(case: &Case<'_>) -> bool {
     // Without a measured speed, only more input shows that a member which is behind has too much to read.
     let grows_with_input = case.speeds.has_more_input && case.direction == Direction::Rising;
     let loses = |owner: &Owner| owner.speed.map_or(grows_with_input, |speed| speed < owner.input);
-    if !case.speeds.is_too_slow || case.predicted.needs_no_change {
+    let needs_no_change = case.predicted.options.recommended().is_some_and(|row| row.change == Change::Leave);
+    if !case.speeds.is_too_slow || needs_no_change {
         return false;
     }
-    lacks_capacity(case) || case.predicted.advised_plan().is_some() || case.speeds.behind().any(loses)
+    lacks_capacity(case) || case.recommended_switch().is_some() || case.speeds.behind().any(loses)
 }

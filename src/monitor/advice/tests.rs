@@ -15,7 +15,7 @@ use clap::Parser;
 
 use super::*;
 use crate::assign::Assignor;
-use crate::health::advice::{Member, Partition, REMEDIES, Situation, UNSEEN};
+use crate::health::advice::{Member, Partition, Plan, REMEDIES, Situation, UNSEEN};
 use crate::health::lag_rise::LagRise;
 use crate::health::rebalances::{
     DepartedMember, DepartureCause, DepartureEvidence, MemberIdentity, Members, Rebalance, Summary,
@@ -25,12 +25,19 @@ use crate::health::{Change, Direction, TimeLag};
 use crate::health::{Drain, Finding, Judgement, LagTotals, PartitionLag, Reason, Severity, Verdict};
 use crate::model::{FetchQuota, MemberLog, TopicSet};
 use crate::model::{GroupKind, Wall};
+use crate::monitor::plan::{self, Options, Outcome, PlanOption};
 use crate::monitor::view::GroupView;
 
 const NOW: i64 = 100 * 3_600_000;
 
 fn seconds(seconds: u64) -> Duration {
     Duration::from_secs(seconds)
+}
+
+/// An option that is in time.
+fn row(change: plan::Change, drain: Duration) -> PlanOption {
+    let drain = crate::health::MemberForecast { drain: Drain::In(drain), assumed: false };
+    PlanOption { change, drain, outcome: Outcome::InTime, is_by_rate: true, ..PlanOption::default() }
 }
 
 /// A classic group of two members and two partitions, where everything is fine.
@@ -46,7 +53,9 @@ struct Scene {
     plan: Option<Plan>,
     nearest: Option<(&'static str, &'static str, Assignor, u128)>,
     needed: Option<Needed>,
-    predicted: Predictions,
+    /// Options besides that of `plan`.
+    rows: Vec<PlanOption>,
+    slow_member: Option<SlowMember>,
     context: Context,
 }
 
@@ -141,7 +150,8 @@ impl Scene {
             plan: None,
             nearest: None,
             needed: None,
-            predicted: Predictions::default(),
+            rows: Vec::new(),
+            slow_member: None,
             context: Context { group: "my group".into(), client: Client::Java, ..Context::default() },
         }
     }
@@ -194,7 +204,8 @@ impl Scene {
         };
         let (mut group, mut around) = (situation.to_view(), situation.surroundings());
         self.context.apply(&mut group, &mut around);
-        let predicted = Predictions { drain: self.drain, plan: self.plan.clone(), ..self.predicted.clone() };
+        let options = Options::of_rows([situation.rows(), self.rows.clone()].concat(), situation.drain_within);
+        let predicted = Prospects { drain: self.drain, options: &options, slow_member: self.slow_member };
         let all = Case::new(&group, &around, self.context.client, predicted, self).advise();
         for (_, action) in all.iter().map(|advice| advice.brief(ToString::to_string)) {
             assert!(!action.contains(". ") && action.len() <= 2 * 74, "not one sentence of two lines: {action}");
@@ -281,4 +292,21 @@ fn screens_may_shorten_names() {
     let name = Name::new("payments-of-the-whole-world");
     let advice = Advice { remedy: "", source: "", found: Found::new(format!("{name}-3 is hot")).naming([&name]) };
     assert_eq!(advice.shortened(|name| name.raw()[..8].to_owned()), "payments-3 is hot");
+}
+
+#[test]
+fn a_measured_skew_keeps_its_options_while_its_coordinator_is_away() {
+    use crate::health::what_changed::{BrokerRole, BrokerState, BrokerTrouble, Observation, Observed, WhatChanged};
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/recordings/assignment/skew-after-restart.lagtop");
+    let mut stream = crate::recording::Stream::open(std::fs::File::open(path).unwrap()).unwrap();
+    let mut monitor = crate::monitor::Monitor::default();
+    std::iter::from_fn(|| stream.next_frame().ok().flatten()).for_each(|frame| monitor.fold(frame));
+    let view = monitor.view();
+    let (mut group, now) = (GroupView::clone(&view.groups[0]), view.wall(view.now).unwrap());
+    let began = now.minus(seconds(10));
+    let trouble = BrokerTrouble { broker: 1, state: BrokerState::Lost, began, last_seen: now, seen_for: seconds(10) };
+    let what = Observed::Broker { trouble, role: Some(BrokerRole::Coordinator) };
+    group.set_what_changed(Some(WhatChanged { list: vec![Observation { at: began, what, fits: true }], lost: 0 }));
+    assert_eq!(group.advice()[0].remedy, "broker_trouble");
+    assert!(group.options().helpful().count() > 0 && group.marked_option().is_none() && group.would_gain());
 }

@@ -97,6 +97,9 @@ pub(super) fn overload_or_slowdown(case: &Case<'_>) -> Option<Found> {
     }
     let why = if let Some(Shift { before, now }) = case.speeds.shortfall() {
         format!("Members that are behind read {}, and have kept up with {}", rate(now), rate(before))
+    } else if case.is_unevenly_assigned() {
+        // Other members have room, whether or not the new version is slower.
+        return None;
     } else {
         let deployment =
             case.changes.last().filter(|change| change.is_deployment() && change.precedes_open_incident)?;

@@ -14,6 +14,7 @@ use crate::health::verdict::{Distance, rules};
 use crate::health::{Drain, Reason, Severity, Verdict};
 use crate::model::GroupKind;
 use crate::model::figures::{capital, duration, plural};
+use crate::monitor::plan;
 
 pub(crate) const WAITS_ON_PURPOSE: Remedy = Remedy {
     name: "waits_on_purpose",
@@ -117,7 +118,7 @@ pub(super) fn draining(case: &Case<'_>) -> Option<Found> {
         _ => ("Wait for the next commits before you change anything".to_owned(), None),
     };
     let found = origin(case, &action).unwrap_or_else(|| Found::new(format!("{action}.")));
-    Some(found.figures([("drain_ms", time)]))
+    Some(found.figures([("drain_ms", time)]).row(plan::Change::Leave))
 }
 
 /// Whether the backlog goes away in time, or nothing shows yet that it does not.

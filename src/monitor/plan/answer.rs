@@ -1,13 +1,12 @@
 //! From a [`Basis`] and a [`Question`] to a [`PlanView`].
 
 use std::collections::HashMap;
-use std::time::Duration;
 
 use super::load::{DrainRange, Loads, MemberLoad};
 use super::pauses::Pauses;
 use super::solver::{Solved, Solver};
 use super::view::{DrainView, Fit, MemberChange, PlanView, PlannedMember};
-use super::{Basis, Drawbacks, Held, PoolGrowth, Question, QuestionError, ways};
+use super::{Basis, Drawbacks, Held, PartialCure, PoolGrowth, Question, QuestionError, notes};
 use crate::assign::metrics::Metrics;
 use crate::assign::moves::{Moves, Owner};
 use crate::assign::{Assignment, Assignor, GroupInput};
@@ -23,6 +22,9 @@ pub struct Answer {
     /// In the order of [`PlanView::members`].
     pub(super) loads: Vec<Option<MemberLoad>>,
     pub(crate) drawbacks: Drawbacks,
+    pub(crate) partial: Option<PartialCure>,
+    /// That part is worth the moves.
+    pub(super) gains_in_part: bool,
 }
 
 impl Answer {
@@ -85,7 +87,10 @@ impl Basis {
         let (remarks, cost_assumption) = (solver.remarks(&result), solver.cost_assumption(&result));
         let asked_loads = self.member_loads(solver.pace_for(&result), &result.asked, &result.assignment);
         let drawbacks = Drawbacks::of(&solver, &result);
-        let Solved { asked, assignment, frontier, moves, forecast, .. } = result;
+        let cure = solver.cure(&result);
+        let gains_in_part = cure.partial.is_some()
+            && cure.gains_in_part(&solver.cure(&solver.unchanged()), solver.growing_now().len(), solver.within);
+        let Solved { asked, assignment, frontier, moves, forecast, pools, .. } = result;
         let metrics = Metrics::of(&asked, &assignment);
         let members = self.members(&asked, &metrics, &forecast, &moves);
         let places: HashMap<&Name, usize> =
@@ -114,7 +119,7 @@ impl Basis {
         let pauses = self.pauses(question.assignor, moves.count());
         let doubt = self.approximation(question.assignor).map(|why| format!("approximate: {why}"));
         let mut notes: Vec<String> = doubt.iter().cloned().chain(remarks).collect();
-        notes.extend(ways::notes(question.assignor, &asked, &metrics, self.protocol));
+        notes.extend(notes::of_assignor(question.assignor, &asked, &metrics, self.protocol));
         notes.extend(pauses.map(Pauses::words));
         notes.extend(self.unknown_assignor().map(|own| {
             format!(
@@ -133,17 +138,13 @@ impl Basis {
             hash_order: question.assignor.depends_on_hash_order(),
             moves: moves.count(),
             forced: moves.forced.len(),
-            assumptions: self
-                .assumptions_of(question, &drains, solver.within)
-                .into_iter()
-                .chain(cost_assumption)
-                .collect(),
+            assumptions: self.assumptions_of(question, &drains, &pools).into_iter().chain(cost_assumption).collect(),
             members,
             metrics,
             drains,
             frontier,
         };
-        Ok(Answer { plan, owners, loads, drawbacks })
+        Ok(Answer { plan, owners, loads, drawbacks, partial: cure.partial, gains_in_part })
     }
 
     /// Whether the group could use an assignor.
@@ -203,7 +204,7 @@ impl Basis {
         members
     }
 
-    fn assumptions_of(&self, question: &Question, drains: &DrainView, within: Duration) -> Vec<String> {
+    fn assumptions_of(&self, question: &Question, drains: &DrainView, pools: &[PoolGrowth]) -> Vec<String> {
         let reset = Some(self.reset.words().to_owned()).filter(|_| !self.uncommitted.is_empty());
         let mut assumptions: Vec<String> = reset.into_iter().chain(self.assumptions.iter().cloned()).collect();
         if drains.group.assumed {
@@ -211,7 +212,6 @@ impl Basis {
             assumptions.push(format!("unmeasured members count as the median ({measured} of {of} measured)"));
         }
         if question.members > 0 {
-            let pools = self.grow_pools(question.members as usize, within);
             let topics = pools.iter().map(PoolGrowth::label).reduce(|all, next| format!("{all}, or to {next}"));
             let topics = topics.as_deref().unwrap_or("the same topics as most members");
             assumptions.push(format!("new members subscribe to {topics}"));
@@ -230,7 +230,7 @@ impl Solver<'_> {
         if !solved.is_by_rate {
             return remarks;
         }
-        if solved.drain() == Drain::Never {
+        if self.cure(solved).curable == Drain::Never || (solved.drain() == Drain::Never && solved.moves.count() == 0) {
             remarks.push("no assignment found that drains the lag; it grows most slowly under this one".to_owned());
         } else if !self.has_headroom(solved) {
             remarks.push("a member has less than 5 % of its capacity to spare".to_owned());

@@ -15,8 +15,9 @@ use crate::model::figures::plural;
 /// depends on the order of the restarts, so no forecast would hold.
 const PREDICTABLE: [Assignor; 4] = [Assignor::RoundRobin, Assignor::Range, Assignor::ServerRange, Assignor::Uniform];
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) enum Change {
+    #[default]
     Leave,
     /// Switch to an assignor, and add this many members.
     Assignor(Assignor, usize),
@@ -83,6 +84,18 @@ impl Basis {
             Change::Members(self.input.members.len() + more_members)
         } else {
             Change::Assignor(assignor, more_members)
+        }
+    }
+
+    /// The reverse of [`Self::change`].
+    pub(super) fn choice(&self, change: &Change) -> Option<Choice> {
+        match *change {
+            Change::Assignor(assignor, more_members) => Some(Choice { assignor, more_members }),
+            Change::Members(members) => Some(Choice {
+                assignor: self.scaled_assignor()?,
+                more_members: members.checked_sub(self.input.members.len())?,
+            }),
+            Change::Leave | Change::Without(_) | Change::Replace(_) => None,
         }
     }
 

@@ -10,27 +10,12 @@ use crate::model::figures::plural;
 pub(crate) struct Drawbacks {
     /// The id and the load of the member that even traffic would overload most.
     overloaded: Option<(Name, f64)>,
-    /// The partitions that are read from a replica in their reader's rack now (KIP-392), and would not be.
     out_of_rack: usize,
 }
 
 impl Drawbacks {
     pub(super) fn of(solver: &Solver<'_>, plan: &Solved<'_>) -> Self {
-        let group = &*plan.asked;
-        let is_local = |member: u32, tp: TopicPartition| {
-            let racks = group.topics[tp.topic as usize].racks.get(tp.partition as usize)?;
-            Some(racks.contains(&group.members[member as usize].rack?))
-        };
-        let leaves_rack = |moved: &&Move| match moved.from {
-            Owner::Member(from) => {
-                [from, moved.to].map(|member| is_local(member, moved.partition)) == [Some(true), Some(false)]
-            }
-            Owner::Former(_) => false,
-        };
-        Self {
-            overloaded: overloaded_by_even_traffic(solver, plan),
-            out_of_rack: plan.moves.voluntary.iter().filter(leaves_rack).count(),
-        }
+        Self { overloaded: overloaded_by_even_traffic(solver, plan), out_of_rack: out_of_rack(plan) }
     }
 
     /// In lower case. `name_of` takes a member id.
@@ -42,6 +27,22 @@ impl Drawbacks {
             .then(|| format!("the plan moves {} out of the reader's rack", plural(self.out_of_rack, "partition")));
         overload.into_iter().chain(racks).collect()
     }
+}
+
+/// How many partitions are read from a replica in their reader's rack now (KIP-392), and would not be.
+pub(super) fn out_of_rack(plan: &Solved<'_>) -> usize {
+    let group = &*plan.asked;
+    let is_local = |member: u32, tp: TopicPartition| {
+        let racks = group.topics[tp.topic as usize].racks.get(tp.partition as usize)?;
+        Some(racks.contains(&group.members[member as usize].rack?))
+    };
+    let leaves_rack = |moved: &&Move| match moved.from {
+        Owner::Member(from) => {
+            [from, moved.to].map(|member| is_local(member, moved.partition)) == [Some(true), Some(false)]
+        }
+        Owner::Former(_) => false,
+    };
+    plan.moves.voluntary.iter().filter(leaves_rack).count()
 }
 
 fn overloaded_by_even_traffic(solver: &Solver<'_>, plan: &Solved<'_>) -> Option<(Name, f64)> {

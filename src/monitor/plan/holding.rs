@@ -24,6 +24,10 @@ const SAMPLE_EVERY: Duration = Duration::from_secs(30);
 /// occasional lucky minute. A nearer case is decided when the figures are renewed.
 const MARGIN_TO_YIELD: f64 = 0.03;
 
+/// In a group with this many partitions, the rows are forecast when the recent figures are renewed, and not in each poll.
+/// That takes milliseconds for each row. A smaller group can afford that its list agrees with each poll.
+const LARGE_GROUP_PARTITIONS: usize = 200;
+
 /// The rates of one poll since the figures settled.
 #[derive(Debug)]
 struct Sample {
@@ -50,6 +54,8 @@ pub(in crate::monitor) struct HeldFigures {
     /// Oldest first. They stay until new figures settle, so that advice which has yielded does not come back.
     samples: Vec<Arc<Sample>>,
     terms: Terms,
+    /// The list of a large group. Views share it until any of the figures change.
+    rated: Option<Arc<OnceLock<Arc<RatedReview>>>>,
 }
 
 impl HeldFigures {
@@ -66,8 +72,12 @@ impl HeldFigures {
         };
         let figures = |basis: Arc<Basis>| Arc::new(Figures { basis, at: now, review: OnceLock::new() });
         let newest = || figures(Arc::clone(basis));
+        let mut rated = None;
         let (settled, recent, mut samples) = match held.filter(|held| held.settled.basis.has_shape_of(basis)) {
-            Some(held) if now.since(held.recent.at) < SHORTEST_HOLD => (held.settled, held.recent, held.samples),
+            Some(held) if now.since(held.recent.at) < SHORTEST_HOLD => {
+                rated = held.rated;
+                (held.settled, held.recent, held.samples)
+            }
             Some(held) if held.settled.basis.is_close_to(basis, within) => {
                 if now.since(held.settled.at) < LONGEST_HOLD {
                     (held.settled, newest(), held.samples)
@@ -82,21 +92,33 @@ impl HeldFigures {
         };
         if now.since(samples.last().map_or(settled.at, |last| last.at)) >= SAMPLE_EVERY {
             samples.push(Arc::new(Sample { pace: basis.pace.clone(), at: now, cheapest_cure: OnceLock::new() }));
+            rated = None;
         }
-        let held = Self { settled, recent, samples, terms: Terms { client: group.client(), within } };
+        let is_large = basis.pace.backlog.iter().map(Vec::len).sum::<usize>() >= LARGE_GROUP_PARTITIONS;
+        let rated = is_large.then(|| rated.unwrap_or_default());
+        let held = Self { settled, recent, samples, terms: Terms { client: group.client(), within }, rated };
         group.lazy_plan.hold(held.clone());
         Some(held)
     }
 
-    /// The first review that the newest figures bear out, or else their own.
-    pub(super) fn review(&self, newest: &Basis) -> RatedReview {
+    /// The review and the list for a poll with these figures.
+    pub(super) fn review(&self, newest: &Basis) -> Arc<RatedReview> {
+        match &self.rated {
+            Some(rated) => Arc::clone(rated.get_or_init(|| self.first_borne_out(&self.recent.basis).into())),
+            None => self.first_borne_out(newest).into(),
+        }
+    }
+
+    /// The first review that these figures bear out, or else their own.
+    fn first_borne_out(&self, newest: &Basis) -> RatedReview {
         let review_of =
             |figures: &Figures| Arc::clone(figures.review.get_or_init(|| figures.basis.review(self.terms).into()));
         let yielded = self.yielded(&review_of(&self.settled)).map(Arc::new);
         let reviews = yielded.into_iter().chain([&*self.settled, &*self.recent].into_iter().map(review_of));
-        let rate = |held: Arc<Held>| RatedReview { ratings: newest.rate(&held, self.terms), held };
-        let borne_out = reviews.map(rate).find(|review| review.is_borne_out(self.terms.within));
-        borne_out.unwrap_or_else(|| rate(newest.review(self.terms).into()))
+        let rate = |held: Arc<Held>| RatedReview { options: newest.rate(&held, self.terms), held };
+        let borne_out = reviews.map(rate).find(|review| review.is_borne_out(newest, self.terms.within));
+        let RatedReview { held, options } = borne_out.unwrap_or_else(|| rate(newest.review(self.terms).into()));
+        RatedReview { held, options: options.marking_approximate(newest) }
     }
 
     /// The settled review with a better recommendation, if one has worked for a while: a cheaper one, or one that is
@@ -107,7 +129,7 @@ impl HeldFigures {
             *sample.cheapest_cure.get_or_init(|| {
                 let mut basis = Basis { pace: sample.pace.clone(), ..Basis::clone(&self.settled.basis) };
                 basis.pace.capacity.values_mut().for_each(|capacity| *capacity *= 1.0 - MARGIN_TO_YIELD);
-                basis.cheapest_cure(settled, self.terms)
+                basis.best_cure(settled, self.terms)
             })
         };
         let lasting = self.samples.windows(SAMPLES_TO_YIELD).filter_map(|run| {

@@ -9,7 +9,7 @@ use super::bars::{self, TopicLetter};
 use super::load::{DrainRange, Loads};
 use super::review::RatedReview;
 use super::view::{PlanView, Way};
-use super::{Basis, Drawbacks, Held, HeldFigures, Options, Question};
+use super::{Basis, Drawbacks, Held, HeldFigures, Options, PartialCure, Question};
 use crate::assign::Assignor;
 use crate::health::evidence::Start;
 use crate::model::Name;
@@ -51,6 +51,8 @@ struct Placed {
     partitions: OnceLock<Vec<Vec<usize>>>,
     loads: Loads,
     drawbacks: Drawbacks,
+    partial: Option<PartialCure>,
+    gains_in_part: bool,
 }
 
 impl Placed {
@@ -65,6 +67,8 @@ impl Placed {
             partitions: OnceLock::new(),
             loads: answer.loads.into_iter().collect(),
             drawbacks: answer.drawbacks,
+            partial: answer.partial,
+            gains_in_part: answer.gains_in_part,
         })
     }
 }
@@ -104,7 +108,7 @@ impl LazyPlan {
     }
 
     fn review(&self, basis: &Basis) -> Option<&RatedReview> {
-        self.held.get_or_init(|| Some(self.figures.as_ref()?.review(basis).into())).as_deref()
+        self.held.get_or_init(|| Some(self.figures.as_ref()?.review(basis))).as_deref()
     }
 
     fn make(&self, group: &GroupView) -> Option<Box<Placed>> {
@@ -130,6 +134,8 @@ impl From<PlanView> for LazyPlan {
                 partitions: OnceLock::new(),
                 loads: Loads::default(),
                 drawbacks: Drawbacks::default(),
+                partial: None,
+                gains_in_part: false,
             }))
             .into(),
             ..Self::default()
@@ -184,6 +190,16 @@ impl GroupView {
         self.placed().map(|placed| &placed.loads)
     }
 
+    /// What the plan cures, if that is not the whole lag.
+    pub(crate) fn planned_partial_cure(&self) -> Option<&PartialCure> {
+        self.placed()?.partial.as_ref()
+    }
+
+    /// Whether that part is worth the plan's moves.
+    pub(in crate::monitor) fn gains_in_part(&self) -> bool {
+        self.placed().is_some_and(|placed| placed.gains_in_part)
+    }
+
     /// What the plan costs in the long run, in sentences.
     pub(crate) fn plan_drawbacks(&self) -> Vec<String> {
         self.placed().map(|placed| placed.drawbacks.sentences(&|id| self.name_by_id(id))).unwrap_or_default()
@@ -200,8 +216,7 @@ impl GroupView {
 
     /// The list of options that follows from [`Self::held`].
     pub(in crate::monitor) fn held_options(&self) -> Option<Options> {
-        let basis = self.basis.as_ref()?;
-        self.lazy_plan.review(basis).map(|review| basis.list(&review.held, review.ratings.as_ref()))
+        Some(self.lazy_plan.review(self.basis.as_ref()?)?.options.clone())
     }
 
     /// Whether the user asked for the plan, with a what-if question or `--plan-assignor`.
@@ -219,9 +234,9 @@ impl GroupView {
             || self.advised_switch().is_some_and(|advised| advised.assignor == Assignor::LagBalanced)
     }
 
-    /// Whether the plan is the one to copy: Do is about it, or it would help and no other assignor is advised.
+    /// Whether the plan is the one to copy: Do is about it, or it would help and Do names no other option.
     pub(crate) fn offers_plan(&self) -> bool {
-        self.is_plan_next_step() || (self.would_gain() && self.advised_switch().is_none())
+        self.is_plan_next_step() || (self.would_gain() && self.advised_change().is_none())
     }
 
     /// The partitions that the plan gives a member, as indexes into [`Self::partitions`].

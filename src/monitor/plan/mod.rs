@@ -9,11 +9,13 @@ mod bars;
 mod basis;
 mod change;
 mod costs;
+mod cure;
 mod drawbacks;
 mod holding;
 mod lazy;
 mod load;
 mod needed;
+mod notes;
 mod options;
 mod pauses;
 mod pools;
@@ -21,7 +23,6 @@ mod review;
 mod slow_member;
 mod solver;
 pub mod view;
-mod ways;
 mod what_if;
 
 use std::time::Duration;
@@ -39,6 +40,9 @@ pub use answer::{Answer, Answered};
 pub(crate) use bars::{Bars, Measure, Segment, Side};
 pub use basis::{Facts, rounded};
 pub(crate) use change::Change;
+#[cfg(test)]
+pub(crate) use change::Obstacle;
+pub(crate) use cure::{Fate, Limit, PartialCure};
 pub(crate) use drawbacks::Drawbacks;
 pub(super) use holding::HeldFigures;
 pub use lazy::LazyPlan;
@@ -108,6 +112,17 @@ impl Basis {
             lags.into_iter().chain(backlog).for_each(|known| *known = lag);
         }
         self
+    }
+
+    /// The same for a group that has no forecast only because that setting was unknown.
+    pub(crate) fn starting_at(self, reset: Reset) -> Self {
+        let mut basis = self.with_reset(reset);
+        // Nothing shows how many records have arrived since a consumer began at the end of such a partition.
+        let has_unknown_lag = |(partition, _): &(TopicPartition, u64)| basis.pace.written(*partition) > Some(0.0);
+        if reset == Reset::Earliest || !basis.uncommitted.iter().any(has_unknown_lag) {
+            basis.pace.none = None;
+        }
+        basis
     }
 
     /// Whether the assignor assigns tasks, not partitions: Kafka Streams on the classic protocol. Then there is no

@@ -1,11 +1,13 @@
-//! How many members a group needs for its lag to fall, or to be gone in time.
+//! How many members a group needs for its lag to fall, or to be gone in time. Each pool is sized by its own input and
+//! capacity, and a hot partition asks for no more than a member of its own.
 
 use std::time::Duration;
 
 use super::Basis;
-use super::change::Choice;
+use super::cure::{is_within, latest};
 use super::options::WORTHWHILE;
-use super::solver::Solver;
+use super::pools::{Pool, PoolGrowth, required_rate};
+use super::solver::{Solved, Solver};
 use crate::assign::{Assignor, Protocol, TopicPartition};
 use crate::health::Drain;
 use crate::model::{GroupKind, Name};
@@ -15,11 +17,73 @@ use crate::monitor::view::GroupView;
 /// A built-in assignor is blind to load, so one more member can be worse. This many numbers are tried one by one.
 const TRIED_IN_TURN: usize = 16;
 
-/// What a number of members must achieve.
+/// What a number of members must achieve for the partitions of a pool that can be cured.
 #[derive(Clone, Copy)]
 struct Goal {
     within: Duration,
     needs_headroom: bool,
+}
+
+/// How those partitions fare.
+#[derive(Clone, Copy)]
+struct PoolForecast {
+    drain: Drain,
+    has_headroom: bool,
+}
+
+/// The members that a group needs under an assignor.
+pub(super) struct Sizing {
+    pub needed: Needed,
+    /// The pools that grow. If no number of members works, they have the most that can, and so show that.
+    pub growth: Vec<PoolGrowth>,
+    /// With them, all that members can cure is cured in time.
+    pub is_cure: bool,
+}
+
+/// The search for the smallest size of one pool that reaches a goal. It tries [`TRIED_IN_TURN`] sizes, then looks further
+/// and further ahead, and then between the last two sizes.
+struct Search {
+    goal: Goal,
+    /// The largest size that is known to be too small, and the smallest that is enough.
+    too_few: usize,
+    enough: Option<usize>,
+    last_in_turn: usize,
+    step: usize,
+    most: usize,
+    /// The pool's input rates, the highest first.
+    inputs: Vec<f64>,
+}
+
+impl Search {
+    /// `None` once it has ended.
+    fn next_size(&self) -> Option<usize> {
+        match self.enough {
+            Some(enough) => (enough > self.too_few + 1).then(|| usize::midpoint(self.too_few, enough)),
+            None => (self.too_few < self.most).then(|| (self.too_few + self.step).min(self.most)),
+        }
+    }
+
+    fn record(&mut self, size: usize, is_enough: bool) {
+        if is_enough {
+            self.enough = Some(size);
+            return;
+        }
+        self.too_few = size;
+        if size > self.last_in_turn {
+            self.step *= 2;
+        }
+    }
+
+    /// Ends it at once, for a pool whose size is settled.
+    fn settled_at(self, size: usize) -> Self {
+        Self { too_few: size, enough: Some(size), ..self }
+    }
+}
+
+impl Goal {
+    fn is_met_by(self, forecast: PoolForecast) -> bool {
+        is_within(forecast.drain, self.within) && (forecast.has_headroom || !self.needs_headroom)
+    }
 }
 
 impl Basis {
@@ -34,7 +98,7 @@ impl Basis {
             return by_range.needed(within).filter(|needed| needed.to_fall.is_some());
         }
         let solver = Solver::new(self, None).draining_within(within);
-        Some(solver.needed(self.own_assignor().unwrap_or_default())?.0)
+        Some(solver.sizing(self.own_assignor().unwrap_or_default())?.needed)
     }
 
     /// More members than this have nothing to do.
@@ -70,114 +134,171 @@ impl GroupView {
 }
 
 impl Solver<'_> {
-    /// The member counts for an assignor, and the one to advise. `None` without rates.
-    pub(super) fn needed(&self, assignor: Assignor) -> Option<(Needed, Option<usize>)> {
-        self.least_members(self.within)?;
-        let members = self.fewest_in_time(assignor, usize::MAX).or_else(|| self.fewest_near_best(assignor));
-        let is_in_time =
-            |members: &usize| self.drain_with(assignor, *members).is_some_and(|(time, _)| time <= self.within);
-        let falls = Goal { within: Duration::MAX, needs_headroom: true };
-        let needed = Needed {
-            to_fall: members.and_then(|members| self.fewest(assignor, falls, members - 1)).or(members),
-            in_time: members.filter(is_in_time),
-            most: self.basis.readable_partitions(),
-        };
-        Some((needed, members))
-    }
-
-    /// The change to this many members, or else to the most that can work. `None` if the group has that many.
-    pub(super) fn scale_out(&self, assignor: Assignor, members: Option<usize>) -> Option<Choice> {
-        let members = members.unwrap_or_else(|| self.basis.most_members(assignor, self.within));
-        let more_members = members.saturating_sub(self.basis.input.members.len());
-        (more_members > 0).then_some(Choice { assignor, more_members })
-    }
-
-    /// Runs an assignor on more members. Returns the drain time if there is one, and whether all have headroom.
-    pub(super) fn drain_with(&self, assignor: Assignor, members: usize) -> Option<(Duration, bool)> {
-        let solved = self.solve(&self.scale_out(assignor, Some(members))?.question()).ok()?;
-        let time = match solved.drain() {
-            Drain::Done => Duration::ZERO,
-            Drain::In(time) => time,
-            Drain::Never | Drain::None(_) | Drain::Unknown => return None,
-        };
-        Some((time, self.has_headroom(&solved)))
-    }
-
-    /// The fewest members, more than there are and at most `most`, with which the lag is gone in time.
-    pub(super) fn fewest_in_time(&self, assignor: Assignor, most: usize) -> Option<usize> {
-        self.fewest(assignor, Goal { within: self.within, needs_headroom: true }, most)
-    }
-
-    /// The fewest members that do about as well as one for each partition. One large backlog can make every count late,
-    /// and one busy partition can leave every count without headroom.
-    fn fewest_near_best(&self, assignor: Assignor) -> Option<usize> {
-        let most = self.basis.most_members(assignor, self.within);
-        let (best, needs_headroom) = self.drain_with(assignor, most)?;
-        // Half of a marked gain, so that the smaller count does not give one away.
-        let near_best = best.div_f64(f64::midpoint(WORTHWHILE, 1.0));
-        self.fewest(assignor, Goal { within: near_best.max(self.within), needs_headroom }, most).or(Some(most))
-    }
-
-    /// Fewer members than this cannot be enough, however even their partitions are. `None` without rates.
-    fn least_members(&self, within: Duration) -> Option<usize> {
-        let capacity = self.fastest();
-        if capacity <= 0.0 || self.pace.none.is_some() || !self.basis.knows_input() {
+    /// `None` without rates.
+    pub(super) fn sizing(&self, assignor: Assignor) -> Option<Sizing> {
+        let pools = self.pools_behind();
+        let are_rates_known = self.pace.none.is_none() && self.basis.knows_input();
+        if !are_rates_known || pools.is_empty() || pools.iter().any(|pool| pool.fastest <= Some(0.0)) {
             return None;
         }
-        let input: f64 = self.inputs().iter().sum();
-        let owned = self.basis.input.members.iter().flat_map(|member| &member.owned);
-        let backlog: f64 = owned.map(|tp| self.pace.backlog(*tp) as f64).sum();
-        Some(((input + backlog / within.as_secs_f64().max(1.0)) / capacity).ceil() as usize)
-    }
-
-    /// The write rates of the partitions that members can get, the highest first.
-    fn inputs(&self) -> Vec<f64> {
-        let group = &self.basis.input;
-        let topics =
-            (0..).zip(&group.topics).filter(|(topic, _)| group.members.iter().any(|it| it.topics.contains(topic)));
-        let partitions =
-            topics.flat_map(|(topic, it)| (0..it.count()).map(move |partition| TopicPartition { topic, partition }));
-        let mut inputs: Vec<f64> = partitions.filter_map(|tp| self.pace.written(tp)).collect();
-        inputs.sort_unstable_by(|a, b| b.total_cmp(a));
-        inputs
-    }
-
-    /// The highest capacity of a member, also of one that is added.
-    fn fastest(&self) -> f64 {
-        self.pace.capacities(&self.basis.input).flatten().chain(self.pace.typical()).fold(0.0, f64::max)
-    }
-
-    /// The smallest number of members that reaches a goal. After [`TRIED_IN_TURN`], it looks further and further ahead,
-    /// and then between the last two numbers.
-    fn fewest(&self, assignor: Assignor, goal: Goal, most: usize) -> Option<usize> {
-        let (inputs, fastest) = (self.inputs(), self.fastest());
-        let reaches_goal = |(time, has_headroom)| time <= goal.within && (has_headroom || !goal.needs_headroom);
-        let is_enough = |members: usize| {
-            least_peak_input(&inputs, members) <= fastest
-                && self.drain_with(assignor, members).is_some_and(reaches_goal)
+        let in_time = Goal { within: self.within, needs_headroom: true };
+        let searches = pools.iter().map(|pool| self.search(assignor, pool, in_time, 1)).collect();
+        let mut sizes = self.fewest(assignor, &pools, searches);
+        let is_cure = !sizes.contains(&None);
+        if !is_cure {
+            sizes = self.fewest_near_best(assignor, &pools, &sizes);
+        }
+        let most = self.basis.readable_partitions();
+        let Some(all_sizes) = sizes.iter().copied().collect::<Option<Vec<usize>>>() else {
+            let is_any_helped = sizes.iter().any(Option::is_some);
+            let size = |(pool, size): (&Pool, &Option<usize>)| match size {
+                Some(size) => *size,
+                None if is_any_helped => pool.members.len(),
+                None => pool.most_members(&self.basis.input, assignor),
+            };
+            let growth = growth(&pools, pools.iter().zip(&sizes).map(size));
+            return Some(Sizing { needed: Needed { to_fall: None, in_time: None, most }, growth, is_cure });
         };
-        let most = most.min(self.basis.most_members(assignor, self.within));
-        let first = self.least_members(goal.within)?.max(self.basis.input.members.len() + 1);
-        let in_turn = if assignor.is_built_in() { TRIED_IN_TURN } else { 0 };
-        let (mut under, mut step) = (most.min(first.saturating_add(in_turn)), 1);
-        if let Some(members) = (first..=under).find(|members| is_enough(*members)) {
-            return Some(members);
-        }
-        while under < most {
-            let next = (under + step).min(most);
-            if !is_enough(next) {
-                (under, step) = (next, 2 * step);
-                continue;
-            }
-            let mut over = next;
-            while over - under > 1 {
-                let middle = usize::midpoint(under, over);
-                if is_enough(middle) { over = middle } else { under = middle }
-            }
-            return Some(over);
-        }
-        None
+        // These two numbers are about the whole lag, with that of hot partitions.
+        let whole = self.solve_for_sizes(assignor, &pools, &all_sizes).map_or(Drain::Unknown, |solved| solved.drain());
+        let in_all =
+            |sizes: &[usize]| self.basis.input.members.len() + added_members(&growth(&pools, sizes.iter().copied()));
+        let falls = is_within(whole, Duration::MAX);
+        let needed = Needed {
+            to_fall: falls.then(|| in_all(&self.fewest_to_fall(assignor, &pools, &all_sizes))),
+            in_time: is_within(whole, self.within).then(|| in_all(&all_sizes)),
+            most,
+        };
+        Some(Sizing { needed, growth: growth(&pools, all_sizes.into_iter()), is_cure })
     }
+
+    /// The fewest new members, at most `most_added`, with which another assignor cures in time all that can be cured.
+    pub(super) fn fewest_with_switch(&self, assignor: Assignor, most_added: usize) -> Option<Vec<PoolGrowth>> {
+        let pools = self.pools_behind();
+        // The switch alone may cure one pool of several.
+        let least_added = usize::from(pools.len() == 1);
+        let search = |pool: &Pool| {
+            let search = self.search(assignor, pool, Goal { within: self.within, needs_headroom: true }, least_added);
+            Search { most: search.most.min(pool.members.len().saturating_add(most_added)), ..search }
+        };
+        let sizes = self.fewest(assignor, &pools, pools.iter().map(search).collect());
+        let growth = growth(&pools, sizes.into_iter().collect::<Option<Vec<usize>>>()?.into_iter());
+        (1..=most_added).contains(&added_members(&growth)).then_some(growth)
+    }
+
+    /// For each pool without a size, the fewest members that do about as well as one for each partition. One large
+    /// backlog can make every count late, and one busy partition can leave every count without headroom.
+    fn fewest_near_best(&self, assignor: Assignor, pools: &[Pool], sizes: &[Option<usize>]) -> Vec<Option<usize>> {
+        let most = |pool: &Pool| pool.most_members(&self.basis.input, assignor).max(pool.members.len());
+        let largest: Vec<usize> = pools.iter().zip(sizes).map(|(pool, size)| size.unwrap_or(most(pool))).collect();
+        let Some(bests) = self.forecast_pools(assignor, pools, &largest) else { return sizes.to_vec() };
+        let search = |(index, pool): (usize, &Pool)| {
+            let best = bests[index];
+            // Half of a marked gain, so that the smaller count does not give one away.
+            let near_best = match best.drain {
+                Drain::In(time) => time.div_f64(f64::midpoint(WORTHWHILE, 1.0)).max(self.within),
+                _ => self.within,
+            };
+            let search = self.search(assignor, pool, Goal { within: near_best, needs_headroom: best.has_headroom }, 1);
+            match sizes[index] {
+                Some(size) => search.settled_at(size),
+                None if is_within(best.drain, Duration::MAX) => search,
+                None => Search { most: 0, ..search },
+            }
+        };
+        let found = self.fewest(assignor, pools, pools.iter().enumerate().map(search).collect());
+        let or_largest = |(index, size): (usize, Option<usize>)| {
+            let can_grow = largest[index] > pools[index].members.len();
+            size.or((can_grow && is_within(bests[index].drain, Duration::MAX)).then_some(largest[index]))
+        };
+        found.into_iter().enumerate().map(or_largest).collect()
+    }
+
+    /// The fewest members with which the lag of each pool falls at all. It does with `sizes`.
+    fn fewest_to_fall(&self, assignor: Assignor, pools: &[Pool], sizes: &[usize]) -> Vec<usize> {
+        let falls = Goal { within: Duration::MAX, needs_headroom: true };
+        let search = |(pool, size): (&Pool, &usize)| Search { most: size - 1, ..self.search(assignor, pool, falls, 1) };
+        let found = self.fewest(assignor, pools, pools.iter().zip(sizes).map(search).collect());
+        found.into_iter().zip(sizes).map(|(fewer, size)| fewer.unwrap_or(*size)).collect()
+    }
+
+    fn search(&self, assignor: Assignor, pool: &Pool, goal: Goal, least_added: usize) -> Search {
+        let rate = |tp: &TopicPartition| required_rate(self.pace.written(*tp), self.pace.backlog(*tp), goal.within);
+        // Fewer members cannot be enough, however even their partitions are.
+        let for_curable = pool.curable.iter().map(rate).sum::<f64>() / pool.fastest.unwrap_or(f64::INFINITY);
+        let least = (for_curable.ceil() as usize).saturating_add(usize::from(pool.has_hot_partition));
+        let first = least.max(pool.members.len() + least_added);
+        let mut inputs: Vec<f64> = pool.curable.iter().filter_map(|tp| self.pace.written(*tp)).collect();
+        inputs.sort_unstable_by(|a, b| b.total_cmp(a));
+        Search {
+            goal,
+            too_few: first - 1,
+            enough: None,
+            last_in_turn: first.saturating_add(if assignor.is_built_in() { TRIED_IN_TURN } else { 0 }),
+            step: 1,
+            most: pool.most_members(&self.basis.input, assignor).max(pool.members.len()),
+            inputs,
+        }
+    }
+
+    /// The smallest size of each pool that reaches its goal. One run of the assignor tries a size for every pool, so the
+    /// number of runs does not grow with the number of pools.
+    fn fewest(&self, assignor: Assignor, pools: &[Pool], mut searches: Vec<Search>) -> Vec<Option<usize>> {
+        loop {
+            for (search, pool) in searches.iter_mut().zip(pools) {
+                while let Some(size) = search.next_size()
+                    && Some(least_peak_input(&search.inputs, size)) > pool.fastest
+                {
+                    search.record(size, false);
+                }
+            }
+            if searches.iter().all(|search| search.next_size().is_none()) {
+                return searches.into_iter().map(|search| search.enough).collect();
+            }
+            let size =
+                |(search, pool): (&Search, &Pool)| search.next_size().or(search.enough).unwrap_or(pool.members.len());
+            let sizes: Vec<usize> = searches.iter().zip(pools).map(size).collect();
+            let forecasts = self.forecast_pools(assignor, pools, &sizes);
+            for (index, search) in searches.iter_mut().enumerate() {
+                if let Some(size) = search.next_size() {
+                    let forecast = forecasts.as_ref().map(|forecasts| forecasts[index]);
+                    search.record(size, forecast.is_some_and(|forecast| search.goal.is_met_by(forecast)));
+                }
+            }
+        }
+    }
+
+    fn solve_for_sizes(&self, assignor: Assignor, pools: &[Pool], sizes: &[usize]) -> Option<Solved<'_>> {
+        self.solve_grown(assignor, growth(pools, sizes.iter().copied())).ok()
+    }
+
+    /// Runs an assignor on pools of these sizes.
+    fn forecast_pools(&self, assignor: Assignor, pools: &[Pool], sizes: &[usize]) -> Option<Vec<PoolForecast>> {
+        let solved = self.solve_for_sizes(assignor, pools, sizes)?;
+        let drains: Vec<Drain> = self.curable_drains(&solved).collect();
+        let headroom: Vec<bool> = self.headroom(&solved).collect();
+        // New members follow the present ones, pool by pool.
+        let mut first_new = self.basis.input.members.len();
+        let forecast = |(pool, size): (&Pool, &usize)| {
+            let new = first_new..first_new + size.saturating_sub(pool.members.len());
+            first_new = new.end;
+            let mut members = pool.members.iter().copied().chain(new);
+            PoolForecast {
+                drain: latest(members.clone().map(|member| drains[member])),
+                has_headroom: members.all(|member| headroom[member]),
+            }
+        };
+        Some(pools.iter().zip(sizes).map(forecast).collect())
+    }
+}
+
+/// The pools that get new members at these sizes.
+fn growth(pools: &[Pool], sizes: impl Iterator<Item = usize>) -> Vec<PoolGrowth> {
+    pools.iter().zip(sizes).map(|(pool, size)| pool.grown_to(size)).filter(|pool| pool.more_members > 0).collect()
+}
+
+pub(super) fn added_members(pools: &[PoolGrowth]) -> usize {
+    pools.iter().map(|pool| pool.more_members).sum()
 }
 
 /// Under any assignment, some member gets at least this input. By the pigeonhole principle, one has k + 1 of the

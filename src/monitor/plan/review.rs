@@ -7,9 +7,11 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::change::Choice;
-use super::options::{Comparison, Ratings};
+use super::cure::is_within;
+use super::needed::{Sizing, added_members};
+use super::options::Comparison;
 use super::solver::{Solved, Solver};
-use super::{Basis, Question};
+use super::{Basis, Options, PlanOption, PoolGrowth, Question};
 use crate::assign::client::Client;
 use crate::assign::{Assignment, Assignor, TopicPartition};
 use crate::monitor::advice::Needed;
@@ -25,7 +27,7 @@ pub(crate) struct Held {
     /// What the built-in assignors would assign. That does not depend on lags, so no poll need run them again.
     #[serde(skip)]
     built_in: Vec<(Choice, Assignment)>,
-    /// The recommended change drains the lag in time.
+    /// The recommended change cures in time all that can be cured.
     #[serde(default)]
     pub(super) is_in_time: bool,
     /// What would help, the recommendation first.
@@ -33,6 +35,9 @@ pub(crate) struct Held {
     /// The rows that add members, whether or not they help. Plans of 0.6.0 and earlier have only those in `choices`.
     #[serde(default)]
     scale_outs: Vec<Choice>,
+    /// Where the members of those rows go, if the group has several pools.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pools: Vec<(Choice, Vec<PoolGrowth>)>,
     /// How many members the group's own assignor needs.
     pub needed: Option<Needed>,
     /// Its `--drain-within`, for what-if questions. Saved plans do not have it.
@@ -62,6 +67,10 @@ impl Held {
             .map(|(_, assignment)| assignment.clone())
     }
 
+    pub(super) fn pools(&self, question: &Question) -> Option<&[PoolGrowth]> {
+        self.pools.iter().find(|(choice, _)| choice.question() == *question).map(|(_, pools)| &pools[..])
+    }
+
     /// The changes that add members, the cheapest first.
     pub(super) fn scale_outs(&self) -> Vec<Choice> {
         let mut all = if self.scale_outs.is_empty() { self.choices.clone() } else { self.scale_outs.clone() };
@@ -74,6 +83,10 @@ impl Held {
     pub(crate) fn fits(&self, basis: &Basis) -> bool {
         let partitions: usize = basis.input.topics.iter().map(|topic| topic.count() as usize).sum();
         self.choices.iter().chain(&self.scale_outs).all(|choice| choice.more_members <= partitions)
+            && self.pools.iter().all(|(choice, pools)| {
+                pools.iter().all(|pool| pool.more_members <= partitions && pool.fits(&basis.input))
+                    && added_members(pools) == choice.more_members
+            })
             && self.plans.iter().all(|(more, members)| {
                 members.len().checked_sub(*more) == Some(basis.input.members.len())
                     && members.iter().flatten().all(|tp| basis.input.exists(*tp))
@@ -86,17 +99,17 @@ impl Held {
         Self { choices: std::iter::once(cure).chain(others).collect(), is_in_time: true, ..self.clone() }
     }
 
-    /// Runs the assignor of a row, and keeps its result.
-    fn add(&mut self, solver: &Solver<'_>, choice: Choice) {
-        let Ok(Solved { assignment, .. }) = solver.solve(&choice.question()) else { return };
+    /// Runs the assignor of a row on the group with these new members, and keeps its result.
+    fn add(&mut self, solver: &Solver<'_>, assignor: Assignor, growth: Vec<PoolGrowth>) {
+        let choice = Choice { assignor, more_members: added_members(&growth) };
+        let Ok(Solved { assignment, pools, .. }) = solver.solve_grown(assignor, growth) else { return };
         if choice.more_members > 0 {
             self.scale_outs.push(choice);
-            // Which pool gets a new member follows the newest figures, and the assignment must agree with that.
-            if solver.basis.input.has_several_pools() {
-                return;
-            }
         }
-        if choice.assignor == Assignor::LagBalanced {
+        if !pools.is_empty() {
+            self.pools.push((choice, pools));
+        }
+        if assignor == Assignor::LagBalanced {
             self.plans.push((choice.more_members, assignment.members));
         } else {
             self.built_in.push((choice, assignment));
@@ -113,69 +126,69 @@ impl Basis {
         }
         let solver = Solver::new(self, None).draining_within(terms.within);
         for assignor in self.other_assignors() {
-            held.add(&solver, Choice::switch_to(assignor));
+            held.add(&solver, assignor, Vec::new());
         }
-        let needs_members = self.cheapest_cure(&held, terms).is_none();
-        if let Some((needed, members)) = solver.needed(self.own_assignor().unwrap_or_default()) {
-            held.needed = Some(needed);
-            // If no count works, the row has the highest one, and so shows that.
-            if let Some(choice) = solver.scale_out(self.own_assignor().unwrap_or_default(), members) {
-                held.add(&solver, choice);
+        let own_assignor = self.own_assignor().unwrap_or_default();
+        if let Some(sizing) = solver.sizing(own_assignor) {
+            let needs_members = self.best_cure(&held, terms).is_none();
+            let switch = if needs_members { switch_with_members(&solver, &sizing, terms) } else { None };
+            held.needed = Some(sizing.needed);
+            if !sizing.growth.is_empty() {
+                held.add(&solver, own_assignor, sizing.growth);
             }
-            if let Some(choice) = needs_members.then(|| switch_with_members(&solver, needed, terms)).flatten() {
-                held.add(&solver, choice);
+            if let Some((assignor, growth)) = switch {
+                held.add(&solver, assignor, growth);
             }
         }
-        let mut helpful: Vec<_> = Comparison::of(self, &held, terms).iter().flat_map(Comparison::rows).collect();
-        helpful.retain(|(_, row)| row.is_advisable());
-        helpful.sort_by_key(|(_, row)| row.outcome);
-        held.is_in_time = helpful.first().is_some_and(|(_, row)| row.is_cure());
-        held.choices = helpful.into_iter().map(|(choice, _)| choice).collect();
+        let options = self.rate(&held, terms);
+        held.is_in_time = options.helpful().next().is_some_and(PlanOption::is_cure);
+        held.choices = options.helpful().filter_map(|row| self.choice(&row.change)).collect();
         held
     }
 
-    /// The first change of a review's list that drains in time with these figures.
-    pub(super) fn cheapest_cure(&self, held: &Held, terms: Terms) -> Option<Choice> {
-        Comparison::of(self, held, terms)?.rows().find(|(_, row)| row.is_cure()).map(|(choice, _)| choice)
+    /// The best change of a review's list with these figures, if it cures in time all that can be cured.
+    pub(super) fn best_cure(&self, held: &Held, terms: Terms) -> Option<Choice> {
+        let options = self.rate(held, terms).without_preference();
+        self.choice(&options.helpful().next().filter(|row| row.is_cure())?.change)
     }
 }
 
-/// A review, rated with the newest figures. The ratings decide whether it still holds, and then become the list, so that a
-/// poll forecasts each row once.
+/// A review, rated with newer figures. The ratings decide whether it still holds, and then become the list, so that each
+/// row is forecast once.
 #[derive(Debug)]
 pub(super) struct RatedReview {
     pub held: Arc<Held>,
-    pub ratings: Option<Ratings>,
+    pub options: Options,
 }
 
 impl RatedReview {
     /// Whether what the review recommended still does what it was chosen for. It may use up its headroom: that is there
-    /// for the noise in the rates.
-    pub(super) fn is_borne_out(&self, within: Duration) -> bool {
-        let mut rows = self.ratings.iter().flat_map(|ratings| &ratings.changes);
-        let Some(recommended) = self.held.choices.first() else { return !rows.any(|(_, row)| row.is_advisable()) };
-        rows.any(|(choice, row)| {
-            choice == recommended && row.helps() && (!self.held.is_in_time || row.drains_within(within))
-        })
+    /// for the noise in the rates. `basis` has the figures of the ratings.
+    pub(super) fn is_borne_out(&self, basis: &Basis, within: Duration) -> bool {
+        let Some(recommended) = self.held.choices.first() else { return self.options.helpful().next().is_none() };
+        let row = self.options.row(&basis.change(*recommended));
+        row.is_some_and(|row| row.helps() && (!self.held.is_in_time || is_within(row.cure.curable, within)))
     }
 }
 
 /// Another assignor with more members, if the group's own needs many more. Range keeps neighbours together, so it may
 /// take a member for each of 200 partitions to separate two busy ones.
-fn switch_with_members(solver: &Solver<'_>, own: Needed, terms: Terms) -> Option<Choice> {
+fn switch_with_members(solver: &Solver<'_>, own: &Sizing, terms: Terms) -> Option<(Assignor, Vec<PoolGrowth>)> {
     let basis = solver.basis;
     let own_assignor = basis.own_assignor()?;
-    let mut most = own.in_time.map_or(usize::MAX, |members| members.saturating_sub(MEMBERS_SAVED_BY_SWITCH));
+    let mut most_added =
+        if own.is_cure { added_members(&own.growth).saturating_sub(MEMBERS_SAVED_BY_SWITCH) } else { usize::MAX };
     let mut best = None;
     for assignor in basis.other_assignors() {
         if assignor == own_assignor || basis.obstacle(assignor, terms.client).is_some() {
             continue;
         }
-        let Some(members) = solver.fewest_in_time(assignor, most) else { continue };
+        let Some(growth) = solver.fewest_with_switch(assignor, most_added) else { continue };
         // If as many would do under the group's own assignor but for the headroom, only noise favours the switch.
-        if solver.drain_with(own_assignor, members).is_none_or(|(time, _)| time > terms.within) {
-            best = solver.scale_out(assignor, Some(members));
-            most = members - 1;
+        let unswitched = solver.solve_grown(own_assignor, growth.clone());
+        if !unswitched.is_ok_and(|solved| is_within(solver.cure(&solved).curable, terms.within)) {
+            most_added = added_members(&growth) - 1;
+            best = Some((assignor, growth));
         }
     }
     best

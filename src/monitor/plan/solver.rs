@@ -1,14 +1,19 @@
 //! [`Solver`]: runs an assignor on a group as a [`Question`] wants it, and says when the lag would be gone.
 
 use std::borrow::Cow;
+use std::cell::OnceCell;
 use std::time::Duration;
 
-use super::{Basis, Held, Question, QuestionError};
-use crate::assign::by_rate::{self, Demand, Outcome, Rates};
+use super::change::Choice;
+use super::cure::{hot_partitions, latest};
+use super::needed::added_members;
+use super::pools::with_more_members;
+use super::{Basis, Held, PoolGrowth, Question, QuestionError};
+use crate::assign::by_rate::{self, Demand, HotPartition, Outcome, Rates};
 use crate::assign::lag_balanced::{self, FrontierPoint};
 use crate::assign::metrics::Metrics;
 use crate::assign::moves::Moves;
-use crate::assign::{Assignment, Assignor, GroupInput, Protocol, what_if};
+use crate::assign::{Assignment, Assignor, GroupInput, Protocol, TopicPartition, what_if};
 use crate::health::{Drain, Forecast, Pace};
 
 #[derive(Clone)]
@@ -21,6 +26,9 @@ pub(super) struct Solver<'a> {
     pub within: Duration,
     /// Its plans are the answers to their questions.
     held: Option<&'a Held>,
+    pub is_by_rate: bool,
+    hot: OnceCell<Vec<HotPartition>>,
+    growing_now: OnceCell<Vec<TopicPartition>>,
 }
 
 /// What an assignor made of a group.
@@ -32,9 +40,15 @@ pub(super) struct Solved<'a> {
     pub forecast: Forecast,
     /// It is lag-balanced, and was made from rates.
     pub is_by_rate: bool,
+    /// Where its new members go. Empty if all members have one subscription.
+    pub pools: Vec<PoolGrowth>,
 }
 
 impl Solved<'_> {
+    pub(super) fn is_unchanged(&self) -> bool {
+        matches!(self.asked, Cow::Borrowed(_)) && self.moves == Moves::default()
+    }
+
     pub(super) fn drain(&self) -> Drain {
         self.forecast.group.drain
     }
@@ -62,7 +76,7 @@ impl Basis {
     }
 
     /// The group with the changes that the question asks for.
-    fn asked(&self, question: &Question, within: Duration) -> Result<Cow<'_, GroupInput>, QuestionError> {
+    fn asked(&self, question: &Question, pools: &[PoolGrowth]) -> Result<Cow<'_, GroupInput>, QuestionError> {
         if self.assigns_tasks() {
             return Err(QuestionError::Tasks);
         }
@@ -80,7 +94,7 @@ impl Basis {
         Ok(match question.members {
             ..0 => Cow::Owned(what_if::with_fewer_members(&asked, by)?),
             0 => asked,
-            _ => Cow::Owned(self.with_more_members(&asked, by, within)),
+            _ => Cow::Owned(with_more_members(&asked, by, pools)),
         })
     }
 }
@@ -91,11 +105,24 @@ impl<'a> Solver<'a> {
         let costs = is_by_rate.then(|| basis.topic_costs()).flatten();
         let pace = costs.as_ref().map_or(Cow::Borrowed(&basis.pace), |costs| Cow::Owned(basis.weighted_pace(costs)));
         let within = held.and_then(|held| held.within).unwrap_or(crate::monitor::DRAIN_WITHIN);
-        Self { basis, pace, costs, within, held: held.filter(|_| is_by_rate) }
+        let held = if is_by_rate { held } else { None };
+        Self { basis, pace, costs, within, held, is_by_rate, hot: OnceCell::new(), growing_now: OnceCell::new() }
     }
 
     pub(super) fn draining_within(self, within: Duration) -> Self {
         Self { within, ..self }
+    }
+
+    /// The partitions that are planned apart, sorted.
+    pub(super) fn hot(&self) -> &[HotPartition] {
+        self.hot.get_or_init(|| {
+            if self.is_by_rate { hot_partitions(&self.basis.input, &self.pace, self.within) } else { Vec::new() }
+        })
+    }
+
+    /// The partitions that never catch up if nothing changes, sorted.
+    pub(super) fn growing_now(&self) -> &[TopicPartition] {
+        self.growing_now.get_or_init(|| self.growing_partitions(&self.unchanged()))
     }
 
     /// The group as it is.
@@ -104,13 +131,29 @@ impl<'a> Solver<'a> {
     }
 
     pub(super) fn solve(&self, question: &Question) -> Result<Solved<'a>, QuestionError> {
-        let asked = self.basis.asked(question, self.within)?;
+        let held = self.held.and_then(|held| held.pools(question)).map(<[PoolGrowth]>::to_vec);
+        let pools = held.unwrap_or_else(|| self.deal_members(question.members.max(0).unsigned_abs() as usize));
+        self.solve_with(question, pools)
+    }
+
+    /// Runs an assignor on the group with these new members.
+    pub(super) fn solve_grown(&self, assignor: Assignor, pools: Vec<PoolGrowth>) -> Result<Solved<'a>, QuestionError> {
+        let question = Choice { assignor, more_members: added_members(&pools) }.question();
+        self.solve_with(&question, if self.basis.input.has_several_pools() { pools } else { Vec::new() })
+    }
+
+    fn solve_with(&self, question: &Question, pools: Vec<PoolGrowth>) -> Result<Solved<'a>, QuestionError> {
+        let solved = self.run_assignor(question, self.basis.asked(question, &pools)?)?;
+        Ok(Solved { pools, ..solved })
+    }
+
+    fn run_assignor(&self, question: &Question, asked: Cow<'a, GroupInput>) -> Result<Solved<'a>, QuestionError> {
         if question.assignor != Assignor::LagBalanced {
             let held = self.held.and_then(|held| held.built_in_assignment(question));
             let assignment = held.map_or_else(|| assign(&asked, question.assignor), Ok)?;
             return Ok(self.judge(asked, assignment));
         }
-        if !self.basis.is_planned_by_rate() {
+        if !self.is_by_rate {
             return Ok(self.by_lag(asked, question.max_moves));
         }
         let mut solved = match self.held.and_then(|held| held.assignment(question)) {
@@ -124,8 +167,8 @@ impl<'a> Solver<'a> {
 
     fn judge(&self, asked: Cow<'a, GroupInput>, assignment: Assignment) -> Solved<'a> {
         let moves = Moves::between(&asked, &assignment);
-        let (frontier, forecast) = Default::default();
-        let solved = Solved { asked, assignment, frontier, moves, forecast, is_by_rate: false };
+        let (frontier, forecast, pools) = Default::default();
+        let solved = Solved { asked, assignment, frontier, moves, forecast, is_by_rate: false, pools };
         Solved {
             forecast: self.pace_for(&solved).forecast(&solved.asked, &solved.assignment, solved.moves.count()),
             ..solved
@@ -134,8 +177,7 @@ impl<'a> Solver<'a> {
 
     /// Each member's own figures say best how it does with the partitions that it has.
     pub(super) fn pace_for(&self, solved: &Solved<'_>) -> &Pace {
-        let is_unchanged = matches!(solved.asked, Cow::Borrowed(_)) && solved.moves == Moves::default();
-        if is_unchanged { &self.basis.pace } else { &self.pace }
+        if solved.is_unchanged() { &self.basis.pace } else { &self.pace }
     }
 
     fn by_lag(&self, asked: Cow<'a, GroupInput>, max_moves: Option<u32>) -> Solved<'a> {
@@ -173,6 +215,7 @@ impl<'a> Solver<'a> {
                 &Rates {
                     demand: &demand,
                     capacities,
+                    hot: self.hot(),
                     spreads_topics: self.costs.is_none(),
                     drain_within: self.within.as_secs_f64() - pause,
                 },
@@ -191,18 +234,12 @@ impl<'a> Solver<'a> {
         let current = Assignment::current(&asked);
         let unchanged = Some(current).filter(|current| current.len() == planned.assignment.len());
         let unchanged = unchanged.map(|current| self.judge(asked, current));
-        let is_no_slower =
-            |now: &Solved<'_>| matches!((now.drain(), planned.drain()), (Drain::In(a), Drain::In(b)) if a <= b);
+        let is_no_slower = |now: &Solved<'_>| {
+            let (curable_now, curable_then) = (self.cure(now).curable, self.cure(&planned).curable);
+            matches!((now.drain(), planned.drain()), (Drain::In(now), Drain::In(then)) if now <= then)
+                && latest([curable_now, curable_then].into_iter()) == curable_then
+        };
         unchanged.filter(is_no_slower).unwrap_or(planned)
-    }
-
-    /// Whether every member has capacity to spare, also one that gets no backlog. Unknown capacities do not object.
-    pub(super) fn has_headroom(&self, solved: &Solved<'_>) -> bool {
-        let pace = self.pace_for(solved);
-        solved.assignment.members.iter().zip(pace.capacities(&solved.asked)).all(|(assigned, capacity)| {
-            let input: f64 = assigned.iter().filter_map(|tp| pace.written(*tp)).sum();
-            capacity.is_none_or(|capacity| input <= by_rate::USABLE * capacity + 1e-9)
-        })
     }
 }
 

@@ -1,4 +1,5 @@
 mod by_rates;
+mod parts;
 mod recommendation;
 
 use std::collections::BTreeMap;

@@ -91,7 +91,7 @@ fn options(incident: &Incident, moment: &Moment) -> Option<Table> {
         [option.label() + mark, option.effect(), plan::effort(option, moment.group.setup())].map(Cell::from).into()
     };
     let head = [format!("OPTION AT {}", incident.time(moment.at)), "FORECAST".to_owned(), "WHAT IT TAKES".to_owned()];
-    Some(Table { head: head.map(Title::Text).into(), rows: options.rows().iter().map(row).collect() })
+    Some(Table { head: head.map(Title::Text).into(), rows: options.shown().map(row).collect() })
 }
 
 /// Whether another moment shows more than the worst one: other owners, or a lag of another time.

@@ -6,7 +6,7 @@ use super::plans::{self, DrainRow};
 use crate::assign::Assignor;
 use crate::assign::switch::Setup;
 use crate::model::Name;
-use crate::monitor::plan::{Change, Options, PlanOption};
+use crate::monitor::plan::{Change, Fate, Options, PartialCure, PlanOption, rounded};
 use crate::monitor::view::GroupView;
 use crate::wording::plan::effort;
 
@@ -20,8 +20,12 @@ pub(in crate::report) struct OptionRow {
     /// `null` if it depends on a client library that is not known.
     value: Option<String>,
     drains: DrainRow,
+    /// Set if only some of the late partitions catch up, or the others take much longer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    partial: Option<PartialRow>,
     largest_lag: u128,
     moves: usize,
+    out_of_rack: usize,
     approximate: bool,
     outcome: &'static str,
     usable: bool,
@@ -30,6 +34,41 @@ pub(in crate::report) struct OptionRow {
     takes: String,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pools: Vec<PoolRow>,
+}
+
+#[derive(Debug, Serialize)]
+struct PartialRow {
+    text: String,
+    late: usize,
+    cured: usize,
+    drains: DrainRow,
+    /// The partitions that stay behind, how many of them would not without the change, and the busiest one.
+    remaining: usize,
+    harmed: usize,
+    topic: Name,
+    partition: u32,
+    /// Records per second. `null` if they catch up in the end.
+    growth: Option<f64>,
+}
+
+impl PartialRow {
+    fn of(partial: &PartialCure) -> Self {
+        let remainder = &partial.remainder;
+        Self {
+            text: partial.to_string(),
+            late: partial.late,
+            cured: partial.cured,
+            drains: plans::drain(partial.time),
+            remaining: remainder.partitions,
+            harmed: remainder.harmed,
+            topic: remainder.topic.clone(),
+            partition: remainder.partition,
+            growth: match remainder.fate {
+                Fate::Grows { per_second, .. } => Some(rounded(per_second)),
+                Fate::Takes(_) => None,
+            },
+        }
+    }
 }
 
 #[derive(Debug, Serialize)]
@@ -60,8 +99,10 @@ impl OptionRow {
                 .filter(|assignor| setup.client.knows_value(*assignor))
                 .and_then(|assignor| setup.value(assignor)),
             drains: plans::drain(option.drain),
+            partial: option.cure.partial.as_ref().map(PartialRow::of),
             largest_lag: option.largest_lag,
             moves: option.moves,
+            out_of_rack: option.out_of_rack,
             approximate: option.approximate,
             outcome: option.outcome.name(),
             usable,

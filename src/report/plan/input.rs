@@ -13,7 +13,7 @@ use uuid::Uuid;
 use super::names::MemberNames;
 use crate::assign::client::Client;
 use crate::assign::{FormerMember, GroupInput, MemberInput, Protocol, TopicInput, TopicPartition};
-use crate::health::{Pace, Reset};
+use crate::health::{NoDrain, Pace, Reset};
 use crate::metadata::changes::Observation;
 use crate::metadata::what_if::Reader;
 use crate::model::{Name, millis};
@@ -84,6 +84,11 @@ pub struct Input {
     /// How long a rebalance takes.
     #[serde(default)]
     rebalance_ms: Option<u64>,
+    /// Why the group has no forecast.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    no_drain: Option<String>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    start_unknown: bool,
     members: Vec<MemberRow>,
     topics: Vec<TopicRow>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -165,7 +170,7 @@ fn latest() -> String {
 }
 
 /// What is known of a saved group's members besides its basis.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) struct MemberDetails {
     pub names: MemberNames,
     pub capacity_errors: CapacityErrors,
@@ -175,6 +180,8 @@ pub(crate) struct MemberDetails {
     pub options: Option<Options>,
     /// The client of a group that was observed. The member ids of a KIP-848 group do not reveal it.
     pub client: Option<Client>,
+    /// The group has no forecast only because it may or may not read the records of partitions without a commit.
+    pub is_start_unknown: bool,
 }
 
 impl MemberDetails {
@@ -185,6 +192,7 @@ impl MemberDetails {
             held: None,
             options: None,
             client: None,
+            is_start_unknown: false,
         }
     }
 }
@@ -195,6 +203,7 @@ impl Input {
             row.name = Some(details.names.name(&row.member).clone());
             row.capacity_error = details.capacity_errors.get(&row.member).copied();
         }
+        self.start_unknown = details.is_start_unknown;
         let choice = details.held.as_ref().and_then(|held| serde_json::to_value(held).ok());
         self.held = choice.map(|choice| HeldRow { figures: self.digest(), choice });
         self
@@ -253,6 +262,8 @@ impl Input {
             assignor: basis.assignor.clone(),
             assume_reset: basis.reset.name().to_owned(),
             rebalance_ms: pace.rebalance.map(millis),
+            no_drain: pace.none.map(|reason| reason.name().to_owned()),
+            start_unknown: false,
             members: input.members.iter().map(member).collect(),
             topics: input.topics.iter().enumerate().map(topic).collect(),
             departed: departed.collect(),
@@ -279,10 +290,17 @@ impl Saved {
         let capacity_errors = rows.filter_map(|row| Some((row.member.clone(), row.capacity_error?))).collect();
         let held = input.held.as_ref().filter(|held| held.figures == input.digest());
         let held = held.and_then(|held| Held::deserialize(&held.choice).ok());
+        let is_start_unknown = input.start_unknown;
         let saved = Self::from_input(input)?;
         let held = held.filter(|held| held.fits(&saved.basis));
         let names = names.map_or_else(|| MemberNames::from_ids(&saved.basis.input.members), MemberNames);
-        Ok((saved, MemberDetails { names, capacity_errors, held, options: None, client: None }))
+        Ok((saved, MemberDetails { names, capacity_errors, held, options: None, client: None, is_start_unknown }))
+    }
+
+    /// The group if it starts at earliest and at latest, for one whose start is unknown.
+    pub(crate) fn by_start(&self) -> [Self; 2] {
+        [Reset::Earliest, Reset::Latest]
+            .map(|reset| Self { basis: self.basis.clone().starting_at(reset), ..self.clone() })
     }
 
     fn from_input(input: Input) -> Result<Self, InputError> {
@@ -293,7 +311,8 @@ impl Saved {
             .map_err(|_| InputError::Reset(Name::new(&input.assume_reset)))?;
         let mut uncommitted = Vec::new();
         let mut group = GroupInput::default();
-        let mut pace = Pace { rebalance: input.rebalance_ms.map(Duration::from_millis), ..Pace::default() };
+        let none = input.no_drain.as_deref().map(NoDrain::named);
+        let mut pace = Pace { rebalance: input.rebalance_ms.map(Duration::from_millis), none, ..Pace::default() };
         let mut places: HashMap<Name, u32> = HashMap::new();
         let partitions: usize = input.topics.iter().filter_map(|topic| topic.lag.as_ref()).map(Vec::len).sum();
         if partitions > MOST_PARTITIONS || input.members.len() > MOST_MEMBERS {

@@ -29,7 +29,16 @@ pub(super) struct Report<'a> {
     all_options: Vec<OptionRow>,
     /// With more partitions: what the group does by itself once they are there.
     by_itself: Option<GroupRow>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    by_start: Option<Box<ByStart<'a>>>,
     input: Input,
+}
+
+/// The answer for each `auto.offset.reset`.
+#[derive(Debug, Serialize)]
+struct ByStart<'a> {
+    earliest: Report<'a>,
+    latest: Report<'a>,
 }
 
 /// The range of the plan's drain time.
@@ -121,10 +130,14 @@ pub(super) fn plan<'a>(report: &'a PlanReport<'a>) -> Report<'a> {
             .into_iter()
             .map(|Moved { topic, id, from, to }| Move { topic, partition: id.partition, from, to })
             .collect(),
-        way: report.way.as_ref().map(|way| plans::way_from(way, basis.setup())),
+        way: basis.listed_way(report.plan(), &report.options).map(|way| plans::way_from(&way, basis.setup())),
         options: report.options.helpful().map(row).collect(),
         all_options: report.options.rows().iter().map(row).collect(),
         by_itself: report.by_itself.as_ref().map(GroupRow::of),
+        by_start: report
+            .by_start
+            .as_deref()
+            .map(|[earliest, latest]| Box::new(ByStart { earliest: plan(earliest), latest: plan(latest) })),
         input: Input::of(report.saved).with_details(&report.members),
     }
 }

@@ -15,7 +15,7 @@ use crate::metadata::what_if::{Foreseen, foresee};
 use crate::model::{Name, name};
 use crate::monitor::advice::plan_command;
 use crate::monitor::plan::{Answer, Answered, Change, Options, PlanOption, Question, QuestionError, Terms};
-use crate::monitor::view::{PlanView, Way};
+use crate::monitor::view::PlanView;
 
 pub(crate) use input::MemberDetails;
 pub use input::{InputError, Saved};
@@ -42,12 +42,13 @@ pub struct PlanReport<'a> {
     members: MemberDetails,
     now: Answered,
     answer: Answer,
-    way: Option<Way>,
     /// What the group can do, whatever the question.
     options: Options,
     setup: Setup,
     /// What the partitions that the question adds would do by themselves.
     by_itself: Option<Foreseen>,
+    /// The answers if the group starts at earliest and at latest, in partitions without a commit.
+    by_start: Option<Box<[Self; 2]>>,
     /// Whether the text has the statistics of both assignments.
     with_statistics: bool,
 }
@@ -75,7 +76,11 @@ impl<'a> PlanReport<'a> {
         question: &Question,
     ) -> Result<Self, QuestionError> {
         let basis = &saved.basis;
-        let mut answer = basis.answer_holding(question, members.held.as_ref())?;
+        let setup = Setup { client: members.client.unwrap_or_else(|| basis.client()), ..basis.setup() };
+        let terms = Terms { client: setup.client, within: crate::monitor::DRAIN_WITHIN };
+        // The answer and the list must have the same plan, and add their members to the same pools.
+        let held = members.held.clone().unwrap_or_else(|| basis.review(terms));
+        let mut answer = basis.answer_holding(question, Some(&held))?;
         answer.plan.notes.extend(answer.drawbacks.sentences(&|id| members.names.name(id).clone()));
         let by_itself = saved.metadata.as_ref().and_then(|(observation, reader)| {
             let count = |(topic, count): &(Name, u32)| Edit::Partitions {
@@ -85,17 +90,26 @@ impl<'a> PlanReport<'a> {
             let edits: Vec<Edit> = question.partitions.iter().map(count).collect();
             foresee(observation, [reader.clone()], &edits).ok()?.groups.pop()
         });
-        let setup = Setup { client: members.client.unwrap_or_else(|| basis.client()), ..basis.setup() };
         let options = members.options.clone().unwrap_or_else(|| {
-            let terms = Terms { client: setup.client, within: crate::monitor::DRAIN_WITHIN };
-            let options = basis.options(&members.held.clone().unwrap_or_else(|| basis.review(terms)), terms);
+            let options = basis.options(&held, terms);
             match basis.slow_member(&members.capacity_errors) {
                 Some(slow) => options.with_slow_member(basis, &slow),
                 None => options,
             }
         });
-        let way = basis.way(&answer.plan);
-        Ok(Self { saved, members, options, setup, now: basis.now(), way, answer, by_itself, with_statistics: false })
+        let now = basis.now();
+        Ok(Self { saved, members, options, setup, now, answer, by_itself, by_start: None, with_statistics: false })
+    }
+
+    /// Adds the answer for each of [`Saved::by_start`].
+    pub(crate) fn with_starts(self, starts: &'a [Saved; 2]) -> Result<Self, QuestionError> {
+        let [earliest, latest] = starts.each_ref().map(|saved| {
+            let members = MemberDetails { held: None, options: None, is_start_unknown: false, ..self.members.clone() };
+            Ok::<_, QuestionError>(
+                Self::with_details(saved, members, &self.plan().question)?.with_statistics(self.with_statistics),
+            )
+        });
+        Ok(Self { by_start: Some(Box::new([earliest?, latest?])), ..self })
     }
 
     pub(crate) fn with_statistics(self, with_statistics: bool) -> Self {

@@ -8,7 +8,7 @@ use crate::health::member_name::{NameParts, unique_forms};
 use crate::model::Name;
 
 /// Names by member id.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct MemberNames(pub BTreeMap<Name, Name>);
 
 impl MemberNames {

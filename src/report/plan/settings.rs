@@ -113,6 +113,7 @@ impl PlanReport<'_> {
             plan: self.plan(),
             drain_range: self.answer.drain_range(),
             owners,
+            partial: self.answer.partial.as_ref(),
             drawbacks: self.answer.drawbacks.sentences(&name_of),
             name_of: &name_of,
         })

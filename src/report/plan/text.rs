@@ -11,7 +11,7 @@ use crate::assign::metrics::Metrics;
 use crate::health::{AHEAD, Outlook};
 use crate::metadata::what_if::Foreseen;
 use crate::model::Name;
-use crate::model::figures::duration;
+use crate::model::figures::{count, duration, plural};
 use crate::model::name::safe;
 use crate::monitor::plan::{Change, PlanOption, Question};
 use crate::monitor::view::{DrainView, Fit, MemberChange, PlannedMember};
@@ -76,6 +76,9 @@ impl Page {
 
 pub(super) fn print(report: &PlanReport<'_>, markdown: bool) -> String {
     let mut page = Page { out: String::new(), markdown };
+    if let Some(starts) = &report.by_start {
+        return print_each_start(page, report.saved, starts);
+    }
     head(&mut page, report);
     members(&mut page, report);
     moves(&mut page, report);
@@ -113,6 +116,24 @@ pub(super) fn print(report: &PlanReport<'_>, markdown: bool) -> String {
     page.out
 }
 
+/// The whole answer for each start, since the plan and the options may both differ.
+fn print_each_start(mut page: Page, saved: &Saved, starts: &[PlanReport<'_>; 2]) -> String {
+    let with_records =
+        saved.basis.uncommitted.iter().map(|(_, records)| u128::from(*records)).filter(|records| *records > 0);
+    let (records, partitions) = (count(with_records.clone().sum::<u128>()), plural(with_records.count(), "partition"));
+    let group = page.name(&saved.group);
+    page.line(&format!("{group} may or may not read {records} records in {partitions} without a commit."));
+    page.line("Look up its auto.offset.reset, and pass that as --assume-reset to get only that answer.");
+    for report in starts {
+        let title = format!("If it starts at {}", report.saved.basis.reset.name());
+        page.line("");
+        page.line(&if page.markdown { format!("# {title}") } else { format!("=== {title} ===") });
+        page.line("");
+        page.out.push_str(&print(report, page.markdown));
+    }
+    page.out
+}
+
 fn head(page: &mut Page, report: &PlanReport<'_>) {
     let Saved { group, kind, taken_at, simulated, basis, .. } = report.saved;
     let plan = report.plan();
@@ -135,9 +156,13 @@ fn head(page: &mut Page, report: &PlanReport<'_>) {
     let now = basis.input.members.iter().map(|member| report.members.names.name(&member.id)).collect::<Vec<_>>();
     let then = plan.members.iter().map(|member| report.members.names.name(&member.id)).collect::<Vec<_>>();
     let now = drains(page, &report.now.drains, &now);
-    let then = report.answer.drain_range().map_or_else(|| drains(page, &plan.drains, &then), likely_time);
-    let moves = if plan.moves == 1 { "1 move".to_owned() } else { format!("{} moves", plan.moves) };
-    let sentence = format!("Drains now: {now}. With {}: {then}, {moves}.", plan.assignor);
+    let moves = plural(plan.moves, "move");
+    let sentence = if let Some(partial) = &report.answer.partial {
+        format!("Drains now: {now}. With {} and {moves}: {}.", plan.assignor, page.text(&partial.to_string()))
+    } else {
+        let then = report.answer.drain_range().map_or_else(|| drains(page, &plan.drains, &then), likely_time);
+        format!("Drains now: {now}. With {}: {then}, {moves}.", plan.assignor)
+    };
     page.line(&sentence);
     let own = basis.own_assignor().filter(|own| *own != plan.assignor && plan.question.members != 0);
     let unswitched =
@@ -298,7 +323,11 @@ fn options(page: &mut Page, report: &PlanReport<'_>) {
     page.table(&[Text("OPTION"), Text("FORECAST"), Figures("MOVES"), Text("WHAT IT TAKES")], rows);
     let setting =
         |option: &PlanOption| Some(format!("{}: set {}", option.label(), report.instruction(&option.change)?));
-    let settings: Vec<String> = options.helpful().filter_map(setting).map(|line| page.text(&line)).collect();
+    let steps = |option: &PlanOption| -> Vec<String> {
+        let pools = option.unnamed_pools().iter().map(|pool| format!("{}: scale {}", option.label(), pool.step()));
+        setting(option).into_iter().chain(pools).collect()
+    };
+    let settings: Vec<String> = options.helpful().flat_map(steps).map(|line| page.text(&line)).collect();
     if !settings.is_empty() {
         page.line("");
     }

@@ -35,11 +35,13 @@ fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
     let (why, action) = (said.why.as_deref().unwrap_or_default(), said.action.as_deref().unwrap_or_default());
     let primary = || group.advice().iter().filter(|advice| !advice.is_secondary());
     let count = |remedies: &[&str]| primary().filter(|advice| remedies.contains(&advice.remedy)).count();
-    let rules_out_plans = count(&["hot_partition", "shared_limit", "costly_records", "slow_deployment"]);
-    let cures = rules_out_plans + count(&["slow_member"]) + count(&["more_members", "skewed_lag"]).min(1);
+    let rules_out_plans = count(&["shared_limit", "costly_records", "slow_deployment"]);
+    let cures =
+        rules_out_plans + count(&["hot_partition", "slow_member"]) + count(&["more_members", "skewed_lag"]).min(1);
     let waits = count(&["draining", "await_effect", "handover", "waits_on_purpose"]);
     let first_option = group.options().helpful().next().map(|option| &option.change);
-    let has_forecast = group.options().helpful().any(|option| matches!(option.drain.drain, Drain::In(_)));
+    let has_forecast = group.options().helpful().any(|option| option.is_by_rate);
+    let (marked, recommended) = (group.marked_option(), group.options().recommended());
     let grows = said.what.contains("grow") || said.what.contains("further behind");
     let drains_soon = matches!(drain, Drain::In(time) if time <= crate::monitor::DRAIN_WITHIN);
     // A steady level is rounded, and is no age of this moment.
@@ -103,6 +105,11 @@ fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
             action.starts_with("Scale") && has_forecast && !matches!(first_option, Some(Change::Members(_))),
             "members are not the first option",
         ),
+        (
+            ["Move", "Scale"].iter().any(|step| action.starts_with(step)) && has_forecast && marked.is_none(),
+            "Do is no row",
+        ),
+        (has_forecast && marked.is_some_and(|row| row.helps()) && marked != recommended, "Do is another row"),
         (action.contains("no number of members") && has_forecast, "nothing helps, and an option does"),
     ];
     rules.into_iter().find_map(|(holds, name)| holds.then_some(name))

@@ -2,7 +2,7 @@
 
 use crate::look::Look;
 use crate::model::Wall;
-use crate::monitor::advice::{SKEWED_LAG, Setting};
+use crate::monitor::advice::Setting;
 use crate::monitor::plan::Change;
 use crate::monitor::view::GroupView;
 use crate::tui::pages::Entry;
@@ -61,17 +61,18 @@ pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
             advice.found.settings.iter().map(|setting| Entry::new(format!("  {}", setting.name), value(setting))),
         );
         entries.extend(advice.check_command().map(|command| Entry::new("  check first", command)));
-        let is_shown_plan = advice.is(&SKEWED_LAG) && plan_properties::applicable(group).is_some();
+        let is_shown_plan =
+            advice.row().is_some_and(Change::needs_java) && plan_properties::applicable(group).is_some();
         entries.extend(advice.command().filter(|_| !is_shown_plan).map(|command| Entry::new("  command", command)));
         let lines = advice.configuration().into_iter().flat_map(str::lines).enumerate();
         entries.extend(lines.map(|(index, line)| Entry::new(if index == 0 { "  config.toml" } else { " " }, line)));
         entries.push(Entry::new("  source", advice.source));
     }
-    let (options, advised) = (group.options().rows(), group.options().recommended());
-    if !options.is_empty() {
+    let (options, advised) = (group.options(), group.options().recommended());
+    if !options.rows().is_empty() {
         entries.push(Entry::title("Options, the cheapest first"));
     }
-    for option in options {
+    for option in options.shown() {
         let label = if Some(option) == advised { "recommended" } else { "option" };
         entries.push(Entry::new(label, format!("{}: {}", option.label(), option.effect())));
         if option.helps() {
@@ -79,6 +80,7 @@ pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
             entries.push(Entry::new(label, plan::effort(option, group.setup())));
         }
         if option.is_advisable() {
+            entries.extend(option.unnamed_pools().iter().map(|pool| Entry::new("  scale", pool.step())));
             entries.extend(instruction(group, &option.change).map(|setting| Entry::new("  set", setting)));
         }
     }

@@ -141,12 +141,16 @@ fn planned(canvas: &Canvas<'_>, area: Rect, state: &State, group: &GroupView, pl
     );
     let outcome = if state.is_fresh_group(group) { plan::outcome_then(group, plan) } else { String::new() };
     let outcome = match canvas.frames {
-        Frames::Whole if text::width(&outcome) > room => outcome.replace("catches up in ", ""),
+        Frames::Whole if text::width(&outcome) > room => {
+            outcome.replace("catches up in ", "").replace("catch up in", "in")
+        }
         _ => outcome,
     };
+    let cures_part = group.planned_partial_cure().is_some() && group.would_gain();
+    let style = if cures_part { BOLD } else { outcome_style(canvas, group, plan.drains.group.drain) };
     Panel {
         top_right: Label(plan::caveat(group, plan).unwrap_or_default().to_owned(), canvas.look.style(Role::Muted)),
-        footer: Label(outcome, outcome_style(canvas, group, plan.drains.group.drain)),
+        footer: Label(outcome, style),
         ..Panel::titled(title)
     }
 }

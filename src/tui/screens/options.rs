@@ -84,6 +84,12 @@ fn name(option: &PlanOption, group: &GroupView) -> String {
 }
 
 fn drain_time(option: &PlanOption) -> String {
+    // A row that cures some partitions by making others late never drains, and says only that.
+    if let Some(partial) = &option.cure.partial
+        && partial.remainder.harmed == 0
+    {
+        return format!("{} in {}", plan::cured_share(partial), plan::cure_time(partial));
+    }
     match option.drain.drain {
         // This says why Do passes over a row that seems to be in time.
         Drain::In(time) if option.outcome == Outcome::NoHeadroom => format!("{}, tight", round_time(time)),

@@ -35,14 +35,9 @@ impl State {
             None if is_on_list => (self.selected_group()?, false),
             _ => return None,
         };
-        let means_other_option =
-            group.marked_option().is_some_and(|option| option.helps() && !option.change.needs_java());
         let copied = if let Some(assignor) = advice::built_in_step(group) {
             Copied::Setting(assignor)
-        } else if !means_other_option
-            && self.drawn_plan(group).is_some()
-            && plan_properties::applicable(group).is_some()
-        {
+        } else if self.drawn_plan(group).is_some() && plan_properties::applicable(group).is_some() {
             Copied::Plan
         } else if is_on_details && advice::has_commands(group) {
             Copied::Step

@@ -3,9 +3,8 @@
 use std::sync::Arc;
 
 use crate::assign::Assignor;
-use crate::health::Drain;
 use crate::model::Name;
-use crate::monitor::plan::PlanOption;
+use crate::monitor::plan::{self, PlanOption};
 use crate::monitor::view::{Fit, GroupView, PlanView};
 use crate::monitor::{Question, QuestionError, what_if};
 use crate::tui::keymap::Change;
@@ -49,7 +48,7 @@ impl State {
         if has_lag && matches!(self.tab(), Some((Tab::Assignment, _))) { group.plan() } else { shown_plan(group) }
     }
 
-    /// The same, unless Do is about another assignor, or the plan would not help.
+    /// The same, unless Do is about another option, or the plan would not help.
     fn offered_plan<'a>(&self, group: &'a GroupView) -> Option<&'a PlanView> {
         self.drawn_plan(group).filter(|_| group.offers_plan())
     }
@@ -59,11 +58,11 @@ impl State {
         if !self.is_fresh_group(group) || (is_quiet(group) && shown_plan(group).is_none()) {
             return Vec::new();
         }
-        let [leave, changes @ ..] = group.options().rows() else { return Vec::new() };
-        if !changes.iter().any(|option| matches!(option.drain.drain, Drain::In(_) | Drain::Never)) {
+        let (options, marked) = (group.options(), group.marked_option());
+        if !options.shown().any(|option| option.is_by_rate && option.change != plan::Change::Leave) {
             return Vec::new();
         }
-        group.marked_option().filter(|marked| *marked == leave).into_iter().chain(changes).collect()
+        options.shown().filter(|option| option.change != plan::Change::Leave || Some(*option) == marked).collect()
     }
 
     /// What `a` draws for a group with options: the one that Do means, the others, and then the assignors without a row.

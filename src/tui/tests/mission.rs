@@ -140,3 +140,23 @@ fn the_palette_offers_to_watch_a_group_outside_the_selection() {
     bench.press(":watch a*,b");
     assert_eq!(bench.key(Key::Enter), [Effect::Again(vec!["--group=a*,b".into()])]);
 }
+
+#[test]
+fn y_copies_no_plan_while_another_row_is_marked() {
+    let mut bench = recorded("many-groups/real-names", "05:12:35", "prod.search.catalog-indexer.v4", (120, 40));
+    bench.assert_shows(&["▶ leave it", "if lag-balanced"]);
+    assert!(!bench.text().contains("roundrobin  "), "it would move nothing: {}", bench.text());
+    assert!(!bench.copy().contains("lagtop.plan."));
+    bench.press("aa");
+    bench.assert_shows(&["▶ lag-balanced"]);
+    assert!(bench.copy().contains("lagtop.plan."));
+}
+
+#[test]
+fn a_plan_that_cures_a_part_is_drawn_and_named() {
+    let mut bench = recorded("assignment/hot-key", "08:04:00", "order-service", (80, 24));
+    bench.assert_shows(&["Load if lag-balanced", "9 moves; 7 of 8 in 11m", "then spread"]);
+    bench.act(Action::Resize(120, 40));
+    bench.assert_shows(&["9 moves; 7 of 8 catch up in 11m", "▶ lag-balanced  7 of 8 in 11m"]);
+    assert!(bench.copy().contains("orders-41 still grows by 12/s"));
+}

@@ -11,7 +11,8 @@ use crate::model::{
 use crate::monitor::Monitor;
 use crate::monitor::view::GroupView;
 
-/// A poll of four members that read 10 records a second from each partition. The first one's receive `input`.
+/// A poll of four members. The first reads 10 records a second from each partition, and these receive `input`. The others
+/// keep up with 2.
 fn poll(second: i64, count: i32, input: i64) -> Frame {
     let each = count / 4;
     let at = At(second * 1000);
@@ -22,7 +23,8 @@ fn poll(second: i64, count: i32, input: i64) -> Frame {
         ..Member::default()
     };
     let members = (0..4).map(member).collect();
-    let commits = (0..count).map(|number| (number, Commit { offset: 10 * second, ..Commit::default() }));
+    let read = |number: i32| if number < each { 10 } else { 2 };
+    let commits = (0..count).map(|number| (number, Commit { offset: read(number) * second, ..Commit::default() }));
     let group = Group {
         kind: GroupKind::Classic,
         description: Some(Description { state: GroupState::Stable, members, ..Description::default() }),
@@ -32,7 +34,7 @@ fn poll(second: i64, count: i32, input: i64) -> Frame {
         ..Group::default()
     };
     let partitions = vec![Partition { leader: Some(1), ..Partition::default() }; count as usize];
-    let values = (0..count).map(|number| Some(second * if number < each { input } else { 10 })).collect();
+    let values = (0..count).map(|number| Some(second * if number < each { input } else { 2 })).collect();
     let offsets = TopicOffsets { end: Some(Column { at, values, ..Column::default() }), ..TopicOffsets::default() };
     let body = Snapshot {
         listing: Some(Listing { complete: true, ..Listing::default() }),
@@ -66,7 +68,7 @@ fn drawing_a_group_that_keeps_up_leaves_nothing_to_make() {
 #[test]
 fn sorting_by_gain_makes_plans_elsewhere() {
     let view = || {
-        let mut view = view_of(8, 20);
+        let mut view = view_of(8, 15);
         view.groups.insert(0, Arc::new(GroupView { id: "even".into(), ..(*view_of(8, 10).groups[0]).clone() }));
         view
     };

@@ -10,6 +10,7 @@ mod invariants;
 mod learned;
 mod members;
 mod observed;
+mod parts;
 mod production;
 mod recovery;
 mod remedies;

@@ -21,15 +21,16 @@ fn a_skewed_lag_needs_another_assignment() {
         scene.value("partition.assignment.strategy").as_deref(),
         Some("org.apache.kafka.clients.consumer.RoundRobinAssignor,org.apache.kafka.clients.consumer.RangeAssignor")
     );
-    scene.plan.iter_mut().for_each(|plan| plan.assignor = Assignor::LagBalanced);
-    scene.predicted.plan_adds = 1;
+    scene.plan = None;
+    scene.rows = vec![PlanOption { moves: 2, ..row(plan::Change::Assignor(Assignor::LagBalanced, 1), seconds(160)) }];
     let expected = "Apply the lag-balanced plan with lagtop's Java assignor and add 1 member: drains in 2m40s (now never), \
                     2 moves.";
     assert_eq!(scene.says("skewed_lag").unwrap(), expected);
     let command = "lagtop plan -b b:9092 -g 'my group' --members +1 --format properties";
     assert_eq!(scene.advice()[0].command(), Some(command));
-    (scene.context.client, scene.predicted.without_java) = (Client::Unknown, Some("12 members".into()));
-    assert!(scene.says("skewed_lag").unwrap().ends_with("Clients other than Java: 12 members."));
+    scene.context.client = Client::Unknown;
+    scene.rows.push(row(plan::Change::Members(12), seconds(60)));
+    assert!(scene.says("skewed_lag").unwrap().ends_with("Clients other than Java: 12 members (drains in 1m)."));
     scene.judgement.severity = Severity::Note;
     assert_eq!(scene.says("skewed_lag"), None, "moving partitions of a group that is fine helps nobody");
 }

@@ -37,7 +37,8 @@ fn output_fell(began: i64) -> LagRise {
 #[test]
 fn a_scale_out_is_tried_awaited_and_judged() {
     let mut scene = overloaded();
-    assert!(scene.says("more_members").unwrap().starts_with("Scale from 2 to 4 members first"));
+    let untested = "Scale from 2 to 8 members, to clear the lag within 30m. If the throughput has not risen at 4, stop";
+    assert!(scene.says("more_members").unwrap().starts_with(untested));
     scene.context.changes = vec![change((1, 2), 0, 1000.0, None)];
     assert_eq!(scene.remedies(), ["await_effect"]);
     scene.context.changes[0].after = Some(1020.0);
@@ -63,8 +64,9 @@ fn a_scale_out_is_tried_awaited_and_judged() {
 #[test]
 fn a_group_that_cannot_apply_the_plan_is_told_that_its_load_is_uneven() {
     let mut scene = overloaded();
-    let is_told = [Drain::Never, Drain::In(seconds(120))].map(|drain| {
-        scene.predicted.balanced_drain = drain;
+    let is_told = [Outcome::Helps, Outcome::InTime].map(|outcome| {
+        let planned = row(plan::Change::Assignor(Assignor::LagBalanced, 0), seconds(120));
+        scene.rows = vec![PlanOption { outcome, obstacle: Some(plan::Obstacle::BrokerAssigns), ..planned }];
         scene.advice()[0].text().contains("The load is uneven")
     });
     assert_eq!(is_told, [false, true]);
@@ -193,7 +195,7 @@ fn a_replacement_is_not_replaced_but_another_slow_member_is() {
     let is_blamed = [0, 1].map(|member| {
         let slow =
             SlowMember { member, capacity: 50.0, peer_rate: 500.0, peers_keep_up: true, ..SlowMember::default() };
-        scene.predicted.slow_member = Some(slow);
+        scene.slow_member = Some(slow);
         scene.says("slow_member").is_some()
     });
     assert_eq!(is_blamed, [true, false]);

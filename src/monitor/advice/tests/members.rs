@@ -22,14 +22,10 @@ fn a_lag_that_grows_needs_more_members() {
     scene.drain = Drain::Never;
     scene.needed = Some(Needed { to_fall: Some(3), in_time: Some(5), most: 6 });
     let said = scene.says("more_members").unwrap();
-    assert!(
-        said.starts_with(
-            "Scale from 2 to 3 members first; if the throughput rises too, 5 would clear the lag within 30m."
-        ),
-        "{said}"
-    );
+    assert!(said.starts_with("Scale from 2 to 5 members, to clear the lag within 30m."), "{said}");
+    assert!(said.contains("If the throughput has not risen at 3, stop and look for a slow database"), "{said}");
     scene.needed = Some(Needed { to_fall: Some(6), in_time: None, most: 6 });
-    assert!(scene.says("more_members").unwrap().contains("6 would shrink the lag"));
+    assert!(scene.says("more_members").unwrap().starts_with("Scale from 2 to 6 members, to shrink the lag."));
     scene.needed = Some(Needed { to_fall: None, in_time: None, most: 6 });
     assert!(scene.says("more_members").unwrap().starts_with("Add partitions and members, or speed up"));
     // Another assignment is enough.
@@ -41,7 +37,7 @@ fn a_lag_that_grows_needs_more_members() {
     scene.drain = Drain::In(seconds(7200));
     scene.needed = Some(Needed { to_fall: Some(3), in_time: Some(4), most: 6 });
     assert_eq!(scene.says("more_members").unwrap(), "Scale from 2 to 4 members, to clear the lag within 30m.");
-    scene.predicted.scaled = Some((4, Drain::In(seconds(2880))));
+    scene.rows = vec![PlanOption { more_members: 2, ..row(plan::Change::Members(4), seconds(2880)) }];
     assert!(scene.says("more_members").unwrap().ends_with("to clear the lag in 48m."), "as the option says");
     scene.partitions[0].lag = PartitionLag::Known(6);
     assert_eq!(scene.says("more_members"), None, "a retry topic that is read with a delay");
@@ -55,7 +51,7 @@ fn a_slow_member_is_named_instead_of_asking_for_more() {
     (scene.drain, scene.needed) = (Drain::Never, Some(Needed { to_fall: Some(6), in_time: Some(12), most: 12 }));
     scene.context.identities = vec![MemberIdentity { host: "/10.0.0.7".into(), ..MemberIdentity::default() }];
     let slow = SlowMember { capacity: 4.0, peer_rate: 8.0, peers_keep_up: true, ..SlowMember::default() };
-    scene.predicted.slow_member = Some(slow);
+    scene.slow_member = Some(slow);
     assert_eq!(scene.remedies(), ["where_to_look"], "the records of its only partition may cost more");
     let text = scene.says("where_to_look").unwrap();
     assert!(text.contains("Take thread dumps of a on 10.0.0.7: it, its records or"), "{text}");

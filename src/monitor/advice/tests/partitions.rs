@@ -3,7 +3,7 @@ use crate::health::TimeLag;
 use crate::health::verdict::{Position, Unread, Unreadable};
 
 #[test]
-fn no_assignment_helps_a_hot_partition() {
+fn a_hot_partition_needs_its_keys_spread() {
     let mut scene = Scene::new();
     scene.in_trouble();
     scene.partitions[0].lag = PartitionLag::Known(96_000);

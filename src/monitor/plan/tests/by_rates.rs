@@ -55,7 +55,7 @@ fn the_plan_says_what_it_could_not_do_and_that_counts_are_uneven() {
         |inputs: [f64; 4]| plan(&group(2, &[(inputs[0], 900), (inputs[1], 900), (inputs[2], 0), (inputs[3], 0)])).notes;
     assert!(says(&notes([88.0, 40.0, 10.0, 10.0]), "uneven on purpose: 1 to 3"));
     assert!(says(&notes([60.0, 60.0, 37.0, 37.0]), "less than 5 %"));
-    assert!(says(&notes([150.0, 60.0, 10.0, 10.0]), "grows most slowly"));
+    assert!(says(&notes([90.0, 90.0, 30.0, 30.0]), "grows most slowly"));
     assert_eq!(notes([60.0, 60.0, 30.0, 30.0]), ["all 4 partitions pause during the rebalance"]);
 }
 

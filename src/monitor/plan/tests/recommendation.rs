@@ -92,6 +92,26 @@ fn a_held_recommendation_yields_once_a_cheaper_one_has_worked_for_a_minute() {
 }
 
 #[test]
+fn the_rows_of_a_large_group_are_forecast_only_when_its_figures_are_renewed() {
+    let shared_lists = |members: usize| {
+        let (basis, mut figures) = (group(members, &vec![(30.0, 3000); 4 * members]), None);
+        let lists: Vec<_> = (0..10)
+            .map(|poll| {
+                let mut group = GroupView {
+                    metrics: Some(basis.now().metrics),
+                    basis: Some(basis.clone().into()),
+                    ..GroupView::default()
+                };
+                figures = HeldFigures::after(figures.take(), &mut group, At(2000 * poll), terms(Client::Java).within);
+                figures.as_ref().unwrap().review(&basis)
+            })
+            .collect();
+        lists.windows(2).filter(|pair| std::sync::Arc::ptr_eq(&pair[0], &pair[1])).count()
+    };
+    assert_eq!([2, 50].map(shared_lists), [0, 8]);
+}
+
+#[test]
 fn the_list_has_the_rows_that_do_not_help_and_those_that_the_client_lacks() {
     let rows = |basis: &Basis| {
         let terms = terms(Client::Librdkafka);
@@ -107,7 +127,7 @@ fn the_list_has_the_rows_that_do_not_help_and_those_that_the_client_lacks() {
     );
     assert_eq!(
         rows(&group(2, &[(120.0, 3000), (10.0, 0), (10.0, 0), (10.0, 0)])),
-        "leave it: no_gain, true; roundrobin assignor: no_gain, true; lag-balanced assignor: no_gain, false; \
-         4 members: no_gain, true"
+        "leave it: no_gain, true; roundrobin assignor: no_gain, true; lag-balanced assignor: helps, false; \
+         4 members: helps, true"
     );
 }

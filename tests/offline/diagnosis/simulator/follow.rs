@@ -65,7 +65,7 @@ fn true_causes(workload: &Workload, fault: Fault) -> &'static [&'static str] {
 fn act(workload: &mut Workload, advice: &Advice, group: &GroupView) -> bool {
     let members = workload.simulation.consumers.len();
     let goal = match advice.remedy {
-        "more_members" => ["first_step", "in_time", "to_fall"].into_iter().find_map(|it| count(advice, it)),
+        "more_members" => count(advice, "target"),
         "waits_on_purpose" => Some(members + 1),
         "skewed_lag" => count(advice, "more_members").map(|more| members + more),
         _ => None,

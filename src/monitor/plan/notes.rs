@@ -1,0 +1,58 @@
+//! Notes about plans, and why one is approximate.
+
+use super::Basis;
+use crate::assign::metrics::Metrics;
+use crate::assign::{Assignment, Assignor, GroupInput, Protocol};
+
+impl Basis {
+    /// Why the group's client may assign differently than lagtop's copy of Java's assignor.
+    pub(super) fn approximation(&self, assignor: Assignor) -> Option<String> {
+        if self.protocol != Some(Protocol::Classic)
+            || !assignor.is_built_in()
+            || assignor.protocols() != [Protocol::Classic]
+        {
+            return None;
+        }
+        let client = self.client();
+        if client.differs(assignor) {
+            return Some(format!("{} does not assign like Java's {assignor}, which lagtop computes", client.name()));
+        }
+        // Clients may order their members differently. That gives the same sets of partitions.
+        let sets = |mut assignment: Assignment| {
+            assignment.members.iter_mut().for_each(|partitions| partitions.sort_unstable());
+            assignment.members.sort_unstable();
+            assignment.members
+        };
+        let own = self.own_assignor().filter(|own| own.is_built_in())?;
+        let (current, predicted) = (self.current(), own.assign(&self.input).ok()?);
+        (current.len() == predicted.len() && sets(current) != sets(predicted))
+            .then(|| format!("lagtop's {own} does not reproduce the group's current assignment"))
+    }
+}
+
+/// Notes about an assignor's plan, for the user.
+pub(super) fn of_assignor(
+    assignor: Assignor,
+    asked: &GroupInput,
+    metrics: &Metrics,
+    protocol: Option<Protocol>,
+) -> Vec<String> {
+    let mut notes = Vec::new();
+    let counts = || metrics.loads.iter().map(|load| load.partitions);
+    let (most, least) = (counts().max().unwrap_or(0), counts().min().unwrap_or(0));
+    let share_topics = || asked.members.windows(2).all(|it| it[0].topics == it[1].topics && it[0].topics.len() > 1);
+    if assignor == Assignor::LagBased && most > least + 1 && share_topics() {
+        notes.push(format!(
+            "lag-based works topic by topic: one member gets {most} partitions, another {least}, with the same topics"
+        ));
+    }
+    if assignor.depends_on_hash_order() {
+        notes.push("the result depends on the order of a Java hash table; a restart may give another one".to_owned());
+    }
+    match protocol.filter(|protocol| !assignor.protocols().contains(protocol)) {
+        Some(Protocol::Consumer) => notes.push("not available: the broker assigns KIP-848 groups".to_owned()),
+        Some(Protocol::Classic) => notes.push("not available: members assign classic groups".to_owned()),
+        _ => {}
+    }
+    notes
+}
