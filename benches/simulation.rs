@@ -111,7 +111,7 @@ fn skew(first: u64, count: u64) {
     let steps = for_seeds(first, count, FirstStep::of);
     let curable = || steps.iter().filter(|step| step.fewest_members.is_some());
     row("some option drains in time", curable().count(), steps.len());
-    let kinds: [Named<FirstStep>; 8] = [
+    let kinds: [Named<FirstStep>; 10] = [
         ("all", |_| true),
         ("Java", |step| step.shape.is_java && !step.shape.is_kip_848),
         ("librdkafka", |step| !step.shape.is_java && !step.shape.is_kip_848),
@@ -120,6 +120,8 @@ fn skew(first: u64, count: u64) {
         ("steady input", |step| !step.shape.is_backlog),
         ("new group", |step| step.shape.is_new),
         ("several pools", |step| step.shape.pools > 1),
+        ("overloaded pools", |step| step.shape.has_overloaded_pools),
+        ("a hot partition", |step| step.shape.has_hot_partition),
     ];
     for (kind, is_meant) in kinds {
         let meant = || curable().filter(|step| is_meant(step));

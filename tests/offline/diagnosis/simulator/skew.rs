@@ -11,6 +11,7 @@ use lagtop::tui::{Charset, Look, Theme};
 use serde_json::Value;
 
 use super::Simulation;
+use super::consumer::Consumer;
 use super::observer::EPOCH;
 use super::skewed_group::{Shape, SkewedGroup, topic};
 
@@ -21,7 +22,7 @@ const GIVES_UP_AT: i64 = 1200;
 /// A step is in time if draining takes at most a quarter longer than `--drain-within`.
 const DEADLINE: i64 = DRAIN_WITHIN.as_secs() as i64 * 5 / 4;
 
-/// What a change really did, the best first.
+/// What a change really did for all partitions but a hot one, the best first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Effect {
     InTime,
@@ -116,7 +117,7 @@ fn follow(group: &mut SkewedGroup, seen: &GroupView, advice: &Value, options: &[
     let (row, added) = (recommended(options), added_members(advice));
     let old_members: Vec<usize> = group.pools.iter().map(|pool| pool.consumers.len()).collect();
     // Do names the members of each pool in words, and its row has them as figures.
-    match row["pools"].as_array().filter(|_| added > 0 && advice["first_step"].is_null()) {
+    match row["pools"].as_array().filter(|_| added > 0) {
         Some(pools) => {
             for pool in pools {
                 let new = number(&pool["members_now"])..number(&pool["members"]);
@@ -125,7 +126,7 @@ fn follow(group: &mut SkewedGroup, seen: &GroupView, advice: &Value, options: &[
         }
         None => (0..added).for_each(|_| group.add_member(pool_of(&advice["topic"]))),
     }
-    if advice["remedy"] != "skewed_lag" {
+    if advice["moves"].is_null() {
         return;
     }
     group.assignor = row["assignor"].as_str().and_then(|name| name.parse().ok()).expect("an assignor");
@@ -157,7 +158,8 @@ fn contradiction(view: View, advice: &Value, options: &[Value]) -> Option<&'stat
         picture::shoot(vec![view], &Shot { screen: None, timeline: None, size: (200, 50), look }).expect("a screen");
     let texts = svg.split("</text>").filter_map(|line| line.rsplit_once('>'));
     let screen = texts.flat_map(|(_, text)| text.split_whitespace()).collect::<Vec<_>>().join(" ");
-    let helpful = || options.iter().filter(|row| row["outcome"] != "no_gain" && row["drains"]["drain"] == "in");
+    let has_forecast = |row: &Value| row["drains"]["drain"] == "in" || row["partial"].is_object();
+    let helpful = || options.iter().filter(|row| row["outcome"] != "no_gain" && has_forecast(row));
     let mut switches = helpful().filter(|row| row["change"] == "assignor" && row["members"].is_null());
     let row = recommended(options);
     let remedy = match row["change"].as_str() {
@@ -165,10 +167,15 @@ fn contradiction(view: View, advice: &Value, options: &[Value]) -> Option<&'stat
         Some("members") => "more_members",
         _ => "draining",
     };
-    let is_step = ["skewed_lag", "more_members", "draining"].iter().any(|step| advice["remedy"] == *step);
-    let is_row = advice["remedy"] == remedy && added_members(advice) == number(&row["members"]).saturating_sub(members);
+    let named = match advice["remedy"].as_str() {
+        Some("hot_partition") if advice["moves"].is_number() => "skewed_lag",
+        Some("hot_partition") if advice["target"].is_number() => "more_members",
+        other => other.unwrap_or_default(),
+    };
+    let is_step = ["skewed_lag", "more_members", "hot_partition", "draining"].contains(&named);
+    let is_row = named == remedy && added_members(advice) == number(&row["members"]).saturating_sub(members);
     let rules = [
-        (is_step && row["drains"]["drain"] == "in" && !is_row, "Do is not the recommended row"),
+        (is_step && has_forecast(row) && !is_row, "Do is not the recommended row"),
         (screen.contains("no other assignment") && switches.clone().count() > 0, "another assignment helps"),
         (screen.contains("too few") && switches.any(|row| row["outcome"] == "in_time"), "the members are enough"),
         (screen.contains("no number of members") && helpful().any(|row| row["change"] == "members"), "members help"),
@@ -208,7 +215,7 @@ impl SkewedGroup {
 
     /// How long the last member needs at the true rates. It is infinite if one never catches up.
     fn drain_seconds(&self) -> f64 {
-        let members = self.pools.iter().flat_map(|pool| pool.consumers.iter().map(move |consumer| (pool, consumer)));
+        let members = self.pools.iter().flat_map(|pool| pool.curable_consumers().map(move |consumer| (pool, consumer)));
         let times = members.map(|(pool, consumer)| {
             let input: f64 = consumer.partitions.iter().map(|partition| pool.input_of(*partition)).sum();
             let backlog: f64 = consumer.partitions.iter().map(|partition| pool.backlog(*partition)).sum();
@@ -222,7 +229,7 @@ impl SkewedGroup {
         let is_sooner = self.drain_seconds() < 0.85 * seconds_unchanged;
         let is_in_time = self.pools.iter_mut().all(|pool| {
             pool.run(DEADLINE);
-            (0..pool.logs.len()).all(|partition| pool.waited(partition) < 60)
+            (0..pool.logs.len()).all(|partition| pool.is_hot(partition) || pool.waited(partition) < 60)
         });
         match (is_in_time, is_sooner) {
             (true, _) => Effect::InTime,
@@ -242,9 +249,14 @@ impl Simulation {
         self.input_of(partition) + self.backlog(partition) / DRAIN_WITHIN.as_secs_f64()
     }
 
+    /// All but one that has nothing but a hot partition.
+    fn curable_consumers(&self) -> impl Iterator<Item = &Consumer> {
+        self.consumers.iter().filter(|consumer| !matches!(consumer.partitions[..], [only] if self.is_hot(only)))
+    }
+
     fn is_in_time(&self) -> bool {
         let demand = |partitions: &[usize]| partitions.iter().map(|partition| self.demand(*partition)).sum::<f64>();
-        self.consumers.iter().all(|consumer| demand(&consumer.partitions) <= consumer.capacity)
+        self.curable_consumers().all(|consumer| demand(&consumer.partitions) <= consumer.capacity)
     }
 
     /// Gives each partition to the member with the most room, the busiest first. It shares no code with lagtop's plan.

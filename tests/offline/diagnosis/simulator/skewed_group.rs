@@ -18,6 +18,10 @@ pub(crate) struct Shape {
     /// It has no commits when the trouble begins.
     pub is_new: bool,
     pub pools: usize,
+    /// One partition gets more than any member can read.
+    pub has_hot_partition: bool,
+    /// Every pool but the first gets more than its members can read, evenly.
+    pub has_overloaded_pools: bool,
 }
 
 #[derive(Clone)]
@@ -37,12 +41,15 @@ impl SkewedGroup {
     /// A group with even input, at 10 to 30 % load.
     pub(super) fn new(seed: u64) -> Self {
         let mut rng = Rng::with_seed(seed);
+        let pools = [1, 1, 2, 3][rng.usize(..4)];
         let shape = Shape {
             is_java: rng.bool(),
             is_kip_848: rng.usize(..3) == 0,
             is_backlog: rng.bool(),
             is_new: rng.bool(),
-            pools: [1, 1, 2, 3][rng.usize(..4)],
+            pools,
+            has_hot_partition: rng.usize(..3) == 0,
+            has_overloaded_pools: pools > 1 && rng.usize(..3) == 0,
         };
         let pool = |_| {
             let (members, capacity) = (rng.usize(2..=5), [20.0, 60.0, 200.0, 1000.0][rng.usize(..4)]);
@@ -65,24 +72,32 @@ impl SkewedGroup {
         group
     }
 
-    /// Makes some partitions of one member busy: in the first pool, and sometimes in others.
+    /// Makes some partitions of one member busy: in the first pool, and sometimes in others. Pools differ in speed by up
+    /// to 50 times.
     pub(super) fn skew(&mut self) {
         let rng = &mut self.rng;
         for (index, pool) in self.pools.iter_mut().enumerate() {
+            if index > 0 && self.shape.has_overloaded_pools {
+                pool.input = pool.consumers[0].capacity * (1.15 + 0.4 * rng.f64());
+                continue;
+            }
             if index > 0 && rng.usize(..4) > 0 {
                 continue;
             }
             let mut member = pool.consumers[rng.usize(..pool.consumers.len())].clone();
             rng.shuffle(&mut member.partitions);
             member.partitions.truncate(rng.usize(2..=3));
-            for partition in member.partitions {
+            for &partition in &member.partitions {
                 if self.shape.is_backlog {
                     pool.logs[partition].end += (member.capacity * (900.0 + 800.0 * rng.f64())) as i64;
                 } else {
                     pool.logs[partition].weight = member.capacity * (0.55 + 0.3 * rng.f64()) / pool.input_of(partition);
                 }
             }
-            if self.shape.is_backlog && rng.bool() {
+            if index == 0 && self.shape.has_hot_partition {
+                let hot = rng.usize(..pool.logs.len());
+                pool.logs[hot].weight *= member.capacity * (1.3 + 0.7 * rng.f64()) / pool.input_of(hot);
+            } else if self.shape.is_backlog && rng.bool() {
                 pool.input = 0.0;
             }
         }
@@ -177,6 +192,11 @@ impl Simulation {
     /// Records per second.
     pub(super) fn input_of(&self, partition: usize) -> f64 {
         self.input * self.shares as f64 / self.logs.len() as f64 * self.logs[partition].weight
+    }
+
+    /// Whether no member can keep up with it.
+    pub(super) fn is_hot(&self, partition: usize) -> bool {
+        self.consumers.iter().all(|consumer| consumer.capacity < self.input_of(partition))
     }
 
     /// Gives each consumer one of these sets of partitions.
