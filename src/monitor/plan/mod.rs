@@ -12,6 +12,7 @@ mod costs;
 mod cure;
 mod drawbacks;
 mod holding;
+mod join_order;
 mod lazy;
 mod load;
 mod needed;

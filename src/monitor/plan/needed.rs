@@ -5,9 +5,11 @@ use std::time::Duration;
 
 use super::Basis;
 use super::cure::{is_within, latest};
+use super::join_order::joining_in_turn;
 use super::options::WORTHWHILE;
 use super::pools::{Pool, PoolGrowth, required_rate};
 use super::solver::{Solved, Solver};
+use crate::assign::by_rate::USABLE;
 use crate::assign::{Assignor, Protocol, TopicPartition};
 use crate::health::Drain;
 use crate::model::{GroupKind, Name};
@@ -50,8 +52,6 @@ struct Search {
     last_in_turn: usize,
     step: usize,
     most: usize,
-    /// The pool's input rates, the highest first.
-    inputs: Vec<f64>,
 }
 
 impl Search {
@@ -223,13 +223,7 @@ impl Solver<'_> {
     }
 
     fn search(&self, assignor: Assignor, pool: &Pool, goal: Goal, least_added: usize) -> Search {
-        let rate = |tp: &TopicPartition| required_rate(self.pace.written(*tp), self.pace.backlog(*tp), goal.within);
-        // Fewer members cannot be enough, however even their partitions are.
-        let for_curable = pool.curable.iter().map(rate).sum::<f64>() / pool.fastest.unwrap_or(f64::INFINITY);
-        let least = (for_curable.ceil() as usize).saturating_add(usize::from(pool.has_hot_partition));
-        let first = least.max(pool.members.len() + least_added);
-        let mut inputs: Vec<f64> = pool.curable.iter().filter_map(|tp| self.pace.written(*tp)).collect();
-        inputs.sort_unstable_by(|a, b| b.total_cmp(a));
+        let first = self.least_members(pool, goal).max(pool.members.len() + least_added);
         Search {
             goal,
             too_few: first - 1,
@@ -237,21 +231,30 @@ impl Solver<'_> {
             last_in_turn: first.saturating_add(if assignor.is_built_in() { TRIED_IN_TURN } else { 0 }),
             step: 1,
             most: pool.most_members(&self.basis.input, assignor).max(pool.members.len()),
-            inputs,
         }
+    }
+
+    /// Fewer members cannot reach the goal under any assignment. That spares most runs of the assignor.
+    fn least_members(&self, pool: &Pool, goal: Goal) -> usize {
+        let fastest = pool.fastest.unwrap_or(f64::INFINITY);
+        let least_for = |rate: &dyn Fn(TopicPartition) -> f64, limit: f64| {
+            let mut rates: Vec<f64> = pool.curable.iter().map(|partition| rate(*partition)).collect();
+            rates.sort_unstable_by(|a, b| b.total_cmp(a));
+            let by_total = (rates.iter().sum::<f64>() / limit).ceil() as usize;
+            let sizes: Vec<usize> = (1..=rates.len()).collect();
+            by_total.max(1 + sizes.partition_point(|size| least_peak_input(&rates, *size) > limit))
+        };
+        let in_time =
+            least_for(&|tp| required_rate(self.pace.written(tp), self.pace.backlog(tp), goal.within), fastest);
+        let usable = if goal.needs_headroom { USABLE * fastest } else { fastest };
+        let with_headroom = least_for(&|tp| self.pace.written(tp).unwrap_or(0.0), usable + 1e-9);
+        in_time.max(with_headroom).saturating_add(usize::from(pool.has_hot_partition))
     }
 
     /// The smallest size of each pool that reaches its goal. One run of the assignor tries a size for every pool, so the
     /// number of runs does not grow with the number of pools.
     fn fewest(&self, assignor: Assignor, pools: &[Pool], mut searches: Vec<Search>) -> Vec<Option<usize>> {
         loop {
-            for (search, pool) in searches.iter_mut().zip(pools) {
-                while let Some(size) = search.next_size()
-                    && Some(least_peak_input(&search.inputs, size)) > pool.fastest
-                {
-                    search.record(size, false);
-                }
-            }
             if searches.iter().all(|search| search.next_size().is_none()) {
                 return searches.into_iter().map(|search| search.enough).collect();
             }
@@ -275,8 +278,25 @@ impl Solver<'_> {
     /// Runs an assignor on pools of these sizes.
     fn forecast_pools(&self, assignor: Assignor, pools: &[Pool], sizes: &[usize]) -> Option<Vec<PoolForecast>> {
         let solved = self.solve_for_sizes(assignor, pools, sizes)?;
-        let drains: Vec<Drain> = self.curable_drains(&solved).collect();
-        let headroom: Vec<bool> = self.headroom(&solved).collect();
+        let forecasts = self.forecasts_by_pool(&solved, pools, sizes);
+        // Partitions that are all alike may go to any member.
+        if !pools.iter().any(|pool| pool.is_uneven) {
+            return Some(forecasts);
+        }
+        let Some(other) = joining_in_turn(&solved.asked, self.basis.input.members.len(), assignor) else {
+            return Some(forecasts);
+        };
+        let others = self.forecasts_by_pool(&self.judge(solved.asked, other), pools, sizes);
+        let worse = |(one, other): (PoolForecast, PoolForecast)| PoolForecast {
+            drain: latest([one.drain, other.drain].into_iter()),
+            has_headroom: one.has_headroom && other.has_headroom,
+        };
+        Some(forecasts.into_iter().zip(others).map(worse).collect())
+    }
+
+    fn forecasts_by_pool(&self, solved: &Solved<'_>, pools: &[Pool], sizes: &[usize]) -> Vec<PoolForecast> {
+        let drains: Vec<Drain> = self.curable_drains(solved).collect();
+        let headroom: Vec<bool> = self.headroom(solved).collect();
         // New members follow the present ones, pool by pool.
         let mut first_new = self.basis.input.members.len();
         let forecast = |(pool, size): (&Pool, &usize)| {
@@ -288,7 +308,7 @@ impl Solver<'_> {
                 has_headroom: members.all(|member| headroom[member]),
             }
         };
-        Some(pools.iter().zip(sizes).map(forecast).collect())
+        pools.iter().zip(sizes).map(forecast).collect()
     }
 }
 

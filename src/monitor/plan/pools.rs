@@ -35,6 +35,8 @@ pub(super) struct Pool {
     /// The partitions that those members have now, without the hot ones.
     pub curable: Vec<TopicPartition>,
     pub has_hot_partition: bool,
+    /// Some partition is much busier than the others, so it matters which of them share a member.
+    pub is_uneven: bool,
     /// The capacity of its fastest member. A new one is no faster. `None` without rates.
     pub fastest: Option<f64>,
     growth: PoolGrowth,
@@ -143,7 +145,11 @@ impl Solver<'_> {
             let topics = subscription.iter().map(|topic| &group.topics[*topic as usize]);
             let owned = members.iter().flat_map(|member| group.members[*member].owned.iter().copied());
             let (hot, curable): (Vec<_>, _) = owned.partition(|partition| self.is_hot(*partition));
+            let rates =
+                curable.iter().map(|tp| required_rate(self.pace.written(*tp), self.pace.backlog(*tp), self.within));
+            let stands_out = rates.clone().fold(0.0, f64::max) * curable.len() as f64 > HOT * rates.sum::<f64>();
             Pool {
+                is_uneven: stands_out || !hot.is_empty(),
                 curable,
                 has_hot_partition: !hot.is_empty(),
                 fastest: members.iter().filter_map(|member| capacities[*member]).reduce(f64::max),

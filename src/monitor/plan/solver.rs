@@ -165,7 +165,7 @@ impl<'a> Solver<'a> {
         Ok(solved)
     }
 
-    fn judge(&self, asked: Cow<'a, GroupInput>, assignment: Assignment) -> Solved<'a> {
+    pub(super) fn judge(&self, asked: Cow<'a, GroupInput>, assignment: Assignment) -> Solved<'a> {
         let moves = Moves::between(&asked, &assignment);
         let (frontier, forecast, pools) = Default::default();
         let solved = Solved { asked, assignment, frontier, moves, forecast, is_by_rate: false, pools };

@@ -88,6 +88,32 @@ fn a_hopeless_pool_keeps_no_other_from_its_cure() {
 }
 
 #[test]
+fn a_number_of_members_for_a_sticky_assignor_does_not_rest_on_the_order_in_which_they_join() {
+    let mut random = fastrand::Rng::with_seed(3);
+    let (mut cases, mut failures) = (0, 0);
+    for _ in 0..40 {
+        let mut partitions = [(8.0, 0); 12];
+        let busy = 4 * random.usize(..3);
+        partitions[busy + random.usize(..2)] = (60.0, 900);
+        partitions[busy + 2 + random.usize(..2)] = (60.0, 900);
+        let mut basis = group(3, &partitions);
+        (basis.protocol, basis.assignor) = (Some(Protocol::Consumer), Some("uniform".into()));
+        let members = basis.needed(Duration::from_secs(1800)).unwrap().in_time.unwrap();
+        let mut grown = basis.input.clone();
+        while grown.members.len() < members {
+            let id = Name::new(format!("joined-{}", random.u32(..)));
+            grown.members.push(MemberInput { id, topics: vec![0], ..MemberInput::default() });
+            let assignment = Assignor::Uniform.assign(&grown).unwrap();
+            grown.members.iter_mut().zip(assignment.members).for_each(|(member, owned)| member.owned = owned);
+        }
+        let input = |member: &MemberInput| member.owned.iter().filter_map(|tp| basis.pace.written(*tp)).sum::<f64>();
+        cases += 1;
+        failures += usize::from(grown.members.iter().any(|member| input(member) > 100.0));
+    }
+    assert!(10 * failures <= cases, "{failures} of {cases}");
+}
+
+#[test]
 fn the_label_for_many_pools_counts_them() {
     let label = |inputs: &[f64]| {
         let each: Vec<_> = inputs.iter().map(|input| (group(2, &[(*input, 100); 12]), 100.0)).collect();
