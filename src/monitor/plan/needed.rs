@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::Basis;
 use super::cure::{is_within, latest};
-use super::join_order::joining_in_turn;
+use super::join_order::other_orders;
 use super::options::WORTHWHILE;
 use super::pools::{Pool, PoolGrowth, required_rate};
 use super::solver::{Solved, Solver};
@@ -191,7 +191,8 @@ impl Solver<'_> {
     fn fewest_near_best(&self, assignor: Assignor, pools: &[Pool], sizes: &[Option<usize>]) -> Vec<Option<usize>> {
         let most = |pool: &Pool| pool.most_members(&self.basis.input, assignor).max(pool.members.len());
         let largest: Vec<usize> = pools.iter().zip(sizes).map(|(pool, size)| size.unwrap_or(most(pool))).collect();
-        let Some(bests) = self.forecast_pools(assignor, pools, &largest) else { return sizes.to_vec() };
+        let Some(solved) = self.solve_for_sizes(assignor, pools, &largest) else { return sizes.to_vec() };
+        let bests = self.forecasts_by_pool(&solved, pools, &largest);
         let search = |(index, pool): (usize, &Pool)| {
             let best = bests[index];
             // Half of a marked gain, so that the smaller count does not give one away.
@@ -254,6 +255,7 @@ impl Solver<'_> {
     /// The smallest size of each pool that reaches its goal. One run of the assignor tries a size for every pool, so the
     /// number of runs does not grow with the number of pools.
     fn fewest(&self, assignor: Assignor, pools: &[Pool], mut searches: Vec<Search>) -> Vec<Option<usize>> {
+        let goals: Vec<Goal> = searches.iter().map(|search| search.goal).collect();
         loop {
             if searches.iter().all(|search| search.next_size().is_none()) {
                 return searches.into_iter().map(|search| search.enough).collect();
@@ -261,11 +263,10 @@ impl Solver<'_> {
             let size =
                 |(search, pool): (&Search, &Pool)| search.next_size().or(search.enough).unwrap_or(pool.members.len());
             let sizes: Vec<usize> = searches.iter().zip(pools).map(size).collect();
-            let forecasts = self.forecast_pools(assignor, pools, &sizes);
-            for (index, search) in searches.iter_mut().enumerate() {
+            let are_enough = self.reach_goals(assignor, pools, &sizes, &goals);
+            for (search, is_enough) in searches.iter_mut().zip(are_enough) {
                 if let Some(size) = search.next_size() {
-                    let forecast = forecasts.as_ref().map(|forecasts| forecasts[index]);
-                    search.record(size, forecast.is_some_and(|forecast| search.goal.is_met_by(forecast)));
+                    search.record(size, is_enough);
                 }
             }
         }
@@ -275,23 +276,23 @@ impl Solver<'_> {
         self.solve_grown(assignor, growth(pools, sizes.iter().copied())).ok()
     }
 
-    /// Runs an assignor on pools of these sizes.
-    fn forecast_pools(&self, assignor: Assignor, pools: &[Pool], sizes: &[usize]) -> Option<Vec<PoolForecast>> {
-        let solved = self.solve_for_sizes(assignor, pools, sizes)?;
-        let forecasts = self.forecasts_by_pool(&solved, pools, sizes);
+    /// For each pool, whether its size reaches its goal, in whichever order the new members join.
+    fn reach_goals(&self, assignor: Assignor, pools: &[Pool], sizes: &[usize], goals: &[Goal]) -> Vec<bool> {
+        let Some(solved) = self.solve_for_sizes(assignor, pools, sizes) else { return vec![false; pools.len()] };
+        let reached_by = |solved: &Solved<'_>| {
+            let forecasts = self.forecasts_by_pool(solved, pools, sizes).into_iter();
+            forecasts.zip(goals).map(|(forecast, goal)| goal.is_met_by(forecast))
+        };
+        let mut are_reached: Vec<bool> = reached_by(&solved).collect();
+        let mut other_orders = other_orders(&solved.asked, self.basis.input.members.len(), assignor);
         // Partitions that are all alike may go to any member.
-        if !pools.iter().any(|pool| pool.is_uneven) {
-            return Some(forecasts);
+        while pools.iter().zip(&are_reached).any(|(pool, is_reached)| pool.is_uneven && *is_reached)
+            && let Some(assignment) = other_orders.next()
+        {
+            let other = self.judge(solved.asked.clone(), assignment);
+            are_reached.iter_mut().zip(reached_by(&other)).for_each(|(is_reached, again)| *is_reached &= again);
         }
-        let Some(other) = joining_in_turn(&solved.asked, self.basis.input.members.len(), assignor) else {
-            return Some(forecasts);
-        };
-        let others = self.forecasts_by_pool(&self.judge(solved.asked, other), pools, sizes);
-        let worse = |(one, other): (PoolForecast, PoolForecast)| PoolForecast {
-            drain: latest([one.drain, other.drain].into_iter()),
-            has_headroom: one.has_headroom && other.has_headroom,
-        };
-        Some(forecasts.into_iter().zip(others).map(worse).collect())
+        are_reached
     }
 
     fn forecasts_by_pool(&self, solved: &Solved<'_>, pools: &[Pool], sizes: &[usize]) -> Vec<PoolForecast> {

@@ -90,7 +90,7 @@ fn a_hopeless_pool_keeps_no_other_from_its_cure() {
 #[test]
 fn a_number_of_members_for_a_sticky_assignor_does_not_rest_on_the_order_in_which_they_join() {
     let mut random = fastrand::Rng::with_seed(3);
-    let (mut cases, mut failures) = (0, 0);
+    let mut failures = 0;
     for _ in 0..40 {
         let mut partitions = [(8.0, 0); 12];
         let busy = 4 * random.usize(..3);
@@ -107,10 +107,9 @@ fn a_number_of_members_for_a_sticky_assignor_does_not_rest_on_the_order_in_which
             grown.members.iter_mut().zip(assignment.members).for_each(|(member, owned)| member.owned = owned);
         }
         let input = |member: &MemberInput| member.owned.iter().filter_map(|tp| basis.pace.written(*tp)).sum::<f64>();
-        cases += 1;
         failures += usize::from(grown.members.iter().any(|member| input(member) > 100.0));
     }
-    assert!(10 * failures <= cases, "{failures} of {cases}");
+    assert!(failures <= 2, "{failures} of 40");
 }
 
 #[test]
