@@ -164,8 +164,11 @@ impl Speeds {
     /// A small difference may be noise, so it counts only if all that are behind show it without more input.
     pub(super) fn shortfall(&self) -> Option<Shift> {
         let shift = |owner: &Owner| Some(Shift { before: owner.speed_before?, now: owner.speed? });
+        let mut compared = self.behind().filter_map(shift);
+        // In a new group, few members have a past to compare with, and those few are the ones whose first rates were off.
+        let are_most_compared = 2 * compared.clone().count() > self.behind().count();
         let is_general =
-            !self.follows_input && self.behind().filter_map(shift).all(|it| RATE_ROSE * it.now < it.before);
+            !self.follows_input && are_most_compared && compared.all(|shift| RATE_ROSE * shift.now < shift.before);
         let slower = self.behind().filter(|owner| is_general || owner.has_surely_slowed()).filter_map(shift);
         slower.reduce(|a, b| Shift { before: a.before + b.before, now: a.now + b.now })
     }
