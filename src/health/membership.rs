@@ -110,6 +110,12 @@ pub(crate) fn lost_listener<'a>(topic: &Name, partition: i32, history: &'a Summa
     (history.since? <= from && history.list.len() < MAX_REBALANCES).then_some(listener)
 }
 
+/// Whether a partition has lost its listener so long ago that no member of a deployment can follow any more.
+pub(crate) fn has_lost_listener_for_good(topic: &Name, partition: i32, history: &Summary, now: Wall) -> bool {
+    !moved_within(topic, partition, &history.list, SLOWEST_ROLLOUT_STEP, now)
+        && lost_listener(topic, partition, history).is_some()
+}
+
 fn move_of<'a>(rebalance: &'a Rebalance, topic: &Name, partition: i32) -> Option<&'a Move> {
     let moves = &rebalance.moves.as_ref()?.list;
     moves.get(moves.binary_search_by(|it| (&it.topic, it.partition).cmp(&(topic, partition))).ok()?)

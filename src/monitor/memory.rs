@@ -13,7 +13,7 @@ use crate::health::lag_rise::FlowHistory;
 use crate::health::learned::saved::LastInput;
 use crate::health::tuning::PAGES_AFTER;
 use crate::health::what_changed::Coordinators;
-use crate::model::{At, Wall};
+use crate::model::{At, Name, Wall};
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct GroupMemory {
@@ -29,6 +29,8 @@ pub(super) struct GroupMemory {
     pub incidents: Incidents,
     pub disturbed: Option<(Wall, Disturbance)>,
     pub last_input: Option<LastInput>,
+    /// The topics whose last listener left without a deployment. The rebalance that shows this may be forgotten first.
+    pub lost_listeners: Vec<Name>,
     /// Where a backfill began.
     pub lived_since: Option<At>,
     pub standing: VerdictSince,

@@ -8,9 +8,10 @@ use super::memory::GroupMemory;
 use super::plan::rounded;
 use super::view::{MemberView, PartitionView, Rates, RebalanceView, seen_at};
 use crate::health::evidence::{GroupEvidence, GroupPoll, PartitionPoll, Speed};
+use crate::health::membership::has_lost_listener_for_good;
 use crate::health::rebalances::{GroupEventKind, Took};
 use crate::health::{PartitionLag, Rate, TimeLag};
-use crate::model::{At, GroupKind, Member, Name, Snapshot};
+use crate::model::{At, GroupKind, Member, Name, Snapshot, Wall};
 
 /// What the newest facts and all earlier ones show.
 pub(super) fn observe(
@@ -23,9 +24,18 @@ pub(super) fn observe(
     let BuildContext { facts, now, started, fresh, preferences, rules, past, .. } = *context;
     let settings = rules.of(id);
     let seen = commits_seen_at(group, facts);
+    let rebalances_now = started.map(|zero| zero.at(now).plus(rebalances.clock_ahead.unwrap_or_default()));
     if past.is_none() {
         memory.first_watched.get_or_insert(now);
+        follow_listeners(&mut memory.lost_listeners, partitions, rebalances, rebalances_now.unwrap_or_default());
     }
+    // As for a dormant group, time alone decides only where nothing shows that someone misses the records.
+    let is_missed = |topic: &Name| {
+        settings.is_named
+            || settings.has_own_limit
+            || memory.incidents.is_critical_in(topic)
+            || memory.lost_listeners.contains(topic)
+    };
     // Only partitions without a commit need it, and few groups have any.
     let events = if partitions.iter().any(|partition| partition.commit.is_none()) { &rebalances.side[..] } else { &[] };
     let created = events.iter().find(|event| matches!(event.what, GroupEventKind::Created));
@@ -42,7 +52,7 @@ pub(super) fn observe(
         fresh,
         started,
         rebalances: &rebalances.list,
-        rebalances_now: started.map(|zero| zero.at(now).plus(rebalances.clock_ahead.unwrap_or_default())),
+        rebalances_now,
         created: started.zip(created).map(|(zero, created)| zero.when(created)),
         is_deploying: rebalances.restart.is_some(),
         is_past: past.is_some(),
@@ -50,11 +60,25 @@ pub(super) fn observe(
         limit: settings.limit(),
         is_named: settings.is_named,
         has_lasting_incident: memory.has_lasting_incident(now),
-        may_abandon: &|topic| settings.has_abandoned_after || !memory.incidents.is_critical_in(topic),
+        may_abandon: &|topic| settings.has_abandoned_after || !is_missed(topic),
         keep: preferences.keep,
         drain_within: preferences.drain_within,
     };
     memory.tracker.observe(&poll, partitions)
+}
+
+/// Adds the topics that have lost their listener, and removes those that have a subscriber again.
+fn follow_listeners(lost: &mut Vec<Name>, partitions: &[PartitionPoll<'_>], rebalances: &RebalanceView, now: Wall) {
+    for of_topic in partitions.chunk_by(|a, b| a.topic == b.topic) {
+        let topic = of_topic[0].topic;
+        let has_lost_listener =
+            |poll: &PartitionPoll<'_>| has_lost_listener_for_good(topic, poll.partition, rebalances, now);
+        match of_topic[0].facts.subscribed {
+            Some(true) => lost.retain(|known| known != topic),
+            Some(false) if !lost.contains(topic) && of_topic.iter().any(has_lost_listener) => lost.push(topic.clone()),
+            _ => {}
+        }
+    }
 }
 
 /// Gives the members their figures.

@@ -167,6 +167,7 @@ impl Monitor {
                 memory.incidents = incidents;
             }
             memory.last_input = saved.last_input;
+            memory.lost_listeners.clone_from(&saved.lost_listeners);
             memory.tracker.learned = saved.into();
             self.unlisted.undated.push(id);
         }
@@ -246,6 +247,7 @@ impl Monitor {
         let saved = SavedGroup::new(&tracker.learned, tracker.open_wait(), started.at(seen));
         let mut saved = saved.with_speeds(tracker.kept_up_with());
         saved.last_input = memory.last_input;
+        saved.lost_listeners = memory.lost_listeners.iter().take(MAX_SAVED_PARTITIONS).cloned().collect();
         (saved.incident, saved.partitions) = (incidents.save(started), partitions);
         Some(saved)
     }

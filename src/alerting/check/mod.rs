@@ -12,7 +12,7 @@ use super::reading::{GroupReading, Reading, has_lag, tracks_offsets};
 use super::watcher::{SourceEnded, Watcher};
 use crate::health::rule_book::Ownership;
 use crate::health::tuning::DORMANT_AFTER;
-use crate::health::verdict::{COMPLETE, Distance};
+use crate::health::verdict::{COMPLETE, Distance, rules};
 use crate::health::{Reason, Severity, TimeLag, Verdict};
 use crate::model::figures::{and_more, duration, plural};
 use crate::model::pattern::Pattern;
@@ -194,12 +194,8 @@ fn by_severity(group: &GroupReading<'_>, now: At) -> Outcome {
         let lasting = lasting.filter(|(time, _)| *time >= COMPLETE).map(|(time, or_longer)| {
             format!("; incident open for {}{}", if or_longer { "at least " } else { "" }, duration(time))
         });
-        // Only its owner can tell a retired group from a service that died long ago.
-        let may_be_retired = judgement.severity <= Severity::Warn
-            && view.state == GroupState::Empty
-            && view.last_commit_age >= DORMANT_AFTER;
-        let hint = if may_be_retired { "; if it is retired, set it aside with --exclude-group" } else { "" };
-        let [place, reason, lasting] = [place, reason, lasting].map(Option::unwrap_or_default);
+        let hint = how_to_set_aside(view).map(|hint| format!("; {hint}"));
+        let [place, reason, lasting, hint] = [place, reason, lasting, hint].map(Option::unwrap_or_default);
         format!("{}{place}{reason}{lasting}{hint}", judgement.verdict)
     };
     // Waiting does not bring what an ACL hides.
@@ -207,6 +203,20 @@ fn by_severity(group: &GroupReading<'_>, now: At) -> Outcome {
         is_pending: (is_undecided || !group.is_complete || awaits_confirmation(view)) && view.hidden.is_none(),
         ..Outcome::settled(status, text)
     }
+}
+
+/// Only its owner can tell a retired group from a service that died long ago, or leftover offsets from a listener that
+/// failed. Time ends neither trouble, so the line says what does.
+fn how_to_set_aside(group: &GroupView) -> Option<&'static str> {
+    if group.judgement.severity > Severity::Warn {
+        return None;
+    }
+    if group.state == GroupState::Empty && group.last_commit_age >= DORMANT_AFTER {
+        return Some("if it is retired, set it aside with --exclude-group");
+    }
+    let lacks_subscriber = *group.judgement.lead()?.reason.declaration() == rules::NOT_SUBSCRIBED;
+    lacks_subscriber
+        .then_some("if the topic was dropped on purpose, set abandoned-after or delete the group's offsets in it")
 }
 
 fn why_not_ready(group: &GroupView) -> Option<String> {

@@ -55,6 +55,9 @@ pub(crate) struct SavedGroup {
     /// Only for a group with a `max-silence`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_input: Option<LastInput>,
+    /// The topics whose last listener left without a deployment.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub lost_listeners: Vec<Name>,
     /// At `seen`, it vanished while it was critical.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub vanished: bool,
@@ -172,6 +175,7 @@ impl SavedGroup {
     pub(crate) fn retain_topics(&mut self, is_kept: impl Fn(&Name) -> bool) {
         let had_trouble = self.has_troubled_partition();
         self.partitions.retain(|partition| is_kept(&partition.topic));
+        self.lost_listeners.retain(&is_kept);
         if had_trouble && !self.has_troubled_partition() {
             (self.incident, self.open_wait) = (None, None);
         }
@@ -188,6 +192,8 @@ impl SavedGroup {
             self.open_wait = self.open_wait.or(other.open_wait);
         }
         self.alive = self.alive.max(other.alive);
+        other.lost_listeners.retain(|topic| !self.lost_listeners.contains(topic));
+        self.lost_listeners.append(&mut other.lost_listeners);
         self.partitions.append(&mut other.partitions);
         self.partitions.sort_by_key(|it| (it.trouble.is_none(), it.trouble));
         self
@@ -206,7 +212,7 @@ impl SavedGroup {
             return self.partitions.pop().is_some();
         }
         let lowest = (0..self.waits.len()).min_by_key(|index| self.waits[*index].1.0);
-        lowest.map(|index| self.waits.remove(index)).is_some()
+        lowest.map(|index| self.waits.remove(index)).is_some() || self.lost_listeners.pop().is_some()
     }
 
     /// Whether it has anything that could change the group's limit.

@@ -15,7 +15,8 @@ declare! {
         "the same for the partition";
     ABANDONED = "abandoned", "EMPTY, note",
         "all subscriptions are known, none has the topic, and it has had neither an owner nor a commit for a day \
-         (`abandoned-after`). It ends no page, unless you have set that key";
+         (`abandoned-after`). Unless you have set that key: not in a group that you named or gave a limit, not after its \
+         listener left, and not while it pages";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -12,6 +12,7 @@ use super::{
 use crate::health::tuning::CRASH_LOOP_OWNERS;
 use crate::health::verdict::{Position, rules};
 use crate::health::{PartitionLag, Reason, Severity, SkipCause, Verdict};
+use crate::model::Name;
 use crate::model::figures::{and_more, capital, count, duration};
 use crate::monitor::view::PartitionView;
 
@@ -222,6 +223,12 @@ pub(super) fn retained_records(partition: &PartitionView) -> Option<u128> {
     u128::try_from(partition.end?.checked_sub(partition.start?)?).ok()
 }
 
+/// The records of a topic that are behind the group's commits.
+pub(super) fn unread_in_topic(case: &Case<'_>, topic: &Name) -> u128 {
+    let of_topic = case.partitions.iter().filter(|partition| partition.topic == *topic);
+    of_topic.filter_map(|partition| partition.lag.behind()).map(u128::from).sum()
+}
+
 /// Whether the group is known for so short a time that its first commit may still come.
 fn is_new(case: &Case<'_>) -> bool {
     case.rebalances.since.is_some_and(|since| case.now.since(since) < FIRST_COMMIT_WITHIN)
@@ -299,15 +306,19 @@ pub(crate) const NOT_SUBSCRIBED: Remedy = Remedy {
     answers: Answers::Only(&[&rules::ABANDONED]),
     #[cfg(test)]
     docs: "A topic is `abandoned`: it has had no subscriber and no commit for `abandoned-after`. Figures: \
-           `partitions`.",
+           `partitions`, and the unread `records`.",
 };
 
 pub(super) fn not_subscribed(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) = case.finding(&rules::ABANDONED)?;
-    let text = format!("Delete its offsets in {}, if the group no longer needs that topic.", partition.topic);
+    let (topic, unread) = (&partition.topic, unread_in_topic(case, &partition.topic));
+    let text = format!(
+        "If the group no longer needs {topic}, delete its offsets there, which gives up {} unread records.",
+        count(unread)
+    );
     let command = case.group_command(&["--delete-offsets", "--topic", partition.topic.raw()]);
     let found = Found::new(text).adding("The group then forgets its progress.");
-    Some(found.naming([&partition.topic]).figure("partitions", finding.count).command(command))
+    Some(found.naming([topic]).figure("partitions", finding.count).figure("records", unread).command(command))
 }
 
 pub(crate) const SKIPPED_RECORDS: Remedy = Remedy {

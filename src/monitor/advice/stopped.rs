@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::offsets::retained_records;
+use super::offsets::{retained_records, unread_in_topic};
 use super::{
     Answers, CONSUMER_GROUPS, COSTLY_RECORDS, Case, Evidence, Found, Remedy, SHARED_LIMIT, STUCK_RECORD, Setting,
     Subject,
@@ -188,10 +188,11 @@ fn without_subscriber(case: &Case<'_>, partition: &PartitionView) -> Found {
             "Check whether the group should still read {topic}: a deployment dropped it, or its listener failed."
         ))
     };
-    found.adding(
+    found.adding(&format!(
         "If the topic was dropped on purpose, set abandoned-after for this group, or remove the group's offsets in it \
-         with kafka-consumer-groups.sh --delete-offsets.",
-    )
+         with kafka-consumer-groups.sh --delete-offsets. That gives up {} unread records.",
+        count(unread_in_topic(case, topic))
+    ))
 }
 
 /// A static member that is back within its session gets its old assignment, without a rebalance.

@@ -68,7 +68,10 @@ fn offsets_that_nobody_needs_can_be_deleted() {
     scene.finds(Verdict::Stopped, Severity::Note, Readers::NotSubscribed { lag: 5.into() }, 0);
     assert_eq!(scene.says("not_subscribed"), None, "its subscriber may have crashed just now");
     scene.finds(Verdict::Empty, Severity::Note, Unused::Abandoned, 0);
-    assert!(scene.says("not_subscribed").unwrap().contains("forgets its progress"));
+    scene.partitions[0].lag = PartitionLag::Abandoned { behind: Some(576) };
+    scene.partitions.truncate(1);
+    let said = scene.says("not_subscribed").unwrap();
+    assert!(said.contains("gives up 576 unread records") && said.contains("forgets its progress"), "{said}");
     assert_eq!(Scene::new().says("not_subscribed"), None);
 }
 
