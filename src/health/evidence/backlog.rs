@@ -164,7 +164,7 @@ fn patience(reading: &Reading<'_>, owner: &ConsumerState<'_>, rhythm: Duration, 
         (None, _) => PATIENCE.max(2 * rhythm),
     };
     let batch = (2 * reading.track.trouble.backlog.longest_batch).min(LONGEST_CYCLE);
-    context.limits.patience(usual.max(batch).max(owner.late_after.unwrap_or_default()))
+    context.limits.patience(usual.max(batch).max(owner.late_after.unwrap_or_default()), reading, context)
 }
 
 /// Notes whether the owner's last commit passed the partition over.

@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::consumer::{ConsumerState, Reader};
 use super::track::Reading;
 use super::{AgeTrend, Context, GroupPoll, waits};
-use crate::health::learned::{Learned, RaisedLimit, WaitKind};
+use crate::health::learned::{DailyRest, Learned, RaisedLimit, WaitKind};
 use crate::health::tuning::{FIRST_PATIENCE, LONG_CYCLE, LONGEST_EXCUSED_BACKLOG};
 use crate::health::{Direction, Thresholds};
 
@@ -27,11 +27,11 @@ impl Default for Limit {
 }
 
 /// The limits that a group can have in one poll.
-#[derive(Clone, Copy)]
 pub(super) struct Limits {
     given: Limit,
     /// The usual wait of each kind.
     usual: [Option<Duration>; 3],
+    rests: Vec<DailyRest>,
 }
 
 /// A commit that stands still although records wait.
@@ -58,28 +58,43 @@ pub(super) struct Allowance {
 
 impl Limits {
     pub(super) fn of(learned: &Learned, poll: &GroupPoll<'_>) -> Self {
-        Self { given: poll.limit, usual: WaitKind::ALL.map(|kind| learned.usual(kind)) }
+        let usual = WaitKind::ALL.map(|kind| learned.usual(kind));
+        Self { given: poll.limit, usual, rests: learned.waits.daily_rests() }
     }
 
-    fn is_raised_by(self, learned: RaisedLimit) -> bool {
+    fn is_raised_by(&self, learned: RaisedLimit) -> bool {
         matches!(self.given, Limit::General(general) if learned.time() > general)
     }
 
-    fn for_kind(self, kind: WaitKind) -> Option<RaisedLimit> {
+    fn for_kind(&self, kind: WaitKind) -> Option<RaisedLimit> {
         Some(RaisedLimit::Usual(kind, self.usual[kind as usize]?)).filter(|limit| self.is_raised_by(*limit))
     }
 
-    /// How long a commit may take, if the last commits suggest this time.
-    pub(super) fn patience(self, by_commits: Duration) -> Duration {
-        match self.given {
-            Limit::Own(own) => by_commits.min(own.max(FIRST_PATIENCE)),
-            // A job's absence is no reason to wait for a member that hangs.
-            _ => self.for_kind(WaitKind::Pause).map_or(by_commits, |pause| by_commits.max(pause.time())),
+    /// The daily rest of this kind that the partition's wait belongs to, unless that is over.
+    fn rest(&self, kind: WaitKind, reading: &Reading<'_>, context: &Context<'_>) -> Option<RaisedLimit> {
+        if self.rests.is_empty() {
+            return None;
         }
+        let (now, age) = (context.poll.wall(context.poll.now), reading.time_lag.at_least().unwrap_or_default());
+        // The oldest record gets younger during a drain, but the wait still began where it did.
+        let began = now.minus(waits::open_wait(reading, context).map_or(age, |wait| wait.peak.max(age)));
+        let of_kind = self.rests.iter().filter(|rest| rest.kind() == kind);
+        let (until, length) = of_kind.filter_map(|rest| Some((rest.covers_until(began)?, rest.length()))).max()?;
+        (now <= until).then(|| RaisedLimit::Rest { kind, length, limit: age + until.since(now) })
+    }
+
+    /// How long a commit may take, if the last commits suggest this time.
+    pub(super) fn patience(&self, by_commits: Duration, reading: &Reading<'_>, context: &Context<'_>) -> Duration {
+        if let Limit::Own(own) = self.given {
+            return by_commits.min(own.max(FIRST_PATIENCE));
+        }
+        // A job's absence is no reason to wait for a member that hangs.
+        let pauses = [self.for_kind(WaitKind::Pause), self.rest(WaitKind::Pause, reading, context)];
+        pauses.into_iter().flatten().map(RaisedLimit::time).fold(by_commits, Duration::max)
     }
 
     pub(super) fn apply(
-        self,
+        &self,
         reading: &Reading<'_>,
         owner: &ConsumerState<'_>,
         standstill: Standstill,
@@ -103,13 +118,14 @@ impl Limits {
         };
         // Runs that commit nothing are failed starts.
         let run_period = self.usual[WaitKind::Absence as usize]
-            .filter(|usual| Limit::usual_stop_covers(*usual, standstill.out_of_turn));
+            .filter(|usual| Limit::usual_stop_covers(*usual, standstill.out_of_turn))
+            .or_else(|| Some(self.rest(WaitKind::Absence, reading, context)?.usual_wait()?.1));
         Allowance { limit: raised.map_or(self.given, Limit::Raised), awaits_commit, in_rhythm, run_period }
     }
 
     /// Each usual wait excuses only its own kind.
     fn by_usual_wait(
-        self,
+        &self,
         reading: &Reading<'_>,
         owner: &ConsumerState<'_>,
         standstill: Standstill,
@@ -125,9 +141,12 @@ impl Limits {
             WaitKind::Pause => (is_paused || so_far == Some(*kind)) && owner.reader != Reader::Nobody,
             WaitKind::Absence => context.poll.is_absent() || so_far == Some(*kind),
         };
-        let limits = WaitKind::ALL.into_iter().filter(applies).filter_map(|kind| self.for_kind(kind));
+        let kinds = || WaitKind::ALL.into_iter().filter(applies);
         // A wait that has exceeded its limit is a fault until it ends. A run that leaves a part of it does not cure it.
-        limits.max_by_key(|limit| limit.time()).filter(|limit| peak <= Some(limit.time()))
+        let usual = kinds().filter_map(|kind| self.for_kind(kind)).filter(|limit| peak <= Some(limit.time()));
+        let rests =
+            kinds().filter_map(|kind| self.rest(kind, reading, context)).filter(|rest| self.is_raised_by(*rest));
+        usual.chain(rests).max_by_key(|limit| limit.time())
     }
 }
 
@@ -157,7 +176,8 @@ impl Limit {
 
     /// The usual wait that covers records which are at least `age` old, and probably `likely_age`.
     pub(super) fn usual_wait(self, age: Duration, likely_age: Duration) -> Option<UsualWait> {
-        let Self::Raised(RaisedLimit::Usual(kind, peak)) = self else { return None };
+        let Self::Raised(raised) = self else { return None };
+        let (kind, peak) = raised.usual_wait()?;
         // A lower bound within the limit does not show that a backlog is.
         let age = if kind == WaitKind::Backlog { likely_age } else { age };
         (age <= self.time()).then_some(UsualWait { kind, peak })

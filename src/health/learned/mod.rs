@@ -3,6 +3,7 @@
 //! Its times are those of the wall clock, so that it still holds in the next process ([`saved`]), and each excuse expires.
 //! The tracker in `evidence` feeds it. docs/reference/health-rules.md states the rules that keep it from hiding a fault.
 
+mod rest;
 pub(crate) mod saved;
 mod waits;
 
@@ -12,6 +13,7 @@ use std::time::Duration;
 use super::tuning::{AGE_MARGIN, LONGEST_EXCUSED_BACKLOG, PEAK_SPREAD, RHYTHM_MARGIN, RHYTHM_MEMORY, USUAL_FOR};
 use crate::model::Wall;
 use crate::model::figures::duration;
+pub(crate) use rest::DailyRest;
 use saved::SavedGroup;
 use waits::WaitHistory;
 pub(crate) use waits::{Wait, WaitKind};
@@ -89,6 +91,8 @@ pub(crate) enum RaisedLimit {
     Usual(WaitKind, Duration),
     /// Its commits catch up after a pause of this length.
     Rhythm(Duration),
+    /// The group has twice rested for `length` in these hours. The records will be `limit` old when it is overdue.
+    Rest { kind: WaitKind, length: Duration, limit: Duration },
 }
 
 impl RaisedLimit {
@@ -99,6 +103,15 @@ impl RaisedLimit {
             Self::Usual(WaitKind::Backlog, peak) => peak.mul_f64(PEAK_SPREAD).min(LONGEST_EXCUSED_BACKLOG),
             Self::Usual(_, peak) => peak.mul_f64(PEAK_SPREAD),
             Self::Rhythm(pause) => pause.mul_f64(RHYTHM_MARGIN) + AGE_MARGIN,
+            Self::Rest { limit, .. } => limit,
+        }
+    }
+
+    /// The kind and the length of the waits that it was learned from.
+    pub(crate) fn usual_wait(self) -> Option<(WaitKind, Duration)> {
+        match self {
+            Self::Usual(kind, length) | Self::Rest { kind, length, .. } => Some((kind, length)),
+            Self::Rhythm(_) => None,
         }
     }
 }
@@ -113,6 +126,7 @@ impl fmt::Display for RaisedLimit {
             Self::Usual(WaitKind::Pause, pause) | Self::Rhythm(pause) => {
                 write!(f, "its commits are up to {} apart", duration(pause))
             }
+            Self::Rest { length, .. } => write!(f, "it has twice rested for about {} in these hours", duration(length)),
         }
     }
 }

@@ -41,6 +41,9 @@ pub(crate) struct SavedGroup {
     /// The kind, the peak and the end of each wait that it has come back from.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     waits: Vec<(WaitKind, Seconds, Wall)>,
+    /// The beginning and the end of those that do not fit its schedule. Any other is taken to have ended at its peak.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    rests: Vec<(Wall, Wall)>,
     /// The highest input that each member has kept up with, in records per second. A slowdown over days shows only
     /// against that.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -148,6 +151,7 @@ impl SavedGroup {
             present: (present != on_time).then_some(present),
             runs_on_input: learned.waits.runs_on_input,
             waits: learned.waits.waits.iter().map(|wait| (wait.kind, wait.peak.into(), wait.ended)).collect(),
+            rests: learned.waits.off_schedule().map(|wait| (wait.began, wait.ended)).collect(),
             open_wait: open_wait.map(|Wait { kind, began, peak, silence, watched }| SavedWait {
                 kind,
                 began,
@@ -211,6 +215,10 @@ impl SavedGroup {
         if self.partitions.len() > 1 {
             return self.partitions.pop().is_some();
         }
+        if !self.rests.is_empty() {
+            self.rests.remove(0);
+            return true;
+        }
         let lowest = (0..self.waits.len()).min_by_key(|index| self.waits[*index].1.0);
         lowest.map(|index| self.waits.remove(index)).is_some() || self.lost_listeners.pop().is_some()
     }
@@ -237,8 +245,16 @@ impl From<SavedGroup> for Learned {
         waits.since_pause.time = saved.on_time.into();
         waits.since_absence.time = saved.present.unwrap_or(saved.on_time).into();
         waits.runs_on_input = saved.runs_on_input;
-        waits.waits =
-            saved.waits.iter().map(|&(kind, peak, ended)| PastWait { kind, peak: peak.into(), ended }).collect();
+        let past_wait = |&(kind, peak, ended): &(WaitKind, Seconds, Wall)| {
+            let rest = saved.rests.iter().find(|(_, end)| *end == ended);
+            PastWait {
+                kind,
+                peak: peak.into(),
+                began: rest.map_or(ended.minus(peak.into()), |(began, _)| *began),
+                ended,
+            }
+        };
+        waits.waits = saved.waits.iter().map(past_wait).collect();
         Self {
             rhythm: saved.rhythm.map(|(pause, confirmed)| Rhythm {
                 pause: pause.into(),

@@ -1,10 +1,11 @@
 //! The waits that a group has come back from within a week. The second highest of each kind is usual for it, unless the
-//! group is a job with a schedule that such a wait does not fit.
+//! group is a job with a schedule that such a wait does not fit. Then it is an outage, or a [`DailyRest`].
 
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use super::rest::DailyRest;
 use crate::health::tuning::{PEAK_SPREAD, USUAL_FOR};
 use crate::model::Wall;
 
@@ -22,7 +23,7 @@ const OUTAGES_IN_A_ROW: u32 = 2;
 const PROMPT_RUNS_OF_SERVICE: u32 = 5;
 /// This many runs show a period, so as many can show that no record waits for it.
 const RUNS_OF_PERIOD: u32 = 3;
-const DAY: Duration = Duration::from_secs(24 * 3600);
+pub(super) const DAY: Duration = Duration::from_secs(24 * 3600);
 
 /// Why records wait. A wait that was of several kinds counts as the last of them in this order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -80,6 +81,8 @@ impl Wait {
 pub(super) struct PastWait {
     pub kind: WaitKind,
     pub peak: Duration,
+    /// When its oldest record was written.
+    pub began: Wall,
     pub ended: Wall,
 }
 
@@ -200,15 +203,16 @@ impl WaitHistory {
         for kind in WaitKind::ALL {
             let Some(peak) = wait.length_as(kind).map(|length| length.min(watched)) else { continue };
             if peak > limit && self.may_be_by_design(kind, peak) {
-                self.add(PastWait { kind, peak, ended: now }, wait.began);
+                self.add(PastWait { kind, peak, began: wait.began.minus(limit), ended: now }, wait.began);
             }
         }
     }
 
-    fn add(&mut self, mut new: PastWait, began: Wall) {
+    fn add(&mut self, mut new: PastWait, late_since: Wall) {
         // The partitions of one outage come back one by one. Waits that overlap are one.
-        for earlier in self.waits.extract_if(.., |wait| wait.kind == new.kind && wait.ended >= began) {
+        for earlier in self.waits.extract_if(.., |wait| wait.kind == new.kind && wait.ended >= late_since) {
             (new.peak, new.ended) = (new.peak.max(earlier.peak), new.ended.min(earlier.ended));
+            new.began = new.began.min(earlier.began);
         }
         self.waits.push(new);
         let of_kind = |waits: &[PastWait], index: &usize| waits[*index].kind == new.kind;
@@ -216,9 +220,14 @@ impl WaitHistory {
         let older = |waits: &[PastWait]| -> Vec<usize> {
             (0..waits.len()).rev().filter(|index| of_kind(waits, index)).skip(recent).collect()
         };
+        let longest = self.longest_on_schedule(new.kind);
+        // Two nights do not stand for a rest at noon, nor for a wait that is usual at all hours.
+        let stands_for = |later: PastWait, wait: PastWait| {
+            later.peak >= wait.peak && (later.peak <= longest || wait.recurs_daily_as(later))
+        };
         for index in older(&self.waits) {
             let later = (index + 1..self.waits.len()).filter(|later| of_kind(&self.waits, later));
-            let reached = later.filter(|later| self.waits[*later].peak >= self.waits[index].peak).count();
+            let reached = later.filter(|later| stands_for(self.waits[*later], self.waits[index])).count();
             if reached >= 2 {
                 self.waits.remove(index);
             }
@@ -247,22 +256,44 @@ impl WaitHistory {
         (alike > RECENT_ABSENCES / 2 && !varies).then_some(median)
     }
 
-    /// The longest wait of a kind that the group has had twice. A stop that is far longer than a job's schedule was an
-    /// outage, unless it recurs at one time of day, as when the job rests at night.
-    pub(super) fn usual(&self, kind: WaitKind) -> Option<Duration> {
-        let waits = || self.waits.iter().copied().filter(|wait| wait.kind == kind);
+    /// The longest wait of a kind that fits the schedule, if the group is a job that has one.
+    fn longest_on_schedule(&self, kind: WaitKind) -> Duration {
         let schedule = if kind == WaitKind::Backlog { None } else { self.schedule() };
-        let longest = schedule.map_or(Duration::MAX, |schedule| schedule.mul_f64(PEAK_SPREAD));
-        let pairs =
-            waits().enumerate().flat_map(|(index, first)| waits().skip(index + 1).map(move |later| (first, later)));
-        let repeats =
-            pairs.filter(|(first, later)| first.peak.min(later.peak) <= longest || first.recurs_daily_as(*later));
-        repeats.map(|(first, later)| first.peak.min(later.peak)).max()
+        schedule.map_or(Duration::MAX, |schedule| schedule.mul_f64(PEAK_SPREAD))
+    }
+
+    /// Each two waits of a kind, the earlier one first.
+    fn pairs(&self, kind: WaitKind) -> impl Iterator<Item = [PastWait; 2]> {
+        let waits = move || self.waits.iter().copied().filter(move |wait| wait.kind == kind);
+        waits().enumerate().flat_map(move |(index, first)| waits().skip(index + 1).map(move |later| [first, later]))
+    }
+
+    /// The longest wait of a kind that the group has had twice, and that is usual at any hour.
+    pub(super) fn usual(&self, kind: WaitKind) -> Option<Duration> {
+        let longest = self.longest_on_schedule(kind);
+        self.pairs(kind).map(|[first, later]| first.peak.min(later.peak)).filter(|peak| *peak <= longest).max()
+    }
+
+    /// The stops that are far longer than a job's schedule, and recur at one time of day. Others of that length were outages.
+    pub(crate) fn daily_rests(&self) -> Vec<DailyRest> {
+        let of_kind = |kind| {
+            let usual_limit = self.longest_on_schedule(kind);
+            let rests = self.pairs(kind).map(move |waits| DailyRest { waits, usual_limit });
+            rests.filter(move |rest| rest.length() > usual_limit && rest.waits[0].recurs_daily_as(rest.waits[1]))
+        };
+        [WaitKind::Pause, WaitKind::Absence].into_iter().flat_map(of_kind).collect()
+    }
+
+    /// The waits that are, or may become, part of a daily rest.
+    pub(super) fn off_schedule(&self) -> impl Iterator<Item = &PastWait> {
+        self.waits.iter().filter(|wait| wait.peak > self.longest_on_schedule(wait.kind))
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
+
     use super::*;
     use crate::health::learned::{Learned, SavedGroup};
 
@@ -315,17 +346,43 @@ mod tests {
 
     /// The usual absence of a job that has come back after each of these times, in minutes.
     fn after_absences(lengths: impl IntoIterator<Item = u32>) -> Option<u64> {
+        with_absences(lengths).usual(WaitKind::Absence).map(|usual| usual.as_secs() / 60)
+    }
+
+    fn with_absences(lengths: impl IntoIterator<Item = u32>) -> WaitHistory {
         let (mut history, mut now) = (WaitHistory::default(), 0);
-        lengths.into_iter().fold(None, |_, length| {
+        for length in lengths {
             now += length + 1;
-            add(&mut history, watched(WaitKind::Absence, now - length, now), now)
-        })
+            add(&mut history, watched(WaitKind::Absence, now - length, now), now);
+        }
+        history
+    }
+
+    /// The lengths of its daily rests in minutes, each once.
+    fn rests(history: &WaitHistory) -> Vec<u64> {
+        let lengths = history.daily_rests().into_iter().map(|rest| rest.length().as_secs() / 60);
+        lengths.collect::<BTreeSet<_>>().into_iter().collect()
     }
 
     #[test]
-    fn two_outages_of_an_hourly_job_are_not_usual_but_two_nights_are() {
-        let with_runs_between = |runs| after_absences([vec![59; 6], vec![479], vec![59; runs], vec![479, 59]].concat());
-        assert_eq!([0, 3, 22, 16].map(with_runs_between), [Some(59), Some(59), Some(59), Some(479)]);
+    fn two_outages_of_an_hourly_job_teach_nothing_and_two_nights_only_a_rest() {
+        for (runs_between, expected) in [(0, vec![]), (3, vec![]), (22, vec![]), (16, vec![479])] {
+            let history = with_absences([vec![59; 6], vec![479], vec![59; runs_between], vec![479, 59]].concat());
+            assert_eq!((history.usual(WaitKind::Absence), rests(&history)), (Some(59 * MINUTE), expected));
+        }
+    }
+
+    #[test]
+    fn a_job_may_rest_twice_a_day_and_a_restart_keeps_the_hours() {
+        let day = [vec![59; 6], vec![179], vec![59; 7], vec![479]].concat();
+        let mut learned = Learned { waits: with_absences([day.repeat(4), vec![59; 5]].concat()), ..Default::default() };
+        assert_eq!(rests(&learned.waits), [179, 479]);
+
+        // A long drain ends a wait well after its peak.
+        learned.waits.waits.iter_mut().for_each(|wait| wait.ended = wait.ended.plus(100 * MINUTE));
+        let file = serde_json::to_string(&SavedGroup::new(&learned, None, minute(6060))).unwrap();
+        let restarted = Learned::from(serde_json::from_str::<SavedGroup>(&file).unwrap());
+        assert!(restarted.waits.off_schedule().eq(learned.waits.off_schedule()));
     }
 
     #[test]

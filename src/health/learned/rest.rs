@@ -1,0 +1,60 @@
+//! An absence or a pause that is far longer than a job's cycle, and recurs at one time of day. It excuses only those hours.
+
+use std::time::Duration;
+
+use super::waits::{DAY, PastWait, WaitKind};
+use crate::model::Wall;
+
+/// Two such waits. Only the hours that both had count, because one may have begun or ended as an outage.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct DailyRest {
+    pub(super) waits: [PastWait; 2],
+    /// How long records may wait for the job at any hour.
+    pub(super) usual_limit: Duration,
+}
+
+impl DailyRest {
+    pub(crate) fn kind(self) -> WaitKind {
+        self.waits[0].kind
+    }
+
+    pub(crate) fn length(self) -> Duration {
+        self.waits[0].peak.min(self.waits[1].peak)
+    }
+
+    /// Until when a record may wait that was written at this time; `None` if it is late before the rest begins.
+    ///
+    /// An hourly job rests from 22:00 to 06:00, and its usual limit is 90 min. A record of 20:30 or later may wait until 07:30.
+    /// A record of noon gets nothing from the rest, even when it is still unread at night.
+    pub(crate) fn covers_until(self, written: Wall) -> Option<Wall> {
+        let [first, second] = self.waits.map(|wait| {
+            let opens = wait.began.minus(self.usual_limit);
+            let since_opening = written.0.saturating_sub(opens.0).rem_euclid(DAY.as_millis() as i64);
+            let remaining = wait.ended.since(opens).checked_sub(Duration::from_millis(since_opening as u64))?;
+            Some(written.plus(remaining).plus(self.usual_limit))
+        });
+        Some(first?.min(second?))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const HOUR: Duration = Duration::from_secs(3600);
+
+    #[test]
+    fn it_covers_the_hours_that_both_waits_had() {
+        let hour = |hour: u32| Wall(0).plus(hour * HOUR);
+        let wait = |from, until| PastWait {
+            kind: WaitKind::Absence,
+            peak: (until - from) * HOUR,
+            began: hour(from),
+            ended: hour(until),
+        };
+        // From 22:00 to 07:00, and from 18:00 to 06:00.
+        let rest = DailyRest { waits: [wait(22, 31), wait(42, 54)], usual_limit: HOUR };
+        let until = [72 + 12, 72 + 19, 72 + 21, 96 + 5, 96 + 7].map(|written| rest.covers_until(hour(written)));
+        assert_eq!(until, [None, None, Some(hour(96 + 7)), Some(hour(96 + 7)), None]);
+    }
+}
