@@ -2,6 +2,8 @@
 //!
 //! Memory: at most [`ENDS`] ends and [`STARTS`] starts of 16 bytes, about 2.5 KB a partition.
 
+mod bursts;
+
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -14,6 +16,8 @@ const STARTS: usize = 24;
 /// The divisor for the longest normal gap within a time lag: a quarter of it. A gap that is longer than this and than
 /// the usual interval is an outage.
 const LOOKED_AWAY: u32 = 4;
+/// How far back bursts of input count. Two that are half an hour apart always fit.
+const BURSTS_WITHIN: Duration = Duration::from_secs(3900);
 
 /// The history of one log.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -182,6 +186,12 @@ impl LogHistory {
             return self.produced(window);
         }
         Some(Rate::of(self.end_at(now)? - self.end_at(now.minus(window))?, window))
+    }
+
+    /// The records per second from the last burst but one to the last, if the input comes in bursts and they go on.
+    pub(crate) fn produced_per_cycle(&self, now: At) -> Option<f64> {
+        let recent = self.ends.iter().filter(|(at, _)| *at <= now && now.since(*at) <= BURSTS_WITHIN);
+        bursts::input_per_cycle(&recent.collect::<Vec<_>>())
     }
 
     /// How long until retention reaches the offset `commit`. This assumes that the log start keeps its speed, and that

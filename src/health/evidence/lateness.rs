@@ -59,9 +59,14 @@ pub(super) fn follow_course(
     move_marks(assigned, evidence, owner, context);
     let course = assigned.iter().filter_map(|it| it.offset.and(it.track.trouble.marks)).map(|marks| marks.course).min();
     let gain = gain(assigned, evidence);
+    // Only a backlog that falls has a forecast, and the search for bursts is too costly for all others.
+    let falls = |reading: &Reading<'_>| evidence[reading.index].signs.owner_trend == Some(Direction::Falling);
+    let has_forecast = course == Some(Course::Draining) || assigned.iter().any(falls);
+    let coming_bursts = if has_forecast { coming_bursts(assigned, evidence, context.poll.now) } else { 0.0 };
     let records: f64 = assigned.iter().map(|it| it.records() as f64).sum();
-    let drains_in = gain.and_then(|gain| Duration::try_from_secs_f64(records / gain).ok()).unwrap_or(Duration::MAX);
-    let on_time_soon = on_time_soon(assigned, evidence, context);
+    let drains_in = gain.and_then(|gain| Duration::try_from_secs_f64(records / (gain - coming_bursts)).ok());
+    let drains_in = drains_in.unwrap_or(Duration::MAX);
+    let on_time_soon = on_time_soon(assigned, evidence, coming_bursts, context);
     for reading in assigned {
         let evidence = &mut evidence[reading.index];
         evidence.on_time_soon = on_time_soon;
@@ -164,15 +169,32 @@ fn move_marks(
     }
 }
 
+/// The records per second by which a consumer's input over a whole cycle of its bursts exceeds its input now.
+fn coming_bursts(assigned: &[Reading<'_>], evidence: &[PartitionEvidence], now: At) -> f64 {
+    let excess = |reading: &Reading<'_>| {
+        let written = evidence[reading.index].rates.written?.per_second;
+        Some(reading.log.produced_per_cycle(now)? - written)
+    };
+    assigned.iter().filter_map(excess).sum::<f64>().max(0.0)
+}
+
 /// To be on time in 30 min under a limit of 3 h, a consumer must by then have read what is 150 min old now. Under a limit
 /// of 10 min, it must also read what arrives in the next 20.
-fn on_time_soon(assigned: &[Reading<'_>], evidence: &[PartitionEvidence], context: &Context<'_>) -> OnTimeSoon {
+fn on_time_soon(
+    assigned: &[Reading<'_>],
+    evidence: &[PartitionEvidence],
+    coming_bursts: f64,
+    context: &Context<'_>,
+) -> OnTimeSoon {
     let (now, limit, within) = (context.poll.now, context.poll.limit.time(), context.poll.drain_within);
-    let (mut due, mut read) = (0.0, 0.0);
+    let arrivals_due = within.saturating_sub(limit).as_secs_f64();
+    let (mut due, mut read) = (coming_bursts * arrivals_due, 0.0);
     for reading in assigned {
         let rates = &evidence[reading.index].rates;
-        due += reading.backlog_at(now.minus(limit.saturating_sub(within)), now) as f64;
-        due += rates.written.unwrap_or_default().per_second * within.saturating_sub(limit).as_secs_f64();
+        let input = rates.written.unwrap_or_default().per_second;
+        let by_age = reading.backlog_at(now.minus(limit.saturating_sub(within)), now) as f64 + input * arrivals_due;
+        let unread_by_then = reading.records() as f64 + input * within.as_secs_f64();
+        due += context.poll.thresholds.lag.map_or(by_age, |most| by_age.max(unread_by_then - most as f64));
         read += rates.consumed.unwrap_or_default().per_second * within.as_secs_f64();
     }
     if due < SURE_THROUGHPUT * read {
