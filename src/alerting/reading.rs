@@ -45,6 +45,12 @@ impl Figure {
         value.map_or(Self::Unknown, if is_exact { Self::Exact } else { Self::AtLeast })
     }
 
+    /// Combines it with the figure of further partitions, which can only raise it.
+    pub(super) fn with(self, further: Option<f64>, combine: fn(f64, f64) -> f64) -> Self {
+        let Some(further) = further else { return self };
+        Self::new(Some(combine(self.at_least().unwrap_or(0.0), further)), self.exact().is_some())
+    }
+
     pub(super) fn exact(self) -> Option<f64> {
         if let Self::Exact(value) = self { Some(value) } else { None }
     }

@@ -9,6 +9,7 @@ use super::reading::Reading;
 use crate::health::rebalances::Rebalance;
 use crate::health::{Judgement, PartitionLag, Severity, TimeLag, Verdict};
 use crate::model::{At, GroupState, Listing, Progress, Wall};
+use crate::monitor::assessment::Waiting;
 use crate::monitor::view::{Feed, GroupView, Hidden, PartitionView, View};
 
 /// A healthy group `g` with a lag of 5 in each of the topics `a` and `b`, after `change`.
@@ -57,6 +58,21 @@ fn status_and_metrics(reading: Reading) -> (Status, String) {
         .render()
         .unwrap(),
     )
+}
+
+#[test]
+fn the_limits_of_check_count_records_without_a_commit() {
+    let waiting = Waiting { records: 90, age: TimeLag::MoreThan(std::time::Duration::from_secs(700)) };
+    let reading = Reading::from(view(|group| {
+        group.partitions.iter_mut().for_each(|partition| partition.time_lag = TimeLag::None);
+        group.lazy_advice.assessment.uncommitted = Some(waiting);
+    }));
+    let status = |(measure, critical)| {
+        let limits = vec![Limit { measure, warning: None, critical: Some(critical) }];
+        Check { limits, ..Check::default() }.evaluate(&reading).status
+    };
+    let limits = [(Measure::Lag, 99.0), (Measure::Lag, 100.0), (Measure::TimeLag, 600.0), (Measure::TimeLag, 800.0)];
+    assert_eq!(limits.map(status), [Status::Critical, Status::Ok, Status::Critical, Status::Ok]);
 }
 
 #[test]

@@ -1,6 +1,8 @@
 //! Stage 3: incidents. One opens on evidence of trouble, and closes only on evidence of recovery. This stage reads the
 //! verdicts of the rules, and never an offset's history.
 
+mod spell;
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -10,6 +12,8 @@ use super::tuning::{COMPLETE, PAGES_AFTER, PATIENCE, REOPENS_WITHIN};
 use super::verdict::{Position, Silence, Unresolved};
 use super::{Finding, Judgement, Reason, Severity, TimeLag, Verdict};
 use crate::model::{At, Name, Wall};
+pub(crate) use spell::Timeliness;
+use spell::{DrainPromise, LateSpell};
 
 /// The most incidents of a group, verdicts of an incident, and stuck offsets of an incident that are kept.
 const MAX_INCIDENTS: usize = 16;
@@ -108,6 +112,7 @@ pub(crate) struct Incidents {
     list: Option<Arc<Vec<Incident>>>,
     was_fine: bool,
     backlog: BacklogFate,
+    pub spell: LateSpell,
 }
 
 /// What has become of the backlog of the latest incident.
@@ -126,7 +131,8 @@ enum BacklogFate {
 impl Incidents {
     /// Continues the incident that a state file has. `started` is the wall clock at the stream's time 0.
     pub(crate) fn resume(saved: &SavedGroup, started: Wall) -> Option<Self> {
-        let SavedIncident { began, or_earlier, worst, latest: (severity, verdict), since, relapsed } = saved.incident?;
+        let SavedIncident { began, or_earlier, worst, latest: (severity, verdict), since, relapsed, drain } =
+            saved.incident?;
         let began = started.when(began);
         let troubled = saved.partitions.iter().enumerate().filter_map(|(rank, partition)| {
             let (severity, verdict) = partition.trouble?;
@@ -146,7 +152,9 @@ impl Incidents {
         let verdicts = vec![VerdictSpan { at: started.when(since), verdict, severity }];
         let incident = Incident { began, or_earlier, ended: None, severity: worst, verdicts, stuck: Vec::new() };
         let backlog = if relapsed { BacklogFate::Relapsed } else { BacklogFate::Open };
-        Some(Self { partitions, list: Some(Arc::new(vec![incident])), was_fine: false, backlog })
+        let mut spell = LateSpell::default();
+        spell.promise = drain.map(|(due, low)| DrainPromise { due: started.when(due), low });
+        Some(Self { partitions, list: Some(Arc::new(vec![incident])), was_fine: false, backlog, spell })
     }
 
     /// The open incident, for a state file.
@@ -160,6 +168,7 @@ impl Incidents {
             latest: (latest.severity, latest.verdict),
             since: started.at(latest.at),
             relapsed: self.backlog == BacklogFate::Relapsed,
+            drain: self.spell.promise.map(|promise| (started.at(promise.due), promise.low)),
         })
     }
 
@@ -249,6 +258,12 @@ impl Incidents {
         let latest = self.open().filter(is_established).and_then(|open| open.verdicts.last()).map(|span| span.severity);
         let of_whole = latest.filter(|severity| is_unread && *severity <= Severity::Warn);
         self.partitions.iter().map(|open| open.severity).chain(of_whole).min()
+    }
+
+    /// The incident of a group that was late a moment ago, and has neither drained nor stayed on time since.
+    pub(crate) fn awaiting_recovery(&self) -> Option<&Incident> {
+        let was_draining = self.open()?.verdicts.last()?.verdict == Verdict::CatchingUp;
+        if was_draining || self.spell.has_recovered() { None } else { self.open() }
     }
 
     /// Notes a moment without a verdict. The next incident may have begun in it.

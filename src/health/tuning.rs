@@ -131,6 +131,9 @@ pub(crate) const MAX_DEPLOYMENTS: usize = 2;
 /// The `for` and the `keep_firing_for` of the shipped alert. An incident is what would be one page.
 pub(crate) const PAGES_AFTER: Duration = seconds(120);
 pub(crate) const REOPENS_WITHIN: Duration = seconds(300);
+/// How long a group that was late must stay on time to have recovered, unless it catches up. The age falls with each commit
+/// of a batch, and most batches take less.
+pub(crate) const RECOVERS_AFTER: Duration = seconds(60);
 /// How long a group that vanished while it was critical is reported: until someone has come to work.
 pub(crate) const VANISHED_FOR: Duration = seconds(24 * 3600);
 /// How long a new verdict must hold before it is an event.

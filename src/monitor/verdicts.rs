@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use super::assessment::{Assessment, Ground, mark_late_rows};
+use super::assessment::mark_late_rows;
 use super::context::BuildContext;
 use super::forecasts;
 use super::members::Membership;
@@ -95,9 +95,7 @@ impl JudgedAt {
 /// Restores the verdicts on the rows of a group that was judged before.
 pub(super) fn judge_rows(group: &mut GroupView, at: JudgedAt) {
     judge_partitions(group, at);
-    if let Assessment { ground: Ground::OwnLimit, limit, .. } = *group.assessment() {
-        mark_late_rows(&mut group.partitions, limit);
-    }
+    mark_late_rows(group, &group.assessment().beyond_own_limit.clone());
     for row in &mut group.partitions {
         row.unresolved.into_iter().for_each(|unresolved| row.judgement.carry(unresolved));
     }

@@ -54,12 +54,16 @@ impl Measure {
 
     /// `None` if the group has no such figure, because it has no commits.
     fn of(self, group: &GroupReading<'_>, reading: &Reading) -> Option<Figure> {
+        // A partition without a commit has no lag, but the records that have arrived there are just as unread.
+        let uncommitted = group.view.assessment().uncommitted;
+        let records = uncommitted.map(|waiting| waiting.records as f64);
+        let seconds = uncommitted.and_then(|waiting| waiting.age.at_least()).map(|age| age.as_secs_f64());
         Some(match self {
             Self::Lag | Self::TimeLag if group.is_complete && !group.view.partitions.iter().any(has_lag) => {
-                return None;
+                Figure::Exact(if self == Self::Lag { records? } else { seconds? })
             }
-            Self::Lag => group.lag.records,
-            Self::TimeLag => group.lag.seconds,
+            Self::Lag => group.lag.records.with(records, |lag, uncommitted| lag + uncommitted),
+            Self::TimeLag => group.lag.seconds.with(seconds, f64::max),
             Self::IdleMembers => Figure::new(group.idle_members(), true),
             Self::Rebalances => {
                 let (history, now) = (&group.view.rebalances, reading.view.wall(reading.now));

@@ -59,6 +59,7 @@ pub(super) fn conclude(
         doubtful: doubtful_records(reading),
         control_record: reading.control_record,
         time_lag: reading.time_lag,
+        uncommitted: reading.uncommitted,
         open_transaction,
         open_for: if open_transaction > 0 { reading.log.open_for(now, group.fresh) } else { TimeLag::None },
         awaits_transaction: stall.is_recent(held_at.map(|at| now.since(at))),

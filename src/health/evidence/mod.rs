@@ -138,6 +138,8 @@ pub(crate) struct PartitionEvidence {
     pub doubtful: u64,
     pub control_record: bool,
     pub time_lag: TimeLag,
+    /// Without a commit: the records that are known to wait. The time lag is that of the oldest.
+    pub uncommitted: u64,
     pub open_transaction: u64,
     pub open_for: TimeLag,
     /// A transaction holds its commit, or did so lately that the next one is not overdue.

@@ -103,6 +103,9 @@ pub(crate) struct SavedIncident {
     pub since: Wall,
     /// It began to drain, and then stopped again.
     pub relapsed: bool,
+    /// When the drain is due that it has promised, and its lowest backlog since.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub drain: Option<(Wall, u64)>,
 }
 
 /// A partition whose records wait, or that is in trouble.

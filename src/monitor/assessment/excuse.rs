@@ -1,15 +1,18 @@
 //! Why a partition with late records may be less than a warning. This file grants every excuse, from the partition's
 //! evidence. No finding of a rule grants one, so a rule that overlooks late records cannot make a group OK.
 //!
-//! An excuse only lifts that floor. It never lowers the severity of a finding.
+//! Each excuse comes with its deadline, and [`Claim::holds_at`] enforces them all. An excuse only lifts the floor of a
+//! warning. It never lowers the severity of a finding.
 
 use std::mem::discriminant;
 use std::time::Duration;
 
+use super::lateness::{Lateness, Waiting};
 use crate::health::evidence::{Limit, PartitionEvidence, Recovery, is_held};
 use crate::health::learned::RaisedLimit;
 use crate::health::tuning::LONG_TRANSACTION;
-use crate::health::{AgeTrend, Dormancy, PartitionLag, TimeLag, Verdict};
+use crate::health::{AgeTrend, Dormancy, PartitionLag, Verdict};
+use crate::model::At;
 use crate::model::figures::duration;
 use crate::monitor::view::{GroupView, PartitionView};
 
@@ -19,8 +22,8 @@ pub(crate) enum Excuse {
     Abandoned(Duration),
     Dormant,
     GeneratedId,
-    /// An open transaction holds the commit, and may stay open for this long.
-    Transaction(Duration),
+    /// An open transaction holds the commit.
+    Transaction,
     /// One record waits, and the client may commit one offset too low.
     LastRecord,
     /// The partition has no commit, and none is due.
@@ -28,139 +31,178 @@ pub(crate) enum Excuse {
     /// The last commit caught up, and the next one is not late.
     Rhythm,
     UsualWait(RaisedLimit),
-    /// The backlog will be gone within this time.
-    Drain(Duration),
+    /// The backlog will be gone within `--drain-within`.
+    Drain,
     /// The records are only late by the time in which the brokers did not answer.
     Outage,
-    /// A consumer that assigns itself shows only by its commits. lagtop waits this long for one.
-    FirstCommit(Duration),
+    /// A consumer that assigns itself shows only by its commits.
+    FirstCommit,
 }
 
 impl Excuse {
-    /// The excuse of a late partition, if it has one.
-    fn grant(group: &GroupView, row: &PartitionView, evidence: &PartitionEvidence, within: Duration) -> Option<Self> {
-        let (signs, given) = (&evidence.signs, group.thresholds.time_lag);
-        let age = evidence.time_lag.at_least().unwrap_or_default();
-        if matches!(row.lag, PartitionLag::Abandoned { .. }) {
-            return Some(Self::Abandoned(group.thresholds.abandoned_after));
-        }
-        if let Some(dormancy) = signs.dormancy {
-            return Some(if dormancy == Dormancy::Throwaway { Self::GeneratedId } else { Self::Dormant });
-        }
-        let drain =
-            matches!(evidence.recovery, Recovery::Within(time) if time <= within).then_some(Self::Drain(within));
-        // Whatever caused a backlog that is being worked off, only the time to its end can excuse it.
-        if row.judgement.verdict == Verdict::CatchingUp {
-            return drain;
-        }
-        let longest_transaction = LONG_TRANSACTION.max(given);
-        if is_behind_transaction(row) && row.open_for.at_least() <= Some(longest_transaction) {
-            return Some(Self::Transaction(longest_transaction));
-        }
-        if has_only_last_record(row) && (signs.silent <= signs.patience || signs.in_turn) {
-            return Some(Self::LastRecord);
-        }
-        if row.commit.is_none() && (signs.in_turn || row.owner.is_none() || !signs.group_committed) {
-            return Some(Self::NoCommit);
-        }
-        if evidence.rates.in_flight {
-            return Some(Self::Rhythm);
-        }
-        if let (Limit::Raised(raised), Some(AgeTrend::Usual(_))) = (evidence.limit, signs.age_trend)
-            && age <= raised.time()
-        {
-            return Some(Self::UsualWait(raised));
-        }
-        if drain.is_some() {
-            return drain;
-        }
-        if signs.away.is_some_and(|away| age.saturating_sub(away.time) <= given) {
-            return Some(Self::Outage);
-        }
-        let awaits_reader = group.simple && !signs.unheld && signs.arrives && signs.watched <= signs.patience;
-        awaits_reader.then_some(Self::FirstCommit(signs.patience))
-    }
-
     /// What it rests on.
     pub(crate) fn evidence(self) -> String {
         match self {
-            Self::Abandoned(time) => format!("no member has subscribed to its topic or read it for {}", duration(time)),
+            Self::Abandoned(time) => format!("no member has subscribed to the topic or read it for {}", duration(time)),
             Self::Dormant => "the group has had no members or commits for a day, and was never seen alive".to_owned(),
             Self::GeneratedId => "the group has a generated id, to which no consumer returns".to_owned(),
-            Self::Transaction(_) => "an open transaction holds its records back".to_owned(),
-            Self::LastRecord => "only one record waits, and the client may commit one too low".to_owned(),
-            Self::NoCommit => "it has no commit, so its consumer may not begin with these records".to_owned(),
-            Self::Rhythm => "its last commit caught up, and the group commits this rarely".to_owned(),
+            Self::Transaction => "an open transaction holds the records back".to_owned(),
+            Self::LastRecord => "the client may commit one offset too low".to_owned(),
+            Self::NoCommit => "the partition has no commit, and none is due yet".to_owned(),
+            Self::Rhythm => "the last commit caught up, and the group commits this rarely".to_owned(),
             Self::UsualWait(limit) => limit.to_string(),
-            Self::Drain(_) => "a tenth of its backlog is gone, and its owner still gains".to_owned(),
-            Self::Outage => "its commits could not be read for a part of that time".to_owned(),
-            Self::FirstCommit(_) => "a consumer that assigns itself may commit rarely".to_owned(),
-        }
-    }
-
-    /// When it ends.
-    pub(crate) fn expiry(self) -> String {
-        match self {
-            Self::Abandoned(_) => "when a member subscribes again".to_owned(),
-            Self::Dormant | Self::GeneratedId => "when a consumer joins or commits".to_owned(),
-            Self::Transaction(time) => format!("when the transaction has been open for {}", duration(time)),
-            Self::LastRecord => "with the next record, or when the commit is overdue".to_owned(),
-            Self::NoCommit => "when an owner that commits passes it over".to_owned(),
-            Self::Rhythm => "when the next commit is late, or does not catch up".to_owned(),
-            Self::UsualWait(limit) => format!("when the backlog grows or is {} old", duration(limit.time())),
-            Self::Drain(within) => format!("when the rest would take longer than {}", duration(within)),
-            Self::Outage => "when the records are late without that time".to_owned(),
-            Self::FirstCommit(time) => format!("when lagtop has watched for {}", duration(time)),
+            Self::Drain => "a tenth of the backlog is gone, and the rest drains in time".to_owned(),
+            Self::Outage => "the commits could not be read for a part of that time".to_owned(),
+            Self::FirstCommit => "a consumer that assigns itself may commit rarely".to_owned(),
         }
     }
 }
 
-/// The late partitions of a group, by their indexes.
+/// An excuse for which there is evidence, and the last moment at which it holds.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Claim {
+    pub excuse: Excuse,
+    /// `None` only for what is [`set_aside`]. That ends when a consumer returns.
+    pub deadline: Option<At>,
+}
+
+impl Claim {
+    pub(super) fn until(excuse: Excuse, deadline: At) -> Self {
+        Self { excuse, deadline: Some(deadline) }
+    }
+
+    pub(super) fn holds_at(self, now: At) -> bool {
+        self.deadline.is_none_or(|deadline| now <= deadline)
+    }
+}
+
+/// What is the same for all partitions of a group in one poll.
+#[derive(Clone, Copy)]
+pub(super) struct Terms {
+    pub now: At,
+    pub drain_within: Duration,
+    /// The drain that the group has promised, or may promise now.
+    pub drain: Claim,
+}
+
+/// The excuses that a late partition has evidence for, in the order in which they are tried.
+fn claims(group: &GroupView, row: &PartitionView, evidence: &PartitionEvidence, terms: Terms) -> Vec<Claim> {
+    if let Some(excuse) = set_aside(group, row) {
+        return vec![Claim { excuse, deadline: None }];
+    }
+    let drains = matches!(evidence.recovery, Recovery::Within(time) if time <= terms.drain_within);
+    let drain = drains.then_some(terms.drain);
+    // Whatever caused a backlog that is being worked off, only the time to its end can excuse it.
+    if row.judgement.verdict == Verdict::CatchingUp {
+        return drain.into_iter().collect();
+    }
+    let (signs, given) = (&evidence.signs, group.thresholds.time_lag);
+    let age = evidence.time_lag.at_least().unwrap_or_default();
+    // An excuse for something that has lasted `so_far`, and may last `at_most`.
+    let lasting = |excuse, so_far, at_most| Claim::until(excuse, terms.now.minus(so_far).plus(at_most));
+    let mut claims = Vec::new();
+    if is_behind_transaction(row) {
+        let open_for = row.open_for.at_least().unwrap_or_default();
+        claims.push(lasting(Excuse::Transaction, open_for, LONG_TRANSACTION.max(given)));
+    }
+    if signs.record_found && row.lag.records() == Some(1) && row.owner.is_some() {
+        let silent = if signs.in_turn { signs.silent.min(signs.stalled_for) } else { signs.silent };
+        claims.push(lasting(Excuse::LastRecord, silent, signs.patience));
+    }
+    if matches!(row.lag, PartitionLag::NoCommit { .. }) && (signs.in_turn || row.owner.is_none()) {
+        // A consumer that has not found a partition goes on committing its others. A job or a sink that has not committed
+        // since the records became late gets its usual time.
+        let has_committed_elsewhere = signs.group_committed && group.last_commit_age + given < age;
+        let at_most = if has_committed_elsewhere { given } else { evidence.limit.time().max(given + signs.patience) };
+        claims.push(lasting(Excuse::NoCommit, age, at_most));
+    }
+    if evidence.rates.in_flight {
+        claims.push(lasting(Excuse::Rhythm, signs.stalled_for, evidence.limit.time()));
+    }
+    if let (Limit::Raised(raised), Some(AgeTrend::Usual(_))) = (evidence.limit, signs.age_trend) {
+        claims.push(lasting(Excuse::UsualWait(raised), age, raised.time()));
+    }
+    claims.extend(drain);
+    if let Some(away) = signs.away {
+        claims.push(lasting(Excuse::Outage, age, away.time + given));
+    }
+    if group.simple && !signs.unheld && signs.arrives {
+        claims.push(lasting(Excuse::FirstCommit, signs.watched, signs.patience));
+    }
+    claims
+}
+
+/// An excuse that holds, with all partitions that have its kind.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Granted {
+    /// That of the partition whose deadline comes first.
+    pub claim: Claim,
+    /// The index of that partition.
+    pub partition: usize,
+    pub waiting: Waiting,
+}
+
+/// The late partitions of a group.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Excuses {
-    /// Each kind of excuse, with the first partition that has it.
-    pub granted: Box<[(usize, Excuse)]>,
-    /// The partition with the oldest record among those without an excuse.
+    pub granted: Box<[Granted]>,
+    /// The index of the partition with the oldest record among those without an excuse.
     pub refused: Option<usize>,
 }
 
 impl Excuses {
-    /// `within` is `--drain-within`.
-    pub(super) fn of(group: &GroupView, evidence: &[PartitionEvidence], within: Duration) -> Self {
-        let (mut granted, mut refused) = (Vec::<(usize, Excuse)>::new(), None);
-        let rows = group.partitions.iter().zip(evidence).enumerate();
-        for (index, (row, evidence)) in rows.filter(|(_, (_, evidence))| needs_excuse(group, evidence)) {
-            match Excuse::grant(group, row, evidence, within) {
-                Some(excuse) if granted.iter().any(|(_, known)| discriminant(known) == discriminant(&excuse)) => {}
-                Some(excuse) => granted.push((index, excuse)),
-                None => refused = refused.max(Some((evidence.time_lag.at_least(), index))),
+    pub(super) fn of(group: &GroupView, evidence: &[PartitionEvidence], terms: Terms) -> Self {
+        let (mut granted, mut refused) = (Vec::<Granted>::new(), None);
+        for (partition, (row, evidence)) in group.partitions.iter().zip(evidence).enumerate() {
+            let lateness = Lateness::of(row, evidence, group.thresholds.time_lag, group.thresholds.lag);
+            // At a first look, the records of an abandoned topic may have no known age. No lag shows them either.
+            let is_unseen = lateness == Lateness::Unknown && matches!(row.lag, PartitionLag::Abandoned { .. });
+            if lateness < Lateness::Estimated && !is_unseen {
+                continue;
+            }
+            let waiting = Waiting::of(evidence);
+            let Some(claim) = claims(group, row, evidence, terms).into_iter().find(|claim| claim.holds_at(terms.now))
+            else {
+                refused = refused.max(Some((waiting.age.at_least(), partition)));
+                continue;
+            };
+            match granted.iter_mut().find(|known| discriminant(&known.claim.excuse) == discriminant(&claim.excuse)) {
+                Some(known) => {
+                    known.waiting = known.waiting.and(waiting);
+                    if claim.deadline < known.claim.deadline {
+                        (known.claim, known.partition) = (claim, partition);
+                    }
+                }
+                None => granted.push(Granted { claim, partition, waiting }),
             }
         }
-        Self { granted: granted.into(), refused: refused.map(|(_, index)| index) }
+        Self { granted: granted.into(), refused: refused.map(|(_, partition)| partition) }
+    }
+
+    pub(super) fn has_drain(&self) -> bool {
+        self.granted.iter().any(|granted| granted.claim.excuse == Excuse::Drain)
     }
 }
 
-/// Whether a partition is beyond `--time-lag` or `--lag`. While its age is only a lower bound, lag ÷ input counts, too.
-fn needs_excuse(group: &GroupView, evidence: &PartitionEvidence) -> bool {
-    if evidence.control_record || evidence.time_lag == TimeLag::None {
-        return false;
+/// Why nobody is meant to read a partition, if that is so.
+pub(super) fn set_aside(group: &GroupView, row: &PartitionView) -> Option<Excuse> {
+    if is_in_abandoned_topic(group, row) {
+        return Some(Excuse::Abandoned(group.thresholds.abandoned_after));
     }
-    let (limits, records) = (group.thresholds, evidence.lag.records().unwrap_or(0));
-    let estimate = evidence.time_lag.estimate(records.into(), evidence.rates.written);
-    let age = evidence.time_lag.at_least().max(estimate.filter(|_| !evidence.rates.in_flight));
-    age > Some(limits.time_lag) || limits.lag.is_some_and(|most| records > most)
+    Some(if row.signs.dormancy? == Dormancy::Throwaway { Excuse::GeneratedId } else { Excuse::Dormant })
 }
 
-/// Whether its offsets may hold nothing that the group could and should read. Not even the user's own limit pages for that.
-pub(super) fn may_owe_nothing(row: &PartitionView) -> bool {
-    matches!(row.lag, PartitionLag::Abandoned { .. }) || is_behind_transaction(row) || has_only_last_record(row)
+/// Only a partition with a commit has the state "abandoned". The others of its topic go with it.
+fn is_in_abandoned_topic(group: &GroupView, row: &PartitionView) -> bool {
+    let is_abandoned = |row: &PartitionView| matches!(row.lag, PartitionLag::Abandoned { .. });
+    if group.totals.abandoned == 0 || !matches!(row.lag, PartitionLag::NoCommit { .. }) {
+        return is_abandoned(row);
+    }
+    let first = group.partitions.partition_point(|other| other.topic < row.topic);
+    group.partitions[first..].iter().take_while(|other| other.topic == row.topic).any(is_abandoned)
 }
 
-fn is_behind_transaction(row: &PartitionView) -> bool {
+pub(super) fn is_behind_transaction(row: &PartitionView) -> bool {
     let to_end = row.raw().and_then(|raw| u64::try_from(raw).ok());
     to_end.is_some_and(|to_end| is_held(to_end, row.open_transaction, row.without_records))
-}
-
-fn has_only_last_record(row: &PartitionView) -> bool {
-    row.signs.record_found && row.lag.records() == Some(1) && row.owner.is_some()
 }

@@ -4,6 +4,7 @@
 mod excuse;
 mod input;
 mod lateness;
+mod own_limit;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,14 +14,18 @@ use super::forecasts;
 use super::memory::GroupMemory;
 use super::verdicts::{self, JudgedAt};
 use super::view::{GroupView, PartitionView};
-use crate::health::evidence::{Limit, OnTimeSoon, PartitionEvidence};
-use crate::health::incident::Incidents;
+use crate::health::evidence::{Limit, PartitionEvidence};
+use crate::health::incident::{Incidents, Timeliness};
 use crate::health::inflow::InputStop;
 use crate::health::verdict::{Distance, Remark, Unresolved};
 use crate::health::{Finding, Judgement, PartitionLag, Reason, Severity, Verdict};
-use excuse::Excuses;
+use crate::model::At;
+use excuse::{Claim, Excuses, Terms, set_aside};
+pub(crate) use excuse::{Excuse, Granted};
 use input::InputSilence;
-pub(crate) use lateness::{Lateness, Trend};
+pub(crate) use lateness::{Lateness, Trend, Waiting};
+use own_limit::OwnLimit;
+pub(super) use own_limit::mark_late_rows;
 
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Assessment {
@@ -29,6 +34,12 @@ pub(crate) struct Assessment {
     pub limit: Limit,
     pub lateness: Lateness,
     pub excuses: Excuses,
+    /// When a drain was due that it did not finish.
+    pub overdue_drain: Option<At>,
+    /// The indexes of the partitions that make it miss its own limit.
+    pub beyond_own_limit: Box<[usize]>,
+    /// What waits in partitions without a commit. That is in no lag, but counts against the limits of `check`.
+    pub uncommitted: Option<Waiting>,
     pub ground: Ground,
     /// One of its topics receives nothing any more, whether or not that decides.
     pub input_stop: Option<Arc<InputStop>>,
@@ -51,6 +62,8 @@ pub(crate) enum Ground {
     SlowDrain(Duration),
     /// The partition with this index is late and has no excuse, although no rule objects.
     Unexcused(usize),
+    /// It is on time, but only just, and not for long. Its incident has been open for this long.
+    Unrecovered(Duration),
     /// It has no members, and a partition has records but no commit. Nothing shows whether they were meant to be read.
     Uncommitted,
     /// A topic is under `min.insync.replicas`.
@@ -75,6 +88,11 @@ impl GroupView {
     pub(crate) fn assessment(&self) -> &Assessment {
         &self.lazy_advice.assessment
     }
+
+    /// Why its late records are no warning. Beside trouble, an excuse would only confuse.
+    pub(crate) fn excuses(&self) -> &[Granted] {
+        if self.judgement.severity > Severity::Warn { &self.assessment().excuses.granted } else { &[] }
+    }
 }
 
 /// Assesses a group whose partitions have their findings, and gives it its judgement.
@@ -86,17 +104,23 @@ pub(super) fn assess(
     context: &BuildContext<'_>,
 ) {
     // 1 and 2. The limit in force, and whether records are late. Each partition has the limit for its kind of wait.
-    let lateness_of = |index: usize| Lateness::of(&group.partitions[index], evidence[index].limit);
+    let (now, drain_within) = (context.now, context.preferences.drain_within);
+    let lateness_of = |index: usize| {
+        Lateness::of(&group.partitions[index], &evidence[index], evidence[index].limit.time(), group.thresholds.lag)
+    };
     let partition = (0..evidence.len()).max_by_key(|index| (lateness_of(*index), evidence[*index].time_lag.at_least()));
     let limit = partition.map_or_else(|| context.rules.of(&group.id).limit(), |index| evidence[index].limit);
     let lateness = partition.map(lateness_of).unwrap_or_default();
-    let excuses = Excuses::of(group, evidence, context.preferences.drain_within);
+    memory.incidents.spell.follow(timeliness(group, evidence), now);
+    let backlog = whole_backlog(group);
+    let drain = Claim::until(Excuse::Drain, memory.incidents.spell.drain_deadline(backlog, drain_within, now));
+    let excuses = Excuses::of(group, evidence, Terms { now, drain_within, drain });
 
     // 3. The severity. The user's own limit comes first, and makes each late partition critical.
-    let misses_own_limit = group.partitions.iter().zip(evidence).any(|(row, evidence)| misses_own_limit(row, evidence));
-    if misses_own_limit {
-        mark_late_rows(&mut group.partitions, limit);
-    }
+    let own_limit = OwnLimit::of(group, evidence, drain, now);
+    let drains_to_own_limit = own_limit == OwnLimit::Promised;
+    let beyond_own_limit = if let OwnLimit::Missed(late) = own_limit { late } else { Box::default() };
+    mark_late_rows(group, &beyond_own_limit);
     // A partition's earlier trouble stays until something shows a recovery.
     verdicts::carry_unresolved(group, evidence, &mut memory.incidents, context.now);
     let findings = verdicts::judge_members(group, at);
@@ -108,16 +132,67 @@ pub(super) fn assess(
     let signs = Signs {
         findings: &findings,
         excuses: &excuses,
-        misses_own_limit,
+        misses_own_limit: !beyond_own_limit.is_empty(),
         silence: is_present.then(|| input::follow_silence(group, memory, context)).flatten(),
         input_stop: input_stop.as_deref().filter(|_| has_readers),
         is_starved: is_present && has_readers && group.problems.iter().any(|problem| problem.starved_topic().is_some()),
         incidents: &memory.incidents,
     };
     let (severity, verdict, ground) = signs.decide(group, context);
+    // A drain is promised only when it spares the group something, or its time would run out during a page.
+    let is_promised =
+        (drains_to_own_limit && severity > Severity::Critical) || (excuses.has_drain() && severity > Severity::Warn);
+    memory.incidents.spell.follow_drain(backlog, if is_promised { drain.deadline } else { None });
 
     group.judgement = ground.word(severity, verdict, findings, group);
-    group.lazy_advice.assessment = Assessment { partition, limit, lateness, excuses, ground, input_stop };
+    group.lazy_advice.assessment = Assessment {
+        partition,
+        limit,
+        lateness,
+        excuses,
+        overdue_drain: if drain.holds_at(now) { None } else { drain.deadline },
+        beyond_own_limit,
+        uncommitted: uncommitted(group, evidence),
+        ground,
+        input_stop,
+    };
+}
+
+/// How the partitions that someone is meant to read stand against their limits.
+fn timeliness(group: &GroupView, evidence: &[PartitionEvidence]) -> Timeliness {
+    let of_partition = |(row, evidence): (&PartitionView, &PartitionEvidence)| {
+        let (limit, most) = (evidence.limit.time(), group.thresholds.lag);
+        match Lateness::of(row, evidence, limit / 2, most.map(|most| most / 2)) {
+            Lateness::NothingWaits | Lateness::OnTime => Timeliness::CaughtUp,
+            _ if set_aside(group, row).is_some() => Timeliness::CaughtUp,
+            _ => match Lateness::of(row, evidence, limit, most) {
+                Lateness::Late(_) => Timeliness::Late,
+                // After a restart, records that are hours old may only be known to be seconds old.
+                Lateness::Estimated | Lateness::Unknown if row.lag.records().is_some() => Timeliness::Unknown,
+                // A sink is past half its limit in every cycle.
+                _ if row.rates.in_flight && row.rates.awaits_commit => Timeliness::CaughtUp,
+                _ => Timeliness::OnTime,
+            },
+        }
+    };
+    let at_best = if is_whole(group) { Timeliness::CaughtUp } else { Timeliness::Unknown };
+    group.partitions.iter().zip(evidence).map(of_partition).fold(at_best, Timeliness::max)
+}
+
+/// Whether the commits and the log ends of all its partitions were read.
+fn is_whole(group: &GroupView) -> bool {
+    group.progress_read && !group.totals.at_least()
+}
+
+/// A partition that cannot be read must not pass for a new low.
+fn whole_backlog(group: &GroupView) -> Option<u64> {
+    if is_whole(group) { group.totals.behind()?.try_into().ok() } else { None }
+}
+
+fn uncommitted(group: &GroupView, evidence: &[PartitionEvidence]) -> Option<Waiting> {
+    let rows = group.partitions.iter().zip(evidence);
+    let counted = rows.filter(|(row, evidence)| evidence.uncommitted > 0 && set_aside(group, row).is_none());
+    counted.map(|(_, evidence)| Waiting::of(evidence)).reduce(Waiting::and)
 }
 
 /// What the severity follows from.
@@ -177,6 +252,9 @@ impl Signs<'_> {
         if verdict != Verdict::Ok {
             return (found, verdict, Ground::Finding);
         }
+        if let Some(open) = self.incidents.awaiting_recovery() {
+            return (Severity::Warn, Verdict::Lagging, Ground::Unrecovered(context.now.since(open.began)));
+        }
         // Records that wait for a healthy group are young. Without any, `max-silence` may have passed before lagtop looked.
         if let Some(silence) = self.silence.filter(|silence| silence.at_least && group.totals.lag == 0) {
             return (Severity::Unknown, Verdict::Unknown, Ground::Silence(silence));
@@ -197,41 +275,6 @@ fn may_be_unread(row: &PartitionView) -> bool {
     matches!(row.lag, PartitionLag::NoCommit { held: Some(1..) }) && row.signs.dormancy.is_none()
 }
 
-fn misses_own_limit(row: &PartitionView, evidence: &PartitionEvidence) -> bool {
-    // A dormant group pages for nothing, and records that a transaction has just released were not readable before.
-    if !evidence.limit.is_own() || row.signs.dormancy.is_some() || evidence.awaits_transaction {
-        return false;
-    }
-    // A partition that its owner passes over does not share that owner's forecast.
-    let catches_up = row.judgement.reasons.iter().any(|finding| finding.verdict == Verdict::CatchingUp);
-    let is_excepted = catches_up && evidence.on_time_soon != OnTimeSoon::No;
-    Lateness::of(row, evidence.limit).is_late() && !is_excepted
-}
-
-/// Makes the late partitions of a group with [`Ground::OwnLimit`] critical. Their members and the incident follow them.
-pub(super) fn mark_late_rows(rows: &mut [PartitionView], limit: Limit) {
-    for row in rows {
-        if row.judgement.severity == Severity::Critical || !Lateness::of(row, limit).is_late() {
-            continue;
-        }
-        let Judgement { mut reasons, completeness, .. } = std::mem::take(&mut row.judgement);
-        // The age is enough, so it does not matter that a trend is missing.
-        reasons.retain(|finding| finding.verdict != Verdict::Unknown);
-        let symptom = reasons.iter_mut().find(|finding| {
-            matches!(finding.verdict, Verdict::Stopped | Verdict::Stalled)
-                || matches!(finding.reason, Reason::Distance(_))
-        });
-        if let Some(symptom) = symptom {
-            symptom.severity = Severity::Critical;
-        } else {
-            let behind =
-                Distance::Behind { time: row.time_lag, estimate: None, threshold: limit.time(), growing: false };
-            reasons.push(Finding::new(Severity::Critical, Verdict::Lagging, behind));
-        }
-        row.judgement = Judgement::of(reasons, completeness);
-    }
-}
-
 impl Ground {
     /// The released form of a decision: the findings, with this ground among them.
     fn word(self, severity: Severity, verdict: Verdict, findings: Judgement, group: &GroupView) -> Judgement {
@@ -243,7 +286,7 @@ impl Ground {
         };
         match self {
             Self::Finding | Self::OwnLimit => {}
-            Self::OpenIncident(lasting) => {
+            Self::OpenIncident(lasting) | Self::Unrecovered(lasting) => {
                 lead_with(Unresolved { verdict, severity, lasting, time: group.time_lag }.into());
             }
             Self::Silence(silence) => lead_with(Remark::no_input(silence.lasting).into()),

@@ -90,7 +90,7 @@ fn of_group(state: &State, group: &GroupView, look: &Look) -> Vec<Entry> {
     entries.extend(detail_advice::what_changed(group, state.wall(), look));
     // Old figures must not read as an answer.
     if state.is_fresh_group(group) {
-        entries.extend(detail_assessment::of_group(group, look));
+        entries.extend(detail_assessment::of_group(group, &state.view, look));
     }
     entries.extend(detail_verdict::of_judgement(group, &group.judgement, state.is_fresh_group(group), look));
     entries.extend(detail_verdict::of_incidents(group, state.view.now));

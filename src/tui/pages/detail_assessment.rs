@@ -1,34 +1,43 @@
 //! The steps that led to a group's severity, with their figures. They say why it is OK as well as why it is critical.
 
-use crate::health::Severity;
 use crate::health::evidence::Limit;
+use crate::health::tuning::RECOVERS_AFTER;
 use crate::look::Look;
+use crate::model::At;
 use crate::monitor::advice::Provenance;
 use crate::monitor::assessment::{Ground, Lateness, Trend};
-use crate::monitor::view::GroupView;
+use crate::monitor::view::{GroupView, View};
 use crate::tui::pages::Entry;
 use crate::wording::figures::{duration, rate};
 use crate::wording::verdict;
 
-pub(super) fn of_group(group: &GroupView, look: &Look) -> Vec<Entry> {
+pub(super) fn of_group(group: &GroupView, view: &View, look: &Look) -> Vec<Entry> {
     let mut steps = vec![
         Entry::title("Assessment"),
         Entry::new("1 limit", limit(group)),
         Entry::new("2 late", lateness(group, look)),
     ];
-    steps.extend(excuses(group).map(|excuse| Entry::new("  excuse", excuse)));
+    steps.extend(excuses(group, view, look).into_iter().map(|excuse| Entry::new("  excuse", excuse)));
     steps.push(Entry::new("3 severity", format!("{}: {}", group.judgement.severity.name(), ground(group))));
     steps.extend(cause(group).map(|cause| Entry::new("4 cause", cause)));
     steps
 }
 
-/// Why a group with late records is no warning. Beside trouble, an excuse would only confuse.
-fn excuses(group: &GroupView) -> impl Iterator<Item = String> {
-    let granted = group.assessment().excuses.granted.iter().filter(|_| group.judgement.severity > Severity::Warn);
-    granted.filter_map(|(index, excuse)| {
-        let place = group.partitions.get(*index)?.name();
-        Some(format!("{place}: {}. That ends {}", excuse.evidence(), excuse.expiry()))
-    })
+/// Why a group with late records is no warning, and until when. Or why its drain excuses it no longer.
+fn excuses(group: &GroupView, view: &View, look: &Look) -> Vec<String> {
+    let time = |at: At| look.zone.time(view.wall(at).unwrap_or_default(), view.wall(view.now));
+    let granted = group.excuses().iter().filter_map(|granted| {
+        let place = group.partitions.get(granted.partition)?.name();
+        let end = match granted.claim.deadline {
+            Some(deadline) => format!("at {} at the latest", time(deadline)),
+            None => "when a consumer returns".to_owned(),
+        };
+        Some(format!("{place}: {}. That ends {end}", granted.claim.excuse.evidence()))
+    });
+    let overdue = group.assessment().overdue_drain.map(time);
+    let overdue =
+        overdue.map(|due| format!("none for a drain: one was due at {due}, and the backlog has had no new low"));
+    granted.chain(overdue).collect()
 }
 
 fn cause(group: &GroupView) -> Option<String> {
@@ -67,6 +76,7 @@ fn lateness(group: &GroupView, look: &Look) -> String {
         Lateness::NothingWaits => "no: no readable record is known to wait".to_owned(),
         Lateness::OnTime => format!("no: {age}"),
         Lateness::Unknown => format!("not known: {age}"),
+        Lateness::Estimated => format!("probably: {age}, and its lag took longer than the limit to arrive"),
         Lateness::Late(Trend::Draining) => format!("yes: {age}, and the backlog drains"),
         Lateness::Late(Trend::Steady) => format!("yes: {age}, and that age is steady"),
         Lateness::Late(Trend::Undecided) => format!("yes: {age}, with no clear trend"),
@@ -107,6 +117,10 @@ fn ground(group: &GroupView) -> String {
         Ground::NoTrend => "nothing shows yet that the backlog drains".to_owned(),
         Ground::SlowDrain(within) => format!("it catches up, but is not known to be done within {}", duration(within)),
         Ground::Unexcused(_) => "records are late, and nothing excuses that".to_owned(),
+        Ground::Unrecovered(_) => format!(
+            "it was late a moment ago, and must stay on time for {} or get below half its limit",
+            duration(RECOVERS_AFTER)
+        ),
         Ground::Uncommitted => "it has no members, and a partition without a commit has records".to_owned(),
         Ground::Starved => "a topic is under min.insync.replicas, so its lag says nothing".to_owned(),
         Ground::InputStopped(lasting) => format!("a busy topic has had no input for {}", duration(lasting)),

@@ -62,6 +62,8 @@ pub(super) struct Reading<'a> {
     /// The group's position, if its lag is known.
     pub offset: Option<i64>,
     pub time_lag: TimeLag,
+    /// Without a commit: the records that are known to wait.
+    pub uncommitted: u64,
     /// The best estimate of the time lag; `None` if nothing is known to wait.
     pub age: Option<Age>,
     /// Set if the position advanced since the last poll.
@@ -149,6 +151,12 @@ impl Track {
         let waits =
             oldest.zip(poll.facts.end).is_some_and(|(oldest, (end, _))| oldest < end) && lag.behind() != Some(0);
         let written = oldest.filter(|_| waits).and_then(|oldest| log.written(oldest));
+        let uncommitted = match (lag, oldest.zip(poll.facts.end)) {
+            (PartitionLag::NoCommit { held }, Some((oldest, (end, _)))) if waits => {
+                end.abs_diff(oldest).min(held.unwrap_or(u64::MAX))
+            }
+            _ => 0,
+        };
         let time_lag = match (lag.behind(), written) {
             (Some(_), _) if !waits => TimeLag::None,
             (_, None) => TimeLag::Unknown,
@@ -179,6 +187,7 @@ impl Track {
             control_record,
             offset: offset.filter(|_| lag.records().is_some()),
             time_lag,
+            uncommitted,
             age: written.filter(|_| !control_record).map(|it| Age::new(now.since(it.estimate), it.gap())),
             advance,
             discontinuous: context.away.is_some() || before.is_none() || offset < before,

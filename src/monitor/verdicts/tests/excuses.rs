@@ -3,7 +3,7 @@
 use super::*;
 
 fn excuses(group: &GroupView) -> Vec<String> {
-    group.assessment().excuses.granted.iter().map(|(_, excuse)| format!("{excuse:?}")).collect()
+    group.assessment().excuses.granted.iter().map(|granted| format!("{:?}", granted.claim.excuse)).collect()
 }
 
 #[test]
@@ -39,6 +39,38 @@ fn a_day_without_a_subscriber_ends_a_warning_but_no_page() {
         assert_eq!(group.judgement.severity, expected.min(Severity::Note));
         assert_eq!(excuses(&group) == ["Abandoned(86400s)"], !hangs_first);
     }
+}
+
+#[test]
+fn an_age_just_under_the_limit_ends_an_incident_only_after_a_minute() {
+    let mut scene = Scene::new(&[&[0]]);
+    let behind_by = |seconds: i64| {
+        move |scene: &mut Scene, _| {
+            scene.write(10);
+            scene.commits[0] = scene.commits[0].max(Some(scene.ends[0] - 10 * seconds));
+        }
+    };
+    scene.for_seconds(60, behind_by(0));
+    assert!(scene.for_seconds(80, behind_by(70)).incident().is_some());
+    let group = scene.for_seconds(10, behind_by(56));
+    assert_eq!((verdict(&group), rules(&group)[0]), ((Verdict::Lagging, Severity::Warn), "unresolved"));
+    let group = scene.for_seconds(60, behind_by(56));
+    assert_eq!((group.judgement.verdict, group.incident()), (Verdict::Ok, None));
+
+    assert!(scene.for_seconds(80, behind_by(70)).incident().is_some());
+    assert_eq!(scene.for_seconds(2, behind_by(0)).incident(), None, "it has caught up");
+}
+
+#[test]
+fn what_arrives_in_a_partition_without_a_commit_is_counted_and_not_excused_for_long() {
+    let mut scene = Scene::new(&[]);
+    (scene.simple, scene.commits, scene.ends, scene.starts) = (true, vec![Some(1000), None], vec![1000; 2], vec![0; 2]);
+    let group = scene.for_seconds(100, |scene, _| {
+        scene.write(10);
+        scene.commits[0] = Some(scene.ends[0]);
+    });
+    assert_eq!(verdict(&group), (Verdict::Lagging, Severity::Warn));
+    assert_eq!(group.assessment().uncommitted.map(|waiting| waiting.records), Some(980));
 }
 
 #[test]
