@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::assessment::Waiting;
 use super::context::BuildContext;
 use super::group_facts::GroupFacts;
 use super::memory::GroupMemory;
@@ -164,6 +165,11 @@ pub(super) fn update(
         records.count += gained;
     }
     view.time_lag = older(view.time_lag, update.elapsed);
+    // The excuse of a dormant group is for all of its partitions.
+    if let [granted] = &mut *view.lazy_advice.assessment.excuses.granted {
+        granted.waiting =
+            Waiting { records: granted.waiting.records + gained, age: older(granted.waiting.age, update.elapsed) };
+    }
     view.last_commit_age += update.elapsed;
     view.rates.written = view.rates.written.and(Rate::sum(update.topics.iter().map(|logs| logs.written_in_all)));
     if let Some(read_at) = update.topics.iter().map(|logs| logs.read_at).max() {

@@ -1,4 +1,4 @@
-//! The notes of a group's row: lost records, the cause of its trouble, and the three highlights.
+//! The notes of a group's row: lost records, the cause of its trouble or its excuse, and the three highlights.
 
 use std::sync::Arc;
 
@@ -11,8 +11,9 @@ use crate::look::text;
 use crate::look::theme::Role;
 use crate::monitor::advice::capacity::MORE_MEMBERS;
 use crate::monitor::advice::{SKEWED_LAG, Subject};
+use crate::monitor::assessment::{Excuse, Granted};
 use crate::monitor::view::GroupView;
-use crate::wording::figures::{count, round_time};
+use crate::wording::figures::{count, duration, round_time};
 use crate::wording::{hash_changes, metadata, rebalance};
 
 /// Room for two short notes.
@@ -100,7 +101,25 @@ fn notes(GroupRow { group, has_metadata_news, .. }: GroupRow<'_>, cx: &Context<'
         full: format!("{NO_INPUT} for {}", round_time(time)),
         short: NO_INPUT.to_owned(),
     });
-    [lost, storm, cause, silence, idle, hash, grows].into_iter().flatten().collect()
+    let excuse = if cx.is_print { None } else { excuse_note(group, plain) };
+    [lost, storm, cause, silence, idle, hash, grows, excuse].into_iter().flatten().collect()
+}
+
+/// The excuse that a row names. For a drain, the verdict and the drain time say it all.
+fn noted_excuse(group: &GroupView) -> Option<&Granted> {
+    group.main_excuse().filter(|granted| granted.claim.excuse != Excuse::Drain)
+}
+
+/// Why late records are accepted. Those that are in no lag get their figures here.
+fn excuse_note(group: &GroupView, style: Style) -> Option<Note> {
+    let Granted { claim, waiting, .. } = noted_excuse(group)?;
+    let (_, why) = claim.excuse.names();
+    if !matches!(claim.excuse, Excuse::Abandoned(_) | Excuse::NoCommit) {
+        return Some(Note::new(style, why));
+    }
+    let records = count(waiting.records);
+    let lasting = waiting.age.at_least().map(|age| format!(" {}", duration(age))).unwrap_or_default();
+    Some(Note { style, full: format!("{why}: {records} wait{lasting}"), short: format!("{why} {records}") })
 }
 
 /// Whether a filter accepts the words of one of the notes. It has fields of its own for idle members and storms.
@@ -110,6 +129,7 @@ pub(crate) fn any(group: &Arc<GroupView>, accepts: &dyn Fn(&str) -> bool) -> boo
     (lost(group).is_some() && accepts("lost"))
         || (group.is_falling_behind() && accepts(LAG_GROWS))
         || (group.assessment().silence().is_some() && accepts(NO_INPUT))
+        || noted_excuse(group).is_some_and(|granted| accepts(granted.claim.excuse.names().1))
         || (group.metadata_news().is_some() && accepts(metadata_change(group)))
         || (is_in_trouble(group) && causes.any(accepts) && cause(group.unpacked()).is_some_and(accepts))
 }

@@ -242,6 +242,7 @@ pub(crate) fn reason(group: &GroupView, look: &Look) -> Option<String> {
         return Some(format!("gets no new records from {}", look.name(topic, PART)));
     }
     let reason = needs(&group.kind).map(str::to_owned);
+    let reason = reason.or_else(|| group.excuse_instead_of_lead().map(ToString::to_string));
     let reason = reason.or_else(|| overall_lag(group, verdict::bound(&group.totals, look)));
     let loss = group.loss_beside_lead().map(|loss| format!("{loss}; ")).unwrap_or_default();
     reason.or_else(|| group.judgement.lead().map(|lead| main_reason(group, lead, look))).map(|reason| loss + &reason)

@@ -186,10 +186,14 @@ fn by_severity(group: &GroupReading<'_>, now: At) -> Outcome {
         format!("incomplete data: {}", problem.as_deref().unwrap_or("its members or some offsets are not current"))
     } else {
         let lead = judgement.lead();
-        let partition = lead.and_then(|lead| view.partitions.get(lead.partition?));
+        let instead = view.excuse_instead_of_lead();
+        let partition = instead.map(|excuse| excuse.partition).or_else(|| lead?.partition);
+        let partition = partition.and_then(|index| view.partitions.get(index));
         let place = partition.map(|partition| format!(" at {}-{}", partition.topic, partition.partition));
         let loss = view.loss_beside_lead().map(|loss| format!("{loss}; ")).unwrap_or_default();
-        let reason = lead.map(|lead| format!(", {loss}{}", lead.reason));
+        let reason = if instead.is_some() { None } else { lead.map(|lead| lead.reason.to_string()) };
+        let reasons = reason.into_iter().chain(view.excuses().iter().map(ToString::to_string));
+        let reason = reasons.reduce(|all, next| format!("{all}; {next}")).map(|reasons| format!(", {loss}{reasons}"));
         let lasting = view.incident().map(|incident| (now.since(incident.began), incident.or_earlier));
         let lasting = lasting.filter(|(time, _)| *time >= COMPLETE).map(|(time, or_longer)| {
             format!("; incident open for {}{}", if or_longer { "at least " } else { "" }, duration(time))

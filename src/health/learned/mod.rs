@@ -120,7 +120,7 @@ impl RaisedLimit {
 impl fmt::Display for RaisedLimit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
-            Self::Usual(WaitKind::Backlog, peak) => write!(f, "it has twice caught up from {} behind", duration(peak)),
+            Self::Usual(WaitKind::Backlog, peak) => write!(f, "it has twice recovered from {} behind", duration(peak)),
             // The length of an absence does not show how often it comes.
             Self::Usual(WaitKind::Absence, peak) => write!(f, "it has twice come back after about {}", duration(peak)),
             Self::Usual(WaitKind::Pause, pause) | Self::Rhythm(pause) => {

@@ -4,6 +4,7 @@
 //! Each excuse comes with its deadline, and [`Claim::holds_at`] enforces them all. An excuse only lifts the floor of a
 //! warning. It never lowers the severity of a finding.
 
+use std::fmt;
 use std::mem::discriminant;
 use std::time::Duration;
 
@@ -13,7 +14,7 @@ use crate::health::learned::RaisedLimit;
 use crate::health::tuning::LONG_TRANSACTION;
 use crate::health::{AgeTrend, Dormancy, PartitionLag, Verdict};
 use crate::model::At;
-use crate::model::figures::duration;
+use crate::model::figures::{count, duration};
 use crate::monitor::view::{GroupView, PartitionView};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -40,6 +41,23 @@ pub(crate) enum Excuse {
 }
 
 impl Excuse {
+    /// Its name in JSON, and its few words in the row of a group.
+    pub(crate) fn names(self) -> (&'static str, &'static str) {
+        match self {
+            Self::Abandoned(_) => ("abandoned", "abandoned"),
+            Self::Dormant => ("dormant", "dormant"),
+            Self::GeneratedId => ("generated_id", "generated id"),
+            Self::Transaction => ("transaction", "open transaction"),
+            Self::LastRecord => ("last_record", "last record"),
+            Self::NoCommit => ("no_commit", "no commit yet"),
+            Self::Rhythm => ("rhythm", "commits rarely"),
+            Self::UsualWait(_) => ("usual_wait", "usual wait"),
+            Self::Drain => ("drain", "drains in time"),
+            Self::Outage => ("outage", "after an outage"),
+            Self::FirstCommit => ("first_commit", "no commit yet"),
+        }
+    }
+
     /// What it rests on.
     pub(crate) fn evidence(self) -> String {
         match self {
@@ -49,7 +67,7 @@ impl Excuse {
             Self::Transaction => "an open transaction holds the records back".to_owned(),
             Self::LastRecord => "the client may commit one offset too low".to_owned(),
             Self::NoCommit => "the partition has no commit, and none is due yet".to_owned(),
-            Self::Rhythm => "the last commit caught up, and the group commits this rarely".to_owned(),
+            Self::Rhythm => "the group commits this rarely, and its last commit left no backlog".to_owned(),
             Self::UsualWait(limit) => limit.to_string(),
             Self::Drain => "a tenth of the backlog is gone, and the rest drains in time".to_owned(),
             Self::Outage => "the commits could not be read for a part of that time".to_owned(),
@@ -140,6 +158,18 @@ pub(crate) struct Granted {
     /// The index of that partition.
     pub partition: usize,
     pub waiting: Waiting,
+}
+
+/// `12k records have waited for 40m; accepted because it has twice come back after about 55m`.
+impl fmt::Display for Granted {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.waiting.records {
+            1 => f.write_str("1 record has waited")?,
+            records => write!(f, "{} records have waited", count(records))?,
+        }
+        let lasting = self.waiting.age.lasting().unwrap_or_else(|| "for an unknown time".to_owned());
+        write!(f, " {lasting}; accepted because {}", self.claim.excuse.evidence())
+    }
 }
 
 /// The late partitions of a group.

@@ -17,7 +17,7 @@ use super::view::{GroupView, PartitionView};
 use crate::health::evidence::{Limit, PartitionEvidence};
 use crate::health::incident::{Incidents, Timeliness};
 use crate::health::inflow::InputStop;
-use crate::health::verdict::{Distance, Remark, Unresolved};
+use crate::health::verdict::{Distance, Readers, Remark, Unresolved};
 use crate::health::{Finding, Judgement, PartitionLag, Reason, Severity, Verdict};
 use crate::model::At;
 use excuse::{Claim, Excuses, Terms, set_aside};
@@ -93,6 +93,25 @@ impl GroupView {
     pub(crate) fn excuses(&self) -> &[Granted] {
         if self.judgement.severity > Severity::Warn { &self.assessment().excuses.granted } else { &[] }
     }
+
+    /// The excuse of its oldest records.
+    pub(crate) fn main_excuse(&self) -> Option<&Granted> {
+        self.excuses().iter().max_by_key(|granted| granted.waiting.age.at_least())
+    }
+
+    /// That excuse, if the first finding would call the group fine without a word about the records that wait.
+    pub(crate) fn excuse_instead_of_lead(&self) -> Option<&Granted> {
+        let hides_wait = match self.judgement.lead()?.reason {
+            Reason::Distance(Distance::CaughtUp | Distance::InFlight { .. } | Distance::Within { .. })
+            | Reason::Uncommitted(_)
+            | Reason::Unreadable(_)
+            | Reason::Unused(_)
+            | Reason::Readers(Readers::Standalone) => true,
+            Reason::Readers(Readers::NoMembers { lag, .. }) => lag.count == 0,
+            _ => false,
+        };
+        if hides_wait { self.main_excuse() } else { None }
+    }
 }
 
 /// Assesses a group whose partitions have their findings, and gives it its judgement.
@@ -145,6 +164,10 @@ pub(super) fn assess(
     memory.incidents.spell.follow_drain(backlog, if is_promised { drain.deadline } else { None });
 
     group.judgement = ground.word(severity, verdict, findings, group);
+    if severity > Severity::Warn && !excuses.granted.is_empty() {
+        // Events and JSON quote the findings, and this one speaks only for the other partitions.
+        group.judgement.reasons.retain(|finding| finding.reason != Distance::CaughtUp.into());
+    }
     group.lazy_advice.assessment = Assessment {
         partition,
         limit,

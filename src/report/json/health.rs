@@ -5,8 +5,10 @@ use std::time::Duration;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
+use crate::health::verdict::number;
 use crate::health::{Direction, Finding, Incident, Judgement, Reason, Thresholds, TimeLag};
 use crate::model::{At, Name, NoPast, millis, rfc3339};
+use crate::monitor::assessment::Granted;
 use crate::monitor::view::{GroupView, PartitionView, View};
 
 #[derive(Debug, Serialize)]
@@ -43,8 +45,34 @@ pub struct BasisRow {
     since_or_earlier: bool,
     /// Oldest first. Only the last one may be open.
     incidents: Vec<IncidentRow>,
+    excuses: Vec<ExcuseRow>,
     history: HistoryRow,
     thresholds: ThresholdsRow,
+}
+
+/// Why late records are no warning.
+#[derive(Debug, Serialize)]
+struct ExcuseRow {
+    excuse: &'static str,
+    text: String,
+    records: Value,
+    time_lag: TimeLagRow,
+    until: Option<String>,
+    topic: Option<Name>,
+    partition: Option<i32>,
+}
+
+fn excuse(granted: &Granted, group: &GroupView, view: &View) -> ExcuseRow {
+    let shown = group.partitions.get(granted.partition);
+    ExcuseRow {
+        excuse: granted.claim.excuse.names().0,
+        text: granted.to_string(),
+        records: number(granted.waiting.records),
+        time_lag: time_lag(granted.waiting.age),
+        until: granted.claim.deadline.and_then(|deadline| rfc3339(view.wall(deadline)?)),
+        topic: shown.map(|partition| partition.topic.clone()),
+        partition: shown.map(|partition| partition.partition),
+    }
 }
 
 #[derive(Debug, Serialize)]
@@ -170,6 +198,7 @@ pub fn basis(group: &GroupView, view: &View) -> BasisRow {
         since: since.and_then(time),
         since_or_earlier: or_earlier.unwrap_or(false),
         incidents: group.incidents().iter().map(|it| incident(it, view)).collect(),
+        excuses: group.excuses().iter().map(|granted| excuse(granted, group, view)).collect(),
         history: HistoryRow { since: group.lived_since.and_then(time), not_used },
         thresholds: thresholds(group),
     }
