@@ -1,5 +1,8 @@
 //! A group whose records wait far too long is never OK, whatever it has been through before.
 
+mod guarantees;
+mod history;
+
 use fastrand::Rng;
 use lagtop::health::{Severity, Verdict};
 
