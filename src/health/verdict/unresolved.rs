@@ -14,7 +14,8 @@ use crate::model::millis;
 
 declare! {
     UNRESOLVED = "unresolved", "as before; UNKNOWN while it is not read",
-        "it was critical, and its backlog has not turned; or it was in trouble, and cannot be judged now";
+        "it was critical, and its backlog has not turned; or it was in trouble, and cannot be judged now. LAGGING, \
+         warn if it was late less than a minute ago, and is only just on time";
 }
 
 /// The verdict and severity that stay, and since how long there is trouble.
