@@ -97,7 +97,9 @@ pub(super) fn of(group: &GroupView) -> &'static Framework {
     let names = [Some(id), group.assignor.as_ref().map(|it| ("assignor", it)), worst.map(|it| ("topic", &it.topic))];
     let signs = names.into_iter().flatten().map(|(kind, name)| format!("{kind} {}", name.raw()));
     let is_standalone = reasons.iter().any(|finding| *finding.reason.declaration() == rules::STANDALONE);
-    let signs = signs.chain(is_standalone.then(|| "standalone".to_owned()));
+    // Commits that trail the work do not explain a partition that has never had one.
+    let may_trail = is_standalone && worst.is_none_or(|row| row.commit.is_some());
+    let signs = signs.chain(may_trail.then(|| "standalone".to_owned()));
     signs.filter_map(|sign| PATTERNS.matches(&sign).iter().next()).min().map_or(&PLAIN, |index| &FRAMEWORKS[index])
 }
 

@@ -53,6 +53,14 @@ fn place_for_these_members(case: &Case<'_>) -> Option<String> {
             "Check whether a batch outlasts share.record.lock.duration.ms; if so, lower max.poll.records".to_owned(),
         );
     }
+    let worst = case.judgement.lead().and_then(|lead| case.partitions.get(lead.partition?));
+    if let Some(row) = worst
+        && case.simple
+        && row.commit.is_none()
+    {
+        // A consumer that assigns itself is not told about added partitions.
+        return Some(format!("Check whether its consumers are assigned {}, which has no commit", row.name()));
+    }
     if case.judgement.verdict != Verdict::Rebalancing {
         return None;
     }

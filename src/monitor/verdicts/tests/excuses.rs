@@ -71,6 +71,8 @@ fn what_arrives_in_a_partition_without_a_commit_is_counted_and_not_excused_for_l
     });
     assert_eq!(verdict(&group), (Verdict::Lagging, Severity::Warn));
     assert_eq!(group.assessment().uncommitted.map(|waiting| waiting.records), Some(980));
+    let advice = group.advice()[0].text();
+    assert!(advice.contains("Check whether its consumers are assigned t-1"), "{advice}");
 }
 
 #[test]
