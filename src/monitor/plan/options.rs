@@ -280,15 +280,15 @@ impl<'a> Comparison<'a> {
 }
 
 impl PlanOption {
-    fn of(change: Change, solver: &Solver<'_>, solved: &Solved<'_>) -> Self {
+    fn of(change: Change, solver: &Solver<'_>, result: &Solved<'_>) -> Self {
         Self {
             change,
-            drain: solved.forecast.group,
-            cure: solver.cure(solved),
-            largest_lag: Metrics::of(&solved.asked, &solved.assignment).largest_lag,
-            moves: solved.moves.count(),
-            out_of_rack: drawbacks::out_of_rack(solved),
-            is_by_rate: matches!(solved.drain(), Drain::In(_) | Drain::Never),
+            drain: result.forecast.group,
+            cure: solver.cure(result),
+            largest_lag: Metrics::of(&result.asked, &result.assignment).largest_lag,
+            moves: result.moves.count(),
+            out_of_rack: drawbacks::out_of_rack(result),
+            is_by_rate: matches!(result.drain(), Drain::In(_) | Drain::Never),
             ..Self::default()
         }
     }

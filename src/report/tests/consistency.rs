@@ -13,7 +13,7 @@ use crate::look::{Charset, Look};
 use crate::model::figures::duration;
 use crate::model::{Wall, Zone};
 use crate::monitor::Monitor;
-use crate::monitor::plan::Change;
+use crate::monitor::plan::{Change, PlanOption};
 use crate::monitor::view::GroupView;
 use crate::recording::Stream;
 use crate::source::demo::{Frames, Options, Scenario};
@@ -109,7 +109,7 @@ fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
             ["Move", "Scale"].iter().any(|step| action.starts_with(step)) && has_forecast && marked.is_none(),
             "Do is no row",
         ),
-        (has_forecast && marked.is_some_and(|row| row.helps()) && marked != recommended, "Do is another row"),
+        (has_forecast && marked.is_some_and(PlanOption::helps) && marked != recommended, "Do is another row"),
         (action.contains("no number of members") && has_forecast, "nothing helps, and an option does"),
     ];
     rules.into_iter().find_map(|(holds, name)| holds.then_some(name))

@@ -89,19 +89,18 @@ fn a_hopeless_pool_keeps_no_other_from_its_cure() {
 
 #[test]
 fn a_number_of_members_for_a_sticky_assignor_does_not_rest_on_the_order_in_which_they_join() {
-    let mut random = fastrand::Rng::with_seed(3);
     let mut failures = 0;
-    for _ in 0..40 {
+    for case in 0..36_usize {
         let mut partitions = [(8.0, 0); 12];
-        let busy = 4 * random.usize(..3);
-        partitions[busy + random.usize(..2)] = (60.0, 900);
-        partitions[busy + 2 + random.usize(..2)] = (60.0, 900);
+        let busy = 4 * (case % 3);
+        partitions[busy + case / 3 % 2] = (60.0, 900);
+        partitions[busy + 2 + case / 6 % 2] = (60.0, 900);
         let mut basis = group(3, &partitions);
         (basis.protocol, basis.assignor) = (Some(Protocol::Consumer), Some("uniform".into()));
         let members = basis.needed(Duration::from_secs(1800)).unwrap().in_time.unwrap();
         let mut grown = basis.input.clone();
         while grown.members.len() < members {
-            let id = Name::new(format!("joined-{}", random.u32(..)));
+            let id = Name::new(format!("{:x}", xxhash_rust::xxh3::xxh3_64(&[case as u8, grown.members.len() as u8])));
             grown.members.push(MemberInput { id, topics: vec![0], ..MemberInput::default() });
             let assignment = Assignor::Uniform.assign(&grown).unwrap();
             grown.members.iter_mut().zip(assignment.members).for_each(|(member, owned)| member.owned = owned);
@@ -109,7 +108,7 @@ fn a_number_of_members_for_a_sticky_assignor_does_not_rest_on_the_order_in_which
         let input = |member: &MemberInput| member.owned.iter().filter_map(|tp| basis.pace.written(*tp)).sum::<f64>();
         failures += usize::from(grown.members.iter().any(|member| input(member) > 100.0));
     }
-    assert!(failures <= 2, "{failures} of 40");
+    assert!(failures <= 2, "{failures} of 36");
 }
 
 #[test]
