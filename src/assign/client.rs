@@ -27,7 +27,8 @@ pub(crate) enum Client {
     KafkaGo,
     KafkaJs,
     KafkaPython {
-        major: u32,
+        /// Major and minor.
+        version: (u8, u8),
     },
     Aiokafka,
 }
@@ -52,6 +53,8 @@ pub(crate) struct Dialect {
     pub instance_id: Option<&'static str>,
     pub offset_reset: &'static str,
     pub auto_commit: Option<&'static str>,
+    /// The switch without which members never notice added partitions. Most libraries need none.
+    pub watch_partitions: Option<&'static str>,
 }
 
 const JAVA: Dialect = Dialect {
@@ -62,6 +65,7 @@ const JAVA: Dialect = Dialect {
     instance_id: Some("group.instance.id"),
     offset_reset: "auto.offset.reset",
     auto_commit: Some("enable.auto.commit"),
+    watch_partitions: None,
 };
 
 impl Client {
@@ -91,7 +95,10 @@ impl Client {
     }
 
     fn of_client_id(id: &str) -> Self {
-        let major = |prefix: &str| id.strip_prefix(prefix)?.split_once('.')?.0.parse::<u32>().ok();
+        let version = |prefix: &str| {
+            let mut numbers = id.strip_prefix(prefix)?.split('.').map(|number| number.parse::<u8>().ok());
+            Some((numbers.next()??, numbers.next()??))
+        };
         // consumer-GROUP-N, and connector-consumer-NAME-TASK in Kafka Connect.
         let numbered = id.trim_start_matches("connector-").strip_prefix("consumer-").and_then(|id| id.rsplit_once('-'));
         match id {
@@ -100,10 +107,10 @@ impl Client {
             "kgo" => Self::FranzGo,
             "kafkajs" => Self::KafkaJs,
             _ if id.ends_with("(github.com/segmentio/kafka-go)") => Self::KafkaGo,
-            _ if major("aiokafka-").is_some() => Self::Aiokafka,
+            _ if version("aiokafka-").is_some() => Self::Aiokafka,
             _ if id == "console-consumer" || id.contains("-StreamThread-") => Self::Java,
             _ if numbered.is_some_and(|(_, number)| number.parse::<u32>().is_ok()) => Self::Java,
-            _ => major("kafka-python-").map_or(Self::Unknown, |major| Self::KafkaPython { major }),
+            _ => version("kafka-python-").map_or(Self::Unknown, |version| Self::KafkaPython { version }),
         }
     }
 
@@ -131,9 +138,11 @@ impl Client {
                 poll_interval: "max_poll_interval_ms",
                 poll_records: Some("max_poll_records"),
                 session_timeout: "session_timeout_ms",
-                instance_id: (!matches!(self, Self::KafkaPython { major: ..3 })).then_some("group_instance_id"),
+                instance_id: (!matches!(self, Self::KafkaPython { version } if version < (2, 3)))
+                    .then_some("group_instance_id"),
                 offset_reset: "auto_offset_reset",
                 auto_commit: Some("enable_auto_commit"),
+                watch_partitions: None,
             },
             Self::Sarama => Dialect {
                 strategy: "Consumer.Group.Rebalance.GroupStrategies",
@@ -143,6 +152,7 @@ impl Client {
                 instance_id: Some("Consumer.Group.InstanceId"),
                 offset_reset: "Consumer.Offsets.Initial",
                 auto_commit: Some("Consumer.Offsets.AutoCommit.Enable"),
+                watch_partitions: None,
             },
             Self::FranzGo => Dialect {
                 strategy: "kgo.Balancers",
@@ -152,6 +162,7 @@ impl Client {
                 instance_id: Some("kgo.InstanceID"),
                 offset_reset: "kgo.ConsumeResetOffset",
                 auto_commit: None,
+                watch_partitions: None,
             },
             Self::KafkaGo => Dialect {
                 strategy: "GroupBalancers",
@@ -161,6 +172,7 @@ impl Client {
                 instance_id: None,
                 offset_reset: "StartOffset",
                 auto_commit: None,
+                watch_partitions: Some("WatchPartitionChanges"),
             },
             Self::KafkaJs => Dialect {
                 strategy: "partitionAssigners",
@@ -170,6 +182,7 @@ impl Client {
                 instance_id: None,
                 offset_reset: "fromBeginning",
                 auto_commit: Some("autoCommit"),
+                watch_partitions: None,
             },
         }
     }
@@ -204,38 +217,74 @@ impl Client {
             (Self::Java | Self::Unknown, LagBalanced) => PLANNED_CLASS,
             (Self::Java | Self::Unknown, _) | (Self::Librdkafka, Uniform | ServerRange) => return assignor.setting(),
             (Self::Librdkafka, Range | RoundRobin | CooperativeSticky) => assignor.kafka_name(),
-            (Self::Sarama, Range) => "sarama.NewBalanceStrategyRange()",
-            (Self::Sarama, RoundRobin) => "sarama.NewBalanceStrategyRoundRobin()",
-            (Self::Sarama, Sticky) => "sarama.NewBalanceStrategySticky()",
-            (Self::Sarama, CooperativeSticky) => "sarama.NewBalanceStrategyCooperativeSticky()",
-            (Self::FranzGo, Range) => "kgo.RangeBalancer()",
+            (Self::Sarama, Range) => "[]sarama.BalanceStrategy{sarama.NewBalanceStrategyRange()}",
+            (Self::Sarama, RoundRobin) => "[]sarama.BalanceStrategy{sarama.NewBalanceStrategyRoundRobin()}",
+            (Self::Sarama, Sticky) => "[]sarama.BalanceStrategy{sarama.NewBalanceStrategySticky()}",
+            (Self::Sarama, CooperativeSticky) => {
+                "[]sarama.BalanceStrategy{sarama.NewBalanceStrategyCooperativeSticky()}"
+            }
+            // In a KIP-848 group, franz-go asks the broker for the assignor that is like its first balancer.
+            (Self::FranzGo, Range | ServerRange) => "kgo.RangeBalancer()",
             (Self::FranzGo, RoundRobin) => "kgo.RoundRobinBalancer()",
             (Self::FranzGo, Sticky) => "kgo.StickyBalancer()",
-            (Self::FranzGo, CooperativeSticky) => "kgo.CooperativeStickyBalancer()",
-            (Self::KafkaGo, Range) => "kafka.RangeGroupBalancer{}",
-            (Self::KafkaGo, RoundRobin) => "kafka.RoundRobinGroupBalancer{}",
+            (Self::FranzGo, CooperativeSticky | Uniform) => "kgo.CooperativeStickyBalancer()",
+            (Self::KafkaGo, Range) => "[]kafka.GroupBalancer{kafka.RangeGroupBalancer{}}",
+            (Self::KafkaGo, RoundRobin) => "[]kafka.GroupBalancer{kafka.RoundRobinGroupBalancer{}}",
             (Self::KafkaJs, RoundRobin) => "[PartitionAssigners.roundRobin]",
             (Self::KafkaPython { .. } | Self::Aiokafka, Range) => "[RangePartitionAssignor]",
             (Self::KafkaPython { .. } | Self::Aiokafka, RoundRobin) => "[RoundRobinPartitionAssignor]",
             (Self::KafkaPython { .. } | Self::Aiokafka, Sticky) => "[StickyPartitionAssignor]",
-            (Self::KafkaPython { major: 3.. }, CooperativeSticky) => "[CooperativeStickyAssignor]",
+            (Self::KafkaPython { version: (3.., _) }, CooperativeSticky) => "[CooperativeStickyAssignor]",
             _ => return None,
         };
         Some((self.dialect().strategy, value))
     }
 
+    /// One list of assignors from two values of [`Self::setting`].
+    pub(crate) fn join_assignors(self, first: &str, second: &str) -> String {
+        let (open, close) = match self {
+            Self::Sarama => ("[]sarama.BalanceStrategy{", "}"),
+            Self::KafkaGo => ("[]kafka.GroupBalancer{", "}"),
+            Self::KafkaJs | Self::KafkaPython { .. } | Self::Aiokafka => ("[", "]"),
+            Self::Unknown | Self::Java | Self::Librdkafka | Self::FranzGo => ("", ""),
+        };
+        format!("{},{}", first.strip_suffix(close).unwrap_or(first), second.strip_prefix(open).unwrap_or(second))
+    }
+
+    /// A setting as the library's users write it. A time is given in milliseconds. The settings of brokers and topics are
+    /// properties, whatever the client.
+    pub(crate) fn statement(self, name: &str, value: &str) -> String {
+        let Dialect { strategy, poll_interval, session_timeout, auto_commit, watch_partitions, .. } = self.dialect();
+        let is_time = [poll_interval, session_timeout].contains(&name);
+        let others = [Some(strategy), auto_commit, watch_partitions];
+        if !is_time && !others.contains(&Some(name)) {
+            return format!("{name}={value}");
+        }
+        // A bare number would compile, and mean nanoseconds.
+        let go_value = if is_time { format!("{value} * time.Millisecond") } else { value.to_owned() };
+        match self {
+            Self::Sarama => format!("config.{name} = {go_value}"),
+            Self::FranzGo => format!("{name}({go_value}),"),
+            Self::KafkaGo => format!("{name}: {go_value},"),
+            Self::KafkaJs => format!("{name}: {value},"),
+            Self::KafkaPython { .. } | Self::Aiokafka if value == "true" => format!("{name}=True"),
+            _ => format!("{name}={value}"),
+        }
+    }
+
+    /// What begins a comment beside such a setting.
+    pub(crate) fn comment_sign(self) -> &'static str {
+        if matches!(self, Self::Sarama | Self::FranzGo | Self::KafkaGo | Self::KafkaJs) { "//" } else { "#" }
+    }
+
+    /// Whether it reads a partition without a commit from the oldest record by default. The others begin at the end.
+    pub(crate) fn starts_at_oldest(self) -> bool {
+        matches!(self, Self::KafkaGo | Self::FranzGo)
+    }
+
     /// Whether the value of [`Self::setting`] is sure to be accepted. Libraries spell client-side assignors differently.
     pub(crate) fn knows_value(self, assignor: Assignor) -> bool {
         self != Self::Unknown || assignor.protocols() != [Protocol::Classic]
-    }
-
-    /// Whether its assignor of this name is known to give other results than Java's, which lagtop reproduces.
-    pub(crate) fn differs(self, assignor: Assignor) -> bool {
-        match assignor {
-            Assignor::Range | Assignor::RoundRobin => self == Self::KafkaGo,
-            Assignor::Sticky | Assignor::CooperativeSticky => !matches!(self, Self::Java | Self::Unknown),
-            _ => false,
-        }
     }
 }
 
@@ -263,7 +312,7 @@ mod tests {
             ("consumer-pay-1", Client::Java),
             ("connector-consumer-s3-sink-0", Client::Java),
             ("app@vm (github.com/segmentio/kafka-go)", Client::KafkaGo),
-            ("kafka-python-3.0.13", Client::KafkaPython { major: 3 }),
+            ("kafka-python-3.0.13", Client::KafkaPython { version: (3, 0) }),
             ("aiokafka-0.15.0", Client::Aiokafka),
             ("consumer-1", Client::Unknown),
             ("kgo-shop", Client::Unknown),

@@ -12,6 +12,7 @@ pub mod assignment;
 pub mod assignor;
 pub(crate) mod by_rate;
 pub(crate) mod client;
+pub(crate) mod client_model;
 pub mod cooperative_sticky;
 mod coordinator;
 #[cfg(test)]
@@ -27,6 +28,7 @@ pub mod range;
 pub mod roundrobin;
 pub mod server_range;
 pub mod share_simple;
+pub(crate) mod stack;
 pub mod sticky;
 pub(crate) mod switch;
 pub mod uniform;

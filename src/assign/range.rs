@@ -16,15 +16,20 @@ use super::input::{GroupInput, TopicPartition};
 ///
 /// Lists are in topic order (Java: hash order without racks, sorted with racks) and ascending within a topic.
 pub fn assign(group: &GroupInput) -> Assignment {
+    assign_in_order(group, group.members_static_first(), true)
+}
+
+/// The same for a client that sorts its members in another way, or ignores racks.
+pub(super) fn assign_in_order(group: &GroupInput, order: Vec<u32>, is_rack_aware: bool) -> Assignment {
     let mut plan = Assignment::empty(group.members.len());
-    let subscribers = group.subscribers_in(group.members_static_first());
+    let subscribers = group.subscribers_in(order);
     let mut topics = Vec::new();
     for (topic, members) in subscribers.iter().enumerate() {
         if !members.is_empty() && group.topics[topic].count() > 0 {
             topics.push(Ranges::of(group, topic as u32, members));
         }
     }
-    if topics.iter().any(|ranges| ranges.needs_racks) {
+    if is_rack_aware && topics.iter().any(|ranges| ranges.needs_racks) {
         match_racks(&mut topics, &mut plan);
     }
     for ranges in &mut topics {

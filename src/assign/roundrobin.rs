@@ -16,7 +16,22 @@ pub fn assign(group: &GroupInput) -> Result<Assignment, AssignError> {
     if group.members.is_empty() {
         return Err(AssignError::NoMembers);
     }
-    let order = group.members_static_first();
+    Ok(deal(group, group.members_static_first(), partitions(group, group.topics_by_name())))
+}
+
+/// The partitions of these topics, topic by topic and by number.
+pub(super) fn partitions(group: &GroupInput, topics: Vec<u32>) -> impl Iterator<Item = TopicPartition> {
+    topics.into_iter().flat_map(|topic| {
+        (0..group.topics[topic as usize].count()).map(move |partition| TopicPartition { topic, partition })
+    })
+}
+
+/// Gives each partition to the next member in `order` that subscribes to its topic.
+pub(super) fn deal(
+    group: &GroupInput,
+    order: Vec<u32>,
+    partitions: impl IntoIterator<Item = TopicPartition>,
+) -> Assignment {
     let mut rank = vec![0; order.len()];
     for (place, &member) in order.iter().enumerate() {
         rank[member as usize] = place;
@@ -25,21 +40,15 @@ pub fn assign(group: &GroupInput) -> Result<Assignment, AssignError> {
     let mut plan = Assignment::empty(group.members.len());
     // The rank of the next member.
     let mut turn = 0;
-    for topic in group.topics_by_name() {
-        let members = &subscribers[topic as usize];
-        let count = group.topics[topic as usize].count();
-        if members.is_empty() || count == 0 {
-            continue;
-        }
-        let mut next = members.partition_point(|&member| rank[member as usize] < turn) % members.len();
-        for partition in 0..count {
-            let member = members[next];
-            plan.members[member as usize].push(TopicPartition { topic, partition });
+    for partition in partitions {
+        let members = &subscribers[partition.topic as usize];
+        let next = members.partition_point(|&member| rank[member as usize] < turn);
+        if let Some(&member) = members.get(next).or(members.first()) {
+            plan.members[member as usize].push(partition);
             turn = rank[member as usize] + 1;
-            next = (next + 1) % members.len();
         }
     }
-    Ok(plan)
+    plan
 }
 
 #[cfg(test)]

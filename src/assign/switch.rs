@@ -2,30 +2,24 @@
 //! all the others, so a restarted member must still list the current one.
 
 use super::client::Client;
+use super::stack::Runtime;
 use super::{Assignor, Protocol};
-use crate::model::Name;
-
-/// What Kafka Connect puts before a consumer's setting.
-pub(crate) const CONNECT_PREFIX: &str = "consumer.override.";
 
 /// A group as it runs now.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Setup {
     pub client: Client,
+    pub runtime: Runtime,
     /// `None` if lagtop does not know it.
     pub assignor: Option<Assignor>,
-    pub is_connect: bool,
+    pub has_static_members: bool,
     pub topics: usize,
 }
 
 impl Setup {
-    pub(crate) fn is_connect_task(client_id: &Name) -> bool {
-        client_id.raw().starts_with("connector-consumer-")
-    }
-
     /// What comes before the name of each consumer setting.
     pub(crate) fn prefix(self) -> &'static str {
-        if self.is_connect { CONNECT_PREFIX } else { "" }
+        self.runtime.prefix()
     }
 
     /// The value that selects an assignor once the last member was restarted; `None` if the client lacks it.
@@ -35,11 +29,13 @@ impl Setup {
             *from != to && !self.needs_stop(to) && [*from, to].iter().all(|it| it.protocols() == [Protocol::Classic])
         };
         let old = self.assignor.filter(is_listed).and_then(|from| self.client.setting(from));
-        Some(match (old, new.strip_suffix(']')) {
-            (None, _) => new.to_owned(),
-            (Some((_, old)), Some(list)) => format!("{list},{}", old.trim_start_matches('[')),
-            (Some((_, old)), None) => format!("{new},{old}"),
-        })
+        Some(old.map_or_else(|| new.to_owned(), |(_, old)| self.client.join_assignors(new, old)))
+    }
+
+    /// The setting as a line of the client's code or properties.
+    fn statement(self, to: Assignor) -> Option<String> {
+        let (name, _) = self.client.setting(to)?;
+        Some(format!("{}{}", self.prefix(), self.client.statement(name, &self.value(to)?)))
     }
 
     /// Whether no rolling restart leads to that assignor.
@@ -59,8 +55,8 @@ impl Setup {
     pub(crate) fn effort(self, to: Assignor) -> &'static str {
         match to {
             _ if !to.is_built_in() => "a Java class, and a rolling restart",
-            // The coordinator uses the assignor that most members ask for, and by default they ask for none.
-            Assignor::ServerRange => "a setting, and one restart",
+            // The coordinator uses the assignor that most members ask for. By default, only franz-go asks for one.
+            Assignor::ServerRange if self.client != Client::FranzGo => "a setting, and one restart",
             _ if self.needs_stop(to) => "a setting, and a stop of all members",
             _ => "a setting, and a rolling restart",
         }
@@ -68,7 +64,7 @@ impl Setup {
 
     /// The setting for people to copy; `None` if the client lacks the assignor.
     pub(crate) fn instruction(self, to: Assignor) -> Option<String> {
-        let setting = format!("{}{}={}", self.prefix(), self.client.setting(to)?.0, self.value(to)?);
+        let setting = self.statement(to)?.trim_end_matches(',').to_owned();
         Some(match (Self { client: Client::Librdkafka, ..self }).value(to) {
             _ if self.client.knows_value(to) => setting,
             Some(other) => format!("{setting} (Java) or {other} (librdkafka)"),
@@ -76,10 +72,11 @@ impl Setup {
         })
     }
 
-    /// The same as lines of a properties file, with the way back.
+    /// The same as lines to paste, with the way back.
     pub(crate) fn settings(self, to: Assignor) -> Vec<String> {
-        let Some(((name, _), value)) = self.client.setting(to).zip(self.value(to)) else { return Vec::new() };
-        let mut lines: Vec<String> = self.cautions(to).map(|caution| format!("# {caution}")).collect();
+        let Some(statement) = self.statement(to) else { return Vec::new() };
+        let sign = self.client.comment_sign();
+        let mut lines: Vec<String> = self.cautions(to).map(|caution| format!("{sign} {caution}")).collect();
         if !self.client.knows_value(to) {
             lines.extend(
                 Self { client: Client::Librdkafka, ..self }
@@ -87,17 +84,21 @@ impl Setup {
                     .map(|other| format!("# For librdkafka, the value is {other}")),
             );
         }
-        lines.push(format!("{}{name}={value}", self.prefix()));
+        lines.push(statement);
         let back = self.assignor.and_then(|from| Self { assignor: Some(to), ..self }.value(from));
-        lines.extend(back.map(|back| format!("# To go back: {back}")));
+        lines.extend(back.map(|back| format!("{sign} To go back: {back}")));
         lines
     }
 
     /// What the switch needs or breaks, in sentences.
     pub(crate) fn cautions(self, to: Assignor) -> impl Iterator<Item = &'static str> {
         let breaks_joins = self.assignor.is_some_and(Assignor::is_range) && !to.is_range() && self.topics > 1;
-        let may_need_stop =
-            self.client == Client::Unknown && Self { client: Client::Librdkafka, ..self }.needs_stop(to);
+        let may_need_stop = self.client == Client::Unknown
+            && Client::Librdkafka.setting(to).is_some()
+            && Self { client: Client::Librdkafka, ..self }.needs_stop(to);
+        // The class that follows a plan is cooperative, too.
+        let becomes_eager = self.assignor == Some(Assignor::CooperativeSticky)
+            && !matches!(to, Assignor::CooperativeSticky | Assignor::LagBalanced);
         let stop = match self.client {
             Client::FranzGo => "Stop all members first: in a rolling restart, partitions can have two owners.",
             Client::KafkaPython { .. } => "Stop all members first: kafka-python cannot list both assignors.",
@@ -109,9 +110,11 @@ impl Setup {
         let cautions = [
             (breaks_joins, "Do not switch if the application joins topics by partition number, which needs range."),
             (self.needs_stop(to), stop),
+            (becomes_eager, "Rebalances become eager: each one pauses all partitions."),
+            // KAFKA-20434
             (
-                self.assignor == Some(Assignor::CooperativeSticky) && to != Assignor::CooperativeSticky,
-                "Rebalances become eager: each one pauses all partitions.",
+                self.has_static_members && to.protocols() == [Protocol::Consumer],
+                "Before Kafka 4.4, a restarted static member keeps the old assignor: keep it down until its session ends.",
             ),
             (
                 needs_second_restart,
@@ -143,12 +146,12 @@ mod tests {
             (Client::Aiokafka, Assignor::RoundRobin, "[RoundRobinPartitionAssignor,RangePartitionAssignor]".to_owned()),
         ];
         for (client, to, value) in cases {
-            let setup = Setup { client, assignor: Some(Assignor::Range), is_connect: false, topics: 1 };
+            let setup = Setup { client, assignor: Some(Assignor::Range), topics: 1, ..Setup::default() };
             assert_eq!(setup.value(to), Some(value));
             assert_eq!(setup.cautions(to).count(), usize::from(to == Assignor::CooperativeSticky));
         }
-        let from = |client, assignor| Setup { client, assignor: Some(assignor), is_connect: false, topics: 1 };
-        let (python, go) = (Client::KafkaPython { major: 3 }, Client::FranzGo);
+        let from = |client, assignor| Setup { client, assignor: Some(assignor), topics: 1, ..Setup::default() };
+        let (python, go) = (Client::KafkaPython { version: (3, 0) }, Client::FranzGo);
         for (setup, to) in [
             (from(python, Assignor::Range), Assignor::CooperativeSticky),
             (from(go, Assignor::CooperativeSticky), Assignor::RoundRobin),
@@ -159,7 +162,7 @@ mod tests {
             let mut cautions = from(client, Assignor::Range).cautions(Assignor::CooperativeSticky);
             assert!(cautions.next().is_some_and(|it| it.contains("second rolling restart")));
         }
-        let connect = Setup { client: Client::Java, assignor: Some(Assignor::Range), is_connect: true, topics: 2 };
+        let connect = Setup { runtime: Runtime::Connect, topics: 2, ..from(Client::Java, Assignor::Range) };
         assert!(connect.instruction(Assignor::RoundRobin).unwrap().starts_with("consumer.override.partition."));
         assert!(connect.cautions(Assignor::RoundRobin).any(|it| it.contains("joins topics")));
     }
@@ -172,5 +175,53 @@ mod tests {
             ["partition.assignment.strategy=roundrobin,range", "# To go back: range,roundrobin"]
         );
         assert!(setup(Assignor::CooperativeSticky).settings(Assignor::RoundRobin)[1].contains("become eager"));
+    }
+
+    #[test]
+    fn a_setting_is_written_in_the_language_of_its_client() {
+        let setup = |client, from| Setup { client, assignor: Some(from), ..Setup::default() };
+        let cases = [
+            (
+                Client::Sarama,
+                "config.Consumer.Group.Rebalance.GroupStrategies = \
+                 []sarama.BalanceStrategy{sarama.NewBalanceStrategyRoundRobin(),sarama.NewBalanceStrategyRange()}",
+            ),
+            (Client::FranzGo, "kgo.Balancers(kgo.RoundRobinBalancer(),kgo.RangeBalancer()),"),
+            (
+                Client::KafkaGo,
+                "GroupBalancers: []kafka.GroupBalancer{kafka.RoundRobinGroupBalancer{},kafka.RangeGroupBalancer{}},",
+            ),
+        ];
+        for (client, statement) in cases {
+            let lines = setup(client, Assignor::Range).settings(Assignor::RoundRobin);
+            assert_eq!(lines[0], statement);
+            assert!(lines[1].starts_with("// To go back"), "{lines:?}");
+        }
+        let on_broker = setup(Client::FranzGo, Assignor::Uniform);
+        assert_eq!(on_broker.instruction(Assignor::ServerRange).unwrap(), "kgo.Balancers(kgo.RangeBalancer())");
+        assert_eq!(on_broker.effort(Assignor::ServerRange), "a setting, and a rolling restart");
+        let spring = Setup { runtime: Runtime::Spring, ..setup(Client::Java, Assignor::Uniform) };
+        assert_eq!(
+            spring.instruction(Assignor::ServerRange).unwrap(),
+            "spring.kafka.consumer.properties.group.remote.assignor=range"
+        );
+        let session = |client: Client| client.statement(client.dialect().session_timeout, "45000");
+        assert_eq!(session(Client::Sarama), "config.Consumer.Group.Session.Timeout = 45000 * time.Millisecond");
+        assert_eq!(session(Client::KafkaJs), "sessionTimeout: 45000,");
+        assert_eq!(Client::Aiokafka.statement("enable_auto_commit", "true"), "enable_auto_commit=True");
+        assert_eq!(Client::Sarama.statement("retention.ms", "60000"), "retention.ms=60000");
+    }
+
+    #[test]
+    fn a_caution_is_given_only_where_it_holds() {
+        for client in [Client::Java, Client::Unknown] {
+            let cooperative = Setup { client, assignor: Some(Assignor::CooperativeSticky), ..Setup::default() };
+            assert_eq!(cooperative.cautions(Assignor::LagBalanced).count(), 0);
+        }
+        for has_static_members in [false, true] {
+            let setup = Setup { assignor: Some(Assignor::Uniform), has_static_members, ..Setup::default() };
+            let mut cautions = setup.cautions(Assignor::ServerRange);
+            assert_eq!(cautions.any(|caution| caution.contains("until its session ends")), has_static_members);
+        }
     }
 }

@@ -7,6 +7,7 @@ use clap::{Args as ClapArgs, Parser, Subcommand};
 
 use super::config::Provenance;
 use super::parse::{bytes, wait};
+use crate::assign::stack::Stack;
 use crate::health::rule_book::GroupRule;
 use crate::tui::{ColourWish, Profile};
 use common::CLUSTER;
@@ -68,13 +69,17 @@ pub struct Args {
     /// Keep open incidents and learned limits in this file across restarts. Only one process at a time writes the file.
     #[arg(long, global = true, value_name = "FILE", help_heading = "Configuration")]
     pub(super) state: Option<PathBuf>,
+    /// What the groups' consumers run, if a custom client id hides it: java, spring, connect, librdkafka, sarama, franz-go,
+    /// kafka-go, kafkajs, kafka-python or aiokafka. Forecasts and settings then fit that client.
+    #[arg(long, global = true, value_name = "CLIENT", help_heading = "Configuration")]
+    pub(super) assume_client: Option<Stack>,
     /// The value of `replay --open`.
     #[arg(skip)]
     pub(super) open: Option<String>,
     /// Where each setting comes from.
     #[arg(skip)]
     pub(super) provenance: Provenance,
-    /// The owners, runbooks and limits of silence from the configuration file.
+    /// The owners, runbooks, clients and limits of silence from the configuration file.
     #[arg(skip)]
     pub(super) other_rules: Vec<GroupRule>,
     /// If `-P` selects several profiles: the same command line with each of them, or why it has no meaning there.

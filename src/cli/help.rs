@@ -34,8 +34,9 @@ const MAIN_FLAGS: [(&str, &str); 8] = [
 ];
 
 /// The flags that `--help` only names, because a first look needs none of them.
-const RARE_FLAGS: [&str; 18] = [
+const RARE_FLAGS: [&str; 19] = [
     "advice",
+    "assume-client",
     "assume-reset",
     "color",
     "drain-within",

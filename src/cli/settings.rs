@@ -52,7 +52,7 @@ pub(super) struct Settings {
 
 impl Settings {
     pub(super) fn of(args: &mut Args) -> Result<Self, UsageError> {
-        let (provenance, state) = (args.provenance.clone(), args.state.clone());
+        let (provenance, state, stack) = (args.provenance.clone(), args.state.clone(), args.assume_client);
         let (owners, mut other_rules) = (std::mem::take(&mut args.owners), std::mem::take(&mut args.other_rules));
         let is_demo = matches!(args.command, Some(Command::Demo(_)));
         let flags = CommonFlags::of(args);
@@ -80,6 +80,10 @@ impl Settings {
         }
         let owners = selected_owners(&owners, &other_rules)?;
         rules.extend(std::mem::take(&mut preferences.thresholds.rules).iter().map(GroupRule::from).chain(other_rules));
+        // The last rule wins, as a flag does over the file.
+        if stack.is_some() {
+            rules.push(GroupRule { stack, ..GroupRule::naming(glob("*")?) });
+        }
         let mut rules = RuleBook::new(preferences.thresholds.default, rules, owners);
         rules.has_default_reset = provenance.has_reset;
         rules.has_default_abandoned_after |= provenance.origin_of("thresholds.abandoned-after").is_some();
@@ -176,7 +180,7 @@ fn hide_owners(selected: &[String], rules: &mut Vec<GroupRule>) -> Result<(), Us
     }
     rules.retain_mut(|rule| {
         rule.ownership = Ownership::default();
-        rule.max_silence.is_some()
+        rule.max_silence.is_some() || rule.stack.is_some()
     });
     Ok(())
 }

@@ -9,6 +9,7 @@ use globset::Glob;
 
 use super::evidence::Limit;
 use super::{Reset, Rule, Rules, Thresholds};
+use crate::assign::stack::Stack;
 use crate::model::Name;
 use crate::model::pattern::{LazyGlob, Pattern};
 
@@ -46,19 +47,21 @@ pub(crate) struct GroupRule {
     pub abandoned_after: Option<Duration>,
     pub max_silence: Option<Duration>,
     pub reset: Option<Reset>,
+    pub stack: Option<Stack>,
     pub ownership: Ownership,
 }
 
 impl GroupRule {
     /// A rule that only names its groups, as `--group` does.
     pub(crate) fn naming(groups: Glob) -> Self {
-        let (lag, time_lag, abandoned_after, max_silence, reset, ownership) = Default::default();
-        Self { groups: Arc::new(groups.into()), lag, time_lag, abandoned_after, max_silence, reset, ownership }
+        let (lag, time_lag, abandoned_after, max_silence, reset, stack, ownership) = Default::default();
+        Self { groups: Arc::new(groups.into()), lag, time_lag, abandoned_after, max_silence, reset, stack, ownership }
     }
 
     /// Whether it singles its groups out. That a team owns a group does not say that the group is in use.
     fn singles_out_groups(&self) -> bool {
-        let sets_something_else = self.reset.is_some() || self.ownership != Ownership::default();
+        let sets_something_else =
+            self.reset.is_some() || self.stack.is_some() || self.ownership != Ownership::default();
         self.groups.text() != "*" && (self.has_limit() || !sets_something_else)
     }
 
@@ -82,6 +85,8 @@ pub(crate) struct GroupSettings {
     pub reset: Option<Reset>,
     /// Its own file has `auto.offset.reset=by_duration`.
     pub reset_by_duration: Option<Duration>,
+    /// What its consumers run, whatever their client ids say.
+    pub stack: Option<Stack>,
     /// The user has singled it out, by any pattern but `*`.
     pub is_named: bool,
     /// Its `time_lag` is its own, and so exact.
@@ -105,6 +110,8 @@ pub(crate) struct OwnGroup {
     pub reset: Option<Reset>,
     pub reset_by_duration: Option<Duration>,
     pub reads_committed: Option<bool>,
+    /// Set if the kind of the file reveals it.
+    pub stack: Option<Stack>,
 }
 
 #[derive(Debug, Default)]
@@ -169,6 +176,7 @@ impl RuleBook {
         GroupSettings {
             reset: settings.reset.or(own.and_then(|own| own.reset)),
             reset_by_duration: own.and_then(|own| own.reset_by_duration),
+            stack: settings.stack.or(own.and_then(|own| own.stack)),
             has_abandoned_after: settings.has_abandoned_after || self.has_default_abandoned_after,
             ..settings
         }
@@ -205,6 +213,7 @@ impl RuleBook {
             max_silence: last().find_map(|it| it.max_silence),
             reset: last().find_map(|it| it.reset),
             reset_by_duration: None,
+            stack: last().find_map(|rule| rule.stack),
             is_named: last().any(|it| it.singles_out_groups()),
             has_own_limit: time_lag.is_some(),
             has_abandoned_after: last().any(|it| it.abandoned_after.is_some()),
@@ -265,6 +274,7 @@ mod tests {
             (owned("a*", Some("pay"), None), false),
             (GroupRule { reset: Some(Reset::None), ..rule("a*") }, false),
             (GroupRule { max_silence: Some(Duration::from_secs(60)), ..owned("a*", Some("pay"), None) }, true),
+            (GroupRule { stack: Some(Stack::SPRING), ..rule("a*") }, false),
             (GroupRule { lag: Some(5), ..rule("*") }, false),
             (rule("a*"), true),
         ] {

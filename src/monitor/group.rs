@@ -106,6 +106,7 @@ pub(super) fn build(
     view.hidden = hidden::hidden(&view, group, facts);
     let (membership, speeds) = (layout.membership, evidence.members);
     view.lazy_plan.start = start;
+    view.lazy_advice.consumers.named = settings.stack;
     let keeps_up = detail == Detail::Figures && keeping_up::summarize(&mut view, layout, &speeds);
     if !keeps_up {
         // The past needs no plans.

@@ -4,6 +4,7 @@
 pub(crate) mod advice;
 pub(crate) mod assessment;
 mod breakdown;
+mod consumers;
 mod context;
 mod delta;
 mod events;

@@ -5,7 +5,7 @@ use crate::health::what_changed::{Observation, Observed};
 use crate::health::{Change, Drain};
 use crate::look::Look;
 use crate::model::Wall;
-use crate::monitor::advice::Advice;
+use crate::monitor::advice::{Advice, Setting};
 use crate::monitor::plan::Loads;
 use crate::monitor::view::{Fit, GroupView, PlanView};
 use crate::wording::figures::{capital, count, plural};
@@ -106,7 +106,9 @@ pub(crate) fn commands(group: &GroupView) -> Vec<(&'static str, String)> {
     let given = commands.into_iter().chain(lines).filter_map(|(label, text)| Some((label, text?.to_owned())));
     let mut all: Vec<_> = given.collect();
     if all.is_empty() {
-        let settings = first.found.settings.iter().filter_map(|it| Some(format!("{}={}", it.name, it.value.as_ref()?)));
+        let client = group.client();
+        let statement = |setting: &Setting| Some(client.statement(setting.name, setting.value.as_ref()?));
+        let settings = first.found.settings.iter().filter_map(statement);
         all.extend(settings.map(|setting| ("set", setting)));
     }
     all

@@ -22,6 +22,7 @@ const UNEQUAL: f64 = 1.1;
 pub(crate) struct Planned<'a> {
     pub group: &'a Name,
     pub basis: &'a Basis,
+    pub setup: Setup,
     pub plan: &'a PlanView,
     pub drain_range: Option<(Duration, Duration)>,
     pub partial: Option<&'a PartialCure>,
@@ -52,6 +53,7 @@ pub(crate) fn of_shown(group: &GroupView) -> Option<String> {
     Some(properties(&Planned {
         group: &group.id,
         basis,
+        setup: group.setup(),
         plan,
         drain_range: group.planned_drain_range(),
         owners: owners.collect(),
@@ -62,7 +64,7 @@ pub(crate) fn of_shown(group: &GroupView) -> Option<String> {
 }
 
 pub(crate) fn properties(planned: &Planned<'_>) -> String {
-    let Planned { basis, plan, .. } = *planned;
+    let Planned { basis, setup, plan, .. } = *planned;
     let moves = plural(plan.moves, "move");
     let drains = planned.drain_range.map_or_else(|| plan.drains.group.to_string(), likely_time);
     let effect = planned.partial.map_or_else(|| format!("drain time {drains}"), ToString::to_string);
@@ -77,7 +79,7 @@ pub(crate) fn properties(planned: &Planned<'_>) -> String {
         comments.push("The members differ in speed, and their ids do not tell them apart after a restart.".to_owned());
         comments.push("Set lagtop.member on each one to its name below.".to_owned());
     }
-    let (setup, prefix) = (basis.setup(), basis.setup().prefix());
+    let prefix = setup.prefix();
     comments.extend(setup.cautions(Assignor::LagBalanced).map(str::to_owned));
     comments.extend(planned.drawbacks.iter().map(|drawback| format!("{}.", capital(drawback))));
     // The old assignor stays in the list, so one rolling restart leads back to it.
@@ -89,7 +91,7 @@ pub(crate) fn properties(planned: &Planned<'_>) -> String {
     for text in comments {
         let _ = writeln!(out, "{}", comment(&text));
     }
-    let _ = writeln!(out, "{prefix}partition.assignment.strategy={}", strategy(basis));
+    let _ = writeln!(out, "{prefix}partition.assignment.strategy={}", strategy(setup));
     for (number, (set, name)) in (1..).zip(sets(planned).iter().zip(names).filter(|(set, _)| !set.is_empty())) {
         if let Some((name, _)) = name {
             let _ = writeln!(out, "{prefix}lagtop.plan.{number}.member={}", escaped(name.raw()));
@@ -107,8 +109,8 @@ pub(crate) fn comment(text: &str) -> String {
 }
 
 /// The new class, and the current assignor, which restarted members need until the last one has that class.
-fn strategy(basis: &Basis) -> String {
-    let setup = Setup { client: Client::Java, ..basis.setup() };
+fn strategy(setup: Setup) -> String {
+    let setup = Setup { client: Client::Java, ..setup };
     setup.value(Assignor::LagBalanced).filter(|_| setup.assignor.is_some()).unwrap_or_else(|| {
         let java = "org.apache.kafka.clients.consumer";
         format!("{PLANNED_CLASS},{java}.RangeAssignor,{java}.CooperativeStickyAssignor")

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use super::translation::{Consumer, Translation};
+use crate::assign::stack::Stack;
 use crate::frame::order::Isolation;
 use crate::health::Reset;
 use crate::health::rule_book::OwnGroup;
@@ -11,7 +12,7 @@ use crate::model::Name;
 pub(super) const KEYS: [&str; 3] = ["group.id", "auto.offset.reset", "isolation.level"];
 
 /// Takes the settings out of a file that names a group. None is needed to connect, so a bad one is only a warning.
-pub(super) fn extract(file: &mut Translation<'_>) -> Option<Consumer> {
+pub(super) fn extract(file: &mut Translation<'_>, stack: Option<Stack>) -> Option<Consumer> {
     let [id, reset, isolation] = KEYS;
     let mut lines = Vec::new();
     let id = setting(file, id, &mut lines, |id| Some(Name::new(id)))?;
@@ -23,7 +24,7 @@ pub(super) fn extract(file: &mut Translation<'_>) -> Option<Consumer> {
     let isolation =
         setting(file, isolation, &mut lines, |level| <Isolation as clap::ValueEnum>::from_str(level, true).ok());
     let reads_committed = isolation.map(|level| level == Isolation::ReadCommitted);
-    Some(Consumer { group: OwnGroup { id, reset, reset_by_duration, reads_committed }, lines })
+    Some(Consumer { group: OwnGroup { id, reset, reset_by_duration, reads_committed, stack }, lines })
 }
 
 #[derive(Debug, PartialEq)]

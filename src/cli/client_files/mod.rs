@@ -32,6 +32,7 @@ use translation::{Client, Translation};
 use super::error::UsageError;
 use super::input::locate_property;
 use super::property::{ClientFile, PropertyValue, is_one_of};
+use crate::assign::stack::Stack;
 use crate::kafka::is_known_property;
 use crate::model::name::safe;
 use crate::text_file::read_bytes;
@@ -62,15 +63,15 @@ pub(super) fn read(
     let malformed = |error: Malformed| UsageError::Other(format!("{name}, line {}: {}", error.line, error.cause));
     let default = if matches!(file, ClientFile::Any(_)) { Dialect::Java } else { Dialect::Librdkafka };
     let folder = file.path().parent().unwrap_or(Path::new(""));
-    let (spring::Application { mut entries, origins, warnings, stand_ins }, dialect) =
-        if spring::is_spring(file.path(), &bytes) {
-            let application = spring::read(file.path(), &bytes, variables);
-            (application.map_err(|error| UsageError::Other(safe(&error.to_string()).into_owned()))?, Dialect::Java)
-        } else {
-            let (entries, dialect) = syntax::read(&bytes, default).map_err(malformed)?;
-            syntax::check_lines(&entries, false).map_err(malformed)?;
-            (spring::Application { entries, ..Default::default() }, dialect)
-        };
+    let is_spring = spring::is_spring(file.path(), &bytes);
+    let (spring::Application { mut entries, origins, warnings, stand_ins }, dialect) = if is_spring {
+        let application = spring::read(file.path(), &bytes, variables);
+        (application.map_err(|error| UsageError::Other(safe(&error.to_string()).into_owned()))?, Dialect::Java)
+    } else {
+        let (entries, dialect) = syntax::read(&bytes, default).map_err(malformed)?;
+        syntax::check_lines(&entries, false).map_err(malformed)?;
+        (spring::Application { entries, ..Default::default() }, dialect)
+    };
     let is_empty = entries.is_empty();
     // Going on would mean plaintext, whatever the file says.
     if is_empty && overrides.protocol.is_none() && !overrides.by_token {
@@ -87,7 +88,7 @@ pub(super) fn read(
     let mut translation = Translation::new(entries, &name, folder, variables);
     translation.origins = origins;
     translation.client.warnings = warnings.iter().map(|warning| safe(warning).into_owned()).collect();
-    translation.client.consumer = consumer::extract(&mut translation);
+    translation.client.consumer = consumer::extract(&mut translation, is_spring.then_some(Stack::SPRING));
     match dialect {
         Dialect::Java => {
             // A store does not open with an encrypted password, and the encryption is what the user must hear of.

@@ -32,6 +32,13 @@ fn translated(bytes: impl AsRef<[u8]>) -> String {
 }
 
 #[test]
+fn only_springs_file_reveals_what_its_group_runs() {
+    let stack = |text: &str| client(text, Overrides::default()).unwrap().consumer.unwrap().group.stack;
+    assert_eq!(stack("spring.kafka.bootstrap-servers=b:1\nspring.kafka.consumer.group-id=g"), Some(Stack::SPRING));
+    assert_eq!(stack("bootstrap.servers=b:1\ngroup.id=g"), None);
+}
+
+#[test]
 fn each_login_is_translated() {
     let login =
         |module: &str, options: &str| translated(format!("{SASL}sasl.jaas.config={module} required {options};"));

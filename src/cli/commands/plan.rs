@@ -87,6 +87,12 @@ fn read(
         if !selection.group(saved.group.raw()) {
             say(&format!("--input {name} has only group {}; --group is ignored", saved.group));
         }
+        if let Some(named) = settings.rules.of(&saved.group).stack
+            && members.stack.replace(named).unwrap_or_else(|| saved.basis.stack()) != named
+        {
+            // It was chosen for another client.
+            members.held = None;
+        }
         members.held.take_if(|_| args.assume_reset.is_some_and(|reset| reset != saved.basis.reset));
         let basis = match args.assume_reset {
             Some(reset) if std::mem::take(&mut members.is_start_unknown) => saved.basis.starting_at(reset),
@@ -104,9 +110,10 @@ fn read(
     let (id, group) = only.ok_or_else(|| error(&format!("of its groups, name one with --group: {all}")))?;
     let id = args.group.as_deref().filter(|_| is_alone && group.is_unnamed).map_or(id, Name::new);
     let reset = settings.rules.of(&id).reset.or(settings.provenance.has_reset.then_some(settings.preferences.reset));
+    let stack = settings.rules.of(&id).stack.or_else(|| group.stack());
     let new_members = if group.has_owners() { 0 } else { std::mem::take(more_members) };
     let saved = group.into_saved(id, usize::try_from(new_members).unwrap_or(0)).map_err(|cause| error(&cause))?;
-    let members = MemberDetails::from_ids(&saved.basis.input.members);
+    let members = MemberDetails { stack, ..MemberDetails::from_ids(&saved.basis.input.members) };
     let basis = match reset {
         Some(reset) => saved.basis.with_reset(reset),
         None => describe::with_unknown_reset(saved.basis.with_reset(settings.preferences.reset)),
@@ -176,9 +183,9 @@ fn saved(outcome: &Outcome, name: &str) -> anyhow::Result<(Saved, MemberDetails)
     };
     let names = MemberNames(group.members.iter().map(|member| (member.id.clone(), member.name())).collect());
     let options = (!group.advice().is_empty()).then(|| group.options().clone());
-    let (held, client) = (group.held().cloned(), Some(group.client()));
+    let (held, stack) = (group.held().cloned(), Some(group.stack()));
     let (capacity_errors, is_start_unknown) = (group.capacity_errors(), group.possible_backlog().is_some());
-    Ok((saved, MemberDetails { names, capacity_errors, held, options, client, is_start_unknown }))
+    Ok((saved, MemberDetails { names, capacity_errors, held, options, stack, is_start_unknown }))
 }
 
 fn why_not(group: &GroupView) -> String {

@@ -8,6 +8,7 @@ use globset::Glob;
 use serde::de::{self, Deserialize, Deserializer, SeqAccess, Visitor};
 
 use super::keys::parse_choice;
+use crate::assign::stack::Stack;
 use crate::cli::parse;
 use crate::collector;
 use crate::health::rule_book::{GroupRule, Ownership};
@@ -72,6 +73,8 @@ struct OfGroups {
     abandoned_after: Option<Duration>,
     #[serde(default, deserialize_with = "choice")]
     assume_reset: Option<Reset>,
+    #[serde(default, deserialize_with = "client")]
+    assume_client: Option<Stack>,
     #[serde(default, deserialize_with = "longer_than")]
     max_silence: Option<Duration>,
     #[serde(default, deserialize_with = "words")]
@@ -87,7 +90,7 @@ impl OfGroups {
     }
 
     fn has_other_keys(&self) -> bool {
-        self.max_silence.is_some() || self.owner.is_some() || self.runbook.is_some()
+        self.max_silence.is_some() || self.assume_client.is_some() || self.owner.is_some() || self.runbook.is_some()
     }
 }
 
@@ -111,16 +114,15 @@ impl Thresholds {
 
     /// Removes the rules, and returns them with all their keys and without compiling their globs.
     pub(in crate::cli) fn take_lazy_rules(&mut self) -> Vec<GroupRule> {
-        let rule = |OfGroups { groups, lag, time_lag, abandoned_after, assume_reset, max_silence, owner, runbook }| {
-            GroupRule {
-                lag,
-                time_lag,
-                abandoned_after,
-                max_silence,
-                reset: assume_reset,
-                ownership: Ownership { owner, runbook },
-                ..GroupRule::naming(groups)
-            }
+        let rule = |of: OfGroups| GroupRule {
+            lag: of.lag,
+            time_lag: of.time_lag,
+            abandoned_after: of.abandoned_after,
+            max_silence: of.max_silence,
+            reset: of.assume_reset,
+            stack: of.assume_client,
+            ownership: Ownership { owner: of.owner, runbook: of.runbook },
+            ..GroupRule::naming(of.groups)
         };
         std::mem::take(&mut self.groups).into_iter().map(rule).collect()
     }
@@ -129,6 +131,7 @@ impl Thresholds {
     pub(in crate::cli) fn other_rules(&self) -> Vec<GroupRule> {
         let rule = |of: &OfGroups| GroupRule {
             max_silence: of.max_silence,
+            stack: of.assume_client,
             ownership: Ownership { owner: of.owner.clone(), runbook: of.runbook.clone() },
             ..GroupRule::naming(of.groups.clone())
         };
@@ -152,7 +155,7 @@ fn of_groups<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<OfGroups>, D::Err
                 if !of.has_thresholds() && !of.has_other_keys() {
                     let glob = safe(of.groups.glob()).into_owned();
                     let cause = "has no threshold: write lag, time-lag, abandoned-after, max-silence, assume-reset, \
-                                 owner or runbook";
+                                 assume-client, owner or runbook";
                     return Err(de::Error::custom(format!("match \"{glob}\" {cause}")));
                 }
                 tables.push(of);
@@ -196,6 +199,10 @@ fn longer_than<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Duration>, D
 
 fn choice<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Reset>, D::Error> {
     text(from, "a text in quotes", parse_choice)
+}
+
+fn client<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Stack>, D::Error> {
+    text(from, "a client such as \"sarama\"", |name| name.parse::<Stack>().map_err(|error| error.to_string()))
 }
 
 /// Key bindings, such as `filter = "f"`, `detail = ["i", "F3"]` or `pause = []`.

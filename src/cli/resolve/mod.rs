@@ -35,7 +35,8 @@ const WITHOUT_CONFIG: [&str; 4] = ["themes", "completions", "man", "example"];
 /// In these commands, `--group` and `--topic` name the subject. The file's selection is no default for that.
 const WITH_SUBJECT: [&str; 2] = ["plan", "hash"];
 
-/// The commands that judge groups, and so have a use for `--state`. `lagtop` is the dashboard, and `show` lists its settings.
+/// The commands that judge groups, and so have a use for `--state` and `--assume-client`. `lagtop` is the dashboard, and
+/// `show` lists its settings.
 const WITH_STATE: [&str; 10] =
     ["lagtop", "show", "check", "demo", "events", "exporter", "plan", "replay", "report", "snapshot"];
 
@@ -99,6 +100,9 @@ fn resolve(words: Vec<OsString>, environment: Environment<'_>) -> Result<Args, R
     let name = line.command.get_name();
     if line.has("owners") && !WITH_OWNERS.contains(&name) {
         return Err(UsageError::Other(format!("--owner has no use with lagtop {name}; leave it out")).into());
+    }
+    if line.has("assume_client") && !WITH_STATE.contains(&name) {
+        return Err(UsageError::Other(format!("--assume-client has no use with lagtop {name}; leave it out")).into());
     }
     add_variables(&mut line, environment)?;
     if WITHOUT_CONFIG.contains(&name) {

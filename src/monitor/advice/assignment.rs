@@ -22,8 +22,7 @@ fn switching(case: &Case<'_>, found: Found, to: Assignor) -> Found {
     let client = case.client;
     let found = found.figure("assignor", &Name::new(to.kafka_name()));
     let topics = case.partitions.chunk_by(|a, b| a.topic == b.topic).count();
-    // The framework renames the setting later.
-    let setup = Setup { client, assignor: case.assignor(), is_connect: false, topics };
+    let setup = Setup { client, assignor: case.assignor(), topics, ..case.setup() };
     let Some(((name, _), value)) = client.setting(to).zip(setup.value(to)) else { return found };
     let setting = if client.knows_value(to) { Setting::is(name, &value) } else { Setting::named(name) };
     let found = setup.cautions(to).fold(found.setting(setting.now(case.assignor.as_ref())), Found::adding);
@@ -93,7 +92,7 @@ pub(super) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
     let found = with_remainder(case, found, row).about(Subject::Load).explained_by(case.more_input());
     let mut found = found.figure("moves", row.moves).figure("more_members", adds);
     if row.approximate {
-        found = found.adding("This is approximate: the client assigns differently than Java.");
+        found = found.adding("This is approximate: no known client assigns as this group does.");
     }
     let found = switching(case, found.figure("largest_lag", now).figure("planned_largest_lag", then), assignor);
     Some(found.figures([("nearest_largest_lag", case.planner.nearest().map(|(.., lag)| lag))]))
@@ -187,6 +186,7 @@ fn small_topics(case: &Case<'_>) -> Option<Found> {
     let idle = Some(case.members.iter().filter(left_out).count()).filter(|idle| *idle > 0)?;
     let switch = case.recommended_switch().and_then(|row| row.change.reassignment());
     let listed = switch.map(|question| question.assignor).filter(|assignor| assignor.is_built_in());
+    let fails = |assignor| case.basis.as_ref().is_some_and(|basis| client.may_fail(assignor, &basis.input));
     let better = match own {
         _ if client == Client::KafkaGo => None,
         Assignor::Range if listed.is_some() => listed,
@@ -196,7 +196,7 @@ fn small_topics(case: &Case<'_>) -> Option<Found> {
         {
             Some(Assignor::CooperativeSticky)
         }
-        Assignor::Range => Some(Assignor::RoundRobin),
+        Assignor::Range if !fails(Assignor::RoundRobin) => Some(Assignor::RoundRobin),
         Assignor::ServerRange => Some(Assignor::Uniform),
         _ => return None,
     };
@@ -206,9 +206,11 @@ fn small_topics(case: &Case<'_>) -> Option<Found> {
             let text = format!("Switch to the {better} assignor, to use the {members} that range leaves out.");
             switching(case, Found::new(text).row(Change::Assignor(better, 0)), better)
         }
-        None => Found::new(format!(
-            "Use one group per topic: kafka-go's balancers deal each topic by itself and leave {members} idle."
-        )),
+        None => {
+            let why = format!("kafka-go's balancers deal each topic by itself, and leave {members} idle");
+            Found::because(why, "Use one group per topic, and copy this group's offsets to each one before it starts")
+                .adding(&case.new_group_start())
+        }
     };
     let found = found.about(Subject::IdleMembers);
     Some(found.figure("idle", idle).figure("members", case.members.len()).figure("partitions", case.partitions.len()))

@@ -5,6 +5,7 @@ use std::sync::LazyLock;
 use regex::RegexSet;
 
 use super::Found;
+use crate::assign::stack::Runtime;
 use crate::health::verdict::rules;
 use crate::model::Name;
 use crate::monitor::view::GroupView;
@@ -12,7 +13,8 @@ use crate::monitor::view::GroupView;
 #[derive(Debug)]
 pub(super) struct Framework {
     /// A regular expression for any of `group ID`, `client ID`, `assignor NAME`, `topic NAME` (the one that decides the
-    /// verdict), and `standalone` (commits without members).
+    /// verdict), and `standalone` (commits without members). If the runtime is known, `connect` or `spring TOPIC` is
+    /// tried, too.
     pattern: &'static str,
     /// The setting for the number of members.
     pub member_count: Option<&'static str>,
@@ -40,8 +42,14 @@ pub(super) enum Delay {
 }
 
 macro_rules! prefixed {
+    ($prefix:literal) => {
+        prefixed!($prefix: "max.poll.interval.ms", "max.poll.records", "session.timeout.ms", "group.instance.id",
+            "partition.assignment.strategy", "group.remote.assignor", "auto.offset.reset", "enable.auto.commit")
+    };
     ($prefix:literal: $($name:literal),*) => { &[$(($name, concat!($prefix, $name))),*] };
 }
+
+const RETRY_DELAY: Option<Delay> = Some(Delay::ByDesign("A retry topic waits on purpose"));
 
 const PLAIN: Framework = Framework {
     pattern: "",
@@ -54,14 +62,16 @@ const PLAIN: Framework = Framework {
     buffers: false,
 };
 
+const SPRING: Framework =
+    Framework { pattern: "^spring ", settings: prefixed!("spring.kafka.consumer.properties."), ..PLAIN };
+
 /// The first one that matches counts.
 static FRAMEWORKS: &[Framework] = &[
     // A sink of Kafka Connect
     Framework {
-        pattern: "^client connector-consumer-|^group connect-",
+        pattern: "^client connector-consumer-|^group connect-|^connect$",
         member_count: Some("tasks.max"),
-        settings: prefixed!("consumer.override.": "max.poll.interval.ms", "max.poll.records", "session.timeout.ms",
-            "partition.assignment.strategy", "auto.offset.reset"),
+        settings: prefixed!("consumer.override."),
         status: Some(("connect-", "the connector's status (GET /connectors/NAME/status)")),
         hides_failures: true,
         buffers: true,
@@ -75,11 +85,10 @@ static FRAMEWORKS: &[Framework] = &[
         ..PLAIN
     },
     // Spring for Apache Kafka
-    Framework {
-        pattern: "^topic .*-retry(-[0-9]+)?$",
-        waits: Some(Delay::ByDesign("A retry topic waits on purpose")),
-        ..PLAIN
-    },
+    Framework { pattern: "^spring .*-retry(-[0-9]+)?$", waits: RETRY_DELAY, ..SPRING },
+    SPRING,
+    // Other applications name their retry topics in the same way, so the name does not call for Spring's settings.
+    Framework { pattern: "^topic .*-retry(-[0-9]+)?$", waits: RETRY_DELAY, ..PLAIN },
     // A target group of MirrorMaker 2, or a job of Flink or Spark
     Framework { pattern: "^standalone$", waits: Some(Delay::CommitsTrail), ..PLAIN },
 ];
@@ -99,7 +108,12 @@ pub(super) fn of(group: &GroupView) -> &'static Framework {
     let is_standalone = reasons.iter().any(|finding| *finding.reason.declaration() == rules::STANDALONE);
     // Commits that trail the work do not explain a partition that has never had one.
     let may_trail = is_standalone && worst.is_none_or(|row| row.commit.is_some());
-    let signs = signs.chain(may_trail.then(|| "standalone".to_owned()));
+    let runtime = match group.stack().runtime {
+        Runtime::Plain => None,
+        Runtime::Connect => Some("connect".to_owned()),
+        Runtime::Spring => Some(format!("spring {}", worst.map_or("", |row| row.topic.raw()))),
+    };
+    let signs = signs.chain(may_trail.then(|| "standalone".to_owned())).chain(runtime);
     signs.filter_map(|sign| PATTERNS.matches(&sign).iter().next()).min().map_or(&PLAIN, |index| &FRAMEWORKS[index])
 }
 

@@ -9,8 +9,6 @@ use super::observed::BROKER_TROUBLE;
 use super::settling::AWAIT_EFFECT;
 use super::{Advice, Case, Limit, Needed, Planner, Prospects, Provenance, Retention, Surroundings, plan_command};
 use crate::assign::Assignor;
-use crate::assign::client::Client;
-use crate::assign::switch::Setup;
 use crate::health::Verdict;
 use crate::health::rule_book::{GroupSettings, Ownership};
 use crate::health::shared_cause::SharedCause;
@@ -18,6 +16,7 @@ use crate::health::what_changed::{BrokerHistory, Observation, WhatChanged};
 use crate::health::{Direction, Drain, NoDrain, Severity};
 use crate::model::{Name, Topic};
 use crate::monitor::assessment::Assessment;
+use crate::monitor::consumers::Consumers;
 use crate::monitor::memory::GroupMemory;
 use crate::monitor::parallel;
 use crate::monitor::plan::{Change, Options, Outcome, PlanOption, Question, Terms, recommending};
@@ -40,7 +39,8 @@ pub struct LazyAdvice {
     basis: Option<Surroundings>,
     /// With `--advice=false`, the cause is still found.
     is_hidden: bool,
-    /// These four are known also if no advice is given.
+    /// These five are known also if no advice is given.
+    pub(in crate::monitor) consumers: Consumers,
     shared_cause: Option<Arc<SharedCause>>,
     pub(crate) assessment: Assessment,
     what_changed: Option<Arc<WhatChanged>>,
@@ -146,21 +146,6 @@ impl GroupView {
 
     pub(crate) fn set_ownership(&mut self, ownership: Option<Arc<Ownership>>) {
         self.lazy_advice.ownership = ownership;
-    }
-
-    /// The client library of its members or, while it has none, of the last ones.
-    pub(crate) fn client(&self) -> Client {
-        let last =
-            self.rebalances.list.iter().find(|rebalance| rebalance.gone.count > 0).filter(|_| self.members.is_empty());
-        let former = last.into_iter().flat_map(|last| &last.gone.list).map(|gone| &gone.who.client_id);
-        let current = self.members.iter().take(self.members_now()).map(|member| &member.client_id);
-        Client::of_group(current.chain(former), self.assignor.as_ref())
-    }
-
-    /// What a switch of its assignor starts from.
-    pub(crate) fn setup(&self) -> Setup {
-        let setup = self.basis.as_ref().map(|basis| basis.setup()).unwrap_or_default();
-        Setup { client: self.client(), ..setup }
     }
 
     /// The assignor that it uses, if lagtop knows that one.

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use super::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, Remedy, Setting, Subject};
+use crate::assign::client::Client;
 use crate::health::IdleReason;
 use crate::health::rebalances::{CauseKind, GroupEventKind, Rebalance};
 use crate::health::tuning::LEAST_PATIENCE;
@@ -122,6 +123,21 @@ pub(super) fn new_topics(case: &Case<'_>) -> Option<Found> {
     (2 * count > recent(case).count()).then_some(found)
 }
 
+impl Case<'_> {
+    /// Where a new group id starts to read, for advice that leads to one.
+    pub(super) fn new_group_start(&self) -> String {
+        let start = match self.client {
+            Client::Unknown => "most clients start at the end and skip the backlog, and some read all records again",
+            client if client.starts_at_oldest() => "it starts at the oldest record, and processes everything again",
+            _ => "it starts at the end, and skips the backlog",
+        };
+        format!(
+            "A new group id has no commits, so by default {start}. Stop the members, export the offsets with \
+             kafka-consumer-groups.sh --reset-offsets --to-current --export, and give them to the new group with --from-file."
+        )
+    }
+}
+
 pub(crate) const SHARED_GROUP_ID: Remedy = Remedy {
     name: "shared_group_id",
     source: CONSUMER_GROUPS,
@@ -134,7 +150,10 @@ pub(crate) const SHARED_GROUP_ID: Remedy = Remedy {
 };
 
 pub(super) fn shared_group_id(case: &Case<'_>) -> Option<Found> {
-    let action = "Give each application its own group id";
+    let separating = |why| {
+        Found::because(why, "Give each application its own group id, and copy its offsets there first")
+            .adding(&case.new_group_start())
+    };
     let mut subscriptions =
         case.members.iter().filter_map(|member| member.subscription.as_ref()).filter(|_| case.kind.is_consumer());
     let first = subscriptions.find(|topics| !topics.is_empty());
@@ -150,9 +169,7 @@ pub(super) fn shared_group_id(case: &Case<'_>) -> Option<Found> {
     {
         let (topic, other) = (&first[0], &other[0]);
         let why = format!("Some members subscribe to {topic}, others to {other}: probably two applications");
-        return Some(
-            Found::because(why, action).naming([topic, other]).figure("topic", topic).figure("other_topic", other),
-        );
+        return Some(separating(why).naming([topic, other]).figure("topic", topic).figure("other_topic", other));
     }
     // A member that loses a partition may commit it late.
     let is_calm = |at| {
@@ -164,6 +181,6 @@ pub(super) fn shared_group_id(case: &Case<'_>) -> Option<Found> {
     let why = format!("Commits moved back {rewinds} times in {}: probably two writers", duration(TWO_WRITERS.1));
     let is_trouble = case.finding(&rules::REWOUND).is_some();
     (rewinds >= TWO_WRITERS.0 && is_trouble).then(|| {
-        Found::because(why, action).adding("If there is only one, it commits out of order.").figure("rewinds", rewinds)
+        separating(why).adding("If there is only one application, it commits out of order.").figure("rewinds", rewinds)
     })
 }

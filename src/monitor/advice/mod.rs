@@ -33,7 +33,7 @@ pub(crate) mod waiting;
 use std::time::Duration;
 
 use crate::assign::client::Client;
-use crate::assign::switch::CONNECT_PREFIX;
+use crate::assign::stack::{CONNECT_PREFIX, SPRING_PREFIX};
 use crate::health::verdict::rules::{self, Rule};
 use crate::health::what_changed::Observation;
 use crate::model::figures::rate;
@@ -362,7 +362,7 @@ impl Setting {
 
     /// Whether its current value can be seen from outside.
     pub fn is_seen(&self) -> bool {
-        let name = self.name.trim_start_matches(CONNECT_PREFIX);
+        let name = self.name.trim_start_matches(CONNECT_PREFIX).trim_start_matches(SPRING_PREFIX);
         let mut dialects = Client::DIALECTS.into_iter().map(Client::dialect);
         !dialects.any(|names| [names.poll_records, names.auto_commit, Some(names.offset_reset)].contains(&Some(name)))
     }

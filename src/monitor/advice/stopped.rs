@@ -7,7 +7,6 @@ use super::{
     Answers, CONSUMER_GROUPS, COSTLY_RECORDS, Case, Evidence, Found, Remedy, SHARED_LIMIT, STUCK_RECORD, Setting,
     Subject,
 };
-use crate::assign::client::Client;
 use crate::health::Severity;
 use crate::health::membership::lost_listener;
 use crate::health::tuning::{CRASH_LOOP_OWNERS, OVERTAKEN_BY};
@@ -208,9 +207,13 @@ fn unassigned_without_commit(case: &Case<'_>) -> Option<Found> {
     let (first, reset) = (new.first()?, case.client.dialect().offset_reset);
     let records: u128 = new.iter().filter_map(|partition| retained_records(partition)).sum();
     let why = format!("{}{} has no owner and no commit: it is probably new", first.name(), and_more(new.len() - 1));
-    // kafka-go looks only with `WatchPartitionChanges`. It and franz-go start at the oldest record.
-    let needs_rejoin = case.client == Client::KafkaGo || new.iter().any(|row| row.age() > METADATA_REFRESH);
-    let may_skip = !matches!(case.client, Client::KafkaGo | Client::FranzGo);
+    if let Some(watch) = case.client.dialect().watch_partitions {
+        let action = format!("Set {watch} to true, and restart the members: they see no new partitions without it");
+        let found = Found::because(why, action).adding("By default, they then read those from the oldest record.");
+        return Some(found.figure("held", records).setting(Setting::is(watch, &true)));
+    }
+    let needs_rejoin = new.iter().any(|row| row.age() > METADATA_REFRESH);
+    let may_skip = !case.client.starts_at_oldest();
     let precaution = format!("{reset} to the oldest record, or {} records may be skipped", count(records));
     let action = match (needs_rejoin, may_skip) {
         (true, true) => format!("Set {precaution}; then {}", how_to_rebalance(case, "restart the members")),

@@ -64,6 +64,7 @@ struct Scene {
 struct Context {
     group: Name,
     client: Client,
+    named: Option<crate::assign::stack::Stack>,
     identities: Vec<MemberIdentity>,
     subscriptions: Vec<Option<TopicSet>>,
     kept_up_with: Vec<Option<f64>>,
@@ -89,6 +90,7 @@ struct Backlog {
 impl Context {
     fn apply(&self, group: &mut GroupView, around: &mut Surroundings) {
         (group.id, group.changes, group.lag_rise) = (self.group.clone(), self.changes.clone(), self.lag_rise.clone());
+        group.lazy_advice.consumers.named = self.named;
         (around.bootstrap, around.fetch_quotas) = (Some("b:9092".into()), Arc::clone(&self.fetch_quotas));
         let [rebalance_timeout_ms, session_timeout_ms] =
             [self.rebalance_timeout, self.session_timeout].map(|time| Some(millis(time?) as i32));

@@ -7,6 +7,7 @@ use super::pauses::Pauses;
 use super::solver::{Solved, Solver};
 use super::view::{DrainView, Fit, MemberChange, PlanView, PlannedMember};
 use super::{Basis, Drawbacks, Held, PartialCure, PoolGrowth, Question, QuestionError, notes};
+use crate::assign::client::Client;
 use crate::assign::metrics::Metrics;
 use crate::assign::moves::{Moves, Owner};
 use crate::assign::{Assignment, Assignor, GroupInput};
@@ -77,12 +78,17 @@ impl Basis {
     /// # Errors
     /// If the question makes no sense for this group.
     pub fn answer(&self, question: &Question) -> Result<Answer, QuestionError> {
-        self.answer_holding(question, None)
+        self.answer_holding(question, None, self.client())
     }
 
-    /// The same, with the plan that is held for the question if there is one.
-    pub(crate) fn answer_holding(&self, question: &Question, held: Option<&Held>) -> Result<Answer, QuestionError> {
-        let solver = Solver::new(self, held);
+    /// The same for a known client, with the plan that is held for the question if there is one.
+    pub(crate) fn answer_holding(
+        &self,
+        question: &Question,
+        held: Option<&Held>,
+        client: Client,
+    ) -> Result<Answer, QuestionError> {
+        let solver = Solver::new(self, held).for_client(client);
         let result = solver.solve(question)?;
         let (remarks, cost_assumption) = (solver.remarks(&result), solver.cost_assumption(&result));
         let asked_loads = self.member_loads(solver.pace_for(&result), &result.asked, &result.assignment);
@@ -117,7 +123,7 @@ impl Basis {
         let mut drains = DrainView::of(&forecast, rebalance, ahead);
         drains.last = drains.last.and_then(place);
         let pauses = self.pauses(question.assignor, moves.count());
-        let doubt = self.approximation(question.assignor).map(|why| format!("approximate: {why}"));
+        let doubt = self.approximation(question.assignor, solver.model()).map(|why| format!("approximate: {why}"));
         let mut notes: Vec<String> = doubt.iter().cloned().chain(remarks).collect();
         notes.extend(notes::of_assignor(question.assignor, &asked, &metrics, self.protocol));
         notes.extend(pauses.map(Pauses::words));
@@ -134,7 +140,7 @@ impl Basis {
             if_used: self.unknown_assignor().is_some(),
             notes,
             pauses,
-            fit: self.fit(question.assignor),
+            fit: self.fit_for(question.assignor, client),
             hash_order: question.assignor.depends_on_hash_order(),
             moves: moves.count(),
             forced: moves.forced.len(),
@@ -149,11 +155,15 @@ impl Basis {
 
     /// Whether the group could use an assignor.
     pub fn fit(&self, assignor: Assignor) -> Fit {
+        self.fit_for(assignor, self.client())
+    }
+
+    fn fit_for(&self, assignor: Assignor, client: Client) -> Fit {
         match self.protocol {
             Some(protocol) if !assignor.protocols().contains(&protocol) => Fit::NotThisProtocol,
             None => Fit::NotThisProtocol,
             Some(_) if assignor == Assignor::Simple => Fit::BuiltIn,
-            Some(_) if assignor.is_built_in() && self.client().setting(assignor).is_some() => Fit::BuiltIn,
+            Some(_) if assignor.is_built_in() && client.setting(assignor).is_some() => Fit::BuiltIn,
             Some(_) => Fit::OwnClass,
         }
     }

@@ -41,8 +41,8 @@ pub(super) struct Choice {
 pub(crate) enum Obstacle {
     BrokerAssigns,
     NotInClient(Client),
-    /// The client has an assignor of that name, but not Java's, which lagtop computes.
-    ClientDiffers(Client),
+    /// The client's assignor raises an error if subscriptions differ.
+    FailsInClient(Client),
     /// An application with an assignor of its own probably depends on it.
     CustomAssignor,
     /// Whatever the assignor or the number of members, the slow one would get its share.
@@ -108,7 +108,7 @@ impl Basis {
         } else if client.setting(assignor).is_none() {
             Some(Obstacle::NotInClient(client))
         } else {
-            client.differs(assignor).then_some(Obstacle::ClientDiffers(client))
+            client.may_fail(assignor, &self.input).then_some(Obstacle::FailsInClient(client))
         }
     }
 }
@@ -175,7 +175,7 @@ impl fmt::Display for Obstacle {
         match self {
             Self::BrokerAssigns => f.write_str("not possible: the broker assigns"),
             Self::NotInClient(client) => write!(f, "not possible with {}", client.name()),
-            Self::ClientDiffers(client) => write!(f, "{} would assign differently", client.name()),
+            Self::FailsInClient(client) => write!(f, "fails in {} if subscriptions differ", client.name()),
             Self::CustomAssignor => f.write_str("the group may need its own assignor"),
             Self::SlowMember => f.write_str("the slow member would keep a share"),
         }

@@ -72,8 +72,10 @@ impl HeldFigures {
         };
         let figures = |basis: Arc<Basis>| Arc::new(Figures { basis, at: now, review: OnceLock::new() });
         let newest = || figures(Arc::clone(basis));
+        let client = group.client();
+        let fits = |held: &Self| held.terms.client == client && held.settled.basis.has_shape_of(basis);
         let mut rated = None;
-        let (settled, recent, mut samples) = match held.filter(|held| held.settled.basis.has_shape_of(basis)) {
+        let (settled, recent, mut samples) = match held.filter(fits) {
             Some(held) if now.since(held.recent.at) < SHORTEST_HOLD => {
                 rated = held.rated;
                 (held.settled, held.recent, held.samples)
@@ -96,7 +98,7 @@ impl HeldFigures {
         }
         let is_large = basis.pace.backlog.iter().map(Vec::len).sum::<usize>() >= LARGE_GROUP_PARTITIONS;
         let rated = is_large.then(|| rated.unwrap_or_default());
-        let held = Self { settled, recent, samples, terms: Terms { client: group.client(), within }, rated };
+        let held = Self { settled, recent, samples, terms: Terms { client, within }, rated };
         group.lazy_plan.hold(held.clone());
         Some(held)
     }
@@ -118,7 +120,7 @@ impl HeldFigures {
         let rate = |held: Arc<Held>| RatedReview { options: newest.rate(&held, self.terms), held };
         let borne_out = reviews.map(rate).find(|review| review.is_borne_out(newest, self.terms.within));
         let RatedReview { held, options } = borne_out.unwrap_or_else(|| rate(newest.review(self.terms).into()));
-        RatedReview { held, options: options.marking_approximate(newest) }
+        RatedReview { held, options: options.marking_approximate(newest, self.terms.client) }
     }
 
     /// The settled review with a better recommendation, if one has worked for a while: a cheaper one, or one that is

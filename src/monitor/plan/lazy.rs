@@ -117,7 +117,8 @@ impl LazyPlan {
             whole.to_mut().unpack();
         }
         let basis = whole.basis.as_ref().filter(|basis| !basis.current().is_empty())?;
-        let answer = basis.answer_holding(&whole.without_silent(&self.question), self.held(basis)).ok()?;
+        let answer =
+            basis.answer_holding(&whole.without_silent(&self.question), self.held(basis), whole.client()).ok()?;
         Some(Placed::new(answer, &group.partitions))
     }
 }

@@ -29,6 +29,8 @@ mod what_if;
 use std::time::Duration;
 
 use crate::assign::client::Client;
+use crate::assign::client_model::ClientModel;
+use crate::assign::stack::Stack;
 use crate::assign::switch::Setup;
 use crate::assign::what_if::WhatIfError;
 use crate::assign::{AssignError, Assignor, GroupInput, Protocol, TopicPartition};
@@ -137,15 +139,37 @@ impl Basis {
         Assignor::of_group(self.protocol?, self.assignor.as_ref()?.raw())
     }
 
-    /// The client library, as far as the member ids reveal it.
+    /// Its consumers, as far as the member ids reveal them.
+    pub(crate) fn stack(&self) -> Stack {
+        Stack::of_group(self.input.members.iter().map(|member| &member.id), self.assignor.as_ref())
+    }
+
     pub(crate) fn client(&self) -> Client {
-        Client::of_group(self.input.members.iter().map(|member| &member.id), self.assignor.as_ref())
+        self.stack().client
+    }
+
+    /// Whose assignors forecast the group, if `assumed` is what its client seems to be.
+    pub(crate) fn model(&self, assumed: Client) -> ClientModel {
+        match self.own_assignor() {
+            Some(own) if own.is_built_in() && self.protocol == Some(Protocol::Classic) => {
+                ClientModel::of(assumed, own, &self.input)
+            }
+            _ => ClientModel { client: assumed, fits: true },
+        }
+    }
+
+    /// The same stack, with the library that the assignment reveals if no client id does.
+    pub(crate) fn with_revealed_client(&self, stack: Stack) -> Stack {
+        if stack.client != Client::Unknown {
+            return stack;
+        }
+        self.model(stack.client).revealed_client().map_or(stack, Stack::plain)
     }
 
     /// What a switch of the assignor starts from.
-    pub(crate) fn setup(&self) -> Setup {
-        let is_connect = self.input.members.first().is_some_and(|member| Setup::is_connect_task(&member.id));
-        Setup { client: self.client(), assignor: self.own_assignor(), is_connect, topics: self.input.topics.len() }
+    pub(crate) fn setup(&self, Stack { client, runtime }: Stack) -> Setup {
+        let has_static_members = self.input.members.iter().any(|member| member.instance_id.is_some());
+        Setup { client, runtime, assignor: self.own_assignor(), has_static_members, topics: self.input.topics.len() }
     }
 
     /// Whether consumers have stopped or are stuck, which no assignment cures.

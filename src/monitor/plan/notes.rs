@@ -1,32 +1,27 @@
 //! Notes about plans, and why one is approximate.
 
 use super::Basis;
+use crate::assign::client_model::ClientModel;
 use crate::assign::metrics::Metrics;
-use crate::assign::{Assignment, Assignor, GroupInput, Protocol};
+use crate::assign::{Assignor, GroupInput, Protocol};
 
 impl Basis {
-    /// Why the group's client may assign differently than lagtop's copy of Java's assignor.
-    pub(super) fn approximation(&self, assignor: Assignor) -> Option<String> {
+    /// Why the group's client may assign differently than `model` says.
+    pub(super) fn approximation(&self, assignor: Assignor, model: ClientModel) -> Option<String> {
         if self.protocol != Some(Protocol::Classic)
             || !assignor.is_built_in()
             || assignor.protocols() != [Protocol::Classic]
         {
             return None;
         }
-        let client = self.client();
-        if client.differs(assignor) {
-            return Some(format!("{} does not assign like Java's {assignor}, which lagtop computes", client.name()));
+        if model.client.is_approximate(assignor) {
+            return Some(format!(
+                "{} does not assign like Java's {assignor}, which lagtop computes",
+                model.client.name()
+            ));
         }
-        // Clients may order their members differently. That gives the same sets of partitions.
-        let sets = |mut assignment: Assignment| {
-            assignment.members.iter_mut().for_each(|partitions| partitions.sort_unstable());
-            assignment.members.sort_unstable();
-            assignment.members
-        };
-        let own = self.own_assignor().filter(|own| own.is_built_in())?;
-        let (current, predicted) = (self.current(), own.assign(&self.input).ok()?);
-        (current.len() == predicted.len() && sets(current) != sets(predicted))
-            .then(|| format!("lagtop's {own} does not reproduce the group's current assignment"))
+        let own = self.own_assignor()?;
+        (!model.fits).then(|| format!("no known client's {own} gives the group's current assignment"))
     }
 }
 

@@ -8,6 +8,7 @@ use super::change::{Change, Choice, Obstacle};
 use super::cure::{Cure, is_within};
 use super::solver::{Solved, Solver};
 use super::{Basis, Held, PoolGrowth, Question, Terms, drawbacks};
+use crate::assign::client::Client;
 use crate::assign::metrics::Metrics;
 use crate::health::{Drain, MemberForecast};
 use crate::model::figures::count;
@@ -174,10 +175,11 @@ impl Options {
 
     /// Marks the rows that the group's client may assign differently. That runs the group's own assignor, so it is left
     /// to a list that is shown.
-    pub(super) fn marking_approximate(mut self, basis: &Basis) -> Self {
+    pub(super) fn marking_approximate(mut self, basis: &Basis, client: Client) -> Self {
+        let model = basis.model(client);
         for row in &mut self.rows {
             if let Some(choice) = basis.choice(&row.change) {
-                row.approximate = basis.approximation(choice.assignor).is_some();
+                row.approximate = basis.approximation(choice.assignor, model).is_some();
             }
         }
         self
@@ -187,7 +189,7 @@ impl Options {
 impl Basis {
     /// The list with these figures. The searches for plans and member counts are those of `held`.
     pub(crate) fn options(&self, held: &Held, terms: Terms) -> Options {
-        self.rate(held, terms).marking_approximate(self)
+        self.rate(held, terms).marking_approximate(self, terms.client)
     }
 
     /// Forecasts each row of a review: each other assignor, and then the member counts.
@@ -213,7 +215,7 @@ impl Basis {
         let question = Question { without: vec![id.clone()], ..Question::of(self.own_assignor().unwrap_or_default()) };
         let has_room = |solved: &Solved<'_>| solver.has_headroom(solved) && solved.drain() != Drain::Never;
         let without = solver.solve(&question).ok().filter(has_room).map(|solved| PlanOption {
-            approximate: self.approximation(question.assignor).is_some(),
+            approximate: self.approximation(question.assignor, solver.model()).is_some(),
             ..PlanOption::of(Change::Without(id.clone()), &solver, &solved)
         });
         std::iter::once(replace).chain(without).map(|row| PlanOption { outcome: Outcome::Helps, ..row }).collect()
@@ -230,7 +232,7 @@ pub(super) struct Comparison<'a> {
 impl<'a> Comparison<'a> {
     /// `None` if the group has no options.
     pub(super) fn of(basis: &'a Basis, held: &'a Held, terms: Terms) -> Option<Self> {
-        let solver = Solver::new(basis, Some(held)).draining_within(terms.within);
+        let solver = Solver::new(basis, Some(held)).under(terms);
         let now = solver.unchanged();
         if now.drain() == Drain::Done || now.assignment.is_empty() || basis.is_blocked() {
             return None;

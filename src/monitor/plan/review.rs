@@ -124,7 +124,7 @@ impl Basis {
         if Comparison::of(self, &held, terms).is_none() {
             return held;
         }
-        let solver = Solver::new(self, None).draining_within(terms.within);
+        let solver = Solver::new(self, None).under(terms);
         for assignor in self.other_assignors() {
             held.add(&solver, assignor, Vec::new());
         }

@@ -8,8 +8,10 @@ use super::change::Choice;
 use super::cure::{hot_partitions, latest};
 use super::needed::added_members;
 use super::pools::with_more_members;
-use super::{Basis, Held, PoolGrowth, Question, QuestionError};
+use super::{Basis, Held, PoolGrowth, Question, QuestionError, Terms};
 use crate::assign::by_rate::{self, Demand, HotPartition, Outcome, Rates};
+use crate::assign::client::Client;
+use crate::assign::client_model::ClientModel;
 use crate::assign::lag_balanced::{self, FrontierPoint};
 use crate::assign::metrics::Metrics;
 use crate::assign::moves::Moves;
@@ -27,6 +29,9 @@ pub(super) struct Solver<'a> {
     /// Its plans are the answers to their questions.
     held: Option<&'a Held>,
     pub is_by_rate: bool,
+    /// What the group is taken to run. By default, its member ids decide.
+    client: Option<Client>,
+    model: OnceCell<ClientModel>,
     hot: OnceCell<Vec<HotPartition>>,
     growing_now: OnceCell<Vec<TopicPartition>>,
 }
@@ -106,11 +111,25 @@ impl<'a> Solver<'a> {
         let pace = costs.as_ref().map_or(Cow::Borrowed(&basis.pace), |costs| Cow::Owned(basis.weighted_pace(costs)));
         let within = held.and_then(|held| held.within).unwrap_or(crate::monitor::DRAIN_WITHIN);
         let held = if is_by_rate { held } else { None };
-        Self { basis, pace, costs, within, held, is_by_rate, hot: OnceCell::new(), growing_now: OnceCell::new() }
+        let (client, model, hot, growing_now) = Default::default();
+        Self { basis, pace, costs, within, held, is_by_rate, client, model, hot, growing_now }
     }
 
     pub(super) fn draining_within(self, within: Duration) -> Self {
         Self { within, ..self }
+    }
+
+    pub(super) fn for_client(self, client: Client) -> Self {
+        Self { client: Some(client), ..self }
+    }
+
+    pub(super) fn under(self, terms: Terms) -> Self {
+        self.draining_within(terms.within).for_client(terms.client)
+    }
+
+    /// Whose range and round robin the group gets.
+    pub(super) fn model(&self) -> ClientModel {
+        *self.model.get_or_init(|| self.basis.model(self.client.unwrap_or_else(|| self.basis.client())))
     }
 
     /// The partitions that are planned apart, sorted.
@@ -150,7 +169,7 @@ impl<'a> Solver<'a> {
     fn run_assignor(&self, question: &Question, asked: Cow<'a, GroupInput>) -> Result<Solved<'a>, QuestionError> {
         if question.assignor != Assignor::LagBalanced {
             let held = self.held.and_then(|held| held.built_in_assignment(question));
-            let assignment = held.map_or_else(|| assign(&asked, question.assignor), Ok)?;
+            let assignment = held.map_or_else(|| assign(&asked, question.assignor, self.model().client), Ok)?;
             return Ok(self.judge(asked, assignment));
         }
         if !self.is_by_rate {
@@ -261,11 +280,11 @@ fn frontier(solved: &Solved<'_>) -> Vec<FrontierPoint> {
 }
 
 /// A coordinator leaves topics that do not exist out of subscriptions, so its assignors never see them.
-fn assign(asked: &GroupInput, assignor: Assignor) -> Result<Assignment, QuestionError> {
+fn assign(asked: &GroupInput, assignor: Assignor, client: Client) -> Result<Assignment, QuestionError> {
     let by_client = assignor.protocols().contains(&Protocol::Classic);
     let missing = |topic: &u32| asked.topics.get(*topic as usize).is_none_or(|topic| topic.partitions.is_none());
     if by_client || !asked.members.iter().flat_map(|member| &member.topics).any(missing) {
-        return Ok(assignor.assign(asked)?);
+        return Ok(client.assign(assignor, asked)?);
     }
     let mut existing = asked.clone();
     for member in &mut existing.members {

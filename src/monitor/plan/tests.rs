@@ -266,9 +266,19 @@ fn options_are_what_the_client_and_the_protocol_have() {
     let [planned, round_robin] = [Assignor::LagBalanced, Assignor::RoundRobin].map(|it| Change::Assignor(it, 0));
     let classic = basis(Protocol::Classic);
     assert_eq!(changes(&classic, Client::Java), [round_robin.clone(), planned]);
+    // With four members, kafka-go's range gives the first one a single partition, and Java's gives it two.
+    assert_eq!(changes(&classic, Client::KafkaGo), [round_robin.clone(), Change::Members(4)]);
     assert_eq!(changes(&classic, Client::Librdkafka), [round_robin]);
-    assert_eq!(changes(&classic, Client::KafkaGo), []);
     assert_eq!(changes(&basis(Protocol::Consumer), Client::Java), []);
+}
+
+#[test]
+fn round_robin_is_not_offered_where_it_would_fail_in_kafka_python() {
+    let mut basis = basis(Protocol::Classic);
+    basis.input.members[2].topics.clear();
+    let obstacle = |version| basis.obstacle(Assignor::RoundRobin, Client::KafkaPython { version });
+    assert_eq!(obstacle((2, 2)), None);
+    assert_eq!(obstacle((2, 3)).unwrap().to_string(), "fails in kafka-python if subscriptions differ");
 }
 
 #[test]

@@ -20,7 +20,7 @@ pub(in crate::monitor) fn recommending(group: &GroupView, question: &Question) -
 
 fn with_plan(group: &GroupView, question: &Question, origin: Origin) -> Result<GroupView, QuestionError> {
     let Some(basis) = &group.basis else { return Ok(group.clone()) };
-    let mut answer = basis.answer_holding(&group.without_silent(question), group.held())?;
+    let mut answer = basis.answer_holding(&group.without_silent(question), group.held(), group.client())?;
     answer.plan.question = question.clone();
     // The advice is about the group as it is, without the question.
     group.advice();

@@ -11,7 +11,7 @@ use thiserror::Error;
 use uuid::Uuid;
 
 use super::names::MemberNames;
-use crate::assign::client::Client;
+use crate::assign::stack::Stack;
 use crate::assign::{FormerMember, GroupInput, MemberInput, Protocol, TopicInput, TopicPartition};
 use crate::health::{NoDrain, Pace, Reset};
 use crate::metadata::changes::Observation;
@@ -78,6 +78,9 @@ pub struct Input {
     simulated: bool,
     #[serde(default)]
     assignor: Option<Name>,
+    /// A name of `--assume-client`. It is left out if the member ids say as much.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    client: Option<String>,
     /// What partitions without a commit count for: `latest`, `earliest` or `none`.
     #[serde(default = "latest")]
     assume_reset: String,
@@ -178,8 +181,8 @@ pub(crate) struct MemberDetails {
     pub held: Option<Held>,
     /// What answers the diagnosis of a group that was observed in trouble. A file has only speeds to go by.
     pub options: Option<Options>,
-    /// The client of a group that was observed. The member ids of a KIP-848 group do not reveal it.
-    pub client: Option<Client>,
+    /// What the members run, if more than their ids shows it. Those of KIP-848 and static members have no client id.
+    pub stack: Option<Stack>,
     /// The group has no forecast only because it may or may not read the records of partitions without a commit.
     pub is_start_unknown: bool,
 }
@@ -191,7 +194,7 @@ impl MemberDetails {
             capacity_errors: CapacityErrors::new(),
             held: None,
             options: None,
-            client: None,
+            stack: None,
             is_start_unknown: false,
         }
     }
@@ -204,6 +207,8 @@ impl Input {
             row.capacity_error = details.capacity_errors.get(&row.member).copied();
         }
         self.start_unknown = details.is_start_unknown;
+        let by_ids = Stack::of_group(self.members.iter().map(|row| &row.member), self.assignor.as_ref());
+        self.client = details.stack.filter(|stack| *stack != by_ids).and_then(Stack::name).map(str::to_owned);
         let choice = details.held.as_ref().and_then(|held| serde_json::to_value(held).ok());
         self.held = choice.map(|choice| HeldRow { figures: self.digest(), choice });
         self
@@ -260,6 +265,7 @@ impl Input {
             taken_at: taken_at.clone(),
             simulated: *simulated,
             assignor: basis.assignor.clone(),
+            client: None,
             assume_reset: basis.reset.name().to_owned(),
             rebalance_ms: pace.rebalance.map(millis),
             no_drain: pace.none.map(|reason| reason.name().to_owned()),
@@ -291,10 +297,12 @@ impl Saved {
         let held = input.held.as_ref().filter(|held| held.figures == input.digest());
         let held = held.and_then(|held| Held::deserialize(&held.choice).ok());
         let is_start_unknown = input.start_unknown;
+        // A later release may know more clients.
+        let stack = input.client.as_ref().and_then(|name| name.parse().ok());
         let saved = Self::from_input(input)?;
         let held = held.filter(|held| held.fits(&saved.basis));
         let names = names.map_or_else(|| MemberNames::from_ids(&saved.basis.input.members), MemberNames);
-        Ok((saved, MemberDetails { names, capacity_errors, held, options: None, client: None, is_start_unknown }))
+        Ok((saved, MemberDetails { names, capacity_errors, held, options: None, stack, is_start_unknown }))
     }
 
     /// The group if it starts at earliest and at latest, for one whose start is unknown.

@@ -130,7 +130,9 @@ pub(super) fn plan<'a>(report: &'a PlanReport<'a>) -> Report<'a> {
             .into_iter()
             .map(|Moved { topic, id, from, to }| Move { topic, partition: id.partition, from, to })
             .collect(),
-        way: basis.listed_way(report.plan(), &report.options).map(|way| plans::way_from(&way, basis.setup())),
+        way: basis
+            .listed_way(report.plan(), &report.options, report.setup.client)
+            .map(|way| plans::way_from(&way, report.setup)),
         options: report.options.helpful().map(row).collect(),
         all_options: report.options.rows().iter().map(row).collect(),
         by_itself: report.by_itself.as_ref().map(GroupRow::of),

@@ -76,11 +76,11 @@ impl<'a> PlanReport<'a> {
         question: &Question,
     ) -> Result<Self, QuestionError> {
         let basis = &saved.basis;
-        let setup = Setup { client: members.client.unwrap_or_else(|| basis.client()), ..basis.setup() };
+        let setup = basis.setup(basis.with_revealed_client(members.stack.unwrap_or_else(|| basis.stack())));
         let terms = Terms { client: setup.client, within: crate::monitor::DRAIN_WITHIN };
         // The answer and the list must have the same plan, and add their members to the same pools.
         let held = members.held.clone().unwrap_or_else(|| basis.review(terms));
-        let mut answer = basis.answer_holding(question, Some(&held))?;
+        let mut answer = basis.answer_holding(question, Some(&held), setup.client)?;
         answer.plan.notes.extend(answer.drawbacks.sentences(&|id| members.names.name(id).clone()));
         let by_itself = saved.metadata.as_ref().and_then(|(observation, reader)| {
             let count = |(topic, count): &(Name, u32)| Edit::Partitions {

@@ -68,13 +68,15 @@ impl PlanReport<'_> {
     }
 
     pub(super) fn properties(&self) -> String {
-        let Some(obstacle) = self.obstacle() else { return self.planned_properties() };
+        let Some(obstacle) = self.obstacle() else { return self.own_class() + &self.planned_properties() };
         if !self.has_other_settings() {
             return format!("{}\n{}", comment(&format!("Warning: {obstacle}.")), self.planned_properties());
         }
+        // The settings of some clients are source code.
+        let remark = |text: &str| comment(text).replacen('#', self.setup.client.comment_sign(), 1);
         let mut lines = Vec::new();
         if let Some(best) = self.options.recommended() {
-            lines.push(comment(&format!(
+            lines.push(remark(&format!(
                 "The best option for {}: {} ({}).",
                 self.saved.group,
                 self.label(best),
@@ -83,7 +85,7 @@ impl PlanReport<'_> {
         }
         let built_in = self.built_in();
         if let Some(assignor) = built_in {
-            lines.push(comment(&format!("The {assignor} assignor takes {}.", self.setup.effort(assignor))));
+            lines.push(remark(&format!("The {assignor} assignor takes {}.", self.setup.effort(assignor))));
             lines.extend(self.setup.settings(assignor));
         }
         if self.can_downgrade() {
@@ -95,6 +97,19 @@ impl PlanReport<'_> {
             lines.extend(downgrade.lines().map(|line| format!("{}{line}", sign(line))));
         }
         lines.join("\n") + "\n"
+    }
+
+    /// Comments with the setting for a built-in assignor that was asked for. Most people want that, and not its result pinned.
+    fn own_class(&self) -> String {
+        let asked = self.plan().assignor;
+        if self.built_in() != Some(asked) {
+            return String::new();
+        }
+        let Some(setting) = self.setup.instruction(asked) else { return String::new() };
+        let mut lines = vec![format!("To use Kafka's own {asked} assignor, set {setting}")];
+        lines.extend(self.setup.cautions(asked).map(str::to_owned));
+        lines.push("The settings below pin its present result instead.".to_owned());
+        lines.iter().map(|line| comment(line) + "\n").collect()
     }
 
     fn planned_properties(&self) -> String {
@@ -110,6 +125,7 @@ impl PlanReport<'_> {
         properties(&Planned {
             group: &self.saved.group,
             basis,
+            setup: self.setup,
             plan: self.plan(),
             drain_range: self.answer.drain_range(),
             owners,

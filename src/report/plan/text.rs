@@ -165,8 +165,10 @@ fn head(page: &mut Page, report: &PlanReport<'_>) {
     };
     page.line(&sentence);
     let own = basis.own_assignor().filter(|own| *own != plan.assignor && plan.question.members != 0);
-    let unswitched =
-        own.and_then(|assignor| basis.answer(&Question { assignor, max_moves: None, ..plan.question.clone() }).ok());
+    let unswitched = own.and_then(|assignor| {
+        let question = Question { assignor, max_moves: None, ..plan.question.clone() };
+        basis.answer_holding(&question, report.members.held.as_ref(), report.setup.client).ok()
+    });
     if let Some((alone, members)) =
         unswitched.map(|answer| answer.plan).zip(crate::wording::plan::members(&plan.question))
     {

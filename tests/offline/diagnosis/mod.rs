@@ -3,6 +3,7 @@
 #![allow(clippy::expect_used)]
 
 mod causes;
+mod clients;
 mod days;
 mod false_ok;
 mod incidents;

@@ -80,7 +80,7 @@ fn an_assignor_is_named_as_the_client_spells_it_and_only_if_it_has_it() {
     assert_eq!(scene.value("kgo.Balancers").as_deref(), Some("kgo.CooperativeStickyBalancer(),kgo.RangeBalancer()"));
     scene.context.client = Client::Unknown;
     assert_eq!((scene.remedies(), scene.value("partition.assignment.strategy")), (vec!["eager_protocol"], None));
-    for client in [Client::KafkaGo, Client::KafkaJs, Client::Aiokafka, Client::KafkaPython { major: 2 }] {
+    for client in [Client::KafkaGo, Client::KafkaJs, Client::Aiokafka, Client::KafkaPython { version: (2, 2) }] {
         scene.context.client = client;
         assert_eq!(scene.advice(), [], "{client:?}");
     }

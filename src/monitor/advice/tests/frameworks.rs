@@ -22,6 +22,19 @@ fn connect_has_its_own_settings_and_status() {
 }
 
 #[test]
+fn the_setting_of_a_kip_848_group_has_the_prefix_of_its_framework() {
+    for (stack, name) in [
+        ("connect", "consumer.override.group.remote.assignor"),
+        ("spring", "spring.kafka.consumer.properties.group.remote.assignor"),
+    ] {
+        let mut scene = Scene::new();
+        (scene.kind, scene.context.named) = (GroupKind::Consumer, stack.parse().ok());
+        scene.members[1].idle = Some(crate::health::IdleReason::LeftOut);
+        assert_eq!(scene.value(name).as_deref(), Some("uniform"));
+    }
+}
+
+#[test]
 fn retry_topics_wait_and_dead_letter_topics_do_not() {
     for (topic, waits) in
         [("a-retry", true), ("a-retry-160000", true), ("a-dlt", false), ("a.DLT", false), ("a-retry-log", false)]
@@ -46,6 +59,7 @@ fn two_applications_share_a_group_id() {
     assert_eq!(scene.advice(), []);
     scene.context.subscriptions[1] = topics(&["b"]);
     assert!(scene.says("shared_group_id").unwrap().starts_with("Some members subscribe to a, others to b"));
+    assert!(scene.says("shared_group_id").unwrap().contains("by default it starts at the end, and skips the backlog"));
     scene.context.identities = vec![MemberIdentity::default(); 2];
     assert_eq!(scene.advice(), [], "one host has a listener for each topic");
 

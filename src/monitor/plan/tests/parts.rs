@@ -71,7 +71,10 @@ fn each_pool_is_sized_by_its_own_input_and_capacity() {
     let held: Held = serde_json::from_value(saved).unwrap();
     let question = Question { members: 11, ..asked(Assignor::Range) };
     assert!(held.fits(&basis) && !held.fits(&group(4, &[(1.0, 1); 12])));
-    assert!(matches!(basis.answer_holding(&question, Some(&held)).unwrap().plan.drains.group.drain, Drain::In(_)));
+    assert!(matches!(
+        basis.answer_holding(&question, Some(&held), Client::Java).unwrap().plan.drains.group.drain,
+        Drain::In(_)
+    ));
 }
 
 #[test]

@@ -18,7 +18,8 @@ fn the_cheapest_change_that_is_enough_comes_first() {
     let zipf = skewed([68.0, 38.0, 27.0], 15.0);
     assert_eq!(first(&zipf, Client::Java), planned);
     assert_eq!(first(&zipf, Client::Librdkafka), Change::Assignor(Assignor::RoundRobin, 2));
-    assert_eq!(first(&zipf, Client::KafkaGo), Change::Members(12));
+    // kafka-go's range gives the busiest partition a member of its own from seven members on.
+    assert_eq!(first(&zipf, Client::KafkaGo), Change::Members(7));
     assert_eq!(first(&group(2, &[(35.0, 3000); 6]), Client::Java), Change::Members(3));
 }
 

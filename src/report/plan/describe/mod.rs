@@ -4,14 +4,15 @@ mod table;
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use thiserror::Error;
 
 use super::input::{MOST_MEMBERS, MOST_PARTITIONS, Saved};
+use crate::assign::stack::Stack;
 use crate::assign::{GroupInput, MemberInput, Protocol, TopicInput, TopicPartition};
 use crate::model::Name;
-use crate::model::figures::plural;
+use crate::model::figures::{and_more, plural};
 use crate::monitor::plan::Basis;
 use table::{Item, MEMBER, Row};
 
@@ -56,6 +57,7 @@ pub(crate) struct DescribedGroup {
     topics: BTreeMap<Name, BTreeMap<u32, PartitionRow>>,
     /// The instance id of each member.
     members: BTreeMap<Name, Option<Name>>,
+    client_ids: BTreeSet<Name>,
     /// The number of members, idle ones included.
     member_count: Option<usize>,
     has_member_table: bool,
@@ -121,6 +123,18 @@ pub(crate) fn with_unknown_reset(mut basis: Basis) -> Basis {
     basis
 }
 
+/// The lag of the topics without an owner, which is in no member's total. It names the one with the most.
+fn unread_topics<'a>(topics: impl Iterator<Item = (&'a Name, &'a BTreeMap<u32, PartitionRow>)>) -> Option<String> {
+    let lag =
+        |rows: &BTreeMap<u32, PartitionRow>| rows.values().filter_map(|row| row.lag).map(u128::from).sum::<u128>();
+    let lags: Vec<(u128, &Name)> = topics.map(|(topic, rows)| (lag(rows), topic)).collect();
+    let (total, (_, largest)) = (lags.iter().map(|(lag, _)| lag).sum::<u128>(), lags.iter().max()?);
+    Some(format!(
+        "no member owns {largest}{}: a lag of {total} stays under any assignment, unless a member subscribes",
+        and_more(lags.len() - 1)
+    ))
+}
+
 /// The group in `GROUP billing`, `… --group billing` or `rpk group describe billing`.
 fn group_named_in(text: &str) -> Option<Name> {
     if let Some(id) = text.trim().strip_prefix("GROUP").filter(|id| id.starts_with(char::is_whitespace)) {
@@ -152,7 +166,7 @@ impl DescribedGroup {
         }
         if let (Some(topic), Some(partition)) = (row.name("TOPIC"), row.number("PARTITION")?) {
             if self.topics.get(&topic).is_some_and(|rows| rows.contains_key(&partition)) {
-                (self.topics, self.members) = Default::default();
+                (self.topics, self.members, self.client_ids) = Default::default();
                 (self.has_member_table, self.is_repeated) = (false, true);
             }
             // The tool reads commits and log ends at different times, so a lag may be negative.
@@ -164,10 +178,16 @@ impl DescribedGroup {
             rows.insert(partition, PartitionRow { lag, uncommitted, owner: owner.clone() });
         }
         if let Some(member) = owner {
+            self.client_ids.extend(row.name("CLIENT-ID"));
             let instance = self.members.entry(member).or_default();
             *instance = row.name("GROUP-INSTANCE-ID").or(instance.take());
         }
         Ok(())
+    }
+
+    /// What the column CLIENT-ID reveals, if anything.
+    pub(crate) fn stack(&self) -> Option<Stack> {
+        Some(Stack::of_group(&self.client_ids, self.assignor.as_ref())).filter(|stack| *stack != Stack::default())
     }
 
     pub(crate) fn has_owners(&self) -> bool {
@@ -176,7 +196,7 @@ impl DescribedGroup {
 
     /// The group as the input of a plan. If the paste shows no owners, it gets `new_members` members that own nothing.
     pub(crate) fn into_saved(mut self, group: Name, new_members: usize) -> Result<Saved, DescribeError> {
-        let (all_topics, has_owners) = (self.topics.len(), self.has_owners());
+        let has_owners = self.has_owners();
         // A classic coordinator makes ids of a name and a UUID. A KIP-848 member's id is a UUID alone.
         let (kind, protocol) = if self.members.keys().any(|id| table::is_uuid(id.raw())) {
             ("consumer", Protocol::Consumer)
@@ -184,8 +204,6 @@ impl DescribedGroup {
             ("classic", Protocol::Classic)
         };
         let (prefix, unlisted) = if has_owners {
-            // A topic that nobody owns has only old commits.
-            self.topics.retain(|_, rows| rows.values().any(|row| row.owner.is_some()));
             ("idle", self.member_count.unwrap_or(0).saturating_sub(self.members.len()))
         } else if new_members > 0 {
             self.members.clear();
@@ -199,10 +217,15 @@ impl DescribedGroup {
         if partitions > MOST_PARTITIONS || members > MOST_MEMBERS || members * self.topics.len() > MAX_SUBSCRIPTIONS {
             return Err(DescribeError::TooLarge);
         }
+        // A topic that nobody owns has only old commits, so no member is taken to subscribe to it.
+        let is_read = |rows: &BTreeMap<u32, PartitionRow>| !has_owners || rows.values().any(|row| row.owner.is_some());
+        let subscription: Vec<u32> =
+            (0..).zip(self.topics.values()).filter(|(_, rows)| is_read(rows)).map(|(topic, _)| topic).collect();
+        let unread = unread_topics(self.topics.iter().filter(|(_, rows)| !is_read(rows)));
         let member = |(id, instance_id): (&Name, &Option<Name>)| MemberInput {
             id: id.clone(),
             instance_id: instance_id.clone(),
-            topics: (0..self.topics.len() as u32).collect(),
+            topics: subscription.clone(),
             ..MemberInput::default()
         };
         let input = GroupInput { members: self.members.iter().map(member).collect(), ..GroupInput::default() };
@@ -227,7 +250,6 @@ impl DescribedGroup {
             let partitions = Some(lags.len() as u32);
             basis.input.topics.push(TopicInput { name: name.clone(), partitions, lags, ..TopicInput::default() });
         }
-        let unowned = all_topics - self.topics.len();
         let mut uncommitted = self.topics.values().flat_map(BTreeMap::values).filter_map(|row| row.uncommitted);
         let knows_idle = self.has_member_table || self.member_count.is_some() || !has_owners;
         let assumptions = [
@@ -245,9 +267,9 @@ impl DescribedGroup {
                 "a log without a commit is assumed to start at offset 0".to_owned(),
             ),
             (unknown > 0, format!("unknown lag counts 0: {}", plural(unknown, "partition"))),
-            (unowned > 0, format!("left out: {} without an owner", plural(unowned, "topic"))),
         ];
-        basis.assumptions = assumptions.into_iter().filter_map(|(holds, text)| holds.then_some(text)).collect();
+        let assumptions = assumptions.into_iter().filter_map(|(holds, text)| holds.then_some(text));
+        basis.assumptions = unread.into_iter().chain(assumptions).collect();
         Ok(Saved { group, kind: kind.to_owned(), basis, ..Saved::default() })
     }
 }
