@@ -1,6 +1,7 @@
 //! What the monitor remembers about a group between snapshots.
 
 use super::advice::Disturbance;
+use super::consumers::Experience;
 use super::events::Reported;
 use super::lag_curve::LagCurve;
 use super::pairing::LatePartitions;
@@ -36,6 +37,7 @@ pub(super) struct GroupMemory {
     pub standing: VerdictSince,
     pub events: Reported,
     pub plan: Option<HeldFigures>,
+    pub experience: Experience,
     pub rest: Option<Box<Rest>>,
 }
 

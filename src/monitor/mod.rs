@@ -24,6 +24,7 @@ pub mod metadata;
 mod packed;
 mod pairing;
 mod parallel;
+mod partition_limits;
 mod partitions;
 mod past;
 pub mod plan;

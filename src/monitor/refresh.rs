@@ -175,11 +175,13 @@ impl Refresh<'_> {
         if let Some(pace) = rebalances::pace(&view, now) {
             self.history.pace(id, pace);
         }
+        memory.experience.observe(&mut view, now);
         memory.plan = HeldFigures::after(memory.plan.take(), &mut view, now, preferences.drain_within);
         view.set_ownership(settings.ownership.clone());
         if let Some(started) = started {
             view.lag_rise = lag_rise::explain(&memory.flow, &view, started);
             view.changes = lag_rise::changes(&memory.flow, &view, judged_at.membership.count, started, now);
+            memory.experience.check_promise(&mut view, memory.plan.as_ref(), started.at(now));
             self.events.extend(memory.events.look(&view, group.layout(facts).subscribed.as_ref(), now, started));
         }
         self.shared_causes.observe(&mut view, now, started);

@@ -54,6 +54,9 @@ pub(crate) fn observation(observation: &Observation, now: Option<Wall>, look: &L
 
 /// What the last change has done for the open incident.
 pub(crate) fn last_change(group: &GroupView, now: Option<Wall>, look: &Look) -> Option<String> {
+    if let Some((last, broken)) = group.changes.last().zip(group.broken_promise()) {
+        return Some(format!("The {} change {broken}", look.zone.minute(last.began, now)));
+    }
     let last = group.changes.last().filter(|it| it.is_in_open_incident && it.before.and(it.after).is_some())?;
     let outcome = if last.has_helped() { "helped" } else { "did not help" };
     let (time, to) = (look.zone.minute(last.began, now), look.glyphs().to);

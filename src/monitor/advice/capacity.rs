@@ -37,6 +37,9 @@ pub(super) fn more_members(case: &Case<'_>) -> Option<Found> {
     if !is_overloaded(case) || case.scale_out().is_some_and(has_added_nothing) || case.has_unmeasured_scale_out() {
         return None;
     }
+    if case.has_scaled_in_vain() {
+        return None;
+    }
     // The list of options has something cheaper.
     if case.recommended_switch().is_some() {
         return None;

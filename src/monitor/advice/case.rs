@@ -13,7 +13,7 @@ use super::{Disturbance, Found, Planner, Retention, Setting, SlowMember, longer_
 use crate::assign::client::Client;
 use crate::assign::{Assignor, Protocol};
 use crate::health::changes::Change;
-use crate::health::tuning::{LONGEST_CYCLE, MAX_GAP_WITHIN_ROLLOUT};
+use crate::health::tuning::{COMPLETE, LONGEST_CYCLE, MAX_GAP_WITHIN_ROLLOUT};
 use crate::health::verdict::rules::{self, Rule};
 use crate::health::what_changed::{BrokerTrouble, Observation, Observed};
 use crate::health::{Drain, Finding, Reason, Verdict};
@@ -237,6 +237,11 @@ impl<'a> Case<'a> {
 
     pub(super) fn has_stopped(&self) -> bool {
         matches!(self.judgement.verdict, Verdict::Stopped | Verdict::Stalled)
+    }
+
+    /// Whether its lag was growing well before a change. The start of a rise is only known to within some commits.
+    pub(super) fn grew_before(&self, change: &Change) -> bool {
+        self.lag_rise.as_ref().is_some_and(|rise| rise.began.plus(COMPLETE) < change.began)
     }
 
     /// The changes during the open incident, the newest first.

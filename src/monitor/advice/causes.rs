@@ -2,7 +2,7 @@
 //! one, an inferred one, or else it is unknown. To add a cause, give it a row.
 
 use super::{Advice, Case, Evidence, Found, Remedy, Subject};
-use super::{assignment, capacity, departures, members, observed, offsets, partitions, producers};
+use super::{assignment, capacity, departures, members, observed, offsets, own_limit, partitions, producers};
 use super::{restarted, settling, shared, slowness, stopped, unexplained, waiting};
 use crate::health::{Severity, Verdict};
 use crate::model::Name;
@@ -74,6 +74,7 @@ const TOO_SLOW: &[Row] = &[
     (&slowness::SLOW_MEMBER, slowness::slow_member),
     (&slowness::SHARED_LIMIT, slowness::slower_for_all),
     (&unexplained::WHERE_TO_LOOK, unexplained::overload_or_slowdown),
+    (&partitions::HOT_PARTITION, own_limit::own_limit),
     (&partitions::HOT_PARTITION, partitions::hot_partition),
     (&unexplained::WHERE_TO_LOOK, unexplained::unknown_start),
     // An overload, with the cheapest cure first.
@@ -135,6 +136,10 @@ impl Case<'_> {
             );
         }
         given.sort_by_key(Advice::is_secondary);
+        // Whoever followed the last advice must hear why it failed before they follow the next.
+        if let Some((first, broken)) = given.first_mut().zip(self.broken_promise()) {
+            first.found = std::mem::take(&mut first.found).adding(&format!("The last change {broken}."));
+        }
         given
     }
 

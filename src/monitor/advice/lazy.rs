@@ -262,7 +262,8 @@ impl GroupView {
     pub(super) fn simulated_options(&self) -> &Options {
         self.lazy_advice.simulated_options.get_or_init(|| {
             let (Some(basis), Some(terms)) = (&self.basis, self.terms()) else { return Box::default() };
-            Box::new(self.held_options().unwrap_or_else(|| basis.options(&basis.review(terms), terms)))
+            let options = self.held_options().unwrap_or_else(|| basis.options(&basis.review(terms), terms));
+            Box::new(if self.has_scaled_in_vain() { options.without_scale_outs() } else { options })
         })
     }
 
@@ -313,7 +314,10 @@ impl GroupView {
         Prospects {
             drain: if stagnates { self.drain_at_present_rates() } else { shown },
             options: self.simulated_options(),
-            slow_member: self.basis.as_ref().and_then(|basis| basis.slow_member(&self.capacity_errors())),
+            slow_member: self.basis.as_ref().and_then(|basis| {
+                let limits = self.lazy_advice.consumers.limits.as_deref().unwrap_or_default();
+                basis.slow_member(&self.capacity_errors()).filter(|slow| !basis.has_usual_handlers(slow.member, limits))
+            }),
         }
     }
 

@@ -15,6 +15,7 @@ mod lazy;
 pub(crate) mod members;
 pub(crate) mod observed;
 pub(crate) mod offsets;
+mod own_limit;
 pub(crate) mod partitions;
 mod planner;
 pub(crate) mod producers;

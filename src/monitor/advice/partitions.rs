@@ -17,7 +17,7 @@ use crate::monitor::view::PartitionView;
 /// that serve Flink raise it to an hour, and only the transaction coordinator knows whether one is still alive.
 const LONGEST_TRANSACTION: Duration = Duration::from_secs(900);
 /// The share of a member's capacity that each part of a hot partition should take. Keys never spread quite evenly.
-const LOAD_AFTER_SPREADING: f64 = 0.85;
+pub(super) const LOAD_AFTER_SPREADING: f64 = 0.85;
 const ABORT_CAUTION: &str =
     ". Flink's may last an hour, and an abort loses their records. Abort it only if this lists it";
 
@@ -46,7 +46,8 @@ pub(crate) const HOT_PARTITION: Remedy = Remedy {
     docs: "One partition has at least a fifth of the lag, and receives more than any member reads and 1.5 \
            times the mean of the others of its topic. No assignment and no number of members cures that partition. If an \
            [option](#options) cures other late partitions, that is the first step, with the figures and settings of \
-           `skewed_lag` or `more_members`. Figures: `topic`, `partition`, `share_of_lag`, `written`, `capacity`, \
+           `skewed_lag` or `more_members`. A partition is also hot if it receives more than [its own \
+           limit](assignors.md#a-partition-as-the-limit). Figures: `topic`, `partition`, `share_of_lag`, `written`, `capacity`, \
            `spread_over` (the partitions that its keys need).",
 };
 

@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use super::speeds::{Reference, Shift, Slowdown, lacks_capacity};
-use super::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, MORE_MEMBERS, Remedy, rate};
+use super::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, HOT_PARTITION, MORE_MEMBERS, Remedy, rate};
+use crate::assign::client::Client;
 use crate::health::tuning::{MEASURABLE_GROWTH, OUTPUT_FELL_CLEARLY, RATE_ROSE, SCALES, SLOWER};
 use crate::health::{Change, Drain};
 use crate::model::figures::{and_more, duration};
@@ -23,8 +24,8 @@ pub(crate) const SLOW_DEPLOYMENT: Remedy = Remedy {
     evidence: Evidence::Rates,
     answers: Answers::Slowness(&[]),
     #[cfg(test)]
-    docs: "All members were replaced within 15 min before the incident, or during it with a clear fall of the \
-           throughput. Not if they have been faster since, or if the throughput rose with the input. A rollback is \
+    docs: "All members were replaced within 15 min before the incident, or with a clear fall of the throughput once the \
+           lag was growing. Not if they have been faster since, or if the throughput rose with the input. A rollback is \
            only advised if the throughput fell. Figures: `ago_ms`, `output_before`, `output`.",
 };
 
@@ -34,8 +35,12 @@ pub(super) fn slow_deployment(case: &Case<'_>) -> Option<Found> {
     let output = last.before.zip(last.after).map(|(before, now)| Shift { before, now });
     let output = output.filter(|output| output.now < OUTPUT_FELL_CLEARLY * output.before);
     // A deployment during the incident did not begin it, and is only blamed for making it worse.
-    let fits =
-        if last.is_in_open_incident { output.is_some() } else { last.precedes_open_incident && !speeds.follows_input };
+    // The same holds if the lag grew before it, and records only became late afterwards.
+    let fits = if last.is_in_open_incident || case.grew_before(last) {
+        output.is_some()
+    } else {
+        last.precedes_open_incident && !speeds.follows_input
+    };
     // Members that have been faster since they were deployed clear their version.
     let were_faster = 2 * speeds.behind().filter(|owner| owner.has_slowed()).count() > speeds.behind().count();
     // All members run the new version, so it cannot be what sets one of them apart.
@@ -99,6 +104,11 @@ pub(super) fn does_not_scale(case: &Case<'_>) -> Option<Found> {
     let more = if output.now > RATE_ROSE * output.before { "little more" } else { "no more" };
     let evidence = format!("{to} members read {more} than {from} did ({})", rate(output.now));
     let found = shared_limit(case, &evidence, Some(output)).figure("members_before", from).figure("members", to);
+    if case.client == Client::Sarama {
+        let other =
+            "If those are fine, speed up the handlers: sarama runs one for each partition, whatever the members.";
+        return Some(found.adding(other).or_else(&HOT_PARTITION));
+    }
     Some(found.adding("If those are fine, its records cost more.").or_else(&COSTLY_RECORDS))
 }
 

@@ -109,8 +109,10 @@ pub(super) fn overload_or_slowdown(case: &Case<'_>) -> Option<Found> {
         // Other members have room, whether or not the new version is slower.
         return None;
     } else {
-        let deployment =
-            case.changes.last().filter(|change| change.is_deployment() && change.precedes_open_incident)?;
+        let deployment = case
+            .changes
+            .last()
+            .filter(|change| change.is_deployment() && change.precedes_open_incident && !case.grew_before(change))?;
         let load = if case.more_input().is_some() { "Its input rose" } else { "More arrives than it reads" };
         format!("{load}, but it was also deployed {} ago", duration(case.now.since(deployment.ended)))
     };

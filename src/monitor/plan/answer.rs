@@ -13,6 +13,7 @@ use crate::assign::moves::{Moves, Owner};
 use crate::assign::{Assignment, Assignor, GroupInput};
 use crate::health::{Drain, Forecast, MemberForecast};
 use crate::model::Name;
+use crate::model::figures::plural;
 
 /// A plan, and the owner of each partition under it.
 #[derive(Debug, Clone, PartialEq)]
@@ -237,6 +238,10 @@ impl Solver<'_> {
     /// What a reader would not expect of a plan by rates.
     fn remarks(&self, solved: &Solved<'_>) -> Vec<String> {
         let mut remarks = Vec::new();
+        if !self.limits.is_empty() {
+            let partitions = plural(self.limits.len(), "partition");
+            remarks.push(format!("no member would read {partitions} faster than now: each has a limit of its own"));
+        }
         if !solved.is_by_rate {
             return remarks;
         }

@@ -47,6 +47,8 @@ pub(crate) enum Obstacle {
     CustomAssignor,
     /// Whatever the assignor or the number of members, the slow one would get its share.
     SlowMember,
+    /// The members that were last added raised no throughput, against the forecast.
+    AddedInVain,
 }
 
 impl Choice {
@@ -178,6 +180,7 @@ impl fmt::Display for Obstacle {
             Self::FailsInClient(client) => write!(f, "fails in {} if subscriptions differ", client.name()),
             Self::CustomAssignor => f.write_str("the group may need its own assignor"),
             Self::SlowMember => f.write_str("the slow member would keep a share"),
+            Self::AddedInVain => f.write_str("more members did not help"),
         }
     }
 }

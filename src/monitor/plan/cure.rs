@@ -68,8 +68,14 @@ pub(crate) enum Limit {
 }
 
 /// The partitions that no member reads in time even if it has no other, sorted. Those that catch up in the end
-/// count only if they stand out: a backlog that is large everywhere is for all members to share.
-pub(super) fn hot_partitions(group: &GroupInput, pace: &Pace, within: Duration) -> Vec<HotPartition> {
+/// count only if they stand out: a backlog that is large everywhere is for all members to share. No member reads
+/// a partition faster than its `own_limit`.
+pub(super) fn hot_partitions(
+    group: &GroupInput,
+    pace: &Pace,
+    own_limit: impl Fn(TopicPartition) -> Option<f64>,
+    within: Duration,
+) -> Vec<HotPartition> {
     let mut alone = Vec::new();
     for (topic, fastest) in (0..).zip(fastest_subscribers(group, pace)) {
         let Some(fastest) = fastest else { continue };
@@ -77,7 +83,8 @@ pub(super) fn hot_partitions(group: &GroupInput, pace: &Pace, within: Duration) 
         {
             let (backlog, input) = (pace.backlog(partition), pace.written(partition).unwrap_or(0.0));
             if backlog > 0 {
-                let seconds = match Drain::of(backlog as f64, fastest, input) {
+                let speed = own_limit(partition).map_or(fastest, |limit| limit.min(fastest));
+                let seconds = match Drain::of(backlog as f64, speed, input) {
                     Drain::In(time) => time.as_secs_f64(),
                     _ => f64::INFINITY,
                 };
@@ -131,13 +138,26 @@ impl Solver<'_> {
         partitions.iter().copied().filter(is_active)
     }
 
+    /// The partitions that are late if their member is. Beside a partition with a limit of its own, the others keep up.
+    fn late_with<'s>(
+        &'s self,
+        solved: &'s Solved<'_>,
+        member: usize,
+    ) -> impl Iterator<Item = TopicPartition> + Clone + 's {
+        let shares_fate = solved.held_by_limits.binary_search(&member).is_err();
+        self.active(&solved.assignment.members[member]).filter(move |tp| shares_fate || self.pace.backlog(*tp) > 0)
+    }
+
     /// Whether no other assignment could do more for the partitions of a member: it has one hot partition, or only
-    /// partitions that never catch up.
-    fn is_set_aside(&self, partitions: &[TopicPartition]) -> bool {
+    /// partitions that never catch up, or only their own limits hold them back.
+    fn is_set_aside(&self, solved: &Solved<'_>, member: usize) -> bool {
+        if solved.held_by_limits.binary_search(&member).is_ok() {
+            return true;
+        }
         if self.hot().is_empty() {
             return false;
         }
-        let mut active = self.active(partitions);
+        let mut active = self.active(&solved.assignment.members[member]);
         match active.clone().count() {
             0 => false,
             1 => active.all(|partition| self.is_hot(partition)),
@@ -147,12 +167,9 @@ impl Solver<'_> {
 
     /// For each member, when the partitions that can be cured have caught up, with the pause of the rebalance.
     pub(super) fn curable_drains<'s>(&'s self, solved: &'s Solved<'_>) -> impl Iterator<Item = Drain> + 's {
-        let members = solved.assignment.members.iter().zip(&solved.forecast.members);
-        members.map(
-            |(partitions, forecast)| {
-                if self.is_set_aside(partitions) { Drain::Done } else { self.with_pause(solved, forecast.drain) }
-            },
-        )
+        solved.forecast.members.iter().enumerate().map(|(member, forecast)| {
+            if self.is_set_aside(solved, member) { Drain::Done } else { self.with_pause(solved, forecast.drain) }
+        })
     }
 
     fn with_pause(&self, solved: &Solved<'_>, drain: Drain) -> Drain {
@@ -166,9 +183,10 @@ impl Solver<'_> {
     /// neither does a member that is set aside.
     pub(super) fn headroom<'s>(&'s self, solved: &'s Solved<'_>) -> impl Iterator<Item = bool> + 's {
         let pace = self.pace_for(solved);
-        solved.assignment.members.iter().zip(pace.capacities(&solved.asked)).map(move |(partitions, capacity)| {
+        let members = solved.assignment.members.iter().zip(pace.capacities(&solved.asked));
+        members.enumerate().map(move |(member, (partitions, capacity))| {
             let input: f64 = partitions.iter().filter_map(|tp| pace.written(*tp)).sum();
-            capacity.is_none_or(|capacity| input <= USABLE * capacity + 1e-9) || self.is_set_aside(partitions)
+            capacity.is_none_or(|capacity| input <= USABLE * capacity + 1e-9) || self.is_set_aside(solved, member)
         })
     }
 
@@ -178,9 +196,9 @@ impl Solver<'_> {
 
     /// The partitions that never catch up under an assignment, sorted.
     pub(super) fn growing_partitions(&self, solved: &Solved<'_>) -> Vec<TopicPartition> {
-        let members = solved.assignment.members.iter().zip(&solved.forecast.members);
-        let overloaded = members.filter(|(_, forecast)| forecast.drain == Drain::Never);
-        let mut growing: Vec<_> = overloaded.flat_map(|(partitions, _)| self.active(partitions)).collect();
+        let overloaded =
+            solved.forecast.members.iter().enumerate().filter(|(_, forecast)| forecast.drain == Drain::Never);
+        let mut growing: Vec<_> = overloaded.flat_map(|(member, _)| self.late_with(solved, member)).collect();
         growing.sort_unstable();
         growing
     }
@@ -202,7 +220,7 @@ impl Solver<'_> {
         let mut behind = Vec::new();
         for (member, partitions) in solved.assignment.members.iter().enumerate() {
             let forecast = solved.forecast.members[member];
-            if forecast.drain == Drain::Never || self.is_set_aside(partitions) {
+            if forecast.drain == Drain::Never || self.is_set_aside(solved, member) {
                 behind.push(member);
             } else {
                 cured += self.active(partitions).filter(is_late).count();
@@ -213,7 +231,7 @@ impl Solver<'_> {
         if cured == 0 {
             return None;
         }
-        let remaining = behind.iter().flat_map(|member| self.active(&solved.assignment.members[*member]));
+        let remaining = behind.iter().flat_map(|member| self.late_with(solved, *member));
         let input = |partition: &TopicPartition| self.pace.written(*partition).unwrap_or(0.0);
         let busiest = remaining
             .clone()

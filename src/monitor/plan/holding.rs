@@ -10,6 +10,7 @@ use super::review::RatedReview;
 use super::{Basis, Held, Terms};
 use crate::health::Pace;
 use crate::model::At;
+use crate::monitor::partition_limits::PartitionLimit;
 use crate::monitor::view::GroupView;
 
 /// How long figures are held, at least and at most.
@@ -41,6 +42,7 @@ struct Sample {
 #[derive(Debug)]
 struct Figures {
     basis: Arc<Basis>,
+    limits: Arc<[PartitionLimit]>,
     at: At,
     review: OnceLock<Arc<Held>>,
 }
@@ -53,7 +55,7 @@ pub(in crate::monitor) struct HeldFigures {
     recent: Arc<Figures>,
     /// Oldest first. They stay until new figures settle, so that advice which has yielded does not come back.
     samples: Vec<Arc<Sample>>,
-    terms: Terms,
+    pub(super) terms: Terms,
     /// The list of a large group. Views share it until any of the figures change.
     rated: Option<Arc<OnceLock<Arc<RatedReview>>>>,
 }
@@ -70,17 +72,24 @@ impl HeldFigures {
         let Some(basis) = group.basis.as_ref().filter(is_planned).filter(|_| group.metrics.is_some()) else {
             return held.filter(|held| now.since(held.settled.at) < LONGEST_HOLD);
         };
-        let figures = |basis: Arc<Basis>| Arc::new(Figures { basis, at: now, review: OnceLock::new() });
+        let limits = group.lazy_advice.consumers.limits.clone().unwrap_or_default();
+        let figures = |basis: Arc<Basis>| {
+            Arc::new(Figures { basis, limits: Arc::clone(&limits), at: now, review: OnceLock::new() })
+        };
         let newest = || figures(Arc::clone(basis));
         let client = group.client();
-        let fits = |held: &Self| held.terms.client == client && held.settled.basis.has_shape_of(basis);
+        let fits = |held: &Self| {
+            // A limit that appears or ends makes every row wrong, which cannot wait.
+            (held.terms.client, held.recent.limits.is_empty()) == (client, limits.is_empty())
+                && held.settled.basis.has_shape_of(basis)
+        };
         let mut rated = None;
         let (settled, recent, mut samples) = match held.filter(fits) {
             Some(held) if now.since(held.recent.at) < SHORTEST_HOLD => {
                 rated = held.rated;
                 (held.settled, held.recent, held.samples)
             }
-            Some(held) if held.settled.basis.is_close_to(basis, within) => {
+            Some(held) if held.settled.basis.is_close_to(basis, within) && are_close(&held.settled.limits, &limits) => {
                 if now.since(held.settled.at) < LONGEST_HOLD {
                     (held.settled, newest(), held.samples)
                 } else {
@@ -113,13 +122,16 @@ impl HeldFigures {
 
     /// The first review that these figures bear out, or else their own.
     fn first_borne_out(&self, newest: &Basis) -> RatedReview {
-        let review_of =
-            |figures: &Figures| Arc::clone(figures.review.get_or_init(|| figures.basis.review(self.terms).into()));
+        let review_of = |figures: &Figures| {
+            let review = || figures.basis.review_with_limits(self.terms, &figures.limits).into();
+            Arc::clone(figures.review.get_or_init(review))
+        };
         let yielded = self.yielded(&review_of(&self.settled)).map(Arc::new);
         let reviews = yielded.into_iter().chain([&*self.settled, &*self.recent].into_iter().map(review_of));
         let rate = |held: Arc<Held>| RatedReview { options: newest.rate(&held, self.terms), held };
         let borne_out = reviews.map(rate).find(|review| review.is_borne_out(newest, self.terms.within));
-        let RatedReview { held, options } = borne_out.unwrap_or_else(|| rate(newest.review(self.terms).into()));
+        let own_review = || rate(newest.review_with_limits(self.terms, &self.recent.limits).into());
+        let RatedReview { held, options } = borne_out.unwrap_or_else(own_review);
         RatedReview { held, options: options.marking_approximate(newest, self.terms.client) }
     }
 
@@ -141,6 +153,15 @@ impl HeldFigures {
         let cheapest = lasting.min_by_key(|cure| cure.cost())?;
         (cheapest.cost() < recommended.cost() || !settled.is_in_time).then(|| settled.recommending(cheapest))
     }
+}
+
+/// Whether the same partitions have about the same limits, on the same evidence.
+fn are_close(before: &[PartitionLimit], now: &[PartitionLimit]) -> bool {
+    before.len() == now.len()
+        && before.iter().zip(now).all(|(before, now)| {
+            (before.partition, before.is_seen) == (now.partition, now.is_seen)
+                && (now.per_second - before.per_second).abs() <= DRIFT * before.per_second
+        })
 }
 
 impl Basis {

@@ -146,6 +146,15 @@ impl Options {
         ranked(switches, self.within).into_iter().next()
     }
 
+    /// The list for a group to which more members have just done nothing. The forecasts that promised otherwise would do
+    /// so again for any larger number.
+    pub(crate) fn without_scale_outs(mut self) -> Self {
+        for row in self.rows.iter_mut().filter(|row| row.more_members > 0) {
+            row.obstacle.get_or_insert(Obstacle::AddedInVain);
+        }
+        self
+    }
+
     /// The list for a group whose trouble is one slow member.
     pub(crate) fn with_slow_member(mut self, basis: &Basis, slow: &SlowMember) -> Self {
         if self.rows.is_empty() {

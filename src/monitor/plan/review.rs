@@ -6,15 +6,16 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::change::Choice;
+use super::change::{Change, Choice};
 use super::cure::is_within;
 use super::needed::{Sizing, added_members};
-use super::options::Comparison;
+use super::options::{Comparison, Outcome};
 use super::solver::{Solved, Solver};
 use super::{Basis, Options, PlanOption, PoolGrowth, Question};
 use crate::assign::client::Client;
 use crate::assign::{Assignment, Assignor, TopicPartition};
 use crate::monitor::advice::Needed;
+use crate::monitor::partition_limits::PartitionLimit;
 
 /// Two changes at once are offered only if they save this many members.
 const MEMBERS_SAVED_BY_SWITCH: usize = 2;
@@ -40,6 +41,12 @@ pub(crate) struct Held {
     pools: Vec<(Choice, Vec<PoolGrowth>)>,
     /// How many members the group's own assignor needs.
     pub needed: Option<Needed>,
+    /// The partitions that no member reads faster than they were read, sorted.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub limits: Vec<PartitionLimit>,
+    /// The change that would drain the lag in time if those limits are only presumed, and are really the members'.
+    #[serde(skip)]
+    cure_without_limits: Option<Choice>,
     /// Its `--drain-within`, for what-if questions. Saved plans do not have it.
     #[serde(skip)]
     pub(super) within: Option<Duration>,
@@ -83,6 +90,8 @@ impl Held {
     pub(crate) fn fits(&self, basis: &Basis) -> bool {
         let partitions: usize = basis.input.topics.iter().map(|topic| topic.count() as usize).sum();
         self.choices.iter().chain(&self.scale_outs).all(|choice| choice.more_members <= partitions)
+            && self.limits.is_sorted_by_key(|limit| limit.partition)
+            && self.limits.iter().all(|limit| limit.per_second > 0.0)
             && self.pools.iter().all(|(choice, pools)| {
                 pools.iter().all(|pool| pool.more_members <= partitions && pool.fits(&basis.input))
                     && added_members(pools) == choice.more_members
@@ -91,6 +100,10 @@ impl Held {
                 members.len().checked_sub(*more) == Some(basis.input.members.len())
                     && members.iter().flatten().all(|tp| basis.input.exists(*tp))
             })
+    }
+
+    pub(crate) fn cure_without_limits(&self, basis: &Basis) -> Option<Change> {
+        Some(basis.change(self.cure_without_limits?))
     }
 
     /// The same review with another recommendation, which drains in time.
@@ -120,11 +133,17 @@ impl Held {
 impl Basis {
     /// Finds the rows of the list, and chooses the recommendation.
     pub(crate) fn review(&self, terms: Terms) -> Held {
-        let mut held = Held { within: Some(terms.within), ..Held::default() };
+        self.review_with_limits(terms, &[])
+    }
+
+    /// The same for a group in which these partitions have limits of their own.
+    pub(super) fn review_with_limits(&self, terms: Terms, limits: &[PartitionLimit]) -> Held {
+        let blank = Held { within: Some(terms.within), limits: limits.to_vec(), ..Held::default() };
+        let mut held = blank.clone();
         if Comparison::of(self, &held, terms).is_none() {
             return held;
         }
-        let solver = Solver::new(self, None).under(terms);
+        let solver = Solver::new(self, Some(&blank)).under(terms);
         for assignor in self.other_assignors() {
             held.add(&solver, assignor, Vec::new());
         }
@@ -143,6 +162,11 @@ impl Basis {
         let options = self.rate(&held, terms);
         held.is_in_time = options.helpful().next().is_some_and(PlanOption::is_cure);
         held.choices = options.helpful().filter_map(|row| self.choice(&row.change)).collect();
+        if !limits.is_empty() && limits.iter().all(|limit| !limit.is_seen) {
+            let unlimited = self.rate(&self.review(terms), terms);
+            let cure = unlimited.helpful().find(|row| row.outcome == Outcome::InTime);
+            held.cure_without_limits = cure.and_then(|row| self.choice(&row.change));
+        }
         held
     }
 

@@ -17,6 +17,7 @@ use crate::assign::metrics::Metrics;
 use crate::assign::moves::Moves;
 use crate::assign::{Assignment, Assignor, GroupInput, Protocol, TopicPartition, what_if};
 use crate::health::{Drain, Forecast, Pace};
+use crate::monitor::partition_limits::PartitionLimit;
 
 #[derive(Clone)]
 pub(super) struct Solver<'a> {
@@ -29,8 +30,10 @@ pub(super) struct Solver<'a> {
     /// Its plans are the answers to their questions.
     held: Option<&'a Held>,
     pub is_by_rate: bool,
+    /// Those of `held`, sorted.
+    pub limits: &'a [PartitionLimit],
     /// What the group is taken to run. By default, its member ids decide.
-    client: Option<Client>,
+    pub client: Option<Client>,
     model: OnceCell<ClientModel>,
     hot: OnceCell<Vec<HotPartition>>,
     growing_now: OnceCell<Vec<TopicPartition>>,
@@ -47,6 +50,8 @@ pub(super) struct Solved<'a> {
     pub is_by_rate: bool,
     /// Where its new members go. Empty if all members have one subscription.
     pub pools: Vec<PoolGrowth>,
+    /// The members that only the limits of their partitions hold back, sorted.
+    pub held_by_limits: Vec<usize>,
 }
 
 impl Solved<'_> {
@@ -111,8 +116,9 @@ impl<'a> Solver<'a> {
         let pace = costs.as_ref().map_or(Cow::Borrowed(&basis.pace), |costs| Cow::Owned(basis.weighted_pace(costs)));
         let within = held.and_then(|held| held.within).unwrap_or(crate::monitor::DRAIN_WITHIN);
         let held = if is_by_rate { held } else { None };
+        let limits = held.map_or(&[][..], |held| &held.limits);
         let (client, model, hot, growing_now) = Default::default();
-        Self { basis, pace, costs, within, held, is_by_rate, client, model, hot, growing_now }
+        Self { basis, pace, costs, within, held, is_by_rate, limits, client, model, hot, growing_now }
     }
 
     pub(super) fn draining_within(self, within: Duration) -> Self {
@@ -135,7 +141,12 @@ impl<'a> Solver<'a> {
     /// The partitions that are planned apart, sorted.
     pub(super) fn hot(&self) -> &[HotPartition] {
         self.hot.get_or_init(|| {
-            if self.is_by_rate { hot_partitions(&self.basis.input, &self.pace, self.within) } else { Vec::new() }
+            let own_limit = |partition| self.weighted_limit(partition);
+            if self.is_by_rate {
+                hot_partitions(&self.basis.input, &self.pace, own_limit, self.within)
+            } else {
+                Vec::new()
+            }
         })
     }
 
@@ -186,12 +197,12 @@ impl<'a> Solver<'a> {
 
     pub(super) fn judge(&self, asked: Cow<'a, GroupInput>, assignment: Assignment) -> Solved<'a> {
         let moves = Moves::between(&asked, &assignment);
-        let (frontier, forecast, pools) = Default::default();
-        let solved = Solved { asked, assignment, frontier, moves, forecast, is_by_rate: false, pools };
-        Solved {
-            forecast: self.pace_for(&solved).forecast(&solved.asked, &solved.assignment, solved.moves.count()),
-            ..solved
-        }
+        let (frontier, forecast, pools, held_by_limits) = Default::default();
+        let mut solved =
+            Solved { asked, assignment, frontier, moves, forecast, is_by_rate: false, pools, held_by_limits };
+        solved.forecast = self.pace_for(&solved).forecast(&solved.asked, &solved.assignment, solved.moves.count());
+        self.apply_limits(&mut solved);
+        solved
     }
 
     /// Each member's own figures say best how it does with the partitions that it has.

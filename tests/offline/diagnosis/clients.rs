@@ -66,7 +66,10 @@ fn the_pinned_result_of_a_built_in_assignor_begins_with_its_class() {
     let input = format!("{DATA}/plans/cooperative-java.json");
     let text = run(&mut lagtop(&["plan", "--input", &input, "--assignor", "roundrobin", "--format", "properties"])).out;
     let first = text.lines().next().expect("a line");
-    assert!(first.starts_with("# ") && first.contains("=org.apache.kafka.clients.consumer.RoundRobinAssignor"), "{text}");
+    assert!(
+        first.starts_with("# ") && first.contains("=org.apache.kafka.clients.consumer.RoundRobinAssignor"),
+        "{text}"
+    );
     assert!(text.contains("\npartition.assignment.strategy=lagtop.assignor.PlannedAssignor"), "{text}");
 }
 

@@ -13,6 +13,7 @@ mod members;
 mod observed;
 mod parts;
 mod production;
+mod promises;
 mod recovery;
 mod remedies;
 mod replay;

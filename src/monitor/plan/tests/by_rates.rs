@@ -22,6 +22,22 @@ pub(super) fn group(members: usize, partitions: &[(f64, u64)]) -> Basis {
     Basis { protocol: Some(Protocol::Classic), assignor: Some("range".into()), input, pace, ..Basis::default() }
 }
 
+#[test]
+fn a_member_with_fewer_busy_handlers_is_not_slow() {
+    use crate::monitor::partition_limits::PartitionLimit;
+
+    let basis = group(2, &[(7.0, 500), (0.0, 0), (7.0, 500), (7.0, 500)]);
+    let limits = |own| {
+        [(0, own), (2, 5.0), (3, 5.0)].map(|(number, per_second)| PartitionLimit {
+            partition: tp(0, number),
+            per_second,
+            is_seen: false,
+        })
+    };
+    assert_eq!([5.0, 2.0].map(|own| basis.has_usual_handlers(0, &limits(own))), [true, false]);
+    assert!(!basis.has_usual_handlers(0, &[]));
+}
+
 fn plan(basis: &Basis) -> view::PlanView {
     basis.answer(&Question::default()).unwrap().plan
 }
