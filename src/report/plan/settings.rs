@@ -102,7 +102,7 @@ impl PlanReport<'_> {
     /// Comments with the setting for a built-in assignor that was asked for. Most people want that, and not its result pinned.
     fn own_class(&self) -> String {
         let asked = self.plan().assignor;
-        if self.built_in() != Some(asked) {
+        if !asked.is_built_in() || self.built_in().is_none() {
             return String::new();
         }
         let Some(setting) = self.setup.instruction(asked) else { return String::new() };
