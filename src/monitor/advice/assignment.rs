@@ -201,16 +201,13 @@ fn small_topics(case: &Case<'_>) -> Option<Found> {
         _ => return None,
     };
     let members = plural(idle, "member");
-    let found = match better {
-        Some(better) => {
-            let text = format!("Switch to the {better} assignor, to use the {members} that range leaves out.");
-            switching(case, Found::new(text).row(Change::Assignor(better, 0)), better)
-        }
-        None => {
-            let why = format!("kafka-go's balancers deal each topic by itself, and leave {members} idle");
-            Found::because(why, "Use one group per topic, and copy this group's offsets to each one before it starts")
-                .adding(&case.new_group_start())
-        }
+    let found = if let Some(better) = better {
+        let text = format!("Switch to the {better} assignor, to use the {members} that range leaves out.");
+        switching(case, Found::new(text).row(Change::Assignor(better, 0)), better)
+    } else {
+        let why = format!("kafka-go's balancers deal each topic by itself, and leave {members} idle");
+        Found::because(why, "Use one group per topic, and copy this group's offsets to each one before it starts")
+            .adding(&case.new_group_start())
     };
     let found = found.about(Subject::IdleMembers);
     Some(found.figure("idle", idle).figure("members", case.members.len()).figure("partitions", case.partitions.len()))

@@ -30,27 +30,23 @@ pub(super) fn own_limit(case: &Case<'_>) -> Option<Found> {
     };
     let why = format!("{topic}-{number} receives {} and is read at {}: {evidence}", rate(input), rate(speed));
     let spread = ((input / (speed * LOAD_AFTER_SPREADING)).ceil() as usize).max(2);
-    let found = match held.cure_without_limits(basis) {
+    let found = if let Some(change) = held.cure_without_limits(basis) {
         // Only the application's code tells the two cases apart, and new keys cannot be undone.
-        Some(change) => {
-            let (step, remedy) = match change {
-                Change::Members(members) => (format!("scale to {members} members"), &MORE_MEMBERS),
-                Change::Assignor(assignor, 0) => (format!("switch to {assignor}"), &SKEWED_LAG),
-                Change::Assignor(assignor, more) => {
-                    (format!("switch to {assignor} and add {}", plural(more, "member")), &SKEWED_LAG)
-                }
-                Change::Leave | Change::Without(_) | Change::Replace(_) => return None,
-            };
-            let action = format!("Speed up the handlers; if those of a member share a lock or a pool, {step} instead");
-            Found::because(why, action).or_else(remedy)
-        }
-        None => {
-            let action =
-                format!("Speed up its handler, or spread its keys over {spread} partitions: no assignment helps");
-            Found::because(why, action)
-                .adding("A database that all members share would look the same.")
-                .or_else(&SHARED_LIMIT)
-        }
+        let (step, remedy) = match change {
+            Change::Members(members) => (format!("scale to {members} members"), &MORE_MEMBERS),
+            Change::Assignor(assignor, 0) => (format!("switch to {assignor}"), &SKEWED_LAG),
+            Change::Assignor(assignor, more) => {
+                (format!("switch to {assignor} and add {}", plural(more, "member")), &SKEWED_LAG)
+            }
+            Change::Leave | Change::Without(_) | Change::Replace(_) => return None,
+        };
+        let action = format!("Speed up the handlers; if those of a member share a lock or a pool, {step} instead");
+        Found::because(why, action).or_else(remedy)
+    } else {
+        let action = format!("Speed up its handler, or spread its keys over {spread} partitions: no assignment helps");
+        Found::because(why, action)
+            .adding("A database that all members share would look the same.")
+            .or_else(&SHARED_LIMIT)
     };
     let found = found.adding("A handler can also process records concurrently, if their order allows it.");
     let share = backlog(limit) as f64 / case.totals.lag.max(1) as f64;

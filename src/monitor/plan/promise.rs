@@ -157,15 +157,15 @@ impl Before {
         }
         let review = self.figures.review(basis);
         let solver = Solver::new(basis, Some(&review.held)).under(self.figures.terms);
-        let solved = solver.solve(&Question { members: added.try_into().ok()?, ..Question::of(assignor) }).ok()?;
+        let forecast = solver.solve(&Question { members: added.try_into().ok()?, ..Question::of(assignor) }).ok()?;
         let old_owners = basis.input.members.iter().enumerate();
         let old_owners: HashMap<TopicPartition, usize> =
             old_owners.flat_map(|(index, member)| member.owned.iter().map(move |tp| (*tp, index))).collect();
         let (mut cured, mut time) = (Vec::new(), Duration::ZERO);
-        for (new_owner, drain) in solver.curable_drains(&solved).enumerate() {
+        for (new_owner, drain) in solver.curable_drains(&forecast).enumerate() {
             let Drain::In(own_time) = drain else { continue };
             time = time.max(own_time);
-            for tp in solved.assignment.members[new_owner].iter().filter(|tp| basis.pace.backlog(**tp) > 0) {
+            for tp in forecast.assignment.members[new_owner].iter().filter(|tp| basis.pace.backlog(**tp) > 0) {
                 let Some(&old_owner) = old_owners.get(tp) else { continue };
                 let (topic, partition) =
                     (basis.input.topics[tp.topic as usize].name.clone(), tp.partition.try_into().ok()?);

@@ -49,7 +49,12 @@ fn behind_a_custom_client_id_the_limit_is_learned_from_the_first_step() {
     let moments = with_custom_id("handler-per-partition", "trace-store");
     assert_between(&moments, "08:12:00", "08:13:20", begins_with("skewed_lag"));
     assert_between(&moments, "08:16:00", "08:17:40", says("it got no faster when it lost its neighbours"));
-    assert_between(&moments, "08:16:00", "08:17:40", says("was to clear the lag in 10m, but the group still reads only"));
+    assert_between(
+        &moments,
+        "08:16:00",
+        "08:17:40",
+        says("was to clear the lag in 10m, but the group still reads only"),
+    );
     assert_between(&moments, "08:23:05", "08:23:45", begins_with("hot_partition"));
 }
 
