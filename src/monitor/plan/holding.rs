@@ -73,27 +73,30 @@ impl HeldFigures {
             return held.filter(|held| now.since(held.settled.at) < LONGEST_HOLD);
         };
         let limits = group.lazy_advice.consumers.limits.clone().unwrap_or_default();
-        let figures = |basis: Arc<Basis>| {
-            Arc::new(Figures { basis, limits: Arc::clone(&limits), at: now, review: OnceLock::new() })
+        let figures_at = |basis: Arc<Basis>, at: At| {
+            Arc::new(Figures { basis, limits: Arc::clone(&limits), at, review: OnceLock::new() })
         };
+        let figures = |basis| figures_at(basis, now);
         let newest = || figures(Arc::clone(basis));
         let client = group.client();
-        let fits = |held: &Self| {
-            // A limit that appears or ends makes every row wrong, which cannot wait.
-            (held.terms.client, held.recent.limits.is_empty()) == (client, limits.is_empty())
-                && held.settled.basis.has_shape_of(basis)
-        };
+        let fits = |held: &Self| held.terms.client == client && held.settled.basis.has_shape_of(basis);
+        // A limit that appears or ends makes every row wrong, which cannot wait.
+        let is_limited_alike = |held: &Self| held.recent.limits.is_empty() == limits.is_empty();
         let mut rated = None;
         let (settled, recent, mut samples) = match held.filter(fits) {
-            Some(held) if now.since(held.recent.at) < SHORTEST_HOLD => {
+            Some(held) if now.since(held.recent.at) < SHORTEST_HOLD && is_limited_alike(&held) => {
                 rated = held.rated;
                 (held.settled, held.recent, held.samples)
             }
-            Some(held) if held.settled.basis.is_close_to(basis, within) && are_close(&held.settled.limits, &limits) => {
-                if now.since(held.settled.at) < LONGEST_HOLD {
+            Some(held) if held.settled.basis.is_close_to(basis, within) => {
+                if now.since(held.settled.at) >= LONGEST_HOLD {
+                    (figures(basis.with_mean_input(&held.samples).into()), newest(), Vec::new())
+                } else if are_close(&held.settled.limits, &limits) {
                     (held.settled, newest(), held.samples)
                 } else {
-                    (figures(basis.with_mean_input(&held.samples).into()), newest(), Vec::new())
+                    // Other limits say nothing against the settled rates. They change just after a rebalance, when the
+                    // newest rates are at their worst.
+                    (figures_at(Arc::clone(&held.settled.basis), held.settled.at), newest(), Vec::new())
                 }
             }
             _ => {
