@@ -134,6 +134,13 @@ impl Promises {
                 Drain::Unknown | Drain::None(_) => is_open = true,
             }
         }
+        // A chance burst shortens the window of a rate. So only a whole minute can change the reason for a miss.
+        let is_brief = |(cured, _): &(&Cured, usize)| {
+            cured.row(group).and_then(|row| row.rates.written).is_none_or(|rate| rate.window < COMPLETE)
+        };
+        if self.broken.is_some() && late.iter().any(is_brief) {
+            return;
+        }
         // A poll without a drain time changes no verdict on the promise.
         if !late.is_empty() || !is_open {
             self.broken = promise.miss(&late, change, basis).map(|miss| {
