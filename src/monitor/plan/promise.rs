@@ -235,3 +235,23 @@ impl fmt::Display for BrokenPromise {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_miss_is_blamed_on_the_input_before_the_throughput() {
+        let cured = Cured { topic: "orders".into(), partition: 0, old_owner: 0, new_owner: 1 };
+        let promise = Promise { assignor: Assignor::Range, cured: Vec::new(), time: COMPLETE, input: 100.0 };
+        let miss = |input: f64, output: f64| {
+            let mut after = Basis::default();
+            after.pace.written = vec![vec![Some(input)]];
+            let change = Change { before: Some(80.0), after: Some(output), ..Change::default() };
+            promise.miss(&[(&cured, 1)], &change, &after)
+        };
+        assert_eq!(miss(200.0, 120.0), Some(Miss::InputRose { before: 100.0, now: 200.0 }));
+        assert_eq!(miss(102.0, 100.0), Some(Miss::TooLittleFaster { before: 80.0, now: 100.0 }));
+        assert_eq!(miss(102.0, 81.0), Some(Miss::NoFaster { throughput: 81.0 }));
+    }
+}
