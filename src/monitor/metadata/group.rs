@@ -28,6 +28,9 @@ pub(super) struct Memory {
     stored_at: At,
     /// The epochs between which the stored hash changed, while no change that lagtop saw explains it.
     early: Option<(i32, i32)>,
+    /// The newest epoch, from the log or from a poll, and how it last rose.
+    epoch: Option<i32>,
+    last_bump: Option<Bump>,
     outcomes: VecDeque<Outcome>,
     pub reason: Explanation,
     /// The computed and stored hash that lagtop last tried to explain.
@@ -40,6 +43,13 @@ struct Stored {
     epoch: i32,
     /// 0 means none.
     hash: i64,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Bump {
+    from: i32,
+    to: i32,
+    at: At,
 }
 
 /// The topics that go into a group's hash.
@@ -124,6 +134,7 @@ impl Memory {
             }
             passed = self.told(epoch, hash, at);
         }
+        self.follow_epoch(group.outline().and_then(|description| description.epoch), changed_kind, at);
         let resubscribed = match (before, &self.subscribed) {
             (Subscribed::Known(before), Subscribed::Known(now)) if self.has_hash() && !changed_kind => {
                 let added: Vec<Name> = now.difference(&before).cloned().collect();
@@ -135,6 +146,18 @@ impl Memory {
             _ => None,
         };
         (resubscribed, passed)
+    }
+
+    /// Joins a new epoch to the changes that lagtop saw while it knew no stored hash, because the log was off or its
+    /// broker restarted. The coordinator computes the hash with every bump, so the first one after a change has it.
+    fn follow_epoch(&mut self, epoch: Option<i32>, changed_kind: bool, at: At) {
+        let Some(to) = epoch else { return };
+        let from = self.epoch.replace(to);
+        let Some(from) = from.filter(|from| *from < to && !changed_kind) else { return };
+        self.last_bump = Some(Bump { from, to, at });
+        for outcome in self.outcomes.iter_mut().filter(|outcome| outcome.consequence == Consequence::WouldBump) {
+            outcome.consequence = Consequence::Bumped { from, to, after: Some(at.since(outcome.change.at)) };
+        }
     }
 
     /// Whether the log covers the group now.
@@ -188,7 +211,13 @@ impl Memory {
             },
             (_, Effect::Unconfirmed) => Consequence::Unconfirmed,
             (_, Effect::ChangesHash) if self.by_log && self.stored.is_some() => Consequence::Pending,
-            (_, Effect::ChangesHash) => Consequence::WouldBump,
+            // Epochs are read more often than topics, so the bump may be known first.
+            (_, Effect::ChangesHash) => match self.last_bump {
+                Some(Bump { from, to, at }) if change.at.since(at) <= READ_AGAIN => {
+                    Consequence::Bumped { from, to, after: None }
+                }
+                _ => Consequence::WouldBump,
+            },
         };
         self.keep(change, consequence);
         consequence

@@ -109,6 +109,30 @@ fn more() -> Topic {
 }
 
 #[test]
+fn without_the_log_a_change_and_a_new_epoch_are_joined_in_either_order() {
+    let epoch = |world: &mut World, epoch| {
+        world.facts.groups.get_mut("g").unwrap().description.as_mut().unwrap().epoch = Some(epoch);
+    };
+    let after_bump = [3_000, 60_000].map(|later| {
+        let mut world = World::new();
+        world.group("g", GroupKind::Consumer, None);
+        for number in [41, 42] {
+            epoch(&mut world, number);
+            world.look(1000);
+        }
+        world.facts.topics.insert("orders".into(), more());
+        world.look(later);
+        let at_once = world.newest("g").2;
+        epoch(&mut world, 43);
+        world.look(2000);
+        (at_once, world.newest("g").2)
+    });
+    let earlier = Consequence::Bumped { from: 41, to: 42, after: None };
+    let next = Consequence::Bumped { from: 42, to: 43, after: Some(Duration::from_secs(2)) };
+    assert_eq!(after_bump, [(earlier, earlier), (Consequence::WouldBump, next)]);
+}
+
+#[test]
 fn a_bump_after_the_change_is_its_proof() {
     let mut world = World::new();
     world.group("g", GroupKind::Consumer, Some((41, hash(7, OLD))));
