@@ -31,6 +31,16 @@ impl Tracker {
                 track.inherit(before.get(index));
             }
         }
+        // A replay follows commits. Since when records wait in a partition without one, only watching has shown.
+        for (topic, tracks) in &earlier.topics {
+            for (index, watched) in tracks.iter().enumerate().filter(|(_, track)| track.awaits_first_commit()) {
+                let replayed = entry(&mut self.topics, topic, 0, Vec::new);
+                replayed.resize_with(replayed.len().max(index + 1), Track::default);
+                if replayed[index].offset().is_none() {
+                    replayed[index] = watched.clone();
+                }
+            }
+        }
         for (id, consumer) in &earlier.members {
             entry(&mut self.members, id, 0, Consumer::default).progress.inherit_capacity(&consumer.progress);
         }

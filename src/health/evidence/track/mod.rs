@@ -375,6 +375,11 @@ impl Track {
         self.commit.map(|(offset, _)| offset)
     }
 
+    /// Whether lagtop has watched it without a commit, and has seen none since.
+    pub(super) fn awaits_first_commit(&self) -> bool {
+        self.anomalies.uncommitted_from.is_some() && self.commit.is_none()
+    }
+
     /// Whether lagtop has ever seen it with an owner.
     pub(super) fn was_assigned(&self) -> bool {
         self.owner.is_some()
