@@ -14,6 +14,7 @@ use crate::health::lag_rise::FlowHistory;
 use crate::health::learned::saved::LastInput;
 use crate::health::tuning::PAGES_AFTER;
 use crate::health::what_changed::Coordinators;
+use crate::health::{Severity, Verdict};
 use crate::model::{At, Name, Wall};
 
 #[derive(Debug, Clone, Default)]
@@ -35,6 +36,8 @@ pub(super) struct GroupMemory {
     /// Where a backfill began.
     pub lived_since: Option<At>,
     pub standing: VerdictSince,
+    /// Its severity and verdict when its lags were last fresh.
+    pub fresh_rank: Option<(Severity, Verdict)>,
     pub events: Reported,
     pub plan: Option<HeldFigures>,
     pub experience: Experience,

@@ -84,6 +84,8 @@ pub struct Tally {
 #[allow(clippy::struct_excessive_bools)] // they are independent
 pub struct TallyPart {
     rank: (Severity, Verdict),
+    /// Its rank before its data became stale.
+    fresh_rank: (Severity, Verdict),
     lag: Option<u128>,
     at_least: bool,
     dormant: bool,
@@ -106,11 +108,30 @@ pub(crate) struct Counts {
     pub storms: usize,
 }
 
+/// The counts as they were before any group's data became stale.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct FreshCounts(pub Counts);
+
 impl<'a> FromIterator<&'a TallyPart> for Counts {
     fn from_iter<I: IntoIterator<Item = &'a TallyPart>>(parts: I) -> Self {
+        Self::by_rank(parts, |part| part.rank)
+    }
+}
+
+impl<'a> FromIterator<&'a TallyPart> for FreshCounts {
+    fn from_iter<I: IntoIterator<Item = &'a TallyPart>>(parts: I) -> Self {
+        Self(Counts::by_rank(parts, |part| part.fresh_rank))
+    }
+}
+
+impl Counts {
+    fn by_rank<'a>(
+        parts: impl IntoIterator<Item = &'a TallyPart>,
+        rank: fn(&TallyPart) -> (Severity, Verdict),
+    ) -> Self {
         let mut counts = Self::default();
         for part in parts.into_iter().filter(|part| !part.dormant) {
-            *match part.rank {
+            *match rank(part) {
                 (Severity::Critical, _) => &mut counts.critical,
                 (Severity::Warn, _) => &mut counts.warning,
                 (Severity::Unknown, _) | (_, Verdict::Unknown) => &mut counts.unknown,
@@ -126,16 +147,17 @@ impl<'a> FromIterator<&'a TallyPart> for Counts {
 impl TallyPart {
     pub fn of(group: &GroupView) -> Self {
         let rank = group.judgement.rank();
+        let fresh_rank = group.assessment().fresh_rank.unwrap_or(rank);
         let dormant = group.is_dormant();
         let has_storm = group.rebalances.frequency.storm.is_some();
         if dormant || !group.kind.reads_partitions() {
-            return Self { rank, dormant, has_storm, ..Self::default() };
+            return Self { rank, fresh_rank, dormant, has_storm, ..Self::default() };
         }
         let lag = group.totals.has_known().then_some(group.totals.lag);
         let (at_least, rates) = (group.totals.at_least(), group.rates.written.zip(group.rates.consumed));
         let lacks_rates =
             rates.is_none() && (at_least || lag > Some(0) || group.rates.written.is_some_and(|it| it.per_second > 0.0));
-        Self { rank, lag, at_least, dormant, rates, lacks_rates, idle: group.idle, has_storm }
+        Self { rank, fresh_rank, lag, at_least, dormant, rates, lacks_rates, idle: group.idle, has_storm }
     }
 
     /// Whether someone has to act on the group.

@@ -29,7 +29,7 @@ pub use super::metadata::view::{
 };
 pub use super::packed::PackedRows;
 pub use super::plan::view::{DrainView, Fit, MemberChange, Pauses, PlanView, PlannedMember, Way};
-pub(crate) use super::standing::Counts;
+pub(crate) use super::standing::{Counts, FreshCounts};
 pub use super::standing::{Tally, TallyPart, VerdictSince};
 pub use crate::health::rebalances::Summary as RebalanceView;
 use crate::health::verdict::Readers;

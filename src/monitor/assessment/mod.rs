@@ -43,6 +43,8 @@ pub(crate) struct Assessment {
     pub ground: Ground,
     /// One of its topics receives nothing any more, whether or not that decides.
     pub input_stop: Option<Arc<InputStop>>,
+    /// Its severity and verdict when its lags were last fresh.
+    pub fresh_rank: Option<(Severity, Verdict)>,
 }
 
 /// What a group's severity rests on.
@@ -168,6 +170,9 @@ pub(super) fn assess(
         // Events and JSON quote the findings, and this one speaks only for the other partitions.
         group.judgement.reasons.retain(|finding| finding.reason != Distance::CaughtUp.into());
     }
+    if group.totals.stale == 0 || group.totals.has_known() {
+        memory.fresh_rank = Some((severity, verdict));
+    }
     group.lazy_advice.assessment = Assessment {
         partition,
         limit,
@@ -178,6 +183,7 @@ pub(super) fn assess(
         uncommitted: uncommitted(group, evidence),
         ground,
         input_stop,
+        fresh_rank: memory.fresh_rank,
     };
 }
 

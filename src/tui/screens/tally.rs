@@ -15,7 +15,8 @@ use crate::wording::hash_changes;
 const GAP: &str = "  ";
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
-    let (counts, is_fresh) = (state.counts, state.is_fresh());
+    let is_fresh = state.is_fresh();
+    let counts = if is_fresh { state.counts } else { state.fresh_counts.0 };
     let span = |(words, style): (String, Style)| {
         Span::styled(words + GAP, if is_fresh { style } else { canvas.look.style(Role::Muted) })
     };

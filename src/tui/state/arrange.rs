@@ -15,7 +15,7 @@ impl State {
         self.index.adopt(&self.view.groups, &view.groups, &self.groups.filter);
         let earlier = std::mem::replace(&mut self.view, view);
         self.outdate_slices(&earlier);
-        (self.tally, self.counts) = (self.index.tally(), self.index.tally());
+        (self.tally, self.counts, self.fresh_counts) = (self.index.tally(), self.index.tally(), self.index.tally());
         self.shared_causes = self.view.shared_causes();
         self.newest = self.index.observed_at().max(self.view.listed_at());
     }

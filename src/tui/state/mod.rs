@@ -38,7 +38,7 @@ use crate::health::shared_cause::SharedCause;
 use crate::journal::Logged;
 use crate::look::Look;
 use crate::model::{At, Missing, Name, Scope};
-use crate::monitor::view::{Breakdown, Counts, GroupView, Slice, Tally, View};
+use crate::monitor::view::{Breakdown, Counts, FreshCounts, GroupView, Slice, Tally, View};
 use crate::recording::Status;
 use crate::table::events::{Events, Rebalances};
 use crate::table::groups::Groups;
@@ -130,6 +130,7 @@ pub struct State {
     /// The totals of all groups in the view.
     pub tally: Tally,
     pub(in crate::tui) counts: Counts,
+    pub(in crate::tui) fresh_counts: FreshCounts,
     /// Those of the last whole view. Groups of the next one arrive ahead of it.
     pub(in crate::tui) shared_causes: Vec<Arc<SharedCause>>,
     /// The newest view while the screen is paused.
@@ -252,6 +253,7 @@ impl State {
             view: View::default(),
             tally: Tally::default(),
             counts: Counts::default(),
+            fresh_counts: FreshCounts::default(),
             shared_causes: Vec::new(),
             waiting: None,
             paused: false,
