@@ -3,8 +3,9 @@
 use std::time::Duration;
 
 use super::lag_rise::FlowHistory;
-use super::rebalances::{CauseKind, Summary};
+use super::rebalances::{CauseKind, Summary, Turnover};
 use super::tuning::{BEFORE_CHANGE, CHANGE_LEAD, COMPLETE, MAX_DEPLOYMENTS, MAX_GAP_WITHIN_ROLLOUT, RATE_NOISE};
+use super::what_changed::ClusterTroubles;
 use super::{Incident, Severity};
 use crate::model::figures::plural;
 use crate::model::figures::rate;
@@ -25,6 +26,8 @@ pub struct Change {
     /// The records per second that the group read; `None` if that is not known.
     pub before: Option<f64>,
     pub after: Option<f64>,
+    /// What is known of why members were replaced.
+    pub(crate) turnover: Turnover,
     /// It was made during the incident that is still open, or during one that has come back.
     pub(crate) is_in_open_incident: bool,
     /// It was made shortly before that began, or became critical.
@@ -32,9 +35,18 @@ pub struct Change {
 }
 
 impl Change {
-    /// Whether all members were replaced.
+    /// Whether all members were replaced, and something shows that this was done on purpose.
     pub fn is_deployment(&self) -> bool {
+        self.replaces_all() && self.turnover == Turnover::Deliberate
+    }
+
+    pub(crate) fn replaces_all(&self) -> bool {
         self.replaced > 0 && self.replaced >= self.members.0.min(self.members.1)
+    }
+
+    /// What to call a change that replaced all members.
+    pub(crate) fn as_noun(&self) -> &'static str {
+        if self.is_deployment() { "the deployment" } else { "the change of all members" }
     }
 
     pub(crate) fn has_helped(&self) -> bool {
@@ -47,7 +59,8 @@ impl Change {
         let replaced = match self.replaced {
             0 => None,
             _ if self.is_deployment() => Some("deployment".to_owned()),
-            members => Some(format!("{} replaced", plural(members, "member"))),
+            members if self.turnover == Turnover::Deliberate => Some(format!("{} replaced", plural(members, "member"))),
+            members => Some(format!("{} left and joined", plural(members, "member"))),
         };
         let count = (before != after).then(|| format!("{before} {to} {}", plural(after, "member")));
         let assignor = self.assignor.as_ref().map(|name| format!("assignor {name}"));
@@ -64,6 +77,7 @@ impl Change {
 pub(crate) struct History<'a> {
     pub incidents: &'a [Incident],
     pub rebalances: &'a Summary,
+    pub cluster: &'a ClusterTroubles,
     pub flow: &'a FlowHistory,
     pub members: usize,
     /// The records per second that its present members read.
@@ -132,9 +146,26 @@ impl History<'_> {
             let is_churn = replaced > (MAX_DEPLOYMENTS + 1) * counts.0.max(counts.1);
             let is_birth =
                 counts.0 == 0 && self.rebalances.since.is_some_and(|it| began.since(it) <= MAX_GAP_WITHIN_ROLLOUT);
+            if is_churn || is_birth {
+                continue;
+            }
             let replaced = replaced.min(counts.0);
-            if (counts.0 != counts.1 || replaced > 0 || assignor.is_some()) && !is_churn && !is_birth {
-                changes.push(Change { began, ended, members: counts, replaced, assignor, ..Change::default() });
+            let turnover = match (replaced, &assignor) {
+                (0, _) | (_, Some(_)) => Turnover::Deliberate,
+                _ => Turnover::of(chain, replaced, |departure, time| self.cluster.explain(departure, time)),
+            };
+            // The processes that rejoin are the same as before, so nothing was tried.
+            let replaced = if turnover == Turnover::Rejoin { 0 } else { replaced };
+            if counts.0 != counts.1 || replaced > 0 || assignor.is_some() {
+                changes.push(Change {
+                    began,
+                    ended,
+                    members: counts,
+                    replaced,
+                    assignor,
+                    turnover,
+                    ..Change::default()
+                });
             }
         }
         changes.reverse();

@@ -3,9 +3,10 @@
 use std::time::Duration;
 
 use super::rebalances::{GroupEventKind, MemberIdentity, Summary};
+use super::what_changed::{Outage, RECOVERY_TIME};
 use crate::model::calendar::Zone;
 use crate::model::figures::rate;
-use crate::model::figures::{count, duration};
+use crate::model::figures::{capital, count, duration};
 use crate::model::{At, Name, Wall};
 
 /// The most samples of a group, of 32 bytes each.
@@ -48,6 +49,8 @@ pub(crate) enum RiseCause {
     InputUp,
     OutputDown,
     Both,
+    /// Output stopped while the cluster was unreachable, and the rise ended soon after.
+    Outage(Outage),
     /// Commits moved back.
     Rewind,
     /// Input exceeds output, and no change of either was seen.
@@ -140,6 +143,13 @@ impl FlowHistory {
         self.samples.push(sample);
     }
 
+    /// Drops the samples between two times, except the newest one. After an outage, producers send within seconds what
+    /// they have held back. Over the whole gap, that is their usual input and no burst.
+    pub(crate) fn bridge(&mut self, from: At, until: At) {
+        let newest = self.samples.last().map(|sample| sample.at);
+        self.samples.retain(|sample| sample.at <= from || sample.at >= until || Some(sample.at) == newest);
+    }
+
     /// The mean rates at the start and the end of successive spans, which are long enough to even out commits.
     pub(crate) fn flows(&self) -> Vec<(At, Flow)> {
         let mut ends = self.samples.clone();
@@ -174,7 +184,13 @@ impl FlowHistory {
     }
 
     /// The rise that led to the newest lag. `started` is the wall clock at the stream's time 0.
-    pub(crate) fn explain(&self, started: Wall, history: &Summary, name: MemberNamer<'_>) -> Option<LagRise> {
+    pub(crate) fn explain(
+        &self,
+        started: Wall,
+        history: &Summary,
+        outages: &[Outage],
+        name: MemberNamer<'_>,
+    ) -> Option<LagRise> {
         let rise = self.rise()?;
         let burst = self.burst(rise);
         let (start, end) = burst.unwrap_or(rise);
@@ -184,6 +200,10 @@ impl FlowHistory {
         let threshold = SIGNIFICANT * (during.input - during.output);
         let changed =
             before.map(|before| (during.input - before.input >= threshold, before.output - during.output >= threshold));
+        let (began, ended) = (started.at(first.at), started.at(last.at));
+        let outage = outages.iter().rfind(|outage| {
+            outage.reaches(began) && began <= outage.until && ended <= outage.until.plus(RECOVERY_TIME)
+        });
         let cause = match changed {
             _ if -during.output >= threshold && self.rewound_at >= Some(first.at) => RiseCause::Rewind,
             // The lag of a sink counts as of its commits, and leaps when one is overdue. Such rates explain nothing.
@@ -191,13 +211,12 @@ impl FlowHistory {
             _ if burst.is_some() => RiseCause::Burst,
             Some((true, true)) => RiseCause::Both,
             Some((true, false)) => RiseCause::InputUp,
-            Some((false, true)) => RiseCause::OutputDown,
+            Some((false, true)) => outage.map_or(RiseCause::OutputDown, |outage| RiseCause::Outage(*outage)),
             Some((false, false)) | None => RiseCause::Deficit,
         };
-        let began = started.at(first.at);
         let event = coincident(history, began, matches!(cause, RiseCause::OutputDown | RiseCause::Both), name);
-        // A deficit may have begun at any earlier time.
-        let event = event.filter(|_| cause != RiseCause::Deficit);
+        // A deficit may have begun at any earlier time, and the rebalances after an outage are its effect.
+        let event = if matches!(cause, RiseCause::Deficit | RiseCause::Outage(_)) { None } else { event };
         let (lasted, records) = (last.at.since(first.at), (last.lag - first.lag) as u64);
         Some(LagRise { cause, began, lasted, records, before, during, event })
     }
@@ -273,7 +292,7 @@ impl RiseCause {
         match self {
             Self::Burst => "burst",
             Self::InputUp => "input_up",
-            Self::OutputDown => "output_down",
+            Self::OutputDown | Self::Outage(_) => "output_down",
             Self::Both => "input_up_output_down",
             Self::Rewind => "rewind",
             Self::Deficit => "deficit",
@@ -292,7 +311,8 @@ impl LagRise {
         (self.during.input * self.lasted.as_secs_f64()).round() as u64
     }
 
-    /// The rise in a sentence, and the event at that time in another. Times on another day than `now` have a date.
+    /// The rise in a sentence in the past tense, because its rates need not be those of now, and the event at that
+    /// time in another. Times on another day than `now` have a date.
     pub fn describe(&self, zone: &Zone, now: Option<Wall>) -> String {
         self.describe_with(|wall| zone.time(wall, now))
     }
@@ -306,10 +326,9 @@ impl LagRise {
             RiseCause::InputUp => format!("Input {input} at {at}"),
             RiseCause::OutputDown => format!("Output {output} at {at}"),
             RiseCause::Both => format!("Input {input} and output {output} at {at}"),
+            RiseCause::Outage(outage) => format!("{} at {}", capital(&outage.to_string()), time(outage.began)),
             RiseCause::Rewind => format!("Commits moved back at {at}"),
-            RiseCause::Deficit => {
-                format!("It reads only {}, and {} arrive", rate(during.output), rate(during.input))
-            }
+            RiseCause::Deficit => format!("It read only {} while {} arrived", rate(during.output), rate(during.input)),
         };
         let event = self.event.as_ref().map(|(wall, what)| format!(" At {}: {what}.", time(*wall)));
         format!("{cause}: lag +{} in {}.{}", count(self.records), duration(self.lasted), event.unwrap_or_default())
@@ -346,7 +365,7 @@ mod tests {
             [((200, 120), RiseCause::InputUp), ((100, 40), RiseCause::OutputDown), ((150, 50), RiseCause::Both)]
         {
             let history = watch(|second| if second < 600 { (100, 120) } else { after });
-            let rise = history.explain(Wall(0), &Summary::default(), &|who| who.id.clone()).unwrap();
+            let rise = history.explain(Wall(0), &Summary::default(), &[], &|who| who.id.clone()).unwrap();
             assert_eq!(rise.cause, cause);
             assert!(rise.began.0.abs_diff(600_000) <= 15_000, "{rise:?}");
             assert!((rise.during.input - after.0 as f64).abs() < 3.0, "{rise:?}");
@@ -357,14 +376,14 @@ mod tests {
     #[test]
     fn an_old_burst_keeps_its_time_beside_a_slow_rise() {
         let history = watch(|second| (if second == 301 { 8000 } else { 11 }, 10));
-        let rise = history.explain(Wall(0), &Summary::default(), &|who| who.id.clone()).unwrap();
+        let rise = history.explain(Wall(0), &Summary::default(), &[], &|who| who.id.clone()).unwrap();
         assert_eq!((rise.cause, rise.began, rise.records / 100), (RiseCause::Burst, Wall(300_000), 80));
     }
 
     #[test]
     fn no_change_is_claimed_that_was_not_seen() {
         let cause = |history: FlowHistory| {
-            history.explain(Wall(0), &Summary::default(), &|who| who.id.clone()).map(|rise| rise.cause)
+            history.explain(Wall(0), &Summary::default(), &[], &|who| who.id.clone()).map(|rise| rise.cause)
         };
         let hiccup = |second| if second < 600 || (1000..1004).contains(&second) { 5 } else { 90 };
         assert_eq!(cause(watch(|second| (hiccup(second), 50))), Some(RiseCause::InputUp));
@@ -375,6 +394,22 @@ mod tests {
     }
 
     #[test]
+    fn what_producers_held_back_during_an_outage_is_no_burst() {
+        let mut history = watch(|second| match second {
+            1100..1145 => (0, 0),
+            1145 => (4600, 0),
+            _ => (100, 110),
+        });
+        let outage = Outage { began: Wall(1_100_000), until: Wall(1_144_000), is_over: true };
+        let cause = |history: &FlowHistory| {
+            history.explain(Wall(0), &Summary::default(), &[outage], &|who| who.id.clone()).map(|rise| rise.cause)
+        };
+        assert_eq!(cause(&history), Some(RiseCause::Burst));
+        history.bridge(At(outage.began.0), At(outage.caught_up_at().0));
+        assert_eq!(cause(&history), Some(RiseCause::Outage(outage)));
+    }
+
+    #[test]
     fn only_an_event_at_that_time_is_named() {
         let history = watch(|second| (100, if second <= 600 { 120 } else { 0 }));
         let said = |at: i64| {
@@ -382,7 +417,7 @@ mod tests {
             let event = GroupEvent { group: "g".into(), wall: Wall(at * 1000), log: None, what };
             let summary = Summary { side: Arc::new(vec![Arc::new(event)]), ..Summary::default() };
             history
-                .explain(Wall(0), &summary, &|who| who.id.clone())
+                .explain(Wall(0), &summary, &[], &|who| who.id.clone())
                 .unwrap()
                 .describe_with(|wall| (wall.0 / 1000).to_string())
         };
@@ -396,7 +431,7 @@ mod tests {
         history.record(At(1_200_000), [(120_100, 50_000)].into_iter(), 0, Duration::MAX);
         let cause = |rewound_at| {
             let history = FlowHistory { rewound_at, ..history.clone() };
-            history.explain(Wall(0), &Summary::default(), &|who| who.id.clone()).map(|rise| rise.cause)
+            history.explain(Wall(0), &Summary::default(), &[], &|who| who.id.clone()).map(|rise| rise.cause)
         };
         assert_eq!([None, Some(At(5000)), Some(At(1_200_000))].map(cause), [None, None, Some(RiseCause::Rewind)]);
     }

@@ -63,6 +63,11 @@ pub fn and_more(count: usize) -> String {
     if count == 0 { String::new() } else { format!(" and {count} more") }
 }
 
+/// How often something happened: `once`, or `3 times`.
+pub(crate) fn times(count: usize) -> String {
+    if count == 1 { "once".to_owned() } else { format!("{count} times") }
+}
+
 /// `word` with a capital first letter.
 pub fn capital(word: &str) -> String {
     let mut chars = word.chars();

@@ -5,6 +5,7 @@ use std::time::Duration;
 use super::view::{GroupView, MemberView, PartitionView};
 use crate::health::changes::{Change, History};
 use crate::health::lag_rise::{FlowHistory, LagRise};
+use crate::health::what_changed::{ClusterTroubles, Outage};
 use crate::health::{Drain, PartitionLag, Severity, Verdict};
 use crate::model::{At, Wall};
 
@@ -31,7 +32,14 @@ pub(super) fn record(history: &mut FlowHistory, partitions: &[PartitionView], sk
 }
 
 /// What was changed around the incidents of a judged group.
-pub(super) fn changes(flow: &FlowHistory, group: &GroupView, members: usize, started: Wall, now: At) -> Vec<Change> {
+pub(super) fn changes(
+    flow: &FlowHistory,
+    group: &GroupView,
+    members: usize,
+    cluster: &ClusterTroubles,
+    started: Wall,
+    now: At,
+) -> Vec<Change> {
     // A member with a backlog that has not committed yet would count as 0.
     let is_measured = |member: &MemberView| {
         let mut partitions = member.partitions.iter().flatten().filter_map(|index| group.partitions.get(*index));
@@ -41,6 +49,7 @@ pub(super) fn changes(flow: &FlowHistory, group: &GroupView, members: usize, sta
     let history = History {
         incidents: group.incidents(),
         rebalances: &group.rebalances,
+        cluster,
         flow,
         members,
         throughput: group.rates.consumed.filter(|_| group.members.iter().all(is_measured)).map(|rate| rate.per_second),
@@ -52,7 +61,15 @@ pub(super) fn changes(flow: &FlowHistory, group: &GroupView, members: usize, sta
 }
 
 /// Why the lag of a judged group rose. Records in flight between two commits need no explanation.
-pub(super) fn explain(history: &FlowHistory, group: &GroupView, started: Wall) -> Option<LagRise> {
+pub(super) fn explain(
+    history: &mut FlowHistory,
+    group: &GroupView,
+    outages: &[Outage],
+    started: Wall,
+) -> Option<LagRise> {
+    for outage in outages {
+        history.bridge(started.when(outage.began), started.when(outage.caught_up_at()));
+    }
     let has_backlog = match group.judgement.verdict {
         Verdict::Lagging | Verdict::CatchingUp | Verdict::Stalled | Verdict::Stopped => true,
         Verdict::Unknown => group.judgement.severity <= Severity::Warn,
@@ -60,5 +77,5 @@ pub(super) fn explain(history: &FlowHistory, group: &GroupView, started: Wall) -
         Verdict::Empty => false,
         _ => group.drains.is_some_and(|drains| !matches!(drains.group.drain, Drain::Done | Drain::Unknown)),
     };
-    has_backlog.then(|| history.explain(started, &group.rebalances, &|who| group.name_of(who))).flatten()
+    has_backlog.then(|| history.explain(started, &group.rebalances, outages, &|who| group.name_of(who))).flatten()
 }

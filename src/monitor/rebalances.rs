@@ -8,7 +8,10 @@ use super::memory::GroupMemory;
 use super::view::{GroupView, PartitionView, RebalanceView};
 use crate::health::PartitionLag;
 use crate::health::evidence::PartitionPoll;
-use crate::health::rebalances::{Asked, Committed, History, Pace, Poll, Reach};
+use crate::health::rebalances::{
+    Asked, CauseKind, Committed, DepartedMember, DepartureCause, History, Pace, Poll, Reach, Rebalance, RollingRestart,
+    Turnover,
+};
 use crate::model::{At, Evidence, GroupKind, GroupState, LogGap, LogProgress, Name, Wall};
 
 /// The times of the last two polls. A fact that did not change was still true at the poll before the newest.
@@ -120,6 +123,32 @@ pub(super) fn summary(
         at_rest: matches!(group.state(), GroupState::Stable | GroupState::Empty),
     };
     history.summary(id, asked, before)
+}
+
+impl GroupView {
+    /// Its newest rebalances, if something shows that they are a rolling restart. Members that merely leave and join in
+    /// turn make no storm either, but are not called one.
+    pub(crate) fn rolling_restart(&self) -> Option<RollingRestart> {
+        let restart = self.rebalances.restart?;
+        let rebalances = self.rebalances.list.get(..restart.rebalances)?;
+        let turnover =
+            Turnover::of(rebalances, restart.members, |departure, time| self.follows_outage(departure, time));
+        (turnover == Turnover::Deliberate).then_some(restart)
+    }
+
+    /// Whether a rebalance is that of members who lost their session with the brokers, and came back.
+    pub(crate) fn has_rejoined_after_outage(&self, rebalance: &Rebalance) -> bool {
+        // Java members keep their ids if the coordinator still knows them, so the record shows no change.
+        if rebalance.causes.iter().all(|cause| cause.kind == CauseKind::Untold) {
+            return self.follows_outage(DepartureCause::CannotTell, rebalance.began);
+        }
+        let has_rejoined = |gone: &DepartedMember| {
+            let is_back =
+                gone.why.back_after.is_some() || rebalance.joined.list.iter().any(|who| who.resembles(&gone.who));
+            is_back && self.follows_outage(gone.why.verdict, rebalance.began)
+        };
+        !rebalance.gone.list.is_empty() && rebalance.gone.list.iter().all(has_rejoined)
+    }
 }
 
 /// A history with this many records may have hit its size limit. Then it does not reach back as far as was asked for.

@@ -179,8 +179,9 @@ impl Refresh<'_> {
         memory.plan = HeldFigures::after(memory.plan.take(), &mut view, now, preferences.drain_within);
         view.set_ownership(settings.ownership.clone());
         if let Some(started) = started {
-            view.lag_rise = lag_rise::explain(&memory.flow, &view, started);
-            view.changes = lag_rise::changes(&memory.flow, &view, judged_at.membership.count, started, now);
+            let cluster = &self.shared_causes.brokers.troubles;
+            view.lag_rise = lag_rise::explain(&mut memory.flow, &view, &cluster.outages, started);
+            view.changes = lag_rise::changes(&memory.flow, &view, judged_at.membership.count, cluster, started, now);
             memory.experience.check_promise(&mut view, memory.plan.as_ref(), started.at(now));
             self.events.extend(memory.events.look(&view, group.layout(facts).subscribed.as_ref(), now, started));
         }

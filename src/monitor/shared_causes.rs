@@ -12,9 +12,9 @@ use super::{advice, symptoms};
 use crate::health::rebalances::{GroupEvent, GroupEventKind};
 use crate::health::shared_cause::{self, Axis, Commits, Fault, Peers, Place, ReplicaFault, SharedCause, Symptoms};
 use crate::health::tuning::EVENT_AFTER;
-use crate::health::what_changed::{BrokerHistory, BrokerState};
+use crate::health::what_changed::{BrokerHistory, BrokerState, Outage};
 use crate::health::{Severity, Verdict};
-use crate::model::{At, Name, Problem, ReplicaProblem, Scope, Wall};
+use crate::model::{At, Missing, Name, Problem, ReplicaProblem, Scope, Wall};
 
 /// To either side of a group's onset.
 const MAX_ONSET_DISTANCE: Duration = Duration::from_secs(30);
@@ -99,7 +99,18 @@ impl SharedCauses {
                 Arc::make_mut(&mut view.groups[index]).set_shared_cause(cause.cloned());
             }
         }
-        self.events(view)
+        self.observe_connection(view).into_iter().chain(self.events(view)).collect()
+    }
+
+    /// Notes whether the cluster answers. Returns the event of an outage that has begun or ended.
+    fn observe_connection(&mut self, view: &View) -> Option<GroupEvent> {
+        let started = view.started?;
+        // A broker that refuses the login is up.
+        let lost = view.problems.iter().find(|problem| problem.missing == Missing::Connection && !problem.lasting);
+        let outage = self.brokers.observe_connection(lost.map(|lost| started.at(lost.since)), started.at(view.now))?;
+        let what = GroupEventKind::of_shared_cause(Outage::NAME, &outage.to_string(), outage.is_over);
+        let wall = if outage.is_over { outage.until } else { outage.began };
+        Some(GroupEvent { group: Name::default(), wall, log: None, what })
     }
 
     /// Adds the brokers that are lost or slow to their history. Returns what is wrong with the replicas.
@@ -158,6 +169,11 @@ fn remember(known: &mut Vec<Known>, mut cause: SharedCause, now: At) -> Arc<Shar
 }
 
 impl super::Monitor {
+    /// The outages of the last hour, oldest first.
+    pub(crate) fn outages(&self) -> &[Outage] {
+        &self.shared_causes.brokers.troubles.outages
+    }
+
     /// The shared causes that hold and have lasted for long enough to be an event, each with when it was first seen.
     pub(crate) fn confirmed_causes(&self) -> impl Iterator<Item = (At, &Arc<SharedCause>)> {
         let confirmed =

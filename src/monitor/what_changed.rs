@@ -34,7 +34,7 @@ pub(super) fn of(
         rebalances: &group.rebalances,
         changes: &group.changes,
         lag_rise: group.lag_rise.as_ref(),
-        brokers: &shared.brokers.troubles,
+        cluster: &shared.brokers.troubles,
         coordinators,
         leaders: &leaders(group, metadata),
         input_stop: group.assessment().input_stop.as_ref().map(|stop| (started.at(stop.since), stop.before)),

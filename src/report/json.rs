@@ -380,7 +380,7 @@ fn group_row(group: &GroupView, view: &View) -> Group {
         partitions: (0..group.partitions.len()).map(|place| partition::row(group, place, view.now)).collect(),
         configs: group.configs.clone(),
         metadata: metadata::row(&group.kind, &group.metadata, view),
-        rebalances: rebalances::rows(&group.rebalances),
+        rebalances: rebalances::rows(group),
         events: rebalances::events(&group.rebalances),
         problems: group.problems.iter().map(|problem| problem_row(problem, view.now)).collect(),
     }

@@ -147,7 +147,7 @@ fn took(row: EventRow<'_>, cx: &Context<'_>) -> Cell {
 /// What happened, with members named as in their table.
 fn what(row: EventRow<'_>, cx: &Context<'_>) -> Cell {
     let words = match (row.event, cx.view.group(row.event.group())) {
-        (Event::Rebalance(_, it), Some(group)) => cause::fitted(group, &it.causes, &it.beside, cx.room, cx.look),
+        (Event::Rebalance(_, it), Some(group)) => cause::of_finished(group, it, cx.room, cx.look),
         (Event::Ongoing(_, ongoing), Some(group)) => {
             let prefix = "rebalancing; ";
             match cause::of_ongoing(group, ongoing, cx.room.saturating_sub(prefix.len()), cx.look) {

@@ -1,7 +1,7 @@
 //! The causes of a rebalance in little room. Members have the names that tables and advice give them; the details page
 //! has their ids and all evidence.
 
-use crate::health::rebalances::{Cause, CauseKind, DepartureCause, Ongoing, in_words};
+use crate::health::rebalances::{Cause, CauseKind, DepartureCause, Ongoing, Rebalance, in_words};
 use crate::look::{Look, text};
 use crate::model::Name;
 use crate::model::figures::and_more;
@@ -9,6 +9,8 @@ use crate::monitor::view::GroupView;
 
 /// The widths to try for a member's name.
 const NAME_WIDTHS: [usize; 3] = [40, 24, 16];
+
+pub(crate) const REJOINED: &str = "rejoined after an outage";
 
 /// The fullest wording of the causes that fits into `width` cells, or else the shortest.
 pub(crate) fn fitted(group: &GroupView, causes: &[Cause], beside: &[Cause], width: usize, look: &Look) -> String {
@@ -27,6 +29,16 @@ pub(crate) fn fitted(group: &GroupView, causes: &[Cause], beside: &[Cause], widt
         }
     }
     words
+}
+
+/// The same for a rebalance that has ended.
+pub(crate) fn of_finished(group: &GroupView, rebalance: &Rebalance, width: usize, look: &Look) -> String {
+    if !group.has_rejoined_after_outage(rebalance) {
+        return fitted(group, &rebalance.causes, &rebalance.beside, width, look);
+    }
+    let Some(first) = rebalance.gone.list.first() else { return format!("the same members {REJOINED}") };
+    let name = look.name(&group.name_of(&first.who), NAME_WIDTHS[1]);
+    format!("{name}{} {REJOINED}", and_more(rebalance.gone.count - 1))
 }
 
 /// The member that an ongoing rebalance waits for and, if there is room, why it began.
@@ -51,6 +63,7 @@ fn without_evidence(cause: &Cause) -> String {
         DepartureCause::Left if why.was_away => "did not come back in time",
         DepartureCause::Left => "probably shut down",
         DepartureCause::Crashed => "probably crashed",
+        DepartureCause::SlowPoll if why.missed_rebalance() => "was removed: it rejoined too late",
         DepartureCause::SlowPoll => "probably polled too late",
         DepartureCause::CrashedOrSlowPoll => "probably crashed or polled late",
         DepartureCause::CannotTell => "left, cause unknown",

@@ -31,8 +31,7 @@ pub(crate) fn recent(group: &GroupView, limit: usize, now: Wall, look: &Look) ->
         }
         _ => {
             let rebalances = rebalance::since_start(&group.rebalances).iter().take(limit);
-            let rebalances =
-                rebalances.map(|it| (it.began, cause::fitted(group, &it.causes, &it.beside, CAUSE_WIDTH, look)));
+            let rebalances = rebalances.map(|it| (it.began, cause::of_finished(group, it, CAUSE_WIDTH, look)));
             let recent = group.rebalances.side.iter().take_while(|event| now.since(event.wall).as_secs() < 3600);
             let topics = recent.filter(|event| matches!(event.what, GroupEventKind::Metadata { .. })).take(limit);
             let all = rebalances.chain(topics.map(|event| (event.wall, event.what.to_string())));

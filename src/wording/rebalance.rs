@@ -139,7 +139,7 @@ pub(crate) fn sentence(group: &GroupView, now: Option<Wall>, look: &Look) -> Opt
     }
     let or_more = if known.lower_bound { "At least " } else { "" };
     let mut says = format!("{or_more}{} this hour", plural(count, "rebalance"));
-    if let Some(restart) = known.restart {
+    if let Some(restart) = group.rolling_restart() {
         let _ = write!(says, ", {} by a rolling restart of {} members", restart.rebalances, restart.members);
     }
     let (when, why) = match (&known.ongoing, known.list.first()) {
@@ -149,7 +149,7 @@ pub(crate) fn sentence(group: &GroupView, now: Option<Wall>, look: &Look) -> Opt
         ),
         (None, Some(last)) => {
             let ago = now.map(|now| format!(", the last {} ago", duration(now.since(last.began)))).unwrap_or_default();
-            (ago, cause::fitted(group, &last.causes, &last.beside, LONGEST, look))
+            (ago, cause::of_finished(group, last, LONGEST, look))
         }
         (None, None) => Default::default(),
     };

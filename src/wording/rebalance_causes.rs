@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use crate::health::rebalances::{CauseKind, DepartureCause, MemberIdentity, Rebalance};
+use crate::health::rebalances::{CauseKind, DepartureCause, DepartureEvidence, MemberIdentity, Rebalance};
 use crate::look::Look;
-use crate::model::Name;
+use crate::model::{GroupKind, Name};
 use crate::monitor::view::GroupView;
+use crate::wording::cause::REJOINED;
 use crate::wording::figures::{duration, plural};
 use crate::wording::rebalance::of_last_hour;
 
@@ -22,7 +23,7 @@ struct Tally {
 
 /// Each cause with its number of rebalances, the most frequent first.
 pub(crate) fn by_cause(group: &GroupView, look: &Look) -> Vec<(usize, String)> {
-    let (hour, restart) = (of_last_hour(&group.rebalances), group.rebalances.restart);
+    let (hour, restart) = (of_last_hour(&group.rebalances), group.rolling_restart());
     let of_restart = restart.map_or(0, |restart| restart.rebalances).min(hour.len());
     let mut tallies: Vec<Tally> = Vec::new();
     let mut before: Option<(&Rebalance, usize)> = None;
@@ -61,13 +62,20 @@ fn tally_of(tallies: &mut Vec<Tally>, group: &GroupView, rebalance: &Rebalance) 
     let (words, members): (String, Vec<&MemberIdentity>) = match cause.map(|cause| (cause, &cause.kind)) {
         Some((_, CauseKind::Left { first, why, .. })) => {
             let gone = rebalance.gone.list.iter().map(|gone| &*gone.who);
-            (departure(why.verdict).to_owned(), gone.chain([&**first]).collect())
+            let words = if group.has_rejoined_after_outage(rebalance) { REJOINED } else { departure(why) };
+            (words.to_owned(), gone.chain([&**first]).collect())
         }
         Some((_, CauseKind::Joined { first, .. })) => {
             ("joined".to_owned(), rebalance.joined.list.iter().chain([first]).map(|who| &**who).collect())
         }
         Some((_, CauseKind::Subscription { first, .. })) => ("subscribed to other topics".to_owned(), vec![first]),
         Some((_, CauseKind::Metadata { .. })) => ("the hash of a topic changed".to_owned(), Vec::new()),
+        Some((_, CauseKind::Untold)) if group.has_rejoined_after_outage(rebalance) => {
+            (format!("the same members {REJOINED}"), Vec::new())
+        }
+        Some((_, CauseKind::Untold)) if group.kind == GroupKind::Classic && rebalance.log.is_some() => {
+            ("the same members joined again".to_owned(), Vec::new())
+        }
         other => (
             other.map(|(cause, _)| cause.renamed(|who| group.name_of(who)).to_string()).unwrap_or_default(),
             Vec::new(),
@@ -81,10 +89,11 @@ fn tally_of(tallies: &mut Vec<Tally>, group: &GroupView, rebalance: &Rebalance) 
     index
 }
 
-fn departure(cause: DepartureCause) -> &'static str {
-    match cause {
+fn departure(why: &DepartureEvidence) -> &'static str {
+    match why.verdict {
         DepartureCause::Left => "probably shut down",
         DepartureCause::Crashed => "probably crashed",
+        DepartureCause::SlowPoll if why.missed_rebalance() => "rejoined too late, and got removed",
         DepartureCause::SlowPoll => "probably took too long between polls",
         DepartureCause::CrashedOrSlowPoll => "probably crashed, or polled too late",
         DepartureCause::CannotTell => "left, cause unknown",

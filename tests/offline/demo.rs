@@ -105,7 +105,7 @@ const ENDS: [End; 11] = [
         group: "shipping",
         screen: "rebalances:shipping",
         shows: &["probably crashed", "second round of a cooperative rebalance"],
-        holds: |group| group["advice"][0]["remedy"] == "session_timeout" && group["lag"].as_u64() < Some(3000),
+        holds: |group| group["advice"][0].is_null() && group["lag"].as_u64() < Some(3000),
     },
     End {
         scene: "retention",

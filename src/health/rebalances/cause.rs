@@ -121,7 +121,13 @@ impl fmt::Display for Cause {
         let and_more = |members: usize| and_more(members.saturating_sub(1));
         match &self.kind {
             CauseKind::Joined { first, members } => write!(f, "{first}{} joined", and_more(*members)),
+            CauseKind::Left { first, members: 1, why } if why.missed_rebalance() => {
+                write!(f, "{first} was removed at the rebalance timeout")
+            }
             CauseKind::Left { first, members: 1, why } => write!(f, "{first} left ({why})"),
+            CauseKind::Left { first, members, why } if why.missed_rebalance() => {
+                write!(f, "{first}{} were removed at the rebalance timeout", and_more(*members))
+            }
             CauseKind::Left { first, members, .. } => write!(f, "{first}{} left", and_more(*members)),
             CauseKind::StaticAway(who) => write!(f, "static member {who} is away"),
             CauseKind::StaticBack(who) => write!(f, "static member {who} came back"),
@@ -192,7 +198,7 @@ pub enum DepartureCause {
     Left,
     /// Its session expired. It crashed, was killed, or was cut off from the coordinator.
     Crashed,
-    /// It did not poll within `max.poll.interval.ms`.
+    /// It did not poll within `max.poll.interval.ms`, or did not join a rebalance within that time.
     SlowPoll,
     /// Its session expired or its poll was slow. The times fit both.
     CrashedOrSlowPoll,
@@ -305,8 +311,35 @@ impl DepartureEvidence {
         self.quiet.zip(earliest).is_some_and(|(quiet, earliest)| quiet < earliest)
     }
 
+    /// Notes that it was gone at the end of a rebalance that lasted its whole timeout. The coordinator waits that long
+    /// only for a member that keeps its session and does not join, and then removes it. But of several members, one may
+    /// have shut down at the start, so each must show that it lived until the end.
+    pub(super) fn outlasted_rebalance(&mut self) {
+        let timeouts = self.session_timeout.zip(self.rebalance_timeout);
+        let kept_its_session = timeouts.is_some_and(|(session, rebalance)| session + SLACK <= rebalance);
+        if self.verdict == DepartureCause::Left || (!self.held_up && kept_its_session) {
+            self.verdict = DepartureCause::SlowPoll;
+        }
+    }
+
+    /// Whether the coordinator removed it at the end of a rebalance. The released causes have no name for that, so it is
+    /// a slow poll that its last commit does not account for.
+    pub(crate) fn missed_rebalance(&self) -> bool {
+        let fits_poll = self.quiet.zip(self.poll_expiry()).is_some_and(|(quiet, (earliest, _))| quiet >= earliest);
+        self.verdict == DepartureCause::SlowPoll && self.rebalance_timeout.is_some() && (self.idle || !fits_poll)
+    }
+
+    /// The least and the most time from its last commit to an eviction. A member makes that commit in its last poll or,
+    /// with librdkafka, a little later.
+    fn poll_expiry(&self) -> Option<(Duration, Duration)> {
+        self.rebalance_timeout.map(|timeout| (timeout / 10 * 9, timeout + SLACK.max(timeout / 2)))
+    }
+
     fn judge(&mut self) {
-        self.verdict = self.word();
+        // Only a session timeout that lagtop learns later can cast doubt on an eviction.
+        if self.verdict != DepartureCause::SlowPoll || self.session_default {
+            self.verdict = self.word();
+        }
     }
 
     fn word(&self) -> DepartureCause {
@@ -319,8 +352,7 @@ impl DepartureEvidence {
         // The last commit may come after the last heartbeat, or up to an auto-commit interval before it.
         let earliest = |timeout: Duration| if self.held_up { timeout } else { earliest_end(timeout) };
         let session = self.session_timeout.map(|timeout| (earliest(timeout), timeout + SLACK.max(timeout / 2)));
-        // A member makes its last commit in its last poll or, with librdkafka, a little later.
-        let poll = self.rebalance_timeout.map(|timeout| (timeout / 10 * 9, timeout + SLACK.max(timeout / 2)));
+        let poll = self.poll_expiry();
         let too_soon = |range: (Duration, Duration)| quiet < range.0;
         if quiet <= RIGHT_BEFORE && self.was_alive() && poll.is_none_or(too_soon) {
             return DepartureCause::Left;
@@ -350,7 +382,7 @@ fn earliest_end(session: Duration) -> Duration {
 }
 
 /// A timeout from a record, in milliseconds; `None` if it is 0 or less.
-fn timeout(millis: Option<i32>) -> Option<Duration> {
+pub(super) fn timeout(millis: Option<i32>) -> Option<Duration> {
     millis.and_then(|millis| u64::try_from(millis).ok()).filter(|millis| *millis > 0).map(Duration::from_millis)
 }
 
@@ -360,6 +392,7 @@ impl fmt::Display for DepartureEvidence {
             DepartureCause::Left if self.was_away => return f.write_str("did not come back in time"),
             DepartureCause::Left => f.write_str("probably closed by its application")?,
             DepartureCause::Crashed => f.write_str("probably crashed or lost its connection")?,
+            DepartureCause::SlowPoll if self.missed_rebalance() => f.write_str("removed at the rebalance timeout")?,
             DepartureCause::SlowPoll => f.write_str("probably exceeded max.poll.interval.ms")?,
             DepartureCause::CrashedOrSlowPoll => f.write_str("probably crashed or exceeded max.poll.interval.ms")?,
             DepartureCause::CannotTell => f.write_str("cause unknown")?,

@@ -6,9 +6,10 @@
 
 use std::sync::Arc;
 
-use super::cause::{CauseKind, Certainty, DepartureEvidence, DepartureTime};
+use super::cause::{CauseKind, Certainty, DepartureEvidence, DepartureTime, timeout};
 use super::cost::Change;
 use super::draft::Draft;
+use super::finished::update;
 use super::group::GroupHistory;
 use super::members::{Roster, TrackedMember, counterpart, restarted};
 use super::rebalance::{GroupEvent, GroupEventKind, MemberIdentity, Rebalance};
@@ -105,6 +106,14 @@ impl GroupHistory {
         }
         let before = self.finished.list.back().map(|before| before.ended);
         let took = self.polled.took(event, record.joined_at, before, self.read);
+        // The coordinator waits for as long as the most patient member asks it to.
+        let patience = self.members.values().filter_map(|member| timeout(member.rebalance_timeout_ms)).max();
+        if patience.is_some_and(|patience| took.longest() >= patience) {
+            update(&mut draft.gone.list, &mut draft.causes, |_, why| {
+                why.outlasted_rebalance();
+                true
+            });
+        }
         let mut rebalance = Rebalance {
             log: Some(event.log),
             from: Some(from),

@@ -14,6 +14,7 @@
 //! | `history_gap` | why a part of a history is missing |
 //! | `frequency` | how often, storms, time not Stable |
 //! | `restart` | deployments and scaling, which are no storm |
+//! | `turnover` | whether someone replaced members, or they only joined again |
 //!
 //! Events are ordered as in the log. Their times are from the coordinators' clocks, so a duration is only taken between
 //! records of the same log partition.
@@ -38,6 +39,7 @@ mod restart;
 #[cfg(test)]
 mod tests;
 mod transition;
+mod turnover;
 
 pub use cause::{Cause, CauseKind, Certainty, DepartureCause, DepartureEvidence};
 pub use cost::{COMPARED, Compared, Cost, HourlyCost, Pace};
@@ -54,6 +56,7 @@ pub use rebalance::{
     Waiting, in_words, member_label,
 };
 pub use restart::RollingRestart;
+pub(crate) use turnover::Turnover;
 
 // Released names. Enums are re-exported, because variants cannot be imported through an alias.
 #[doc(hidden)]

@@ -95,6 +95,11 @@ impl Took {
         }
     }
 
+    /// The longest duration that the evidence speaks for.
+    pub(super) fn longest(self) -> Duration {
+        if let Self::About { took, error } = self { took + error } else { self.known() }
+    }
+
     pub fn is_lower_bound(self) -> bool {
         matches!(self, Self::AtLeast(_))
     }
@@ -130,7 +135,7 @@ impl MemberIdentity {
     }
 
     /// Whether both may be the same process, restarted or joined again.
-    pub(super) fn resembles(&self, other: &MemberIdentity) -> bool {
+    pub(crate) fn resembles(&self, other: &MemberIdentity) -> bool {
         !self.client_id.is_empty() && self.client_id == other.client_id && self.host == other.host
     }
 }

@@ -9,7 +9,7 @@ mod tests;
 use std::fmt;
 
 use crate::model::figures::{and_more, plural};
-use crate::model::{At, Name, OFFSETS_TOPIC};
+use crate::model::{At, Name, OFFSETS_TOPIC, Tense};
 pub(crate) use find::{Affected, Axis, Commits, Peers, Place, Symptoms, find};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -100,39 +100,36 @@ impl ReplicaFault {
         };
         if self.blocked > 0 { format!("{first}. Restart no consumer: it may fail to rejoin") } else { first }
     }
+
+    fn words(&self, tense: Tense) -> String {
+        let (ids, are_down) = self.brokers();
+        let state = if are_down { "down" } else { "out of sync" };
+        let lost = (!ids.is_empty()).then(|| format!("{} {} {state}", brokers(ids), tense.be(ids.len())));
+        let commits = if self.refuses_commits() {
+            let (is, fail) = (tense.be(1), tense.verb("fail", "failed"));
+            Some(format!("{OFFSETS_TOPIC} {is} under min.insync.replicas, so commits {fail}"))
+        } else {
+            let (groups, lacks) = (plural(self.blocked, "group"), tense.verb("lacks", "lacked"));
+            (self.blocked > 0)
+                .then(|| format!("{groups} stopped committing: {OFFSETS_TOPIC} probably {lacks} replicas"))
+        };
+        let leaders = (self.leaderless > 0).then(|| {
+            let have = tense.verb(if self.leaderless == 1 { "has" } else { "have" }, "had");
+            format!("{} {have} no leader", plural(self.leaderless, "partition"))
+        });
+        let topics: Vec<&Name> = self.starved_topics().collect();
+        let writes = topics.first().map(|first| {
+            let (more, are, get) = (and_more(topics.len() - 1), tense.be(topics.len()), tense.verb("get", "got"));
+            format!("{first}{more} {are} under min.insync.replicas, so readers {get} no new records")
+        });
+        [lost, commits, leaders, writes].into_iter().flatten().collect::<Vec<_>>().join("; ")
+    }
 }
 
 fn brokers(ids: &[i32]) -> String {
     let named: Vec<String> = ids.iter().take(5).map(i32::to_string).collect();
     let noun = if ids.len() == 1 { "broker" } else { "brokers" };
     format!("{noun} {}{}", named.join(", "), and_more(ids.len() - named.len()))
-}
-
-impl fmt::Display for ReplicaFault {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let verb = |count: usize, one: &'static str, many: &'static str| if count == 1 { one } else { many };
-        let (ids, are_down) = self.brokers();
-        let state = if are_down { "down" } else { "out of sync" };
-        let lost = (!ids.is_empty()).then(|| format!("{} {} {state}", brokers(ids), verb(ids.len(), "is", "are")));
-        let commits = if self.refuses_commits() {
-            Some(format!("{OFFSETS_TOPIC} is under min.insync.replicas, so commits fail"))
-        } else {
-            let groups = plural(self.blocked, "group");
-            (self.blocked > 0).then(|| format!("{groups} stopped committing: {OFFSETS_TOPIC} probably lacks replicas"))
-        };
-        let leaders = (self.leaderless > 0).then(|| {
-            format!("{} {} no leader", plural(self.leaderless, "partition"), verb(self.leaderless, "has", "have"))
-        });
-        let topics: Vec<&Name> = self.starved_topics().collect();
-        let writes = topics.first().map(|first| {
-            format!(
-                "{first}{} {} under min.insync.replicas, so readers get no new records",
-                and_more(topics.len() - 1),
-                verb(topics.len(), "is", "are")
-            )
-        });
-        f.write_str(&[lost, commits, leaders, writes].into_iter().flatten().collect::<Vec<_>>().join("; "))
-    }
 }
 
 impl SharedCause {
@@ -217,37 +214,41 @@ impl SharedCause {
             Fault::AnotherCluster { .. } => "Check where the bootstrap address leads".to_owned(),
         }
     }
-}
 
-/// The cause with its evidence, in lower case and without a full stop.
-impl fmt::Display for SharedCause {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    /// The cause with its evidence, in lower case and without a full stop.
+    pub(crate) fn words(&self, tense: Tense) -> String {
         let groups = self.groups;
         match &self.fault {
-            Fault::Replicas(fault) => fault.fmt(f),
-            Fault::Leader { broker, partitions } => {
-                write!(
-                    f,
-                    "probably broker {broker}: it leads the {partitions} partitions in which {groups} groups fell behind together"
-                )
-            }
-            Fault::Coordinator { broker } => {
-                write!(f, "probably broker {broker}: it coordinates the {groups} groups that stopped together")
-            }
-            Fault::Host { host } => {
-                write!(f, "probably host {host}: members of {groups} groups fell behind together there")
-            }
-            Fault::Standstill { active } => write!(
-                f,
-                "{groups} of {active} active groups stopped together: probably Kafka, a network or a database"
+            Fault::Replicas(fault) => fault.words(tense),
+            Fault::Leader { broker, partitions } => format!(
+                "probably broker {broker}: it {} the {partitions} partitions in which {groups} groups fell behind together",
+                tense.verb("leads", "led")
             ),
+            Fault::Coordinator { broker } => format!(
+                "probably broker {broker}: it {} the {groups} groups that stopped together",
+                tense.verb("coordinates", "coordinated")
+            ),
+            Fault::Host { host } => {
+                format!("probably host {host}: members of {groups} groups fell behind together there")
+            }
+            Fault::Standstill { active } => {
+                format!("{groups} of {active} active groups stopped together: probably Kafka, a network or a database")
+            }
             Fault::InputJump { topic } => {
-                write!(f, "the input of {topic} jumped, and {groups} of its readers fell behind")
+                format!("the input of {topic} jumped, and {groups} of its readers fell behind")
             }
             Fault::SameOffset { topic, partition, offset } => {
-                write!(f, "{groups} groups stop at offset {offset} of {topic}-{partition}")
+                format!("{groups} groups {} at offset {offset} of {topic}-{partition}", tense.verb("stop", "stopped"))
             }
-            Fault::AnotherCluster { from, to } => write!(f, "another cluster answers: {to}, not {from}"),
+            Fault::AnotherCluster { from, to } => {
+                format!("another cluster {}: {to}, not {from}", tense.verb("answers", "answered"))
+            }
         }
+    }
+}
+
+impl fmt::Display for SharedCause {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.words(Tense::Present))
     }
 }

@@ -4,6 +4,7 @@
 //! It reads the results of `rebalances`, `changes` and `lag_rise`, and the history in `brokers`.
 
 mod brokers;
+mod outage;
 #[cfg(test)]
 mod tests;
 
@@ -18,14 +19,17 @@ use super::lag_rise::{LagRise, RiseCause};
 use super::rebalances::{DepartureCause, GroupEvent, GroupEventKind, MemberIdentity, Summary};
 use super::tuning::{CHANGE_LEAD, LONG_REBALANCE, PAGES_AFTER, RATE_ROSE};
 use crate::model::figures::{count, duration, plural, rate};
-use crate::model::{Name, Wall};
+use crate::model::{Name, Tense, Wall};
 use brokers::SLOW_BROKER_PAUSE;
-pub(crate) use brokers::{BrokerHistory, BrokerState, BrokerTrouble, Coordinators};
+pub(crate) use brokers::{BrokerHistory, BrokerState, BrokerTrouble, ClusterTroubles, Coordinators};
+pub(crate) use outage::Outage;
 
 /// A longer list would not be read.
 const MAX_OBSERVATIONS: usize = 8;
 /// A frozen broker is fenced after 9 s, its clients give up after 30 to 45 s, and lagtop notices both a poll later.
 pub(crate) const FAILOVER_TIME: Duration = Duration::from_secs(60);
+/// After the brokers are back, members rejoin within [`FAILOVER_TIME`], and their rates take two more minutes to show.
+pub(crate) const RECOVERY_TIME: Duration = Duration::from_secs(180);
 /// A broker that is slow for less may just have collected its garbage.
 const LONGEST_BLIP: Duration = Duration::from_secs(30);
 /// The members that remain take over a small backlog first, and the lag needs some commits to show a rise.
@@ -59,7 +63,7 @@ pub(crate) enum Observed {
         at_least: bool,
         waits_for: Option<Name>,
     },
-    /// Members left at the end of their poll interval.
+    /// Members left at the end of their poll interval, or were removed at the end of a rebalance.
     Evicted {
         members: usize,
     },
@@ -80,6 +84,7 @@ pub(crate) enum Observed {
         trouble: BrokerTrouble,
         role: Option<BrokerRole>,
     },
+    Outage(Outage),
     /// This many other groups got into trouble in the same minute.
     OtherGroups(usize),
 }
@@ -103,7 +108,7 @@ pub(crate) struct Evidence<'a> {
     pub rebalances: &'a Summary,
     pub changes: &'a [Change],
     pub lag_rise: Option<&'a LagRise>,
-    pub brokers: &'a [BrokerTrouble],
+    pub cluster: &'a ClusterTroubles,
     pub coordinators: Coordinators,
     pub leaders: &'a [i32],
     /// When its input stopped, and the records per second before.
@@ -126,6 +131,11 @@ impl WhatChanged {
         Self { list, lost: evidence.lost() }
     }
 
+    /// Whether it lost its coordinator, alone or with the whole cluster.
+    pub(crate) fn has_lost_coordinator(&self) -> bool {
+        self.lost_coordinator().is_some() || self.list.iter().any(|seen| matches!(seen.what, Observed::Outage(_)))
+    }
+
     /// The last coordinator that it lost.
     pub(crate) fn lost_coordinator(&self) -> Option<BrokerTrouble> {
         self.list.iter().rev().find_map(|observation| match observation.what {
@@ -143,12 +153,15 @@ impl Evidence<'_> {
         let changes = self.changes.iter().filter(|change| change.ended >= since);
         let members =
             changes.map(|it| (it.began, Observed::Members { change: it.clone(), are_static: self.are_static }));
-        let brokers = self.brokers.iter().filter(|trouble| trouble.last_seen >= self.onset.minus(FAILOVER_TIME));
+        let brokers =
+            self.cluster.brokers.iter().filter(|trouble| trouble.last_seen >= self.onset.minus(FAILOVER_TIME));
         let brokers = brokers.map(|it| (it.began, Observed::Broker { trouble: *it, role: self.role_of(it) }));
+        let outages = self.cluster.outages.iter().filter(|outage| outage.until >= self.onset.minus(FAILOVER_TIME));
+        let outages = outages.map(|outage| (outage.began, Observed::Outage(*outage)));
         let others = self.other_groups.map(|(groups, began)| (began, Observed::OtherGroups(groups)));
         let stop = self.input_stop.map(|(at, before)| (at, Observed::InputStopped { before }));
         let single = [self.rebalance(), self.evictions(since), self.input(), stop, others].into_iter().flatten();
-        let all = members.chain(brokers).chain(single).chain(self.events(since));
+        let all = members.chain(brokers).chain(outages).chain(single).chain(self.events(since));
         all.map(|(at, what)| Observation { at, fits: self.fits(&what), what }).collect()
     }
 
@@ -189,7 +202,7 @@ impl Evidence<'_> {
             RiseCause::InputUp | RiseCause::Both => {
                 Observed::InputRose { before: rise.before?.input, now: rise.during.input }
             }
-            RiseCause::OutputDown | RiseCause::Rewind | RiseCause::Deficit => return None,
+            RiseCause::OutputDown | RiseCause::Outage(_) | RiseCause::Rewind | RiseCause::Deficit => return None,
         };
         Some((rise.began, what))
     }
@@ -224,6 +237,7 @@ impl Evidence<'_> {
     fn fits(&self, what: &Observed) -> bool {
         match what {
             Observed::Broker { trouble, role } => role.is_some_and(|role| self.is_due_to(trouble, role)),
+            Observed::Outage(outage) => self.has_suffered_from(outage),
             Observed::Members { change, .. } => self.lacks_members_since(change),
             Observed::Rebalancing { .. } | Observed::Burst { .. } | Observed::InputRose { .. } => true,
             // Each of these has a rule of its own, whose advice names it.
@@ -243,11 +257,7 @@ impl Evidence<'_> {
             // ran well for a while after the loss has got over it.
             BrokerState::Lost => {
                 let is_at_onset = self.onset <= trouble.began.plus(FAILOVER_TIME) && began_within(FAILOVER_TIME);
-                // A group that was in trouble before has a new cause if the loss costs it sessions.
-                let ongoing = self.rebalances.ongoing.as_ref().map(|ongoing| self.now.minus(ongoing.lasting));
-                let mut starts = self.rebalances.list.iter().map(|rebalance| rebalance.began).chain(ongoing);
-                let has_cost_sessions = self.now.since(trouble.began) <= 3 * FAILOVER_TIME
-                    && starts.any(|began| (trouble.began..=trouble.began.plus(FAILOVER_TIME)).contains(&began));
+                let has_cost_sessions = self.has_cost_sessions(trouble.began, trouble.began);
                 role == BrokerRole::Coordinator && was_seen_within(FAILOVER_TIME) && (is_at_onset || has_cost_sessions)
             }
             // A consumer that commits each record feels a slow broker before lagtop's own requests take seconds.
@@ -259,6 +269,22 @@ impl Evidence<'_> {
                     && was_seen_within(SLOW_BROKER_PAUSE)
             }
         }
+    }
+
+    /// Only lagtop's own connection may have failed, so the group must show that it was hit: by a lag that rose without
+    /// more input, or by a rebalance.
+    fn has_suffered_from(&self, outage: &Outage) -> bool {
+        self.lag_rise.is_some_and(|rise| rise.cause == RiseCause::Outage(*outage))
+            || self.has_cost_sessions(outage.began, outage.until)
+    }
+
+    /// Whether a rebalance began between these times or soon after, and not long ago. That gives even a group that was in
+    /// trouble before a new cause.
+    fn has_cost_sessions(&self, from: Wall, until: Wall) -> bool {
+        let ongoing = self.rebalances.ongoing.as_ref().map(|ongoing| self.now.minus(ongoing.lasting));
+        let mut starts = self.rebalances.list.iter().map(|rebalance| rebalance.began).chain(ongoing);
+        self.now.since(until) <= RECOVERY_TIME
+            && starts.any(|began| (from..=until.plus(FAILOVER_TIME)).contains(&began))
     }
 
     /// Whether members left as the lag began to rise, and are still missing. Those that leave later are an effect of the
@@ -284,7 +310,19 @@ impl Observed {
             Self::InputStopped { .. } => "input_stopped",
             Self::Broker { trouble: BrokerTrouble { state: BrokerState::Lost, .. }, .. } => "broker_lost",
             Self::Broker { .. } => "broker_slow",
+            Self::Outage(_) => Outage::NAME,
             Self::OtherGroups(_) => "other_groups",
+        }
+    }
+
+    /// Only a rebalance can still be under way. All else has happened, and reads the same in both tenses.
+    pub(crate) fn words(&self, tense: Tense) -> String {
+        match (self, tense) {
+            (Self::Rebalancing { lasting, waits_for, .. }, Tense::Past) => {
+                let waited = waits_for.as_ref().map(|member| format!(", and waited for {member}")).unwrap_or_default();
+                format!("a rebalance took at least {}{waited}", duration(*lasting))
+            }
+            _ => self.to_string(),
         }
     }
 }
@@ -317,6 +355,7 @@ impl fmt::Display for Observed {
                 let state = if trouble.state == BrokerState::Lost { "was lost" } else { "became slow" };
                 write!(f, "broker {}{role} {state}", trouble.broker)
             }
+            Self::Outage(outage) => outage.fmt(f),
             Self::OtherGroups(groups) => write!(f, "{} stopped or fell behind, too", plural(*groups, "other group")),
         }
     }

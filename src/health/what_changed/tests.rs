@@ -13,6 +13,7 @@ struct Scene {
     cause: Option<RiseCause>,
     changes: Vec<Change>,
     brokers: Vec<BrokerTrouble>,
+    outages: Vec<Outage>,
 }
 
 impl Scene {
@@ -41,7 +42,7 @@ impl Scene {
             rebalances: &Summary::default(),
             changes: &self.changes,
             lag_rise: Some(&rise),
-            brokers: &self.brokers,
+            cluster: &ClusterTroubles { brokers: self.brokers.clone(), outages: self.outages.clone() },
             coordinators,
             leaders: &[1, 3],
             input_stop: None,
@@ -108,5 +109,26 @@ fn only_a_loss_that_was_watched_has_a_time() {
     }
     assert_eq!([2, 3].map(|broker| history.lost_at(broker)), [Some(second(10)), None]);
     history.observe([1, 2, 3].into_iter(), std::iter::empty(), second(4000));
-    assert!(history.troubles.is_empty());
+    assert!(history.troubles.brokers.is_empty());
+}
+
+#[test]
+fn an_outage_lasts_some_seconds_in_a_cluster_that_has_answered() {
+    let mut history = BrokerHistory::default();
+    assert_eq!(history.observe_connection(Some(second(-90)), second(-30)), None, "it was never reached");
+    history.observe([1].into_iter(), std::iter::empty(), second(-10));
+    // A collector that is restarted counts from its own first failure.
+    let polls = [(Some(0), 2), (None, 4), (Some(10), 12), (Some(10), 16), (Some(19), 20), (None, 50), (None, 52)];
+    let news = polls.map(|(since, now)| history.observe_connection(since.map(second), second(now)));
+    let outage = |until, is_over| Some(Outage { began: second(10), until: second(until), is_over });
+    assert_eq!(news, [None, None, None, outage(16, false), None, outage(50, true), None]);
+}
+
+#[test]
+fn an_outage_explains_only_a_group_that_it_has_hit() {
+    let outage = Outage { began: second(0), until: second(40), is_over: true };
+    let explanation = |cause| Scene { cause: Some(cause), outages: vec![outage], ..Scene::default() }.explanation();
+    assert_eq!(explanation(RiseCause::Outage(outage)).as_deref(), Some("the cluster was unreachable for 40s"));
+    assert_eq!(explanation(RiseCause::InputUp).as_deref(), Some("input rose from 20/s to 25/s"));
+    assert_eq!(explanation(RiseCause::OutputDown), None);
 }

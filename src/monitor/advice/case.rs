@@ -15,7 +15,7 @@ use crate::assign::{Assignor, Protocol};
 use crate::health::changes::Change;
 use crate::health::tuning::{COMPLETE, LONGEST_CYCLE, MAX_GAP_WITHIN_ROLLOUT};
 use crate::health::verdict::rules::{self, Rule};
-use crate::health::what_changed::{BrokerTrouble, Observation, Observed};
+use crate::health::what_changed::{ClusterTroubles, Observation, Observed};
 use crate::health::{Drain, Finding, Reason, Verdict};
 use crate::model::figures::count;
 use crate::model::{At, FetchQuota, GroupKind, MemberLog, Name, Wall};
@@ -42,8 +42,8 @@ pub(crate) struct Surroundings {
     /// The value for `--bootstrap-server`.
     pub bootstrap: Option<Name>,
     pub fetch_quotas: Arc<[FetchQuota]>,
-    /// The brokers that were lost or slow in the last hour, also outside an incident.
-    pub brokers: Arc<Vec<BrokerTrouble>>,
+    /// What went wrong with the cluster, also outside an incident.
+    pub cluster: Arc<ClusterTroubles>,
     /// What its topics keep.
     pub retention: Box<[(Name, Retention)]>,
 }

@@ -32,6 +32,7 @@ const LOSSES: &[Row] = &[
 const OBSERVED: &[Row] = &[
     (&producers::NO_INPUT, producers::no_input),
     (&partitions::OPEN_TRANSACTION, partitions::open_transaction),
+    (&observed::BROKER_TROUBLE, observed::outage),
     (&observed::BROKER_TROUBLE, observed::broker_trouble),
     (&departures::SLOW_POLL, departures::slow_poll),
     (&observed::BLOCKED_REBALANCE, observed::blocked_rebalance),

@@ -5,11 +5,10 @@ use std::time::Duration;
 use super::absences::{Absence, HOUR, RETURN_WINDOW};
 use super::{Answers, Case, Evidence, Found, Remedy, Setting, Subject, longer_than};
 use crate::assign::client::Client;
-use crate::health::Verdict;
 use crate::health::rebalances::{DepartedMember, DepartureCause};
 use crate::health::verdict::rules;
-use crate::health::what_changed::{BrokerState, FAILOVER_TIME};
-use crate::model::figures::{and_more, duration};
+use crate::health::{Severity, Verdict};
+use crate::model::figures::{and_more, duration, times};
 use crate::model::{GroupKind, Name, millis};
 use crate::monitor::view::PartitionView;
 
@@ -20,8 +19,8 @@ const BRIDGED: Duration = RETURN_WINDOW;
 const LONGEST_SESSION: Duration = Duration::from_secs(60);
 /// A series of evictions goes on for at least this long after the last one.
 const SHORTEST_CALM: Duration = Duration::from_secs(90);
-/// A client that loses its session this often in an hour keeps crashing.
-const CRASHES: usize = 3;
+/// One member may be killed by accident during a rollout, but not this many in a row.
+const KILLED_IN_A_ROW: usize = 3;
 
 fn names(gone: &DepartedMember) -> [&Name; 2] {
     [&gone.who.client_id, &gone.who.host]
@@ -51,8 +50,9 @@ pub(crate) const SLOW_POLL: Remedy = Remedy {
         &rules::UNRESOLVED,
     ]),
     #[cfg(test)]
-    docs: "Members exceeded their poll interval in the last hour. It is the cause while that goes on. \
-           It is not given for one departure that also fits a crash, or after a \
+    docs: "Members exceeded their poll interval in the last hour, or the broker removed them because they did not join a \
+           rebalance within it. It is the cause while that goes on. It is not given for one departure that also fits a \
+           crash or that the group has got over, or after a \
            series has paused for three times its longest gap. A KIP-848 group gets time for two batches. If all \
            members went at once without more input, they were blocked, and no setting is advised. Figures: \
            `removed`, `longest_ms`, `limit_ms`. Settings: `max.poll.interval.ms`, `max.poll.records`.",
@@ -62,8 +62,11 @@ pub(super) fn slow_poll(case: &Case<'_>) -> Option<Found> {
     let client = case.client;
     // aiokafka's rebalance timeout is not its poll interval.
     let limit_of = |absence: &Absence<'_>| absence.gone.why.rebalance_timeout.filter(|_| client != Client::Aiokafka);
-    let unfixed =
-        |absence: &&Absence<'_>| absence.slow_poll && !was_raised(limit_of(absence), case.rebalance_timeout());
+    let unfixed = |absence: &&Absence<'_>| {
+        absence.slow_poll
+            && !case.follows_outage(absence.gone.why.verdict, absence.left)
+            && !was_raised(limit_of(absence), case.rebalance_timeout())
+    };
     let removed: Vec<&Absence<'_>> = case.absences.iter().filter(unfixed).collect();
     let worst = removed.iter().max_by_key(|absence| absence.batch_time())?;
     let (gone, busy, limit) = (worst.gone, worst.batch_time(), limit_of(worst));
@@ -71,6 +74,10 @@ pub(super) fn slow_poll(case: &Case<'_>) -> Option<Found> {
     let calm = case.now.since(removed.last()?.left);
     // Smaller batches show in no setting, only in a series that ends.
     if removed.len() > 2 && !pause.is_zero() && calm > SHORTEST_CALM.max(3 * pause.max(busy)) {
+        return None;
+    }
+    // One eviction that the group has got over is no reason to change a timeout.
+    if removed.len() == 1 && case.judgement.severity > Severity::Warn {
         return None;
     }
     // A KIP-848 member may need two polls to give up a partition, and the same timeout limits that.
@@ -94,24 +101,27 @@ pub(super) fn slow_poll(case: &Case<'_>) -> Option<Found> {
         Found::because(why, "Check what they waited for: a database or an API").figure("longest_ms", busy)
     } else if let Some(limit) = limit {
         let (to, now, took) = (duration(value), duration(limit), duration(busy));
-        Found::new(format!(
-            "Raise {name} to {to} (now {now}), or {less}: {who} probably took up to {took} between two polls."
-        ))
-        .brief(
-            format!("{who} probably took up to {took} between polls; limit {now}"),
-            format!("Raise {name} to {to}, or {less}"),
-        )
-        .figure("longest_ms", busy)
-        .figure("limit_ms", limit)
-        .setting(Setting::longer(name, value).now(Some(millis(limit))))
+        let (evidence, why) = if gone.why.missed_rebalance() {
+            let why = format!("The broker removed {who}, which took up to {took} to rejoin; limit {now}");
+            (format!("the broker removed {who}, which took up to {took} to join a rebalance"), why)
+        } else {
+            let why = format!("{who} probably took up to {took} between polls; limit {now}");
+            (format!("{who} probably took up to {took} between two polls"), why)
+        };
+        Found::new(format!("Raise {name} to {to} (now {now}), or {less}: {evidence}."))
+            .brief(why, format!("Raise {name} to {to}, or {less}"))
+            .figure("longest_ms", busy)
+            .figure("limit_ms", limit)
+            .setting(Setting::longer(name, value).now(Some(millis(limit))))
     } else {
+        // Members that go together have left once.
+        let times = times(removed.chunk_by(|a, b| a.left == b.left).count());
         Found::new(format!(
-            "Check the log of {who} for a poll timeout, then raise {name} or {less}: members left and came back {} \
-             times. Restarts can look the same.",
-            removed.len(),
+            "Check the log of {who} for a poll timeout, then raise {name} or {less}: members left and came back {times}. \
+             Restarts can look the same."
         ))
         .brief(
-            format!("{who} left and came back {} times: slow polls or restarts", removed.len()),
+            format!("{who} left and came back {times}: slow polls or restarts"),
             format!("If the log shows a poll timeout, raise {name} or {less}"),
         )
         .setting(Setting::named(name))
@@ -161,14 +171,10 @@ fn distinct(absences: &[&Absence<'_>]) -> usize {
 }
 
 /// The absences for this reason that a session timeout could bridge, each with how long the member was silent.
-fn bridgeable<'a>(case: &Case<'a>, reason: DepartureCause) -> Vec<(&'a DepartedMember, Duration)> {
+fn bridgeable<'a>(case: &'a Case<'_>, reason: DepartureCause) -> Vec<(&'a Absence<'a>, Duration)> {
     let explained = |absence: &Absence<'_>| {
         let was_done = absence.rebalance.ends_a_run(Some(absence.back_after));
-        // A frozen coordinator answers no heartbeat, whatever the session timeout is.
-        let is_due_to_broker = case.around.brokers.iter().any(|trouble| {
-            let span = trouble.began.minus(FAILOVER_TIME)..=trouble.began.plus(2 * FAILOVER_TIME);
-            trouble.state == BrokerState::Lost && span.contains(&absence.left)
-        });
+        let is_due_to_broker = case.follows_outage(absence.gone.why.verdict, absence.left);
         let is_cure = case.may_be_cure(absence.left);
         absence.slow_poll
             || if reason == DepartureCause::Crashed { absence.suspect || is_due_to_broker } else { was_done || is_cure }
@@ -176,7 +182,7 @@ fn bridgeable<'a>(case: &Case<'a>, reason: DepartureCause) -> Vec<(&'a DepartedM
     let absences = case.absences.iter().filter(|absence| absence.cause(case.client) == reason && !explained(absence));
     let silent = absences.map(|absence| {
         let unnoticed = absence.gone.why.session_timeout.filter(|_| reason == DepartureCause::Crashed);
-        (absence.gone, unnoticed.unwrap_or_default() + absence.back_after)
+        (absence, unnoticed.unwrap_or_default() + absence.back_after)
     });
     silent.filter(|(_, silent)| *silent <= BRIDGED).collect()
 }
@@ -187,9 +193,9 @@ pub(crate) const SESSION_TIMEOUT: Remedy = Remedy {
     evidence: Evidence::Facts,
     answers: Answers::Only(&[&rules::STORM, &rules::REBALANCING]),
     #[cfg(test)]
-    docs: "Members lost their session in the last hour, and were back within 5 min. Until a session ends, its \
-           partitions are not read. A client that lost it three times keeps crashing, and gets no setting. \
-           Neither does one that lost it when a broker was lost. If three members in a row lost it as their \
+    docs: "Members lost their session in at least two rebalances of the last hour, and were back within 5 min. Until a \
+           session ends, its partitions are not read. Crashes look the same, so the advice names them as the alternative. \
+           A session that was lost with a broker does not count. If three members in a row lost it as their \
            successors joined, the application does not close its consumer. \
            Figures: `expired`, `longest_ms`, `session_ms`. Settings: `session.timeout.ms` \
            and `group.instance.id`, and for librdkafka `max.poll.interval.ms`. Other protocols have \
@@ -200,16 +206,13 @@ pub(crate) const SESSION_TIMEOUT: Remedy = Remedy {
 
 pub(super) fn session_timeout(case: &Case<'_>) -> Option<Found> {
     let mut expired = bridgeable(case, DepartureCause::Crashed);
-    expired.retain(|(gone, _)| !was_raised(gone.why.session_timeout, case.session_timeout()));
-    let (gone, absence) = expired.iter().copied().max_by_key(|(_, absence)| *absence)?;
-    let losses = |gone: &DepartedMember| expired.iter().filter(|(other, _)| names(other) == names(gone)).count();
-    let is_named = |gone: &&DepartedMember| !Client::is_default_id(gone.who.client_id.raw());
-    if let Some(gone) = expired.iter().map(|(gone, _)| *gone).filter(is_named).find(|gone| losses(gone) >= CRASHES) {
-        let who = case.name_of(&gone.who);
-        let why = format!("{who} lost its session {} times in the last hour", losses(gone));
-        let found = Found::because(why, format!("Check the log of {who} for crashes, memory limits or long pauses"));
-        return Some(found.naming(names(gone)).figure("expired", expired.len()));
+    expired.retain(|(absence, _)| !was_raised(absence.gone.why.session_timeout, case.session_timeout()));
+    // One loss is no reason to change a timeout. Its eviction may even have rescued the member's partitions.
+    let losses = expired.chunk_by(|(a, _), (b, _)| a.left == b.left).count();
+    if losses < 2 {
+        return None;
     }
+    let (&Absence { gone, .. }, absence) = expired.iter().copied().max_by_key(|(_, absence)| *absence)?;
     let (session, (name, _)) = (gone.why.session_timeout?, session_setting(case)?);
     let (value, client) = (longer_than(absence), case.client);
     // Share and streams groups have no static members.
@@ -220,9 +223,13 @@ pub(super) fn session_timeout(case: &Case<'_>) -> Option<Found> {
         None if client == Client::KafkaJs => Some("kafkajs sends no heartbeat while a handler runs.".to_owned()),
         None => dynamic.then(|| "This does not help a member that restarted.".to_owned()),
     };
-    let (who, more) = (case.name_of(&gone.who), and_more(expired.len() - 1));
+    let lost: Vec<&Absence<'_>> = expired.iter().map(|(absence, _)| *absence).collect();
+    let who = format!("{}{}", case.name_of(&gone.who), and_more(distinct(&lost) - 1));
     let (to, now, back) = (duration(value), duration(session), duration(absence));
-    let found = Found::new(format!("Raise {name} to {to} (now {now}): {who}{more} came back after {back}."));
+    let why = format!("{who} lost the session {}, and came back within {back}", times(losses));
+    let found = Found::new(format!("Raise {name} to {to} (now {now}): {why}."))
+        .adding("If the logs show crashes or memory limits, mend those instead.")
+        .brief(why, format!("Raise {name} to {to}, unless the logs show crashes"));
     let found = caveat.iter().fold(found, |found, caveat| found.adding(caveat));
     let found = found.naming(names(gone)).figure("expired", expired.len()).about(Subject::Rebalances);
     let mut found =
@@ -246,7 +253,7 @@ pub(super) fn killed_in_rollout(case: &Case<'_>) -> Option<Found> {
         "{members} members vanished without leaving as they were replaced, so the group waited for their sessions"
     );
     let found = Found::because(why, "Close the consumer when its process gets SIGTERM");
-    (killed.len() >= CRASHES).then(|| found.figure("expired", members).about(Subject::Rebalances))
+    (killed.len() >= KILLED_IN_A_ROW).then(|| found.figure("expired", members).about(Subject::Rebalances))
 }
 
 /// The setting for the session timeout, and the broker's cap on it if that is low by default. Members of classic groups
@@ -308,8 +315,8 @@ pub(super) fn restarts(case: &Case<'_>) -> Option<Found> {
         return None;
     }
     let mut restarted = bridgeable(case, DepartureCause::Left);
-    restarted.retain(|(gone, _)| gone.who.instance_id.is_none());
-    let (gone, absence) =
+    restarted.retain(|(absence, _)| absence.gone.who.instance_id.is_none());
+    let (&Absence { gone, .. }, absence) =
         restarted.iter().copied().max_by_key(|(_, absence)| *absence).filter(|_| restarted.len() > 1)?;
     let (value, (name, _)) = (longer_than(absence), session_setting(case)?);
     // The session timeout that they have may be long enough.

@@ -10,11 +10,12 @@ use super::settling::AWAIT_EFFECT;
 use super::{Advice, Case, Limit, Needed, Planner, Prospects, Provenance, Retention, Surroundings, plan_command};
 use crate::assign::Assignor;
 use crate::health::Verdict;
+use crate::health::rebalances::DepartureCause;
 use crate::health::rule_book::{GroupSettings, Ownership};
 use crate::health::shared_cause::SharedCause;
 use crate::health::what_changed::{BrokerHistory, Observation, WhatChanged};
 use crate::health::{Direction, Drain, NoDrain, Severity};
-use crate::model::{Name, Topic};
+use crate::model::{Name, Topic, Wall};
 use crate::monitor::assessment::Assessment;
 use crate::monitor::consumers::Consumers;
 use crate::monitor::memory::GroupMemory;
@@ -89,7 +90,7 @@ impl GroupView {
                 && tracker.was_stuck_before_handover(),
             bootstrap: bootstrap(view),
             fetch_quotas: Arc::clone(&view.cluster.fetch_quotas),
-            brokers: Arc::clone(&brokers.troubles),
+            cluster: Arc::clone(&brokers.troubles),
             drain_within: preferences.drain_within,
             retention: retention.collect(),
         };
@@ -125,6 +126,11 @@ impl GroupView {
             ..std::mem::take(&mut self.lazy_advice)
         };
         self.packed.iter_mut().for_each(|packed| packed.forget_unpacked());
+    }
+
+    /// Whether a member that was gone at this time may have lost its session because of the brokers.
+    pub(crate) fn follows_outage(&self, departure: DepartureCause, time: Wall) -> bool {
+        self.lazy_advice.basis.as_ref().is_some_and(|basis| basis.cluster.explain(departure, time))
     }
 
     /// What changed around its open incident.
@@ -168,7 +174,7 @@ impl GroupView {
     /// coordinator all change nothing about one member that gets too much beside others with room.
     fn has_measured_skew(&self) -> bool {
         let is_beside_skew = self.cause().is_some_and(|cause| {
-            let has_lost_coordinator = self.what_changed().and_then(WhatChanged::lost_coordinator).is_some();
+            let has_lost_coordinator = self.what_changed().is_some_and(WhatChanged::has_lost_coordinator);
             cause.provenance() == Some(Provenance::Unknown)
                 || cause.row().is_some()
                 || (has_lost_coordinator && (cause.is(&AWAIT_EFFECT) || cause.is(&BROKER_TROUBLE)))

@@ -1,9 +1,10 @@
-//! Trouble that an observed change explains: a broker, or a rebalance that does not end. These come before any cause that
-//! is inferred from speeds, because speeds mean little while either lasts.
+//! Trouble that an observed change explains: an outage, a broker, or a rebalance that does not end. These come before any
+//! cause that is inferred from speeds, because speeds mean little while one lasts.
 
+use super::settling::unsettled;
 use super::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, Remedy, SHARED_LIMIT};
 use crate::health::verdict::rules;
-use crate::health::what_changed::{BrokerState, Observed};
+use crate::health::what_changed::{BrokerState, Observed, RECOVERY_TIME};
 use crate::health::{Severity, Verdict};
 use crate::model::GroupKind;
 use crate::model::figures::{capital, duration};
@@ -18,14 +19,33 @@ pub(crate) const BROKER_TROUBLE: Remedy = Remedy {
     answers: SLOW_OR_REBALANCING,
     #[cfg(test)]
     docs: "The group fell behind or rebalanced within a minute of losing its coordinator, which is still away. Or its throughput fell \
-           while its coordinator or a leader of its partitions took seconds to answer lagtop. Figures: `broker`.",
+           while its coordinator or a leader of its partitions took seconds to answer lagtop. Or it stopped or rebalanced \
+           while the whole cluster was unreachable, less than 3 min ago, and has not settled since. Figures: `broker`, `outage_ms`.",
 };
+
+/// Once the members have committed again, their rates show whether the backlog needs more than time.
+pub(super) fn outage(case: &Case<'_>) -> Option<Found> {
+    let seen = case.observed(|what| matches!(what, Observed::Outage(_)));
+    let Observed::Outage(outage) = &seen?.what else { return None };
+    let ago = case.now.since(outage.until);
+    if !outage.is_over || !suffers(case) || ago > RECOVERY_TIME || unsettled(case).is_none() {
+        return None;
+    }
+    let why = format!("The cluster was unreachable for {}, until {} ago", duration(outage.lasted()), duration(ago));
+    let found = Found::because(why, "Wait for the members to rejoin and commit, and restart none of them")
+        .adding("The brokers' logs show whether they were down.");
+    Some(found.figure("outage_ms", outage.lasted()).explained_by(seen))
+}
+
+/// A group that gains on its backlog has got over the brokers' trouble.
+fn suffers(case: &Case<'_>) -> bool {
+    case.judgement.severity <= Severity::Warn && case.judgement.verdict != Verdict::CatchingUp
+}
 
 pub(super) fn broker_trouble(case: &Case<'_>) -> Option<Found> {
     let seen = case.observed(|what| matches!(what, Observed::Broker { .. }));
     let what @ Observed::Broker { trouble, .. } = &seen?.what else { return None };
-    // A group that gains on its backlog has got over it.
-    if case.judgement.severity > Severity::Warn || case.judgement.verdict == Verdict::CatchingUp {
+    if !suffers(case) {
         return None;
     }
     let (why, broker) =

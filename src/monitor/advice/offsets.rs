@@ -53,7 +53,7 @@ pub(super) fn stuck_record(case: &Case<'_>) -> Option<Found> {
     let crashes = case.finding(&rules::CRASH_LOOP);
     // The next owner of a silent member's partitions has stopped there too, while other members go on.
     let stopped_again = case.finding(&rules::SILENT).filter(|(_, worst)| {
-        let was_replaced = case.tried().any(|change| change.replaced > 0 && !change.is_deployment());
+        let was_replaced = case.tried().any(|change| change.replaced > 0 && !change.replaces_all());
         // If the partition changed hands before the incident, its former owner was not seen to stop.
         let is_second_owner =
             |row: &PartitionView| row.signs.new_owners > 0 && case.is_during_incident(row.signs.silent);

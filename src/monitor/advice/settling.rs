@@ -18,6 +18,7 @@ pub(crate) enum Disturbance {
     SharedCause,
     Transaction,
     LostCoordinator { broker: i32 },
+    Outage { lasted: Duration },
     Restart,
     Rebalance,
     OngoingRebalance,
@@ -49,6 +50,12 @@ fn open_disturbances(case: &Case<'_>) -> impl Iterator<Item = (Duration, Disturb
         case.what_changed()
             .and_then(WhatChanged::lost_coordinator)
             .map(|lost| (lost.began, Disturbance::LostCoordinator { broker: lost.broker })),
+        // Rates that include an outage, and what the producers sent after it, show neither input nor capacity.
+        case.around
+            .cluster
+            .outages
+            .last()
+            .map(|outage| (outage.until, Disturbance::Outage { lasted: outage.lasted() })),
         restart.map(|event| (event.wall, Disturbance::Restart)),
         history.list.first().map(|last| (case.now.minus(age(case, last)), Disturbance::Rebalance)),
         history.ongoing.as_ref().map(|ongoing| (case.now.minus(ongoing.lasting), Disturbance::OngoingRebalance)),
@@ -81,7 +88,7 @@ pub(super) fn bottleneck_has_survived(case: &Case<'_>) -> bool {
         return false;
     }
     // After a deployment or a switch of the assignor, every member is a new one.
-    let has_replaced_all = |change: &Change| change.is_deployment() || change.assignor.is_some();
+    let has_replaced_all = |change: &Change| change.replaces_all() || change.assignor.is_some();
     if case.tried().any(|change| has_replaced_all(change) && case.now.since(change.ended) < PATIENCE) {
         return false;
     }
@@ -153,6 +160,7 @@ pub(super) fn await_commits(case: &Case<'_>) -> Option<Found> {
         Disturbance::SharedCause => "A shared cause ended",
         Disturbance::Transaction => "A transaction that held it ended",
         Disturbance::LostCoordinator { broker } => &format!("Broker {broker}, its coordinator, was lost"),
+        Disturbance::Outage { lasted } => &format!("The cluster was unreachable for {}, until", duration(lasted)),
         Disturbance::Restart => "A static member restarted",
         Disturbance::Rebalance => "It rebalanced",
         Disturbance::OngoingRebalance => "A rebalance began",
@@ -160,7 +168,7 @@ pub(super) fn await_commits(case: &Case<'_>) -> Option<Found> {
     let action = "Wait for the members' next commits before you change anything";
     let event = format!("{what} {} ago", duration(ago));
     let found = match disturbance {
-        Disturbance::Restart | Disturbance::Rebalance | Disturbance::OngoingRebalance => {
+        Disturbance::Outage { .. } | Disturbance::Restart | Disturbance::Rebalance | Disturbance::OngoingRebalance => {
             waiting_after(case, event, ago, action)
         }
         // These have made the backlog that is left.

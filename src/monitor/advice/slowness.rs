@@ -26,12 +26,12 @@ pub(crate) const SLOW_DEPLOYMENT: Remedy = Remedy {
     #[cfg(test)]
     docs: "All members were replaced within 15 min before the incident, or with a clear fall of the throughput once the \
            lag was growing. Not if they have been faster since, or if the throughput rose with the input. A rollback is \
-           only advised if the throughput fell. Figures: `ago_ms`, `output_before`, `output`.",
+           only advised if the throughput fell, and only as a question if nothing shows that it was a deployment. Figures: `ago_ms`, `output_before`, `output`.",
 };
 
 pub(super) fn slow_deployment(case: &Case<'_>) -> Option<Found> {
     let speeds = &case.speeds;
-    let last = case.changes.iter().rfind(|change| change.is_deployment()).filter(|_| speeds.is_too_slow)?;
+    let last = case.changes.iter().rfind(|change| change.replaces_all()).filter(|_| speeds.is_too_slow)?;
     let output = last.before.zip(last.after).map(|(before, now)| Shift { before, now });
     let output = output.filter(|output| output.now < OUTPUT_FELL_CLEARLY * output.before);
     // A deployment during the incident did not begin it, and is only blamed for making it worse.
@@ -49,15 +49,23 @@ pub(super) fn slow_deployment(case: &Case<'_>) -> Option<Found> {
         return None;
     }
     let (output, ago) = (output.or(speeds.fall), case.now.since(last.ended));
+    let event = last.as_noun();
+    let roll_back = if last.is_deployment() {
+        "Roll back the deployment"
+    } else {
+        "Check whether that was a deployment, and roll it back"
+    };
     let found = match output {
-        Some(output) => Found::because(
-            format!("Throughput {} with the deployment {} ago", fell(output), duration(ago)),
-            "Roll back the deployment",
-        )
-        .adding(&format!("If the old version is as slow, check the database or API behind it, or {}.", case.quota()))
-        .or_else(&SHARED_LIMIT),
+        Some(output) => {
+            Found::because(format!("Throughput {} with {event} {} ago", fell(output), duration(ago)), roll_back)
+                .adding(&format!(
+                    "If the old version is as slow, check the database or API behind it, or {}.",
+                    case.quota()
+                ))
+                .or_else(&SHARED_LIMIT)
+        }
         None => Found::because(
-            format!("It fell behind after the deployment {} ago", duration(ago)),
+            format!("It fell behind after {event} {} ago", duration(ago)),
             "Compare its time per record with the old version's, and roll back if it rose",
         )
         .adding("If it is the same, add members.")
@@ -121,7 +129,7 @@ pub(super) fn slower_for_all(case: &Case<'_>) -> Option<Found> {
         ),
         // The rows for one slow member come first, and decline only after a replacement.
         Slowdown::One { .. } => {
-            shared_limit(case, "a new member is as slow as the one that it replaced", case.speeds.fall)
+            shared_limit(case, "a new member was as slow as the one that it replaced", case.speeds.fall)
         }
     };
     Some(found.adding("If those are fine, add members.").or_else(&MORE_MEMBERS))

@@ -1,8 +1,11 @@
 //! Where to look if no remedy explains a verdict.
 
+use std::sync::Arc;
+
 use super::absences::short_lived;
 use super::speeds::{Shift, is_overloaded};
 use super::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, Remedy, SILENT_MEMBERS, STUCK_RECORD};
+use crate::health::rebalances::{CauseKind, Rebalance};
 use crate::health::tuning::MOSTLY_SILENT;
 use crate::health::{Severity, Verdict};
 use crate::model::GroupKind;
@@ -70,10 +73,19 @@ fn place_for_these_members(case: &Case<'_>) -> Option<String> {
             "Look for a health check or a crash loop on {host}: {members} members from there stayed for seconds"
         ));
     }
-    let mut recent = case.rebalances.list.iter().take_while(|it| case.now.since(it.ended) <= case.storm.window);
+    let recent = case.rebalances.list.iter().take_while(|it| case.now.since(it.ended) <= case.storm.window);
     // Polls miss a member that comes and goes between two of them.
-    let all_stayed = case.rebalances.ongoing.is_none() && recent.all(|it| it.log.is_some() && it.gone.count == 0);
-    all_stayed.then(|| "No member left, so check what was added or reconfigured".to_owned())
+    if !recent.clone().all(|rebalance| rebalance.log.is_some() && rebalance.gone.count == 0) {
+        return None;
+    }
+    // A classic generation lists all members and subscriptions. If none differs, a member has asked for it.
+    let is_rejoin = |rebalance: &&Arc<Rebalance>| rebalance.causes.iter().all(|cause| cause.kind == CauseKind::Untold);
+    if case.kind == GroupKind::Classic && 2 * recent.clone().filter(is_rejoin).count() > recent.count() {
+        return Some(
+            "Search the members' logs for why one keeps rejoining: members and topics are unchanged".to_owned(),
+        );
+    }
+    case.rebalances.ongoing.is_none().then(|| "No member left, so check what was added or reconfigured".to_owned())
 }
 
 /// A member that commits nothing has no speed. It would pass for the slowest one, although it may hang.
@@ -112,9 +124,10 @@ pub(super) fn overload_or_slowdown(case: &Case<'_>) -> Option<Found> {
         let deployment = case
             .changes
             .last()
-            .filter(|change| change.is_deployment() && change.precedes_open_incident && !case.grew_before(change))?;
+            .filter(|change| change.replaces_all() && change.precedes_open_incident && !case.grew_before(change))?;
         let load = if case.more_input().is_some() { "Its input rose" } else { "More arrives than it reads" };
-        format!("{load}, but it was also deployed {} ago", duration(case.now.since(deployment.ended)))
+        let also = if deployment.is_deployment() { "it was also deployed" } else { "all members also left and joined" };
+        format!("{load}, but {also} {} ago", duration(case.now.since(deployment.ended)))
     };
     let found = Found::because(why, "Check whether a record takes longer than before");
     Some(found.adding("If not, it needs more members or another assignment."))

@@ -11,7 +11,7 @@ use crate::health::rebalances::{
     GroupEventKind, HourlyCost, MemberIdentity, Members, Moves, Ongoing, Rebalance, Took, Waiting,
 };
 use crate::model::{Evidence, MemberEpoch, MemberLog, Name, Tasks, TopicPartitions, millis, rfc3339};
-use crate::monitor::view::RebalanceView;
+use crate::monitor::view::{GroupView, RebalanceView};
 
 /// The most rebalances and events that are listed for a group.
 const LISTED: usize = 20;
@@ -225,7 +225,8 @@ pub(super) struct MemberLogRow {
     tasks: Option<Tasks>,
 }
 
-pub(super) fn rows(view: &RebalanceView) -> Rebalances {
+pub(super) fn rows(group: &GroupView) -> Rebalances {
+    let view = &group.rebalances;
     let frequency = &view.frequency;
     Rebalances {
         since: view.since.and_then(rfc3339),
@@ -237,8 +238,8 @@ pub(super) fn rows(view: &RebalanceView) -> Rebalances {
         total_lower_bound: view.total_lower_bound,
         missing: view.missing.map(|why| why.to_string()),
         storm: frequency.storm.is_some(),
-        rolling_restart: view
-            .restart
+        rolling_restart: group
+            .rolling_restart()
             .map(|restart| RestartRow { members: restart.members, rebalances: restart.rebalances }),
         missed_per_hour: frequency.missed_per_hour,
         not_stable_share: frequency.not_stable_share,

@@ -99,8 +99,11 @@ fn causes(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &GroupView,
         let rest = causes.split_off(usize::from(inner.height) - 1);
         causes.push((rest.iter().map(|(count, _)| count).sum(), plural(rest.len(), "other cause")));
     }
+    // These count rebalances, not events: a member that leaves and comes back makes two.
+    let label = |count: usize| plural(count, "rebalance") + ":";
+    let width = causes.iter().map(|(count, _)| label(*count).len()).max().unwrap_or_default();
     for ((count, words), y) in causes.iter().zip(inner.y..inner.bottom()) {
-        let x = canvas.put(inner.x, y, inner.width, &format!("{:>9}  ", plural(*count, "time") + ":"), BOLD);
+        let x = canvas.put(inner.x, y, inner.width, &format!("{:<width$}  ", label(*count)), BOLD);
         canvas.paragraph(Rect::new(x, y, inner.right().saturating_sub(x), 1), words, Style::new());
     }
 }

@@ -66,13 +66,26 @@ fn the_list_answers_a_question_about_the_selected_group() {
 fn rebalances_open_with_a_count_by_cause_and_a_lane_for_each_member() {
     let mut bench = Bench::with(fixtures::coordinator_log::view(), (120, 40));
     bench.open("billing").press("e");
-    let (_, causes) = bench.find("6 times:  pay-7f3 probably took too long between polls");
+    let (_, causes) = bench.find("6 rebalances:  pay-7f3 probably took too long between polls");
     let lanes = bench.lines().into_iter().skip(causes.into()).filter(|line| line.contains('━'));
     let departures: Vec<_> = lanes.map(|lane| (lane[..7].to_owned(), lane.matches('✕').count())).collect();
     assert_eq!(
         departures,
         [("pay-7f3", 3), ("pay-8aa", 0), ("pay-9c1", 0)].map(|(name, left)| (name.to_owned(), left))
     );
+}
+
+#[test]
+fn during_an_outage_the_header_counts_the_groups_as_they_were() {
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/recordings/shared-causes/only-broker-restarts.lagtop");
+    let mut stream = crate::recording::Stream::open(std::fs::File::open(path).unwrap()).unwrap();
+    let mut monitor = crate::monitor::Monitor::default();
+    let is_out = |view: &View| view.groups.len() == 7 && view.groups.iter().all(|group| group.totals.stale > 0);
+    while !is_out(&monitor.view()) {
+        monitor.fold(stream.next_frame().unwrap().expect("an outage"));
+    }
+    let bench = Bench::with(monitor.view(), (120, 40));
+    assert!(bench.text().contains("was: 7 ok"), "{}", bench.text());
 }
 
 #[test]

@@ -2,6 +2,7 @@ use super::*;
 use crate::health::TimeLag;
 use crate::health::changes::Change;
 use crate::health::lag_rise::{Flow, LagRise, RiseCause};
+use crate::health::rebalances::Turnover;
 use crate::health::verdict::{Distance, Rebalancing, Remark, Silence, Unresolved};
 
 /// Two members of 500 records a second are behind, and eight would keep up.
@@ -21,6 +22,7 @@ fn change(members: (usize, usize), replaced: usize, before: f64, after: Option<f
         ended,
         members,
         replaced,
+        turnover: Turnover::Deliberate,
         before: Some(before),
         after,
         is_in_open_incident: true,
@@ -80,6 +82,8 @@ fn a_deployment_is_blamed_until_its_members_have_been_faster_or_were_rolled_back
     scene.context.lag_rise = Some(output_fell(NOW - 190_000));
     assert_eq!(scene.remedies(), ["slow_deployment"]);
     assert!(scene.says("slow_deployment").unwrap().contains("with the deployment 3m ago. Roll back"));
+    scene.context.changes[0].turnover = Turnover::Unexplained;
+    assert!(scene.says("slow_deployment").unwrap().contains("all members 3m ago. Check whether that was a deployment"));
     scene.context.kept_up_with = vec![Some(1000.0); 2];
     assert_eq!(causes(&scene), ["shared_limit", "more_members"]);
     scene.context.kept_up_with = Vec::new();

@@ -9,10 +9,20 @@ fn slow() -> DepartureEvidence {
     }
 }
 
+impl Scene {
+    /// A departure a minute after the others.
+    fn went_later(&mut self, client: &str, cause: DepartureCause, why: &DepartureEvidence) {
+        self.went(client, cause, why);
+        let left = Arc::make_mut(Arc::make_mut(&mut self.rebalances.list).last_mut().unwrap());
+        left.began = left.began.plus(seconds(60));
+    }
+}
+
 #[test]
 fn who_polls_too_late_needs_a_longer_interval_or_fewer_records() {
     let mut scene = Scene::new();
     scene.went("pay-1", DepartureCause::SlowPoll, &slow());
+    assert_eq!(scene.says("slow_poll"), None, "once, and the group is fine");
     let shorter = DepartureEvidence { back_after: Some(seconds(5)), ..slow() };
     scene.went("pay-2", DepartureCause::SlowPoll, &shorter);
     let said = scene.says("slow_poll").unwrap();
@@ -46,9 +56,11 @@ fn a_short_absence_needs_a_longer_session() {
     };
     let mut scene = Scene::new();
     scene.went("pay-1", DepartureCause::Crashed, &crashed(7));
+    assert_eq!(scene.says("session_timeout"), None, "once");
+    scene.went_later("pay-1", DepartureCause::Crashed, &crashed(5));
     let said = scene.says("session_timeout").unwrap();
-    assert!(said.starts_with("Raise session.timeout.ms to 1m30s (now 45s): pay-1 came back"), "{said}");
-    assert!(said.ends_with("back after 52s. A restarted member also needs a group.instance.id of its own."), "{said}");
+    assert!(said.starts_with("Raise session.timeout.ms to 1m30s (now 45s): pay-1 lost the session 2 times"), "{said}");
+    assert!(said.ends_with("instead. A restarted member also needs a group.instance.id of its own."), "{said}");
     scene.context.group = "connect-pay".into();
     assert!(!scene.advice()[0].text().contains("instance"), "all tasks would get the same id");
     (scene.context.group, scene.kind) = ("pay".into(), GroupKind::Consumer);
@@ -60,6 +72,7 @@ fn a_short_absence_needs_a_longer_session() {
     assert!(said.contains("streams.session.timeout.ms") && !said.contains("group.instance.id"), "{said}");
     let mut scene = Scene::new();
     scene.went("pay-1", DepartureCause::Crashed, &crashed(600));
+    scene.went_later("pay-1", DepartureCause::Crashed, &crashed(600));
     assert_eq!(scene.says("session_timeout"), None, "nobody would read its partitions for 10m");
 }
 
@@ -104,7 +117,9 @@ fn a_sole_member_that_is_back_at_once_has_restarted_even_if_nothing_waited() {
 fn a_longer_session_is_one_that_the_client_accepts() {
     let mut scene = Scene::new();
     let (session_timeout, rebalance_timeout) = (Some(seconds(10)), Some(seconds(60)));
-    scene.went("a", DepartureCause::Crashed, &DepartureEvidence { rebalance_timeout, session_timeout, ..slow() });
+    let why = DepartureEvidence { rebalance_timeout, session_timeout, ..slow() };
+    scene.went("a", DepartureCause::Crashed, &why);
+    scene.went_later("a", DepartureCause::Crashed, &why);
     scene.context.client = Client::Librdkafka;
     assert_eq!(scene.value("session.timeout.ms").as_deref(), Some("120000"));
     assert_eq!(scene.value("max.poll.interval.ms").as_deref(), Some("120000"));

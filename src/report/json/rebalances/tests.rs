@@ -75,7 +75,7 @@ fn a_rebalance_has_all_its_fields() {
         ..Rebalance::default()
     };
     let view = RebalanceView { list: Arc::new(vec![Arc::new(rebalance)]), total: 8, ..RebalanceView::default() };
-    let rows = serde_json::to_value(rows(&view)).unwrap();
+    let rows = serde_json::to_value(rows(&GroupView { rebalances: view.clone(), ..GroupView::default() })).unwrap();
     assert_eq!(rows["not_listed"], json!(7));
     let row = &rows["newest"][0];
     assert_eq!((&row["log"], &row["evidence"]), (&json!([3, 9]), &json!("log")));

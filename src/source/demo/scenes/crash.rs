@@ -25,7 +25,7 @@ pub(super) const SCENE: Scene = Scene {
             "rebalances:shipping",
         ),
         at(75, &[Client("shipping", 1, Starts)]).says(
-            "shipping-2 is back. The advice says which settings would have avoided both rebalances.",
+            "shipping-2 is back. One lost session is no reason to change a timeout, so there is no advice.",
             "group:shipping",
         ),
     ],

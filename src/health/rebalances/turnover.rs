@@ -1,0 +1,51 @@
+//! Why members were followed by others. "Deployment" and "restart" claim that someone acted, so they need evidence:
+//! new member ids alone also follow an eviction or an outage.
+
+use std::collections::HashSet;
+use std::sync::Arc;
+
+use super::cause::DepartureCause;
+use super::rebalance::{DepartedMember, Rebalance};
+use crate::model::Wall;
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Turnover {
+    /// The members closed their consumers, or other hosts or client ids took their place.
+    Deliberate,
+    /// The same processes joined again, after an eviction or an outage.
+    Rejoin,
+    /// All that is known is that members left and joined.
+    #[default]
+    Unexplained,
+}
+
+impl Turnover {
+    /// The turnover of some rebalances in which `replaced` members got a successor. It takes evidence about half of
+    /// them, because a member that closes without new records commits nothing, and so leaves none.
+    pub(crate) fn of(
+        rebalances: &[Arc<Rebalance>],
+        replaced: usize,
+        follows_outage: impl Fn(DepartureCause, Wall) -> bool,
+    ) -> Self {
+        let joined = rebalances.iter().flat_map(|rebalance| &rebalance.joined.list);
+        let successors: HashSet<_> = joined.map(|who| (&who.client_id, &who.host)).collect();
+        let of_member = |gone: &DepartedMember, rebalance: &Rebalance| {
+            let is_back = successors.contains(&(&gone.who.client_id, &gone.who.host));
+            match gone.why.verdict {
+                DepartureCause::Left => Self::Deliberate,
+                DepartureCause::SlowPoll => Self::Rejoin,
+                departure if is_back && follows_outage(departure, rebalance.began) => Self::Rejoin,
+                // A member that was evicted stays away until its batch is done, so it need not be back yet.
+                DepartureCause::CrashedOrSlowPoll => Self::Unexplained,
+                DepartureCause::Crashed | DepartureCause::CannotTell if is_back => Self::Unexplained,
+                DepartureCause::Crashed | DepartureCause::CannotTell => Self::Deliberate,
+            }
+        };
+        let has_evidence = |kind: &Self| {
+            let departures = rebalances.iter().flat_map(|it| it.gone.list.iter().map(|gone| of_member(gone, it)));
+            2 * departures.filter(|departure| departure == kind).count() >= replaced.max(1)
+        };
+        // Evictions are often ended by a deployment, which then is the news.
+        [Self::Deliberate, Self::Rejoin].into_iter().find(has_evidence).unwrap_or_default()
+    }
+}
