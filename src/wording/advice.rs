@@ -4,7 +4,7 @@ use crate::assign::Assignor;
 use crate::health::what_changed::{Observation, Observed};
 use crate::health::{Change, Drain};
 use crate::look::Look;
-use crate::model::Wall;
+use crate::model::{Tense, Wall};
 use crate::monitor::advice::{Advice, Setting};
 use crate::monitor::plan::Loads;
 use crate::monitor::view::{Fit, GroupView, PlanView};
@@ -43,12 +43,12 @@ fn change(change: &Change, now: Option<Wall>, look: &Look) -> String {
 }
 
 /// An entry of what changed, with its time.
-pub(crate) fn observation(observation: &Observation, now: Option<Wall>, look: &Look) -> String {
+pub(crate) fn observation(observation: &Observation, tense: Tense, now: Option<Wall>, look: &Look) -> String {
     match &observation.what {
         Observed::Members { change: members, are_static } => {
             format!("{}{}", change(members, now, look), if *are_static { "; static members" } else { "" })
         }
-        other => format!("{}: {other}", look.zone.time(observation.at, now)),
+        other => format!("{}: {}", look.zone.time(observation.at, now), other.words(tense)),
     }
 }
 

@@ -8,7 +8,7 @@ use crate::health::verdict::COMPLETE;
 use crate::health::verdict::{Distance, Position, Remark, Silence, Unresolved, Unused, rules};
 use crate::health::{Drain, Finding, Reason, Severity, SkipCause, TimeLag, Verdict};
 use crate::look::Look;
-use crate::model::{Problem, Wall};
+use crate::model::{Problem, Tense, Wall};
 use crate::monitor::advice::{Advice, NO_INPUT, Provenance, Subject, place_to_look};
 use crate::monitor::assessment::Ground;
 use crate::monitor::view::GroupView;
@@ -118,7 +118,7 @@ fn take_why(group: &GroupView, facts: &mut Vec<(Subject, String)>, look: &Look) 
     };
     let mut take = |subject| Some(facts.remove(facts.iter().position(|(other, _)| *other == subject)?).1);
     let seen = cause.and_then(|cause| advice::why(cause, look)).or_else(|| match subject {
-        Subject::Load => unevenness(group, look),
+        Subject::Load => unevenness(group, Tense::Present, look),
         _ => take(subject),
     });
     // A step that answers the finding itself must not read like a guess. Why a group has no members is still open.
@@ -384,7 +384,7 @@ pub(crate) fn partition(group: &GroupView, finding: &Finding, look: &Look) -> Op
 }
 
 /// What is uneven, if the same members would catch up sooner under another assignment.
-fn unevenness(group: &GroupView, look: &Look) -> Option<String> {
+pub(crate) fn unevenness(group: &GroupView, tense: Tense, look: &Look) -> Option<String> {
     if !group.is_unevenly_assigned() {
         return None;
     }
@@ -393,8 +393,9 @@ fn unevenness(group: &GroupView, look: &Look) -> Option<String> {
     let about = if load.is_assumed { "about " } else { "" };
     let excess = (100.0 * (load.ratio - 1.0)).round();
     if excess >= 1.0 {
+        let (gets, can, have) = (tense.verb("gets", "got"), tense.verb("can", "could"), tense.verb("have", "had"));
         return Some(format!(
-            "Uneven load: {} gets {about}{excess}% more than it can read. Others have room",
+            "Uneven load: {} {gets} {about}{excess}% more than it {can} read. Others {have} room",
             name(busiest)?
         ));
     }
@@ -402,7 +403,7 @@ fn unevenness(group: &GroupView, look: &Look) -> Option<String> {
     let (last, loads) = (group.drains?.last?, &group.metrics.as_ref()?.loads);
     let (own, total) = (count(loads.get(last)?.lag), count(loads.iter().map(|load| load.lag).sum::<u128>()));
     let share = if own == total { "all".to_owned() } else { format!("{own} of the") };
-    Some(format!("Uneven lag: {} has {share} {total} records to read", name(last)?))
+    Some(format!("Uneven lag: {} {} {share} {total} records to read", name(last)?, tense.verb("has", "had")))
 }
 
 /// That forecasts count more records than the lag does.

@@ -11,6 +11,7 @@ pub(crate) mod group_summary;
 pub(crate) mod hash_changes;
 pub(crate) mod member;
 pub(crate) mod metadata;
+pub(crate) mod past_cause;
 pub(crate) mod plan;
 pub(crate) mod plan_effect;
 pub(crate) mod plan_properties;

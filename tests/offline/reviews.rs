@@ -74,7 +74,7 @@ fn it_begins_with_cause_impact_and_remedy_and_draws_rates_under_the_lag() {
     let mut rest = page.as_str();
     for part in [
         "<th>CAUSE",
-        "stopped at the same offset",
+        "did not get past offset 150",
         "Cause:",
         "offset 150 of tick-1",
         "Impact:",
@@ -96,7 +96,7 @@ fn the_cause_is_not_taken_from_the_peak_after_the_fix() {
     // The slow member was stopped, and the lag peaked six seconds later on a healthy one.
     let text = report(&recordings::path("slow-drop"), &["--format", "markdown"]);
     assert!(
-        text.contains("**Cause:** Probably a slow member: c1 reads 4/s")
+        text.contains("**Cause:** Probably a slow member: c1 read 4/s")
             && text.contains("**Remedy:** Check or replace c1"),
         "{text}"
     );
@@ -118,7 +118,7 @@ fn many_groups_in_trouble_take_at_most_3000_words() {
     let text = run(&mut command(&["report", night, "--utc", "--format", "markdown"])).out;
     assert!((1500..=3000).contains(&text.split_whitespace().count()), "{text}");
     assert!(text.contains("Not listed: ") && text.contains("more groups. For any of them, add --group"), "{text}");
-    assert_eq!(text.matches("stop at offset 50 of evil-0\n").count(), 1, "{text}");
+    assert_eq!(text.matches("stopped at offset 50 of evil-0\n").count(), 1, "{text}");
 }
 
 #[test]

@@ -88,9 +88,10 @@ fn events_and_the_report_have_its_start_and_its_end() {
     let report = on_faults("report", &["--format", "markdown"]).out;
     let first = report.lines().filter(|line| !line.is_empty()).nth(1).unwrap();
     assert!(first.contains("Shared cause, 04:57") && first.contains("Probably broker 2"), "{report}");
-    assert!(!report.contains("groups stop at offset"), "that partition was offline: {report}");
+    assert!(!report.contains("groups stopped at offset"), "that partition was offline: {report}");
+    assert!(report.contains("Outage, 05:11:07 to 05:11:3"), "until another cluster answered: {report}");
     assert!(
-        report.contains("Another cluster answers") && report.contains("13 of 13 groups were in trouble"),
+        report.contains("Another cluster answered") && report.contains("13 of 13 groups were in trouble"),
         "{report}"
     );
 }
@@ -107,8 +108,8 @@ fn the_report_gives_the_groups_of_a_shared_cause_one_row_and_one_section() {
 #[test]
 #[ignore = "long: replays whole recordings"]
 fn independent_faults_have_none() {
-    // In the first of them, brokers were also restarted and killed, and two groups fail at one record.
-    for (recording, true_causes) in [("night", &["no_leader", "same_offset"][..]), ("real-names", &[])] {
+    // In the first of them, brokers were also restarted and killed, all at once too, and two groups fail at one record.
+    for (recording, true_causes) in [("night", &["no_leader", "unreachable", "same_offset"][..]), ("real-names", &[])] {
         let path = recordings::path(recording);
         let lines = run(&mut lagtop(&["events", &path, "--format", "json"])).out;
         assert!(lines.contains("now critical"), "{recording}");

@@ -1,12 +1,14 @@
-//! The shared causes of a review, with the times at which they held.
+//! The outages and the shared causes of a review, with the times at which they held.
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use super::Incident;
 use super::summary::labelled;
 use crate::health::shared_cause::{Fault, SharedCause};
-use crate::model::At;
+use crate::health::what_changed::Outage;
 use crate::model::figures::{capital, plural};
+use crate::model::{At, Tense};
 use crate::monitor::Monitor;
 use crate::monitor::view::View;
 use crate::report::document::Part;
@@ -46,18 +48,30 @@ pub(super) fn keep(spans: &mut Vec<CauseSpan>, monitor: &Monitor, view: &View) {
 }
 
 impl Incident {
-    /// The causes that harmed the most groups, in the order of time.
+    /// The longest outages, and the causes that harmed the most groups, in the order of time.
     pub(super) fn shared_causes(&self) -> Vec<Part> {
+        let mut outages: Vec<&Outage> = self.outages.iter().filter(|it| it.until >= self.wall(self.from)).collect();
+        outages.sort_by_key(|outage| Reverse(outage.lasted()));
         let mut spans: Vec<&CauseSpan> = self.causes.iter().collect();
-        spans.sort_by_key(|span| std::cmp::Reverse(span.cause.groups));
-        let more = spans.split_off(spans.len().min(MAX_LISTED)).len();
-        spans.sort_by_key(|span| span.began());
-        let item = |span @ CauseSpan { cause, until, .. }: &CauseSpan| {
-            let until = if *until == self.last.now { "the end".to_owned() } else { self.time(*until) };
-            labelled(&format!("Shared cause, {} to {until}", self.time(span.began())), &capital(&cause.to_string()))
+        spans.sort_by_key(|span| Reverse(span.cause.groups));
+        let left_out = [(outages.len(), "shorter outage"), (spans.len(), "smaller shared cause")];
+
+        let started = self.last.started.unwrap_or_default();
+        let outages = outages.iter().take(MAX_LISTED).map(|outage| {
+            let until = if outage.is_over { started.when(outage.until) } else { self.last.now };
+            (started.when(outage.began), until, "Outage", outage.to_string())
+        });
+        let spans = spans.iter().take(MAX_LISTED);
+        let spans = spans.map(|span| (span.began(), span.until, "Shared cause", span.cause.words(Tense::Past)));
+        let mut all: Vec<_> = outages.chain(spans).collect();
+        all.sort_by_key(|(began, ..)| *began);
+        let item = |(began, until, kind, words): (At, At, &str, String)| {
+            let until = if until == self.last.now { "the end".to_owned() } else { self.time(until) };
+            labelled(&format!("{kind}, {} to {until}", self.time(began)), &capital(&words))
         };
-        let list = (!spans.is_empty()).then(|| Part::List(spans.into_iter().map(item).collect()));
-        let rest = (more > 0).then(|| Part::Text(format!("Not listed: {}.", plural(more, "smaller shared cause"))));
+        let list = (!all.is_empty()).then(|| Part::List(all.into_iter().map(item).collect()));
+        let rest = left_out.into_iter().filter(|(count, _)| *count > MAX_LISTED);
+        let rest = rest.map(|(count, kind)| Part::Text(format!("Not listed: {}.", plural(count - MAX_LISTED, kind))));
         list.into_iter().chain(rest).collect()
     }
 }

@@ -177,11 +177,13 @@ fn is_reset(event: &GroupEvent) -> bool {
     matches!(event.what, GroupEventKind::Skipped { cause: SkipCause::Reset, .. })
 }
 
-/// How many episodes were serious, and how many were not.
+/// How many episodes there were, by how grave they were.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) struct Count {
     pub serious: usize,
-    pub lesser: usize,
+    /// These were critical, but not for long enough to page.
+    pub briefly_critical: usize,
+    pub warnings: usize,
 }
 
 pub(super) struct Episodes {
@@ -273,9 +275,17 @@ impl Episodes {
 }
 
 impl Count {
-    fn with(self, episode: &Episode) -> Self {
-        let serious = usize::from(episode.is_serious());
-        Self { serious: self.serious + serious, lesser: self.lesser + 1 - serious }
+    fn with(mut self, episode: &Episode) -> Self {
+        *match episode.worst.0 {
+            _ if episode.is_serious() => &mut self.serious,
+            Severity::Critical => &mut self.briefly_critical,
+            _ => &mut self.warnings,
+        } += 1;
+        self
+    }
+
+    pub(super) fn all(self) -> usize {
+        self.serious + self.briefly_critical + self.warnings
     }
 }
 
@@ -310,7 +320,10 @@ mod tests {
     #[test]
     fn an_episode_lasts_until_the_group_has_caught_up_for_five_minutes() {
         let all = episodes([(1, STOPPED), (9, DRAINS), (20, OK), (24, LATE), (30, OK), (31, OK), (36, LATE), (90, OK)]);
-        assert_eq!((minutes(&all), all.count()), (vec![(1, 30), (36, 90)], Count { serious: 1, lesser: 1 }));
+        assert_eq!(
+            (minutes(&all), all.count()),
+            (vec![(1, 30), (36, 90)], Count { serious: 1, briefly_critical: 0, warnings: 1 })
+        );
     }
 
     #[test]
@@ -322,7 +335,10 @@ mod tests {
     #[test]
     fn the_worst_are_kept_and_all_are_counted() {
         let all = episodes((0..100).flat_map(|n| [(200 * n, STOPPED), (200 * n + 100 - n, OK)]));
-        assert_eq!((all.list().len(), all.count()), (MAX_LISTED, Count { serious: 99, lesser: 1 }));
+        assert_eq!(
+            (all.list().len(), all.count()),
+            (MAX_LISTED, Count { serious: 99, briefly_critical: 1, warnings: 0 })
+        );
         assert_eq!(minutes(&all)[..2], [(0, 100), (200, 299)]);
     }
 }

@@ -9,14 +9,13 @@ use super::episode::{End, Episode};
 use super::story::{Moment, Story};
 use super::summary::labelled;
 use super::{Incident, assignment, rebalances};
-use crate::health::lag_rise::{LagRise, RiseCause};
 use crate::health::rebalances::GroupEventKind;
 use crate::health::rule_book::Ownership;
 use crate::health::{Severity, Verdict};
+use crate::model::Tense;
 use crate::model::figures::{count, duration, plural};
 use crate::report::document::{Figure, Item, Part};
-use crate::wording::advice;
-use crate::wording::group_summary::{self, NO_CAUSE, Summary};
+use crate::wording::{advice, group_summary};
 
 pub(super) fn parts(incident: &Incident, story: &Story) -> Vec<Part> {
     let mut items = match story.episodes.worst() {
@@ -36,43 +35,26 @@ pub(super) fn parts(incident: &Incident, story: &Story) -> Vec<Part> {
 }
 
 impl Incident {
-    fn summary(&self, moment: &Moment) -> Summary {
-        group_summary::summary(&moment.group, true, Some(self.wall(moment.at)), &self.look)
-    }
-
-    /// What explains an episode, the most telling first. There is at least one sentence.
-    pub(super) fn causes_of(&self, episode: &Episode) -> Vec<String> {
-        let Some(moment) = episode.typical() else { return vec!["Over before lagtop watched".to_owned()] };
-        if let Some(reset) = episode.mere_reset() {
-            return vec![format!("On {}", reset.what)];
+    /// What the dashboard advised at a moment. Its figures and its "ago" count from then, so it has that time.
+    fn remedy(&self, moment: &Moment) -> String {
+        let summary = group_summary::summary(&moment.group, true, Some(self.wall(moment.at)), &self.look);
+        match summary.action {
+            Some(action) if summary.is_actionable => format!("{action} (advised at {})", self.time(moment.at)),
+            _ => "No advice".to_owned(),
         }
-        let Summary { what, why, .. } = self.summary(moment);
-        let describe = |rise: &LagRise, now| rise.describe(&self.look.zone, Some(self.wall(now)));
-        // The episode knows the whole rise, and the moment only its beginning.
-        let begun = moment.group.lag_rise.as_ref().map(|rise| describe(rise, moment.at)).unwrap_or_default();
-        let why = why.map(|why| if why.starts_with(NO_CAUSE) { NO_CAUSE.to_owned() } else { why });
-        let why = why.filter(|why| !begun.starts_with(why.as_str()));
-        let rise = episode.rise.as_ref().filter(|rise| why.is_none() || rise.cause != RiseCause::Deficit);
-        let rise = rise.map(|rise| describe(rise, self.last.now).trim_end_matches('.').to_owned());
-        // That a group is behind is the impact, and no cause.
-        let is_explained = moment.group.judgement.verdict == Verdict::Lagging && (why.is_some() || rise.is_some());
-        let what = (!is_explained).then_some(what);
-        let all = if moment.group.shared_cause().is_some() { [why, what, rise] } else { [what, why, rise] };
-        all.into_iter().flatten().take(2).collect()
     }
 
     fn account(&self, story: &Story, episode: &Episode) -> Vec<Item> {
-        let mut items = vec![
-            labelled("Cause", &self.causes_of(episode).join(". ")),
-            labelled("Impact", &self.impact(story, episode)),
-        ];
-        let remedy = episode.typical().map(|moment| self.summary(moment).action);
-        items.extend(remedy.map(|action| labelled("Remedy", action.as_deref().unwrap_or("No advice"))));
+        let causes: Vec<String> = self.causes_of(story, episode).into_iter().map(|cause| cause.words).collect();
+        let mut items = vec![labelled("Cause", &causes.join(". ")), labelled("Impact", &self.impact(story, episode))];
+        items.extend(episode.typical().map(|moment| labelled("Remedy", &self.remedy(moment))));
         let changes = episode.changes.iter();
         let now = Some(self.wall(self.last.now));
-        items.extend(changes.map(|change| labelled("Changed", &advice::observation(change, now, &self.look))));
+        items.extend(
+            changes.map(|change| labelled("Changed", &advice::observation(change, Tense::Past, now, &self.look))),
+        );
         let others = story.episodes.count();
-        let others = others.serious + others.lesser - 1;
+        let others = others.all() - 1;
         let is_open = story.episodes.list().iter().skip(1).any(|other| other.end.is_none());
         let open = if is_open { ", one still open" } else { "" };
         items.extend((others > 0).then(|| labelled("Also", &(plural(others, "lesser incident") + open))));

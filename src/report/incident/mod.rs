@@ -1,5 +1,5 @@
 //! The review of an incident: what happened to which group, when and why. It is made from the same views as the
-//! screens, and written in the same words.
+//! screens, and tells their causes in the past tense.
 
 mod assignment;
 mod bars;
@@ -7,6 +7,7 @@ mod causes;
 mod chart;
 mod curve;
 mod episode;
+mod explanation;
 mod group;
 mod rebalances;
 mod story;
@@ -21,6 +22,7 @@ use std::time::Duration;
 
 use crate::health::rebalances::GroupEventKind;
 use crate::health::tuning::CHANGE_LEAD;
+use crate::health::what_changed::Outage;
 use crate::look::Look;
 use crate::model::{At, Name, Wall};
 use crate::monitor::Monitor;
@@ -55,6 +57,8 @@ pub struct Incident {
     /// The episodes of each group that had any, also if it was not asked for.
     counts: Vec<episode::Count>,
     causes: Vec<CauseSpan>,
+    /// Oldest first.
+    outages: Vec<Outage>,
     /// The groups that were seen to be deleted.
     deleted: BTreeSet<Name>,
     look: Look,
@@ -74,11 +78,16 @@ pub(crate) fn review_among(
     let mut timeline = Timeline::default();
     let (mut first, mut last) = (None, View::default());
     let mut all: BTreeMap<Name, Story> = BTreeMap::new();
-    let (mut causes, mut deleted) = (Vec::new(), BTreeSet::new());
+    let (mut causes, mut outages, mut deleted) = (Vec::new(), BTreeMap::<Wall, Outage>::new(), BTreeSet::new());
     play(&mut |monitor, leap| {
         let mut view = monitor.view();
         view.groups.retain(|group| is_included(&group.id));
         causes::keep(&mut causes, monitor, &view);
+        // When another cluster answers, the monitor forgets the outage that this has ended.
+        if let Some(mut last) = outages.last_entry() {
+            last.get_mut().is_over = true;
+        }
+        outages.extend(monitor.outages().last().map(|outage| (outage.began, *outage)));
         timeline.look(&view, leap);
         let started = view.started.unwrap_or_default();
         for group in &view.groups {
@@ -135,6 +144,7 @@ pub(crate) fn review_among(
         seen,
         counts,
         causes,
+        outages: outages.into_values().collect(),
         deleted,
         look: scope.look,
     }

@@ -6,6 +6,7 @@ use super::story::Story;
 use crate::health::rebalances::{CauseKind, DepartureCause, Rebalance};
 use crate::model::At;
 use crate::model::figures::{and_more, capital, plural};
+use crate::monitor::view::GroupView;
 use crate::report::document::{Part, Table, Title};
 use crate::wording::{cause, cost, rebalance};
 
@@ -19,7 +20,7 @@ fn between<'a>(incident: &Incident, story: &'a Story, from: At, to: At) -> Vec<&
 }
 
 pub(super) fn causes(incident: &Incident, story: &Story, rebalance: &Rebalance) -> String {
-    cause::fitted(&story.typical().group, &rebalance.causes, &rebalance.beside, usize::MAX, &incident.look)
+    cause::of_finished(&story.typical().group, rebalance, usize::MAX, &incident.look)
 }
 
 /// Counts those of an episode, if it had any.
@@ -28,7 +29,7 @@ pub(super) fn sentence(incident: &Incident, story: &Story, episode: &Episode) ->
     match between(incident, story, incident.lead_up(episode), episode.until()).as_slice() {
         [] => None,
         [only] => Some(format!("One rebalance: {}", causes(incident, story, only))),
-        all => Some(format!("{least}{} rebalances: {}", all.len(), kinds(all))),
+        all => Some(format!("{least}{} rebalances: {}", all.len(), kinds(&story.typical().group, all))),
     }
 }
 
@@ -67,9 +68,9 @@ pub(super) fn folded(incident: &Incident, story: &Story) -> Part {
 }
 
 /// How often each kind of cause began a rebalance, the most frequent first.
-fn kinds(rebalances: &[&Rebalance]) -> String {
+fn kinds(group: &GroupView, rebalances: &[&Rebalance]) -> String {
     let mut kinds: Vec<(usize, &str)> = Vec::new();
-    for kind in rebalances.iter().filter_map(|rebalance| rebalance.causes.first()).map(|cause| kind(&cause.kind)) {
+    for kind in rebalances.iter().filter_map(|rebalance| kind(group, rebalance)) {
         match kinds.iter_mut().find(|(_, known)| *known == kind) {
             Some((count, _)) => *count += 1,
             None => kinds.push((1, kind)),
@@ -81,12 +82,14 @@ fn kinds(rebalances: &[&Rebalance]) -> String {
     kinds.join(", ") + &more
 }
 
-fn kind(cause: &CauseKind) -> &'static str {
-    match cause {
+fn kind(group: &GroupView, rebalance: &Rebalance) -> Option<&'static str> {
+    Some(match &rebalance.causes.first()?.kind {
+        _ if group.has_rejoined_after_outage(rebalance) => "after an outage",
         CauseKind::Joined { .. } => "because members joined",
         CauseKind::Left { why, .. } => match why.verdict {
             DepartureCause::Left => "because members left",
             DepartureCause::Crashed => "after crashes",
+            DepartureCause::SlowPoll if why.missed_rebalance() => "because members rejoined too late",
             DepartureCause::SlowPoll => "after slow polls",
             DepartureCause::CrashedOrSlowPoll => "after crashes or slow polls",
             DepartureCause::CannotTell => "because members left for an unknown reason",
@@ -97,5 +100,5 @@ fn kind(cause: &CauseKind) -> &'static str {
         CauseKind::Assignor { .. } => "after a change of the assignor",
         CauseKind::SecondRound => "second rounds",
         CauseKind::Untold => "without a known cause",
-    }
+    })
 }

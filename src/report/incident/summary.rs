@@ -1,12 +1,11 @@
-//! A review as a document of bounded length: shared causes, the table of incidents, a section for each of the worst
+//! A review as a document of bounded length: outages, shared causes, the table of incidents, a section for each of the worst
 //! groups, and what is missing.
 
-use super::episode::Count;
 use super::table::keep_links;
 use super::{Incident, chart, group};
 use crate::health::tuning::PAGES_AFTER;
-use crate::model::At;
 use crate::model::figures::{and_more, duration, plural};
+use crate::model::{At, Tense};
 use crate::report::document::{Document, Figure, Item, Part, words};
 
 /// The most words of a review. Sections are added while they fit.
@@ -94,19 +93,21 @@ impl Incident {
         about.join(" · ")
     }
 
+    /// Counts the groups by their gravest episode.
     fn lead(&self) -> String {
-        let troubled = self.counts.iter().filter(|Count { serious, .. }| *serious > 0).count();
-        let (all, lesser, time) = (plural(self.seen, "group"), self.counts.len() - troubled, duration(PAGES_AFTER));
-        let were = if troubled == 1 { "was" } else { "were" };
-        let serious =
-            format!("{troubled} of {all} {were} in trouble: critical for {time} or at the end, or losing records.");
-        let slight = "had only slight incidents, such as warnings.";
-        match (troubled, lesser) {
-            (0, 0) => "No group was in trouble.".to_owned(),
-            (0, _) => format!("{lesser} of {all} {slight}"),
-            (_, 0) => serious,
-            _ => format!("{serious} {lesser} more {slight}"),
-        }
+        let troubled = self.counts.iter().filter(|count| count.serious > 0).count();
+        let critical = self.counts.iter().filter(|count| count.serious == 0 && count.briefly_critical > 0).count();
+        let (time, were) = (duration(PAGES_AFTER), |groups| Tense::Past.be(groups));
+        let kinds = [
+            (troubled, format!("{} in trouble: critical for {time} or at the end, or losing records", were(troubled))),
+            (critical, format!("{} critical for less than {time}", were(critical))),
+            (self.counts.len() - troubled - critical, "had only warnings".to_owned()),
+        ];
+        let sentences = kinds.iter().filter(|(groups, _)| *groups > 0).enumerate().map(|(index, (groups, what))| {
+            let among = if index == 0 { format!("of {}", plural(self.seen, "group")) } else { "more".to_owned() };
+            format!("{groups} {among} {what}.")
+        });
+        sentences.reduce(|lead, next| format!("{lead} {next}")).unwrap_or_else(|| "No group was in trouble.".to_owned())
     }
 
     /// What the evidence lacks.

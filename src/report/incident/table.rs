@@ -1,7 +1,7 @@
 //! The table that opens a review: the worst incidents, each with its cause and what ended it.
 
 use super::Incident;
-use super::episode::{End, Episode, MAX_LISTED};
+use super::episode::{Count, End, Episode, MAX_LISTED};
 use super::story::{Moment, Story};
 use crate::health::SkipCause;
 use crate::health::tuning::CHANGE_LEAD;
@@ -66,7 +66,7 @@ impl Incident {
                 format!("{}{}", if first.or_earlier { "≤" } else { "" }, self.time(first.began)).into(),
                 format!("{}{}", if is_cut { "≥" } else { "" }, duration(last.until().since(first.began))).into(),
                 Cell::Word(verdict.to_string(), severity),
-                self.causes_of(episode).swap_remove(0).into(),
+                self.causes_of(story, episode).swap_remove(0).words.into(),
                 lost(episode).into(),
                 ending.into(),
             ]
@@ -84,9 +84,9 @@ impl Incident {
         let mut parts = vec![Part::Table(Table { head, rows: rows.iter().map(row).collect() })];
         let listed: usize = rows.iter().map(|row| 1 + row.others.len()).sum();
         let counts = || self.stories.iter().map(|story| story.episodes.count());
-        let rest = counts().map(|it| it.serious + it.lesser).sum::<usize>() - listed;
+        let rest = counts().map(Count::all).sum::<usize>() - listed;
         let serious = counts().map(|it| it.serious).sum::<usize>().saturating_sub(listed);
-        let kinds = [(serious, "serious incident"), (rest - serious, "slight incident")];
+        let kinds = [(serious, "serious incident"), (rest - serious, "lesser incident")];
         let kinds: Vec<_> = kinds.iter().filter(|(n, _)| *n > 0).map(|(n, kind)| plural(*n, kind)).collect();
         parts.extend((rest > 0).then(|| Part::Text(format!("Not listed: {}.", kinds.join(" and ")))));
         parts

@@ -6,6 +6,7 @@ use std::sync::OnceLock;
 use super::story::Moment;
 use crate::health::Severity;
 use crate::monitor::advice::settling::AWAIT_EFFECT;
+use crate::monitor::advice::waiting::HANDOVER;
 
 /// Each sample keeps a view of the group, and its advice takes several plans to compute.
 const MAX_SAMPLES: usize = 16;
@@ -64,7 +65,7 @@ impl Trouble {
             let same = || advised().filter(|other| remedy(other) == remedy(moment));
             // A moment at which lagtop only waits for a change to settle explains nothing, however many there are.
             (
-                remedy(moment) != Some(AWAIT_EFFECT.name),
+                ![Some(AWAIT_EFFECT.name), Some(HANDOVER.name)].contains(&remedy(moment)),
                 same().count(),
                 same().filter(|other| other.group.members.len() == moment.group.members.len()).count(),
             )

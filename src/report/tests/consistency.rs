@@ -1,5 +1,5 @@
-//! No two statements about a group disagree: its verdict, What, Why, Do, its drain time and the options of its plan. This
-//! is checked in every recording of tests/data and in every scene of the demo.
+//! No two statements about a group disagree: its verdict, What, Why, Do, its drain time, its chart and the options of its
+//! plan. No cause in a review is in the present tense, or later than its incident. This is checked in every recording of tests/data and in every scene of the demo.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -16,8 +16,11 @@ use crate::monitor::Monitor;
 use crate::monitor::plan::{Change, PlanOption};
 use crate::monitor::view::GroupView;
 use crate::recording::Stream;
+use crate::report::document::{Cell, Part};
+use crate::report::incident::{self, Scope};
 use crate::source::demo::{Frames, Options, Scenario};
 use crate::tui::tests::answers;
+use crate::wording::figures::rate;
 use crate::wording::group_summary::{NO_CAUSE, Summary, summary};
 
 /// Advice takes several plans, so not every poll is looked at.
@@ -27,6 +30,33 @@ const DRAW_EVERY: usize = 4;
 
 /// How the costly steps begin.
 const COSTLY: [&str; 7] = ["Add", "Move", "Reset", "Restart", "Roll", "Scale", "Switch"];
+
+/// Words that only fit the moment at which they are read.
+const PRESENT: [&str; 24] = [
+    "ago", "are", "arrive", "can", "commit", "does", "fail", "get", "gets", "growing", "hangs", "has", "have", "is",
+    "keeps", "now", "reads", "receives", "stop", "stops", "wait", "waits", "yet", "catching",
+];
+
+fn has_present_tense(text: &str) -> bool {
+    // What follows "At 03:10:00:" is an event, which has its own time.
+    let sentence = text.split(". At ").next().unwrap_or_default();
+    let words: Vec<&str> = sentence.split([' ', ',', ':', ';', '.']).collect();
+    // "May have" is about the past, and "a commit" is no verb.
+    words.windows(2).any(|pair| PRESENT.contains(&pair[1]) && !["may", "a", "last", "not"].contains(&pair[0]))
+}
+
+/// What is wrong with a row of a review's table, whose cells are its start and its cause.
+fn fault_of_cause(start: &str, cause: &str) -> Option<&'static str> {
+    let is_clock = |word: &&str| word.len() == 8 && word.matches(':').count() == 2;
+    let time = cause.split(' ').map(|word| word.trim_end_matches([',', ':', '.'])).find(is_clock);
+    if has_present_tense(cause) {
+        Some("a review tells a cause in the present tense")
+    } else if time > Some(start.trim_start_matches('≤')) && !cause.starts_with(NO_CAUSE) {
+        Some("a cause is later than its incident")
+    } else {
+        None
+    }
+}
 
 /// The first pair of statements that disagree.
 fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
@@ -65,7 +95,13 @@ fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
             _ => &["draining", "broker_trouble"],
         })
     };
+    let on_chart = format!("It reads {}/s; {}/s arrive", rate(group.rates.consumed), rate(group.rates.written));
     let rules = [
+        (why.contains("It reads") && !why.contains(&on_chart), "Why and the chart have different rates"),
+        (
+            said.fields().any(|(_, text)| text.contains(": lag +") && has_present_tense(text)),
+            "the rates of a rise are told as those of now",
+        ),
         (
             told_age.is_some_and(|age| age != duration(group.time_lag.at_least().unwrap_or_default())),
             "its title and its row have different ages",
@@ -121,14 +157,36 @@ struct Findings {
     screens: usize,
     in_trouble: usize,
     without_cause: usize,
+    reviewed_incidents: usize,
     /// One example for each source, group and kind.
     contradictions: BTreeMap<String, String>,
 }
 
 impl Findings {
     fn check(&mut self, source: &str, frames: impl Iterator<Item = Frame>) {
-        let (mut monitor, mut due) = (Monitor::default(), None);
         let look = Look { theme: Theme::mono(), charset: Charset::Unicode, zone: Zone::default() };
+        let scope = Scope { from: None, selected: None, look: look.clone() };
+        let review = incident::review(|show| self.check_screens(source, frames, &look, show), scope);
+        let parts = review.document(Vec::new()).parts;
+        let table = parts.iter().find_map(|part| if let Part::Table(table) = part { Some(table) } else { None });
+        for row in table.iter().flat_map(|table| &table.rows) {
+            let [_, Cell::Text(start), _, _, Cell::Text(cause), ..] = &row[..] else { panic!("{row:?}") };
+            self.reviewed_incidents += 1;
+            if let Some(kind) = fault_of_cause(start, cause) {
+                self.contradictions.insert(format!("{kind}: {source}"), format!("from {start}: {cause}"));
+            }
+        }
+    }
+
+    /// `show` gets the monitor after each poll.
+    fn check_screens(
+        &mut self,
+        source: &str,
+        frames: impl Iterator<Item = Frame>,
+        look: &Look,
+        show: &mut dyn FnMut(&Monitor, Duration),
+    ) {
+        let (mut monitor, mut due) = (Monitor::default(), None);
         for frame in frames {
             let (Frame::Full(poll) | Frame::Partial(poll)) = &frame else {
                 monitor.fold(frame);
@@ -136,6 +194,7 @@ impl Findings {
             };
             let at = poll.at;
             monitor.fold(frame);
+            show(&monitor, Duration::ZERO);
             if Some(at) < due {
                 continue;
             }
@@ -148,7 +207,7 @@ impl Findings {
                 self.contradictions.insert(format!("{kind}: {source}"), format!("at {:?}", view.now));
             }
             for group in &view.groups {
-                let said = summary(group, true, view.wall(view.now), &look);
+                let said = summary(group, true, view.wall(view.now), look);
                 self.screens += 1;
                 if group.judgement.severity <= Severity::Warn && group.judgement.verdict == Verdict::Lagging {
                     self.in_trouble += 1;
@@ -165,7 +224,8 @@ impl Findings {
     fn assert_none(self, least_screens: usize) {
         println!("{} lists were drawn at three sizes", self.views / DRAW_EVERY);
         println!("{} screens; {} of {} lagging ones name no cause", self.screens, self.without_cause, self.in_trouble);
-        assert!(self.screens >= least_screens, "{}", self.screens);
+        println!("{} incidents were reviewed", self.reviewed_incidents);
+        assert!(self.screens >= least_screens && self.reviewed_incidents > 0, "{}", self.screens);
         assert!(self.contradictions.is_empty(), "{:#?}", self.contradictions);
     }
 }

@@ -1,7 +1,7 @@
 //! Details of advice: each piece with the settings that it is about, and its source.
 
 use crate::look::Look;
-use crate::model::Wall;
+use crate::model::{Tense, Wall};
 use crate::monitor::advice::Setting;
 use crate::monitor::plan::Change;
 use crate::monitor::view::GroupView;
@@ -41,7 +41,7 @@ pub(super) fn what_changed(group: &GroupView, now: Option<Wall>, look: &Look) ->
     let mut entries = vec![Entry::title("What changed")];
     entries.extend(changed.list.iter().map(|observation| {
         let label = if group.is_explained_by(observation) { "explains it" } else { "seen" };
-        Entry::new(label, advice::observation(observation, now, look))
+        Entry::new(label, advice::observation(observation, Tense::Present, now, look))
     }));
     if changed.list.is_empty() {
         entries.push(Entry::new("seen", "nothing"));

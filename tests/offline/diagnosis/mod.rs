@@ -20,6 +20,7 @@ mod replay;
 mod severity;
 mod simulator;
 mod skew;
+mod turnover;
 mod workloads;
 
 use lagtop::health::{Drain, Judgement};
