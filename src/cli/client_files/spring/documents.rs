@@ -93,7 +93,9 @@ impl<'a> Files<'a> {
     pub(super) fn documents(&mut self, profile: Option<&str>) -> Result<Vec<Document>, SpringError> {
         let suffix = profile.map(|profile| format!("-{profile}")).unwrap_or_default();
         let paths: Vec<PathBuf> = if has_spring_name(self.named) {
-            let names = EXTENSIONS.map(|extension| format!("{APPLICATION}{suffix}.{extension}"));
+            // Spring also reads properties in XML. lagtop does not, but must say that it leaves them out.
+            let extensions = EXTENSIONS.iter().chain(&["xml"]);
+            let names: Vec<String> = extensions.map(|extension| format!("{APPLICATION}{suffix}.{extension}")).collect();
             self.folders().iter().flat_map(|folder| names.iter().map(|name| folder.join(name))).collect()
         } else {
             // As with `spring.config.location`: kafka.yml, then kafka-prod.yml.
@@ -166,8 +168,15 @@ pub(super) fn has_yaml_name(path: &Path) -> bool {
 fn parse(path: &Path, bytes: &[u8]) -> Result<Vec<Document>, SpringError> {
     let (text, source) = (syntax::text(bytes), Rc::<str>::from(path.to_string_lossy()));
     let of_yaml = |cause| SpringError::Yaml { file: source.to_string(), cause };
+    // Nearly any text is a valid properties file, so XML would pass for one that has no settings.
+    if text.trim_start().starts_with('<') && !has_yaml_name(path) {
+        return Err(SpringError::Format { file: source.to_string(), format: "XML" });
+    }
     if has_yaml_name(path) || yaml::is_yaml(&text, false) {
         return Ok(yaml::read(&text).map_err(of_yaml)?.iter().map(|entries| document(entries, &source)).collect());
+    }
+    if text.trim_start().starts_with('{') {
+        return Err(SpringError::Format { file: source.to_string(), format: "JSON" });
     }
     let malformed =
         |Malformed { line, cause }| SpringError::Malformed { origin: format!("{source}, line {line}"), cause };

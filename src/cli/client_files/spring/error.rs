@@ -15,6 +15,8 @@ const INSTEAD: &str = "Write those that you need into a new kafka.properties: sp
 pub(in crate::cli::client_files) enum SpringError {
     #[error("the file {file} cannot be read: {cause}")]
     Unreadable { file: String, cause: std::io::Error },
+    #[error("the file {file} is {format}, and lagtop reads only YAML and properties")]
+    Format { file: String, format: &'static str },
     #[error("{file}, {cause}")]
     Yaml { file: String, cause: YamlError },
     #[error("{origin}: {cause}")]

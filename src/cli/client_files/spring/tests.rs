@@ -145,6 +145,22 @@ fn an_import_overrides_its_importer_once_and_follows_the_profiles() {
 }
 
 #[test]
+fn a_file_in_another_format_is_named_in_a_warning() {
+    let xml = r#"<?xml version="1.0"?><properties><entry key="%">b:1</entry></properties>"#;
+    for (import, other, text, expected) in [
+        ("a.xml", "a.xml", xml, "a.xml is XML"),
+        ("optional:a[.xml]", "a", xml, "a is XML"),
+        ("a.json", "a.json", r#"{"%": "b:1"}"#, "a.json is JSON"),
+        ("", "application.xml", xml, "application.xml is XML"),
+    ] {
+        let files = [("application.yml", &*format!("%: a:1\nspring.config.import: {import}")), (other, text)];
+        let warnings = warnings(&files, "");
+        assert!(warnings.contains(expected) && warnings.contains("may connect differently"), "{other}: {warnings}");
+        assert_eq!(values(&files, ""), "a:1");
+    }
+}
+
+#[test]
 fn a_sibling_that_wins_and_a_default_address_are_named() {
     let with = |text| warnings(&[("application.yml", "%: a"), ("application.properties", text)], "");
     assert!(with("%=b").contains("application.properties overrides bootstrap.servers of "));
