@@ -232,3 +232,14 @@ fn each_section_of_release_0_6_0_is_read() {
     encode(&mut written, &sections[0], &sections[1..]).unwrap();
     assert_eq!(String::from_utf8(written).unwrap(), released);
 }
+
+#[test]
+fn the_incidents_and_sections_of_release_0_7_0_are_read() {
+    let released = include_str!("../../tests/data/released/42db74e0.state.json");
+    let (sections, mut written) = (decode(released).unwrap(), Vec::new());
+    assert_eq!(sections.iter().map(|section| section.topics.join(" ")).collect::<Vec<_>>(), ["", "tickets"]);
+    let in_trouble = sections[0].groups.iter().filter(|(_, group)| group.incident.is_some());
+    assert_eq!(in_trouble.map(|(id, _)| id.raw()).collect::<Vec<_>>(), ["billing", "tickets"]);
+    encode(&mut written, &sections[0], &sections[1..]).unwrap();
+    assert_eq!(String::from_utf8(written).unwrap(), released);
+}

@@ -5,7 +5,7 @@ use crate::support::{lagtop, run};
 
 #[test]
 fn client_files_give_the_same_connection() {
-    for release in ["8f09a03b", "c1e4d6b9"] {
+    for release in ["8f09a03b", "c1e4d6b9", "42db74e0"] {
         let connections = read(&format!("{release}.connections.txt"));
         assert!(connections.split("\n\n").count() > 10);
         for (head, expected) in connections.trim_end().split("\n\n").map(|case| case.split_once('\n').unwrap()) {
@@ -35,4 +35,10 @@ fn an_encrypted_value_is_an_error_only_if_no_flag_replaces_it() {
         assert!(ran.code == Some(2) && ran.err.contains(cause), "{ran:?}");
     }
     assert_eq!(doctor(&[servers, password]).code, Some(1), "it tries to connect");
+}
+
+#[test]
+fn an_xml_import_gets_a_warning() {
+    let ran = run(lagtop(&["config", "show", "-c", "xml-import/application.yml"]).current_dir(path("client-files")));
+    assert!(ran.code == Some(0) && ran.err.contains("a.xml is XML"), "{ran:?}");
 }

@@ -24,7 +24,7 @@ use serde_json::Value;
 
 use crate::support::{lagtop, run};
 
-const RECORDINGS: [&str; 8] = [
+const RECORDINGS: [&str; 9] = [
     "0030ae0.frames",
     "266deeb.frames",
     "266deeb.lagtop",
@@ -33,6 +33,7 @@ const RECORDINGS: [&str; 8] = [
     "b0fc2fd9.lagtop",
     "8f09a03b.lagtop",
     "c1e4d6b9.lagtop",
+    "42db74e0.lagtop",
 ];
 /// The moment of a8913ff.lagtop that its snapshot, plan and metrics show.
 const A8913FF_AT: &str = "05:23:20 UTC";
@@ -112,7 +113,7 @@ fn the_default_snapshot_has_every_json_path() {
     outputs.push(snapshot("a8913ff.lagtop", A8913FF_AT));
     // This group needs more members.
     outputs.push(snapshot("../recordings/overload/turn-batch.lagtop", "00:36:30Z"));
-    for release in ["0030ae0", "266deeb", "a8913ff", "7b0f94a", "b0fc2fd9", "8f09a03b", "c1e4d6b9"] {
+    for release in ["0030ae0", "266deeb", "a8913ff", "7b0f94a", "b0fc2fd9", "8f09a03b", "c1e4d6b9", "42db74e0"] {
         assert_has_paths_of(&format!("{release}.snapshot.json"), &outputs);
     }
 }
@@ -137,6 +138,7 @@ fn a_saved_plan_opens_with_every_json_path() {
         ("b0fc2fd9", "pay-billing", "+90s"),
         ("8f09a03b", "billing", "-0s"),
         ("c1e4d6b9", "billing", "-0s"),
+        ("42db74e0", "billing", "-0s"),
     ] {
         let (file, recording) = (format!("{release}.plan.json"), path(&format!("{release}.lagtop")));
         let plan = run(&mut lagtop(&["plan", "--input", &path(&file), "--format", "json"])).json();
@@ -162,6 +164,7 @@ fn events_have_every_json_path() {
     assert_has_paths_of("b0fc2fd9.events.jsonl", &events("b0fc2fd9.lagtop"));
     assert_has_paths_of("8f09a03b.events.jsonl", &events("8f09a03b.lagtop"));
     assert_has_paths_of("c1e4d6b9.events.jsonl", &events("c1e4d6b9.lagtop"));
+    assert_has_paths_of("42db74e0.events.jsonl", &events("42db74e0.lagtop"));
 }
 
 /// The type of each metric, and each metric with the names of its labels.
@@ -178,9 +181,14 @@ fn metric_shapes(exposition: &str) -> BTreeSet<String> {
 
 #[test]
 fn metrics_have_their_types_and_labels() {
-    for (release, at) in
-        [("a8913ff", A8913FF_AT), ("7b0f94a", "-0s"), ("b0fc2fd9", "+90s"), ("8f09a03b", "-0s"), ("c1e4d6b9", "-0s")]
-    {
+    for (release, at) in [
+        ("a8913ff", A8913FF_AT),
+        ("7b0f94a", "-0s"),
+        ("b0fc2fd9", "+90s"),
+        ("8f09a03b", "-0s"),
+        ("c1e4d6b9", "-0s"),
+        ("42db74e0", "-0s"),
+    ] {
         let flags =
             ["--format", "prometheus", "--per-partition", "--per-member", "--compat", "kafka-exporter", "--at", at];
         let current = metric_shapes(&run(lagtop(&["snapshot", &path(&format!("{release}.lagtop"))]).args(flags)).out);
@@ -192,7 +200,9 @@ fn metrics_have_their_types_and_labels() {
 }
 
 fn flags() -> String {
-    ["", "a8913ff.", "7b0f94a.", "8f09a03b.", "c1e4d6b9."].map(|release| read(&format!("{release}flags.txt"))).concat()
+    ["", "a8913ff.", "7b0f94a.", "8f09a03b.", "c1e4d6b9.", "42db74e0."]
+        .map(|release| read(&format!("{release}flags.txt")))
+        .concat()
 }
 
 /// A line of flags.txt.
@@ -263,9 +273,11 @@ fn configuration_keys_and_themes_are_read() {
         let expected = ["test1:9092", "from-the-file", "orders-*", "10000"];
         assert!(ran.code == Some(0) && expected.iter().all(|text| ran.out.contains(text)), "{ran:?}");
     }
-    let (recording, theme) = (path("266deeb.lagtop"), path("266deeb.theme.toml"));
-    let ran = run(&mut lagtop(&["snapshot", &recording, "--format", "svg", "--theme", &theme]));
-    assert!(ran.code == Some(0) && ran.out.contains("billing"), "{ran:?}");
+    for release in ["266deeb", "42db74e0"] {
+        let (recording, theme) = (path(&format!("{release}.lagtop")), path(&format!("{release}.theme.toml")));
+        let ran = run(&mut lagtop(&["snapshot", &recording, "--format", "svg", "--theme", &theme]));
+        assert!(ran.code == Some(0) && ran.out.contains("billing"), "{ran:?}");
+    }
 }
 
 #[test]
