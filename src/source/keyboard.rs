@@ -10,32 +10,57 @@ use tokio::sync::watch;
 
 /// The exit code of ssh for a failure of its own.
 const SSH_FAILED: i32 = 255;
-/// What ssh says when it needed an answer, and got none or a wrong one.
-const SSH_REFUSALS: [&str; 3] =
-    ["Permission denied (", "Too many authentication failures", "Host key verification failed"];
+/// What ssh says when a host refuses its login.
+const LOGIN_REFUSALS: [&str; 2] = ["Permission denied (", "Too many authentication failures"];
+const HOST_KEY_REFUSAL: &str = "Host key verification failed";
+/// What ssh says when the process that it started for `ProxyJump` or `ProxyCommand` has ended.
+const PROXY_FAILURES: [&str; 2] = ["kex_exchange_identification", "UNKNOWN port 65535"];
 
 #[derive(Debug, Clone)]
 pub(super) enum Keyboard {
     /// No dashboard competes with the command.
     Free,
-    /// It is the dashboard's, but lent to the command for as long as this is true.
-    Dashboard { is_lent: watch::Sender<bool> },
+    /// It is the dashboard's, but lent to the command for as long as `is_lent` is true.
+    Dashboard { is_lent: watch::Sender<bool>, answers: Answers },
+}
+
+/// Who answers the prompts of a command that reconnects.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Answers {
+    /// The command is ssh, and is told to ask nothing. So it sends no password.
+    Nobody,
+    /// The command is ssh, and asks the user's `SSH_ASKPASS`.
+    Askpass,
+    /// The command is another program. A wrapper such as sshpass answers on a terminal of its own, so the ssh inside it
+    /// must still ask there.
+    Wrapper,
+}
+
+impl Answers {
+    fn of(program: &str, has_askpass: bool) -> Self {
+        match (Path::new(program).ends_with("ssh"), has_askpass) {
+            (true, true) => Self::Askpass,
+            (true, false) => Self::Nobody,
+            (false, _) => Self::Wrapper,
+        }
+    }
 }
 
 impl Keyboard {
     /// A keyboard that the first command may use, and a future that completes when the dashboard has it back.
-    pub(super) fn lend() -> (Self, impl Future<Output = ()>) {
+    pub(super) fn lend(program: &str) -> (Self, impl Future<Output = ()> + use<>) {
         let (is_lent, mut changes) = watch::channel(true);
+        let answers = Answers::of(program, std::env::var_os("SSH_ASKPASS").is_some());
         // An error means that the source has ended, which frees the keyboard, too.
-        (Self::Dashboard { is_lent }, async move { _ = changes.wait_for(|is_lent| !is_lent).await })
+        (Self::Dashboard { is_lent, answers }, async move { _ = changes.wait_for(|is_lent| !is_lent).await })
     }
 
     pub(super) fn is_lent(&self) -> bool {
-        matches!(self, Self::Dashboard { is_lent } if *is_lent.borrow())
+        matches!(self, Self::Dashboard { is_lent, .. } if *is_lent.borrow())
     }
 
     pub(super) fn take_back(&self) {
-        if let Self::Dashboard { is_lent } = self {
+        if let Self::Dashboard { is_lent, .. } = self {
             is_lent.send_replace(false);
         }
     }
@@ -47,40 +72,64 @@ impl Keyboard {
         }
     }
 
-    /// Keeps a command from the terminal if the dashboard has that.
+    /// Keeps a command from the terminal if the dashboard has that. The command must have no arguments yet, because ssh
+    /// takes options only before the remote command, and uses the first value of each.
     pub(super) fn restrict(&self, command: &mut Command) {
-        if matches!(self, Self::Free) || self.is_lent() {
+        let Self::Dashboard { answers, .. } = self else { return };
+        if self.is_lent() {
             return;
         }
         // The kernel stops a background process that reads the terminal, whichever program it is.
         command.process_group(0);
-        // A wrapper such as sshpass answers on a terminal of its own, so the ssh inside it must still ask there.
-        if !Path::new(command.as_std().get_program()).ends_with("ssh") {
-            return;
-        }
-        // OpenSSH 8.4 and later then do not try: they ask in the user's own window, or fail at once.
-        command.env("SSH_ASKPASS_REQUIRE", "force");
-        if std::env::var_os("SSH_ASKPASS").is_none() {
-            command.env("SSH_ASKPASS", "false");
+        match answers {
+            // OpenSSH 8.4 and later then ask in the user's own window, and not on the terminal.
+            Answers::Askpass => _ = command.env("SSH_ASKPASS_REQUIRE", "force"),
+            Answers::Nobody => {
+                // Without this option, ssh takes a prompt that fails for an empty password, and sends three of them.
+                command.args(["-o", "BatchMode=yes"]);
+                // The ssh that connects to the host of `ProxyJump` inherits variables, but no options.
+                command.env("SSH_ASKPASS_REQUIRE", "force").env("SSH_ASKPASS", "false");
+            }
+            Answers::Wrapper => {}
         }
     }
 
-    /// The refusal, if ssh ended for want of an answer.
-    pub(super) fn refusal(&self, status: Option<ExitStatus>, last_lines: &[String]) -> Option<Refusal> {
-        if matches!(self, Self::Free) || status?.code() != Some(SSH_FAILED) {
+    /// The refusal, if ssh ended for want of an answer. Once a host that takes passwords has refused a login, later
+    /// attempts send none: each wrong one brings the account nearer to being locked.
+    pub(super) fn note_refusal(&mut self, status: Option<ExitStatus>, last_lines: &[String]) -> Option<Refusal> {
+        let is_first_login = self.is_lent();
+        let Self::Dashboard { answers, .. } = self else { return None };
+        if status?.code() != Some(SSH_FAILED) {
             return None;
         }
-        let line = last_lines.iter().find(|line| SSH_REFUSALS.iter().any(|refusal| line.contains(refusal)))?;
+        let line_with = |texts: &[&str]| last_lines.iter().find(|line| texts.iter().any(|text| line.contains(text)));
+        if line_with(&[HOST_KEY_REFUSAL]).is_some() {
+            return Some(if is_first_login { Refusal::NeedsAnswer } else { Refusal::UnverifiedHost });
+        }
+        let line = line_with(&LOGIN_REFUSALS)?;
+        if is_first_login {
+            return Some(Refusal::NeedsAnswer);
+        }
         let takes_only_keys = line.contains("(publickey") && !line.contains("password") && !line.contains("keyboard");
-        Some(if takes_only_keys && !self.is_lent() { Refusal::NeedsKey } else { Refusal::NeedsAnswer })
+        if takes_only_keys {
+            return Some(Refusal::NeedsKey);
+        }
+        // lagtop can withhold passwords only from an ssh that it starts itself.
+        if *answers == Answers::Wrapper || line_with(&PROXY_FAILURES).is_some() {
+            return Some(Refusal::NeedsAnswer);
+        }
+        *answers = Answers::Nobody;
+        Some(Refusal::NeedsKey)
     }
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Refusal {
-    /// A retry works once the agent has the key, or a certificate has been renewed.
+    /// A retry works once the agent has the key, a certificate has been renewed, or the host accepts the key again.
     NeedsKey,
-    /// No retry could ask either, and each empty password brings the account nearer to being locked.
+    /// A retry works once the host's key is known.
+    UnverifiedHost,
+    /// The user has failed to log in, or a retry might send a wrong password.
     NeedsAnswer,
 }
 
@@ -90,25 +139,58 @@ mod tests {
 
     use super::*;
 
-    fn of_dashboard() -> Keyboard {
-        Keyboard::Dashboard { is_lent: watch::channel(false).0 }
+    const OF_KEY: &str = "Permission denied (publickey).";
+    const OF_PASSWORD: &str = "Permission denied (publickey,password).";
+
+    fn of_dashboard(program: &str, has_askpass: bool) -> Keyboard {
+        Keyboard::Dashboard { is_lent: watch::channel(false).0, answers: Answers::of(program, has_askpass) }
+    }
+
+    fn refusal(keyboard: &mut Keyboard, stderr: &str) -> Option<Refusal> {
+        let lines: Vec<String> = stderr.lines().map(str::to_owned).collect();
+        keyboard.note_refusal(Some(ExitStatus::from_raw(SSH_FAILED << 8)), &lines)
+    }
+
+    /// The arguments and the names of the variables that a reconnect gets.
+    fn additions(keyboard: &Keyboard) -> String {
+        let mut command = Command::new("program");
+        keyboard.restrict(&mut command);
+        let words = command.as_std().get_args().chain(command.as_std().get_envs().map(|(name, _)| name));
+        words.map(|word| word.to_string_lossy()).collect::<Vec<_>>().join(" ")
     }
 
     #[test]
-    fn only_ssh_itself_is_told_not_to_ask() {
-        let is_told = ["ssh", "/usr/bin/ssh", "sshpass"].map(|program| {
-            let mut command = Command::new(program);
-            of_dashboard().restrict(&mut command);
-            command.as_std().get_envs().any(|(name, _)| name == "SSH_ASKPASS_REQUIRE")
-        });
-        assert_eq!(is_told, [true, true, false]);
+    fn a_reconnect_asks_only_the_users_askpass_or_wrapper() {
+        assert_eq!(additions(&of_dashboard("/usr/bin/ssh", false)), "-o BatchMode=yes SSH_ASKPASS SSH_ASKPASS_REQUIRE");
+        assert_eq!(additions(&of_dashboard("ssh", true)), "SSH_ASKPASS_REQUIRE");
+        assert_eq!(additions(&of_dashboard("sshpass", false)), "");
+        assert_eq!(additions(&Keyboard::lend("ssh").0), "");
     }
 
     #[test]
-    fn a_refused_key_is_tried_again_but_no_password() {
-        let lines = ["Permission denied (publickey).", "Permission denied (publickey,password).", "Connection refused"];
-        let status = Some(ExitStatus::from_raw(SSH_FAILED << 8));
-        let refusals = lines.map(|line| of_dashboard().refusal(status, &[line.to_owned()]));
-        assert_eq!(refusals, [Some(Refusal::NeedsKey), Some(Refusal::NeedsAnswer), None]);
+    fn a_refusal_is_final_only_if_a_retry_might_send_a_password() {
+        let of_proxy = format!("{OF_PASSWORD}\nConnection closed by UNKNOWN port 65535");
+        for (program, stderr, expected) in [
+            ("ssh", OF_KEY, Some(Refusal::NeedsKey)),
+            ("ssh", OF_PASSWORD, Some(Refusal::NeedsKey)),
+            ("ssh", "Too many authentication failures", Some(Refusal::NeedsKey)),
+            ("ssh", HOST_KEY_REFUSAL, Some(Refusal::UnverifiedHost)),
+            ("ssh", &of_proxy, Some(Refusal::NeedsAnswer)),
+            ("ssh", "Connection refused", None),
+            ("wrapper", OF_KEY, Some(Refusal::NeedsKey)),
+            ("wrapper", OF_PASSWORD, Some(Refusal::NeedsAnswer)),
+        ] {
+            assert_eq!(refusal(&mut of_dashboard(program, false), stderr), expected, "{program}: {stderr}");
+        }
+        assert_eq!(refusal(&mut Keyboard::lend("ssh").0, OF_KEY), Some(Refusal::NeedsAnswer), "the first login");
+    }
+
+    #[test]
+    fn askpass_is_used_until_a_password_may_have_been_refused() {
+        let mut keyboard = of_dashboard("ssh", true);
+        refusal(&mut keyboard, OF_KEY);
+        assert!(!additions(&keyboard).contains("BatchMode"));
+        assert_eq!(refusal(&mut keyboard, OF_PASSWORD), Some(Refusal::NeedsKey));
+        assert!(additions(&keyboard).contains("BatchMode"));
     }
 }

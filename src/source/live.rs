@@ -38,7 +38,7 @@ pub fn start(launch: Launch) -> Source {
 /// The same for a dashboard, whose command may ask for a passphrase or a host key. This returns when the first collector
 /// has answered or ended. Later ones cannot read the terminal.
 pub(crate) async fn start_before_dashboard(launch: Launch) -> Source {
-    let (keyboard, returned) = Keyboard::lend();
+    let (keyboard, returned) = Keyboard::lend(launch.command.first().map_or("", String::as_str));
     let source = start_with(launch, keyboard);
     returned.await;
     source
@@ -125,11 +125,11 @@ impl Keeper {
     fn spawn(&self) -> std::io::Result<Child> {
         let (program, arguments) = self.launch.command.split_first().ok_or(std::io::ErrorKind::NotFound)?;
         let mut command = Command::new(program);
+        self.keyboard.restrict(&mut command);
         command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).kill_on_drop(true);
         for variable in &self.launch.hide {
             command.env_remove(variable);
         }
-        self.keyboard.restrict(&mut command);
         command.spawn()
     }
 
@@ -208,8 +208,9 @@ impl Keeper {
         let words = words.ok().and_then(Result::ok).unwrap_or_default();
         let cause = obituary(status, &words);
         let with_remedy = |remedy: &str| Name::from(format!("{}; {remedy}", cause.raw().trim_end_matches('.')));
-        match self.keyboard.refusal(status, &words) {
+        match self.keyboard.note_refusal(status, &words) {
             Some(Refusal::NeedsKey) => return Death::Lost(with_remedy("add your key to ssh-agent")),
+            Some(Refusal::UnverifiedHost) => return Death::Lost(with_remedy("check the host's key with ssh")),
             Some(Refusal::NeedsAnswer) => {
                 return Death::Final(with_remedy(
                     "start lagtop again to log in, and use ssh-agent to let it reconnect",

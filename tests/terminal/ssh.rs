@@ -4,6 +4,7 @@
 
 use std::fs;
 use std::net::{TcpListener, TcpStream};
+use std::os::unix::fs::PermissionsExt;
 use std::process::Command;
 use std::time::Duration;
 
@@ -23,6 +24,11 @@ struct JumpHost {
 
 impl JumpHost {
     fn start(passphrase: &str) -> Self {
+        Self::offering("publickey", passphrase)
+    }
+
+    /// `methods` is the value of `AuthenticationMethods`.
+    fn offering(methods: &str, passphrase: &str) -> Self {
         let folder = tempfile::tempdir().expect("a folder");
         let path = folder.path().display();
         for (key, passphrase) in [("host", ""), ("user", passphrase)] {
@@ -32,7 +38,7 @@ impl JumpHost {
         let address = TcpListener::bind("127.0.0.1:0").and_then(|free| free.local_addr()).expect("a port");
         let server = [
             format!("ListenAddress {address}\nHostKey {path}/host\nAuthorizedKeysFile {path}/user.pub"),
-            "AuthenticationMethods publickey\nStrictModes no\nPidFile none\nLogLevel ERROR".to_owned(),
+            format!("AuthenticationMethods {methods}\nStrictModes no\nPidFile none\nLogLevel VERBOSE"),
             format!(
                 "ForceCommand echo $$ >{path}/pid; exec '{}' collect --demo -g billing\n",
                 env!("CARGO_BIN_EXE_lagtop")
@@ -48,16 +54,20 @@ impl JumpHost {
             // sshd drops its privileges there, and only its service creates the folder.
             fs::create_dir_all("/run/sshd").expect("a folder");
         }
-        let sshd =
-            Running::start(Command::new("/usr/sbin/sshd").args(["-D", "-e", "-f", &format!("{path}/sshd_config")]));
+        let arguments = ["-D", "-E", &format!("{path}/log"), "-f", &format!("{path}/sshd_config")];
+        let sshd = Running::start(Command::new("/usr/sbin/sshd").args(arguments));
         wait_until("sshd", Duration::from_secs(30), || TcpStream::connect(address));
         Self { _sshd: sshd, folder }
     }
 
     /// A dashboard whose user has answered the question about the unknown host key.
     fn dashboard(&self, answer: &str) -> Terminal {
+        self.dashboard_with(answer, &[])
+    }
+
+    fn dashboard_with(&self, answer: &str, variables: &[(&str, &str)]) -> Terminal {
         let collector = format!("ssh -F {}/ssh_config jump lagtop", self.folder.path().display());
-        let mut terminal = Terminal::start(&["-b", "127.0.0.1:1", "--collector", &collector], (200, 30), &[]);
+        let mut terminal = Terminal::start(&["-b", "127.0.0.1:1", "--collector", &collector], (200, 30), variables);
         assert!(!terminal.shows("continue connecting").contains("read-only"));
         terminal.press(&format!("{answer}\r"));
         terminal
@@ -65,6 +75,26 @@ impl JumpHost {
 
     fn collector(&self) -> Option<Pid> {
         Pid::from_raw(fs::read_to_string(self.folder.path().join("pid")).ok()?.trim().parse().ok()?)
+    }
+
+    fn log(&self) -> String {
+        fs::read_to_string(self.folder.path().join("log")).expect("the log")
+    }
+
+    /// Ends the collector, and waits until the dashboard has another one. The host refuses the key `refusals` times first.
+    fn interrupt(&self, terminal: &mut Terminal, refusals: usize) {
+        let (key, aside) = (self.folder.path().join("user.pub"), self.folder.path().join("aside"));
+        let count_refusals = || self.log().matches("Connection closed by authenticating user").count();
+        let (first, expected) = (self.collector(), count_refusals() + refusals);
+        if refusals > 0 {
+            fs::rename(&key, &aside).expect("the key");
+        }
+        self.kill_collector();
+        if refusals > 0 {
+            terminal.wait("refusals", |_| count_refusals() >= expected);
+            fs::rename(&aside, &key).expect("the key");
+        }
+        terminal.wait("a new collector", |text| self.collector().or(first) != first && !text.contains("STALE"));
     }
 
     fn kill_collector(&self) {
@@ -96,11 +126,35 @@ fn a_refused_host_key_ends_lagtop_and_a_login_without_prompts_reconnects() {
     assert_eq!(host.dashboard("no").ended(), 2);
     let mut terminal = host.dashboard("yes");
     terminal.shows("billing");
-    let first = host.collector();
-    host.kill_collector();
-    terminal.wait("a new collector", |text| host.collector().or(first) != first && !text.contains("STALE"));
+    host.interrupt(&mut terminal, 0);
     terminal.press("q");
     assert_eq!(terminal.ended(), 0);
+}
+
+#[test]
+#[ignore = "long: needs sshd"]
+fn a_key_that_is_refused_for_a_while_reconnects_and_no_password_is_sent() {
+    let host = JumpHost::offering("publickey password", "");
+    let mut terminal = host.dashboard("yes");
+    terminal.shows("billing");
+    host.interrupt(&mut terminal, 2);
+    assert!(terminal.written().contains("(publickey,password)"), "the host offers passwords");
+    assert!(!host.log().contains("Failed password"), "{}", host.log());
+}
+
+#[test]
+#[ignore = "long: needs sshd"]
+fn a_reconnect_asks_the_users_askpass() {
+    let host = JumpHost::offering("publickey password", PASSPHRASE);
+    let askpass = host.folder.path().join("askpass");
+    fs::write(&askpass, format!("#!/bin/sh\necho '{PASSPHRASE}'\n")).expect("a file");
+    fs::set_permissions(&askpass, fs::Permissions::from_mode(0o700)).expect("a file");
+    let mut terminal = host.dashboard_with("yes", &[("SSH_ASKPASS", &askpass.to_string_lossy())]);
+    terminal.shows("Enter passphrase");
+    terminal.press(&format!("{PASSPHRASE}\r"));
+    terminal.shows("billing");
+    host.interrupt(&mut terminal, 0);
+    assert_eq!(terminal.written().matches("Enter passphrase").count(), 1);
 }
 
 #[test]
