@@ -218,6 +218,22 @@ tests:
               summary: Members of g keep crashing or polling too slowly
               command: lagtop -b 'b:9092' --group='g'
 
+  - name: a pattern without a match fires until its group appears
+    interval: 1m
+    input_series:
+      - { series: 'lagtop_info{bootstrap="b"}', values: 1x30 }
+      - { series: 'lagtop_pattern_unmatched{pattern="batch-*"}', values: 1x20 stale }
+    alert_rule_test:
+      - { eval_time: 14m, alertname: LagtopPatternUnmatched, exp_alerts: [] }
+      - eval_time: 16m
+        alertname: LagtopPatternUnmatched
+        exp_alerts:
+          - exp_labels: { bootstrap: b, pattern: batch-*, severity: warning }
+            exp_annotations:
+              summary: No consumer group matches batch-*, so no alert can fire for it
+              command: journalctl --unit lagtop-exporter
+      - { eval_time: 24m, alertname: LagtopPatternUnmatched, exp_alerts: [] }
+
   - name: missing data is an alert of its own
     interval: 1m
     input_series:
@@ -235,7 +251,7 @@ tests:
         exp_alerts:
           - exp_labels: { bootstrap: "b:9092", severity: warning }
             exp_annotations:
-              summary: lagtop cannot read some groups or partitions or its selection has a pattern that matches nothing
+              summary: lagtop cannot read some groups or partitions, or its selection matches nothing
               command: lagtop doctor -b 'b:9092'
       - eval_time: 16m
         alertname: LagtopNoData

@@ -271,8 +271,20 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: lagtop cannot read some groups or partitions or its selection has a pattern that matches nothing
+          summary: lagtop cannot read some groups or partitions, or its selection matches nothing
           command: *doctor
+
+      # Each pattern has its own alert, so you can silence one whose groups come and go.
+      - alert: LagtopPatternUnmatched
+        expr: >-
+          last_over_time(lagtop_pattern_unmatched[2m])
+          * on (job, instance) group_left (bootstrap) lagtop:info
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: No consumer group matches {{ $labels.pattern }}, so no alert can fire for it
+          command: journalctl --unit lagtop-exporter
 
       - alert: LagtopStateNotSaved
         expr: >-

@@ -17,11 +17,13 @@ use crate::model::pattern::Pattern;
 /// Scrapes within this time share one body, so that neither CPU nor memory grows with the number of scrapers.
 const CACHE_TTL: Duration = Duration::from_secs(2);
 
-/// Serves metrics until the source ends. Each of the `topics` should match one that a group reads.
+/// Serves metrics until the source ends. Each of the `groups` should match a group, and each of the `topics` a topic that
+/// a group reads.
 pub(crate) async fn run(
     watcher: &mut Watcher,
     listener: TcpListener,
     extras: Extras,
+    groups: Vec<Pattern>,
     topics: Vec<Pattern>,
     announce: fn(&str),
 ) -> SourceEnded {
@@ -30,7 +32,7 @@ pub(crate) async fn run(
     if extras == Extras::default() {
         watcher.pack();
     }
-    let mut exporter = Exporter { extras, topics, ..Exporter::default() };
+    let mut exporter = Exporter { extras, groups, topics, ..Exporter::default() };
     loop {
         tokio::select! {
             advanced = watcher.advance() => match advanced {
@@ -48,6 +50,7 @@ pub(crate) async fn run(
 #[derive(Default)]
 struct Exporter {
     extras: Extras,
+    groups: Vec<Pattern>,
     topics: Vec<Pattern>,
     counters: Counters,
     suggestions: Suggestions,
@@ -93,6 +96,7 @@ impl Exporter {
             let scrape = Scrape {
                 suggestions: self.suggestions.clone(),
                 has_all_topics: reading.topic_gap(&self.topics).is_none(),
+                group_patterns: self.groups.clone(),
                 reading,
                 counts: self.counters.groups.clone(),
                 collector_restarts: Some(watcher.collector_restarts()),

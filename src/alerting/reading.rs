@@ -133,6 +133,16 @@ impl Reading {
         self.view.progress.all_seen && self.view.listing.is_some_and(|listing| listing.complete)
     }
 
+    /// The patterns of `--group` that match no selected group.
+    pub(super) fn unmatched_groups<'a>(&self, patterns: &'a [Pattern]) -> impl Iterator<Item = &'a Pattern> {
+        // Users name thousands of groups in full, and looking one up is quicker than trying all groups.
+        let has_match = |pattern: &Pattern| {
+            self.view.group(&Name::new(pattern.text())).is_some()
+                || self.view.groups.iter().any(|group| pattern.is_match(group.id.raw()))
+        };
+        patterns.iter().filter(move |pattern| !has_match(pattern))
+    }
+
     /// Names the first of these patterns that matches no topic of any group. The groups only seem to have no lag then.
     pub(super) fn topic_gap(&self, patterns: &[Pattern]) -> Option<String> {
         let is_read = |pattern: &Pattern| {

@@ -50,6 +50,7 @@ fn status_and_metrics(reading: Reading) -> (Status, String) {
             recording: None,
             reading,
             has_all_topics: true,
+            group_patterns: Vec::new(),
             counts: BTreeMap::new(),
             suggestions: super::suggestions::Suggestions::default(),
             collector_restarts: None,

@@ -58,7 +58,7 @@ impl Seen {
 
     /// The value of a series in a scrape at that second.
     fn scrape(&self, second: i64) -> impl Fn(&str) -> Option<f64> + use<> {
-        let text = render_once(self.at(second).into(), Extras::default()).unwrap();
+        let text = render_once(self.at(second).into(), Extras::default(), Vec::new()).unwrap();
         move |series| text.lines().find_map(|line| line.strip_prefix(series)?.strip_prefix(' ')?.parse().ok())
     }
 

@@ -118,6 +118,26 @@ fn an_exporter_whose_topic_matches_nothing_is_incomplete() {
 }
 
 #[test]
+fn a_pattern_without_a_match_has_its_own_metric_and_hides_no_gap() {
+    const UNMATCHED: &str = "lagtop_pattern_unmatched";
+    let exporter = Exporter::start(&mut lagtop(&["exporter", "--demo", "-g", "billing,batch-*", "-g", "batch-*"]));
+    let scraped = exporter.wait_for("lagtop_complete", 1);
+    let unmatched: Vec<&str> = scraped.lines().filter(|line| line.starts_with(UNMATCHED)).collect();
+    assert_eq!(unmatched, [r#"lagtop_pattern_unmatched{pattern="batch-*"} 1"#]);
+    for (selection, complete, unmatched) in [
+        ("FILE -g audit", 1.0, 0),
+        ("FILE -g audit,batch-*", 1.0, 1),
+        ("FILE -g typo,batch-*", 0.0, 2),
+        ("FILE -g audit,batch-* --anonymize", 1.0, 0),
+        ("--demo -g payroll,batch-*", 0.0, 1),
+    ] {
+        let samples = samples(&run_line(&format!("snapshot --format prometheus {selection}")).out);
+        let count = samples.keys().filter(|series| series.starts_with(UNMATCHED)).count();
+        assert_eq!((samples["lagtop_complete"], count), (complete, unmatched), "{selection}");
+    }
+}
+
+#[test]
 fn a_recording_has_each_event_once() {
     let ran = run_line("events FILE -g billing --format json");
     let events: Vec<Value> = ran.out.lines().map(|line| serde_json::from_str(line).unwrap()).collect();

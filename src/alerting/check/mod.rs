@@ -100,7 +100,7 @@ impl Check {
         // A critical group decides the status, and must not hide that another one is not watched.
         if outcome.status == Status::Critical
             && reading.has_all_groups()
-            && let Some(unmatched) = self.unmatched_patterns(&reading.view)
+            && let Some(unmatched) = self.unmatched_patterns(reading)
         {
             outcome.text = format!("{}; {unmatched}", outcome.text);
         }
@@ -133,14 +133,13 @@ impl Check {
         if !reading.has_all_groups() {
             return Some("not all groups could be listed and read in time (see lagtop doctor)".to_owned());
         }
-        self.unmatched_patterns(&reading.view).or_else(|| reading.topic_gap(&self.topics))
+        self.unmatched_patterns(reading).or_else(|| reading.topic_gap(&self.topics))
     }
 
-    fn unmatched_patterns(&self, view: &View) -> Option<String> {
-        let matches_none = |pattern: &&Pattern| !view.groups.iter().any(|group| pattern.is_match(group.id.raw()));
-        let unmatched = self.patterns.iter().filter(matches_none).map(Pattern::to_string);
+    fn unmatched_patterns(&self, reading: &Reading) -> Option<String> {
+        let unmatched = reading.unmatched_groups(&self.patterns).map(Pattern::to_string);
         let unmatched = unmatched.reduce(|all, next| all + ", " + &next)?;
-        let hint = view.unmatched_patterns().and_then(Problem::remedy).map(|hint| format!(" ({hint})"));
+        let hint = reading.view.unmatched_patterns().and_then(Problem::remedy).map(|hint| format!(" ({hint})"));
         Some(format!("no visible group matches {unmatched}{}", hint.unwrap_or_default()))
     }
 

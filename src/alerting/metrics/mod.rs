@@ -4,7 +4,7 @@ mod family;
 mod groups;
 mod kafka_exporter;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use prometheus_client::collector::Collector;
@@ -18,6 +18,7 @@ use crate::health::rule_book::Ownership;
 use crate::health::{Severity, SkipCause};
 use crate::metadata::has_hash;
 use crate::model::Name;
+use crate::model::pattern::Pattern;
 use crate::playback::RecordingState;
 use family::{Families, LabelValue};
 pub(crate) use kafka_exporter::Topics;
@@ -42,6 +43,8 @@ pub(super) struct Scrape {
     pub reading: Reading,
     /// Whether each pattern of `--topic` matches.
     pub has_all_topics: bool,
+    /// The patterns of `--group`.
+    pub group_patterns: Vec<Pattern>,
     pub counts: BTreeMap<Name, GroupCounts>,
     pub suggestions: Suggestions,
     /// `None` if there is no exporter that counts them.
@@ -54,13 +57,18 @@ pub(super) struct Scrape {
 }
 
 /// The metrics of a single view.
-pub(crate) fn render_once(reading: Reading, extras: Extras) -> Result<String, fmt::Error> {
+pub(crate) fn render_once(
+    reading: Reading,
+    extras: Extras,
+    group_patterns: Vec<Pattern>,
+) -> Result<String, fmt::Error> {
     let mut counters = Counters::default();
     counters.observe(&reading.view);
     let (counts, suggestions) = (counters.groups, Suggestions::of_all(&reading.view));
     Scrape {
         reading,
         has_all_topics: true,
+        group_patterns,
         counts,
         suggestions,
         collector_restarts: None,
@@ -87,8 +95,10 @@ impl Scrape {
         out.gauge("lagtop_cluster_info", "The id of the cluster that answered last.", id)?;
         out.scalar("lagtop_up", "Whether the cluster is being read.", Some(is_up.into()))?;
         let incomplete = view.groups.len() - groups.iter().filter(|group| group.is_complete).count();
-        let do_patterns_match = self.has_all_topics && view.unmatched_patterns().is_none();
-        let is_complete = is_up && reading.has_all_groups() && do_patterns_match && incomplete == 0;
+        // A pattern such as `batch-*` may match nothing for days. If that counted, it would hide every real gap.
+        let selects_nothing = view.groups.is_empty() && view.unmatched_patterns().is_some();
+        let is_complete =
+            is_up && reading.has_all_groups() && self.has_all_topics && !selects_nothing && incomplete == 0;
         out.scalar(
             "lagtop_complete",
             "Whether all selected groups are listed and wholly known.",
@@ -134,6 +144,16 @@ impl Scrape {
         out.gauge("lagtop_group_vanished", "It vanished while it was critical, within the last day.", vanished)?;
         let restarts = self.collector_restarts.map(|restarts| ([], restarts));
         out.counter("lagtop_collector_restarts", "Restarts of the collector process.", restarts)
+    }
+
+    fn write_unmatched_patterns(&self, out: &mut Families<'_>, is_up: bool) -> fmt::Result {
+        // A group that is missing from an incomplete list may well exist.
+        let patterns: &[Pattern] = if is_up && self.reading.has_all_groups() { &self.group_patterns } else { &[] };
+        // `*` says what no pattern at all says. A pattern may be given twice, and Prometheus refuses a series that is.
+        let unmatched = self.reading.unmatched_groups(patterns).map(Pattern::text).filter(|text| *text != "*");
+        let unmatched: BTreeSet<Name> = unmatched.map(Name::new).collect();
+        let series = unmatched.iter().map(|pattern| ([("pattern", pattern.into())], Some(1.0)));
+        out.gauge("lagtop_pattern_unmatched", "A pattern of --group that matches no selected group.", series)
     }
 
     fn write_causes(&self, out: &mut Families<'_>, is_up: bool, groups: &[GroupReading<'_>]) -> fmt::Result {
@@ -206,6 +226,7 @@ impl Collector for Scrape {
         let is_up = reading.outage().is_none();
         let groups: Vec<_> = reading.view.groups.iter().filter(|_| is_up).map(|group| reading.group(group)).collect();
         self.write_health(out, is_up, &groups)?;
+        self.write_unmatched_patterns(out, is_up)?;
         self.write_causes(out, is_up, &groups)?;
         self.write_counters(out)?;
         groups::write(out, reading, &groups)?;

@@ -17,6 +17,7 @@ use crate::playback::BackgroundRecorder;
 use crate::recording::Target;
 
 pub(in crate::cli) fn run(args: &Exporter, settings: &Settings) -> anyhow::Result<ExitCode> {
+    let groups = matchers(&settings.watch.groups)?;
     let topics = matchers(&settings.watch.topics)?;
     let extras = args.series.extras(settings.selects_groups());
     let polling = Polling { all_topics: extras.has_all_topics(), ..Polling::every(settings.interval()) };
@@ -27,7 +28,7 @@ pub(in crate::cli) fn run(args: &Exporter, settings: &Settings) -> anyhow::Resul
             watcher.record(BackgroundRecorder::start(Target { path, max_size: args.max_size }, say));
         }
         say(&format!("serving http://{}/metrics", listener.local_addr()?));
-        Err(exporter::run(watcher, listener, extras, topics, say).await.into())
+        Err(exporter::run(watcher, listener, extras, groups, topics, say).await.into())
     })?;
     Ok(ExitCode::SUCCESS)
 }

@@ -13,6 +13,7 @@ use crate::cli::logging::say;
 use crate::cli::recordings::readings_at;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling, Start};
+use crate::collector::matchers;
 use crate::model;
 use crate::monitor::view::View;
 use crate::playback::{Player, Timeline};
@@ -121,6 +122,8 @@ fn print(
                 Ok(render_once(
                     Reading { logs, ..outcome.view.clone().into() },
                     args.series.extras(settings.selects_groups()),
+                    // A pattern would give a real name away, and matches no pseudonym.
+                    if settings.anonymize.is_wanted() { Vec::new() } else { matchers(&settings.watch.groups)? },
                 )?)
             };
             match text {
