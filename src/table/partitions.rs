@@ -33,7 +33,7 @@ impl<'a> PartitionRow<'a> {
         Some(Self { group, partition: group.partitions.get(index)?, index })
     }
 
-    pub(crate) fn all(group: &'a GroupView) -> impl Iterator<Item = Self> {
+    pub(crate) fn all(group: &'a GroupView) -> impl Iterator<Item = Self> + Clone {
         (0..).map_while(|index| Self::at(group, index))
     }
 

@@ -106,7 +106,7 @@ const FILTER: &[(&str, &str)] = &[
     ("pay", "anywhere in the row: names, topics, members, hosts, verdict, state, notes; smart case"),
     ("topic:pay", "only in topics; also group: owner: host: member: client: broker: assignor: verdict: state: type:"),
     ("billing*", "a whole name; * is any text, ? any character"),
-    ("^bill  bill.*eu", "a regular expression, if it has ^, $ or .*"),
+    ("^bill  bill.*eu", "a regular expression, if it has ^, $ or .* and matches no name as a glob"),
     ("topic=pay", "exactly this name"),
     ("idle: storm:", "groups with idle members; groups that rebalance too often"),
     ("pay|fraud", "either of them"),

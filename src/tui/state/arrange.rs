@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use crate::model::Problem;
 use crate::monitor::view::{GroupView, View};
 use crate::table::slices::SliceRow;
 use crate::tui::state::list::List;
@@ -66,6 +67,7 @@ impl State {
                 let breakdown = self.dimension().unwrap_or(breakdown.into());
                 let (all, list) = &mut self.slices;
                 hold_slices = holds(list.holds(now));
+                list.filter.resolve::<(_, _)>(&all.iter().map(|slice| (breakdown, slice)));
                 let rows = all.iter().enumerate().filter(|(_, slice)| list.filter.accepts(&(breakdown, *slice)));
                 let rows =
                     rows.map(|(index, it)| ((it.name.clone(), index), SliceRow::in_view(it, breakdown, &self.view)));
@@ -77,6 +79,7 @@ impl State {
                 self.rebalances.replace(lines.unwrap_or_default(), false);
             }
             Some(Screen::Problems) => {
+                self.problems.filter.resolve::<Problem>(&self.view.problems.iter());
                 let rows = self.view.problems.iter().enumerate().filter(|(_, it)| self.problems.filter.accepts(*it));
                 let mut rows: Vec<_> =
                     rows.map(|(index, it)| (((it.scope.clone(), it.missing.clone()), index), it)).collect();

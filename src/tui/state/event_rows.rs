@@ -82,6 +82,7 @@ pub(crate) fn lines(
     filter: &Filter,
 ) -> Vec<(EventLineKey, usize)> {
     let events = events_of_group(group);
+    filter.resolve::<Event<'_>>(&events.iter());
     let shown = events.iter().enumerate().filter(|(_, event)| filter.is_empty() || filter.accepts(*event));
     let rows = shown.map(|(index, event)| ((event, index), EventRow { event: *event, index }));
     let mut lines = Vec::new();
@@ -95,6 +96,7 @@ pub(crate) fn lines(
 
 /// The rows of the events screen, each with its index in the view.
 pub(crate) fn feed(view: &View, sort: Sort<Events>, filter: &Filter) -> Vec<(EventKey, usize)> {
+    filter.resolve::<Event<'_>>(&view.events.iter().map(|happening| Event::of(happening)));
     let events = view.events.iter().enumerate().map(|(place, happening)| (Event::of(happening), place));
     let shown = events.filter(|(event, _)| filter.is_empty() || filter.accepts(event));
     sort.sorted(shown.map(|(event, index)| ((EventKey::of(&event), index), EventRow { event, index })))

@@ -1,9 +1,13 @@
 //! The filter of a list. A row must match all terms: `bill` matches anywhere in a row, `topic:pay` only in its topics,
 //! `topic=pay` a whole topic, and `billing*` a whole text with a wildcard. `a|b` matches either, and `!` negates a term.
-//! A term with `^`, `$` or `.*` is a regular expression. Lower case ignores case (smart case).
+//! A term with `^`, `$` or `.*` is a regular expression, unless it matches a row of the list as a glob. Lower case ignores
+//! case (smart case).
 
+use std::borrow::Borrow;
 use std::cell::RefCell;
 use std::ops::Range;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use regex::Regex;
 
@@ -103,6 +107,15 @@ struct Alternative {
     pattern: Option<Regex>,
     /// The text in lower case, if it is plain ASCII and ignores case. Searching it is quicker than the pattern.
     plain: Option<String>,
+    expression: Option<Expression>,
+}
+
+/// The second meaning of a text such as `prod.*`, which is both a glob and a regular expression.
+#[derive(Debug, Clone)]
+struct Expression {
+    regex: Regex,
+    /// The glob matches a row of the list, so the glob is meant. Lists only borrow their filter while they search.
+    yields_to_glob: Arc<AtomicBool>,
 }
 
 impl Filter {
@@ -143,6 +156,26 @@ impl Filter {
         }
     }
 
+    /// Whether a term could be a glob or a regular expression.
+    pub(crate) fn is_ambiguous(&self) -> bool {
+        self.terms.iter().flat_map(|term| &term.texts).any(|text| text.expression.is_some())
+    }
+
+    /// Settles that by all rows of a list. Call it before asking about any of them.
+    pub(crate) fn resolve<Row: Searched>(&self, rows: &(impl Iterator<Item = impl Borrow<Row>> + Clone)) {
+        for term in &self.terms {
+            for text in &term.texts {
+                let Some(expression) = &text.expression else { continue };
+                let is_match = |name: &str| text.pattern.as_ref().is_some_and(|glob| glob.is_match(name));
+                let has_match = rows.clone().any(|row| match term.field {
+                    Some(field) => row.borrow().has(field, &is_match),
+                    None => anywhere().any(|field| row.borrow().has(field, &is_match)),
+                });
+                expression.yields_to_glob.store(has_match, Ordering::Relaxed);
+            }
+        }
+    }
+
     /// Whether the filter shows a row.
     pub fn accepts(&self, row: &impl Searched) -> bool {
         (!self.only_trouble || row.is_in_trouble()) && self.finds(row)
@@ -175,7 +208,7 @@ impl Filter {
     pub fn marks(&self, field: Field, text: &str) -> Vec<Range<usize>> {
         let terms = self.terms.iter().filter(|term| !term.negated && term.field.is_none_or(|of| of == field));
         let mut marks: Vec<Range<usize>> = Vec::new();
-        let patterns = terms.flat_map(|term| &term.texts).filter_map(|text| text.pattern.as_ref());
+        let patterns = terms.flat_map(|term| &term.texts).filter_map(Alternative::meant_pattern);
         for found in patterns.flat_map(|pattern| pattern.captures_iter(text)) {
             // A pattern with wildcards has groups for the text between them. Any other pattern marks its whole match.
             let parts = if found.len() == 1 { 0..1 } else { 1..found.len() };
@@ -227,16 +260,34 @@ impl Term {
 impl Alternative {
     /// The texts between bars. An empty one does not count: the user is still typing.
     fn all(value: &str, whole: bool) -> Vec<Self> {
-        // What is no valid expression, such as `*.*`, is still a glob.
-        if !whole
-            && looks_like_regex(value)
-            && let Ok(pattern) = Regex::new(&format!("{}{}", flags(value), value.trim_end_matches('|')))
-        {
-            return vec![Self { pattern: Some(pattern), plain: None }];
+        let expression = |text: &str| {
+            if whole || !looks_like_regex(value) {
+                return None;
+            }
+            // What is no valid expression, such as `*.*`, is only a glob.
+            let regex = Regex::new(&format!("{}{}", flags(value), text.trim_end_matches('|'))).ok()?;
+            Some(Expression { regex, yields_to_glob: Arc::default() })
+        };
+        let parse = |text| Self {
+            pattern: pattern(text, whole),
+            plain: if whole { None } else { plain(text) },
+            expression: expression(text),
+        };
+        // The bar in `^(a|b)-app$` belongs to the expression.
+        if value.contains(['(', '[', '\\']) && expression(value).is_some() {
+            return vec![parse(value)];
         }
-        let parse = |text| Self { pattern: pattern(text, whole), plain: plain(text).filter(|_| !whole) };
         let texts: Vec<Self> = value.split('|').filter(|text| !text.is_empty()).map(parse).collect();
         if texts.is_empty() { vec![parse(value)] } else { texts }
+    }
+
+    fn meant_expression(&self) -> Option<&Regex> {
+        let expression = self.expression.as_ref()?;
+        (!expression.yields_to_glob.load(Ordering::Relaxed)).then_some(&expression.regex)
+    }
+
+    fn meant_pattern(&self) -> Option<&Regex> {
+        self.meant_expression().or(self.pattern.as_ref())
     }
 
     fn is_in<'a>(
@@ -246,11 +297,12 @@ impl Alternative {
         texts: &impl Fn() -> Option<&'a str>,
         notes: Notes<'_>,
     ) -> bool {
-        let is = |text: &str| match &self.plain {
+        let plain = if self.meant_expression().is_some() { None } else { self.plain.as_deref() };
+        let is = |text: &str| match plain {
             Some(plain) if text.is_ascii() => contains(text.as_bytes(), plain.as_bytes()),
-            _ => self.pattern.as_ref().is_some_and(|pattern| pattern.is_match(text)),
+            _ => self.meant_pattern().is_some_and(|pattern| pattern.is_match(text)),
         };
-        let everywhere = || match self.plain.as_deref().and_then(|plain| Some((plain, texts()?))) {
+        let everywhere = || match plain.and_then(|plain| Some((plain, texts()?))) {
             Some((plain, texts)) => texts.contains(plain),
             None => anywhere().any(|field| row.has(field, &is)),
         };
@@ -296,192 +348,4 @@ fn pattern(text: &str, whole: bool) -> Option<Regex> {
 }
 
 #[cfg(test)]
-mod tests {
-    use proptest::prelude::*;
-
-    use super::*;
-
-    struct Row(&'static [(Field, &'static str)]);
-
-    impl Searched for Row {
-        fn has(&self, field: Field, is: &dyn Fn(&str) -> bool) -> bool {
-            self.0.iter().any(|(of, text)| *of == field && is(text))
-        }
-
-        fn is_in_trouble(&self) -> bool {
-            self.has(Field::Verdict, &|verdict| verdict == "LAGGING")
-        }
-    }
-
-    /// A row with a single text.
-    struct Text<'a>(&'a str);
-
-    impl Searched for Text<'_> {
-        fn has(&self, field: Field, is: &dyn Fn(&str) -> bool) -> bool {
-            field == Field::Group && is(self.0)
-        }
-
-        fn is_in_trouble(&self) -> bool {
-            false
-        }
-    }
-
-    fn finds(filter: &str, text: &str) -> bool {
-        Filter::new(filter).accepts(&Text(text))
-    }
-
-    #[test]
-    fn smart_case_gaps_and_negation() {
-        let cases = [
-            ("bill", "Billing", true),
-            ("Bill", "billing", false),
-            ("Bill", "Billing", true),
-            ("!bill", "Billing", false),
-            ("!bill", "audit", true),
-            ("", "x", true),
-            ("!", "x", true),
-            ("组", "a组b", true),
-            ("é", "CAFÉ", true),
-            ("longer", "lon", false),
-            ("bill*", "billing-eu", true),
-            ("bill*", "old-billing", false),
-            ("*-eu", "billing-eu", true),
-            ("b?lling", "billing", true),
-            ("a.c", "abc", false),
-            ("^order", "order-app", true),
-            ("^order", "reorder", false),
-            ("order.*", "order-app", true),
-            ("^(a|b)-app$", "b-app", true),
-            ("*.*", "prod.billing", true),
-            ("group=prod.*", "production", false),
-            ("ledger|fraud", "fraud-check", true),
-            ("ledger|fraud", "billing", false),
-            ("!ledger|fraud", "fraud-check", false),
-            ("ledger|", "billing", false),
-            ("group=bill|audit", "billing", false),
-            ("group=billing|audit", "billing", true),
-            ("bill eu", "billing-eu", true),
-            ("bill us", "billing-eu", false),
-            ("bill !eu", "billing-eu", false),
-            ("group:bill", "billing", true),
-            ("GROUP:bill", "billing", true),
-            ("group=bill", "billing", false),
-            ("group=billing", "billing", true),
-            ("group=", "billing", true),
-            ("topic:bill", "billing", false),
-            ("!topic:bill", "billing", true),
-            ("data:forward", "data:forwarder", true),
-        ];
-        for (filter, text, shown) in cases {
-            assert_eq!(finds(filter, text), shown, "{filter:?} on {text}");
-        }
-    }
-
-    #[test]
-    fn more_letters_narrow_a_filter() {
-        for (before, text, narrows) in [
-            ("", "b", true),
-            ("b", "bi", true),
-            ("bill ", "bill e", true),
-            ("bill", "bil", false),
-            ("storm", "storm:", false),
-            ("!b", "!bi", false),
-            ("idle:n", "idle:no", false),
-            ("a*", "a*b", false),
-            ("!a b", "!a bc", true),
-        ] {
-            assert_eq!(Filter::new(text).narrows(before), narrows, "{before:?} then {text:?}");
-        }
-    }
-
-    #[test]
-    fn a_term_looks_in_its_field_and_a_word_everywhere() {
-        let row = Row(&[
-            (Field::Group, "billing"),
-            (Field::Topic, "payments"),
-            (Field::Topic, "refunds"),
-            (Field::Host, "10.0.3.17"),
-            (Field::Verdict, "LAGGING"),
-            (Field::Idle, "idle"),
-        ]);
-        for shown in [
-            "pay",
-            "topic:pay",
-            "topic:pay host:10.0.3",
-            "verdict:lag",
-            "lagging",
-            "idle:",
-            "idle:yes",
-            "!storm:",
-            "storm:no",
-            "!idle:no",
-            "topic=refunds",
-            "!topic=refund",
-        ] {
-            assert!(Filter::new(shown).accepts(&row), "{shown}");
-        }
-        for hidden in ["topic:bill", "storm:", "idle:no", "!idle:", "!topic:", "topic:pay host:10.1", "client:pay"] {
-            assert!(!Filter::new(hidden).accepts(&row), "{hidden}");
-        }
-        let all = texts(&row).unwrap();
-        for word in ["pay", "LAGGING", "lagging", "10.0.3", "bill pay", "!pay", "s\nr", "pays"] {
-            let filter = Filter::new(word);
-            assert_eq!(filter.finds_in(&row, || Some(&all), &|_| false), filter.finds(&row), "{word:?}");
-        }
-        assert_eq!(texts(&Text("组")), None);
-        let trouble = Filter { only_trouble: true, ..Filter::new("pay") };
-        assert!(trouble.accepts(&row) && !trouble.accepts(&Text("pay")));
-        assert_eq!(
-            (trouble.words().as_str(), trouble.with_text("").words().as_str()),
-            ("only trouble, pay", "only trouble")
-        );
-    }
-
-    #[test]
-    fn what_was_found_is_marked() {
-        let marked = |filter: &str, text: &str| -> Vec<String> {
-            let marks = Filter::new(filter).marks(Field::Group, text);
-            marks.into_iter().map(|mark| text[mark].to_owned()).collect()
-        };
-        assert_eq!(marked("l", "Billing"), ["ll"]);
-        assert_eq!(marked("bill*eu", "billing-eu"), ["bill", "eu"]);
-        assert_eq!(marked("ing lin", "billing"), ["ling"]);
-        assert_eq!(marked("topic:bill !x group:g", "billing"), ["g"]);
-        assert!(marked("", "billing").is_empty());
-    }
-
-    #[test]
-    fn a_text_that_is_too_long_finds_nothing() {
-        assert!(!finds(&"é".repeat(1 << 20), "é"));
-    }
-
-    proptest! {
-        #[test]
-        fn a_word_is_a_part_whatever_it_is(text in "\\PC{0,12}", word in "[a-z.+(\\[组]{1,3}") {
-            prop_assert_eq!(finds(&word, &text), text.to_lowercase().contains(&word));
-            prop_assert_eq!(finds(&format!("!{word}"), &text), !finds(&word, &text));
-            let longer = text + &word;
-            prop_assert!(finds(&word, &longer));
-        }
-
-        #[test]
-        fn terms_are_anded(text in "[abc]{0,6}", one in "[abc]{1,2}", other in "!?[abc]{1,2}") {
-            prop_assert_eq!(finds(&format!("{one} {other}"), &text), finds(&one, &text) && finds(&other, &text));
-        }
-
-        #[test]
-        fn gaps_are_those_of_globs(text in "[abc/]{0,6}", glob in "[abc*?]{0,3}[*?][abc*?]{0,3}") {
-            let built = globset::GlobBuilder::new(&glob).build().unwrap().compile_matcher();
-            prop_assert_eq!(finds(&glob, &text), built.is_match(&text), "{}", glob);
-        }
-
-        #[test]
-        fn marks_are_in_order_and_within_the_text(filter in "\\PC{0,12}", text in "\\PC{0,12}") {
-            let mut end = 0;
-            for mark in Filter::new(filter).marks(Field::Group, &text) {
-                prop_assert!(mark.start >= end && !text[mark.clone()].is_empty());
-                end = mark.end;
-            }
-        }
-    }
-}
+mod tests;

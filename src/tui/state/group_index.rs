@@ -129,11 +129,14 @@ impl GroupIndex {
 
     /// Looks for the groups that another filter finds.
     pub(crate) fn filter(&mut self, groups: &[Arc<GroupView>], filter: &Filter) {
-        if filter.text() == self.filter {
+        // One new group can change what an ambiguous term means for all the others.
+        let is_ambiguous = filter.is_ambiguous();
+        if filter.text() == self.filter && !(is_ambiguous && self.stale) {
             return;
         }
+        filter.resolve::<GroupView>(&groups.iter().map(Arc::as_ref));
         // A longer word finds fewer groups.
-        let narrows = filter.narrows(&self.filter);
+        let narrows = !is_ambiguous && filter.narrows(&self.filter);
         for (known, group) in self.known.iter_mut().zip(groups) {
             known.found = (known.found || !narrows)
                 && filter.finds_in(&**group, || known.texts(group), &|accepts| notes::any(group, accepts));

@@ -43,10 +43,14 @@ impl State {
             filters: [&self.members.filter, &self.partitions.filter].map(|it| (it.text().to_owned(), it.only_trouble)),
         };
         if query != self.group_rows.query || group.as_ref().is_none_or(|group| !group.ptr_eq(&self.group_rows.group)) {
-            let members = shown.into_iter().flat_map(MemberRow::all).map(|row| MemberRow { plan, ..row });
+            let members = shown.map(MemberRow::all).unwrap_or_default();
+            self.members.filter.resolve::<MemberRow<'_>>(&members.iter());
+            let members = members.into_iter().map(|row| MemberRow { plan, ..row });
             let members = members.filter(|row| self.members.filter.accepts(row));
             let members = self.member_sort.sorted(members.map(|row| ((row.member.id.clone(), row.index), row)));
-            let rows = shown.into_iter().flat_map(PartitionRow::all).filter(|row| self.partitions.filter.accepts(row));
+            let rows = shown.into_iter().flat_map(PartitionRow::all);
+            self.partitions.filter.resolve::<PartitionRow<'_>>(&rows);
+            let rows = rows.filter(|row| self.partitions.filter.accepts(row));
             let rows = rows.map(|row| (((row.partition.topic.clone(), row.partition.partition), row.index), row));
             let partitions = self.partition_sort.sorted(rows);
             self.topics = polled.map(topics_of).unwrap_or_default();

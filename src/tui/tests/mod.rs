@@ -5,6 +5,7 @@ mod breakdowns;
 mod clusters;
 mod columns;
 mod coordinator_log;
+mod filter;
 pub(crate) mod fixtures;
 mod glance;
 mod keys;
