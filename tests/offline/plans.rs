@@ -58,7 +58,10 @@ fn a_group_that_cannot_follow_a_plan_is_told_what_it_can_do() {
 #[test]
 fn a_kip_848_group_gets_the_downgrade_but_never_together_with_a_remote_assignor() {
     let mut input: Value = serde_json::from_str(&NEVER_DRAINS.replace("classic", "consumer")).unwrap();
-    let printed = plan(&input.to_string(), &["--format", "properties"]).out;
+    let ran = plan(&input.to_string(), &["--format", "properties"]);
+    assert!(ran.code == Some(0) && ran.err.contains("group.protocol=classic, which lagtop does not recommend"));
+    assert_eq!(plan(&input.to_string(), &[]).err, "");
+    let printed = ran.out;
     assert!(printed.starts_with("# The best option for billing: 6 members"), "{printed}");
     assert!(printed.contains("\ngroup.protocol=classic") && printed.contains("\nlagtop.plan.1."), "{printed}");
     // Range separates the two partitions of the first member.
@@ -66,7 +69,9 @@ fn a_kip_848_group_gets_the_downgrade_but_never_together_with_a_remote_assignor(
     input["topics"] = json!([{"topic": "t", "lag": [900, 0, 900, 0], "written": [7, 1, 7, 1]}]);
     let member = |id, owned| json!({"member": id, "subscription": ["t"], "owned": {"t": owned}, "capacity": 10});
     input["members"] = json!([member("a", [0, 2]), member("b", [1, 3])]);
-    let printed = plan(&input.to_string(), &["--format", "properties"]).out;
+    let ran = plan(&input.to_string(), &["--format", "properties"]);
+    assert_eq!(ran.err, "");
+    let printed = ran.out;
     let settings: Vec<&str> = printed.lines().filter(|line| !line.starts_with('#') && !line.is_empty()).collect();
     assert_eq!(settings, ["group.remote.assignor=range"]);
     assert!(printed.contains("\n#group.protocol=classic"), "{printed}");

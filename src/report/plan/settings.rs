@@ -67,6 +67,11 @@ impl PlanReport<'_> {
         self.saved.basis.protocol == Some(Protocol::Consumer) && self.may_be_java() && has_plan
     }
 
+    /// Whether the settings that are not commented out move a KIP-848 group to the classic protocol.
+    pub(crate) fn downgrades_protocol(&self) -> bool {
+        self.can_downgrade() && self.built_in().is_none()
+    }
+
     pub(super) fn properties(&self) -> String {
         let Some(obstacle) = self.obstacle() else { return self.own_class() + &self.planned_properties() };
         if !self.has_other_settings() {
