@@ -5,17 +5,20 @@
 
 mod host;
 
+use std::collections::HashMap;
+use std::path::PathBuf;
+
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use percent_encoding::utf8_percent_encode;
 use reqsign_aws_v4::constants::AWS_QUERY_ENCODE_SET;
 use reqsign_aws_v4::{
-    AssumeRoleCredentialProvider, Credential, DefaultCredentialProvider, EMPTY_STRING_SHA256, RequestSigner,
+    AssumeRoleCredentialProvider, Credential, DefaultCredentialProvider, EMPTY_STRING_SHA256, Profile, RequestSigner,
     SharedConfig,
 };
 use reqsign_core::hash::{hex_hmac_sha256, hex_sha256, hmac_sha256};
 use reqsign_core::time::Timestamp;
-use reqsign_core::{Context, Error, OsEnv, ProvideCredential, ProvideCredentialChain, Signer};
+use reqsign_core::{Context, Env, Error, OsEnv, ProvideCredential, ProvideCredentialChain, Signer};
 use tracing::subscriber::NoSubscriber;
 
 use super::{Token, TokenError};
@@ -69,6 +72,7 @@ impl MskIam {
     }
 
     async fn credential(&self, context: Context) -> Result<Credential, Error> {
+        let context = self.with_region_for_roles(context).await;
         let chain = self.providers(&context).await?;
         let found = if let Some(role) = &self.role_arn {
             self.assume_role(role, chain, &context).provide_credential(&context).await?
@@ -76,6 +80,17 @@ impl MskIam {
             chain.provide_credential(&context).await?
         };
         found.ok_or_else(|| Error::credential_invalid("none were found"))
+    }
+
+    /// `reqsign` refuses a role with a `source_profile` unless the profile or a variable names a region for STS.
+    async fn with_region_for_roles(&self, context: Context) -> Context {
+        let config = self.profile.iter().fold(SharedConfig::new(), SharedConfig::with_profile);
+        match config.load(&context).await {
+            Ok(profile) if profile.get("source_profile").is_some() && profile.region().is_none() => {
+                context.clone().with_env(WithRegion { context, region: self.region.clone() })
+            }
+            _ => context,
+        }
     }
 
     fn assume_role(
@@ -97,31 +112,22 @@ impl MskIam {
     async fn providers(&self, context: &Context) -> Result<DefaultCredentialProvider, Error> {
         let all = DefaultCredentialProvider::builder();
         let of_variable = || context.env_var("AWS_PROFILE").filter(|name| !name.is_empty());
-        let Some(name) = self.profile.clone().or_else(of_variable) else { return Ok(all.build()) };
-        let profile = SharedConfig::new().with_profile(&name).load(context).await?;
-        let has = |keys: &[&str]| keys.iter().any(|key| profile.get(key).is_some());
         let is_overridden = self.profile.is_none() && context.env_var("AWS_ACCESS_KEY_ID").is_some();
         // `reqsign` only assumes the role of a profile whose source is another profile.
-        if let Some(arn) = profile.get("role_arn").filter(|_| !has(&["source_profile"]) && !is_overridden) {
-            let source = profile.get("credential_source").and_then(credential_source).ok_or_else(|| {
-                Error::config_invalid(format!(
-                    "lagtop cannot assume the role of the profile \"{name}\": it needs source_profile, or a \
-                     credential_source of Environment, Ec2InstanceMetadata or EcsContainer"
-                ))
-            })?;
-            let mut role = self.assume_role(arn, source, context);
-            if let Some(id) = profile.get("external_id") {
-                role = role.with_external_id(id.to_owned());
-            }
-            if let Some(session) = profile.get("role_session_name") {
-                role = role.with_role_session_name(session.to_owned());
-            }
-            // A chain would turn a refusal by STS into "none were found".
-            let assumed = role.provide_credential(context).await.map_err(|error| {
-                let role = format!("the role of the profile \"{name}\"");
-                Error::credential_invalid(format!("{role} cannot be assumed with its credential_source: {error}"))
-            })?;
-            Ok(DefaultCredentialProvider::with_chain(ProvideCredentialChain::new().push(Assumed(assumed))))
+        let needs_own_role = |profile: &Profile| {
+            profile.get("role_arn").is_some() && profile.get("source_profile").is_none() && !is_overridden
+        };
+        let Some(name) = self.profile.clone().or_else(of_variable) else {
+            // Keys in the environment need no profile, so a file that cannot be parsed is no error yet.
+            return match SharedConfig::new().load(context).await {
+                Ok(default) if needs_own_role(&default) => self.role_of_profile(&default, context).await,
+                _ => Ok(all.build()),
+            };
+        };
+        let profile = SharedConfig::new().with_profile(&name).load(context).await?;
+        let has = |keys: &[&str]| keys.iter().any(|key| profile.get(key).is_some());
+        if needs_own_role(&profile) {
+            self.role_of_profile(&profile, context).await
         } else if has(&CREDENTIAL_KEYS) {
             let own = all.with_profile(name).no_web_identity().no_ecs().no_imds();
             Ok(if self.profile.is_some() { own.no_env() } else { own }.build())
@@ -130,6 +136,30 @@ impl MskIam {
         } else {
             Err(Error::config_invalid(format!("the profile \"{name}\" does not exist or has no credentials")))
         }
+    }
+
+    /// Assumes the role of a profile with the credentials of its `credential_source`.
+    async fn role_of_profile(&self, profile: &Profile, context: &Context) -> Result<DefaultCredentialProvider, Error> {
+        let (name, source) = (profile.name(), profile.get("credential_source").and_then(credential_source));
+        let Some((arn, source)) = profile.get("role_arn").zip(source) else {
+            return Err(Error::config_invalid(format!(
+                "lagtop cannot assume the role of the profile \"{name}\": it needs source_profile, or a \
+                 credential_source of Environment, Ec2InstanceMetadata or EcsContainer"
+            )));
+        };
+        let mut role = self.assume_role(arn, source, context);
+        if let Some(id) = profile.get("external_id") {
+            role = role.with_external_id(id.to_owned());
+        }
+        if let Some(session) = profile.get("role_session_name") {
+            role = role.with_role_session_name(session.to_owned());
+        }
+        // A chain would turn a refusal by STS into "none were found".
+        let assumed = role.provide_credential(context).await.map_err(|error| {
+            let role = format!("the role of the profile \"{name}\"");
+            Error::credential_invalid(format!("{role} cannot be assumed with its credential_source: {error}"))
+        })?;
+        Ok(DefaultCredentialProvider::with_chain(ProvideCredentialChain::new().push(Assumed(assumed))))
     }
 
     /// Signature Version 4 with query parameters.
@@ -163,6 +193,31 @@ impl MskIam {
             principal: "lagtop".to_owned(),
             expires_at: Wall(end * 1000),
         })
+    }
+}
+
+/// The environment of a context, with `AWS_REGION` added.
+#[derive(Debug)]
+struct WithRegion {
+    context: Context,
+    region: String,
+}
+
+impl WithRegion {
+    const VARIABLE: &str = "AWS_REGION";
+}
+
+impl Env for WithRegion {
+    fn var(&self, name: &str) -> Option<String> {
+        if name == Self::VARIABLE { Some(self.region.clone()) } else { self.context.env_var(name) }
+    }
+
+    fn vars(&self) -> HashMap<String, String> {
+        self.context.env_vars().into_iter().chain([(Self::VARIABLE.to_owned(), self.region.clone())]).collect()
+    }
+
+    fn home_dir(&self) -> Option<PathBuf> {
+        self.context.home_dir()
     }
 }
 
@@ -280,6 +335,63 @@ mod tests {
             let found = source(&format!("lagtop.msk.profile={profile}")).credential(context).await;
             let found = found.map_or_else(|error| error.to_string(), |found| found.access_key_id);
             assert!(found.contains(expected), "{profile} {variables}: {found}");
+        }
+    }
+
+    /// Answers every request in this process, as a container's endpoint and as STS. The key of an assumed role names the
+    /// key that asked for it, and the first word of the region that was asked.
+    #[derive(Debug)]
+    struct ContainerAndSts;
+
+    const CONTAINER_URL: &str = "http://127.0.0.1:1/credentials";
+
+    impl HttpSend for ContainerAndSts {
+        async fn http_send(&self, request: Request<Bytes>) -> Result<Response<Bytes>, Error> {
+            if request.uri() == CONTAINER_URL {
+                let keys = r#"{"AccessKeyId": "OFTASK", "SecretAccessKey": "s", "Token": "t", "Expiration": "2999-01-01T00:00:00Z"}"#;
+                return Ok(Response::new(Bytes::from(keys)));
+            }
+            let region = request.uri().host().unwrap().strip_prefix("sts.").unwrap()[..2].to_uppercase();
+            let signed = request.headers()["authorization"].to_str().unwrap();
+            let key = signed.split_once("Credential=").unwrap().1.split('/').next().unwrap();
+            Ok(Response::new(Bytes::from(format!(
+                "<AssumeRoleResponse><AssumeRoleResult><Credentials>\
+                 <AccessKeyId>ROLE{key}IN{region}0000</AccessKeyId><SecretAccessKey>s</SecretAccessKey>\
+                 <SessionToken>t</SessionToken><Expiration>2999-01-01T00:00:00Z</Expiration>\
+                 </Credentials></AssumeRoleResult></AssumeRoleResponse>",
+            ))))
+        }
+    }
+
+    #[tokio::test]
+    async fn a_role_works_in_the_default_profile_and_without_a_region() {
+        const ROLE: &str = "role_arn=arn:aws:iam::123456789012:role/msk";
+        const KEYS: &str = "AWS_ACCESS_KEY_ID=OFENV;AWS_SECRET_ACCESS_KEY=s";
+        let base = "[profile base]\naws_access_key_id=OFBASE\naws_secret_access_key=s";
+        let of_container = format!("[default]\n{ROLE}\ncredential_source=EcsContainer");
+        let of_profile = format!("{base}\n[default]\n{ROLE}\nsource_profile=base");
+        for (profiles, profile, variables, expected) in [
+            (&*of_container, "", "", "ROLEOFTASKINEU0000"),
+            (&of_container, "", "AWS_PROFILE=default", "ROLEOFTASKINEU0000"),
+            (&of_container, "", KEYS, "OFENV"),
+            ("[default]\nregion=us-east-2", "", "", "OFTASK"),
+            ("[default", "", KEYS, "OFENV"),
+            (&of_profile, "", "", "ROLEOFBASEINEU0000"),
+            (&of_profile.replace("[default]", "[profile msk]"), "msk", "", "ROLEOFBASEINEU0000"),
+            (&format!("{of_profile}\nregion=us-east-2"), "", "", "ROLEOFBASEINUS0000"),
+            (&of_profile, "", "AWS_DEFAULT_REGION=us-east-2", "ROLEOFBASEINUS0000"),
+        ] {
+            let file = tempfile::NamedTempFile::new().unwrap();
+            std::fs::write(&file, profiles).unwrap();
+            let all_variables = format!(
+                "AWS_EC2_METADATA_DISABLED=true;AWS_CONTAINER_CREDENTIALS_FULL_URI={CONTAINER_URL};AWS_CONFIG_FILE={};{variables}",
+                file.path().display()
+            );
+            let envs = parse(&all_variables).into_iter().collect();
+            let context = Host::context(StaticEnv { home_dir: None, envs }).with_http_send(ContainerAndSts);
+            let found = source(&format!("lagtop.msk.profile={profile}")).credential(context).await;
+            let found = found.map_or_else(|error| error.to_string(), |found| found.access_key_id);
+            assert_eq!(found, expected, "{profiles} {variables}");
         }
     }
 
