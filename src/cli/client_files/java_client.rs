@@ -30,12 +30,14 @@ const WITHOUT_EQUIVALENT: &[(&str, &str)] = &[
     ("sasl.client.callback.handler.class", BY_COMMAND),
     ("sasl.login.callback.handler.class", BY_COMMAND),
     ("sasl.login.class", "it is Java code"),
-    ("sasl.oauthbearer.assertion.file", BY_COMMAND),
-    ("sasl.oauthbearer.assertion.private.key.file", BY_COMMAND),
+    ("sasl.oauthbearer.assertion.file", CLIENT_ASSERTION),
+    ("sasl.oauthbearer.assertion.private.key.file", CLIENT_ASSERTION),
     ("sasl.oauthbearer.jwt.retriever.class", BY_COMMAND),
     ("ssl.engine.factory.class", "it is Java code"),
 ];
 const BY_COMMAND: &str = "--token-command can get a token from another program";
+const CLIENT_ASSERTION: &str = "it sends an assertion only for the grant of JwtBearerJwtRetriever, and not in place of a \
+                                client secret. --token-command can get a token from another program";
 
 pub(super) fn translate(file: &mut Translation<'_>, overrides: Overrides<'_>) -> Result<(), UsageError> {
     if let Some(entry) = file.take(SERVERS)? {

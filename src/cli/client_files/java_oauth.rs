@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::jaas::Login;
 use super::java_properties::Entry;
 use super::translation::Translation;
-use super::{pem, stores};
+use super::{java_assertion, pem, stores};
 use crate::cli::error::UsageError;
 use crate::cli::input::locate_property;
 use crate::cli::property::Property;
@@ -133,6 +133,7 @@ pub(super) fn properties(file: &mut Translation<'_>) -> Result<(), UsageError> {
         && let Some(entry) = file.take(ENDPOINT)?
     {
         endpoint(file, &entry.value, &entry);
+        java_assertion::translate(file)?;
     }
     Ok(())
 }

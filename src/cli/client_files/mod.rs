@@ -3,6 +3,7 @@
 
 mod consumer;
 pub mod jaas;
+mod java_assertion;
 mod java_client;
 mod java_login;
 mod java_oauth;

@@ -53,6 +53,31 @@ fn each_login_is_translated() {
 }
 
 #[test]
+fn an_assertion_is_translated_only_for_the_jwt_bearer_retriever() {
+    let file = |retriever: &str, lines: &str| {
+        let lines = lines.replace('%', "\nsasl.oauthbearer.assertion.");
+        format!(
+            "{SASL}sasl.mechanism=OAUTHBEARER\nsasl.oauthbearer.token.endpoint.url=https://sso.example\n\
+             sasl.oauthbearer.jwt.retriever.class=org.apache.kafka.common.security.oauthbearer.{retriever}{lines}"
+        )
+    };
+    let of_bearer = |lines| translated(file("JwtBearerJwtRetriever", lines)).replace("sasl.oauthbearer.", "");
+    let rest = "grant.type=urn:ietf:params:oauth:grant-type:jwt-bearer method=oidc";
+    assert!(of_bearer("%file=/ready").contains(&format!("assertion.file=/ready {rest}")));
+    let signed = of_bearer(
+        "%algorithm=ES256%claim.aud=a%claim.exp.seconds=9%claim.jti.include=true%private.key.file=/key\
+         %private.key.passphrase=p%template.file=/template",
+    );
+    let expected = "assertion.algorithm=ES256 assertion.claim.aud=a assertion.claim.exp.seconds=9 \
+                    assertion.claim.jti.include=true assertion.jwt.template.file=/template \
+                    assertion.private.key.file=/key assertion.private.key.passphrase=p";
+    assert!(signed.contains(&format!("{expected} {rest}")), "{signed}");
+    assert!(!of_bearer("").contains("grant.type"), "a client secret may still work");
+    let error = client(file("ClientCredentialsJwtRetriever", "%file=/ready"), Overrides::default()).unwrap_err();
+    assert!(error.to_string().contains("only for the grant of JwtBearerJwtRetriever"), "{error}");
+}
+
+#[test]
 fn extensions_survive_a_token_command() {
     let text = format!(
         "{SASL}sasl.jaas.config=a.OAuthBearerLoginModule required extension_logicalCluster=lkc extension_identityPoolId='a,b';"

@@ -55,6 +55,7 @@ pub(super) struct Assertion {
 }
 
 #[derive(Default, Deserialize)]
+#[serde(default)]
 struct Template {
     header: Map<String, Value>,
     payload: Map<String, Value>,
