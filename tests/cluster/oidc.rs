@@ -1,8 +1,12 @@
 //! OIDC logins, on a broker that validates the tokens of an issuer on loopback.
 #![allow(clippy::unwrap_used)]
 
+use std::io::{BufRead, BufReader, Write};
+use std::net::{TcpListener, TcpStream};
 use std::time::Duration;
 
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use tempfile::NamedTempFile;
 
 use crate::connecting::closed_port;
@@ -155,4 +159,74 @@ fn any_certificate_of_the_chain_is_an_anchor_and_a_failure_names_its_likely_caus
     );
     issuer.fail(Some(("403 No", r#"{"error":"access_denied","error_description":"No audience was given"}"#)));
     says("client.id=a", &[], &["No audience was given", "-X lagtop.oauth.audience"]);
+}
+
+/// The finding of `doctor` about the token. No variable of the developer's machine chooses another proxy.
+fn token_finding(file: &NamedTempFile, variables: &[(&str, &str)]) -> serde_json::Value {
+    let mut doctor = lagtop(&["doctor", "--format=json", "-Xsasl.login.retry.backoff.max.ms=0", "-c"]);
+    doctor.arg(file.path()).env_clear().env("HOME", "/nowhere").envs(variables.iter().copied());
+    run(&mut doctor).json()["token"].take()
+}
+
+/// Serves one CONNECT request, and returns its first line. The tunnel always leads to `issuer`.
+fn tunnel_once(listener: &TcpListener, issuer: &str) -> String {
+    let (mut client, _) = listener.accept().unwrap();
+    let lines = BufReader::new(&client).lines().map(Result::unwrap);
+    let mut head: Vec<String> = lines.take_while(|line| !line.is_empty()).collect();
+    let server = TcpStream::connect(issuer).unwrap();
+    client.write_all(b"HTTP/1.1 200 OK\r\n\r\n").unwrap();
+    std::thread::scope(|scope| {
+        scope.spawn(|| std::io::copy(&mut &client, &mut &server));
+        _ = std::io::copy(&mut &server, &mut &client);
+    });
+    head.swap_remove(0)
+}
+
+#[test]
+fn http_proxy_is_used_first_and_the_issuer_is_asked_directly_if_it_fails() {
+    let issuer = Issuer::start();
+    let [.., file] = files(&issuer, &format!("127.0.0.1:{}", closed_port()));
+    let address = issuer.url().split('/').nth(2).unwrap().to_owned();
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let proxy = listener.local_addr().unwrap().to_string();
+    let gets_token = |proxy: &str| {
+        let token = token_finding(&file, &[("http_proxy", &format!("http://{proxy}"))]);
+        assert!(token["ok"] == true && issuer.take_requests().len() == 1, "{token}");
+    };
+    let (requests, tunnelled) = std::sync::mpsc::channel();
+    let (accepting, target) = (listener.try_clone().unwrap(), address.clone());
+    std::thread::spawn(move || requests.send(tunnel_once(&accepting, &target)));
+    gets_token(&proxy);
+    assert_eq!(tunnelled.recv_timeout(DEADLINE).unwrap(), format!("CONNECT {address} HTTP/1.1"));
+    // The proxy still listens, but it no longer answers.
+    gets_token(&proxy);
+    gets_token(&format!("127.0.0.1:{}", closed_port()));
+}
+
+#[test]
+fn javas_jwt_bearer_retriever_gets_a_token_with_a_key_beside_its_file() {
+    let (issuer, folder) = (Issuer::start(), tempfile::tempdir().unwrap());
+    std::fs::write(folder.path().join("key.pem"), assertion_key()).unwrap();
+    std::fs::write(folder.path().join("template.json"), r#"{"payload": {"sub": "of-template"}}"#).unwrap();
+    let package = "org.apache.kafka.common.security.oauthbearer";
+    let text = format!(
+        "bootstrap.servers=127.0.0.1:{}\nsecurity.protocol=SASL_PLAINTEXT\nsasl.mechanism=OAUTHBEARER\n\
+         sasl.login.callback.handler.class={package}.OAuthBearerLoginCallbackHandler\n\
+         sasl.jaas.config={package}.OAuthBearerLoginModule required ssl.truststore.location='{}';\n\
+         sasl.oauthbearer.token.endpoint.url={}\n\
+         sasl.oauthbearer.jwt.retriever.class={package}.JwtBearerJwtRetriever\n\
+         sasl.oauthbearer.assertion.private.key.file=key.pem\nsasl.oauthbearer.assertion.template.file=template.json\n\
+         sasl.oauthbearer.assertion.claim.iss=of-file\nsasl.oauthbearer.assertion.claim.sub=of-file",
+        closed_port(),
+        issuer.authority.path().display(),
+        issuer.url(),
+    );
+    let file = NamedTempFile::new_in(&folder).unwrap();
+    std::fs::write(&file, text).unwrap();
+    let token = token_finding(&file, &[]);
+    assert_eq!(token["ok"], true, "{token}");
+    let (_, form) = issuer.take_requests().remove(0);
+    let claims = URL_SAFE_NO_PAD.decode(form.split('.').nth(1).unwrap()).unwrap();
+    let claims: serde_json::Value = serde_json::from_slice(&claims).unwrap();
+    assert_eq!([&claims["iss"], &claims["sub"]], ["of-file", "of-template"]);
 }

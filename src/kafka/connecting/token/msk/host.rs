@@ -51,9 +51,9 @@ impl CommandExecute for Host {
 impl HttpSend for Host {
     async fn http_send(&self, request: Request<Bytes>) -> Result<Response<Bytes>> {
         let timeout = if request.uri().scheme_str() == Some("https") { SERVICE_TIMEOUT } else { LOCAL_TIMEOUT };
-        let response = proxy::send(request.uri(), |proxy| {
+        let response = proxy::send(request.uri(), |route| {
             let agent =
-                proxy::agent(proxy, RootCerts::PlatformVerifier).timeout_global(Some(timeout)).build().new_agent();
+                route.agent(RootCerts::PlatformVerifier, timeout).timeout_global(Some(timeout)).build().new_agent();
             let request = request.clone();
             if request.method() == "GET" { agent.run(request.map(drop)) } else { agent.run(request.map(Vec::from)) }
         });

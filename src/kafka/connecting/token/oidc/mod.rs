@@ -9,11 +9,10 @@ use std::time::{Duration, Instant};
 
 use openssl::x509::X509;
 use serde_json::Value;
-use ureq::Proxy;
 use ureq::http::{Request, Uri};
 use ureq::tls::{Certificate, RootCerts};
 
-use super::proxy;
+use super::proxy::{self, Route};
 use crate::kafka::connecting::connect_error::ConnectError;
 use crate::kafka::connecting::properties::Properties;
 use crate::kafka::librdkafka::verification::with_java_rules;
@@ -77,8 +76,7 @@ impl TokenRequest {
     /// The URL and the proxy, without users and the query, which may hold secrets.
     pub(super) fn endpoint(&self) -> Name {
         let host = self.endpoint.authority().and_then(|it| it.as_str().rsplit('@').next()).unwrap_or_default();
-        let proxy =
-            proxy::for_url(&self.endpoint).map(|it| format!(" (through the proxy {}:{})", it.host(), it.port()));
+        let proxy = proxy::describe(&self.endpoint).map(|route| format!(" ({route})"));
         let scheme = self.endpoint.scheme_str().unwrap_or_default();
         format!("{scheme}://{host}{}{}", self.endpoint.path(), proxy.unwrap_or_default()).into()
     }
@@ -100,15 +98,15 @@ impl TokenRequest {
     /// The endpoint's response: JSON with `access_token`. Blocks.
     pub(super) fn request(&self) -> Result<String, GrantError> {
         let Proof { header, form, mut secrets } = self.grant.proof()?;
-        let send = |proxy: Option<Proxy>| {
+        let send = |route: Route| {
             let request = Request::builder().uri(&self.endpoint).header("Accept", "application/json");
             let request = header.iter().fold(request, |request, (name, value)| request.header(*name, value.as_str()));
             if form.is_empty() {
-                return self.agent(proxy).run(request.body(())?);
+                return self.agent(route).run(request.body(())?);
             }
             let body =
                 form_urlencoded::Serializer::new(String::new()).extend_pairs(form.iter().chain(&self.wishes)).finish();
-            self.agent(proxy)
+            self.agent(route)
                 .run(request.method("POST").header("Content-Type", "application/x-www-form-urlencoded").body(body)?)
         };
         // The client makes its TLS context on this thread, and so trusts a store as it does for brokers.
@@ -128,13 +126,13 @@ impl TokenRequest {
         if json["access_token"].is_string() { Ok(json.to_string()) } else { Err(GrantError::Malformed) }
     }
 
-    fn agent(&self, proxy: Option<Proxy>) -> ureq::Agent {
+    fn agent(&self, route: Route) -> ureq::Agent {
         let roots = match &self.authorities {
             Some(own) => own.iter().map(|der| Certificate::from_der(der).to_owned()).into(),
             None => RootCerts::PlatformVerifier,
         };
-        let config = proxy::agent(proxy, roots)
-            .timeout_connect(Some(self.connect_timeout))
+        let config = route
+            .agent(roots, self.connect_timeout)
             .timeout_recv_response(Some(self.read_timeout))
             .timeout_global(Some(self.connect_timeout + self.read_timeout));
         config.build().new_agent()
