@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::kafka::{Advertised, BrokerMap, CallError, ClientError, ErrorKind, Obstacle};
+use super::permissions::{Authorizer, Permission};
+use crate::kafka::{Advertised, BrokerMap, CHECK_IAM_POLICY, CallError, ClientError, ErrorKind, Obstacle};
 use crate::model::{At, Missing, Name, Problem, Scope};
 
 /// The current problems. A problem ends when its fact can be read again.
@@ -10,12 +11,22 @@ use crate::model::{At, Missing, Name, Problem, Scope};
 pub(super) struct Problems {
     known: BTreeMap<(Scope, Missing), Problem>,
     changed: bool,
+    authorizer: Authorizer,
 }
 
 impl Problems {
+    pub(super) fn new(authorizer: Authorizer) -> Self {
+        Self { authorizer, ..Self::default() }
+    }
+
+    /// Whose names of permissions the remedies use.
+    pub(super) fn authorizer(&self) -> Authorizer {
+        self.authorizer
+    }
+
     /// Records that a fact could not be read. An existing problem keeps its `since`.
     pub(super) fn failed(&mut self, scope: Scope, missing: Missing, error: &CallError, now: At) {
-        let cause = explain(&scope, error);
+        let cause = explain(&scope, error, self.authorizer);
         self.set(scope, missing, cause, now);
     }
 
@@ -80,7 +91,7 @@ pub(super) struct Cause {
 /// The problem is lasting if a broker refuses the login or the TLS handshake, or if the server does not speak Kafka. It
 /// is also lasting if the connection was closed twice at the same early step, which happens when only one side speaks
 /// TLS or SASL. (A broker that shuts down closes connections, too, but then accepts no new ones.)
-pub(super) fn of_connection(error: &ClientError) -> Cause {
+pub(super) fn of_connection(error: &ClientError, authorizer: Authorizer) -> Cause {
     let raw = error.text.raw();
     let has = |part: &str| raw.contains(part);
     let told = raw.rsplit_once(" (in state ").map_or(raw, |(told, _)| told).replacen("/bootstrap: ", ": ", 1);
@@ -98,6 +109,9 @@ pub(super) fn of_connection(error: &ClientError) -> Cause {
     let closed = has("Disconnected");
     let foreign = has("Invalid response size");
     let (text, remedy) = match error.kind {
+        ErrorKind::Login if authorizer == Authorizer::MskIam && !has("OAUTHBEARER token") => {
+            (None, Some(CHECK_IAM_POLICY))
+        }
         ErrorKind::Login if has("OAUTHBEARER token") => (None, Some("check --token-command, or the token")),
         ErrorKind::Login => {
             (None, Some("authentication failed: check sasl.mechanism, sasl.username and sasl.password"))
@@ -160,12 +174,13 @@ fn of_advertised(kind: ErrorKind, raw: &str, advertised: &Advertised) -> Option<
 }
 
 /// The cause in plain words, and the permission or action that would help.
-pub(super) fn explain(scope: &Scope, error: &CallError) -> Cause {
+pub(super) fn explain(scope: &Scope, error: &CallError, authorizer: Authorizer) -> Cause {
     let as_told = || Cause { text: Name::new(error.to_string()), remedy: None, lasting: false };
-    let named = |right: &str| match scope {
-        Scope::Topic(name) | Scope::Partition(name, _) => Some(format!("needs {right} on topic {name}")),
-        Scope::Group(name) => Some(format!("needs {right} on group {name}")),
-        Scope::Cluster | Scope::Broker(_) => Some(format!("needs {right} on the cluster")),
+    let needs = |permission, resource: &str| Some(format!("needs {} on {resource}", authorizer.name(permission)));
+    let describe_scope = || match scope {
+        Scope::Topic(name) | Scope::Partition(name, _) => needs(Permission::DescribeTopic, &format!("topic {name}")),
+        Scope::Group(name) => needs(Permission::DescribeGroup, &format!("group {name}")),
+        Scope::Cluster | Scope::Broker(_) => needs(Permission::DescribeCluster, "the cluster"),
     };
     // The native client names the address and the cause. librdkafka has only a general text, with "Local: " in it.
     let explanation = match error {
@@ -177,12 +192,12 @@ pub(super) fn explain(scope: &Scope, error: &CallError) -> Cause {
         ErrorKind::CoordinatorMoved => ("the group's coordinator is not available or has moved", None),
         ErrorKind::TopicDenied => match scope {
             Scope::Group(_) => {
-                ("not authorized to describe its topics", Some("needs DESCRIBE on its topics".to_owned()))
+                ("not authorized to describe its topics", needs(Permission::DescribeTopic, "its topics"))
             }
-            _ => ("not authorized to describe the topic", named("DESCRIBE")),
+            _ => ("not authorized to describe the topic", describe_scope()),
         },
-        ErrorKind::GroupDenied => ("not authorized to describe the group", named("DESCRIBE")),
-        ErrorKind::ClusterDenied => ("not authorized on the cluster", named("DESCRIBE")),
+        ErrorKind::GroupDenied => ("not authorized to describe the group", describe_scope()),
+        ErrorKind::ClusterDenied => ("not authorized on the cluster", describe_scope()),
         ErrorKind::LeaderMoved => ("the partition has no leader, or it has just moved", None),
         ErrorKind::UnknownHost | ErrorKind::Disconnected if explanation.is_some() => {
             (explanation.unwrap_or_default(), None)
@@ -240,7 +255,7 @@ mod tests {
     #[test]
     fn causes_of_the_client_lose_their_noise() {
         let cause = |kind, text: &str| {
-            let cause = of_connection(&error(kind, text, false));
+            let cause = of_connection(&error(kind, text, false), Authorizer::Acls);
             (cause.text.raw().to_owned(), cause.remedy.unwrap_or_default())
         };
         let (text, act) = cause(
@@ -268,7 +283,7 @@ mod tests {
     fn an_advertised_address_that_does_not_work_is_named_with_its_broker() {
         let cause = |kind, text: &str| {
             let advertised = Some(Advertised { broker: 1, address: "inner:9092".to_owned() });
-            let cause = of_connection(&ClientError { advertised, ..error(kind, text, false) });
+            let cause = of_connection(&ClientError { advertised, ..error(kind, text, false) }, Authorizer::Acls);
             (cause.text.raw().to_owned(), cause.remedy.unwrap_or_default())
         };
         let (text, act) =
@@ -288,15 +303,26 @@ mod tests {
     }
 
     #[test]
+    fn a_refused_iam_login_names_the_action_that_allows_it() {
+        let refused = error(ErrorKind::Login, "h:1/1: SASL authentication error: Access denied", false);
+        let remedy = |authorizer| of_connection(&refused, authorizer).remedy.unwrap();
+        assert!(remedy(Authorizer::MskIam).contains("kafka-cluster:Connect"));
+        assert!(remedy(Authorizer::Acls).contains("sasl.password"));
+    }
+
+    #[test]
     fn unknown_codes_show_the_brokers_text() {
-        let cause = explain(&Scope::Cluster, &code(77));
+        let cause = explain(&Scope::Cluster, &code(77), Authorizer::Acls);
         assert_eq!(cause, Cause { text: Name::new("Broker: text (77)"), remedy: None, lasting: false });
     }
 
     #[test]
     fn what_only_a_person_can_change_lasts() {
-        assert!(explain(&Scope::Cluster, &code(31)).lasting && !explain(&Scope::Cluster, &code(14)).lasting);
-        let lasts = |kind, text, again| of_connection(&error(kind, text, again)).lasting;
+        assert!(
+            explain(&Scope::Cluster, &code(31), Authorizer::Acls).lasting
+                && !explain(&Scope::Cluster, &code(14), Authorizer::Acls).lasting
+        );
+        let lasts = |kind, text, again| of_connection(&error(kind, text, again), Authorizer::Acls).lasting;
         assert!(lasts(ErrorKind::Login, "text", false) && lasts(ErrorKind::Tls, "text", false));
         assert!(!lasts(ErrorKind::Disconnected, "text", true));
         let closed = "h:1/bootstrap: Disconnected (in state SSL_HANDSHAKE)";

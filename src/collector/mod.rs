@@ -8,6 +8,7 @@ mod causes;
 pub(crate) mod log_state;
 mod orders;
 mod output;
+pub(crate) mod permissions;
 mod poll;
 mod selection;
 mod shared_snapshot;

@@ -7,6 +7,7 @@ use tokio::task::JoinHandle;
 
 use super::LATELY;
 use super::causes::{self, Cause, Problems};
+use super::permissions::Authorizer;
 use crate::clock::Clock;
 use crate::frame::{Frame, Stamped};
 use crate::kafka::{ClientError, ClientErrors, reach, server_address};
@@ -33,7 +34,7 @@ impl Trouble {
                 let _ = looking.await;
                 self.looking = None;
                 if let Some(error) = self.errors.newest(LATELY) {
-                    return self.frame(causes::of_connection(&error));
+                    return self.frame(causes::of_connection(&error, Authorizer::of(&self.properties)));
                 }
             }
             let newest = self.errors.newest(LATELY);

@@ -31,6 +31,7 @@ pub(crate) use connecting::dial::reach_issuer;
 pub use connecting::dial::{Certificate, Reached, Step, reach};
 pub use connecting::obstacle::Obstacle;
 pub(crate) use connecting::properties::Properties;
+pub(crate) use connecting::token::CHECK_IAM_POLICY;
 pub use error::{CallError, ErrorKind};
 pub use librdkafka::admin::Admin;
 pub use librdkafka::client::{Client, library_version};

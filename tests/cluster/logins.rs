@@ -157,6 +157,7 @@ fn an_msk_iam_file_sends_a_signed_url_or_names_the_missing_feature() {
     if cfg!(feature = "msk-iam") {
         let start = format!("auth=Bearer {}", URL_SAFE_NO_PAD.encode("https://kafka.eu-west-1.amazonaws.com/?"));
         assert!(ran.err.contains("refuses the token") && proxy.logins()[0].1.contains(&start), "{ran:?}");
+        assert!(ran.err.contains("kafka-cluster:Connect"), "{ran:?}");
     } else {
         assert!(ran.err.contains("--features msk-iam") && proxy.connections() == 0, "{ran:?}");
     }

@@ -12,6 +12,7 @@ use super::calls::{Answer, Call, Calls};
 use super::schedule;
 use super::state::{ClusterState, TopicConfigs};
 use crate::collector::causes::Cause;
+use crate::collector::permissions::Permission;
 use crate::kafka::{CallError, Resource, ResourceConfigs};
 use crate::model::figures::and_more;
 use crate::model::{FetchQuota, GroupDefaults, GroupKind, Missing, Name, OFFSETS_TOPIC, Scope};
@@ -217,7 +218,10 @@ impl Configs {
             Resource::Group(group) => state.groups.contains(group),
             Resource::Broker(_) => false,
         });
-        for (missing, what) in [(Missing::TopicConfigs, "topics"), (Missing::GroupConfigs, "groups")] {
+        for (missing, permission, resource) in [
+            (Missing::TopicConfigs, Permission::DescribeTopicConfigs, "the topics"),
+            (Missing::GroupConfigs, Permission::DescribeGroupConfigs, "the groups"),
+        ] {
             let names = self.denied.iter().filter_map(|resource| match resource {
                 Resource::Topic(topic) if missing == Missing::TopicConfigs => Some(topic),
                 Resource::Group(group) if missing == Missing::GroupConfigs => Some(group),
@@ -229,7 +233,7 @@ impl Configs {
                 continue;
             };
             let text = format!("not authorized: {first}{}", and_more(names.len() - 1));
-            tell_denied(missing, text, &format!("needs DESCRIBE_CONFIGS on the {what}"), state);
+            tell_denied(missing, text, permission, resource, state);
         }
     }
 }
@@ -242,15 +246,16 @@ fn has_own(kind: &GroupKind) -> bool {
 fn tell_denied_broker(denied: Option<bool>, state: &mut ClusterState) {
     match denied {
         Some(true) => {
-            let (text, remedy) = ("not authorized".to_owned(), "needs DESCRIBE_CONFIGS on the cluster");
-            tell_denied(Missing::BrokerConfigs, text, remedy, state);
+            let text = "not authorized".to_owned();
+            tell_denied(Missing::BrokerConfigs, text, Permission::DescribeClusterConfigs, "the cluster", state);
         }
         Some(false) => state.problems.cleared(Scope::Cluster, &Missing::BrokerConfigs),
         None => {}
     }
 }
 
-fn tell_denied(missing: Missing, text: String, remedy: &str, state: &mut ClusterState) {
-    let cause = Cause { text: Name::from(text), remedy: Some(remedy.to_owned()), lasting: true };
+fn tell_denied(missing: Missing, text: String, permission: Permission, resource: &str, state: &mut ClusterState) {
+    let remedy = format!("needs {} on {resource}", state.problems.authorizer().name(permission));
+    let cause = Cause { text: Name::from(text), remedy: Some(remedy), lasting: true };
     state.problems.set(Scope::Cluster, missing, cause, state.clock.now());
 }

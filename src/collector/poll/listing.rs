@@ -156,8 +156,8 @@ fn some_failed(count: usize, error: &CallError, state: &ClusterState) -> Cause {
     let brokers = plural(state.brokers.len().max(count), "broker");
     let newest = state.connection_errors.newest(LATELY).filter(|_| !error.is_of_broker());
     let why = match newest {
-        Some(newest) => causes::of_connection(&newest),
-        None => causes::explain(&Scope::Cluster, error),
+        Some(newest) => causes::of_connection(&newest, state.problems.authorizer()),
+        None => causes::explain(&Scope::Cluster, error, state.problems.authorizer()),
     };
     let text = format!("{count} of {brokers} did not return their groups ({})", why.text);
     Cause { text: Name::from(text), ..why }

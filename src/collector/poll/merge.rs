@@ -278,7 +278,7 @@ impl<'a> Merger<'a> {
         match offsets.failed.first() {
             None => self.problems.cleared(scope, &Missing::SomeCommits),
             Some((topic, _, error)) => {
-                let cause = causes::explain(&Scope::Topic(topic.clone()), error);
+                let cause = causes::explain(&Scope::Topic(topic.clone()), error, self.problems.authorizer());
                 self.problems.set(scope, Missing::SomeCommits, cause, self.now);
             }
         }

@@ -6,6 +6,7 @@ use std::time::Duration;
 use super::calls::{Answer, Call, Calls};
 use super::state::ClusterState;
 use crate::collector::causes::{Cause, explain};
+use crate::collector::permissions::Permission;
 use crate::collector::wall_now;
 use crate::frame::order::Isolation;
 use crate::kafka::{self, CallError, Place, Probed};
@@ -109,10 +110,11 @@ impl Probe {
 
 fn topic_failed(topic: &Name, error: &CallError, state: &mut ClusterState) {
     let scope = Scope::Topic(topic.clone());
-    let mut cause = explain(&scope, error);
+    let authorizer = state.problems.authorizer();
+    let mut cause = explain(&scope, error, authorizer);
     if error.is_denied() {
         cause.text = Name::new("not authorized to read the topic");
-        cause.remedy = Some(format!("needs READ on topic {topic}"));
+        cause.remedy = Some(format!("needs {} on topic {topic}", authorizer.name(Permission::ReadTopic)));
     }
     state.problems.set(scope, Missing::Record, cause, state.clock.now());
 }

@@ -6,6 +6,7 @@ use super::group_table::{GroupEntry, GroupTable};
 use crate::clock::Clock;
 use crate::collector::causes::{self, Problems};
 use crate::collector::log_state::LogState;
+use crate::collector::permissions::Authorizer;
 use crate::collector::shared_snapshot::SharedSnapshot;
 use crate::collector::{LATELY, Selection};
 use crate::frame::Settings;
@@ -92,6 +93,7 @@ impl ClusterState {
         is_batched: bool,
     ) -> Self {
         let all_topics = settings.named_topics.pop_if(|topic| topic.raw() == Settings::ALL_TOPICS);
+        let problems = Problems::new(Authorizer::of(&settings.properties));
         Self {
             exported_topics: all_topics.map(|_| BTreeSet::new()),
             settings,
@@ -101,7 +103,7 @@ impl ClusterState {
             groups: GroupTable::default(),
             published: Snapshot::default(),
             delta: Snapshot::default(),
-            problems: Problems::default(),
+            problems,
             connection_errors,
             last_response_at: At::default(),
             list_status: ListStatus::Pending,
@@ -152,7 +154,12 @@ impl ClusterState {
         match newest.filter(|newest| newest.kind.is_login() || self.list_status != ListStatus::Complete) {
             Some(newest) => {
                 self.problems.cleared(Scope::Cluster, &missing);
-                self.problems.set(Scope::Cluster, Missing::Connection, causes::of_connection(&newest), now);
+                self.problems.set(
+                    Scope::Cluster,
+                    Missing::Connection,
+                    causes::of_connection(&newest, self.problems.authorizer()),
+                    now,
+                );
             }
             None => self.problems.failed(Scope::Cluster, missing, error, now),
         }

@@ -11,6 +11,7 @@ use super::calls::{Answer, Call, Calls};
 use super::schedule;
 use super::state::ClusterState;
 use crate::collector::causes::Cause;
+use crate::collector::permissions::Permission;
 use crate::kafka::{CallError, ClusterMetadata};
 use crate::model::{Missing, Name, Presence, Scope, print_id};
 
@@ -46,7 +47,8 @@ impl UnnamedTopics {
             let ids = Vec::from_iter(ids).join(", ");
             let text =
                 Name::from(format!("members have partitions of unknown topic id {ids}: deleted, or hidden by ACLs"));
-            let remedy = Some("if the topic exists, needs DESCRIBE on it".to_owned());
+            let describe = state.problems.authorizer().name(Permission::DescribeTopic);
+            let remedy = Some(format!("if the topic exists, needs {describe} on it"));
             state.problems.set(scope, Missing::TopicNames, Cause { text, remedy, lasting: true }, state.clock.now());
         }
     }

@@ -43,3 +43,19 @@ async fn a_selection_without_groups_suggests_listed_ones() {
         assert_eq!(crate::wording::selection::suggestion(&seen.at(5)).as_deref(), suggestion, "{typed}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn with_msk_iam_a_denial_names_the_action_and_no_acl() {
+    for (denied, code, expected) in [
+        (Api::OffsetFetch, 30, "needs kafka-cluster:DescribeGroup on group behind"),
+        (Api::ListOffsets, 29, "needs kafka-cluster:DescribeTopic on topic t"),
+    ] {
+        let cluster =
+            Scripted::new(readers(), move |api, _, _| if api == denied { error(code) } else { Fate::default() });
+        let properties = [("lagtop.msk.iam".to_owned(), "true".to_owned())].into();
+        let settings = Settings { interval_ms: 2000, properties, ..Settings::default() };
+        let seen = watch_with(settings, &Arc::new(cluster), tokio::time::sleep(seconds(10))).await;
+        let problems = seen.problems(9).join("\n");
+        assert!(problems.contains(expected) && !problems.contains("DESCRIBE"), "{problems}");
+    }
+}

@@ -221,6 +221,11 @@ impl<'a> Properties<'a> {
         self.is("security.protocol", "ssl") || self.is("security.protocol", "sasl_ssl")
     }
 
+    /// Whether the login is an IAM identity on Amazon MSK. A token or a token command comes first.
+    pub(crate) fn uses_msk_iam(self) -> bool {
+        self.flag("lagtop.msk.iam") == Some(true) && self.get(TOKEN).is_none() && self.get(TOKEN_COMMAND).is_none()
+    }
+
     /// The SASL mechanism, if the protocol has a login.
     pub(in crate::kafka) fn mechanism(self) -> Option<&'a str> {
         let uses_sasl = self.is("security.protocol", "sasl_plaintext") || self.is("security.protocol", "sasl_ssl");

@@ -72,6 +72,10 @@ impl TokenError {
     }
 }
 
+/// The remedy if a broker refuses a token of MSK IAM.
+pub(crate) const CHECK_IAM_POLICY: &str =
+    "check that the IAM policy allows kafka-cluster:Connect on the cluster, and that the region is right";
+
 #[derive(Debug, Clone)]
 pub(in crate::kafka) struct Token {
     pub text: SecretString,
@@ -117,7 +121,7 @@ impl Tokens {
                 None => Source::Fixed(token.to_owned()),
             },
             (None, Some(command)) => Source::Command(command.to_owned()),
-            (None, None) if properties.flag("lagtop.msk.iam") == Some(true) => msk_source(properties)?,
+            (None, None) if properties.uses_msk_iam() => msk_source(properties)?,
             (None, None) => oidc::TokenRequest::of(properties)?.map(Box::new).map_or(Source::Missing, Source::Issuer),
         };
         let mut instances = lock(&INSTANCES);

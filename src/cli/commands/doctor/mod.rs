@@ -13,6 +13,7 @@ use crate::cli::connection::Connection;
 use crate::cli::error::UsageError;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
+use crate::collector::permissions::{Authorizer, Permission};
 use crate::frame::{Frame, Order, Stamped, order};
 use crate::kafka::{Address, Properties, library_version, reach, reach_issuer, server_address};
 use crate::model::figures::plural;
@@ -41,7 +42,7 @@ pub(in crate::cli) fn run(args: &Doctor, settings: &Settings) -> anyhow::Result<
         let begun = Instant::now();
         let (facts, log_took, failure) =
             sources::block_on(async { observe(live::start(launch), args.timeout, begun).await })?;
-        add_facts(&mut checkup, &facts, log_took, failure);
+        add_facts(&mut checkup, &facts, log_took, failure, Authorizer::of(&properties));
         checkup.brokers = brokers(&facts, &properties);
         checkup.shared_causes = shared_causes(facts);
     }
@@ -128,7 +129,13 @@ async fn observe(mut source: Source, timeout: Duration, begun: Instant) -> (Snap
     (facts, log_took, failure)
 }
 
-fn add_facts(checkup: &mut Checkup, facts: &Snapshot, log_took: Option<Duration>, failure: Option<Name>) {
+fn add_facts(
+    checkup: &mut Checkup,
+    facts: &Snapshot,
+    log_took: Option<Duration>,
+    failure: Option<Name>,
+    authorizer: Authorizer,
+) {
     let problems: Vec<&Problem> = facts.problems.iter().flatten().collect();
     let Some(listing) = facts.listing else {
         let known = problems.iter().find(|problem| problem.missing == Missing::Connection).or(problems.first());
@@ -140,7 +147,10 @@ fn add_facts(checkup: &mut Checkup, facts: &Snapshot, log_took: Option<Duration>
     };
     checkup.cluster_id = facts.cluster.as_ref().and_then(|cluster| Some(cluster.id.as_ref()?.to_string()));
     let found = match listing.total {
-        0 => "no visible groups: there are none, or you need DESCRIBE on them".to_owned(),
+        0 => format!(
+            "no visible groups: there are none, or you need {} on them",
+            authorizer.name(Permission::DescribeGroup)
+        ),
         total => plural(total, "group"),
     };
     let unmatched = problems.iter().filter(|problem| problem.is_unmatched_pattern());

@@ -14,6 +14,7 @@ use super::start::{Search, find_start};
 use super::wanted;
 use crate::collector::causes::{self, Cause};
 use crate::collector::log_state::start::Plan;
+use crate::collector::permissions::Permission;
 use crate::collector::poll::calls::{Answer, Call, Calls, LogStart};
 use crate::collector::poll::schedule;
 use crate::collector::poll::state::ClusterState;
@@ -245,15 +246,20 @@ impl Readers {
         self.end(log, state);
         let scope = Scope::Topic(Name::new(log.topic()));
         let lasting = |remedy| Cause { text: Name::from(why.to_string()), remedy, lasting: true };
+        let authorizer = state.problems.authorizer();
         let cause = match &why {
             // Apache Kafka creates the topics for the first group.
             Unavailable::Absent if log == Log::Shares || state.listed_groups == 0 => None,
             Unavailable::Absent | Unavailable::Client(_) => Some(lasting(None)),
-            Unavailable::Denied => Some(lasting(Some(format!("needs READ and DESCRIBE on topic {}", log.topic())))),
+            Unavailable::Denied => {
+                let [read, describe] =
+                    [Permission::ReadTopic, Permission::DescribeTopic].map(|permission| authorizer.name(permission));
+                Some(lasting(Some(format!("needs {read} and {describe} on topic {}", log.topic()))))
+            }
             Unavailable::OverBudget(_) => {
                 Some(lasting(Some("select fewer groups, or use --coordinator-log require".to_owned())))
             }
-            Unavailable::Request(error) => Some(causes::explain(&scope, error)),
+            Unavailable::Request(error) => Some(causes::explain(&scope, error, authorizer)),
         };
         if let Some(cause) = cause {
             state.problems.set(scope, missing(log), cause, state.clock.now());

@@ -17,7 +17,7 @@ use crate::kafka::connecting::address::Address;
 use crate::kafka::connecting::connect_error::{ConnectError, WITHOUT_PASSWORD};
 use crate::kafka::connecting::obstacle::ConnectionFailure as Failure;
 use crate::kafka::connecting::properties::Properties;
-use crate::kafka::connecting::token::Tokens;
+use crate::kafka::connecting::token::{CHECK_IAM_POLICY, Tokens};
 use crate::kafka::error::code::{AUTHENTICATION, TRANSPORT};
 use crate::kafka::wire::{Request, Transport, Versions, WireError};
 
@@ -30,7 +30,7 @@ const CHECK_SERVER: &str = "check that this address is your broker, and use sasl
 
 pub(in crate::kafka) enum Credentials {
     Password { mechanism: String, username: String, password: SecretString },
-    Token { tokens: Arc<Tokens>, extensions: Vec<(String, String)> },
+    Token { tokens: Arc<Tokens>, extensions: Vec<(String, String)>, remedy: &'static str },
 }
 
 impl Credentials {
@@ -40,7 +40,12 @@ impl Credentials {
         Ok(match properties.mechanism() {
             None => None,
             Some("OAUTHBEARER") => {
-                Some(Self::Token { tokens: Tokens::shared(properties)?, extensions: properties.oauth_extensions()? })
+                let remedy = if properties.uses_msk_iam() { CHECK_IAM_POLICY } else { CHECK_TOKEN };
+                Some(Self::Token {
+                    tokens: Tokens::shared(properties)?,
+                    extensions: properties.oauth_extensions()?,
+                    remedy,
+                })
             }
             Some(mechanism) => Some(Self::Password {
                 mechanism: mechanism.to_owned(),
@@ -58,13 +63,14 @@ impl Credentials {
                 username: username.clone(),
                 secret: password.clone(),
                 extensions: Vec::new(),
+                remedy: CHECK_PASSWORD,
             }),
-            Self::Token { tokens, extensions } => {
+            Self::Token { tokens, extensions, remedy } => {
                 let token = tokens.get_async().await.map_err(|error| {
                     Failure::lasting(AUTHENTICATION, format!("no OAUTHBEARER token: {error}"), error.remedy())
                 })?;
                 let (mechanism, extensions) = ("OAUTHBEARER".to_owned(), extensions.clone());
-                Ok(Identity { mechanism, username: token.principal, secret: token.text, extensions })
+                Ok(Identity { mechanism, username: token.principal, secret: token.text, extensions, remedy })
             }
         }
     }
@@ -78,6 +84,8 @@ pub(in crate::kafka) struct Identity {
     /// The password or the token.
     secret: SecretString,
     extensions: Vec<(String, String)>,
+    /// What to do if the broker refuses it.
+    remedy: &'static str,
 }
 
 impl Identity {
@@ -141,7 +149,7 @@ impl Login<'_> {
     pub(in crate::kafka) async fn authenticate(&mut self, identity: &Identity) -> Result<Option<Duration>, Failure> {
         self.handshake(Some(&identity.mechanism)).await?;
         let uses_token = identity.mechanism == "OAUTHBEARER";
-        let remedy = if uses_token { CHECK_TOKEN } else { CHECK_PASSWORD };
+        let remedy = identity.remedy;
         let mut session = identity.session().ok_or_else(|| self.refused("the mechanism is not built in", remedy))?;
         let mut message = Zeroizing::new(Vec::new());
         let mut state = session.step(None, &mut *message).map_err(|error| self.refused(error, remedy))?;
