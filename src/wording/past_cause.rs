@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use crate::health::what_changed::Observed;
+use crate::health::{Change, Verdict};
 use crate::look::Look;
 use crate::model::figures::{capital, count, plural, rate};
 use crate::model::{Name, Tense, Wall};
@@ -34,13 +35,24 @@ pub(crate) fn of(group: &GroupView, then: Wall, clock: &dyn Fn(Wall) -> String, 
     match observations.find(|seen| group.is_explained_by(seen) && is_event(&seen.what)) {
         Some(seen) => {
             let words = match &seen.what {
-                Observed::Members { change, .. } => format!("it went from {}", change.describe("to")),
+                Observed::Members { change: Change { members: (before, after), .. }, .. } => {
+                    format!("it went from {before} to {}", plural(*after, "member"))
+                }
                 other => other.words(Tense::Past),
             };
             Some(PastCause { words: format!("At {}, {words}", clock(seen.at)), at: Some(seen.at) })
         }
         None => Some(PastCause { words: cause.condition()?, at: None }),
     }
+}
+
+/// What is left to say of a backlog whose rise lagtop has not seen.
+pub(crate) fn of_backlog(group: &GroupView) -> Option<String> {
+    if group.cause().is_some_and(|cause| cause.remedy == "more_members") {
+        let (output, input) = (group.rates.consumed?.per_second, group.rates.written?.per_second);
+        return Some(format!("It had too few members: they read {} while {} arrived", rate(output), rate(input)));
+    }
+    (group.judgement.verdict == Verdict::CatchingUp).then(|| "It was working off an older backlog".to_owned())
 }
 
 struct Cause<'a> {
@@ -97,7 +109,7 @@ impl Cause<'_> {
             }
             "hot_partition" => {
                 let (place, input, speed) = (self.place()?, self.rate("written")?, self.rate("capacity")?);
-                format!("Hot partition: {place} received {input}, and could be read at {speed}")
+                format!("One partition was the limit: {place} received {input}, and could be read at {speed}")
             }
             "small_topics" => {
                 format!("Its assignor left {} of {} idle", self.count("idle")?, self.counted("members", "member")?)

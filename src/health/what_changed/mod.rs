@@ -320,7 +320,7 @@ impl Observed {
         match (self, tense) {
             (Self::Rebalancing { lasting, waits_for, .. }, Tense::Past) => {
                 let waited = waits_for.as_ref().map(|member| format!(", and waited for {member}")).unwrap_or_default();
-                format!("a rebalance took at least {}{waited}", duration(*lasting))
+                format!("a rebalance began that took at least {}{waited}", duration(*lasting))
             }
             _ => self.to_string(),
         }

@@ -46,8 +46,9 @@ impl Incident {
         if !causes.is_empty() {
             return causes;
         }
-        let worsened = later.map(|later| format!(" at first. {}, which made it worse", later.words));
-        vec![timeless(format!("{NO_CAUSE}{}", worsened.unwrap_or_default()))]
+        let worsened = later.map(|later| format!("{NO_CAUSE} at first. {}, which made it worse", later.words));
+        let words = worsened.or_else(|| past_cause::of_backlog(&moment.group));
+        vec![timeless(words.unwrap_or_else(|| NO_CAUSE.to_owned()))]
     }
 
     fn precedes(&self, cause: &PastCause, episode: &Episode) -> bool {

@@ -32,17 +32,17 @@ const DRAW_EVERY: usize = 4;
 const COSTLY: [&str; 7] = ["Add", "Move", "Reset", "Restart", "Roll", "Scale", "Switch"];
 
 /// Words that only fit the moment at which they are read.
-const PRESENT: [&str; 24] = [
-    "ago", "are", "arrive", "can", "commit", "does", "fail", "get", "gets", "growing", "hangs", "has", "have", "is",
-    "keeps", "now", "reads", "receives", "stop", "stops", "wait", "waits", "yet", "catching",
+const PRESENT: [&str; 23] = [
+    "ago", "are", "arrive", "can", "does", "fail", "get", "gets", "growing", "hangs", "has", "have", "is", "keeps",
+    "now", "reads", "receives", "stop", "stops", "wait", "waits", "yet", "catching",
 ];
 
 fn has_present_tense(text: &str) -> bool {
     // What follows "At 03:10:00:" is an event, which has its own time.
     let sentence = text.split(". At ").next().unwrap_or_default();
     let words: Vec<&str> = sentence.split([' ', ',', ':', ';', '.']).collect();
-    // "May have" is about the past, and "a commit" is no verb.
-    words.windows(2).any(|pair| PRESENT.contains(&pair[1]) && !["may", "a", "last", "not"].contains(&pair[0]))
+    // "May have" is about the past, and so is "did not get".
+    words.windows(2).any(|pair| PRESENT.contains(&pair[1]) && !["may", "not"].contains(&pair[0]))
 }
 
 /// What is wrong with a row of a review's table, whose cells are its start and its cause.
