@@ -19,7 +19,8 @@ use crate::health::{Severity, TimeLag};
 use crate::model::group_id::is_throwaway;
 use crate::model::{At, Name, Wall};
 
-/// The most partitions that are saved of a group. The worst decide its verdict, and the rules find the others again.
+/// The most partitions that are saved of a group, unless more of its topics are in trouble. The worst decide its verdict,
+/// and the rules find the others again.
 const MAX_SAVED_PARTITIONS: usize = 8;
 /// The most vanished groups that are remembered.
 const MAX_VANISHED: usize = 1000;
@@ -238,12 +239,12 @@ impl Monitor {
         let mut partitions: Vec<SavedPartition> = partitions.collect();
         partitions
             .sort_by_key(|it| (it.trouble.is_none(), it.trouble, Reverse(it.written.map(|(wall, _)| Reverse(wall)))));
-        // The next run may read only one of the topics, so the worst partition of each comes first.
+        // The next run may read only one of the topics, so the worst partition of each is always kept.
         let mut topics = BTreeSet::new();
         let (mut partitions, others): (Vec<_>, Vec<_>) =
             partitions.into_iter().partition(|it| it.trouble.is_some() && topics.insert(it.topic.clone()));
         partitions.extend(others);
-        partitions.truncate(MAX_SAVED_PARTITIONS);
+        partitions.truncate(MAX_SAVED_PARTITIONS.max(topics.len()));
         let saved = SavedGroup::new(&tracker.learned, tracker.open_wait(), started.at(seen));
         let mut saved = saved.with_speeds(tracker.kept_up_with());
         saved.last_input = memory.last_input;

@@ -3,7 +3,7 @@ use std::fs;
 
 use super::format::{FormatError, MAX_GROUP_BYTES, Section, decode, encode};
 use super::*;
-use crate::health::learned::saved::SavedGroup;
+use crate::health::learned::saved::{SavedGroup, SavedPartition};
 use crate::health::learned::{Learned, RaisedLimit, WaitKind};
 use crate::health::{Severity, Verdict};
 use crate::model::Wall;
@@ -80,6 +80,16 @@ fn the_largest_group_takes_under_a_kilobyte_and_keeps_its_worst_partition() {
     let text = text(&state);
     assert!(text.lines().all(|line| line.len() <= MAX_GROUP_BYTES + 4), "{text}");
     assert_eq!(decode_first(&text).unwrap().groups[&Name::new("g")].partitions.len(), 1);
+}
+
+#[test]
+fn the_topics_of_an_incident_push_nothing_out_of_its_entry() {
+    let mut group = decode_first(VERSION_1).unwrap().groups[&Name::new("billing")].clone();
+    let worst = group.partitions[0].clone();
+    group.partitions =
+        (0..40).map(|number| SavedPartition { topic: format!("t{number}").into(), ..worst.clone() }).collect();
+    let state = SavedState { cluster_id: None, groups: [("g".into(), group)].into() };
+    assert_eq!(decode_first(&text(&state)).unwrap(), state);
 }
 
 #[test]

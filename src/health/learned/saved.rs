@@ -3,6 +3,7 @@
 //! This is a stored format. Fields may be added, but none may change its name or its meaning. Points in time are
 //! milliseconds since the Unix epoch, and lengths of time whole seconds.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
@@ -208,6 +209,14 @@ impl SavedGroup {
 
     fn has_troubled_partition(&self) -> bool {
         self.partitions.iter().any(|partition| partition.trouble.is_some())
+    }
+
+    /// Takes out the worst partition of each topic in trouble, except for the very worst, which comes first.
+    pub(crate) fn take_other_troubled_topics(&mut self) -> Vec<SavedPartition> {
+        let mut topics: BTreeSet<Name> = self.partitions.iter().take(1).map(|worst| worst.topic.clone()).collect();
+        self.partitions
+            .extract_if(.., |partition| partition.trouble.is_some() && topics.insert(partition.topic.clone()))
+            .collect()
     }
 
     /// Makes it smaller. The worst partition goes last, since it keeps the page. Returns false if nothing can go.

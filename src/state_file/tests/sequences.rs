@@ -23,6 +23,8 @@ struct Run {
     polls: i64,
     is_live: bool,
     selects_group: bool,
+    /// The topics of the group, and the patterns of `--topic`.
+    reads: &'static str,
     topics: &'static str,
     time_lag: Duration,
 }
@@ -44,17 +46,21 @@ impl Run {
         };
         let mut description = Description { state: GroupState::Empty, ..Description::default() };
         let mut commits = Commits::default();
-        if self.topics != "other" {
-            if now < DEATH {
-                let assignment = Some([(id.clone(), [0].into())].into());
-                (description.state, description.members) =
-                    (GroupState::Stable, vec![Member { id: "m".into(), assignment, ..Member::default() }]);
-            }
-            commits.topics.insert(id.clone(), [(0, Commit { offset: now.min(DEATH), ..Commit::default() })].into());
+        let patterns = scope(self.topics, self.is_live).topics;
+        let is_read =
+            |topic: &Name| patterns.is_empty() || patterns.iter().any(|pattern| pattern.is_match(topic.raw()));
+        let topics: Vec<Name> = self.reads.split(' ').map(Name::new).filter(is_read).collect();
+        if now < DEATH && !topics.is_empty() {
+            let assignment = Some(topics.iter().map(|topic| (topic.clone(), [0].into())).collect());
+            (description.state, description.members) =
+                (GroupState::Stable, vec![Member { id: "m".into(), assignment, ..Member::default() }]);
+        }
+        for topic in topics {
+            commits.topics.insert(topic.clone(), [(0, Commit { offset: now.min(DEATH), ..Commit::default() })].into());
             let end = Some(Column { at, asked: Some(at), values: vec![Some(now)], ..Column::default() });
             let partitions = vec![Partition { leader: Some(1), ..Partition::default() }];
-            body.topics.insert(id.clone(), Topic { presence: Presence::Present, partitions, ..Topic::default() });
-            body.offsets.insert(id.clone(), TopicOffsets { end, ..TopicOffsets::default() });
+            body.topics.insert(topic.clone(), Topic { presence: Presence::Present, partitions, ..Topic::default() });
+            body.offsets.insert(topic, TopicOffsets { end, ..TopicOffsets::default() });
         }
         let group = Group {
             kind: GroupKind::Classic,
@@ -88,20 +94,36 @@ impl Run {
     }
 }
 
-#[test]
-fn no_run_loses_an_open_incident() {
-    const CLUSTERS: [&str; 2] = ["eu", "us"];
-    const WITH_TOPIC: [&str; 5] = ["", "billing", "billing other", "other,billing", "bill*"];
-    let check = |cluster, start| Run {
+fn check(cluster: &'static str, start: i64) -> Run {
+    Run {
         cluster,
         start,
         clock_error: 0,
         polls: 1,
         is_live: true,
         selects_group: true,
+        reads: "billing",
         topics: "",
         time_lag: Duration::from_secs(60),
-    };
+    }
+}
+
+#[test]
+fn a_run_on_any_topic_of_an_incident_inherits_it() {
+    const TOPICS: &str = "t00 t01 t02 t03 t04 t05 t06 t07 t08 t09 t10 t11";
+    let folder = tempfile::tempdir().unwrap();
+    let (path, run) = (folder.path().join("state"), |start| Run { reads: TOPICS, ..check("eu", start) });
+    // It never sees the service alive, so only the incident keeps it from being dormant.
+    Run { polls: 10, ..run(DEATH + 60 * MINUTE) }.on(&path);
+    for (day, topics) in (2..).zip(["t11", "t05", "t0*", "t1*", ""]) {
+        assert_eq!(Run { topics, ..run(DEATH + day * DAY) }.on(&path), Some(Severity::Critical), "{topics}");
+    }
+}
+
+#[test]
+fn no_run_loses_an_open_incident() {
+    const CLUSTERS: [&str; 2] = ["eu", "us"];
+    const WITH_TOPIC: [&str; 5] = ["", "billing", "billing other", "other,billing", "bill*"];
     for seed in 0..30 {
         let (mut rng, folder) = (Rng::with_seed(seed), tempfile::tempdir().unwrap());
         let (path, mut now) = (folder.path().join("state"), DEATH + 2 * DAY);
