@@ -299,7 +299,7 @@ impl Tracker {
             share_steady_levels(&mut evidence, partitions, time_lag);
         }
         let has_reader = evidence.iter().any(|it| it.signs.unheld || it.signs.run_period.is_some());
-        compare_partitions(&mut evidence, self.observe_usage(poll, has_reader, last_commit_age));
+        compare_partitions(&mut evidence, self.observe_usage(poll, has_reader, last_commit_age, context.newest_commit));
         GroupEvidence {
             partitions: evidence,
             members: self.speeds(&poll.description.members, poll),

@@ -8,7 +8,7 @@ use super::track::Reading;
 use super::{Context, Dormancy, GroupPoll, Tracker};
 use crate::health::tuning::{CHANGE_LEAD, DORMANT_AFTER};
 use crate::model::group_id::is_throwaway;
-use crate::model::{GroupState, Name, Wall};
+use crate::model::{At, GroupState, Name, Wall};
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Usage {
@@ -16,6 +16,8 @@ pub(crate) struct Usage {
     appeared: Option<Wall>,
     /// Another group with a generated id has taken its place.
     pub is_superseded: bool,
+    /// The time of its newest commit, and when a poll last had that.
+    newest_commit: Option<(Wall, At)>,
     /// By topic and partition, until that has a commit again.
     expired: BTreeMap<(Name, i32), Range<i64>>,
 }
@@ -51,17 +53,20 @@ impl Tracker {
         poll: &GroupPoll<'_>,
         has_reader: bool,
         last_commit_age: Duration,
+        newest_commit: Option<Wall>,
     ) -> Option<Dormancy> {
         let is_alive = has_reader || !poll.description.members.is_empty();
         if !poll.is_past {
             let now = poll.wall(poll.now);
             self.usage.appeared.get_or_insert(now);
             self.usage.is_superseded &= !is_alive;
+            self.usage.newest_commit = newest_commit.map(|time| (time, poll.now)).or(self.usage.newest_commit);
             self.learned.alive = is_alive.then_some(now).or(self.learned.alive);
         }
         if is_alive || poll.description.state != GroupState::Empty {
             return None;
         }
+        let last_commit_age = last_commit_age.max(self.remembered_commit_age(poll).unwrap_or_default());
         let unused_for = last_commit_age.min(poll.since_rebalance().unwrap_or(Duration::MAX));
         // A service that died on Friday looks retired on Sunday. Time alone must not resolve its page.
         let is_missed = self.learned.alive.is_some() || poll.is_named || poll.has_lasting_incident;
@@ -70,6 +75,14 @@ impl Tracker {
         }
         // No consumer comes back to a generated id, so there is nothing that could end its incident.
         (self.usage.is_superseded || is_throwaway(poll.id)).then_some(Dormancy::Throwaway)
+    }
+
+    /// A collector that starts over has no times of commits until it has read the coordinator log. In that moment a dormant
+    /// group would seem to have stopped, and the incident of its first look would reopen as a lasting one.
+    fn remembered_commit_age(&self, poll: &GroupPoll<'_>) -> Option<Duration> {
+        let (committed, known_at) = self.usage.newest_commit?;
+        let has_moved = self.topics.iter().flat_map(|(_, tracks)| tracks).any(|track| track.moved > Some(known_at));
+        (!has_moved).then(|| poll.wall(poll.now).since(committed))
     }
 
     /// Whether a group that appeared at this time may have come in its place. One that ran beside it for long has not.
