@@ -38,6 +38,8 @@ pub(super) struct GroupHistory {
     pub(super) defaults: GroupDefaults,
     /// The partition of `__consumer_offsets` that has the group's records.
     pub(super) partition: Option<i32>,
+    /// The offset of its last event there.
+    pub(super) offset: Option<i64>,
     /// Why events are missing, and up to which time.
     pub(super) missing: Option<(HistoryGap, Wall)>,
     /// Time of the first event.
@@ -103,7 +105,7 @@ impl GroupHistory {
         if first_of_batch {
             self.removed.clear();
         }
-        self.partition = Some(event.log.0);
+        (self.partition, self.offset) = (Some(event.log.0), Some(event.log.1));
         self.read = seen;
         self.since.get_or_insert(event.wall);
         self.newest = self.newest.max(Some(event.wall));

@@ -36,6 +36,8 @@ pub struct History {
     latest: BTreeMap<i32, (Wall, i64)>,
     /// The highest offset that was read before a partition went back, for each partition that did.
     anew: BTreeMap<i32, i64>,
+    /// Whether the selection has changed, so that those positions do not hold for every group.
+    is_reselected: bool,
     groups: HashMap<Name, Box<GroupHistory>>,
     defaults: GroupDefaults,
     /// The session timeouts of groups with their own configuration, in milliseconds.
@@ -158,7 +160,9 @@ impl History {
             return;
         }
         let (partition, offset) = event.log;
-        if let Some(newest) = self.positions.insert(partition, offset).filter(|newest| offset <= *newest) {
+        if self.is_new_in_partition(event)
+            && let Some(newest) = self.positions.insert(partition, offset).filter(|newest| offset <= *newest)
+        {
             let anew = self.anew.entry(partition).or_insert(newest);
             *anew = newest.max(*anew);
             self.miss_latest(partition);
@@ -183,9 +187,30 @@ impl History {
         self.publish(out);
     }
 
-    /// Whether an event is new. The log may have gone back, so an offset that was read before can have a new event. It
-    /// is new if it is later than all others of its partition.
+    /// Whether an event is new.
     pub fn is_news(&self, event: &Event) -> bool {
+        // Its partition may have been read for other groups while this one was not selected.
+        let is_next = |group: &GroupHistory| group.offset < Some(event.log.1) && group.newest <= Some(event.wall);
+        self.is_new_in_partition(event)
+            || (self.is_reselected && self.groups.get(&event.group).is_none_or(|group| is_next(group)))
+    }
+
+    /// Notes that the selection has changed.
+    pub(crate) fn reselect(&mut self) {
+        self.is_reselected = true;
+    }
+
+    /// Notes that a group was not selected for a time, whose events up to `until` were not read afterwards.
+    pub(crate) fn skipped_while_deselected(&mut self, name: &Name, until: Wall) {
+        if let Some(group) = self.groups.get_mut(name) {
+            group.missing = Some((HistoryGap::Skipped, until));
+            self.changed.insert(name.clone());
+        }
+    }
+
+    /// The log may have gone back, so an offset that was read before can have a new event. It is new if it is later than
+    /// all others of its partition.
+    fn is_new_in_partition(&self, event: &Event) -> bool {
         let (partition, offset) = event.log;
         let Some((newest, (wall, at))) = self.positions.get(&partition).zip(self.latest.get(&partition)) else {
             return true;
@@ -277,7 +302,7 @@ impl History {
         self.add_of_cluster(GroupEvent { group: Name::default(), wall, log: None, what });
     }
 
-    /// Adds an event that belongs to no group.
+    /// Adds an event that belongs to no group, or to none that is watched.
     pub(crate) fn add_of_cluster(&mut self, event: GroupEvent) {
         self.publish(vec![event]);
     }
