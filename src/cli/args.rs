@@ -85,9 +85,6 @@ pub struct Args {
     /// If `-P` selects several profiles: the same command line with each of them, or why it has no meaning there.
     #[arg(skip)]
     pub(super) by_profile: Vec<(String, Result<Self, String>)>,
-    /// What was typed, for a dashboard that starts again with other groups.
-    #[arg(skip)]
-    pub(super) reselection: Option<crate::tui::Reselection>,
 }
 
 #[derive(Debug, Subcommand)]

@@ -58,17 +58,26 @@ pub async fn run(
 ) -> anyhow::Result<()> {
     let clock = Clock::start();
     let mut output = output::Output::start(out)?;
-    output.send(Frame::Hello(Hello {
+    let hello = Hello {
         format: FORMAT,
         version: env!("CARGO_PKG_VERSION").to_owned(),
         started: wall_now(),
         cluster: Name::new(settings.cluster()),
         ..Hello::default()
-    }));
+    };
+    output.send(Frame::Hello(hello.clone()));
     let mut asked = Asked { interval: Duration::from_millis(settings.interval_ms), settings, orders, on_screen: None };
     let ended = loop {
         let observed = async {
-            observe(kafka::connect(&asked.settings.properties)?, poll::open_log(), &mut asked, &output, clock).await
+            // The client outlasts a change of the selection, and so does its login.
+            let client = kafka::connect(&asked.settings.properties)?;
+            loop {
+                match observe(Arc::clone(&client), poll::open_log(), &mut asked, &output, clock).await? {
+                    End::Reselected => output.send(Frame::Hello(hello.clone())),
+                    End::OtherCluster(id) => break anyhow::Ok(Some(id)),
+                    End::Stopped => break Ok(None),
+                }
+            }
         };
         match observed.await {
             Ok(Some(id)) => {
@@ -100,14 +109,24 @@ struct Asked {
     on_screen: Option<Vec<Name>>,
 }
 
-/// Observes one cluster. Returns the id of another cluster if that one answers instead, and `None` at the end.
+/// Why [`observe`] has returned.
+#[derive(Debug)]
+enum End {
+    Stopped,
+    /// The cluster with this id answers instead.
+    OtherCluster(Name),
+    /// The settings have other groups now.
+    Reselected,
+}
+
+/// Observes one selection of groups in one cluster.
 async fn observe(
     client: Arc<dyn ClusterClient>,
     open_log: poll::OpenLog,
     asked: &mut Asked,
     output: &impl Sink,
     clock: Clock,
-) -> anyhow::Result<Option<Name>> {
+) -> anyhow::Result<End> {
     let settings = &asked.settings;
     let selection = Selection::new(settings)?;
     let errors = client.errors().clone();
@@ -127,7 +146,7 @@ async fn observe(
                 anyhow::bail!("{cause}");
             }
             if let Some(id) = poller.another_cluster() {
-                return Ok(Some(id));
+                return Ok(End::OtherCluster(id));
             }
             // Send events before the snapshot, so that a view of the snapshot includes them.
             let new_samples = send_events(&mut poller, output, clock);
@@ -145,7 +164,7 @@ async fn observe(
         }
         while let Some(partial) = poller.poll_late_groups().await {
             if let Some(id) = poller.another_cluster() {
-                return Ok(Some(id));
+                return Ok(End::OtherCluster(id));
             }
             past_samples += send_events(&mut poller, output, clock);
             output.send_snapshot(Extent::Partial, clock.now(), partial);
@@ -155,9 +174,9 @@ async fn observe(
         let wait = next_poll.map_or(Duration::from_secs(3600), |at| at.saturating_duration_since(Instant::now()));
         tokio::select! {
             () = tokio::time::sleep(wait) => {}
-            () = output.closed() => return Ok(None),
+            () = output.closed() => return Ok(End::Stopped),
             order = asked.orders.recv() => match order {
-                None | Some(Order::Stop) => return Ok(None),
+                None | Some(Order::Stop) => return Ok(End::Stopped),
                 Some(Order::PollNow) => forced = true,
                 Some(Order::OnScreen(groups)) => {
                     asked.on_screen.clone_from(&groups);
@@ -168,14 +187,17 @@ async fn observe(
                     poller.interval = asked.interval;
                     next_poll = (!asked.interval.is_zero()).then(Instant::now);
                 }
-                Some(Order::Settings(_)) => tracing::warn!("settings come once, as the first order: ignored"),
+                Some(Order::Settings(Settings { groups, resume, resume_of, .. })) => {
+                    asked.settings = Settings { groups, resume, resume_of, ..asked.settings.clone() };
+                    return Ok(End::Reselected);
+                }
             },
             problem = trouble.next(), if unreached => output.send(problem),
             () = poller.listen() => {}
             // Changes in the log are sent without waiting for the next poll.
             () = tokio::time::sleep(PUSH_AFTER), if has_delta => {
                 if let Some(id) = poller.another_cluster() {
-                    return Ok(Some(id));
+                    return Ok(End::OtherCluster(id));
                 }
                 past_samples += send_events(&mut poller, output, clock);
                 if let Some(body) = poller.late_delta() {

@@ -97,6 +97,7 @@ impl Output {
                 let mut bytes = Vec::new();
                 let encoded = match frame {
                     Outgoing::Snapshot(extent, snapshot) => frame::encode_snapshot(extent, &snapshot, &mut bytes),
+                    Outgoing::Other(Frame::Hello(hello)) => frame::encode_collector_hello(&hello, &mut bytes),
                     Outgoing::Other(frame) => frame::encode(&frame, &mut bytes),
                 };
                 if let Err(error) = encoded {

@@ -1,6 +1,7 @@
 //! Converts frames to bytes and back, without I/O.
 
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use super::budget::Budget;
@@ -40,6 +41,14 @@ pub(crate) enum Attachment {
     Limits,
 }
 
+/// The fields of a collector's hello that [`Hello`] lacks. Only its parent process needs them.
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+struct Capabilities {
+    /// It obeys a second [`Order::Settings`](super::Order::Settings).
+    reselects: bool,
+}
+
 #[derive(Debug, Error)]
 pub enum FrameError {
     #[error("this is not a stream of lagtop frames: it begins with \"{0}\"")]
@@ -67,6 +76,18 @@ pub fn encode(frame: &Frame, out: &mut Vec<u8>) -> Result<(), FrameError> {
         Frame::Interrupted(cause) => body(INTERRUPTED, cause, out),
         Frame::Past(past) => body(PAST, past, out),
     }
+}
+
+/// Appends a hello with the capabilities of this version's collector.
+pub(crate) fn encode_collector_hello(hello: &Hello, out: &mut Vec<u8>) -> Result<(), FrameError> {
+    #[derive(Serialize)]
+    struct CollectorHello<'a> {
+        #[serde(flatten)]
+        hello: &'a Hello,
+        #[serde(flatten)]
+        capabilities: Capabilities,
+    }
+    body(HELLO, &CollectorHello { hello, capabilities: Capabilities { reselects: true } }, out)
 }
 
 /// Whether a snapshot has everything, or only what changed.
@@ -114,6 +135,7 @@ pub struct Decoder {
     /// The number of bytes in the stream before `buffer`.
     before: u64,
     greeted: bool,
+    capabilities: Capabilities,
     /// The payloads of the last attachments.
     learned: Option<Vec<u8>>,
     limits: Option<Vec<u8>>,
@@ -148,7 +170,11 @@ impl Decoder {
             let Some(frame) = rest.get(..length) else { return Ok(None) };
             let (kind, payload) = (frame[0], &frame[1..]);
             let frame = match kind {
-                HELLO => Some(Frame::Hello(self.hello(payload)?)),
+                HELLO => {
+                    let hello = self.hello(payload)?;
+                    self.capabilities = self.read(payload)?;
+                    Some(Frame::Hello(hello))
+                }
                 FULL => Some(Frame::Full(self.snapshot(payload)?)),
                 PARTIAL => Some(Frame::Partial(self.snapshot(payload)?)),
                 EVENT => self.event(payload)?.map(Frame::Event),
@@ -184,6 +210,11 @@ impl Decoder {
             Attachment::Limits => &self.limits,
         };
         self.read(payload.as_deref()?).ok()
+    }
+
+    /// Whether the writer of the last hello can change its selection while it runs.
+    pub(crate) fn writer_reselects(&self) -> bool {
+        self.capabilities.reselects
     }
 
     /// Checks the end of the stream, which must be between two frames.

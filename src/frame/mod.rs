@@ -21,7 +21,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::model::{At, Event, Name, Past, Snapshot, Wall};
 
-pub(crate) use codec::{Attachment, Extent, encode_attachment, encode_snapshot};
+pub(crate) use codec::{Attachment, Extent, encode_attachment, encode_collector_hello, encode_snapshot};
 pub use codec::{Decoder, FrameError, encode};
 pub use order::{Order, Settings};
 pub use pseudonyms::Pseudonyms;

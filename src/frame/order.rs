@@ -11,7 +11,8 @@ use crate::model::Name;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Order {
-    /// The settings. They must be the first order, and come only once.
+    /// The settings. They must be the first order. Later ones change the selection: a collector takes their `groups`
+    /// and where to resume, says hello again, and starts over with the same connections. Up to 0.7.0 it ignores them.
     Settings(Settings),
     /// The new poll interval in milliseconds. With 0 the collector polls only on `PollNow`.
     Interval(u64),

@@ -242,7 +242,8 @@ impl Pseudonyms {
         let mut gone: Vec<Name> = std::mem::take(gone_groups).into_iter().collect();
         self.names("group", &mut gone);
         *gone_groups = gone.into_iter().collect();
-        for problem in problems.iter_mut().flatten() {
+        // The announcement of another selection has no names, and a reader knows it by its words.
+        for problem in problems.iter_mut().flatten().filter(|problem| !problem.is_reselection()) {
             let Problem { scope, missing, cause, remedy, lasting: _, since: _ } = problem;
             match scope {
                 Scope::Cluster | Scope::Broker(_) => {}

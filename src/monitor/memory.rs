@@ -35,6 +35,8 @@ pub(super) struct GroupMemory {
     pub lost_listeners: Vec<Name>,
     /// Where a backfill began.
     pub lived_since: Option<At>,
+    /// It had its first look under an earlier selection. A collector sends the past again for each new one.
+    pub predates_selection: bool,
     pub standing: VerdictSince,
     /// Its severity and verdict when its lags were last fresh.
     pub fresh_rank: Option<(Severity, Verdict)>,

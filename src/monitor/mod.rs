@@ -34,6 +34,7 @@ mod rebalances;
 mod refresh;
 mod rest;
 mod resume;
+mod selection;
 mod shared_causes;
 mod standing;
 mod succession;
@@ -48,11 +49,11 @@ use std::sync::Arc;
 
 use foldhash::HashMap;
 
-use crate::frame::{Frame, Gap, Level, Note, Stamped};
+use crate::frame::{Extent, Frame, Gap, Level, Note, Stamped};
 use crate::health::freshness::fresh_after;
 use crate::health::rebalances::{History, Reach, ReadAt};
 use crate::health::rule_book::RuleBook;
-use crate::model::{At, GroupPast, Name, NoPast, Past, Snapshot, Wall};
+use crate::model::{At, GroupPast, Name, NoPast, Past, Snapshot, Wall, What};
 use context::BuildContext;
 use group_facts::GroupTable;
 use memory::GroupMemory;
@@ -78,6 +79,7 @@ pub struct Monitor {
     memory: HashMap<Name, Box<GroupMemory>>,
     expired: succession::ExpiredGroups,
     unlisted: resume::Unlisted,
+    selection: selection::Selection,
     /// See [`Self::adopt_at`].
     to_adopt: Option<(At, Arc<SavedState>)>,
     shared_causes: shared_causes::SharedCauses,
@@ -174,6 +176,7 @@ impl Monitor {
             }
             Frame::Full(Stamped { at, mut body }) => {
                 self.compare_cluster(&body, at);
+                self.follow_selection(&mut body, Extent::Full, at);
                 self.groups.clear();
                 let groups = std::mem::take(&mut body.groups).into_iter();
                 self.groups.extend(groups.map(|(id, group)| (id, Box::new(group.into()))));
@@ -182,14 +185,18 @@ impl Monitor {
                 let all: BTreeSet<Name> = self.groups.keys().chain(self.memory.keys()).cloned().collect();
                 self.unwatched.clone_from(&all);
                 self.logs.take(&self.facts, self.facts.topics.keys(), self.preferences.keep);
-                if self.facts.progress.is_none_or(|progress| progress.all_seen) {
+                // The logs of deselected groups show how old their records are.
+                if self.facts.progress.is_none_or(|progress| progress.all_seen)
+                    && !self.selection.has_deselected_groups()
+                {
                     self.logs.tidy(&self.facts);
                 }
                 self.apply_history(at);
                 self.refresh(at, &all, None, on_group);
             }
-            Frame::Partial(Stamped { at, body }) => {
+            Frame::Partial(Stamped { at, mut body }) => {
                 self.compare_cluster(&body, at);
+                self.follow_selection(&mut body, Extent::Partial, at);
                 let mut touched = self.touched(&body);
                 let topics: BTreeSet<Name> = body.topics.keys().cloned().collect();
                 let read: BTreeSet<Name> = body.offsets.keys().chain(&topics).cloned().collect();
@@ -211,6 +218,9 @@ impl Monitor {
                 let wall = self.view.wall(at);
                 if self.history.is_news(&body) {
                     self.watch.event(&body, at, wall);
+                    if body.what == What::GroupGone {
+                        self.selection.forget_deleted(&body.group);
+                    }
                     self.unwatched.extend(self.groups.contains_key(&body.group).then(|| body.group.clone()));
                 }
                 self.history.event(&body, ReadAt { at, wall });
@@ -266,6 +276,7 @@ impl Monitor {
         let since = if let Feed::Stale { since, .. } = self.view.feed { since } else { at };
         self.view.now = self.view.now.max(at);
         self.view.feed = Feed::Stale { since, cause };
+        self.selection.is_interrupted = true;
     }
 
     /// Takes in the end of the source: a recording has ended, or a failure will not pass.
@@ -373,6 +384,7 @@ impl Monitor {
             ends_poll,
             expired: &mut self.expired,
             unlisted: &mut self.unlisted,
+            selection: &self.selection,
             shared_causes: &mut self.shared_causes,
             history,
             events: Vec::new(),
@@ -417,6 +429,7 @@ impl Monitor {
         self.polls.told(view.progress.polls, view.now, asked);
         if let (Reach::Unknown, Some(log)) = (self.reach, &facts.log) {
             self.reach = rebalances::reach(log, view.started);
+            self.check_returned_groups();
         }
     }
 

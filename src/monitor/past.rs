@@ -70,6 +70,10 @@ impl Backfill<'_> {
             return Vec::new();
         };
         let outage = missed.filter(|_| memory.tracker.has_had_outage(end, fresh));
+        // A second replay would only move the times of its incidents, and repeat its events.
+        if memory.predates_selection && outage.is_none() {
+            return Vec::new();
+        }
         let replaying = memory.tracker.for_replay();
         let watched = std::mem::replace(&mut memory.tracker, replaying);
         let seen = outage.map(|outage| {

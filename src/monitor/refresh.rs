@@ -19,6 +19,7 @@ use super::plan::HeldFigures;
 use super::rebalances::{self, Polls};
 use super::rest::{self, Rest, TopicCache};
 use super::resume::Unlisted;
+use super::selection::Selection;
 use super::shared_causes::SharedCauses;
 use super::succession::ExpiredGroups;
 use super::view::{GroupView, View};
@@ -47,6 +48,7 @@ pub(super) struct Refresh<'a> {
     pub ends_poll: bool,
     pub expired: &'a mut ExpiredGroups,
     pub unlisted: &'a mut Unlisted,
+    pub selection: &'a Selection,
     pub shared_causes: &'a mut SharedCauses,
     pub history: &'a mut History,
     /// The events that the verdicts of this pass have caused.
@@ -101,6 +103,9 @@ impl Refresh<'_> {
                 let view = updated.unwrap_or_else(|| self.rebuild(id, group, before, memory));
                 on_group(&view);
                 groups.push(view);
+                continue;
+            }
+            if self.selection.is_deselected(id) {
                 continue;
             }
             // A new collector knows no groups until it has listed them. Their incidents must outlast that.

@@ -39,6 +39,8 @@ pub(crate) struct SavedState {
 pub(super) struct Unlisted {
     /// The states of all clusters, until one has answered.
     candidates: Option<Arc<Vec<SavedState>>>,
+    /// The same for the groups outside the first selection, until that changes.
+    unselected: Option<Arc<Vec<SavedState>>>,
     /// On a live cluster, an entry from the future only shows that a clock is wrong.
     is_live: bool,
     /// The groups whose entries are later than the recording's beginning. This run knows less of them than the file does.
@@ -59,10 +61,16 @@ impl Unlisted {
         }
     }
 
-    fn take_awaited(&mut self, cluster_id: Option<&Name>) -> Option<Arc<SavedState>> {
+    fn take_awaited(&mut self, cluster_id: Option<&Name>, is_reselected: bool) -> Option<Arc<SavedState>> {
         let is_own = |state: &SavedState| state.cluster_id.as_ref() == cluster_id;
-        let of_file = self.candidates.take().and_then(|all| Arc::unwrap_or_clone(all).into_iter().find(is_own));
-        self.awaited.take().filter(|state| is_own(state)).or(of_file.map(Arc::new))
+        let own = |all: Arc<Vec<SavedState>>| Arc::unwrap_or_clone(all).into_iter().find(is_own);
+        let of_file = self.candidates.take().and_then(own);
+        let awaited = self.awaited.take().filter(|state| is_own(state)).or(of_file.map(Arc::new));
+        if is_reselected && let Some(mut all) = self.unselected.take().and_then(own) {
+            all.groups.extend(awaited.into_iter().flat_map(|state| Arc::unwrap_or_clone(state).groups));
+            return Some(Arc::new(all));
+        }
+        awaited
     }
 
     fn add_vanished(&mut self, id: &Name, mut saved: SavedGroup, now: Wall) {
@@ -80,6 +88,12 @@ impl Monitor {
     /// that was critical and is not listed counts as vanished.
     pub(crate) fn resuming_any(mut self, states: Vec<SavedState>, is_live: bool) -> Self {
         (self.unlisted.candidates, self.unlisted.is_live) = (Some(Arc::new(states)), is_live);
+        self
+    }
+
+    /// The same monitor with the saved groups that a later selection may add.
+    pub(crate) fn with_unselected(mut self, states: Vec<SavedState>) -> Self {
+        self.unlisted.unselected = Some(Arc::new(states));
         self
     }
 
@@ -144,7 +158,7 @@ impl Monitor {
         if let Some(cluster) = &self.facts.cluster
             // The first snapshots may have the brokers, but no id yet.
             && (cluster.id.is_some() || self.has_seen_all())
-            && let Some(awaited) = self.unlisted.take_awaited(cluster.id.as_ref())
+            && let Some(awaited) = self.unlisted.take_awaited(cluster.id.as_ref(), self.selection.has_changed())
         {
             let mut awaited = Arc::unwrap_or_clone(awaited);
             let Unlisted { is_live, from_future, .. } = &mut self.unlisted;
@@ -154,7 +168,11 @@ impl Monitor {
                 !is_later && !saved.is_expired(now)
             });
             appeared.extend(take_if(&mut awaited.groups, |id| self.groups.contains_key(id)));
-            if self.has_seen_all() && self.facts.listing.is_some_and(|listing| listing.complete) {
+            // Once the selection has changed, a group that is not listed may just be outside it.
+            if self.has_seen_all()
+                && self.facts.listing.is_some_and(|listing| listing.complete)
+                && !self.selection.has_changed()
+            {
                 for (id, saved) in awaited.groups.into_iter().filter(|(_, saved)| has_vanished(saved, now)) {
                     self.unlisted.add_vanished(&id, saved, now);
                 }

@@ -64,6 +64,13 @@ impl SharedCauses {
         group.set_shared_cause(self.of_groups.get(&group.id).cloned());
     }
 
+    /// Drops the causes of groups that are no longer watched, without the event that says that they are over.
+    pub(super) fn forget_causes_of(&mut self, groups: &BTreeSet<Name>) {
+        for cause in groups.iter().filter_map(|id| self.of_groups.get(id)) {
+            self.known.retain(|known| !cause.continues(&known.cause));
+        }
+    }
+
     /// How many other groups got into trouble in the same minute as this one, and when the first of them did.
     pub(super) fn others_in_same_minute(&self, id: &Name) -> Option<(usize, At)> {
         let onset = self.symptoms.get(id)?.onset?;

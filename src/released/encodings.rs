@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use crate::health::rebalances::GroupEventKind;
 use crate::health::verdict::Remark;
+use crate::model::{At, Name, Problem, Scope};
 
 impl Remark {
     /// The remark that no records have arrived for this long. A released enum gets no new variant.
@@ -22,7 +23,19 @@ impl Remark {
 /// How the subject of a shared cause's event begins, at the start of the cause and at its end. No topic has such a name.
 const SHARED_CAUSE: [&str; 2] = ["shared cause ", "end of shared cause "];
 
+/// The subject of the event for a group that has left the selection. No topic has such a name.
+const LEFT_SELECTION: &str = "left the selection";
+
 impl GroupEventKind {
+    /// The group has left the selection. This is a `Metadata` event with a reserved subject, too.
+    pub(crate) fn unwatched() -> Self {
+        Self::Metadata { subject: LEFT_SELECTION.into(), text: "no longer watched".to_owned() }
+    }
+
+    pub(crate) fn is_unwatched(&self) -> bool {
+        matches!(self, Self::Metadata { subject, .. } if subject.raw() == LEFT_SELECTION)
+    }
+
     /// The start or the end of a shared cause. This enum is released and cannot grow, so it is a `Metadata` event with a
     /// reserved subject.
     pub(crate) fn of_shared_cause(name: &str, text: &str, has_ended: bool) -> Self {
@@ -37,5 +50,27 @@ impl GroupEventKind {
             .into_iter()
             .zip([false, true])
             .find_map(|(head, end)| Some((subject.raw().strip_prefix(head)?, end)))
+    }
+}
+
+/// What the problem lacks that announces another selection.
+const DESELECTED_GROUPS: &str = "data of groups that left the selection";
+
+impl Problem {
+    /// Announces that the selection of groups changed at this time. As a problem, it is repeated in every full snapshot,
+    /// outlasts the merging of snapshots, and is shown by older readers.
+    pub(crate) fn reselection(since: At) -> Self {
+        Self {
+            scope: Scope::Cluster,
+            missing: DESELECTED_GROUPS.into(),
+            cause: Name::new("they are no longer watched"),
+            remedy: None,
+            lasting: false,
+            since,
+        }
+    }
+
+    pub(crate) fn is_reselection(&self) -> bool {
+        self.missing.text() == DESELECTED_GROUPS
     }
 }

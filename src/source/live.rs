@@ -9,9 +9,11 @@ use std::time::{Duration, Instant};
 use tokio::io::{AsyncBufRead, AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::process::{Child, ChildStdin, ChildStdout, Command};
 use tokio::sync::mpsc;
+use tokio::task::JoinHandle;
 
 use super::backoff::Backoff;
 use super::keyboard::{Keyboard, Refusal};
+use super::reselection::Reselection;
 use super::watchdog::{POLL_TIMEOUT, Watchdog};
 use super::{Input, Source};
 use crate::clock::Clock;
@@ -47,10 +49,18 @@ pub(crate) async fn start_before_dashboard(launch: Launch) -> Source {
 fn start_with(launch: Launch, keyboard: Keyboard) -> Source {
     let (inputs, receiver) = mpsc::channel(64);
     let (orders, order_receiver) = mpsc::channel(64);
-    let clock = Clock::start();
-    tokio::spawn(
-        Keeper { launch, inputs, orders: order_receiver, clock, on_screen: None, greeted: false, keyboard }.run(),
-    );
+    let (clock, reselection) = (Clock::start(), Reselection::new(launch.settings.groups.clone()));
+    let keeper = Keeper {
+        launch,
+        inputs,
+        orders: order_receiver,
+        clock,
+        on_screen: None,
+        greeted: false,
+        keyboard,
+        reselection,
+    };
+    tokio::spawn(keeper.run());
     Source { inputs: receiver, orders }
 }
 
@@ -65,6 +75,8 @@ enum Death {
     Final(Name),
     /// A new one may work.
     Lost(Name),
+    /// This one has taken its place.
+    Replaced(Box<Process>),
 }
 
 /// Why the exchange with a collector ended.
@@ -75,6 +87,18 @@ enum End {
     Closed(Option<Name>),
     /// The collector has sent nothing, or has taken no order, for this long.
     Silent(Duration),
+    /// This one has answered, with another selection.
+    Replaced(Box<Process>),
+}
+
+/// A collector that has got its first orders.
+struct Process {
+    child: Child,
+    stdin: ChildStdin,
+    stdout: BufReader<ChildStdout>,
+    last_words: JoinHandle<Vec<String>>,
+    /// When it was started, by the source's clock.
+    offset: At,
 }
 
 struct Keeper {
@@ -86,6 +110,7 @@ struct Keeper {
     on_screen: Option<Vec<Name>>,
     greeted: bool,
     keyboard: Keyboard,
+    reselection: Reselection,
 }
 
 impl Keeper {
@@ -94,11 +119,15 @@ impl Keeper {
     }
 
     async fn run(mut self) {
-        let mut backoff = Backoff::default();
+        let (mut backoff, mut successor) = (Backoff::default(), None);
         loop {
             let started = Instant::now();
-            let death = match self.spawn() {
-                Ok(child) => self.attend(child).await,
+            let process = match successor.take() {
+                Some(process) => Ok(process),
+                None => self.start_collector().await,
+            };
+            let death = match process {
+                Ok(process) => self.attend(process).await,
                 Err(error) => {
                     let program = self.launch.command.first().map(String::as_str).unwrap_or_default();
                     let text = format!("cannot start collector \"{}\": {error}", name::safe(program));
@@ -108,6 +137,7 @@ impl Keeper {
             self.keyboard.take_back();
             match death {
                 Death::Unwanted => return,
+                Death::Replaced(process) => successor = Some(*process),
                 Death::Final(cause) => {
                     let _ = self.inputs.send(Input::Ended { failure: Some(cause) }).await;
                     return;
@@ -158,7 +188,8 @@ impl Keeper {
         match order {
             Order::Interval(millis) => self.launch.settings.interval_ms = *millis,
             Order::OnScreen(groups) => self.on_screen.clone_from(groups),
-            Order::Settings(_) | Order::PollNow | Order::Stop => {}
+            Order::Settings(settings) => self.launch.settings.groups.clone_from(&settings.groups),
+            Order::PollNow | Order::Stop => {}
         }
     }
 
@@ -176,12 +207,12 @@ impl Keeper {
         }
     }
 
-    /// Talks to one collector until it ends.
-    async fn attend(&mut self, mut child: Child) -> Death {
-        let (Some(mut stdin), Some(mut stdout), Some(stderr)) =
+    async fn start_collector(&mut self) -> std::io::Result<Process> {
+        let mut child = self.spawn()?;
+        let (Some(mut stdin), Some(stdout), Some(stderr)) =
             (child.stdin.take(), child.stdout.take(), child.stderr.take())
         else {
-            return Death::Lost(Name::new("the collector has no pipes"));
+            return Err(std::io::Error::other("it has no pipes"));
         };
         let last_words = tokio::spawn(listen(stderr, self.keyboard.clone()));
         let offset = self.now();
@@ -191,12 +222,19 @@ impl Keeper {
                 break;
             }
         }
+        self.reselection.expect_hello(&self.launch.settings.groups);
+        Ok(Process { child, stdin, stdout: BufReader::new(stdout), last_words, offset })
+    }
+
+    /// Talks to one collector until it ends.
+    async fn attend(&mut self, Process { child, mut stdin, mut stdout, last_words, offset }: Process) -> Death {
         let end = self.relay(&mut stdin, &mut stdout, offset).await;
         drop(stdin);
         drop(stdout);
         let status = reap(child, if matches!(end, End::Closed(_)) { Duration::from_secs(2) } else { GRACE }).await;
         match end {
             End::Unwanted => return Death::Unwanted,
+            End::Replaced(process) => return Death::Replaced(process),
             End::Closed(Some(cause)) => return Death::Final(cause),
             End::Silent(silence) => {
                 let cause = format!("the collector was silent for {}, so lagtop replaces it", duration(silence));
@@ -226,12 +264,17 @@ impl Keeper {
     }
 
     /// Passes on frames and orders until one side ends.
-    async fn relay(&mut self, stdin: &mut ChildStdin, stdout: &mut ChildStdout, offset: At) -> End {
+    async fn relay(&mut self, stdin: &mut ChildStdin, stdout: &mut BufReader<ChildStdout>, offset: At) -> End {
         let mut decoder = Decoder::default();
         let mut buffer = vec![0; 64 << 10];
         let mut watchdog = Watchdog::new(Duration::from_millis(self.launch.settings.interval_ms));
         let mut fatal = None;
         loop {
+            if self.reselection.is_due(&self.launch.settings.groups)
+                && let Some(end) = self.reselect(stdin, decoder.writer_reselects()).await
+            {
+                return end;
+            }
             tokio::select! {
                 read = stdout.read(&mut buffer) => {
                     let Ok(length @ 1..) = read else { return End::Closed(fatal) };
@@ -254,6 +297,34 @@ impl Keeper {
                 silence = watchdog.expired(), if !self.keyboard.is_lent() => return End::Silent(silence),
             }
         }
+    }
+
+    /// Orders the wanted selection. Returns how the exchange with this collector ends, if it does.
+    async fn reselect(&mut self, stdin: &mut ChildStdin, collector_reselects: bool) -> Option<End> {
+        if collector_reselects {
+            self.reselection.expect_hello(&self.launch.settings.groups);
+            let order = Order::Settings(self.launch.settings.clone());
+            return tokio::time::timeout(POLL_TIMEOUT, write(stdin, &order))
+                .await
+                .is_err()
+                .then_some(End::Silent(POLL_TIMEOUT));
+        }
+        // An older collector must be replaced. It runs until the next one answers, whose login may need a password.
+        if let Ok(mut successor) = self.start_collector().await {
+            let has_answered = tokio::select! {
+                output = successor.stdout.fill_buf() => output.is_ok_and(|bytes| !bytes.is_empty()),
+                () = tokio::time::sleep(POLL_TIMEOUT) => false,
+                () = self.inputs.closed() => return Some(End::Unwanted),
+            };
+            if has_answered {
+                return Some(End::Replaced(Box::new(successor)));
+            }
+        }
+        tracing::warn!(
+            "the selection is unchanged: this collector's lagtop needs a second login for that, which failed; upgrade it, or use ssh-agent"
+        );
+        self.launch.settings.groups = self.reselection.cancel();
+        None
     }
 
     /// Passes on all complete frames. Returns the cause if one of them says that the collector cannot go on.
@@ -284,7 +355,10 @@ impl Keeper {
             }
             // From the collector's clock to the source's.
             frame.shift(offset.since(At::default()));
-            self.inputs.send(Input::Frame(frame)).await.map_err(|_| End::Unwanted)?;
+            let announcement = self.reselection.announce_in(&mut frame);
+            for frame in [frame].into_iter().chain(announcement) {
+                self.inputs.send(Input::Frame(frame)).await.map_err(|_| End::Unwanted)?;
+            }
         }
     }
 
@@ -292,7 +366,8 @@ impl Keeper {
     async fn pass_order(&mut self, order: Option<Order>, stdin: &mut ChildStdin) -> bool {
         let Some(order) = order else { return false };
         self.remember(&order);
-        if write(stdin, &order).await.is_err() {
+        // `reselect` passes on a new selection when the collector is ready for it.
+        if !matches!(order, Order::Settings(_)) && write(stdin, &order).await.is_err() {
             // The pipe is broken, so the stream ends next.
             tracing::debug!("an order did not reach the collector");
         }
@@ -374,40 +449,4 @@ fn obituary(status: Option<ExitStatus>, words: &[String]) -> Name {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::frame::{FORMAT, Hello, encode};
-    use crate::source::availability::Availability;
-
-    #[tokio::test]
-    async fn a_frozen_collector_is_replaced_and_the_user_is_told() {
-        let (file, mut hello) = (tempfile::NamedTempFile::new().unwrap(), Vec::new());
-        encode(&Frame::Hello(Hello { format: FORMAT, ..Hello::default() }), &mut hello).unwrap();
-        std::fs::write(&file, hello).unwrap();
-        let command = ["sh", "-c", "cat \"$0\"; kill -STOP $$", &file.path().to_string_lossy()].map(str::to_owned);
-        let mut source = start(Launch { command: command.into(), hide: Vec::new(), settings: Settings::default() });
-        let mut next = async || match tokio::time::timeout(Duration::from_secs(600), source.inputs.recv()).await {
-            Ok(Some(Input::Frame(frame))) => frame,
-            other => panic!("{other:?}"),
-        };
-        assert!(matches!(next().await, Frame::Hello(_)));
-        tokio::time::pause();
-        let message = Availability::default().observe(&next().await).unwrap().to_string();
-        assert!(message.ends_with("the collector was silent for 1m30s, so lagtop replaces it"), "{message}");
-        tokio::time::resume();
-        while !matches!(next().await, Frame::Hello(_)) {}
-        source.end().await;
-    }
-
-    #[tokio::test]
-    async fn a_line_without_end_takes_little_memory() {
-        let endless = tokio::io::repeat(b'x').take(100 << 20);
-        let mut said = BufReader::new(std::io::Cursor::new(b"one\n\ntwo\n".to_vec()).chain(endless));
-        for expected in ["one", "", "two"] {
-            assert_eq!(next_line(&mut said).await.as_deref(), Some(expected.as_bytes()));
-        }
-        let last = next_line(&mut said).await.unwrap();
-        assert_eq!((last.len(), last.capacity() <= 2 * LONGEST_LINE), (LONGEST_LINE, true));
-        assert_eq!(next_line(&mut said).await, None);
-    }
-}
+mod tests;

@@ -7,6 +7,7 @@ pub mod demo;
 mod keyboard;
 pub mod live;
 pub mod recording;
+mod reselection;
 mod watchdog;
 
 use std::time::Duration;

@@ -36,6 +36,10 @@ impl Watchdog {
     }
 
     pub(super) fn observe_frame(&mut self, frame: &Frame) {
+        // A collector starts over for another selection.
+        if matches!(frame, Frame::Hello(_)) {
+            *self = Self::new(self.interval);
+        }
         if matches!(frame, Frame::Full(snapshot) | Frame::Partial(snapshot) if snapshot.body.progress.is_some()) {
             (self.has_polled, self.awaits_poll) = (true, false);
         }

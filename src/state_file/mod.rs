@@ -53,7 +53,10 @@ impl StateFile {
         warn: Warn,
     ) -> (Self, Monitor) {
         let mut store = Store::open(path, scope, warn);
-        let monitor = monitor.resuming_any(store.entries.selected(is_selected), store.entries.scope.is_live);
+        let mut monitor = monitor.resuming_any(store.entries.selected(&is_selected), store.entries.scope.is_live);
+        if store.entries.scope.is_live {
+            monitor = monitor.with_unselected(store.entries.selected(|id| !is_selected(id)));
+        }
         let lost_until = store.lost_until();
         let (states, received) = mpsc::sync_channel::<SavedState>(1);
         let (running, ended) = mpsc::channel::<()>();

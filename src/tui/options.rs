@@ -63,7 +63,7 @@ pub struct Profile {
 /// How the dashboard ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Exit {
-    /// The user chose another profile or other groups: lagtop starts again with these arguments.
+    /// The user chose another profile: lagtop starts again with these arguments.
     Again(Vec<OsString>),
     /// The user quit.
     Quit,

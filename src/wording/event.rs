@@ -167,6 +167,7 @@ pub(crate) fn kind(what: &GroupEventKind) -> &'static str {
         GroupEventKind::Skipped { .. } => "skipped",
         GroupEventKind::Verdict { .. } => "verdict",
         GroupEventKind::TopicLeft { .. } => "topic left",
+        unwatched if unwatched.is_unwatched() => "unwatched",
         GroupEventKind::Metadata { .. } => "topic",
         GroupEventKind::OtherCluster { .. } => "other cluster",
     }

@@ -8,6 +8,7 @@ use crate::cli::connection::Connection;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
 use crate::cli::terminal::{deck, finish, screen, show_several, warn_on_screen};
+use crate::collector::matchers;
 use crate::journal::Journal;
 use crate::model::Name;
 use crate::source::live;
@@ -38,10 +39,8 @@ pub(in crate::cli) fn run(
         let _inside = runtime.enter();
         sources::for_dashboard(settings, launch)()
     };
-    let mut reselection = args.reselection.clone();
-    if let Some(reselection) = &mut reselection {
-        reselection.groups.clone_from(&settings.watch.groups);
-    }
+    let is_valid = |patterns: &str| matchers(&[patterns.to_owned()]).is_ok();
+    let reselection = Some(tui::Reselection::new(settings.watch.groups.clone(), is_valid));
     let watched = tui::Watched { reselection, ..tui::Watched::only(source, deck, monitor, &options) };
     finish(runtime, vec![watched], None, options)
 }

@@ -57,9 +57,8 @@ impl Args {
     /// The arguments as typed, completed from the environment and the configuration file. Ends the program where clap
     /// does: with help, or with an error of its own.
     pub fn read(words: Vec<OsString>) -> Result<Self, UsageError> {
-        let reselection = Some(tui::Reselection::of(&words));
         let resolved = resolve(words.clone(), &|name| std::env::var_os(name));
-        resolved.map(|args| Self { reselection, ..args }).map_err(|error| match error {
+        resolved.map_err(|error| match error {
             // clap's exit code 2 would mean CRITICAL in `check`.
             ResolveError::Clap(error) => {
                 if !(error.use_stderr() && is_check(words)) {

@@ -357,6 +357,7 @@ impl GroupEventKind {
     pub fn name(&self) -> &'static str {
         match self {
             _ if self.shared_cause().is_some() => "shared_cause",
+            _ if self.is_unwatched() => "unwatched",
             Self::Rebalance(_) => "rebalance",
             Self::Created => "created",
             Self::Deleted => "deleted",
@@ -398,7 +399,7 @@ impl fmt::Display for GroupEventKind {
             Self::Skipped { cause, partitions, records, topic, partition } => {
                 write!(f, "{topic}-{partition}{}: {}", and_more(partitions - 1), cause.describe((*records).into()))
             }
-            Self::Metadata { text, .. } if self.is_of_cluster() => f.write_str(text),
+            Self::Metadata { text, .. } if self.is_of_cluster() || self.is_unwatched() => f.write_str(text),
             Self::Metadata { subject, text } => write!(f, "{subject}: {text}"),
             Self::TopicLeft { topic } => write!(f, "no member subscribes to {topic} any more"),
             Self::CommitsBack { partitions, records, topic, partition, from, to } => {

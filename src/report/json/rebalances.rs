@@ -466,6 +466,7 @@ pub(super) fn figures(what: &GroupEventKind) -> Map<String, Value> {
         GroupEventKind::StaticAway(gone) => json!({ "who": who(gone) }),
         GroupEventKind::StaticRestarted(back) => json!({ "who": back.as_deref().map(who) }),
         GroupEventKind::TopicLeft { topic } => json!({ "topic": topic }),
+        _ if what.is_unwatched() => Value::Null,
         GroupEventKind::Metadata { subject, .. } => match what.shared_cause() {
             Some((cause, ended)) => json!({ "cause": cause, "ended": ended }),
             None => json!({ "subject": subject }),

@@ -15,11 +15,16 @@ use crate::tui::layout::{self, GroupAreas};
 use crate::tui::state::{Freshness, State, Tab};
 use crate::wording::rebalance;
 
+fn has_left_selection(state: &State, id: &Name) -> bool {
+    state.view.events.iter().find(|event| event.group == *id).is_some_and(|newest| newest.what.is_unwatched())
+}
+
 /// Draws the screen of the open group.
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, tab: Tab, id: &Name) {
     let Some(group) = state.group(id) else {
         let gone = match state.freshness() {
             Freshness::Connecting => format!("Connecting to {} ...", state.cluster()),
+            _ if has_left_selection(state, id) => format!("The group {id} is no longer watched."),
             _ => format!("The group {id} is no longer listed."),
         };
         let room = Panel::titled(id.to_string()).draw(canvas, area);

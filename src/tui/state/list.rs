@@ -168,6 +168,10 @@ impl<K: Ord + Clone> List<K> {
         self.rows.len() == rows.len() && self.rows.iter().all(|(key, index)| keys.get(index) == Some(&key))
     }
 
+    pub(in crate::tui) fn contains(&self, key: &K) -> bool {
+        self.rows.iter().any(|(known, _)| known == key)
+    }
+
     /// Selects the row with this identity, or the first row if there is none.
     pub fn select_key(&mut self, key: &K) {
         self.first = false;

@@ -206,25 +206,23 @@ fn asked(text: &str) -> Option<(u32, Entry)> {
 /// `watch GLOBS` replaces the selection. `group NAME` offers to add a group, below the watched ones that match.
 fn other_groups(state: &State, text: &str, wanted: &[String]) -> Option<(u32, Entry)> {
     let selection = state.reselection.as_ref()?;
-    let entry = |words: &str, help: &str, arguments| Entry {
+    let entry = |words: &str, help: &str, run| Entry {
         words: words.to_owned(),
         help: help.to_owned(),
         key: String::new(),
-        run: Run::Again(arguments),
+        run,
     };
     let text = text.trim();
     match text.split_once(' ').map(|(command, value)| (command, value.trim())) {
-        // A bad glob would end the new process at once.
-        Some(("watch" | "group", pattern)) if globset::Glob::new(pattern).is_err() => None,
-        Some(("watch", patterns)) => {
-            Some((u32::MAX, entry(text, "start again with only these groups", selection.only([patterns]))))
-        }
+        Some(("watch" | "group", patterns)) if !(selection.is_valid)(patterns) => None,
+        Some(("watch", patterns)) => Some((u32::MAX, entry(text, "watch only these groups", Run::watch(patterns)))),
         Some(("group", id)) if state.view.group(&Name::new(id)).is_none() => {
-            Some((0, entry(text, "not watched: start again with it, too", selection.adding(id)?)))
+            selection.adding(id)?;
+            Some((0, entry(text, "not watched: add it to the selection", Run::OpenGroup(Name::new(id)))))
         }
         _ => {
-            let help = "start again with all groups, or those that you name";
-            Some((fits("watch *", help, wanted)?, entry("watch *", help, selection.only(["*"]))))
+            let help = "watch all groups, or those that you name";
+            Some((fits("watch *", help, wanted)?, entry("watch *", help, Run::watch("*"))))
         }
     }
 }

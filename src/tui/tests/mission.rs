@@ -129,19 +129,6 @@ fn a_sort_mark_means_that_the_rows_are_in_that_order() {
 }
 
 #[test]
-fn the_palette_offers_to_watch_a_group_outside_the_selection() {
-    let mut bench = Bench::new((80, 24));
-    let mut selection = crate::tui::Reselection::default();
-    selection.groups = vec!["billing".to_owned()];
-    bench.state.reselection = Some(selection);
-    bench.press(":group click-app");
-    bench.assert_shows(&["not watched"]);
-    assert_eq!(bench.key(Key::Enter), [Effect::Again(vec!["--group=billing".into(), "--group=click-app".into()])]);
-    bench.press(":watch a*,b");
-    assert_eq!(bench.key(Key::Enter), [Effect::Again(vec!["--group=a*,b".into()])]);
-}
-
-#[test]
 fn y_copies_no_plan_while_another_row_is_marked() {
     let mut bench = recorded("many-groups/real-names", "05:12:35", "prod.search.catalog-indexer.v4", (120, 40));
     bench.assert_shows(&["▶ leave it", "if lag-balanced"]);

@@ -14,6 +14,7 @@ mod mission;
 mod packed;
 mod prepared;
 mod real_names;
+mod selection;
 mod sizes;
 mod streaming;
 mod tabs;

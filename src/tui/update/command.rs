@@ -13,15 +13,18 @@ use crate::tui::state::narration::Narration;
 use crate::tui::state::palette::{INTERVALS, Palette, Run};
 use crate::tui::state::{Focus, Page, Screen, State, Tab};
 use crate::tui::update::go::{
-    back, follow_caption, leave_to_groups, open, open_breakdown, open_group, open_rebalances, open_screen,
-    open_selected, show, show_metadata, switch_tab,
+    back, follow_caption, leave_to_groups, open_breakdown, open_group, open_rebalances, open_screen, open_selected,
+    show, show_metadata, switch_tab,
 };
-use crate::tui::update::{Effect, adopt, arrange, travel};
+use crate::tui::update::{Effect, adopt, arrange, selection, travel};
 
 use crate::wording::figures::{self, plural};
 
 /// Runs the action of a palette line.
 pub(super) fn run(state: &mut State, run: Run, effects: &mut Vec<Effect>) {
+    if let Some(patterns) = run.watched_patterns() {
+        return selection::watch(state, vec![patterns.to_owned()], effects);
+    }
     match run {
         Run::Command(command) => obey(state, command, effects),
         Run::Again(arguments) => effects.push(Effect::Again(arguments)),
@@ -53,11 +56,7 @@ pub(super) fn run(state: &mut State, run: Run, effects: &mut Vec<Effect>) {
             }
             state.columns.page = 0;
         }
-        Run::OpenGroup(id) => {
-            state.page = None;
-            leave_to_groups(state);
-            open(state, id);
-        }
+        Run::OpenGroup(id) => selection::go_to_group(state, id, effects),
         Run::Filter(text) => {
             state.page = None;
             // This filter is for the list of groups.

@@ -4,6 +4,7 @@
 pub(super) mod clusters;
 mod command;
 mod go;
+mod selection;
 mod travel;
 mod typed;
 
@@ -69,9 +70,11 @@ pub fn update(state: &mut State, action: Action, now: Duration) -> Vec<Effect> {
     let open_tab = |state: &State| state.tab().map(|(tab, id)| (tab, id.clone()));
     let (before, tab_before) = (state.screen().clone(), open_tab(state));
     let mut effects = Vec::new();
-    if matches!(action, Action::Key(_) | Action::Paste(_) | Action::Mouse(_)) && state.narration == Narration::Followed
-    {
-        state.narration = Narration::Shown;
+    if matches!(action, Action::Key(_) | Action::Paste(_) | Action::Mouse(_)) {
+        selection::stop_awaiting(state);
+        if state.narration == Narration::Followed {
+            state.narration = Narration::Shown;
+        }
     }
     match action {
         Action::Key(key) => typed::press(state, key, &mut effects),
@@ -128,6 +131,7 @@ fn adopt(state: &mut State, view: View) {
     state.foresee_again();
     state.update_tab();
     arrange(state, true);
+    selection::open_awaited(state);
     if is_said && state.narration == Narration::Followed {
         go::follow_caption(state);
     }
