@@ -169,3 +169,31 @@ fn the_review_of_the_showcase_has_the_cure_and_the_whole_time_of_catching_up() {
         assert!(review.contains(expected), "{expected}: {review}");
     }
 }
+
+/// Release 0.7.0 started again for `:watch`, and continued the recording without announcing the new selection.
+#[test]
+#[ignore = "long: replays whole recordings"]
+fn a_group_that_left_the_selection_has_an_open_incident_and_is_not_deleted() {
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/restarted-selection.lagtop");
+    let review = run(&mut command(&["report", file, "--utc", "--to", "08:11:12", "--format", "markdown"])).out;
+    for id in ["tickets", "ledger"] {
+        let row = review.lines().find(|row| row.starts_with(&format!("| {id} |"))).unwrap();
+        assert!(row.ends_with("| still open, no longer watched |"), "{review}");
+        assert!(review.contains(&format!("{id} was no longer watched after 08:11:00.")), "{review}");
+    }
+    assert!(!review.contains("Over at"), "{review}");
+    let events = run(&mut command(&["events", file, "--utc"])).out;
+    assert!(events.contains("08:11:02 UTC  ledger  unwatched  no longer watched"), "{events}");
+    assert!(!events.lines().any(|line| line.contains(" 08:11:02 ") && line.contains("deleted")), "{events}");
+}
+
+#[test]
+fn an_announced_selection_is_an_event_and_no_problem() {
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/reselected-1.lagtop");
+    let review = report(file, &["--group", "ledger", "--format", "markdown"]);
+    assert!(review.contains("| still open, no longer watched |") && !review.contains("cluster: no"), "{review}");
+    assert_eq!(review.matches("- ledger was not watched from").count(), 2, "{review}");
+    let events = run(&mut command(&["events", file, "--format", "json"])).out;
+    let count = |name: &str| events.matches(&format!(r#""event":"{name}""#)).count();
+    assert_eq!([count("unwatched"), count("deleted")], [6, 0], "{events}");
+}

@@ -71,6 +71,9 @@ impl Incident {
             format!("from {}", self.time(episode.began))
         };
         let end = match episode.end {
+            None if story.is_unwatched() => {
+                format!("Still open, but no longer watched after {}", self.time(story.last.at))
+            }
             None => format!("{} at the end", story.last.group.judgement.verdict),
             Some(End::Recovered | End::Vanished) => {
                 format!("Over at {}: {}", self.time(episode.until()), self.ending(story, episode))

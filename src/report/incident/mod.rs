@@ -94,7 +94,13 @@ pub(crate) fn review_among(
             let story = all.entry(group.id.clone()).or_insert_with(|| Story::new(view.now, group, started));
             story.look(monitor, view.now, group);
         }
-        all.values_mut().filter(|story| story.last.at < view.now).for_each(|story| story.episodes.vanish());
+        for story in all.values_mut().filter(|story| story.last.at < view.now) {
+            if monitor.is_deselected(&story.id) {
+                story.leave_selection();
+            } else {
+                story.episodes.vanish();
+            }
+        }
         if all.len() > view.groups.len() && !Arc::ptr_eq(&view.events, &last.events) {
             let deletions = view.events.iter().filter(|event| matches!(event.what, GroupEventKind::Deleted));
             deleted.extend(deletions.map(|event| event.group.clone()));

@@ -7,8 +7,8 @@ use std::time::Duration;
 use super::chart;
 use super::curve::Curve;
 use super::episode::Episodes;
-use crate::health::Severity;
 use crate::health::rebalances::Rebalance;
+use crate::health::{Severity, Verdict};
 use crate::model::{At, Name, Wall};
 use crate::monitor::Monitor;
 use crate::monitor::view::GroupView;
@@ -32,6 +32,8 @@ pub(super) struct Story {
     lived_since: Option<At>,
     /// When that became known, and the verdicts of its incidents until then.
     past: Option<(At, Vec<Span>)>,
+    /// When it left the selection each time, and when it was back.
+    pub unwatched: Vec<(At, Option<At>)>,
     pub first: Moment,
     pub last: Moment,
 }
@@ -76,6 +78,7 @@ impl Story {
             spans: Vec::new(),
             lived_since: None,
             past: None,
+            unwatched: Vec::new(),
             first: moment.clone(),
             last: moment,
         }
@@ -84,6 +87,9 @@ impl Story {
     pub(super) fn look(&mut self, monitor: &Monitor, at: At, group: &Arc<GroupView>) {
         let scaled = |per_second: f64| (per_second.max(0.0) * chart::RATE_SCALE as f64).round() as i64;
         self.last = Moment { at, group: Arc::clone(group) };
+        if let Some((_, back @ None)) = self.unwatched.last_mut() {
+            *back = Some(at);
+        }
         // At first, the members are not known yet.
         if self.first.group.described_at.is_none() {
             self.first = self.last.clone();
@@ -111,6 +117,17 @@ impl Story {
         self.episodes.look(&self.last);
     }
 
+    pub(super) fn leave_selection(&mut self) {
+        if !self.is_unwatched() {
+            self.unwatched.push((self.last.at, None));
+        }
+    }
+
+    /// Whether it has left the selection, and has not come back.
+    pub(super) fn is_unwatched(&self) -> bool {
+        matches!(self.unwatched.last(), Some((_, None)))
+    }
+
     /// Takes the verdicts that were seen. What the past has shown counts more than what was seen before it was known.
     pub(super) fn judge(&mut self, seen: &[Span]) {
         let (known_at, past) = self.past.take().filter(|(_, past)| !past.is_empty()).unzip();
@@ -118,6 +135,9 @@ impl Story {
         let earlier = seen.partition_point(|span| Some(span.at) < past.first().map(|first| first.at));
         let later = seen.partition_point(|span| Some(span.at) <= known_at);
         self.spans = [&seen[..earlier], &past, &seen[later..]].concat();
+        if self.is_unwatched() {
+            self.spans.push(Span { at: self.last.at, verdict: Verdict::Unknown, severity: Severity::Unknown });
+        }
     }
 
     /// When the first thing is known that happened at `from` or later.

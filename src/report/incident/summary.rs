@@ -121,6 +121,15 @@ impl Incident {
         }
         let gap = |(from, to): &(At, At)| format!("No data from {} to {}.", self.time(*from), self.time(*to));
         missing.extend(first_of(self.timeline.gaps.iter().map(gap).collect(), "more gap"));
+        let unwatched = self.stories.iter().flat_map(|story| {
+            story.unwatched.iter().map(|(left, back)| match back {
+                Some(back) => {
+                    format!("{} was not watched from {} to {}.", story.id, self.time(*left), self.time(*back))
+                }
+                None => format!("{} was no longer watched after {}.", story.id, self.time(*left)),
+            })
+        });
+        missing.extend(first_of(unwatched.collect(), "more unwatched period"));
         if self.last.log.is_none() {
             let text = "__consumer_offsets was not read, so rebalances were counted by polling. Some may be missing.";
             missing.push(text.to_owned());

@@ -97,6 +97,7 @@ impl Incident {
         let started = self.last.started.unwrap_or_default();
         let is_deleted = || self.deleted.contains(&story.id);
         let ending = match (episode.end, episode.typical().zip(episode.last.as_ref())) {
+            (None, _) if story.is_unwatched() => "still open, no longer watched",
             (None, _) => "still open",
             (Some(End::Vanished), _) if is_deleted() => "group deleted or expired",
             (Some(End::Vanished), _) => "group no longer listed",
