@@ -34,6 +34,7 @@ mod recording;
 mod requests;
 mod rights;
 mod secrets;
+mod selection;
 mod snapshot;
 #[path = "../support/mod.rs"]
 mod support;

@@ -75,6 +75,7 @@ pub(crate) mod refused;
 mod schema;
 mod security;
 pub(crate) mod spare;
+pub(crate) mod sshd;
 pub(crate) mod terminal;
 mod tool;
 mod truth;
