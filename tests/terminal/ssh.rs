@@ -3,16 +3,13 @@
 #![allow(clippy::expect_used)]
 
 use std::fs;
-use std::net::{TcpListener, TcpStream};
 use std::os::unix::fs::PermissionsExt;
-use std::process::Command;
-use std::time::Duration;
 
-use rustix::process::{Pid, Signal, geteuid, kill_process};
+use rustix::process::{Pid, Signal, kill_process};
 use tempfile::TempDir;
 
 use crate::support::terminal::Terminal;
-use crate::support::{Running, wait_until};
+use crate::support::{Running, sshd};
 
 /// As commands, it would open the help, close it, and quit.
 const PASSPHRASE: &str = "?qqqq";
@@ -31,32 +28,9 @@ impl JumpHost {
     fn offering(methods: &str, passphrase: &str) -> Self {
         let folder = tempfile::tempdir().expect("a folder");
         let path = folder.path().display();
-        for (key, passphrase) in [("host", ""), ("user", passphrase)] {
-            let arguments = ["-q", "-t", "ed25519", "-N", passphrase, "-f", &format!("{path}/{key}")];
-            assert!(Command::new("ssh-keygen").args(arguments).status().expect("ssh-keygen").success());
-        }
-        let address = TcpListener::bind("127.0.0.1:0").and_then(|free| free.local_addr()).expect("a port");
-        let server = [
-            format!("ListenAddress {address}\nHostKey {path}/host\nAuthorizedKeysFile {path}/user.pub"),
-            format!("AuthenticationMethods {methods}\nStrictModes no\nPidFile none\nLogLevel VERBOSE"),
-            format!(
-                "ForceCommand echo $$ >{path}/pid; exec '{}' collect --demo -g billing\n",
-                env!("CARGO_BIN_EXE_lagtop")
-            ),
-        ];
-        let client = [
-            format!("HostName 127.0.0.1\nPort {}\nUserKnownHostsFile {path}/known_hosts", address.port()),
-            format!("IdentityFile {path}/user\nIdentitiesOnly yes\nIdentityAgent none\n"),
-        ];
-        fs::write(format!("{path}/sshd_config"), server.join("\n")).expect("a file");
-        fs::write(format!("{path}/ssh_config"), client.join("\n")).expect("a file");
-        if geteuid().is_root() {
-            // sshd drops its privileges there, and only its service creates the folder.
-            fs::create_dir_all("/run/sshd").expect("a folder");
-        }
-        let arguments = ["-D", "-E", &format!("{path}/log"), "-f", &format!("{path}/sshd_config")];
-        let sshd = Running::start(Command::new("/usr/sbin/sshd").args(arguments));
-        wait_until("sshd", Duration::from_secs(30), || TcpStream::connect(address));
+        let command = format!("echo $$ >{path}/pid; exec '{}' collect --demo -g billing", env!("CARGO_BIN_EXE_lagtop"));
+        let configuration = format!("AuthenticationMethods {methods}\nLogLevel VERBOSE\nForceCommand {command}");
+        let sshd = sshd::start(folder.path(), passphrase, &configuration);
         Self { _sshd: sshd, folder }
     }
 
