@@ -36,7 +36,7 @@ pub(crate) fn by_cause(group: &GroupView, look: &Look) -> Vec<(usize, String)> {
     let worded = tallies.into_iter().map(|Tally { words, members, rebalances }| match members.first() {
         None => (rebalances, words),
         Some(only) if members.len() == 1 => (rebalances, format!("{} {words}", look.name(only, NAME_WIDTH))),
-        Some(_) => (rebalances, format!("members {words} ({} different ones)", members.len())),
+        Some(_) => (rebalances, format!("{} members {words}", members.len())),
     });
     let restart = restart.map(|it| (of_restart, format!("a rolling restart of {}", plural(it.members, "member"))));
     let mut all: Vec<_> = restart.into_iter().filter(|(count, _)| *count > 0).chain(worded).collect();
