@@ -239,6 +239,28 @@ impl Problem {
     }
 }
 
+/// What the problem lacks that announces another selection.
+const DESELECTED_GROUPS: &str = "data of groups that left the selection";
+
+impl Problem {
+    /// Announces that the selection of groups changed at this time. As a problem, it is repeated in every full snapshot,
+    /// outlasts the merging of snapshots, and is shown by older readers.
+    pub(crate) fn reselection(since: At) -> Self {
+        Self {
+            scope: Scope::Cluster,
+            missing: DESELECTED_GROUPS.into(),
+            cause: Name::new("they are no longer watched"),
+            remedy: None,
+            lasting: false,
+            since,
+        }
+    }
+
+    pub(crate) fn is_reselection(&self) -> bool {
+        self.missing.text() == DESELECTED_GROUPS
+    }
+}
+
 impl fmt::Display for Problem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.missing {

@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use crate::health::rebalances::GroupEventKind;
 use crate::health::verdict::Remark;
-use crate::model::{At, Name, Problem, Scope};
 
 impl Remark {
     /// The remark that no records have arrived for this long. A released enum gets no new variant.
@@ -50,27 +49,5 @@ impl GroupEventKind {
             .into_iter()
             .zip([false, true])
             .find_map(|(head, end)| Some((subject.raw().strip_prefix(head)?, end)))
-    }
-}
-
-/// What the problem lacks that announces another selection.
-const DESELECTED_GROUPS: &str = "data of groups that left the selection";
-
-impl Problem {
-    /// Announces that the selection of groups changed at this time. As a problem, it is repeated in every full snapshot,
-    /// outlasts the merging of snapshots, and is shown by older readers.
-    pub(crate) fn reselection(since: At) -> Self {
-        Self {
-            scope: Scope::Cluster,
-            missing: DESELECTED_GROUPS.into(),
-            cause: Name::new("they are no longer watched"),
-            remedy: None,
-            lasting: false,
-            since,
-        }
-    }
-
-    pub(crate) fn is_reselection(&self) -> bool {
-        self.missing.text() == DESELECTED_GROUPS
     }
 }
