@@ -27,7 +27,10 @@ pub(super) enum Keyboard {
 /// Who answers the prompts of a command that reconnects.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Answers {
-    /// The command is ssh, and is told to ask nothing. So it sends no password.
+    /// The command is ssh, and gets no answers. It skips the method `password`, but tries `keyboard-interactive` once,
+    /// because a second factor that is a push message uses that method and asks nothing.
+    NobodyOnce,
+    /// The command is ssh, and skips every method that might ask.
     Nobody,
     /// The command is ssh, and asks the user's `SSH_ASKPASS`.
     Askpass,
@@ -40,7 +43,7 @@ impl Answers {
     fn of(program: &str, has_askpass: bool) -> Self {
         match (Path::new(program).ends_with("ssh"), has_askpass) {
             (true, true) => Self::Askpass,
-            (true, false) => Self::Nobody,
+            (true, false) => Self::NobodyOnce,
             (false, _) => Self::Wrapper,
         }
     }
@@ -84,12 +87,11 @@ impl Keyboard {
         match answers {
             // OpenSSH 8.4 and later then ask in the user's own window, and not on the terminal.
             Answers::Askpass => _ = command.env("SSH_ASKPASS_REQUIRE", "force"),
-            Answers::Nobody => {
-                // Without this option, ssh takes a prompt that fails for an empty password, and sends three of them.
-                command.args(["-o", "BatchMode=yes"]);
-                // The ssh that connects to the host of `ProxyJump` inherits variables, but no options.
-                command.env("SSH_ASKPASS_REQUIRE", "force").env("SSH_ASKPASS", "false");
+            // Without these options, ssh takes a prompt that fails for an empty password, and sends three of them.
+            Answers::NobodyOnce => {
+                fail_prompts(command.args(["-o", "PasswordAuthentication=no", "-o", "NumberOfPasswordPrompts=1"]));
             }
+            Answers::Nobody => fail_prompts(command.args(["-o", "BatchMode=yes"])),
             Answers::Wrapper => {}
         }
     }
@@ -118,9 +120,18 @@ impl Keyboard {
         if *answers == Answers::Wrapper || line_with(&PROXY_FAILURES).is_some() {
             return Some(Refusal::NeedsAnswer);
         }
-        *answers = Answers::Nobody;
+        // Only `keyboard-interactive` can have sent an answer. A host that did not offer it may ask for a push message
+        // once it accepts the key again.
+        if *answers == Answers::Askpass || line.contains("keyboard") || !line.contains("(publickey") {
+            *answers = Answers::Nobody;
+        }
         Some(Refusal::NeedsKey)
     }
+}
+
+/// Makes every prompt of ssh fail. The ssh that connects to the host of `ProxyJump` inherits variables, but no options.
+fn fail_prompts(command: &mut Command) {
+    command.env("SSH_ASKPASS_REQUIRE", "force").env("SSH_ASKPASS", "false");
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -161,7 +172,10 @@ mod tests {
 
     #[test]
     fn a_reconnect_asks_only_the_users_askpass_or_wrapper() {
-        assert_eq!(additions(&of_dashboard("/usr/bin/ssh", false)), "-o BatchMode=yes SSH_ASKPASS SSH_ASKPASS_REQUIRE");
+        assert_eq!(
+            additions(&of_dashboard("/usr/bin/ssh", false)),
+            "-o PasswordAuthentication=no -o NumberOfPasswordPrompts=1 SSH_ASKPASS SSH_ASKPASS_REQUIRE"
+        );
         assert_eq!(additions(&of_dashboard("ssh", true)), "SSH_ASKPASS_REQUIRE");
         assert_eq!(additions(&of_dashboard("sshpass", false)), "");
         assert_eq!(additions(&Keyboard::lend("ssh").0), "");
@@ -183,6 +197,15 @@ mod tests {
             assert_eq!(refusal(&mut of_dashboard(program, false), stderr), expected, "{program}: {stderr}");
         }
         assert_eq!(refusal(&mut Keyboard::lend("ssh").0, OF_KEY), Some(Refusal::NeedsAnswer), "the first login");
+    }
+
+    #[test]
+    fn keyboard_interactive_is_tried_until_the_host_has_refused_it() {
+        let mut keyboard = of_dashboard("ssh", false);
+        refusal(&mut keyboard, OF_PASSWORD);
+        assert!(!additions(&keyboard).contains("BatchMode"));
+        refusal(&mut keyboard, "Permission denied (publickey,keyboard-interactive).");
+        assert_eq!(additions(&keyboard), "-o BatchMode=yes SSH_ASKPASS SSH_ASKPASS_REQUIRE");
     }
 
     #[test]
