@@ -1,11 +1,13 @@
 //! The causes of a rebalance in little room. Members have the names that tables and advice give them; the details page
 //! has their ids and all evidence.
 
-use crate::health::rebalances::{Cause, CauseKind, DepartureCause, Ongoing, Rebalance, in_words};
+use crate::health::rebalances::{
+    Cause, CauseKind, DepartureCause, GroupEvent, GroupEventKind, MemberIdentity, Ongoing, Rebalance, in_words,
+};
 use crate::look::{Look, text};
 use crate::model::Name;
 use crate::model::figures::and_more;
-use crate::monitor::view::GroupView;
+use crate::monitor::view::{GroupView, View};
 
 /// The widths to try for a member's name.
 const NAME_WIDTHS: [usize; 3] = [40, 24, 16];
@@ -33,12 +35,28 @@ pub(crate) fn fitted(group: &GroupView, causes: &[Cause], beside: &[Cause], widt
 
 /// The same for a rebalance that has ended.
 pub(crate) fn of_finished(group: &GroupView, rebalance: &Rebalance, width: usize, look: &Look) -> String {
-    if !group.has_rejoined_after_outage(rebalance) {
-        return fitted(group, &rebalance.causes, &rebalance.beside, width, look);
+    if group.has_rejoined_after_outage(rebalance) {
+        rejoined(rebalance, |who| look.name(&group.name_of(who), NAME_WIDTHS[1]))
+    } else {
+        fitted(group, &rebalance.causes, &rebalance.beside, width, look)
     }
+}
+
+/// An event as `lagtop events` prints it. Only the group's view knows whether a rebalance followed an outage.
+pub(crate) fn of_event(event: &GroupEvent, view: &View) -> String {
+    match &event.what {
+        GroupEventKind::Rebalance(rebalance)
+            if view.group(&event.group).is_some_and(|group| group.has_rejoined_after_outage(rebalance)) =>
+        {
+            rejoined(rebalance, ToString::to_string)
+        }
+        other => other.to_string(),
+    }
+}
+
+fn rejoined(rebalance: &Rebalance, name: impl Fn(&MemberIdentity) -> String) -> String {
     let Some(first) = rebalance.gone.list.first() else { return format!("the same members {REJOINED}") };
-    let name = look.name(&group.name_of(&first.who), NAME_WIDTHS[1]);
-    format!("{name}{} {REJOINED}", and_more(rebalance.gone.count - 1))
+    format!("{}{} {REJOINED}", name(&first.who), and_more(rebalance.gone.count - 1))
 }
 
 /// The member that an ongoing rebalance waits for and, if there is room, why it began.

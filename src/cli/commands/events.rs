@@ -15,9 +15,11 @@ use crate::cli::settings::Settings;
 use crate::cli::sources;
 use crate::health::rebalances::GroupEvent;
 use crate::model::name::safe;
+use crate::monitor::view::View;
 use crate::playback::play_every_poll;
 use crate::recording::Verify;
 use crate::report::json::event_line;
+use crate::wording::cause;
 
 pub(in crate::cli) fn run(args: &Events, settings: &Settings) -> anyhow::Result<ExitCode> {
     let ended =
@@ -40,7 +42,7 @@ fn of_cluster(format: EventFormat, settings: &Settings) -> anyhow::Result<()> {
                 say("no visible group matches the selection yet");
             }
             was_read |= view.listing.is_some();
-            cursor.advance(&view).iter().try_for_each(|event| print(event, format, settings))?;
+            cursor.advance(&view).iter().try_for_each(|event| print(event, &view, format, settings))?;
         }
         Ok(())
     })?;
@@ -61,23 +63,24 @@ fn of_recording(format: EventFormat, settings: &Settings) -> anyhow::Result<()> 
     let monitor = play_every_poll(&tape, monitor, |monitor| {
         let view = monitor.view();
         has_match = has_match || view.groups.iter().any(|group| selection.group(group.id.raw()));
-        cursor.advance(&view).iter().filter(is_selected).try_for_each(|event| print(event, format, settings))
+        cursor.advance(&view).iter().filter(is_selected).try_for_each(|event| print(event, &view, format, settings))
     })?;
     state_file.close(&monitor);
     ensure!(has_match, "no group of the recording matches the selection");
     Ok(())
 }
 
-fn print(event: &GroupEvent, format: EventFormat, settings: &Settings) -> io::Result<()> {
+fn print(event: &GroupEvent, view: &View, format: EventFormat, settings: &Settings) -> io::Result<()> {
     let GroupEvent { group, wall, what, .. } = event;
     let ownership = (!what.is_of_cluster()).then(|| settings.rules.of(group).ownership).flatten().unwrap_or_default();
     let group = if what.is_of_cluster() { "(cluster)".to_owned() } else { group.to_string() };
+    let text = cause::of_event(event, view);
     let line = match format {
         EventFormat::Text => {
-            let (time, text) = (settings.zone.moment(*wall), what.to_string());
+            let time = settings.zone.moment(*wall);
             format!("{time}  {group}  {}  {}{}", what.name(), safe(&text), ownership.suffix())
         }
-        EventFormat::Json => event_line::text(event, &ownership)?,
+        EventFormat::Json => event_line::text(event, text, &ownership)?,
     };
     let mut out = io::stdout().lock();
     writeln!(out, "{line}")?;

@@ -26,7 +26,7 @@ struct Line<'a> {
     rebalance: Option<rebalances::RebalanceRow>,
 }
 
-pub(crate) fn text(event: &GroupEvent, ownership: &Ownership) -> serde_json::Result<String> {
+pub(crate) fn text(event: &GroupEvent, words: String, ownership: &Ownership) -> serde_json::Result<String> {
     let GroupEvent { group, wall, what, .. } = event;
     let line = Line {
         schema: SCHEMA,
@@ -35,7 +35,7 @@ pub(crate) fn text(event: &GroupEvent, ownership: &Ownership) -> serde_json::Res
         owner: ownership.owner.as_ref(),
         runbook: ownership.runbook.as_ref(),
         event: what.name(),
-        text: what.to_string(),
+        text: words,
         figures: rebalances::figures(what),
         rebalance: if let GroupEventKind::Rebalance(rebalance) = what {
             Some(rebalances::row(rebalance))

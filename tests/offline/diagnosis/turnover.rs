@@ -22,6 +22,7 @@ fn an_outage_is_an_event_and_the_cause_of_what_follows() {
     for line in [
         "08:06:06 UTC  (cluster)  shared_cause  the cluster became unreachable",
         "08:06:53 UTC  (cluster)  shared_cause  over: the cluster was unreachable for 46s",
+        "08:06:53 UTC  refund-svc  rebalance  refund-0 @127.0.0.1 and 1 more rejoined after an outage",
     ] {
         assert!(events.contains(line), "{events}");
     }
