@@ -176,7 +176,7 @@ fn of_advertised(kind: ErrorKind, raw: &str, advertised: &Advertised) -> Option<
 /// The cause in plain words, and the permission or action that would help.
 pub(super) fn explain(scope: &Scope, error: &CallError, authorizer: Authorizer) -> Cause {
     let as_told = || Cause { text: Name::new(error.to_string()), remedy: None, lasting: false };
-    let needs = |permission, resource: &str| Some(format!("needs {} on {resource}", authorizer.name(permission)));
+    let needs = |permission, resource: &str| Some(authorizer.remedy(permission, resource));
     let describe_scope = || match scope {
         Scope::Topic(name) | Scope::Partition(name, _) => needs(Permission::DescribeTopic, &format!("topic {name}")),
         Scope::Group(name) => needs(Permission::DescribeGroup, &format!("group {name}")),

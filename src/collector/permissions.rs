@@ -29,6 +29,11 @@ impl Authorizer {
         if Properties(properties).uses_msk_iam() { Self::MskIam } else { Self::Acls }
     }
 
+    /// The remedy for a request about `resource` that was denied, such as "needs DESCRIBE on group billing".
+    pub(crate) fn remedy(self, permission: Permission, resource: &str) -> String {
+        format!("needs {} on {resource}", self.name(permission))
+    }
+
     /// What an administrator has to grant.
     pub(crate) fn name(self, permission: Permission) -> &'static str {
         let (acl, action) = match permission {

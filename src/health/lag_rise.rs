@@ -146,8 +146,12 @@ impl FlowHistory {
     /// Drops the samples between two times, except the newest one. After an outage, producers send within seconds what
     /// they have held back. Over the whole gap, that is their usual input and no burst.
     pub(crate) fn bridge(&mut self, from: At, until: At) {
-        let newest = self.samples.last().map(|sample| sample.at);
-        self.samples.retain(|sample| sample.at <= from || sample.at >= until || Some(sample.at) == newest);
+        let first = self.samples.partition_point(|sample| sample.at <= from);
+        let newest = self.samples.len().saturating_sub(1);
+        let end = self.samples.partition_point(|sample| sample.at < until).min(newest);
+        if first < end {
+            self.samples.drain(first..end);
+        }
     }
 
     /// The mean rates at the start and the end of successive spans, which are long enough to even out commits.

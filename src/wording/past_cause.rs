@@ -29,7 +29,7 @@ pub(crate) fn of(group: &GroupView, then: Wall, clock: &dyn Fn(Wall) -> String, 
     if cause.advice.remedy == "slow_deployment" {
         return cause.deployment(then, clock);
     }
-    // More input is told with the rise of the lag, which has its figures.
+    // The sentence about the rise of the lag covers more input, and has its figures.
     let is_event = |what: &Observed| !matches!(what, Observed::Burst { .. } | Observed::InputRose { .. });
     let mut observations = group.what_changed().into_iter().flat_map(|changed| &changed.list);
     match observations.find(|seen| group.is_explained_by(seen) && is_event(&seen.what)) {

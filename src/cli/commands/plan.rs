@@ -56,7 +56,7 @@ pub(in crate::cli) fn run(args: &Plan, settings: &Settings) -> anyhow::Result<Ex
     if let Some(obstacle) = report.why_no_properties().filter(|_| args.format == PlanFormat::Properties) {
         return Err(UsageError::Other(format!("--format properties: {obstacle}")).into());
     }
-    // Whoever redirects the settings into a file does not see the comments in them.
+    // The settings often go straight into a file, where nobody reads their comments.
     if args.format == PlanFormat::Properties && report.downgrades_protocol() {
         say("these settings downgrade the group to group.protocol=classic, which lagtop does not recommend: \
              records that were not committed are read again. Leave out --format properties to see the other options");

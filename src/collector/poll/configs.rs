@@ -255,7 +255,7 @@ fn tell_denied_broker(denied: Option<bool>, state: &mut ClusterState) {
 }
 
 fn tell_denied(missing: Missing, text: String, permission: Permission, resource: &str, state: &mut ClusterState) {
-    let remedy = format!("needs {} on {resource}", state.problems.authorizer().name(permission));
+    let remedy = state.problems.authorizer().remedy(permission, resource);
     let cause = Cause { text: Name::from(text), remedy: Some(remedy), lasting: true };
     state.problems.set(Scope::Cluster, missing, cause, state.clock.now());
 }

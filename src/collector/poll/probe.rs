@@ -114,7 +114,7 @@ fn topic_failed(topic: &Name, error: &CallError, state: &mut ClusterState) {
     let mut cause = explain(&scope, error, authorizer);
     if error.is_denied() {
         cause.text = Name::new("not authorized to read the topic");
-        cause.remedy = Some(format!("needs {} on topic {topic}", authorizer.name(Permission::ReadTopic)));
+        cause.remedy = Some(authorizer.remedy(Permission::ReadTopic, &format!("topic {topic}")));
     }
     state.problems.set(scope, Missing::Record, cause, state.clock.now());
 }

@@ -38,7 +38,7 @@ impl Incident {
             self.precedes(&rise, episode).then_some(rise)
         });
         let causes: Vec<PastCause> = match (diagnosis, rise) {
-            // Both tell of one event, and the rise has more figures.
+            // Both describe one event, and the rise has more figures.
             (Some(diagnosis), Some(rise)) if diagnosis.at.is_some() && diagnosis.at == rise.at => vec![rise],
             (Some(diagnosis), rise) => [diagnosis].into_iter().chain(rise).collect(),
             (None, rise) => self.symptom(story, episode, moment).map(timeless).into_iter().chain(rise).collect(),
@@ -55,7 +55,7 @@ impl Incident {
         cause.at.is_none_or(|at| at <= self.wall(episode.began))
     }
 
-    /// What was seen of trouble without a known cause. That a group was behind is its impact, and is told there.
+    /// What was seen of trouble without a known cause. That a group was behind belongs to the impact instead.
     fn symptom(&self, story: &Story, episode: &Episode, moment: &Moment) -> Option<String> {
         let group = &moment.group;
         let place = || group_summary::partition(group, group.judgement.lead()?, &self.look);
