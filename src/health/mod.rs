@@ -3,6 +3,7 @@
 
 pub(crate) mod changes;
 mod course;
+mod drain;
 pub(crate) mod evidence;
 pub mod forecast;
 pub mod freshness;
@@ -18,6 +19,7 @@ pub(crate) mod membership;
 pub mod outlook;
 pub(crate) mod progress;
 pub(crate) mod purge;
+mod rank;
 pub mod rate;
 pub mod rebalances;
 pub mod reset;
@@ -35,7 +37,6 @@ pub(crate) mod what_changed;
 
 pub use crate::released::advice;
 pub use crate::released::partition_history::{self, PartitionHistory};
-pub use changes::Change;
 pub use evidence::{AgeTrend, Away, Between, Committed, Dormancy, Rewound, Skip, SkipCause};
 pub use forecast::{Drain, Forecast, MemberForecast, NoDrain, Pace};
 pub use idle::IdleReason;
@@ -44,6 +45,7 @@ pub use lag::{LagTotals, PartitionFacts, PartitionLag};
 pub use log_history::LogHistory;
 pub use outlook::{AHEAD, Outlook};
 pub use rate::Rate;
+pub use rebalances::change::Change;
 pub use reset::Reset;
 pub use samples::Samples;
 pub use thresholds::{Rule, Rules, Thresholds};

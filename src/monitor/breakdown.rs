@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::progress::may_be_busy;
+use super::view::sums::may_be_busy;
 use super::view::{GroupView, MemberView, PartitionView, Rates, View};
 use crate::health::{Judgement, LagTotals, Rate, Severity, TimeLag, Verdict};
 use crate::model::Name;

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use super::assessment::Conditions;
 use super::logs::Logs;
 use super::preferences::Preferences;
 use crate::health::Between;
@@ -29,7 +30,12 @@ pub(super) struct BuildContext<'a> {
     pub past: Option<&'a Since>,
 }
 
-impl BuildContext<'_> {
+impl<'a> BuildContext<'a> {
+    pub(super) fn conditions(&self) -> Conditions<'a> {
+        let Self { now, started, rules, logs, preferences, past, .. } = *self;
+        Conditions { now, started, is_past: past.is_some(), drain_within: preferences.drain_within, rules, logs }
+    }
+
     /// Whether a group's lag ends at the last stable offset.
     pub(super) fn reads_committed(&self, group: &Name) -> bool {
         self.rules.reads_committed(group).unwrap_or(self.facts.progress.is_some_and(|progress| progress.read_committed))

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::group_facts::Changed;
-use super::{Monitor, metadata_of, progress};
+use super::{Monitor, metadata_of, rebalances};
 use crate::health::freshness::fresh_after;
 use crate::model::{At, Name, Snapshot};
 
@@ -82,7 +82,7 @@ impl Monitor {
         let fresh = fresh_after(self.facts.progress.unwrap_or_default());
         let overdue = self.groups.iter().filter(|(id, group)| {
             !touched.contains(*id)
-                && progress::commits_seen_at(group, &self.facts).is_some_and(|seen| now.since(seen) > fresh)
+                && rebalances::commits_seen_at(group, &self.facts).is_some_and(|seen| now.since(seen) > fresh)
                 && self.memory.get(*id).is_some_and(|memory| memory.tracker.is_stale(now, fresh))
         });
         overdue.map(|(id, _)| id.clone()).collect()

@@ -6,15 +6,17 @@ use std::time::Duration;
 use super::context::BuildContext;
 use super::group_facts::GroupFacts;
 use super::lag_curve::Trend;
-use super::members::members;
+use super::members::{members, show_speeds};
 use super::memory::GroupMemory;
 use super::partitions::PolledPartitions;
 use super::plan::{Answered, Basis, Facts, Question};
-use super::verdicts::JudgedAt;
+use super::view::sums;
 use super::view::{GroupView, MemberView, PartitionView, RebalanceView, VerdictSince};
-use super::{assessment, forecasts, hidden, keeping_up, progress, verdicts};
+use super::{assessment, forecasts, hidden, keeping_up, rebalances, verdicts};
 use crate::health::evidence::{Speed, Start};
 use crate::health::idle::AssignmentState;
+use crate::health::rebalances::rebalance_time;
+use crate::health::verdict::JudgedAt;
 use crate::health::{IdleReason, LagTotals, Reset, TimeLag, Verdict};
 use crate::model::{Evidence, FlatGroup, GroupKind, GroupState, Name, Problem, Scope, Snapshot};
 
@@ -44,7 +46,7 @@ pub(super) fn build(
     let BuildContext { facts, preferences, rules, .. } = *context;
     let settings = rules.of(id);
     let (description, layout) = (&group.described.outline, group.layout(facts));
-    let evidence = progress::observe(memory, (id, group), &polled.polls, &rebalances, context);
+    let evidence = rebalances::observe(memory, (id, group), &polled.polls, &rebalances, context);
     let start = match (settings.reset, settings.reset_by_duration) {
         (Some(reset), _) => Start::Given(reset),
         (None, Some(duration)) => {
@@ -62,7 +64,7 @@ pub(super) fn build(
     super::lag_rise::record(&mut memory.flow, &partitions, memory.tracker.skipped, preferences.keep);
     // Nothing shows the curves of the past.
     let trend = if context.past.is_some() { Trend::default() } else { memory.lags.trend() };
-    let time_lag = match progress::time_lag(partitions.iter()) {
+    let time_lag = match sums::time_lag(partitions.iter()) {
         // A partition that was not read may have older records.
         TimeLag::Known { time, .. } if totals.at_least() => TimeLag::MoreThan(time),
         time_lag => time_lag,
@@ -99,7 +101,7 @@ pub(super) fn build(
         thresholds: settings.thresholds,
         storm: preferences.storm,
         problems: problems(id, &partitions, facts),
-        rates: progress::rates(&partitions),
+        rates: sums::rates(&partitions),
         partitions,
         ..GroupView::default()
     };
@@ -118,14 +120,15 @@ pub(super) fn build(
     if membership.count == 0 {
         forecasts::of_standalone(&mut view, evidence.standalone);
     }
-    let judged_at = verdicts::begin(&mut view, membership, context);
+    let conditions = context.conditions();
+    let judged_at = verdicts::begin(&mut view, membership, &conditions);
     let is_estimate = context.past.is_some() && verdicts::is_only_interpolated(&view, &evidence.partitions);
     if is_estimate && memory.incidents.open().is_none() {
         // An estimate opens no incident, so this moment stays UNKNOWN.
         memory.standing = VerdictSince::default();
         memory.incidents.lose_sight();
     } else {
-        assessment::assess(&mut view, &evidence.partitions, judged_at, memory, context);
+        assessment::assess(&mut view, &evidence.partitions, judged_at, &mut memory.for_assessment(), &conditions);
         memory.incidents.record(&view.judgement, view.time_lag, context.now, preferences.keep);
         view.incident_list = memory.incidents.list();
     }
@@ -154,7 +157,7 @@ pub(super) fn complete(
 fn add_members(view: &mut GroupView, described: &FlatGroup, speeds: &[Speed], metadata: Option<&Snapshot>) {
     let partitions = &view.partitions;
     let mut members = members(described, partitions);
-    progress::show_speeds(speeds, partitions, &mut members);
+    show_speeds(speeds, partitions, &mut members);
     for member in &mut members {
         member.totals = totals(member.partitions.iter().flatten().filter_map(|place| partitions.get(*place)));
     }
@@ -175,7 +178,7 @@ fn add_members(view: &mut GroupView, described: &FlatGroup, speeds: &[Speed], me
                 reset: view.lazy_plan.start.reset(),
                 reconciling: members.iter().any(|member| member.reconciling),
                 capacity: &capacity,
-                rebalance: progress::rebalance_time(&view.rebalances, &described.outline.members),
+                rebalance: rebalance_time(&view.rebalances, &described.outline.members),
             },
         );
         if view.lazy_plan.start == Start::Oldest && basis.uncommitted.iter().any(|(_, records)| *records > 0) {

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
-use super::layout::Layout;
 use crate::model::{
     At, CommitTable, Description, FlatGroup, FlatMember, Group, GroupKind, GroupState, Name, NoRecords, Probes,
     ShareOffsets, Snapshot,
 };
+use crate::monitor::packed::layout::Layout;
 
 /// The selected groups by id.
 pub(super) type GroupTable = BTreeMap<Name, Box<GroupFacts>>;

@@ -1,12 +1,12 @@
 //! The figures of the assignment of a group that keeps up. They are those that the input of a plan would give, which is
 //! not built then.
 
-use super::layout::Layout;
 use super::view::{DrainView, GroupView, PartitionView};
 use crate::assign::metrics::{Load, Metrics};
 use crate::health::evidence::Speed;
 use crate::health::{Drain, MemberForecast, Outlook, PartitionLag};
 use crate::model::GroupState;
+use crate::monitor::packed::layout::Layout;
 
 /// Sets the idle members, the metrics and the drain time of a stable group without a backlog, in which no capacity is
 /// known. Returns whether it is one.

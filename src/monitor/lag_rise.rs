@@ -1,13 +1,12 @@
-//! Feeds a group's [`FlowHistory`], and asks it why the lag rose and what changes did.
+//! Feeds a group's [`FlowHistory`], and asks it why the lag rose.
 
 use std::time::Duration;
 
-use super::view::{GroupView, MemberView, PartitionView};
-use crate::health::changes::{Change, History};
+use super::view::{GroupView, PartitionView};
 use crate::health::lag_rise::{FlowHistory, LagRise};
-use crate::health::what_changed::{ClusterTroubles, Outage};
+use crate::health::what_changed::Outage;
 use crate::health::{Drain, PartitionLag, Severity, Verdict};
-use crate::model::{At, Wall};
+use crate::model::Wall;
 
 /// Adds the offsets of a poll. A consumer that commits rarely counts as of its commits: between them, its output would
 /// seem to be 0.
@@ -29,35 +28,6 @@ pub(super) fn record(history: &mut FlowHistory, partitions: &[PartitionView], sk
         let known = partitions.iter().filter_map(|partition| partition.end.zip(unread(partition)));
         history.record(at, known, skipped, keep);
     }
-}
-
-/// What was changed around the incidents of a judged group.
-pub(super) fn changes(
-    flow: &FlowHistory,
-    group: &GroupView,
-    members: usize,
-    cluster: &ClusterTroubles,
-    started: Wall,
-    now: At,
-) -> Vec<Change> {
-    // A member with a backlog that has not committed yet would count as 0.
-    let is_measured = |member: &MemberView| {
-        let mut partitions = member.partitions.iter().flatten().filter_map(|index| group.partitions.get(*index));
-        partitions.all(|it| it.signs.owner_trend.is_none())
-            || member.rates.consumed.is_some_and(|it| it.per_second > 0.0)
-    };
-    let history = History {
-        incidents: group.incidents(),
-        rebalances: &group.rebalances,
-        cluster,
-        flow,
-        members,
-        throughput: group.rates.consumed.filter(|_| group.members.iter().all(is_measured)).map(|rate| rate.per_second),
-        time_lag: group.thresholds.time_lag,
-        started,
-        now,
-    };
-    history.changes()
 }
 
 /// Why the lag of a judged group rose. Records in flight between two commits need no explanation.

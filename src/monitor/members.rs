@@ -2,46 +2,13 @@
 
 use std::ops::Range;
 
+use super::plan::rounded;
+use super::view::sums::{rates, time_lag};
 use super::view::{MemberView, PartitionView};
 use crate::health::Judgement;
+use crate::health::evidence::Speed;
 use crate::health::member_name::unique_forms;
-use crate::model::{FlatGroup, FlatMember, GroupKind, Name, PartitionTable};
-
-/// What the verdict on a group needs of its members.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(super) struct Membership {
-    pub count: usize,
-    /// The most partitions that one member has, the index of the first such member, and the sum over all.
-    pub most: usize,
-    pub largest: usize,
-    pub owned: usize,
-    /// The members without partitions.
-    pub idle: usize,
-    pub undecodable: usize,
-    pub knows_assignments: bool,
-    /// Some member has partitions of a topic that is only known by id.
-    pub has_unnamed: bool,
-}
-
-impl Membership {
-    pub(super) fn of(kind: &GroupKind, group: &FlatGroup) -> Self {
-        let mut all = Self { count: group.members().len(), knows_assignments: true, ..Self::default() };
-        for (place, FlatMember { outline: member, assignment, .. }) in group.members().enumerate() {
-            let owned = member.others()
-                + assignment.filter(|_| kind.reads_partitions()).map_or(0, PartitionTable::partition_count);
-            // In a share group, several members can have the same partition.
-            if owned > all.most && *kind != GroupKind::Share {
-                (all.most, all.largest) = (owned, place);
-            }
-            all.owned += owned;
-            all.idle += usize::from(owned == 0);
-            all.undecodable += usize::from(member.undecodable.is_some());
-            all.knows_assignments &= assignment.is_some();
-            all.has_unnamed |= member.unnamed.is_some();
-        }
-        all
-    }
-}
+use crate::model::{FlatGroup, FlatMember, Name, PartitionTable};
 
 /// The members of the group, without their figures.
 pub(super) fn members(group: &FlatGroup, partitions: &[PartitionView]) -> Vec<MemberView> {
@@ -103,4 +70,18 @@ fn range_of(topic: &Name, partitions: &[PartitionView]) -> Range<usize> {
 fn index_of(number: i32, rows: &[PartitionView]) -> Option<usize> {
     let dense = usize::try_from(number).ok().filter(|index| rows.get(*index).is_some_and(|it| it.partition == number));
     dense.or_else(|| rows.binary_search_by_key(&number, |it| it.partition).ok())
+}
+
+/// Gives the members their figures.
+pub(super) fn show_speeds(speeds: &[Speed], partitions: &[PartitionView], members: &mut [MemberView]) {
+    for (member, speed) in members.iter_mut().zip(speeds) {
+        let held = member.partitions.iter().flatten().filter_map(|place| partitions.get(*place));
+        (member.time_lag, member.rates) = (time_lag(held.clone()), rates(held.clone()));
+        // A member that waits on purpose has a backlog, and still does not work at its limit.
+        let mut backlogs = held.filter(|it| it.signs.age_trend.is_some()).peekable();
+        let may_wait = backlogs.peek().is_some() && backlogs.all(|it| it.may_wait);
+        member.capacity = speed.capacity.filter(|_| !may_wait).map(rounded);
+        member.capacity_at_least = speed.throughput.filter(|_| member.capacity.is_none()).map(rounded);
+        (member.kept_up_with, member.drain_error) = (speed.kept_up_with.map(rounded), speed.drain_error);
+    }
 }

@@ -1,6 +1,7 @@
 //! What the monitor remembers about a group between snapshots.
 
 use super::advice::Disturbance;
+use super::assessment::Remembered;
 use super::consumers::Experience;
 use super::events::Reported;
 use super::lag_curve::LagCurve;
@@ -47,6 +48,15 @@ pub(super) struct GroupMemory {
 }
 
 impl GroupMemory {
+    pub(super) fn for_assessment(&mut self) -> Remembered<'_> {
+        Remembered {
+            incidents: &mut self.incidents,
+            last_input: &mut self.last_input,
+            fresh_rank: &mut self.fresh_rank,
+            resumed_incident: self.tracker.learned.resumed.as_ref().and_then(|saved| saved.incident),
+        }
+    }
+
     /// The incident that was open when the process before this one last read the group, and when that was.
     pub(super) fn resumed_incidents(&self, started: Option<Wall>) -> Option<(At, Incidents)> {
         let (saved, started) = self.tracker.learned.resumed.as_deref().zip(started)?;

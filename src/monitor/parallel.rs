@@ -1,5 +1,7 @@
 //! Work on many groups at once, while someone waits for it.
 
+use super::view::View;
+use crate::health::Severity;
 use std::num::NonZero;
 use std::panic::resume_unwind;
 use std::thread;
@@ -20,4 +22,12 @@ pub(super) fn in_parts<G: Send, R: Send>(groups: &mut [G], work: impl Fn(&mut [G
             groups.chunks_mut(groups.len().div_ceil(threads)).map(|part| scope.spawn(|| work(part))).collect();
         parts.into_iter().map(|part| part.join().unwrap_or_else(|panic| resume_unwind(panic))).collect()
     })
+}
+
+impl View {
+    /// Makes the plans and the advice of the groups in trouble, for an output that shows them all.
+    pub(crate) fn prepare(&self) {
+        let mut troubled: Vec<_> = self.groups.iter().filter(|it| it.judgement.severity <= Severity::Warn).collect();
+        in_parts(&mut troubled, |part| part.iter().for_each(|group| _ = (group.plan(), group.advice())));
+    }
 }

@@ -3,7 +3,7 @@
 use super::context::BuildContext;
 use super::group_facts::GroupFacts;
 use super::pairing::{self, LatePartitions};
-use super::progress::commits_seen_at;
+use super::rebalances::commits_seen_at;
 use super::view::PartitionView;
 use crate::health::evidence::{PartitionEvidence, PartitionPoll};
 use crate::health::{Committed, Judgement, PartitionFacts};

@@ -1,17 +1,19 @@
-//! From a group's facts to its rebalance history, and from there to its view.
+//! Hands a group's facts to the first two stages, which know nothing of frames: its rebalance history and its tracker.
 
 use std::time::Duration;
 
 use super::context::BuildContext;
 use super::group_facts::GroupFacts;
 use super::memory::GroupMemory;
+use super::view::seen_at;
 use super::view::{GroupView, PartitionView, RebalanceView};
 use crate::health::PartitionLag;
 use crate::health::evidence::PartitionPoll;
-use crate::health::rebalances::{
-    Asked, CauseKind, Committed, DepartedMember, DepartureCause, History, Pace, Poll, Reach, Rebalance, RollingRestart,
-    Turnover,
-};
+use crate::health::evidence::{GroupEvidence, GroupPoll};
+use crate::health::membership::has_lost_listener_for_good;
+use crate::health::rebalances::GroupEventKind;
+use crate::health::rebalances::{Asked, Committed, History, Pace, Poll, Reach};
+use crate::model::Snapshot;
 use crate::model::{At, Evidence, GroupKind, GroupState, LogGap, LogProgress, Name, Wall};
 
 /// The times of the last two polls. A fact that did not change was still true at the poll before the newest.
@@ -125,32 +127,6 @@ pub(super) fn summary(
     history.summary(id, asked, before)
 }
 
-impl GroupView {
-    /// Its newest rebalances, if something shows that they are a rolling restart. Members that merely leave and join in
-    /// turn make no storm either, but are not called one.
-    pub(crate) fn rolling_restart(&self) -> Option<RollingRestart> {
-        let restart = self.rebalances.restart?;
-        let rebalances = self.rebalances.list.get(..restart.rebalances)?;
-        let turnover =
-            Turnover::of(rebalances, restart.members, |departure, time| self.follows_outage(departure, time));
-        (turnover == Turnover::Deliberate).then_some(restart)
-    }
-
-    /// Whether a rebalance is that of members who lost their session with the brokers, and came back.
-    pub(crate) fn has_rejoined_after_outage(&self, rebalance: &Rebalance) -> bool {
-        // Java members keep their ids if the coordinator still knows them, so the record shows no change.
-        if rebalance.causes.iter().all(|cause| cause.kind == CauseKind::Untold) {
-            return self.follows_outage(DepartureCause::CannotTell, rebalance.began);
-        }
-        let has_rejoined = |gone: &DepartedMember| {
-            let is_back =
-                gone.why.back_after.is_some() || rebalance.joined.list.iter().any(|who| who.resembles(&gone.who));
-            is_back && self.follows_outage(gone.why.verdict, rebalance.began)
-        };
-        !rebalance.gone.list.is_empty() && rebalance.gone.list.iter().all(has_rejoined)
-    }
-}
-
 /// A history with this many records may have hit its size limit. Then it does not reach back as far as was asked for.
 const CUT: u64 = 1_900_000;
 
@@ -164,4 +140,84 @@ pub(super) fn reach(log: &LogProgress, started: Option<Wall>) -> Reach {
     }
     let Some((back, started)) = log.history_ms.filter(|_| log.read < CUT).zip(started) else { return Reach::Unknown };
     Reach::Since(started.at(log.observed_at).minus(Duration::from_millis(back)))
+}
+
+/// What the newest facts and all earlier ones show.
+pub(super) fn observe(
+    memory: &mut GroupMemory,
+    (id, group): (&Name, &GroupFacts),
+    partitions: &[PartitionPoll<'_>],
+    rebalances: &RebalanceView,
+    context: &BuildContext<'_>,
+) -> GroupEvidence {
+    let BuildContext { facts, now, started, fresh, preferences, rules, past, .. } = *context;
+    let settings = rules.of(id);
+    let seen = commits_seen_at(group, facts);
+    let rebalances_now = started.map(|zero| zero.at(now).plus(rebalances.clock_ahead.unwrap_or_default()));
+    if past.is_none() {
+        memory.first_watched.get_or_insert(now);
+        follow_listeners(&mut memory.lost_listeners, partitions, rebalances, rebalances_now.unwrap_or_default());
+    }
+    // As for a dormant group, time alone decides only where nothing shows that someone misses the records.
+    let is_missed = |topic: &Name| {
+        settings.is_named
+            || settings.has_own_limit
+            || memory.incidents.is_critical_in(topic)
+            || memory.lost_listeners.contains(topic)
+    };
+    // Only partitions without a commit need it, and few groups have any.
+    let events = if partitions.iter().any(|partition| partition.commit.is_none()) { &rebalances.side[..] } else { &[] };
+    let created = events.iter().find(|event| matches!(event.what, GroupEventKind::Created));
+    let created = created.map(|event| event.wall.minus(rebalances.clock_ahead.unwrap_or_default()));
+    let poll = GroupPoll {
+        id,
+        kind: &group.kind,
+        description: &group.described.outline,
+        is_described: group.outline().is_some(),
+        knows_assignments: group.layout(facts).membership.knows_assignments,
+        knows_commits: group.commits.is_some(),
+        now,
+        seen,
+        fresh,
+        started,
+        rebalances: &rebalances.list,
+        rebalances_now,
+        created: started.zip(created).map(|(zero, created)| zero.when(created)),
+        is_deploying: rebalances.restart.is_some(),
+        is_past: past.is_some(),
+        thresholds: settings.thresholds,
+        limit: settings.limit(),
+        is_named: settings.is_named,
+        has_lasting_incident: memory.has_lasting_incident(now),
+        may_abandon: &|topic| settings.has_abandoned_after || !is_missed(topic),
+        keep: preferences.keep,
+        drain_within: preferences.drain_within,
+    };
+    memory.tracker.observe(&poll, partitions)
+}
+
+/// Adds the topics that have lost their listener, and removes those that have a subscriber again.
+fn follow_listeners(lost: &mut Vec<Name>, partitions: &[PartitionPoll<'_>], rebalances: &RebalanceView, now: Wall) {
+    for of_topic in partitions.chunk_by(|a, b| a.topic == b.topic) {
+        let topic = of_topic[0].topic;
+        let has_lost_listener =
+            |poll: &PartitionPoll<'_>| has_lost_listener_for_good(topic, poll.partition, rebalances, now);
+        match of_topic[0].facts.subscribed {
+            Some(true) => lost.retain(|known| known != topic),
+            Some(false) if !lost.contains(topic) && of_topic.iter().any(has_lost_listener) => lost.push(topic.clone()),
+            _ => {}
+        }
+    }
+}
+
+/// When a group's commits were last known to be current.
+pub(super) fn commits_seen_at(group: &GroupFacts, facts: &Snapshot) -> Option<At> {
+    let log = facts.log.as_ref();
+    match &group.share {
+        // The progress of share groups is in a log of its own.
+        Some(share) if group.kind == GroupKind::Share => {
+            Some(share.at.max(log.and_then(|log| log.shares_at).unwrap_or_default()))
+        }
+        _ => seen_at(group.commits_at, group.follows_log(), log),
+    }
 }

@@ -7,7 +7,7 @@ use std::vec;
 
 use foldhash::HashMap;
 
-use super::advice::{self, Disturbance};
+use super::advice::{self, Disturbance, Wishes};
 use super::context::BuildContext;
 use super::group::{self, Built, Detail};
 use super::group_facts::{GroupFacts, GroupTable};
@@ -25,6 +25,7 @@ use super::succession::ExpiredGroups;
 use super::view::{GroupView, View};
 use super::{lag_rise, past, what_changed};
 use crate::health::Verdict;
+use crate::health::changes;
 use crate::health::rebalances::{GroupEvent, History, Reach};
 use crate::model::{Name, NoPast, Snapshot};
 
@@ -186,7 +187,7 @@ impl Refresh<'_> {
         if let Some(started) = started {
             let cluster = &self.shared_causes.brokers.troubles;
             view.lag_rise = lag_rise::explain(&mut memory.flow, &view, &cluster.outages, started);
-            view.changes = lag_rise::changes(&memory.flow, &view, judged_at.membership.count, cluster, started, now);
+            view.changes = changes::of_group(&memory.flow, &view, judged_at.membership.count, cluster, started, now);
             memory.experience.check_promise(&mut view, memory.plan.as_ref(), started.at(now));
             self.events.extend(memory.events.look(&view, group.layout(facts).subscribed.as_ref(), now, started));
         }
@@ -195,8 +196,12 @@ impl Refresh<'_> {
         let is_healthy_job = view.runs_on_schedule() && view.judgement.verdict == Verdict::Ok;
         if !advice::is_new_cluster(self.view) && !is_healthy_job {
             let brokers = &self.shared_causes.brokers;
-            let wishes = (preferences, &settings);
-            view.enable_advice(memory, &facts.topics, (self.view, brokers), wishes);
+            let wishes = Wishes {
+                drain_within: preferences.drain_within,
+                shows_advice: preferences.advice,
+                has_own_limit: settings.has_own_limit,
+            };
+            view.enable_advice((&memory.tracker, memory.disturbed), &facts.topics, (self.view, brokers), wishes);
         }
         if let Some(started) = started {
             memory.coordinators.observe(view.coordinator, started.at(now));

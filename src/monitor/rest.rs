@@ -12,10 +12,11 @@ use super::assessment::Waiting;
 use super::context::BuildContext;
 use super::group_facts::GroupFacts;
 use super::memory::GroupMemory;
+use super::packed::update::{RowUpdate, TopicLogs, older};
 use super::pairing;
 use super::view::{GroupView, PartitionView};
 use crate::health::evidence::{Tracker, input_rate};
-use crate::health::{PartitionLag, Rate, Severity, TimeLag, Verdict};
+use crate::health::{PartitionLag, Rate, Severity, Verdict};
 use crate::model::{At, GroupState, Name};
 
 /// How long a group goes without a pass through the rules, and how long its verdict must have held before.
@@ -38,26 +39,8 @@ struct RestingPartition {
     may_grow: bool,
 }
 
-/// The logs of a topic in one poll. All groups at rest share them.
-#[derive(Debug, PartialEq)]
-pub(super) struct TopicLogs {
-    pub read_at: At,
-    starts: Vec<Option<i64>>,
-    ends: Vec<i64>,
-    written: Vec<Option<Rate>>,
-    pub written_in_all: Option<Rate>,
-}
-
 /// Those that a poll has needed so far. `None` for a topic that was not read in full.
 pub(super) type TopicCache = BTreeMap<Name, Option<Arc<TopicLogs>>>;
-
-/// What has changed in the rows of a group.
-#[derive(Debug, Clone, PartialEq)]
-pub(super) struct RowUpdate {
-    /// In the order of the rows.
-    pub topics: Vec<Arc<TopicLogs>>,
-    pub elapsed: Duration,
-}
 
 impl TopicLogs {
     fn of(topic: &Name, context: &BuildContext<'_>) -> Option<Self> {
@@ -179,33 +162,6 @@ pub(super) fn update(
     }
     view.update_rows(update);
     true
-}
-
-impl RowUpdate {
-    /// Brings rows up to date that were built when the group came to rest.
-    pub(super) fn apply(&self, rows: &mut [PartitionView]) {
-        for (rows, logs) in rows.chunk_by_mut(|a, b| a.topic == b.topic).zip(&self.topics) {
-            for (row, (end, written)) in rows.iter_mut().zip(logs.ends.iter().zip(&logs.written)) {
-                if let PartitionLag::Known(records) | PartitionLag::Expired { readable: records, .. } = &mut row.lag {
-                    *records += row.end.map_or(0, |before| end.abs_diff(before));
-                }
-                (row.end, row.end_at, row.rates.written) = (Some(*end), Some(logs.read_at), *written);
-                row.time_lag = older(row.time_lag, self.elapsed);
-                let signs = &mut row.signs;
-                for time in [&mut signs.watched, &mut signs.silent, &mut signs.stalled_for] {
-                    *time += if time.is_zero() { Duration::ZERO } else { self.elapsed };
-                }
-            }
-        }
-    }
-}
-
-fn older(age: TimeLag, by: Duration) -> TimeLag {
-    match age {
-        TimeLag::Known { time, error } => TimeLag::Known { time: time + by, error },
-        TimeLag::MoreThan(time) => TimeLag::MoreThan(time + by),
-        TimeLag::None | TimeLag::Unknown => age,
-    }
 }
 
 #[cfg(test)]

@@ -3,30 +3,27 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use super::assessment::mark_late_rows;
-use super::context::BuildContext;
+use super::assessment::{Conditions, mark_late_rows};
 use super::forecasts;
-use super::members::Membership;
 use super::view::{GroupView, MemberView, PartitionView};
 use crate::assign::client::is_cooperative;
 use crate::health::evidence::PartitionEvidence;
 use crate::health::incident::{Incidents, Judged};
 use crate::health::membership::lost_listener;
 use crate::health::tuning::{COMPLETE, SECOND_ROUND_WITHIN};
+use crate::health::verdict::Membership;
 use crate::health::verdict::{
     GroupSigns, Grouped, Hidden, Owner, PartitionSigns, Rebalancing, Remark, Unread, is_quiet, judge, judge_group,
     judge_member, judge_without_listener,
 };
+use crate::health::verdict::{JudgedAt, Lasting};
 use crate::health::{Judgement, Reason, Severity, Verdict};
 use crate::model::{At, GroupKind, GroupState, Name, Wall};
 
-/// How long a rebalance has lasted, and whether it may have lasted longer.
-type Lasting = Option<(Duration, bool)>;
-
 /// Lets the rules rate the partitions of a group whose rows have their evidence.
-pub(super) fn begin(group: &mut GroupView, membership: Membership, context: &BuildContext<'_>) -> JudgedAt {
-    let now = context.now;
-    let wall = context.started.map(|zero| zero.at(now).plus(group.rebalances.clock_ahead.unwrap_or_default()));
+pub(super) fn begin(group: &mut GroupView, membership: Membership, conditions: &Conditions<'_>) -> JudgedAt {
+    let now = conditions.now;
+    let wall = conditions.started.map(|zero| zero.at(now).plus(group.rebalances.clock_ahead.unwrap_or_default()));
     if group.runs_on_schedule() {
         group.rebalances.frequency.storm = None;
     }
@@ -73,23 +70,6 @@ fn is_calm(group: &GroupView, now: Wall) -> bool {
     group.state == GroupState::Stable
         && group.rebalances.list.first().is_none_or(|last| now.since(last.ended) > COMPLETE)
         && group.partitions.iter().all(|it| it.signs.owner_trend.is_none())
-}
-
-/// What the verdicts of a group depend on besides its view.
-#[derive(Debug, Clone, Copy, PartialEq)]
-pub(super) struct JudgedAt {
-    now: At,
-    rebalancing: Lasting,
-    between_rounds: Lasting,
-    /// A storm seems to be over.
-    is_calm: bool,
-    pub membership: Membership,
-}
-
-impl JudgedAt {
-    fn rebalancing(self) -> Lasting {
-        self.rebalancing.or(self.between_rounds)
-    }
 }
 
 /// Restores the verdicts on the rows of a group that was judged before.

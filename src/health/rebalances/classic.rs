@@ -9,10 +9,11 @@ use std::sync::Arc;
 use super::cause::{CauseKind, Certainty, DepartureEvidence, DepartureTime, timeout};
 use super::cost::Change;
 use super::draft::Draft;
+use super::event::{GroupEvent, GroupEventKind};
 use super::finished::update;
 use super::group::GroupHistory;
 use super::members::{Roster, TrackedMember, counterpart, restarted};
-use super::rebalance::{GroupEvent, GroupEventKind, MemberIdentity, Rebalance};
+use super::rebalance::{MemberIdentity, Rebalance};
 use super::transition::Transition;
 use crate::model::{Departure, Event, Generation, GroupKind, Name, PartitionTable, Wall};
 

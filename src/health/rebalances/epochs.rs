@@ -11,9 +11,10 @@ use std::sync::Arc;
 use super::cause::{CauseKind, Certainty};
 use super::cost::Change;
 
+use super::event::{GroupEvent, GroupEventKind};
 use super::group::GroupHistory;
 use super::members::TrackedMember;
-use super::rebalance::{GroupEvent, GroupEventKind, Rebalance, Took, Waiting};
+use super::rebalance::{Rebalance, Took, Waiting};
 use crate::model::{Departure, Event, EventMember, GroupKind, MemberEpoch, Name, PartitionTable};
 
 impl GroupHistory {

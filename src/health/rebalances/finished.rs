@@ -4,7 +4,8 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::cause::{Cause, CauseKind, Certainty, DepartureEvidence};
-use super::rebalance::{DepartedMember, GroupEvent, GroupEventKind, MemberIdentity, Rebalance};
+use super::event::{GroupEvent, GroupEventKind};
+use super::rebalance::{DepartedMember, MemberIdentity, Rebalance};
 use crate::model::{GroupDefaults, GroupKind, Name};
 
 /// The most rebalances that are kept.

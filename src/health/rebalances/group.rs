@@ -8,12 +8,13 @@ use std::time::Duration;
 use super::cause::{Certainty, DepartureEvidence, DepartureTime};
 use super::cost::Pace;
 use super::draft::Draft;
+use super::event::{GroupEvent, GroupEventKind};
 use super::finished::{Finished, line, update};
 use super::history_gap::HistoryGap;
 use super::members::{Roster, Topics, TrackedMember, all_held};
 use super::moves::{self, Free, Held, Holding};
 use super::polled::Polled;
-use super::rebalance::{DepartedMember, GroupEvent, GroupEventKind, MemberIdentity, Moves};
+use super::rebalance::{DepartedMember, MemberIdentity, Moves};
 use crate::model::{At, Departure, Event, GroupDefaults, GroupKind, MemberEpoch, Name, PartitionTable, Wall, What};
 
 /// The most other events that are kept.

@@ -7,12 +7,13 @@ use std::time::Duration;
 use foldhash::HashMap;
 
 use super::cost::{HourlyCost, Pace};
+use super::event::{GroupEvent, GroupEventKind};
 use super::finished::{Finished, KEPT};
 use super::frequency::{Frequency, HOUR, Storm};
 use super::group::{GroupHistory, ReadAt};
 use super::history_gap::HistoryGap;
 use super::polled::Poll;
-use super::rebalance::{GroupEvent, GroupEventKind, Ongoing, Rebalance};
+use super::rebalance::{Ongoing, Rebalance};
 use super::restart::{Planned, RollingRestart};
 use crate::model::{At, Event, Evidence, FlatGroup, GroupDefaults, Name, Wall};
 

@@ -20,10 +20,13 @@
 //! records of the same log partition.
 
 mod cause;
+pub(crate) mod change;
 mod classic;
 mod cost;
 mod draft;
+mod duration;
 mod epochs;
+mod event;
 mod finished;
 mod frequency;
 mod group;
@@ -43,6 +46,8 @@ mod turnover;
 
 pub use cause::{Cause, CauseKind, Certainty, DepartureCause, DepartureEvidence};
 pub use cost::{COMPARED, Compared, Cost, HourlyCost, Pace};
+pub(crate) use duration::rebalance_time;
+pub use event::{GroupEvent, GroupEventKind};
 pub(crate) use finished::KEPT as MAX_REBALANCES;
 pub(crate) use frequency::FIVE_MINUTES;
 pub use frequency::{Frequency, SLOTS, Storm};
@@ -52,8 +57,7 @@ pub use history_gap::HistoryGap;
 pub use polled::Poll;
 pub use polled_state::Committed;
 pub use rebalance::{
-    DepartedMember, GroupEvent, GroupEventKind, MemberIdentity, Members, Move, Moves, Ongoing, Rebalance, Took,
-    Waiting, in_words, member_label,
+    DepartedMember, MemberIdentity, Members, Move, Moves, Ongoing, Rebalance, Took, Waiting, in_words, member_label,
 };
 pub use restart::RollingRestart;
 pub(crate) use turnover::Turnover;

@@ -12,12 +12,13 @@ use super::cause::{Cause, CauseKind, Certainty, DepartureEvidence, DepartureTime
 use super::finished::{Finished, line};
 
 use super::draft::Draft;
+use super::event::{GroupEvent, GroupEventKind};
 use super::group::{GroupHistory, ReadAt};
 use super::members::{Roster, TrackedMember, are_same, counterpart, restarted};
 use super::moves::Free;
 use super::observed::ObservedRebalance;
 use super::polled_state::{Committed, PolledCommits};
-use super::rebalance::{DepartedMember, GroupEvent, GroupEventKind, MemberIdentity, Rebalance, Took};
+use super::rebalance::{DepartedMember, MemberIdentity, Rebalance, Took};
 use super::transition::Transition;
 use crate::model::{
     At, Departure, Description, Event, FlatGroup, GroupDefaults, GroupKind, GroupState, LogGap, Member, MemberEpoch,

@@ -3,6 +3,7 @@
 //! `partition` and `group` apply the rules. Each of the other files has all about one family of rules: the check, the
 //! sentence, the figures and the documentation. The tables of docs/reference/health-rules.md are generated from them.
 
+mod circumstances;
 mod distance;
 mod group;
 mod partition;
@@ -22,8 +23,7 @@ mod unreadable;
 mod unresolved;
 mod unused;
 
-use std::fmt;
-
+pub(crate) use circumstances::{JudgedAt, Lasting, Membership};
 pub use distance::Distance;
 pub use group::{GroupSigns, Grouped, judge_group, judge_member};
 pub use partition::judge;
@@ -44,78 +44,10 @@ pub use unresolved::Unresolved;
 pub use unused::Unused;
 
 pub use super::evidence::CommitSigns;
+pub use super::rank::{Severity, Verdict};
 pub use super::tuning::{ARRIVES, COMPLETE};
 #[allow(deprecated)]
 pub use crate::released::commit_signs::{CommitPast, Held, compare_held};
-
-/// The state of a partition, a member or a group. The worst comes first.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
-pub enum Verdict {
-    /// Its consumer is alive, but its commit does not move past the records that wait. Or the commit is past the end.
-    Stalled,
-    /// Records wait, and no consumer commits.
-    Stopped,
-    /// It is behind and does not catch up.
-    Lagging,
-    /// Its commit moved back, so it reads the same records again.
-    Rewound,
-    /// The group is rebalancing.
-    Rebalancing,
-    /// It is behind and catches up.
-    CatchingUp,
-    #[default]
-    Unknown,
-    /// There is nothing to read, or there is no consumer and no lag.
-    Empty,
-    Ok,
-}
-
-impl Verdict {
-    /// The word on screens and in JSON.
-    pub fn word(self) -> &'static str {
-        match self {
-            Self::Ok => "OK",
-            Self::CatchingUp => "CATCHING UP",
-            Self::Lagging => "LAGGING",
-            Self::Stalled => "STALLED",
-            Self::Stopped => "STOPPED",
-            Self::Rewound => "REWOUND",
-            Self::Rebalancing => "REBALANCING",
-            Self::Empty => "EMPTY",
-            Self::Unknown => "UNKNOWN",
-        }
-    }
-}
-
-impl fmt::Display for Verdict {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(self.word())
-    }
-}
-
-/// How much a finding matters. The most severe comes first.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
-pub enum Severity {
-    Critical,
-    Warn,
-    /// Worth knowing, but there is nothing to do.
-    Note,
-    #[default]
-    Unknown,
-    Ok,
-}
-
-impl Severity {
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Critical => "critical",
-            Self::Warn => "warn",
-            Self::Note => "note",
-            Self::Unknown => "unknown",
-            Self::Ok => "ok",
-        }
-    }
-}
 
 /// A verdict with its reasons.
 #[derive(Debug, Clone, Default, PartialEq)]

@@ -13,8 +13,8 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::Change;
 use super::SkipCause;
-use super::changes::Change;
 use super::lag_rise::{LagRise, RiseCause};
 use super::rebalances::{DepartureCause, GroupEvent, GroupEventKind, MemberIdentity, Summary};
 use super::tuning::{CHANGE_LEAD, LONG_REBALANCE, PAGES_AFTER, RATE_ROSE};

@@ -12,7 +12,7 @@ use super::speeds::Speeds;
 use super::{Disturbance, Found, Planner, Retention, Setting, SlowMember, longer_than};
 use crate::assign::client::Client;
 use crate::assign::{Assignor, Protocol};
-use crate::health::changes::Change;
+use crate::health::Change;
 use crate::health::tuning::{COMPLETE, LONGEST_CYCLE, MAX_GAP_WITHIN_ROLLOUT};
 use crate::health::verdict::rules::{self, Rule};
 use crate::health::what_changed::{ClusterTroubles, Observation, Observed};

@@ -5,23 +5,22 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use super::Disturbance;
 use super::observed::BROKER_TROUBLE;
 use super::settling::AWAIT_EFFECT;
 use super::{Advice, Case, Limit, Needed, Planner, Prospects, Provenance, Retention, Surroundings, plan_command};
 use crate::assign::Assignor;
 use crate::health::Verdict;
+use crate::health::evidence::Tracker;
 use crate::health::rebalances::DepartureCause;
-use crate::health::rule_book::{GroupSettings, Ownership};
+use crate::health::rule_book::Ownership;
 use crate::health::shared_cause::SharedCause;
 use crate::health::what_changed::{BrokerHistory, Observation, WhatChanged};
 use crate::health::{Direction, Drain, NoDrain, Severity};
 use crate::model::{Name, Topic, Wall};
 use crate::monitor::assessment::Assessment;
 use crate::monitor::consumers::Consumers;
-use crate::monitor::memory::GroupMemory;
-use crate::monitor::parallel;
-use crate::monitor::plan::{Change, Options, Outcome, PlanOption, Question, Terms, recommending};
-use crate::monitor::preferences::Preferences;
+use crate::monitor::plan::{Change, Options, Outcome, PlanOption, Question, Terms, is_worthwhile, recommending};
 use crate::monitor::view::{GroupView, View};
 
 /// How long after a switch to another cluster no advice is given. Offsets that came from the old cluster, and consumers
@@ -61,14 +60,22 @@ impl PartialEq for LazyAdvice {
     }
 }
 
+/// The user's settings that a group's advice depends on.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Wishes {
+    pub drain_within: Duration,
+    pub shows_advice: bool,
+    pub has_own_limit: bool,
+}
+
 impl GroupView {
     /// Notes what the advice for a group that was just judged will need.
     pub(in crate::monitor) fn enable_advice(
         &mut self,
-        GroupMemory { tracker, disturbed, .. }: &GroupMemory,
+        (tracker, disturbed): (&Tracker, Option<(Wall, Disturbance)>),
         topics: &BTreeMap<Name, Topic>,
         (view, brokers): (&View, &BrokerHistory),
-        (preferences, settings): (&Preferences, &GroupSettings),
+        wishes: Wishes,
     ) {
         if self.is_dormant() || (self.judgement.severity == Severity::Ok && self.rebalances.frequency.per_hour == 0) {
             return;
@@ -79,8 +86,8 @@ impl GroupView {
         let basis = Surroundings {
             now: view.wall(view.now).unwrap_or_default(),
             at: view.now,
-            disturbed: *disturbed,
-            may_pause: tracker.may_pause_for(self.thresholds.time_lag) && !settings.has_own_limit,
+            disturbed,
+            may_pause: tracker.may_pause_for(self.thresholds.time_lag) && !wishes.has_own_limit,
             costly: tracker
                 .costly_partitions()
                 .map(|(topic, partition, speed)| (topic.clone(), partition, speed))
@@ -91,10 +98,10 @@ impl GroupView {
             bootstrap: bootstrap(view),
             fetch_quotas: Arc::clone(&view.cluster.fetch_quotas),
             cluster: Arc::clone(&brokers.troubles),
-            drain_within: preferences.drain_within,
+            drain_within: wishes.drain_within,
             retention: retention.collect(),
         };
-        (self.lazy_advice.basis, self.lazy_advice.is_hidden) = (Some(basis), !preferences.advice);
+        (self.lazy_advice.basis, self.lazy_advice.is_hidden) = (Some(basis), !wishes.shows_advice);
     }
 }
 
@@ -189,6 +196,21 @@ impl GroupView {
 
     fn has_outside_cause(&self) -> bool {
         self.shared_cause().is_some_and(|cause| cause.clears_consumers())
+    }
+
+    /// Whether the plan is worth its moves: the lag, or that of some partitions, drains clearly sooner. Without drain
+    /// times, the most loaded member must have clearly less of it.
+    /// No assignment cures a consumer that hangs or is stuck, nor what the advice rules out.
+    pub fn would_gain(&self) -> bool {
+        let drain = self.drain_at_present_rates();
+        let is_blocked = matches!(self.judgement.rank(), (Severity::Critical, Verdict::Stopped | Verdict::Stalled));
+        let plan = (drain != Drain::Done && !is_blocked).then(|| self.plan()).flatten().filter(|plan| plan.moves > 0);
+        // A silent member is a fault to mend, and no reason to rebalance the others.
+        let plan = plan.filter(|plan| plan.question.without.is_empty() || self.is_plan_requested());
+        plan.zip(self.metrics.as_ref()).is_some_and(|(plan, now)| {
+            let then = (plan.drains.group.drain, plan.metrics.largest_lag);
+            is_worthwhile((drain, now.largest_lag), then) || self.gains_in_part()
+        }) && !self.is_plan_ruled_out()
     }
 
     /// Whether no assignment would cure its trouble, whatever the forecasts say. In a storm, none would last.
@@ -338,14 +360,6 @@ impl GroupView {
     /// Whether this is the change that brought its cause about.
     pub(crate) fn is_explained_by(&self, observation: &Observation) -> bool {
         self.cause().is_some_and(|cause| cause.found.explained_by.as_ref() == Some(observation))
-    }
-}
-
-impl View {
-    /// Makes the plans and the advice of the groups in trouble, for an output that shows them all.
-    pub(crate) fn prepare(&self) {
-        let mut troubled: Vec<_> = self.groups.iter().filter(|it| it.judgement.severity <= Severity::Warn).collect();
-        parallel::in_parts(&mut troubled, |part| part.iter().for_each(|group| _ = (group.plan(), group.advice())));
     }
 }
 

@@ -6,7 +6,7 @@ use super::frameworks::Delay;
 use super::speeds::Owner;
 use super::unexplained::ask_for_start;
 use super::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, MORE_MEMBERS, Remedy, rate};
-use crate::health::changes::Change;
+use crate::health::Change;
 use crate::health::lag_rise::RiseCause;
 use crate::health::tuning::{AGE_MARGIN, RATE_ROSE};
 use crate::health::verdict::Distance::{Behind, BehindBy};

@@ -2,12 +2,11 @@
 
 use std::time::Duration;
 
+use super::{Conditions, Remembered};
 use crate::health::inflow::{Inflow, InputStop};
 use crate::health::learned::saved::LastInput;
 use crate::health::{Severity, Verdict};
 use crate::model::Name;
-use crate::monitor::context::BuildContext;
-use crate::monitor::memory::GroupMemory;
 use crate::monitor::view::GroupView;
 
 /// The time in which none of a group's topics has received a record. A retry topic alone is silent for weeks.
@@ -24,20 +23,20 @@ fn topics(group: &GroupView) -> impl Iterator<Item = &Name> {
 }
 
 /// The stop of the topic that was its busiest.
-pub(super) fn stop(group: &GroupView, context: &BuildContext<'_>) -> Option<InputStop> {
-    let stops = topics(group).filter_map(|topic| context.logs.inflow(topic)?.stop(topic));
+pub(super) fn stop(group: &GroupView, conditions: &Conditions<'_>) -> Option<InputStop> {
+    let stops = topics(group).filter_map(|topic| conditions.logs.inflow(topic)?.stop(topic));
     stops.max_by(|a, b| a.before.total_cmp(&b.before))
 }
 
 /// Follows the input of a group with a `max-silence`. The silence outlasts a restart, unlike the history of the logs.
 pub(super) fn follow_silence(
     group: &GroupView,
-    memory: &mut GroupMemory,
-    context: &BuildContext<'_>,
+    memory: &mut Remembered<'_>,
+    conditions: &Conditions<'_>,
 ) -> Option<InputSilence> {
-    let max_silence = context.rules.of(&group.id).max_silence?;
-    let started = context.started.unwrap_or_default();
-    let inflows = || topics(group).filter_map(|topic| context.logs.inflow(topic));
+    let max_silence = conditions.rules.of(&group.id).max_silence?;
+    let started = conditions.started.unwrap_or_default();
+    let inflows = || topics(group).filter_map(|topic| conditions.logs.inflow(topic));
     // A time in which the log ends could not be read is no silence.
     let read = started.at(inflows().map(Inflow::last_read).min()?);
     let watched = LastInput {
@@ -46,9 +45,8 @@ pub(super) fn follow_silence(
         log_ends: inflows().map(Inflow::records).sum::<i128>() as u64,
     };
     let lacks_topics = watched.or_earlier && inflows().count() < topics(group).count();
-    let resumed = memory.tracker.learned.resumed.as_ref().and_then(|saved| saved.incident);
-    let page = resumed.filter(|incident| incident.latest == (Severity::Critical, Verdict::Empty));
-    let last = match (memory.last_input, page) {
+    let page = memory.resumed_incident.filter(|incident| incident.latest == (Severity::Critical, Verdict::Empty));
+    let last = match (*memory.last_input, page) {
         (Some(known), _) if known.log_ends == watched.log_ends => {
             LastInput { at: known.at.min(watched.at), or_earlier: known.or_earlier && watched.or_earlier, ..known }
         }
@@ -58,6 +56,6 @@ pub(super) fn follow_silence(
         (None, Some(page)) if watched.or_earlier => LastInput { at: page.since.minus(max_silence), ..watched },
         _ => watched,
     };
-    memory.last_input = Some(last);
+    *memory.last_input = Some(last);
     Some(InputSilence { lasting: read.since(last.at), at_least: last.or_earlier, max_silence })
 }

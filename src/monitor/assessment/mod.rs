@@ -9,23 +9,48 @@ mod own_limit;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::context::BuildContext;
 use super::forecasts;
-use super::memory::GroupMemory;
-use super::verdicts::{self, JudgedAt};
+use super::logs::Logs;
+use super::verdicts;
 use super::view::{GroupView, PartitionView};
 use crate::health::evidence::{Limit, PartitionEvidence};
 use crate::health::incident::{Incidents, Timeliness};
 use crate::health::inflow::InputStop;
+use crate::health::learned::saved::{LastInput, SavedIncident};
+use crate::health::rule_book::RuleBook;
+use crate::health::verdict::JudgedAt;
 use crate::health::verdict::{Distance, Readers, Remark, Unresolved};
 use crate::health::{Finding, Judgement, PartitionLag, Reason, Severity, Verdict};
-use crate::model::At;
+use crate::model::{At, Wall};
 use excuse::{Claim, Excuses, Terms, set_aside};
 pub(crate) use excuse::{Excuse, Granted};
 use input::InputSilence;
 pub(crate) use lateness::{Lateness, Trend, Waiting};
 use own_limit::OwnLimit;
 pub(super) use own_limit::mark_late_rows;
+
+/// The moment of an assessment, and the settings and logs that all groups share.
+#[derive(Clone, Copy)]
+pub(super) struct Conditions<'a> {
+    pub now: At,
+    /// The wall clock at the stream's time 0.
+    pub started: Option<Wall>,
+    /// This is a moment before lagtop watched.
+    pub is_past: bool,
+    pub drain_within: Duration,
+    pub rules: &'a RuleBook,
+    pub logs: &'a Logs,
+}
+
+/// What an assessment carries from one poll of a group to the next.
+pub(super) struct Remembered<'a> {
+    pub incidents: &'a mut Incidents,
+    pub last_input: &'a mut Option<LastInput>,
+    /// The severity and the verdict when the lags were last fresh.
+    pub fresh_rank: &'a mut Option<(Severity, Verdict)>,
+    /// The incident that was open when the process before this one ended.
+    pub resumed_incident: Option<SavedIncident>,
+}
 
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Assessment {
@@ -121,16 +146,16 @@ pub(super) fn assess(
     group: &mut GroupView,
     evidence: &[PartitionEvidence],
     at: JudgedAt,
-    memory: &mut GroupMemory,
-    context: &BuildContext<'_>,
+    memory: &mut Remembered<'_>,
+    conditions: &Conditions<'_>,
 ) {
     // 1 and 2. The limit in force, and whether records are late. Each partition has the limit for its kind of wait.
-    let (now, drain_within) = (context.now, context.preferences.drain_within);
+    let (now, drain_within) = (conditions.now, conditions.drain_within);
     let lateness_of = |index: usize| {
         Lateness::of(&group.partitions[index], &evidence[index], evidence[index].limit.time(), group.thresholds.lag)
     };
     let partition = (0..evidence.len()).max_by_key(|index| (lateness_of(*index), evidence[*index].time_lag.at_least()));
-    let limit = partition.map_or_else(|| context.rules.of(&group.id).limit(), |index| evidence[index].limit);
+    let limit = partition.map_or_else(|| conditions.rules.of(&group.id).limit(), |index| evidence[index].limit);
     let lateness = partition.map(lateness_of).unwrap_or_default();
     memory.incidents.spell.follow(timeliness(group, evidence), now);
     let backlog = whole_backlog(group);
@@ -143,23 +168,23 @@ pub(super) fn assess(
     let beyond_own_limit = if let OwnLimit::Missed(late) = own_limit { late } else { Box::default() };
     mark_late_rows(group, &beyond_own_limit);
     // A partition's earlier trouble stays until something shows a recovery.
-    verdicts::carry_unresolved(group, evidence, &mut memory.incidents, context.now);
+    verdicts::carry_unresolved(group, evidence, memory.incidents, conditions.now);
     let findings = verdicts::judge_members(group, at);
     forecasts::finish(group, findings.verdict);
     // Logs and replicas are only known as they are now.
-    let is_present = context.past.is_none();
-    let input_stop = is_present.then(|| input::stop(group, context)).flatten().map(Arc::new);
+    let is_present = !conditions.is_past;
+    let input_stop = is_present.then(|| input::stop(group, conditions)).flatten().map(Arc::new);
     let has_readers = at.membership.count > 0 || (group.simple && findings.verdict == Verdict::Ok);
     let signs = Signs {
         findings: &findings,
         excuses: &excuses,
         misses_own_limit: !beyond_own_limit.is_empty(),
-        silence: is_present.then(|| input::follow_silence(group, memory, context)).flatten(),
+        silence: is_present.then(|| input::follow_silence(group, memory, conditions)).flatten(),
         input_stop: input_stop.as_deref().filter(|_| has_readers),
         is_starved: is_present && has_readers && group.problems.iter().any(|problem| problem.starved_topic().is_some()),
-        incidents: &memory.incidents,
+        incidents: memory.incidents,
     };
-    let (severity, verdict, ground) = signs.decide(group, context);
+    let (severity, verdict, ground) = signs.decide(group, conditions);
     // A drain is promised only when it spares the group something, or its time would run out during a page.
     let is_promised =
         (drains_to_own_limit && severity > Severity::Critical) || (excuses.has_drain() && severity > Severity::Warn);
@@ -171,7 +196,7 @@ pub(super) fn assess(
         group.judgement.reasons.retain(|finding| finding.reason != Distance::CaughtUp.into());
     }
     if group.totals.stale == 0 || group.totals.has_known() {
-        memory.fresh_rank = Some((severity, verdict));
+        *memory.fresh_rank = Some((severity, verdict));
     }
     group.lazy_advice.assessment = Assessment {
         partition,
@@ -183,7 +208,7 @@ pub(super) fn assess(
         uncommitted: uncommitted(group, evidence),
         ground,
         input_stop,
-        fresh_rank: memory.fresh_rank,
+        fresh_rank: *memory.fresh_rank,
     };
 }
 
@@ -238,7 +263,7 @@ struct Signs<'a> {
 
 impl Signs<'_> {
     /// The first ground that holds. The gravest come first, so none needs to correct another.
-    fn decide(&self, group: &GroupView, context: &BuildContext<'_>) -> (Severity, Verdict, Ground) {
+    fn decide(&self, group: &GroupView, conditions: &Conditions<'_>) -> (Severity, Verdict, Ground) {
         let (found, verdict) = self.findings.rank();
         if self.misses_own_limit {
             return (Severity::Critical, verdict, Ground::OwnLimit);
@@ -256,7 +281,7 @@ impl Signs<'_> {
             && let Some(severity) = self.incidents.unresolved_severity(is_unread)
             && severity < found
         {
-            return (severity, verdict, Ground::OpenIncident(context.now.since(open.began)));
+            return (severity, verdict, Ground::OpenIncident(conditions.now.since(open.began)));
         }
         // A group that is late lags until something shows that it drains.
         if verdict == Verdict::Unknown && self.findings.awaits_trend() {
@@ -267,7 +292,7 @@ impl Signs<'_> {
         }
         if let Some(partition) = self.excuses.refused {
             return match verdict {
-                Verdict::CatchingUp => (Severity::Warn, verdict, Ground::SlowDrain(context.preferences.drain_within)),
+                Verdict::CatchingUp => (Severity::Warn, verdict, Ground::SlowDrain(conditions.drain_within)),
                 _ => (Severity::Warn, verdict.min(Verdict::Lagging), Ground::Unexcused(partition)),
             };
         }
@@ -282,7 +307,7 @@ impl Signs<'_> {
             return (found, verdict, Ground::Finding);
         }
         if let Some(open) = self.incidents.awaiting_recovery() {
-            return (Severity::Warn, Verdict::Lagging, Ground::Unrecovered(context.now.since(open.began)));
+            return (Severity::Warn, Verdict::Lagging, Ground::Unrecovered(conditions.now.since(open.began)));
         }
         // Records that wait for a healthy group are young. Without any, `max-silence` may have passed before lagtop looked.
         if let Some(silence) = self.silence.filter(|silence| silence.at_least && group.totals.lag == 0) {

@@ -8,19 +8,20 @@
 //! type of a whole one, because `State::view` and `GroupView::packed` are released items.
 
 mod compact;
+pub(super) mod layout;
 mod row;
+pub(super) mod update;
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 
-use super::group;
-use super::layout::Layout;
-use super::rest::RowUpdate;
-use super::verdicts::JudgedAt;
 use super::view::{GroupView, PartitionView};
 use crate::health::evidence::Speed;
+use crate::health::verdict::JudgedAt;
 use crate::model::{At, FlatGroup, Name, Snapshot, TopicSet};
+use crate::monitor::packed::layout::Layout;
+use crate::monitor::packed::update::RowUpdate;
 use row::PackedRow;
 
 /// A larger group stays whole, because a key would wait while it is unpacked.
@@ -34,8 +35,8 @@ pub struct PackedRows {
     update: Option<RowUpdate>,
     topics: Box<[TopicSummary]>,
     ends_read_at: Option<At>,
-    sources: Sources,
-    unpacked: OnceLock<Arc<GroupView>>,
+    pub(super) sources: Sources,
+    pub(super) unpacked: OnceLock<Arc<GroupView>>,
 }
 
 /// What the whole view is built from, besides the rows.
@@ -68,7 +69,7 @@ pub(crate) struct TopicSummary {
 }
 
 impl PackedRows {
-    fn partitions(&self) -> Vec<PartitionView> {
+    pub(super) fn partitions(&self) -> Vec<PartitionView> {
         let rows = self.rows.iter().zip(self.sources.layout.partitions());
         let mut partitions = Vec::with_capacity(self.rows.len());
         partitions.extend(rows.map(|(row, (topic, partition))| row.unpack(topic, partition)));
@@ -103,30 +104,6 @@ impl GroupView {
         update.elapsed += packed.update.as_ref().map(|earlier| earlier.elapsed).unwrap_or_default();
         packed.update = Some(update);
         packed.forget_unpacked();
-    }
-
-    /// Builds the whole view.
-    pub(super) fn unpack(&mut self) {
-        let Some(packed) = self.packed.take() else { return };
-        self.partitions = packed.partitions();
-        let Sources { group, metadata, speeds, judged_at, .. } = packed.sources;
-        group::complete(self, &group, &speeds, &metadata, judged_at);
-        // Sorting by gain makes plans, which then lack the owner of each row.
-        self.lazy_plan.forget();
-    }
-
-    /// The group with its rows, which it keeps from now on.
-    pub(crate) fn unpacked(self: &Arc<Self>) -> &Arc<Self> {
-        self.packed.as_ref().map_or(self, |packed| packed.unpacked.get_or_init(|| self.to_unpacked()))
-    }
-
-    /// The same without keeping them, for a pass over all groups.
-    pub(crate) fn to_unpacked(self: &Arc<Self>) -> Arc<Self> {
-        let mut group = Arc::clone(self);
-        if group.packed.is_some() {
-            Arc::make_mut(&mut group).unpack();
-        }
-        group
     }
 
     /// The figures of its partitions. Those of a packed group have no judgements.

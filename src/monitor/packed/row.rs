@@ -4,7 +4,7 @@ use super::compact::{Compact, Count, Millis, Nanos, Optional, PackedAge, PackedR
 use crate::health::verdict::CommitSigns;
 use crate::health::{AgeTrend, Direction, Dormancy, Judgement, PartitionLag, TimeLag};
 use crate::model::At;
-use crate::monitor::layout::{PartitionLayout, TopicLayout};
+use crate::monitor::packed::layout::{PartitionLayout, TopicLayout};
 use crate::monitor::view::PartitionView;
 
 #[derive(Debug, Clone, PartialEq)]

@@ -284,3 +284,29 @@ impl GroupView {
         *self.placed()?.owners.get(place)?
     }
 }
+
+impl GroupView {
+    /// How many records less the most loaded member has under the plan. Negative if it has more; `None` without a plan.
+    pub fn gain(&self) -> Option<i128> {
+        let (plan, now) = (self.plan()?, self.metrics.as_ref()?);
+        Some(difference(now.largest_lag, plan.metrics.largest_lag))
+    }
+
+    /// How many records less a member has under the plan. Negative if it has more; `None` without a plan.
+    pub fn member_gain(&self, place: usize) -> Option<i128> {
+        let then = self.plan()?.members.get(place)?.lag;
+        let now = self.metrics.as_ref()?.loads.get(place).map_or(0, |load| load.lag);
+        Some(difference(now, then))
+    }
+
+    /// Why the group can have no plan, in a few words. `None` if it only lacks an assignment.
+    pub fn no_plan(&self) -> Option<&'static str> {
+        let tasks = self.basis.as_ref().is_some_and(|basis| basis.assigns_tasks());
+        tasks.then_some("no plan: Kafka Streams assigns whole tasks")
+    }
+}
+
+/// `a − b`. Sums of lags are far from the limits of 128 bits.
+fn difference(a: u128, b: u128) -> i128 {
+    i128::try_from(a).unwrap_or(i128::MAX) - i128::try_from(b).unwrap_or(i128::MAX)
+}

@@ -15,7 +15,7 @@ mod holding;
 mod join_order;
 mod lazy;
 mod load;
-mod needed;
+pub(super) mod needed;
 mod notes;
 mod options;
 mod own_limits;
@@ -57,7 +57,7 @@ pub(crate) use pools::PoolGrowth;
 pub(crate) use promise::BrokenPromise;
 pub(super) use promise::Promises;
 pub(crate) use review::{Held, Terms};
-pub(crate) use slow_member::CapacityErrors;
+pub(crate) use slow_member::{CapacityErrors, SlowMember};
 pub(super) use what_if::recommending;
 pub use what_if::what_if;
 

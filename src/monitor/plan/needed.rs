@@ -13,8 +13,18 @@ use crate::assign::by_rate::USABLE;
 use crate::assign::{Assignor, Protocol, TopicPartition};
 use crate::health::Drain;
 use crate::model::{GroupKind, Name};
-use crate::monitor::advice::Needed;
 use crate::monitor::view::GroupView;
+
+/// The number of members that a group needs, if its own assignor deals them their partitions.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct Needed {
+    /// For the lag to fall; `None` if no number of members is enough.
+    pub to_fall: Option<usize>,
+    /// For the lag to be gone in time.
+    pub in_time: Option<usize>,
+    /// More members than this have nothing to do.
+    pub most: usize,
+}
 
 /// A built-in assignor is blind to load, so one more member can be worse. This many numbers are tried one by one.
 const TRIED_IN_TURN: usize = 16;

@@ -6,13 +6,13 @@ use std::time::Duration;
 
 use super::change::{Change, Choice, Obstacle};
 use super::cure::{Cure, is_within};
+use super::slow_member::SlowMember;
 use super::solver::{Solved, Solver};
 use super::{Basis, Held, PoolGrowth, Question, Terms, drawbacks};
 use crate::assign::client::Client;
 use crate::assign::metrics::Metrics;
 use crate::health::{Drain, MemberForecast};
 use crate::model::figures::count;
-use crate::monitor::advice::SlowMember;
 
 /// A change must cut the drain time, or else the largest member lag, to this share. Less is within the forecast's error.
 pub(super) const WORTHWHILE: f64 = 0.85;

@@ -8,13 +8,13 @@ use serde::{Deserialize, Serialize};
 
 use super::change::{Change, Choice};
 use super::cure::is_within;
+use super::needed::Needed;
 use super::needed::{Sizing, added_members};
 use super::options::{Comparison, Outcome};
 use super::solver::{Solved, Solver};
 use super::{Basis, Options, PlanOption, PoolGrowth, Question};
 use crate::assign::client::Client;
 use crate::assign::{Assignment, Assignor, TopicPartition};
-use crate::monitor::advice::Needed;
 use crate::monitor::partition_limits::PartitionLimit;
 
 /// Two changes at once are offered only if they save this many members.

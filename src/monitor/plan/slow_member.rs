@@ -6,8 +6,22 @@ use super::{Basis, rounded};
 use crate::assign::MemberInput;
 use crate::health::tuning::SLOWER;
 use crate::model::Name;
-use crate::monitor::advice::SlowMember;
 use crate::monitor::view::{GroupView, MemberView};
+
+/// A member that is much slower than those that read the same topics. Rates are records per second.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub(crate) struct SlowMember {
+    /// Its index among the members.
+    pub member: usize,
+    pub capacity: f64,
+    /// The median peer's capacity if `peer_measured`, or else a lower bound of it.
+    pub peer_rate: f64,
+    pub peer_measured: bool,
+    /// How many other members are slow, too.
+    pub also_slow: usize,
+    /// Whether all normal peers can handle their input.
+    pub peers_keep_up: bool,
+}
 
 /// [`SLOWER`] for peers that keep up. Their throughput is a lower bound, so the real difference is larger.
 const SLOW_BESIDE_BOUND: f64 = 0.8;

@@ -1,6 +1,6 @@
 use super::*;
+use crate::health::Change;
 use crate::health::TimeLag;
-use crate::health::changes::Change;
 use crate::health::lag_rise::{Flow, LagRise, RiseCause};
 use crate::health::rebalances::Turnover;
 use crate::health::verdict::{Distance, Rebalancing, Remark, Silence, Unresolved};
