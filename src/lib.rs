@@ -50,26 +50,36 @@
 // | `set_aside` | renames a file that is in the way | nobody |
 // | `assign` | the assignors, plan metrics, moves (pure) | model |
 // | `metadata` | topic hash, group hash, metadata changes (pure) | model |
-// | `health` | lag states, rates, verdicts, rebalances (pure) | assign, metadata, model |
+// | `tuning` | the main numbers of the stages (pure) | nobody |
+// | `rank` | `Verdict` and `Severity` (pure) | nobody |
+// | `rebalances` | stage: who came and went, and who is idle? (pure) | assign, model, tuning |
+// | `evidence` | stage: what do the offsets show? (pure) | assign, model, rank, tuning, the stages above |
+// | `verdict` | stage: what do the rules find, and which incidents are open? (pure) | model, rank, tuning, the stages above |
+// | `view` | stage: what does a screen get to see? (pure) | assign, metadata, model, rank, the stages above |
+// | `assessment` | stage: how bad is it? (pure) | assign, model, rank, tuning, the stages above |
+// | `plan` | stage: what would help? (pure) | assign, model, rank, tuning, the stages above |
+// | `cause` | stage: why, and what is the next step? (pure) | assign, model, rank, tuning, the stages above |
+// | `monitor` | folds frames into a view, and calls the stages (pure) | assign, frame, metadata, model, rank, tuning, the stages above |
 // | `kafka` | the Kafka clients; the only module with `unsafe` | model, text_file |
 // | `collector` | schedules Kafka calls, writes frames | clock, frame, kafka, model |
 // | `recording` | recordings: frames in files, compressed | frame, model, set_aside |
-// | `playback` | goes back and forth in time | frame, health, model, monitor, recording |
+// | `playback` | goes back and forth in time | frame, model, monitor, rank, recording, the stages above |
 // | `source` | the sources of frames: a live collector, a recording | clock, frame, model, recording |
 // | `source::demo` | frames of a simulated cluster | assign, collector, frame, kafka, metadata, model, source |
-// | `monitor` | folds frames into a view (pure) | assign, frame, health, metadata, model |
-// | `state_file` | keeps what a monitor has learned across restarts | clock, health, model, monitor, set_aside, text_file |
+// | `state_file` | keeps what a monitor has learned across restarts | clock, model, monitor, set_aside, text_file, the stages above |
 // | `look` | themes, characters, text that fits | model, text_file |
-// | `wording` | the sentences of screens and reports (pure) | assign, health, look, metadata, model, monitor |
-// | `table` | the columns of screens and reports (pure) | health, look, model, monitor, wording |
-// | `tui` | screens | assign, clock, frame, health, journal, look, model, monitor, playback, recording, source, state_file, table, wording |
-// | `report` | table, JSON, reviews | assign, frame, health, look, metadata, model, monitor, playback, source, table, wording |
-// | `alerting` | check, metrics, exporter, event stream | clock, frame, health, metadata, model, monitor, playback, source, state_file |
+// | `wording` | the sentences of screens and reports (pure) | assign, look, metadata, model, monitor, rank, tuning, the stages above |
+// | `table` | the columns of screens and reports (pure) | look, model, rank, tuning, wording, the stages above |
+// | `tui` | screens | assign, clock, frame, journal, look, metadata, model, monitor, playback, rank, recording, source, state_file, table, tuning, wording, the stages above |
+// | `report` | table, JSON, reviews | assign, frame, look, metadata, model, monitor, playback, rank, source, table, tuning, wording, the stages above |
+// | `alerting` | check, metrics, exporter, event stream | clock, frame, metadata, model, monitor, playback, rank, source, state_file, tuning, the stages above |
 // | `cli` | the command line and the configuration file | all |
+// | `generated_docs` | for tests: writes the generated parts of the manual | nobody |
 // | `released` | what only programs written against a release need; others only re-export it | all |
 //
 // tests/offline/arrows.rs compares this table with the `use crate::` lines. Pure modules have no clock, environment,
-// randomness or I/O: time is an argument.
+// randomness or I/O: time is an argument. Two files may name later stages, because their released types hold what those
+// find: view/group.rs and rebalances/event.rs.
 
 // The simulator of tests/offline also drives private parts, and calls the library by its name.
 #[cfg(test)]
@@ -82,17 +92,20 @@ mod diagnosis {
 }
 
 mod alerting;
+mod assessment;
 pub mod assign;
+mod cause;
 #[doc(hidden)]
 pub mod cli;
 #[doc(hidden)]
 pub mod clock;
 #[doc(hidden)]
 pub mod collector;
+mod evidence;
 #[doc(hidden)]
 pub mod frame;
-#[doc(hidden)]
-pub mod health;
+#[cfg(test)]
+mod generated_docs;
 #[doc(hidden)]
 pub mod journal;
 #[doc(hidden)]
@@ -103,8 +116,11 @@ pub mod metadata;
 pub mod model;
 #[doc(hidden)]
 pub mod monitor;
+mod plan;
 #[doc(hidden)]
 pub mod playback;
+mod rank;
+mod rebalances;
 #[doc(hidden)]
 pub mod recording;
 mod released;
@@ -118,4 +134,10 @@ mod table;
 mod text_file;
 #[doc(hidden)]
 pub mod tui;
+mod tuning;
+mod verdict;
+mod view;
 mod wording;
+
+#[doc(hidden)]
+pub use released::health;

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use super::events::EventCursor;
-use crate::health::SkipCause;
-use crate::health::rebalances::{CauseKind, DepartureCause, GroupEventKind, Rebalance};
+use crate::evidence::SkipCause;
 use crate::model::Name;
-use crate::monitor::view::View;
+use crate::rebalances::{CauseKind, DepartureCause, GroupEventKind, Rebalance};
+use crate::view::View;
 
 /// Every cause has a series from the start, because `increase()` misses the first step of a new one.
 pub(super) const CAUSES: [&str; 8] =

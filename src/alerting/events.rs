@@ -7,9 +7,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::health::rebalances::{GroupEvent, GroupEventKind, Rebalance};
 use crate::model::{At, Name, Wall};
-use crate::monitor::view::{GroupView, View};
+use crate::rebalances::{GroupEvent, GroupEventKind, Rebalance};
+use crate::view::{GroupView, View};
 
 /// How long a group that is no longer listed keeps its position and its counters.
 const RETENTION: Duration = Duration::from_secs(300);

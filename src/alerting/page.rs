@@ -1,6 +1,6 @@
 //! The cause of a critical group in the words of a page. They become labels, so they have no figure that changes.
 
-use crate::monitor::advice::{Advice, Figure};
+use crate::cause::{Advice, Figure};
 
 /// By remedy. Others get no words, and the page names their remedy.
 const CAUSES: &[(&str, &str)] = &[
@@ -73,7 +73,7 @@ mod tests {
     #[test]
     fn each_cause_belongs_to_a_remedy() {
         for (name, _) in super::CAUSES {
-            assert!(crate::health::advice::REMEDIES.iter().any(|remedy| remedy.name == *name), "{name}");
+            assert!(crate::released::advice::REMEDIES.iter().any(|remedy| remedy.name == *name), "{name}");
         }
     }
 }

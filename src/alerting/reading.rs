@@ -2,12 +2,14 @@
 
 use std::time::Duration;
 
-use crate::health::freshness::fresh;
-use crate::health::{LagTotals, PartitionLag, Rate, Severity, TimeLag, Verdict};
+use crate::evidence::freshness::fresh;
+use crate::evidence::{LagTotals, PartitionLag, Rate, TimeLag};
 use crate::model::figures::duration;
 use crate::model::pattern::Pattern;
 use crate::model::{At, GroupKind, GroupState, Missing, Name, Problem, Scope, Snapshot};
-use crate::monitor::view::{Feed, GroupView, Hidden, PartitionView, View};
+use crate::rank::{Severity, Verdict};
+use crate::verdict::Hidden;
+use crate::view::{Feed, GroupView, PartitionView, View};
 
 /// The list of groups and their members are not read in every poll. They may be this much older than offsets.
 const SLOW_REFRESH: Duration = Duration::from_secs(60);

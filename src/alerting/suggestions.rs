@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::page::PagedCause;
-use crate::health::{Severity, Verdict};
 use crate::model::{At, Name};
-use crate::monitor::view::{GroupView, View};
+use crate::rank::{Severity, Verdict};
+use crate::view::{GroupView, View};
 
 /// How long a group's suggestion is kept at least, while its causes stay the same.
 const KEPT_FOR: Duration = Duration::from_secs(10);

@@ -6,11 +6,13 @@ use super::counters::Counters;
 use super::events::EventCursor;
 use super::metrics::{Extras, Scrape};
 use super::reading::Reading;
-use crate::health::rebalances::Rebalance;
-use crate::health::{Judgement, PartitionLag, Severity, TimeLag, Verdict};
+use crate::assessment::Waiting;
+use crate::evidence::{PartitionLag, TimeLag};
 use crate::model::{At, GroupState, Listing, Progress, Wall};
-use crate::monitor::assessment::Waiting;
-use crate::monitor::view::{Feed, GroupView, Hidden, PartitionView, View};
+use crate::rank::{Severity, Verdict};
+use crate::rebalances::Rebalance;
+use crate::verdict::{Hidden, Judgement};
+use crate::view::{Feed, GroupView, PartitionView, View};
 
 /// A healthy group `g` with a lag of 5 in each of the topics `a` and `b`, after `change`.
 fn view(change: impl FnOnce(&mut GroupView)) -> View {

@@ -8,7 +8,7 @@ use clap::{Args as ClapArgs, Parser, Subcommand};
 use super::config::Provenance;
 use super::parse::{bytes, wait};
 use crate::assign::stack::Stack;
-use crate::health::rule_book::GroupRule;
+use crate::evidence::limits::rule_book::GroupRule;
 use crate::tui::{ColourWish, Profile};
 use common::CLUSTER;
 
@@ -34,12 +34,15 @@ pub use snapshot::{Snapshot, SnapshotFormat};
 
 // Released paths of items that live elsewhere.
 #[doc(hidden)]
-pub use {
-    super::parse::{history, interval, keep, longer_than},
-    crate::frame::order::{Isolation, LogMode as CoordinatorLog},
-    crate::monitor::Reset as AssumeReset,
-    crate::report::{Format, plan::PlanFormat},
-};
+pub use super::parse::{history, interval, keep, longer_than};
+#[doc(hidden)]
+pub use crate::evidence::Reset as AssumeReset;
+#[doc(hidden)]
+pub use crate::frame::order::{Isolation, LogMode as CoordinatorLog};
+#[doc(hidden)]
+pub use crate::report::Format;
+#[doc(hidden)]
+pub use crate::report::plan::PlanFormat;
 
 /// top for Apache Kafka consumer groups: lag, members, and a lag-balanced assignment next to the current one.
 ///

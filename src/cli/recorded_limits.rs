@@ -6,10 +6,10 @@ use std::time::Duration;
 use super::parse::longer_than;
 use super::settings::Settings;
 use crate::collector::glob;
+use crate::evidence::limits::rule_book::GroupRule;
 use crate::frame::{Attachment, Pseudonyms};
-use crate::health::rule_book::GroupRule;
 use crate::model::At;
-use crate::monitor::limits::{Limits, RecordedLimits};
+use crate::monitor::recorded_limits::{Limits, RecordedLimits};
 use crate::recording::Tape;
 
 const LAG: &str = "thresholds.lag";

@@ -16,12 +16,12 @@ use crate::collector::Selection;
 use crate::frame::Pseudonyms;
 use crate::model::name::safe;
 use crate::model::{At, Name, Snapshot, Wall, Zone};
-use crate::monitor::view::View;
 use crate::playback::{Found, Query, STRETCH};
 use crate::recording::{
     Block, Loaded, Recorder, Tape, Target, Verify, anonymize, earlier_part, group_ids, load, load_stream,
 };
 use crate::report::progress;
+use crate::view::View;
 
 /// A view that is this much older than the requested moment gets a warning.
 const MAX_VIEW_AGE: Duration = Duration::from_secs(30);

@@ -16,11 +16,11 @@ use super::sources::{Start, runtime};
 use crate::journal::Journal;
 use crate::model::{Name, millis};
 use crate::monitor::Monitor;
-use crate::monitor::view::Feed;
 use crate::playback::Deck;
 use crate::recording::Keep;
 use crate::source::Source;
 use crate::state_file::StateFile;
+use crate::view::Feed;
 use crate::{report, tui};
 
 /// The most memory for frames of the past, in bytes.

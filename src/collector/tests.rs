@@ -11,7 +11,7 @@ use super::*;
 use crate::alerting::metrics::{Extras, render_once};
 use crate::frame::{Decoder, encode_snapshot};
 use crate::monitor::Monitor;
-use crate::monitor::view::View;
+use crate::view::View;
 use cluster::{Api, Fate, Pace, Reader, Scripted};
 
 /// The view after each snapshot of a run, and the other frames.

@@ -3,11 +3,13 @@
 
 use std::sync::Arc;
 
-use super::view::{GroupView, MetadataLine};
-use crate::health::rebalances::{GroupEvent, GroupEventKind};
-use crate::health::tuning::EVENT_AFTER;
-use crate::health::{Judgement, Reason, Rewound, Severity, Skip, Verdict};
+use crate::evidence::{Rewound, Skip};
 use crate::model::{At, Evidence, GroupState, Name, TopicSet, Wall};
+use crate::rank::{Severity, Verdict};
+use crate::rebalances::{GroupEvent, GroupEventKind};
+use crate::tuning::EVENT_AFTER;
+use crate::verdict::{Judgement, Reason};
+use crate::view::{GroupView, MetadataLine};
 
 /// A verdict with its severity. Those milder than a warning count as one.
 type Rank = (Severity, Verdict);
@@ -62,7 +64,10 @@ impl Reported {
             if self.has_vanished(group, &topic) {
                 line(
                     now,
-                    GroupEventKind::Metadata { subject: topic.clone(), text: super::metadata::DELETED.to_owned() },
+                    GroupEventKind::Metadata {
+                        subject: topic.clone(),
+                        text: crate::view::metadata::news::DELETED.to_owned(),
+                    },
                 );
             }
             line(now, GroupEventKind::TopicLeft { topic });
@@ -166,7 +171,7 @@ impl Reported {
 }
 
 /// Events for metadata changes after number `told` that may affect who owns what, one for each affected group.
-pub(super) fn metadata(feed: &[Arc<MetadataLine>], told: u64) -> impl Iterator<Item = GroupEvent> + '_ {
+pub(crate) fn metadata(feed: &[Arc<MetadataLine>], told: u64) -> impl Iterator<Item = GroupEvent> + '_ {
     let new = feed.iter().take_while(move |line| line.change.number > told);
     new.flat_map(|line| {
         let groups = line.groups.iter().filter(|(.., consequence)| consequence.matters());

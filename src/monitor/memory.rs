@@ -1,22 +1,22 @@
 //! What the monitor remembers about a group between snapshots.
 
-use super::advice::Disturbance;
-use super::assessment::Remembered;
-use super::consumers::Experience;
 use super::events::Reported;
-use super::lag_curve::LagCurve;
-use super::pairing::LatePartitions;
-use super::plan::HeldFigures;
+use super::group::pairing::LatePartitions;
 use super::rest::Rest;
-use super::standing::VerdictSince;
-use crate::health::evidence::Tracker;
-use crate::health::incident::Incidents;
-use crate::health::lag_rise::FlowHistory;
-use crate::health::learned::saved::LastInput;
-use crate::health::tuning::PAGES_AFTER;
-use crate::health::what_changed::Coordinators;
-use crate::health::{Severity, Verdict};
+use crate::assessment::Remembered;
+use crate::cause::Disturbance;
+use crate::cause::lag_rise::FlowHistory;
+use crate::cause::what_changed::Coordinators;
+use crate::evidence::Tracker;
+use crate::evidence::learned::saved::LastInput;
 use crate::model::{At, Name, Wall};
+use crate::plan::HeldFigures;
+use crate::plan::basis::consumers::Experience;
+use crate::rank::{Severity, Verdict};
+use crate::tuning::PAGES_AFTER;
+use crate::verdict::incident::Incidents;
+use crate::view::lag_curve::LagCurve;
+use crate::view::standing::VerdictSince;
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct GroupMemory {

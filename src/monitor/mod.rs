@@ -1,69 +1,47 @@
 //! The monitor: folds frames into a [`View`]. It is pure. All times come from the frames, so a replay gives the same
 //! view.
 
-pub(crate) mod advice;
-pub(crate) mod assessment;
-mod breakdown;
-mod consumers;
-mod context;
-mod delta;
 mod events;
-mod forecasts;
+mod facts;
 mod group;
-mod group_facts;
-mod hidden;
-mod keeping_up;
-mod lag_curve;
-mod lag_rise;
-mod layout;
-pub(crate) mod limits;
-mod logs;
-mod members;
 mod memory;
 pub mod metadata;
-mod packed;
-mod pairing;
 mod parallel;
-mod partition_limits;
-mod partitions;
 mod past;
-pub mod plan;
 mod preferences;
-mod rebalances;
+pub(crate) mod recorded_limits;
 mod refresh;
-mod rejoins;
 mod rest;
 mod resume;
 mod selection;
-mod shared_causes;
-mod standing;
 mod succession;
-mod symptoms;
-mod timestamps;
-mod unpacking;
-mod verdicts;
-pub mod view;
-mod what_changed;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use foldhash::HashMap;
 
+use crate::cause::shared_cause::search::SharedCauses;
+use crate::cause::shared_cause::symptoms;
+use crate::evidence::freshness::fresh_after;
+use crate::evidence::limits::rule_book::RuleBook;
+use crate::evidence::logs;
 use crate::frame::{Extent, Frame, Gap, Level, Note, Stamped};
-use crate::health::freshness::fresh_after;
-use crate::health::rebalances::{History, Reach, ReadAt};
-use crate::health::rule_book::RuleBook;
 use crate::model::{At, GroupPast, Name, NoPast, Past, Snapshot, Wall, What};
-use context::BuildContext;
-use group_facts::GroupTable;
-use memory::GroupMemory;
-use rebalances::Polls;
-use refresh::{OnGroup, Refresh};
-use view::{Caption, Feed, View};
+use crate::rebalances::{History, Reach, ReadAt};
 
-pub use plan::{Question, QuestionError, Reset, what_if};
-pub use preferences::{DRAIN_WITHIN, KEEP, Preferences};
+use crate::view::{Caption, ClusterView, Feed, RebalanceView, Switched, View};
+use facts::GroupTable;
+use facts::timestamps;
+use group::adapters;
+use group::adapters::Polls;
+use group::context::BuildContext;
+use memory::GroupMemory;
+use refresh::{OnGroup, Refresh};
+
+pub use crate::released::monitor::{Question, QuestionError, Reset, plan, view, what_if};
+pub use crate::tuning::DRAIN_WITHIN;
+pub use preferences::{KEEP, Preferences};
 pub(crate) use resume::SavedState;
 
 /// Folds frames into views.
@@ -83,7 +61,7 @@ pub struct Monitor {
     selection: selection::Selection,
     /// See [`Self::adopt_at`].
     to_adopt: Option<(At, Arc<SavedState>)>,
-    shared_causes: shared_causes::SharedCauses,
+    shared_causes: SharedCauses,
     logs: logs::Logs,
     /// What is known of the past and not taken in yet. It waits for the snapshot that it belongs to.
     past: Past,
@@ -132,6 +110,10 @@ impl Monitor {
         self.view.clone()
     }
 
+    pub(crate) fn shared_causes(&self) -> &SharedCauses {
+        &self.shared_causes
+    }
+
     /// The time of the view.
     pub fn now(&self) -> At {
         self.view.now
@@ -149,7 +131,7 @@ impl Monitor {
     }
 
     /// The input and output rates of a group over time, oldest first.
-    pub(crate) fn flows(&self, group: &Name) -> Vec<(At, crate::health::lag_rise::Flow)> {
+    pub(crate) fn flows(&self, group: &Name) -> Vec<(At, crate::cause::lag_rise::Flow)> {
         self.memory.get(group).map(|memory| memory.flow.flows()).unwrap_or_default()
     }
 
@@ -267,8 +249,8 @@ impl Monitor {
         self.view.now = at;
         self.view.started = started;
         self.view.feed = feed;
-        self.view.cluster = view::ClusterView { controller: None, nodes: Arc::default(), ..cluster };
-        self.view.switched = Some(view::Switched { from: from.clone(), to: to.clone(), at });
+        self.view.cluster = ClusterView { controller: None, nodes: Arc::default(), ..cluster };
+        self.view.switched = Some(Switched { from: from.clone(), to: to.clone(), at });
         self.history.other_cluster(self.view.wall(at).unwrap_or_default(), from, to);
     }
 
@@ -345,8 +327,8 @@ impl Monitor {
         let fresh = fresh_after(facts.progress.unwrap_or_default());
         let context = BuildContext { facts, logs, now, started: view.started, fresh, preferences, rules, past: None };
         let with_memory = groups.iter().filter_map(|(id, past)| {
-            let (group, none) = (&**self.groups.get(id)?, view::RebalanceView::default());
-            let rebalances = rebalances::summary(history, (id, group), &none, *reach, &context).list;
+            let (group, none) = (&**self.groups.get(id)?, RebalanceView::default());
+            let rebalances = adapters::summary(history, (id, group), &none, *reach, &context).list;
             let backfill =
                 past::Backfill { id, past, coordinators, group, group_count: self.groups.len(), rebalances, context };
             Some((backfill, memory.remove(id).unwrap_or_default()))
@@ -429,7 +411,7 @@ impl Monitor {
         let asked = facts.log.as_ref().and_then(|log| log.states);
         self.polls.told(view.progress.polls, view.now, asked);
         if let (Reach::Unknown, Some(log)) = (self.reach, &facts.log) {
-            self.reach = rebalances::reach(log, view.started);
+            self.reach = adapters::reach(log, view.started);
             self.check_returned_groups();
         }
     }

@@ -1,7 +1,7 @@
 //! Work on many groups at once, while someone waits for it.
 
-use super::view::View;
-use crate::health::Severity;
+use crate::rank::Severity;
+use crate::view::View;
 use std::num::NonZero;
 use std::panic::resume_unwind;
 use std::thread;

@@ -7,23 +7,23 @@ use std::ops::Bound::Excluded;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::context::{BuildContext, Since};
 use super::events::Reported;
+use super::facts::GroupFacts;
+use super::group::context::{BuildContext, Since};
+use super::group::pairing::LatePartitions;
+use super::group::partitions::PolledPartitions;
 use super::group::{self, Detail};
-use super::group_facts::GroupFacts;
 use super::memory::GroupMemory;
-use super::pairing::LatePartitions;
 use super::parallel::{self, MANY_GROUPS};
-use super::partitions::PolledPartitions;
-use super::view::{PartitionView, RebalanceView};
-use crate::health::Between;
-use crate::health::incident::Incidents;
-use crate::health::rebalances::{GroupEvent, Rebalance};
+use crate::evidence::Between;
 use crate::model::past::spacing;
 use crate::model::{
     At, Column, Commit, Commits, Description, Group, GroupPast, GroupState, Member, Name, NoPast, PastCommit, Snapshot,
     TopicOffsets, TopicPartitions, Wall,
 };
+use crate::rebalances::{GroupEvent, Rebalance};
+use crate::verdict::incident::Incidents;
+use crate::view::{PartitionView, RebalanceView};
 
 /// A log that is known for less has no past that lagtop asked for.
 const LEAST: Duration = Duration::from_secs(30);
@@ -31,7 +31,7 @@ const LEAST: Duration = Duration::from_secs(30);
 const STEADY: Duration = Duration::from_secs(60);
 
 /// The topics of these partitions whose past is not known, and why.
-pub(super) fn unknown(all: &BTreeMap<Name, NoPast>, partitions: &[PartitionView]) -> Vec<(Name, NoPast)> {
+pub(crate) fn unknown(all: &BTreeMap<Name, NoPast>, partitions: &[PartitionView]) -> Vec<(Name, NoPast)> {
     let topics = partitions.chunk_by(|a, b| a.topic == b.topic).filter(|_| !all.is_empty());
     topics.filter_map(|same| all.get_key_value(&same[0].topic)).map(|(topic, why)| (topic.clone(), *why)).collect()
 }

@@ -3,8 +3,9 @@
 use std::time::Duration;
 
 use crate::assign::Assignor;
-use crate::health::rebalances::Storm;
-use crate::health::{Reset, Rules};
+use crate::evidence::{Reset, Rules};
+use crate::rebalances::Storm;
+use crate::tuning::DRAIN_WITHIN;
 
 /// The user's settings for the view.
 #[derive(Debug, Clone)]
@@ -41,5 +42,3 @@ impl Default for Preferences {
 
 /// How far back the history reaches by default.
 pub const KEEP: Duration = Duration::from_secs(3600);
-/// The time within which a lag should be gone, by default.
-pub const DRAIN_WITHIN: Duration = Duration::from_secs(1800);

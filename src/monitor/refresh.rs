@@ -7,27 +7,28 @@ use std::vec;
 
 use foldhash::HashMap;
 
-use super::advice::{self, Disturbance, Wishes};
-use super::context::BuildContext;
+use super::facts::{GroupFacts, GroupTable};
+use super::group::adapters::{self, Polls};
+use super::group::context::BuildContext;
+use super::group::partitions::PolledPartitions;
 use super::group::{self, Built, Detail};
-use super::group_facts::{GroupFacts, GroupTable};
 use super::memory::GroupMemory;
 use super::metadata::MetadataWatch;
-use super::packed::{self, Sources};
-use super::partitions::PolledPartitions;
-use super::plan::HeldFigures;
-use super::rebalances::{self, Polls};
+use super::past;
 use super::rest::{self, Rest, TopicCache};
 use super::resume::Unlisted;
 use super::selection::Selection;
-use super::shared_causes::SharedCauses;
 use super::succession::ExpiredGroups;
-use super::view::{GroupView, View};
-use super::{lag_rise, past, what_changed};
-use crate::health::Verdict;
-use crate::health::changes;
-use crate::health::rebalances::{GroupEvent, History, Reach};
+use crate::cause::lag_rise;
+use crate::cause::shared_cause::search::SharedCauses;
+use crate::cause::what_changed;
+use crate::cause::{self, Disturbance, Wishes, changes};
 use crate::model::{Name, NoPast, Snapshot};
+use crate::plan::HeldFigures;
+use crate::rank::Verdict;
+use crate::rebalances::{GroupEvent, History, Reach};
+use crate::view::packed::{self, Sources};
+use crate::view::{GroupView, View};
 
 /// Receives each rebuilt group before the view is complete.
 pub(crate) type OnGroup<'a> = &'a mut dyn FnMut(&Arc<GroupView>);
@@ -85,7 +86,7 @@ impl Refresh<'_> {
                 }
                 if (new_history.contains(id) || ageing.binary_search(id).is_ok())
                     && let Some((group, memory)) = self.groups.get(id).zip(memories.get_mut(id))
-                    && rebalances::summary(self.history, (id, group), &view.rebalances, self.reach, &self.context)
+                    && adapters::summary(self.history, (id, group), &view.rebalances, self.reach, &self.context)
                         != view.rebalances
                 {
                     view = self.rebuild(id, group, Some(view), memory);
@@ -142,10 +143,10 @@ impl Refresh<'_> {
         if !rest::update(view, group, memory, &mut self.topic_cache, &context) {
             return false;
         }
-        if let Some(poll) = rebalances::poll((id, group), None, memory, self.polls, &context) {
+        if let Some(poll) = adapters::poll((id, group), None, memory, self.polls, &context) {
             self.history.poll_flat(&poll, &group.described);
         }
-        let summary = rebalances::summary(self.history, (id, group), &view.rebalances, self.reach, &context);
+        let summary = adapters::summary(self.history, (id, group), &view.rebalances, self.reach, &context);
         Arc::make_mut(view).rebalances = summary;
         true
     }
@@ -162,23 +163,18 @@ impl Refresh<'_> {
         let settings = rules.of(id);
         self.history.set_session_timeout(id, group.session_timeout_ms);
         let rows = PolledPartitions::of((id, group), &mut memory.late, &context);
-        if let Some(poll) = rebalances::poll((id, group), Some(&rows.polls), memory, self.polls, &context) {
+        if let Some(poll) = adapters::poll((id, group), Some(&rows.polls), memory, self.polls, &context) {
             self.history.poll_flat(&poll, &group.described);
         }
-        let summary = rebalances::summary(
-            self.history,
-            (id, group),
-            &before.unwrap_or_default().rebalances,
-            self.reach,
-            &context,
-        );
+        let summary =
+            adapters::summary(self.history, (id, group), &before.unwrap_or_default().rebalances, self.reach, &context);
         let packing = self.packing.filter(|_| (1..=packed::MAX_PARTITIONS).contains(&rows.polls.len()));
         let detail = if packing.is_some() { Detail::Figures } else { Detail::Whole };
         let Built { mut view, speeds, judged_at } =
             group::build((id, group), rows, summary, memory, (&context, detail));
         view.no_past = past::unknown(self.no_past, &view.partitions);
         view.metadata = self.watch.of(id).cloned().unwrap_or_default();
-        if let Some(pace) = rebalances::pace(&view, now) {
+        if let Some(pace) = adapters::pace(&view, now) {
             self.history.pace(id, pace);
         }
         memory.experience.observe(&mut view, now);
@@ -194,7 +190,7 @@ impl Refresh<'_> {
         self.shared_causes.observe(&mut view, now, started);
         memory.disturbed = self.view.wall(now).zip(Disturbance::of(&view)).or(memory.disturbed);
         let is_healthy_job = view.runs_on_schedule() && view.judgement.verdict == Verdict::Ok;
-        if !advice::is_new_cluster(self.view) && !is_healthy_job {
+        if !cause::is_new_cluster(self.view) && !is_healthy_job {
             let brokers = &self.shared_causes.brokers;
             let wishes = Wishes {
                 drain_within: preferences.drain_within,
@@ -205,7 +201,7 @@ impl Refresh<'_> {
         }
         if let Some(started) = started {
             memory.coordinators.observe(view.coordinator, started.at(now));
-            let changed = what_changed::of(&view, memory.coordinators, (self.shared_causes, facts), started, now);
+            let changed = what_changed::of_group(&view, memory.coordinators, (self.shared_causes, facts), started, now);
             view.set_what_changed(changed);
         }
         memory.rest = packing.and_then(|_| Rest::of(&view, &context));

@@ -8,16 +8,16 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::assessment::Waiting;
-use super::context::BuildContext;
-use super::group_facts::GroupFacts;
+use super::facts::GroupFacts;
+use super::group::context::BuildContext;
+use super::group::pairing;
 use super::memory::GroupMemory;
-use super::packed::update::{RowUpdate, TopicLogs, older};
-use super::pairing;
-use super::view::{GroupView, PartitionView};
-use crate::health::evidence::{Tracker, input_rate};
-use crate::health::{PartitionLag, Rate, Severity, Verdict};
+use crate::assessment::Waiting;
+use crate::evidence::{PartitionLag, Rate, Tracker, input_rate};
 use crate::model::{At, GroupState, Name};
+use crate::rank::{Severity, Verdict};
+use crate::view::packed::update::{RowUpdate, TopicLogs, older};
+use crate::view::{GroupView, PartitionView};
 
 /// How long a group goes without a pass through the rules, and how long its verdict must have held before.
 const MAX_REST: Duration = Duration::from_secs(30);
@@ -119,7 +119,7 @@ impl Rest {
 }
 
 /// Brings the view of a group without news of its own up to date. Returns false if it must be rebuilt instead.
-pub(super) fn update(
+pub(crate) fn update(
     view: &mut Arc<GroupView>,
     group: &GroupFacts,
     memory: &mut GroupMemory,

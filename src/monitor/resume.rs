@@ -12,12 +12,13 @@ use serde::{Deserialize, Serialize};
 
 use super::Monitor;
 use super::memory::GroupMemory;
-use crate::health::incident::Incidents;
-use crate::health::learned::saved::{SavedGroup, SavedPartition};
-use crate::health::tuning::{COMPLETE, PAGES_AFTER, USUAL_FOR, VANISHED_FOR};
-use crate::health::{Severity, TimeLag};
+use crate::evidence::TimeLag;
+use crate::evidence::learned::saved::{SavedGroup, SavedPartition};
 use crate::model::group_id::is_throwaway;
 use crate::model::{At, Name, Wall};
+use crate::rank::Severity;
+use crate::tuning::{COMPLETE, PAGES_AFTER, USUAL_FOR, VANISHED_FOR};
+use crate::verdict::incident::Incidents;
 
 /// The most partitions that are saved of a group, unless more of its topics are in trouble. The worst decide its verdict,
 /// and the rules find the others again.

@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::Monitor;
 use super::memory::GroupMemory;
 use crate::frame::Extent;
-use crate::health::rebalances::{GroupEvent, GroupEventKind, Reach};
 use crate::model::{At, Name, Snapshot, Wall};
+use crate::rebalances::{GroupEvent, GroupEventKind, Reach};
 
 /// The most groups that get an event when they leave together. Thousands would push all other events out of the feed.
 const MAX_EVENTS_PER_CHANGE: usize = 100;

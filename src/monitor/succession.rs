@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::Monitor;
-use super::group_facts::GroupFacts;
-use crate::health::evidence::Usage;
+use super::facts::GroupFacts;
+use crate::evidence::Usage;
 use crate::model::group_id::around_uuid;
 use crate::model::{At, GroupState, Name};
 

@@ -3,12 +3,12 @@ use std::time::Duration;
 use super::*;
 use crate::assign::Assignor;
 use crate::frame::{Gap, Hello, Note};
-use crate::health::Verdict;
-use crate::health::rebalances::HistoryGap;
 use crate::model::{
     Cluster, Column, Commit, Commits, Description, Event, EventMember, Evidence, Generation, Group, GroupKind,
     GroupState, Listing, LogProgress, Member, Partition, Presence, Progress, Topic, TopicOffsets, Wall, What,
 };
+use crate::rank::Verdict;
+use crate::rebalances::HistoryGap;
 
 const STARTED: i64 = 1_000_000_000_000;
 
@@ -210,7 +210,7 @@ fn poll(poll: i64, owner_of_1: &str) -> Frame {
 /// While no broker answers, polls end without any news.
 #[test]
 fn a_group_that_no_snapshot_names_any_more_becomes_stale() {
-    use crate::health::PartitionLag;
+    use crate::evidence::PartitionLag;
     let mut monitor = Monitor::default();
     monitor.fold(hello());
     monitor.fold(poll(0, "b"));
@@ -240,7 +240,7 @@ fn a_single_look_keeps_the_lag_of_a_group_that_it_read_early() {
 /// The collector reports a share group's progress when it changes. In between, it only reports that the log was read.
 #[test]
 fn a_share_group_whose_log_is_not_read_any_more_is_stale() {
-    use crate::health::PartitionLag;
+    use crate::evidence::PartitionLag;
     use crate::model::{ShareOffsets, SharePartition};
     let mut monitor = Monitor::default();
     monitor.fold(hello());
@@ -296,7 +296,7 @@ fn a_share_group_has_not_moved_back_when_only_its_start_offset_is_known() {
 
 #[test]
 fn rates_and_forecast_come_with_time() {
-    use crate::health::{Drain, Rate};
+    use crate::evidence::{Drain, Rate};
     let mut monitor = Monitor::default();
     monitor.fold(hello());
     (0..5).for_each(|number| monitor.fold(poll(number, "b")));

@@ -11,9 +11,9 @@ use super::preview::without_history;
 use super::{News, Player, Timeline, attachments};
 use crate::frame::Frame;
 use crate::model::{At, Name};
-use crate::monitor::view::View;
 use crate::monitor::{Monitor, Preferences};
 use crate::recording::{EncodedFrame, Keep, Recorder, Status, Target};
+use crate::view::View;
 
 /// The least time between two views while it plays, and between two timelines.
 const REDRAW: Duration = Duration::from_millis(100);

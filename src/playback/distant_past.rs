@@ -16,15 +16,15 @@ use std::time::Duration;
 use super::constant_delay::ConstantDelays;
 use super::cursor::Cursor;
 use super::relevance::OnTheirOwn;
+use crate::evidence::learned::WaitKind;
+use crate::evidence::learned::saved::SavedGroup;
 use crate::frame::{Attachment, Frame};
-use crate::health::Verdict;
-use crate::health::learned::WaitKind;
-use crate::health::learned::saved::SavedGroup;
 use crate::model::group_id::is_throwaway;
 use crate::model::{At, GroupState, Name};
-use crate::monitor::view::{GroupView, View};
 use crate::monitor::{Monitor, SavedState};
+use crate::rank::Verdict;
 use crate::recording::{Block, Tape};
+use crate::view::{GroupView, View};
 
 /// Every poll of this time before a moment is judged. Rates, capacities and storms need less.
 pub(crate) const STRETCH: Duration = Duration::from_secs(30 * 60);

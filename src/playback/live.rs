@@ -8,9 +8,9 @@ use super::cursor::Cursor;
 use super::{MOST_COPIES, Player, affordable, keep, partitions};
 use crate::frame::Hello;
 use crate::model::At;
-use crate::monitor::view::View;
 use crate::monitor::{Monitor, Preferences};
 use crate::recording::{EncodedFrame, Encoder, Keep, Piece, Tape};
+use crate::view::View;
 
 /// The memory that copies of the monitor may take, in bytes.
 const COPIES: usize = 8 << 20;

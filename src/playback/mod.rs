@@ -24,9 +24,9 @@ use std::sync::mpsc::RecvTimeoutError;
 use std::time::{Duration, Instant};
 
 use crate::model::At;
-use crate::monitor::view::View;
 use crate::monitor::{Monitor, Preferences};
 use crate::recording::{Follower, Tape};
+use crate::view::View;
 use background::attachments;
 use crossing::Crossing;
 use cursor::Cursor;

@@ -7,8 +7,8 @@ use super::relevance::OnTheirOwn;
 use crate::frame::Frame;
 use crate::model::{At, Name};
 use crate::monitor::Monitor;
-use crate::monitor::view::{GroupView, View};
 use crate::recording::Tape;
+use crate::view::{GroupView, View};
 
 /// What to find on a tape.
 pub(crate) struct Query<'a> {

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use crate::monitor::view::{GroupView, MemberView, PartitionView, View};
+use crate::view::{GroupView, MemberView, PartitionView, View};
 
 /// The members and offsets of a view, without anything that takes a history to know.
 #[allow(clippy::default_trait_access)] // each default means unknown, whatever its type
@@ -35,7 +35,7 @@ pub(super) fn without_history(view: View) -> View {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::health::{Severity, Verdict};
+    use crate::rank::{Severity, Verdict};
 
     #[test]
     fn a_preview_has_lags_but_no_verdict_curve_or_advice() {

@@ -10,8 +10,8 @@ use super::cursor::Cursor;
 use crate::frame::Frame;
 use crate::model::{At, Name};
 use crate::monitor::Monitor;
-use crate::monitor::view::GroupView;
 use crate::recording::Tape;
+use crate::view::GroupView;
 
 /// The selected groups can be judged by themselves.
 pub(super) struct OnTheirOwn {

@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::health::rebalances::{GroupEvent, GroupEventKind};
-use crate::health::{Severity, Verdict};
 use crate::model::{At, Name, Wall};
-use crate::monitor::view::View;
+use crate::rank::{Severity, Verdict};
+use crate::rebalances::{GroupEvent, GroupEventKind};
+use crate::view::View;
 
 /// The most changes of verdicts, and the most events, that are remembered. Each takes about 100 bytes.
 const MOST: usize = 100_000;

@@ -1,59 +1,61 @@
-//! The released interface of `monitor::advice`. It describes a group in types of its own.
+//! The released interface of `cause`. It describes a group in types of its own.
 
 use std::time::Duration;
 
+use crate::assessment::Ground;
 use crate::assign::Assignor;
-use crate::health::rebalances::Summary;
-use crate::health::{Drain, IdleReason, Judgement, LagTotals, MemberForecast, PartitionLag, Rate, Reason, TimeLag};
+pub use crate::cause::{Advice, Figure, Found, Limit, Planner, Remedy, Retention, Setting};
+use crate::cause::{Case, Prospects, Surroundings, remedies};
+use crate::evidence::{CommitSigns, Drain, LagTotals, MemberForecast, PartitionLag, PartitionRates, Rate, TimeLag};
 use crate::model::{GroupKind, Name, Wall};
-use crate::monitor::advice::{self, Case, Prospects, Surroundings};
-pub use crate::monitor::advice::{Advice, Figure, Found, Limit, Needed, Planner, Remedy, Retention, Setting};
-use crate::monitor::assessment::Ground;
-use crate::monitor::plan::{Change, Options, Outcome, PlanOption};
-use crate::monitor::view::{CommitSigns, GroupView, MemberView, PartitionRates, PartitionView};
+pub use crate::plan::Needed;
+use crate::plan::{Change, Options, Outcome, PlanOption};
+use crate::rebalances::{IdleReason, Summary};
+use crate::verdict::{Judgement, Reason};
+use crate::view::{GroupView, MemberView, PartitionView};
 
 /// Every remedy. The order decides nothing.
 pub const REMEDIES: &[Remedy] = &[
-    advice::shared::SHARED_CAUSE,
-    advice::partitions::NO_LEADER,
-    advice::partitions::RETENTION,
-    advice::offsets::SKIPPED_RECORDS,
-    advice::producers::NO_INPUT,
-    advice::observed::BROKER_TROUBLE,
-    advice::departures::SLOW_POLL,
-    advice::observed::BLOCKED_REBALANCE,
-    advice::restarted::SHARED_INSTANCE_ID,
-    advice::restarted::RESTORING,
-    advice::departures::LONG_BATCH,
-    advice::waiting::HANDOVER,
-    advice::stopped::FETCH_QUOTA,
-    advice::offsets::STUCK_RECORD,
-    advice::offsets::PAST_END,
-    advice::partitions::OPEN_TRANSACTION,
-    advice::stopped::SILENT_MEMBERS,
-    advice::members::SHARED_GROUP_ID,
-    advice::stopped::NO_CONSUMERS,
-    advice::offsets::LEFT_BEHIND,
-    advice::waiting::WAITS_ON_PURPOSE,
-    advice::waiting::DRAINING,
-    advice::settling::AWAIT_EFFECT,
-    advice::slowness::SLOW_DEPLOYMENT,
-    advice::slowness::SHARED_LIMIT,
-    advice::slowness::COSTLY_RECORDS,
-    advice::slowness::SLOW_MEMBER,
-    advice::partitions::HOT_PARTITION,
-    advice::assignment::SKEWED_LAG,
-    advice::capacity::MORE_MEMBERS,
-    advice::departures::SESSION_TIMEOUT,
-    advice::departures::RESTARTS,
-    advice::assignment::EAGER_PROTOCOL,
-    advice::assignment::SMALL_TOPICS,
-    advice::members::SURPLUS_MEMBERS,
-    advice::members::NEW_TOPICS,
-    advice::offsets::COMMITS_NOTHING,
-    advice::offsets::FIRST_COMMIT,
-    advice::offsets::NOT_SUBSCRIBED,
-    advice::unexplained::WHERE_TO_LOOK,
+    remedies::shared::SHARED_CAUSE,
+    remedies::partitions::NO_LEADER,
+    remedies::partitions::RETENTION,
+    remedies::offsets::SKIPPED_RECORDS,
+    remedies::producers::NO_INPUT,
+    remedies::observed::BROKER_TROUBLE,
+    remedies::departures::SLOW_POLL,
+    remedies::observed::BLOCKED_REBALANCE,
+    remedies::restarted::SHARED_INSTANCE_ID,
+    remedies::restarted::RESTORING,
+    remedies::departures::LONG_BATCH,
+    remedies::waiting::HANDOVER,
+    remedies::stopped::FETCH_QUOTA,
+    remedies::offsets::STUCK_RECORD,
+    remedies::offsets::PAST_END,
+    remedies::partitions::OPEN_TRANSACTION,
+    remedies::stopped::SILENT_MEMBERS,
+    remedies::members::SHARED_GROUP_ID,
+    remedies::stopped::NO_CONSUMERS,
+    remedies::offsets::LEFT_BEHIND,
+    remedies::waiting::WAITS_ON_PURPOSE,
+    remedies::waiting::DRAINING,
+    remedies::settling::AWAIT_EFFECT,
+    remedies::slowness::SLOW_DEPLOYMENT,
+    remedies::slowness::SHARED_LIMIT,
+    remedies::slowness::COSTLY_RECORDS,
+    remedies::slowness::SLOW_MEMBER,
+    remedies::partitions::HOT_PARTITION,
+    remedies::assignment::SKEWED_LAG,
+    remedies::capacity::MORE_MEMBERS,
+    remedies::departures::SESSION_TIMEOUT,
+    remedies::departures::RESTARTS,
+    remedies::assignment::EAGER_PROTOCOL,
+    remedies::assignment::SMALL_TOPICS,
+    remedies::members::SURPLUS_MEMBERS,
+    remedies::members::NEW_TOPICS,
+    remedies::offsets::COMMITS_NOTHING,
+    remedies::offsets::FIRST_COMMIT,
+    remedies::offsets::NOT_SUBSCRIBED,
+    remedies::unexplained::WHERE_TO_LOOK,
 ];
 
 /// Settings that no API and no record shows. Advice names them, and never claims to know their value.

@@ -3,10 +3,9 @@
 use std::time::Duration;
 
 use super::partition_history::PartitionHistory;
-use crate::health::evidence::{CommitSigns, Rewound};
-use crate::health::tuning::ARRIVES;
-use crate::health::{LogHistory, Rate, TimeLag};
+use crate::evidence::{CommitSigns, LogHistory, Rate, Rewound, TimeLag};
 use crate::model::At;
+use crate::tuning::ARRIVES;
 
 /// What [`CommitSigns`] are computed from: the history of a partition and of its log, as of `now`.
 #[derive(Debug, Clone, Copy)]

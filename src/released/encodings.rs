@@ -3,8 +3,8 @@
 
 use std::time::Duration;
 
-use crate::health::rebalances::GroupEventKind;
-use crate::health::verdict::Remark;
+use crate::rebalances::GroupEventKind;
+use crate::verdict::Remark;
 
 impl Remark {
     /// The remark that no records have arrived for this long. A released enum gets no new variant.

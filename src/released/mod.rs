@@ -6,6 +6,8 @@ pub mod advice;
 pub(crate) mod commit_signs;
 mod direction;
 mod encodings;
+pub mod health;
+pub(crate) mod monitor;
 pub(crate) mod names;
 pub mod partition_history;
 pub(crate) mod simulation;

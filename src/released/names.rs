@@ -1,8 +1,8 @@
 //! The former names of items that were renamed.
 
-use crate::health::rebalances::{DepartedMember, DepartureEvidence, GroupEvent, MemberIdentity, ReadAt};
 use crate::kafka::{ErrorKind, OldListRow, ResourceConfigs};
 use crate::monitor::metadata::MetadataWatch;
+use crate::rebalances::{DepartedMember, DepartureEvidence, GroupEvent, MemberIdentity, ReadAt};
 
 #[doc(hidden)]
 #[deprecated(note = "use `DepartedMember`")]

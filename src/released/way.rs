@@ -3,8 +3,7 @@
 use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::metrics::Metrics;
-use crate::monitor::plan::{Basis, Change, Options, PlanOption, Question};
-use crate::monitor::view::{PlanView, Way};
+use crate::plan::{Basis, Change, Options, PlanOption, PlanView, Question, Way};
 
 impl Basis {
     /// How to get the plan, or come close to it, with a built-in assignor. `None` if none is better than the current

@@ -10,10 +10,10 @@ use crate::look::Look;
 use crate::model::Name;
 use crate::model::figures::plural;
 use crate::model::name::safe;
-use crate::monitor::view::Feed;
 use crate::table::groups::{GroupRow, Groups};
 use crate::table::printed::Printed;
 use crate::table::sorting::Sort;
+use crate::view::Feed;
 
 /// A profile with what was seen of its cluster, or with why that was not watched.
 type Watched = (Name, Result<(Outcome, Contents), String>);

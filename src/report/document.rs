@@ -3,8 +3,8 @@
 
 use std::fmt::Write;
 
-use crate::health::Severity;
 use crate::model::name::safe;
+use crate::rank::Severity;
 
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Document {

@@ -24,9 +24,9 @@ use serde::Serialize;
 use uuid::Uuid;
 
 use super::{Outcome, VanishedGroup};
-use crate::health::LagTotals;
+use crate::evidence::LagTotals;
 use crate::model::{At, GroupKind, LogProgress, Missing, Name, Problem, Scope, TopicSet, millis, print_id, rfc3339};
-use crate::monitor::view::{Feed, GroupView, MemberView, View};
+use crate::view::{Feed, GroupView, MemberView, View};
 use stream::{Form, Rows};
 pub(crate) use stream::{write, write_clusters};
 

@@ -23,14 +23,14 @@ use serde::Deserialize;
 use serde::de::{DeserializeOwned, IgnoredAny};
 use tokio::time::Instant;
 
+use crate::evidence::PartitionLag;
 use crate::frame::budget::Budget;
 use crate::frame::{Frame, Order};
-use crate::health::PartitionLag;
 use crate::model::figures::plural;
 use crate::model::{Missing, Name, Problem, Scope, Wall, millis};
 use crate::monitor::Monitor;
-use crate::monitor::view::{Feed, GroupView, PartitionView, View};
 use crate::source::{Input, Source};
+use crate::view::{Feed, GroupView, PartitionView, View};
 use crate::wording::selection::suggestion;
 use table::Contents;
 

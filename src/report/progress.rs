@@ -10,7 +10,7 @@ use rustix::termios::{tcgetpgrp, tcgetwinsize};
 
 use crate::model::At;
 use crate::model::figures::plural;
-use crate::monitor::view::View;
+use crate::view::View;
 
 /// A command that ends sooner shows nothing.
 const DELAY: Duration = Duration::from_secs(1);

@@ -5,17 +5,17 @@ use std::sync::Arc;
 
 use super::Outcome;
 use super::document::{self, Document, Item, Part, Title};
-use crate::health::{Severity, Verdict};
+use crate::cause::{Advice, SHARED_CAUSE};
 use crate::look::{Look, text};
 use crate::model::figures::plural;
-use crate::monitor::advice::{Advice, SHARED_CAUSE};
-use crate::monitor::view::{GroupView, NO_GROUPS, View};
+use crate::rank::{Severity, Verdict};
 use crate::table::groups::{GroupRow, Groups};
 use crate::table::members::{MemberRow, Members};
 use crate::table::partitions::{PartitionRow, Partitions};
 use crate::table::printed::Printed;
 use crate::table::slices::{SliceRow, Slices, topics_of};
 use crate::table::sorting::Sort;
+use crate::view::{GroupView, NO_GROUPS, View};
 use crate::wording::selection::{NO_READERS, may_read_selected_topics};
 use crate::wording::shared_cause;
 
@@ -229,10 +229,10 @@ pub(super) fn part(table: &Printed) -> Part {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::health::verdict::Readers;
-    use crate::health::{Finding, Judgement, LagTotals, Reason, TimeLag};
+    use crate::evidence::{LagTotals, TimeLag};
     use crate::model::{At, Listing, Name};
-    use crate::monitor::view::{MemberView, PartitionView};
+    use crate::verdict::{Finding, Judgement, Readers, Reason};
+    use crate::view::{MemberView, PartitionView};
 
     const WHY: &str = "no member owns this partition; backlog 7 (t-1 and 1 more)";
 

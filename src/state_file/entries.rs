@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::format::Section;
-use crate::health::learned::saved::SavedGroup;
+use crate::evidence::learned::saved::SavedGroup;
 use crate::model::Name;
 use crate::model::pattern::{Pattern, split};
 use crate::monitor::SavedState;

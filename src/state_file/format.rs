@@ -6,7 +6,7 @@ use std::io::{self, Write};
 use serde::Deserialize;
 use thiserror::Error;
 
-use crate::health::learned::saved::SavedGroup;
+use crate::evidence::learned::saved::SavedGroup;
 use crate::model::Name;
 
 /// It changes only if an older reader would misread the file. Fields that a reader does not know are skipped.

@@ -3,10 +3,10 @@ use std::fs;
 
 use super::format::{FormatError, MAX_GROUP_BYTES, Section, decode, encode};
 use super::*;
-use crate::health::learned::saved::{SavedGroup, SavedPartition};
-use crate::health::learned::{Learned, RaisedLimit, WaitKind};
-use crate::health::{Severity, Verdict};
+use crate::evidence::learned::saved::{SavedGroup, SavedPartition};
+use crate::evidence::learned::{Learned, RaisedLimit, WaitKind};
 use crate::model::Wall;
+use crate::rank::{Severity, Verdict};
 
 const VERSION_1: &str = include_str!("../../tests/data/state-1.json");
 

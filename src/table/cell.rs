@@ -3,11 +3,12 @@
 use ratatui::style::Style;
 use ratatui::text::Span;
 
-use crate::health::{LagTotals, TimeLag, Verdict};
+use crate::evidence::{LagTotals, TimeLag};
 use crate::look::theme::Role;
 use crate::look::{Look, names, text};
 use crate::model::{At, Name};
-use crate::monitor::view::View;
+use crate::rank::Verdict;
+use crate::view::View;
 use crate::wording::figures::count;
 use crate::wording::verdict::{self, ShownVerdict, WORD};
 

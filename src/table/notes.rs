@@ -6,13 +6,13 @@ use ratatui::style::Style;
 
 use super::groups::GroupRow;
 use super::{Cell, Context};
-use crate::health::Severity;
+use crate::assessment::{Excuse, Granted};
+use crate::cause::remedies::capacity::MORE_MEMBERS;
+use crate::cause::{SKEWED_LAG, Subject};
 use crate::look::text;
 use crate::look::theme::Role;
-use crate::monitor::advice::capacity::MORE_MEMBERS;
-use crate::monitor::advice::{SKEWED_LAG, Subject};
-use crate::monitor::assessment::{Excuse, Granted};
-use crate::monitor::view::GroupView;
+use crate::rank::Severity;
+use crate::view::GroupView;
 use crate::wording::figures::{count, duration, round_time};
 use crate::wording::{hash_changes, metadata, rebalance};
 
@@ -172,7 +172,7 @@ fn cause(group: &GroupView) -> Option<&'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::health::advice::REMEDIES;
+    use crate::released::advice::REMEDIES;
 
     #[test]
     fn each_cause_belongs_to_a_remedy_and_fits() {

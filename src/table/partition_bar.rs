@@ -7,7 +7,7 @@ use ratatui::text::Span;
 use super::Cell;
 use crate::look::Look;
 use crate::look::theme::Role;
-use crate::monitor::plan::Segment;
+use crate::plan::Segment;
 
 /// More small partitions than this are only counted, since a row of numbers would look like a long bar.
 const MAX_SMALL_PARTITIONS: usize = 4;

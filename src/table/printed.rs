@@ -4,11 +4,11 @@ use std::fmt::Write;
 
 use super::fit::{Placed, fit};
 use super::{Cell, Column, Context, Medium, Priority, SENTENCE_WIDTH, Shown, Table};
-use crate::health::Verdict;
 use crate::look::{Look, text};
 use crate::model::Name;
 use crate::model::name::safe;
-use crate::monitor::view::View;
+use crate::rank::Verdict;
+use crate::view::View;
 
 const GAP: usize = 2;
 /// With less room than this, a sentence goes below its row.

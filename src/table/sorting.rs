@@ -4,8 +4,9 @@ use std::cmp::Ordering;
 use std::marker::PhantomData;
 
 use super::{Column, Table};
-use crate::health::{Drain, MemberForecast, Rate, Severity, TimeLag, Verdict};
+use crate::evidence::{Drain, MemberForecast, Rate, TimeLag};
 use crate::model::Name;
+use crate::rank::{Severity, Verdict};
 
 /// A column to sort by, and the direction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

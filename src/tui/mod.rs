@@ -12,7 +12,7 @@
 //! | `worker` | the thread that folds frames into views |
 //! | `terminal`, `run` | the only part with I/O: environment, guard, signals, keys, output, loop |
 //!
-//! [`View`]: crate::monitor::view::View
+//! [`View`]: crate::view::View
 //! [`Source`]: crate::source::Source
 
 mod canvas;

@@ -24,7 +24,6 @@ use crate::journal::Journal;
 use crate::look::Look;
 use crate::model::{Name, Wall};
 use crate::monitor::Monitor;
-use crate::monitor::view::{Feed, View};
 use crate::playback::Deck;
 use crate::source::Source;
 use crate::state_file::StateFile;
@@ -45,6 +44,7 @@ use crate::tui::terminal::tmux;
 use crate::tui::update::clusters::update_all;
 use crate::tui::update::{Action, Effect, update};
 use crate::tui::worker::{Update, Worker};
+use crate::view::{Feed, View};
 
 /// Most terminals answer within this time, even remote ones.
 const ANSWER: Duration = Duration::from_millis(200);

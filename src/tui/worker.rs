@@ -10,14 +10,14 @@ use std::thread::JoinHandle;
 use tokio::runtime::Handle;
 use tokio::sync::{mpsc, watch};
 
+use crate::evidence::Drain;
 use crate::frame::Frame;
-use crate::health::Drain;
 use crate::model::Name;
 use crate::monitor::Monitor;
-use crate::monitor::view::{GroupView, View};
 use crate::playback::{Answer, Control, Deck};
 use crate::source::{Input, Source};
 use crate::state_file::StateFile;
+use crate::view::{GroupView, View};
 use crate::wording::plan_effect::has_lag_to_balance;
 
 /// How many rebuilt groups go to the screen at a time. Fewer arrive only with their view.

@@ -1,13 +1,14 @@
 //! What would help a group, in sentences.
 
 use crate::assign::Assignor;
-use crate::health::what_changed::{Observation, Observed};
-use crate::health::{Change, Drain};
+use crate::cause::what_changed::{Observation, Observed};
+use crate::cause::{Advice, Setting};
+use crate::evidence::Drain;
 use crate::look::Look;
 use crate::model::{Tense, Wall};
-use crate::monitor::advice::{Advice, Setting};
-use crate::monitor::plan::Loads;
-use crate::monitor::view::{Fit, GroupView, PlanView};
+use crate::plan::{Fit, Loads, PlanView};
+use crate::rebalances::Change;
+use crate::view::GroupView;
 use crate::wording::figures::{capital, count, plural};
 use crate::wording::plan_effect::{drain_times, is_blocked};
 use crate::wording::{plan, plan_properties, verdict};

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::health::shared_cause::{Fault, SharedCause};
-use crate::monitor::view::{Dimension, Slice};
+use crate::cause::shared_cause::{Fault, SharedCause};
+use crate::view::{Dimension, Slice};
 use crate::wording::figures::{capital, plural};
 
 /// What a row of a breakdown is called.

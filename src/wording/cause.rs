@@ -1,13 +1,13 @@
 //! The causes of a rebalance in little room. Members have the names that tables and advice give them; the details page
 //! has their ids and all evidence.
 
-use crate::health::rebalances::{
-    Cause, CauseKind, DepartureCause, GroupEvent, GroupEventKind, MemberIdentity, Ongoing, Rebalance, in_words,
-};
 use crate::look::{Look, text};
 use crate::model::Name;
 use crate::model::figures::and_more;
-use crate::monitor::view::{GroupView, View};
+use crate::rebalances::{
+    Cause, CauseKind, DepartureCause, GroupEvent, GroupEventKind, MemberIdentity, Ongoing, Rebalance, in_words,
+};
+use crate::view::{GroupView, View};
 
 /// The widths to try for a member's name.
 const NAME_WIDTHS: [usize; 3] = [40, 24, 16];

@@ -1,9 +1,9 @@
 //! What changed for a group lately, as a short list beside its chart.
 
-use crate::health::rebalances::GroupEventKind;
 use crate::look::Look;
 use crate::model::Wall;
-use crate::monitor::view::GroupView;
+use crate::rebalances::GroupEventKind;
+use crate::view::GroupView;
 use crate::wording::{advice, cause, rebalance};
 
 pub(crate) struct Change {

@@ -1,10 +1,10 @@
 //! What rebalances cost, in words.
 
 use crate::assign::Assignor;
-use crate::health::rebalances::{COMPARED, Compared, Rebalance};
 use crate::look::Look;
 use crate::model::figures::{count, duration, plural};
-use crate::monitor::view::GroupView;
+use crate::rebalances::{COMPARED, Compared, Rebalance};
+use crate::view::GroupView;
 
 /// What a rebalance cost, and what other assignors would have moved.
 pub(crate) fn notes(rebalance: &Rebalance) -> Vec<String> {

@@ -3,11 +3,11 @@
 
 use std::sync::Arc;
 
-use crate::health::rebalances::{
+use crate::model::{Evidence, MemberEpoch, Name, Wall};
+use crate::rebalances::{
     Cause, DepartedMember, GroupEvent, GroupEventKind, MemberIdentity, Members, Move, Moves, Ongoing, Rebalance,
     Waiting, in_words,
 };
-use crate::model::{Evidence, MemberEpoch, Name, Wall};
 use crate::wording::cost;
 use crate::wording::figures::{and_more, plural};
 

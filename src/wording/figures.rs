@@ -2,8 +2,9 @@
 
 use std::time::Duration;
 
-use crate::health::forecast::NoDrain;
-use crate::health::{Drain, MemberForecast, Outlook, Rate};
+use crate::evidence::NoDrain;
+use crate::evidence::Outlook;
+use crate::evidence::{Drain, MemberForecast, Rate};
 use crate::look::Look;
 pub(crate) use crate::model::figures::{and_more, byte_size, capital, count, duration, plural};
 

@@ -3,15 +3,15 @@
 
 use std::fmt::Write as _;
 
-use crate::health::evidence::Limit;
-use crate::health::verdict::COMPLETE;
-use crate::health::verdict::{Distance, Position, Remark, Silence, Unresolved, Unused, rules};
-use crate::health::{Drain, Finding, Reason, Severity, SkipCause, TimeLag, Verdict};
+use crate::assessment::Ground;
+use crate::cause::{Advice, NO_INPUT, Provenance, Subject, place_to_look};
+use crate::evidence::{Drain, Limit, SkipCause, TimeLag};
 use crate::look::Look;
 use crate::model::{Problem, Tense, Wall};
-use crate::monitor::advice::{Advice, NO_INPUT, Provenance, Subject, place_to_look};
-use crate::monitor::assessment::Ground;
-use crate::monitor::view::GroupView;
+use crate::rank::{Severity, Verdict};
+use crate::tuning::COMPLETE;
+use crate::verdict::{Distance, Finding, Position, Reason, Remark, Silence, Unresolved, Unused, rules};
+use crate::view::GroupView;
 use crate::wording::advice;
 use crate::wording::figures::{and_more, capital, count, duration, plural, rate};
 use crate::wording::member;

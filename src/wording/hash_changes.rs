@@ -6,14 +6,15 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::health::rebalances::{Cause, CauseKind, Rebalance};
 use crate::look::Look;
 use crate::metadata::changes::{BrokerChange, Change, Effect, RackCause, TopicChange};
 use crate::metadata::edit::Edit;
+use crate::metadata::has_hash;
 use crate::metadata::what_if::Impact;
 use crate::model::{Name, Wall};
-use crate::monitor::metadata::{examples, has_hash, what_if};
-use crate::monitor::view::{Consequence, GroupView, MetadataChange, MetadataLine, Noticed, Outcome, View};
+use crate::monitor::metadata::{examples, what_if};
+use crate::rebalances::{Cause, CauseKind, Rebalance};
+use crate::view::{Consequence, GroupView, MetadataChange, MetadataLine, Noticed, Outcome, View};
 use crate::wording::figures::{and_more, capital, plural};
 use crate::wording::metadata::has_rebalanced;
 

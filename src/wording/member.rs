@@ -1,10 +1,10 @@
 //! Names and figures of members.
 
-use crate::health::member_name::{NameForm, NameParts, SHORTEST_SUFFIX};
-use crate::health::rebalances::Move;
-use crate::health::verdict::Unread;
 use crate::model::Name;
-use crate::monitor::view::{GroupView, MemberView};
+use crate::rebalances::Move;
+use crate::rebalances::member_name::{NameForm, NameParts, SHORTEST_SUFFIX};
+use crate::verdict::Unread;
+use crate::view::{GroupView, MemberView};
 
 /// The old and the new owner of a partition. If both have the same name, the old one gets a suffix.
 pub(crate) fn owners(group: &GroupView, moved: &Move) -> [Option<Name>; 2] {

@@ -1,10 +1,10 @@
 //! The last metadata change of a group, in one sentence.
 
-use crate::health::rebalances::{Cause, CauseKind};
 use crate::look::Look;
 use crate::metadata::changes::{Change, TopicChange};
 use crate::model::Wall;
-use crate::monitor::view::{Consequence, GroupView, MetadataChange, Noticed, Outcome};
+use crate::rebalances::{Cause, CauseKind};
+use crate::view::{Consequence, GroupView, MetadataChange, Noticed, Outcome};
 use crate::wording::hash_changes::is_hashed;
 
 /// The greatest width of a name.

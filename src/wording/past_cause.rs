@@ -3,13 +3,14 @@
 
 use std::time::Duration;
 
-use crate::health::what_changed::Observed;
-use crate::health::{Change, Verdict};
+use crate::cause::what_changed::Observed;
+use crate::cause::{Advice, Figure};
 use crate::look::Look;
 use crate::model::figures::{capital, count, plural, rate};
 use crate::model::{Name, Tense, Wall};
-use crate::monitor::advice::{Advice, Figure};
-use crate::monitor::view::GroupView;
+use crate::rank::Verdict;
+use crate::rebalances::Change;
+use crate::view::GroupView;
 use crate::wording::{advice, group_summary};
 
 /// The greatest width of a name.

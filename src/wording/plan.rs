@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use crate::assign::Assignor;
 use crate::assign::switch::Setup;
-use crate::health::{Drain, MemberForecast, Verdict};
+use crate::evidence::{Drain, MemberForecast};
 use crate::look::{Look, text};
-use crate::monitor::Question;
-use crate::monitor::plan::{Bars, Change, Measure, PartialCure, PlanOption};
-use crate::monitor::view::{Fit, GroupView, PlanView};
+use crate::plan::{Bars, Change, Fit, Measure, PartialCure, PlanOption, PlanView, Question};
+use crate::rank::Verdict;
+use crate::view::GroupView;
 use crate::wording::figures::{likely_time, plural, round_time};
 use crate::wording::plan_effect::is_blocked;
 use crate::wording::verdict;

@@ -1,8 +1,10 @@
 //! The effect of a plan, short enough for a table.
 
-use crate::health::{Drain, MemberForecast, Verdict};
+use crate::evidence::{Drain, MemberForecast};
 use crate::look::Look;
-use crate::monitor::view::{GroupView, PlanView};
+use crate::plan::PlanView;
+use crate::rank::Verdict;
+use crate::view::GroupView;
 use crate::wording::figures::{count, plural};
 use crate::wording::plan;
 use crate::wording::verdict::is_quiet;

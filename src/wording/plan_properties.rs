@@ -10,8 +10,8 @@ use crate::assign::{Assignor, Protocol, TopicPartition};
 use crate::model::Name;
 use crate::model::figures::{capital, plural};
 use crate::model::name::safe;
-use crate::monitor::plan::{Basis, PartialCure};
-use crate::monitor::view::{GroupView, MemberChange, PlanView};
+use crate::plan::{Basis, MemberChange, PartialCure, PlanView};
+use crate::view::GroupView;
 use crate::wording::figures::likely_time;
 use crate::wording::plan;
 

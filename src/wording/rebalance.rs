@@ -5,10 +5,10 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::health::rebalances::{Rebalance, Took};
 use crate::look::Look;
 use crate::model::{Evidence, GroupKind, Wall, Zone};
-use crate::monitor::view::{GroupView, RebalanceView};
+use crate::rebalances::{Rebalance, Took};
+use crate::view::{GroupView, RebalanceView};
 use crate::wording::cause;
 use crate::wording::figures::{duration, plural};
 

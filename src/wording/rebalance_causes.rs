@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use crate::health::rebalances::{CauseKind, DepartureCause, DepartureEvidence, MemberIdentity, Rebalance};
 use crate::look::Look;
 use crate::model::{GroupKind, Name};
-use crate::monitor::view::GroupView;
+use crate::rebalances::{CauseKind, DepartureCause, DepartureEvidence, MemberIdentity, Rebalance};
+use crate::view::GroupView;
 use crate::wording::cause::REJOINED;
 use crate::wording::figures::{duration, plural};
 use crate::wording::rebalance::of_last_hour;

@@ -1,6 +1,6 @@
 //! What the selection of groups and topics leaves to show.
 
-use crate::monitor::view::{GroupView, View};
+use crate::view::{GroupView, View};
 
 /// The groups that the user may have meant by a pattern that matches none.
 pub(crate) fn suggestion(view: &View) -> Option<String> {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::health::shared_cause::SharedCause;
+use crate::cause::shared_cause::SharedCause;
 use crate::model::figures::{capital, plural};
 
 /// The gravest cause and what to do about it, with a full stop.

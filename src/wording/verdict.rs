@@ -1,10 +1,12 @@
 //! Verdicts as the screens show them: a word, and a colour or a mark. The screens use no other words for a verdict.
 
-use crate::health::{Judgement, LagTotals, PartitionLag, Severity, TimeLag, Verdict};
+use crate::evidence::{LagTotals, PartitionLag, TimeLag};
 use crate::look::Look;
 use crate::look::theme::Role;
 use crate::model::{At, GroupKind};
-use crate::monitor::view::{GroupView, PartitionView};
+use crate::rank::{Severity, Verdict};
+use crate::verdict::Judgement;
+use crate::view::{GroupView, PartitionView};
 use crate::wording::figures::{count, duration};
 
 /// The verdict that a row shows.

@@ -22,10 +22,14 @@ const TUI_ARROWS: &[(&str, &[&str])] = &[
     ("run", &["options", "worker", "terminal", "picture", "update", "screens", "state", "keymap"]),
 ];
 
+/// Files whose released types hold what later stages find, so that they may name those stages.
+const HOLD_LATER_STAGES: [&str; 2] = ["view/group", "rebalances/event"];
+
 /// A row of the table in src/lib.rs.
 struct Room {
     /// The folder or file in src/.
     place: String,
+    is_stage: bool,
     /// Whether the room has no clock, environment, randomness and I/O.
     pure: bool,
     /// The rooms that it may use, or `None` for all.
@@ -43,10 +47,23 @@ fn rooms() -> Vec<Room> {
             "nobody" => Some(BTreeSet::new()),
             rooms => Some(rooms.split(", ").map(str::to_owned).collect()),
         };
-        Some(Room { place: room.trim_end_matches('`').replace("::", "/"), pure: what.contains("(pure)"), may_use })
+        let place = room.trim_end_matches('`').replace("::", "/");
+        Some(Room { place, is_stage: what.starts_with("stage: "), pure: what.contains("(pure)"), may_use })
     };
-    let rooms: Vec<Room> = map.lines().filter_map(row).collect();
-    let of_code = map.lines().filter_map(|line| line.strip_prefix("pub mod ")?.strip_suffix(';'));
+    let mut rooms: Vec<Room> = map.lines().filter_map(row).collect();
+    let mut stages_above = Vec::new();
+    for room in &mut rooms {
+        if let Some(may_use) = &mut room.may_use
+            && may_use.remove("the stages above")
+        {
+            may_use.extend(stages_above.iter().cloned());
+        }
+        if room.is_stage {
+            stages_above.push(room.place.clone());
+        }
+    }
+    let of_code =
+        map.lines().filter_map(|line| line.trim_start_matches("pub ").strip_prefix("mod ")?.strip_suffix(';'));
     for module in of_code {
         assert!(rooms.iter().any(|room| room.place == module), "{module} is not in the table of src/lib.rs");
     }
@@ -124,12 +141,26 @@ fn rooms_use_what_their_arrows_name() {
         // What has moved leaves a re-export.
         let text = fs::read_to_string(&file).unwrap().replace("pub use crate::released::", "");
         for other in used(&text, "crate::") {
-            if other != own && !allowed.contains(&other) && !other.is_empty() {
+            let is_held = HOLD_LATER_STAGES.contains(&place.as_str())
+                && (other == "rank" || rooms.iter().any(|room| room.is_stage && room.place == other));
+            if other != own && !allowed.contains(&other) && !other.is_empty() && !is_held {
                 wrong.push(format!("{place} uses {other}, which is no arrow of {room}"));
             }
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn only_released_code_uses_the_former_paths_of_the_stages() {
+    let src = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
+    for file in files(&src).iter().filter(|file| !file.starts_with(src.join("released"))) {
+        let text = fs::read_to_string(file).unwrap();
+        for path in ["crate::health", "monitor::view", "monitor::plan", "monitor::metadata::view::", "monitor::what_if"]
+        {
+            assert!(!text.contains(path), "{} uses {path}", file.display());
+        }
+    }
 }
 
 #[test]
@@ -192,7 +223,9 @@ fn pure_rooms_have_no_clock_environment_randomness_or_io() {
     let pure: Vec<Room> = rooms().into_iter().filter(|room| room.pure).collect();
     assert!(pure.len() >= 6);
     for room in pure {
-        for file in files(&src.join(room.place)).iter().filter(|file| !file.ends_with("tests.rs")) {
+        let folder = src.join(room.place);
+        let files = if folder.is_dir() { files(&folder) } else { vec![folder.with_extension("rs")] };
+        for file in files.iter().filter(|file| !file.ends_with("tests.rs")) {
             let text = fs::read_to_string(file).unwrap();
             let code = without_test_modules(&text);
             for word in ["Instant::now", "SystemTime::now", "std::env", "std::fs", "std::io", "std::net", "rand::"] {

@@ -10,14 +10,15 @@ use tokio::time::{Instant, timeout_at};
 
 use super::reading::{GroupReading, Reading, has_lag, tracks_offsets};
 use super::watcher::{SourceEnded, Watcher};
-use crate::health::rule_book::Ownership;
-use crate::health::tuning::DORMANT_AFTER;
-use crate::health::verdict::{COMPLETE, Distance, rules};
-use crate::health::{Reason, Severity, TimeLag, Verdict};
+use crate::evidence::TimeLag;
+use crate::evidence::limits::rule_book::Ownership;
 use crate::model::figures::{and_more, duration, plural};
 use crate::model::pattern::Pattern;
 use crate::model::{At, GroupState, Problem};
-use crate::monitor::view::{GroupView, PartitionView, View};
+use crate::rank::{Severity, Verdict};
+use crate::tuning::{COMPLETE, DORMANT_AFTER};
+use crate::verdict::{Distance, Reason, rules};
+use crate::view::{GroupView, PartitionView, View};
 pub(crate) use limits::{Limit, Measure};
 pub(crate) use outcome::{Outcome, Status};
 

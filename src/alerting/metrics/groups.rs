@@ -7,7 +7,7 @@ use super::family::{Families, LabelValue, Labels};
 use crate::alerting::reading::{GroupReading, Lag, Reading, has_whole_topics};
 use crate::model::name::safe;
 use crate::model::{Evidence, Name};
-use crate::monitor::view::PartitionView;
+use crate::view::PartitionView;
 
 /// A name, its help, and its value.
 type GroupGauge = (&'static str, &'static str, fn(&GroupReading<'_>) -> Option<f64>);

@@ -7,9 +7,9 @@ use std::fmt;
 use super::family::{Families, LabelValue};
 use super::groups::{members, partitions, topics};
 use crate::alerting::reading::{GroupReading, Reading, has_whole_topics};
-use crate::health::PartitionLag;
+use crate::evidence::PartitionLag;
 use crate::model::{Column, Name, Partition, Presence, TopicOffsets};
-use crate::monitor::view::PartitionView;
+use crate::view::PartitionView;
 
 const GROUP: &str = "consumergroup";
 

@@ -14,12 +14,13 @@ use prometheus_client::registry::Registry;
 use super::counters::{CAUSES, Counters, GroupCounts};
 use super::reading::{GroupReading, Reading};
 use super::suggestions::{self, Suggestions};
-use crate::health::rule_book::Ownership;
-use crate::health::{Severity, SkipCause};
+use crate::evidence::SkipCause;
+use crate::evidence::limits::rule_book::Ownership;
 use crate::metadata::has_hash;
 use crate::model::Name;
 use crate::model::pattern::Pattern;
 use crate::playback::RecordingState;
+use crate::rank::Severity;
 use family::{Families, LabelValue};
 pub(crate) use kafka_exporter::Topics;
 

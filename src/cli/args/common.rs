@@ -11,10 +11,10 @@ use crate::assign::Assignor;
 use crate::cli::parse::{broker_mapping, bytes, colour, history, interval, keep, longer_than, records, wait};
 use crate::cli::property::{ClientFile, ConnectionLayer, KafkaClient};
 use crate::collector::{PatternError, Selection};
+use crate::evidence::{Reset, Rules, Thresholds};
 use crate::frame::order::{History, Isolation, LogMode, PastMode, Settings};
-use crate::health::rebalances::Storm;
-use crate::health::{Rules, Thresholds};
-use crate::monitor::{Preferences, Reset};
+use crate::monitor::Preferences;
+use crate::rebalances::Storm;
 use crate::tui::{ColourWish, Columns, Keymap};
 
 /// The flags that say which cluster. They mean nothing where there is none.

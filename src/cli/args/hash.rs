@@ -9,7 +9,7 @@ use super::common::{CLUSTER, Cluster, Log};
 use super::demo::Simulation;
 use crate::cli::parse::{history, wait};
 use crate::frame::order::{History, LogMode};
-use crate::monitor::metadata::Edit;
+use crate::metadata::edit::Edit;
 use crate::report::Format;
 
 #[derive(Debug, ClapArgs)]

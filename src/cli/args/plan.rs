@@ -9,8 +9,9 @@ use super::common::{CLUSTER, Cluster, Log};
 use super::demo::Simulation;
 use crate::assign::Assignor;
 use crate::cli::parse::{history, members, partitions, wait};
+use crate::evidence::Reset;
 use crate::frame::order::{History, Isolation, LogMode, PastMode};
-use crate::monitor::{Preferences, Reset};
+use crate::monitor::Preferences;
 use crate::report::plan::PlanFormat;
 
 #[derive(Debug, ClapArgs)]

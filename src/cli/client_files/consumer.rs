@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use super::translation::{Consumer, Translation};
 use crate::assign::stack::Stack;
+use crate::evidence::Reset;
+use crate::evidence::limits::rule_book::OwnGroup;
 use crate::frame::order::Isolation;
-use crate::health::Reset;
-use crate::health::rule_book::OwnGroup;
 use crate::model::Name;
 
 pub(super) const KEYS: [&str; 3] = ["group.id", "auto.offset.reset", "isolation.level"];

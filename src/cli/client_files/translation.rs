@@ -13,7 +13,7 @@ use super::syntax::Variables;
 use crate::cli::error::UsageError;
 use crate::cli::property::joined::{JOINED, may_hide_line};
 use crate::cli::property::{Property, PropertyValue};
-use crate::health::rule_book::OwnGroup;
+use crate::evidence::limits::rule_book::OwnGroup;
 use crate::model::name::safe;
 
 /// How a file says to connect. Of two properties with one name, the later one counts.

@@ -13,8 +13,8 @@ use crate::cli::settings::Settings;
 use crate::cli::signals::Hangup;
 use crate::cli::sources::{self, Polling, Start};
 use crate::collector::matchers;
-use crate::monitor::view::View;
 use crate::report::{print_text, progress};
+use crate::view::View;
 
 pub(in crate::cli) fn run(args: &args::Check, settings: &Settings) -> anyhow::Result<ExitCode> {
     let check = check(args, settings)?;

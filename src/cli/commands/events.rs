@@ -13,12 +13,12 @@ use crate::cli::logging::say;
 use crate::cli::recordings::{Opened, open, warn_of_unmatched};
 use crate::cli::settings::Settings;
 use crate::cli::sources;
-use crate::health::rebalances::GroupEvent;
 use crate::model::name::safe;
-use crate::monitor::view::View;
 use crate::playback::play_every_poll;
+use crate::rebalances::GroupEvent;
 use crate::recording::Verify;
 use crate::report::json::event_line;
+use crate::view::View;
 use crate::wording::cause;
 
 pub(in crate::cli) fn run(args: &Events, settings: &Settings) -> anyhow::Result<ExitCode> {

@@ -14,8 +14,8 @@ use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
 use crate::model::Name;
 use crate::model::name::safe;
-use crate::monitor::view::Feed;
 use crate::report::{self, hash::Report};
+use crate::view::Feed;
 
 pub(in crate::cli) fn run(args: &Hash, settings: &Settings) -> anyhow::Result<ExitCode> {
     if let Some(file) = &args.input {

@@ -16,15 +16,15 @@ use crate::cli::named;
 use crate::cli::recordings::reading_at;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
-use crate::health::Drain;
-use crate::health::verdict::Unread;
+use crate::evidence::Drain;
 use crate::model::figures::{and_more, plural};
 use crate::model::{Name, Problem, rfc3339};
 use crate::monitor::metadata::around;
-use crate::monitor::view::{Feed, GroupView, View};
-use crate::monitor::{Question, QuestionError};
+use crate::plan::{Question, QuestionError};
 use crate::report::plan::{MemberDetails, MemberNames, PlanFormat, PlanReport, Saved, describe, input};
 use crate::report::{self, Outcome, Stay};
+use crate::verdict::Unread;
+use crate::view::{Feed, GroupView, View};
 
 /// The time between polls while the rates are not known.
 const INTERVAL: Duration = Duration::from_secs(1);

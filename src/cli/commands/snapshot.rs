@@ -15,12 +15,12 @@ use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling, Start};
 use crate::collector::matchers;
 use crate::model;
-use crate::monitor::view::View;
 use crate::playback::{Player, Timeline};
 use crate::report::table::Contents;
 use crate::report::{self, Outcome, Shape, Stay};
 use crate::source::Source;
 use crate::tui::{self, picture};
+use crate::view::View;
 use crate::wording::selection::may_read_selected_topics;
 
 pub(in crate::cli) fn run(args: &Snapshot, settings: &Settings) -> anyhow::Result<ExitCode> {

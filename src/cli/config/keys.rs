@@ -9,10 +9,10 @@ use crate::assign::Assignor;
 use crate::cli::parse;
 use crate::cli::property::KafkaClient;
 use crate::collector;
+use crate::evidence::Reset;
 use crate::frame::order::{Isolation, LogMode, PastMode};
-use crate::health::rebalances::Storm;
 use crate::model::name::safe;
-use crate::monitor::Reset;
+use crate::rebalances::Storm;
 use crate::tui::{ColourWish, Depth, Theme};
 
 pub(in crate::cli) struct Key {

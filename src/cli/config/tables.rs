@@ -11,11 +11,10 @@ use super::keys::parse_choice;
 use crate::assign::stack::Stack;
 use crate::cli::parse;
 use crate::collector;
-use crate::health::rule_book::{GroupRule, Ownership};
-use crate::health::{Rule, Rules};
+use crate::evidence::limits::rule_book::{GroupRule, Ownership};
+use crate::evidence::{Reset, Rule, Rules};
 use crate::model::Name;
 use crate::model::name::safe;
-use crate::monitor::Reset;
 use crate::tui::{self, Keymap};
 
 #[derive(Debug, Default, serde::Deserialize)]
@@ -96,8 +95,8 @@ impl OfGroups {
 
 impl Thresholds {
     /// The thresholds for all groups. `unless` has the defaults for what the file does not set.
-    pub(in crate::cli) fn rules(&self, unless: crate::health::Thresholds) -> Rules {
-        let default = crate::health::Thresholds {
+    pub(in crate::cli) fn rules(&self, unless: crate::evidence::Thresholds) -> Rules {
+        let default = crate::evidence::Thresholds {
             lag: self.lag.or(unless.lag),
             time_lag: self.time_lag.unwrap_or(unless.time_lag),
             abandoned_after: self.abandoned_after.unwrap_or(unless.abandoned_after),

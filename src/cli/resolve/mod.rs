@@ -23,7 +23,7 @@ use super::error::UsageError;
 use super::help;
 use super::parse::months_warning;
 use super::settings::CommonFlags;
-use crate::health::Thresholds;
+use crate::evidence::Thresholds;
 use crate::model::Name;
 use crate::tui;
 use command_line::{CommandLine, innermost, is_incomplete};

@@ -7,9 +7,9 @@ use crate::assign::Assignor;
 use crate::cli::args::{Cluster, Demo, Plan};
 use crate::cli::connection::Connection;
 use crate::cli::settings::Settings;
+use crate::evidence::Reset;
 use crate::frame::order::{History, Isolation, LogMode, PastMode};
 use crate::model::Name;
-use crate::monitor::Reset;
 use crate::tui::ColourWish;
 
 const ALL: &str = r#"

@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 
 use super::cluster::BEFORE;
 use super::*;
-use crate::health::{TimeLag, Verdict};
+use crate::evidence::TimeLag;
 use crate::model::Past;
+use crate::rank::Verdict;
 
 fn pasts(seen: &Seen) -> impl Iterator<Item = &Past> {
     seen.others.iter().filter_map(|frame| if let Frame::Past(past) = frame { Some(&past.body) } else { None })

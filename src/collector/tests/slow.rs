@@ -2,9 +2,10 @@
 
 use super::cluster::{RATE, end};
 use super::*;
-use crate::health::{PartitionLag, Severity};
+use crate::evidence::PartitionLag;
 use crate::kafka::CallError;
 use crate::model::{Evidence, GroupKind};
+use crate::rank::Severity;
 
 const APIS: [Api; 8] = [
     Api::Metadata,

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use super::group::Memory;
 use super::topics::Topics;
-use super::view::Explanation;
 use crate::metadata::brokers::BrokerState;
 use crate::metadata::{Brokers, group_hash, topic_hash};
 use crate::model::Name;
+use crate::view::metadata::Explanation;
 
 /// The most combinations of broker states to try.
 const MOST: usize = 256;

@@ -5,12 +5,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::topics::Topics;
-use super::view::{
-    Consequence, Explanation, FarMember, GroupMetadata, HashState, MetadataChange, Noticed, Outcome, TopicMetadata,
-};
 use crate::metadata::changes::{Change, Effect};
 use crate::model::{At, Evidence, FlatGroup, GroupKind, Name, PartitionTable, Presence};
-use crate::monitor::group_facts::GroupFacts;
+use crate::monitor::facts::GroupFacts;
+use crate::view::metadata::{
+    Consequence, Explanation, FarMember, GroupMetadata, HashState, MetadataChange, Noticed, Outcome, TopicMetadata,
+};
 
 /// How long an unexplained hash may wait for an explanation. It may be newer than the known topics and racks, so lagtop
 /// reads them again first.

@@ -8,25 +8,24 @@
 
 mod explain;
 mod group;
-mod news;
 mod topics;
-pub mod view;
-mod what_if;
+pub(crate) mod what_if;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::group_facts::{GroupFacts, GroupTable};
+use super::facts::{GroupFacts, GroupTable};
 use crate::metadata::changes::{Change, Effect, Observation};
 use crate::model::{At, Event, Name, Snapshot, Wall, What};
+use crate::view::metadata;
+use crate::view::metadata::{Consequence, GroupMetadata, MetadataChange, MetadataLine, Noticed};
 use explain::Found;
 use group::{Memory, Resubscribed};
 use topics::Topics;
-use view::{Consequence, GroupMetadata, MetadataChange, MetadataLine, Noticed};
 
 pub use crate::metadata::edit::{Edit, FORMS, edits};
 pub use crate::metadata::what_if::{EditError, Foreseen, Foresight, Impact, Reader};
-pub(super) use news::DELETED;
+pub use crate::released::monitor::metadata::view;
 pub use topics::describe;
 pub use what_if::{around, examples, readers, what_if};
 
@@ -42,7 +41,7 @@ pub struct MetadataWatch {
     feed: BTreeMap<u64, Arc<MetadataLine>>,
     next: u64,
     shown: Arc<Vec<Arc<MetadataLine>>>,
-    shown_topics: Arc<BTreeMap<Name, Arc<view::TopicMetadata>>>,
+    shown_topics: Arc<BTreeMap<Name, Arc<metadata::TopicMetadata>>>,
     observed: Arc<Observation>,
     stale: bool,
 }
@@ -160,7 +159,7 @@ impl MetadataWatch {
     }
 
     /// The current topics, by name.
-    pub fn topics(&self) -> &Arc<BTreeMap<Name, Arc<view::TopicMetadata>>> {
+    pub fn topics(&self) -> &Arc<BTreeMap<Name, Arc<metadata::TopicMetadata>>> {
         &self.shown_topics
     }
 

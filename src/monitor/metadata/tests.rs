@@ -3,13 +3,13 @@ use std::time::Duration;
 
 use uuid::Uuid;
 
-use super::view::{Explanation, HashState};
 use super::*;
 use crate::metadata::changes::{BrokerChange, TopicChange};
 use crate::metadata::{TopicInput, group_hash, topic_hash};
 use crate::model::{
     Broker, Cluster, Description, Evidence, Group, GroupKind, Member, Partition, Presence, Topic, TopicPartitions,
 };
+use crate::view::metadata::{Explanation, HashState};
 
 /// Facts that a test changes, and the watch that looks at them.
 struct World {

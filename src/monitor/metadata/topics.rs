@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use uuid::Uuid;
 
-use super::view::{MetadataChange, TopicMetadata};
 use crate::metadata::brokers::{BrokerState, Rack};
 use crate::metadata::changes::{BrokerChange, Change, Effect, Observation, PartitionState, TopicState, changes};
 use crate::metadata::{Brokers, TopicHashes};
 use crate::model::{Cluster, Name, Partition, Presence, Snapshot, Topic};
+use crate::view::metadata::{MetadataChange, TopicMetadata};
 
 /// The last known topics and brokers.
 #[derive(Debug, Clone, Default)]

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use super::view::HashState;
 use crate::metadata::changes::Observation;
 use crate::metadata::edit::{Count, Edit};
 use crate::metadata::what_if::{EditError, Foresight, Impact, Reader, foresee};
 use crate::model::{GroupKind, Name};
-use crate::monitor::view::{GroupView, View};
+use crate::view::metadata::HashState;
+use crate::view::{GroupView, View};
 
 /// What these changes would do to the groups of the view.
 ///

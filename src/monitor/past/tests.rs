@@ -3,10 +3,10 @@ use proptest::test_runner::RngSeed;
 
 use super::*;
 use crate::frame::{Frame, Hello, Stamped};
-use crate::health::{Severity, Verdict};
 use crate::model::{Evidence, GroupKind, Listing, LogProgress, Partition, Past, PastEnds, Presence, Progress, Topic};
 use crate::monitor::Monitor;
-use crate::monitor::view::GroupView;
+use crate::rank::{Severity, Verdict};
+use crate::view::GroupView;
 
 /// The world begins this many seconds before now, and the dashboard that watches it begins an hour before now.
 const BEGIN: i64 = 2 * 3600;
@@ -239,9 +239,9 @@ fn commits_that_are_rare_do_not_make_the_verdict_change() {
 fn rates_and_trend_are_known_at_the_first_look() {
     let world = World::new(100, 5, &[(700, Act::Reads(60))], false);
     let group = world.recalled();
-    let rate = |rate: Option<crate::health::Rate>| rate.map(|rate| rate.per_second.round());
+    let rate = |rate: Option<crate::evidence::Rate>| rate.map(|rate| rate.per_second.round());
     assert_eq!((rate(group.rates.written), rate(group.rates.consumed)), (Some(100.0), Some(60.0)));
-    assert_eq!(group.direction, crate::health::Direction::Rising);
+    assert_eq!(group.direction, crate::evidence::Direction::Rising);
     assert!(group.trend_span.as_secs() >= 580 && group.trend.len() == 60, "{:?}", group.trend);
     let lag = |second: i64| 40 * (700 + second);
     for (place, shown) in (0..60).zip(&group.trend) {

@@ -1,6 +1,6 @@
 use super::*;
+use crate::evidence::TimeLag;
 use crate::frame::{Frame, Hello, Stamped};
-use crate::health::TimeLag;
 use crate::model::{
     Cluster, Column, Commit, Commits, Description, Group, GroupKind, Listing, Member, Partition, Presence, Progress,
     Snapshot, Topic, TopicOffsets,

@@ -2,11 +2,11 @@
 
 use super::*;
 use crate::frame::{Frame, Hello, Pseudonyms, Stamped};
-use crate::health::Severity;
 use crate::model::{
     Cluster, Column, Commit, Commits, Description, Event, Generation, Group, GroupKind, GroupState, Listing,
     LogProgress, Member, Partition, Presence, Problem, Progress, Topic, TopicOffsets, What,
 };
+use crate::rank::Severity;
 
 const MINUTE: i64 = 60_000;
 const DAY: i64 = 1440 * MINUTE;

@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use super::*;
 use crate::frame::{FORMAT, Hello, Stamped};
-use crate::health::{Severity, Verdict};
 use crate::model::{
     Cluster, Column, Commit, Commits, Description, Group, GroupKind, GroupState, Listing, Member, NoRecords, Partition,
     Presence, Progress, Snapshot, Topic, TopicOffsets, Wall,
 };
 use crate::monitor::SavedState;
 use crate::playback::{Player, attachments};
+use crate::rank::{Severity, Verdict};
 use crate::recording::Encoder;
 
 const STARTED: Wall = Wall(1_700_000_000_000);

@@ -21,7 +21,7 @@ use crate::metadata::what_if::{EditError, Reader, foresee};
 use crate::metadata::{has_hash, topic_hash};
 use crate::model::{Name, Presence};
 use crate::monitor::metadata::{describe, readers};
-use crate::monitor::view::TopicMetadata;
+use crate::view::TopicMetadata;
 use cost::Costs;
 use what_if::WhatIf;
 

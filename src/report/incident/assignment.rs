@@ -10,9 +10,9 @@ use super::Incident;
 use super::story::{Moment, Story};
 use crate::model::Name;
 use crate::model::figures::{and_more, count, plural};
-use crate::monitor::plan::PlanOption;
-use crate::monitor::view::GroupView;
+use crate::plan::PlanOption;
 use crate::report::document::{Cell, Part, Table, Title};
+use crate::view::GroupView;
 use crate::wording::plan_effect::shown_plan;
 use crate::wording::{member, plan};
 

@@ -4,9 +4,9 @@ use std::fmt::Write;
 
 use crate::look::Look;
 use crate::model::figures::count;
-use crate::monitor::plan::{Bars, Measure, Side};
-use crate::monitor::view::GroupView;
+use crate::plan::{Bars, Measure, Side};
 use crate::report::document::{Figure, escape_html};
+use crate::view::GroupView;
 use crate::wording::plan;
 use crate::wording::plan_effect::shown_plan;
 

@@ -5,13 +5,13 @@ use std::sync::Arc;
 
 use super::Incident;
 use super::summary::labelled;
-use crate::health::shared_cause::{Fault, SharedCause};
-use crate::health::what_changed::Outage;
+use crate::cause::shared_cause::{Fault, SharedCause};
+use crate::cause::what_changed::Outage;
 use crate::model::figures::{capital, plural};
 use crate::model::{At, Tense};
 use crate::monitor::Monitor;
-use crate::monitor::view::View;
 use crate::report::document::Part;
+use crate::view::View;
 
 const MAX_LISTED: usize = 10;
 
@@ -34,7 +34,7 @@ pub(super) fn keep(spans: &mut Vec<CauseSpan>, monitor: &Monitor, view: &View) {
     for shown in view.shared_causes() {
         let confirmed = match shown.fault {
             Fault::AnotherCluster { .. } => view.switched.as_ref().map(|switched| (switched.at, &shown)),
-            _ => monitor.confirmed_causes().find(|(_, cause)| shown.continues(cause)),
+            _ => monitor.shared_causes().confirmed_causes().find(|(_, cause)| shown.continues(cause)),
         };
         let Some((first_seen, cause)) = confirmed else { continue };
         let mut new = CauseSpan { cause: Arc::clone(cause), first_seen, until: view.now };

@@ -4,10 +4,10 @@
 use std::fmt::Write;
 use std::time::Duration;
 
-use crate::health::Severity;
 use crate::model::figures::count;
 use crate::model::{At, Wall, Zone};
 use crate::playback::Span;
+use crate::rank::Severity;
 use crate::report::document::escape_html;
 
 /// The time that a drawing shows.

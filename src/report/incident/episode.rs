@@ -7,13 +7,14 @@ use std::time::Duration;
 
 use super::story::Moment;
 use super::trouble::Trouble;
-use crate::health::SkipCause;
-use crate::health::lag_rise::{LagRise, RiseCause};
-use crate::health::rebalances::{GroupEvent, GroupEventKind};
-use crate::health::tuning::{PAGES_AFTER, SKIP_SHOWN};
-use crate::health::what_changed::Observation;
-use crate::health::{Incident, Severity, Verdict, VerdictSpan};
+use crate::cause::lag_rise::{LagRise, RiseCause};
+use crate::cause::what_changed::Observation;
+use crate::evidence::SkipCause;
 use crate::model::{At, Wall};
+use crate::rank::{Severity, Verdict};
+use crate::rebalances::{GroupEvent, GroupEventKind};
+use crate::tuning::{PAGES_AFTER, SKIP_SHOWN};
+use crate::verdict::{Incident, VerdictSpan};
 
 /// The most episodes that a review lists.
 pub(super) const MAX_LISTED: usize = 25;
@@ -292,9 +293,10 @@ impl Count {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::health::incident::Incidents;
-    use crate::health::{Judgement, TimeLag};
+    use crate::evidence::TimeLag;
     use crate::monitor::KEEP;
+    use crate::verdict::Judgement;
+    use crate::verdict::incident::Incidents;
 
     const OK: (Severity, Verdict) = (Severity::Ok, Verdict::Ok);
     const LATE: (Severity, Verdict) = (Severity::Warn, Verdict::Lagging);

@@ -5,10 +5,10 @@ use super::Incident;
 use super::episode::Episode;
 use super::rebalances;
 use super::story::{Moment, Story};
-use crate::health::Verdict;
-use crate::health::lag_rise::RiseCause;
+use crate::cause::Provenance;
+use crate::cause::lag_rise::RiseCause;
 use crate::model::Wall;
-use crate::monitor::advice::Provenance;
+use crate::rank::Verdict;
 use crate::wording::group_summary::{self, NO_CAUSE};
 use crate::wording::past_cause::{self, PastCause};
 

@@ -9,11 +9,11 @@ use super::episode::{End, Episode};
 use super::story::{Moment, Story};
 use super::summary::labelled;
 use super::{Incident, assignment, rebalances};
-use crate::health::rebalances::GroupEventKind;
-use crate::health::rule_book::Ownership;
-use crate::health::{Severity, Verdict};
+use crate::evidence::limits::rule_book::Ownership;
 use crate::model::Tense;
 use crate::model::figures::{count, duration, plural};
+use crate::rank::{Severity, Verdict};
+use crate::rebalances::GroupEventKind;
 use crate::report::document::{Figure, Item, Part};
 use crate::wording::{advice, group_summary};
 

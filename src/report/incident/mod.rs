@@ -20,14 +20,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::health::rebalances::GroupEventKind;
-use crate::health::tuning::CHANGE_LEAD;
-use crate::health::what_changed::Outage;
+use crate::cause::what_changed::Outage;
 use crate::look::Look;
 use crate::model::{At, Name, Wall};
 use crate::monitor::Monitor;
-use crate::monitor::view::View;
 use crate::playback::Timeline;
+use crate::rebalances::GroupEventKind;
+use crate::tuning::CHANGE_LEAD;
+use crate::view::View;
 use causes::CauseSpan;
 use chart::Range;
 use story::Story;
@@ -87,7 +87,7 @@ pub(crate) fn review_among(
         if let Some(mut last) = outages.last_entry() {
             last.get_mut().is_over = true;
         }
-        outages.extend(monitor.outages().last().map(|outage| (outage.began, *outage)));
+        outages.extend(monitor.shared_causes().outages().last().map(|outage| (outage.began, *outage)));
         timeline.look(&view, leap);
         let started = view.started.unwrap_or_default();
         for group in &view.groups {

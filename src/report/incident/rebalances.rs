@@ -3,11 +3,11 @@
 use super::Incident;
 use super::episode::Episode;
 use super::story::Story;
-use crate::health::rebalances::{CauseKind, DepartureCause, Rebalance};
 use crate::model::At;
 use crate::model::figures::{and_more, capital, plural};
-use crate::monitor::view::GroupView;
+use crate::rebalances::{CauseKind, DepartureCause, Rebalance};
 use crate::report::document::{Part, Table, Title};
+use crate::view::GroupView;
 use crate::wording::{cause, cost, rebalance};
 
 /// The most that are listed beside other groups, and in the review of a single one.

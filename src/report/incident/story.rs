@@ -7,12 +7,12 @@ use std::time::Duration;
 use super::chart;
 use super::curve::Curve;
 use super::episode::Episodes;
-use crate::health::rebalances::Rebalance;
-use crate::health::{Severity, Verdict};
 use crate::model::{At, Name, Wall};
 use crate::monitor::Monitor;
-use crate::monitor::view::GroupView;
 use crate::playback::Span;
+use crate::rank::{Severity, Verdict};
+use crate::rebalances::Rebalance;
+use crate::view::GroupView;
 
 /// While owners change, the view has no output rate. Then the chart shows how far commits moved within this time.
 const COMMIT_RATE_SPAN: Duration = Duration::from_secs(20);

@@ -3,10 +3,10 @@
 
 use super::table::keep_links;
 use super::{Incident, chart, group};
-use crate::health::tuning::PAGES_AFTER;
 use crate::model::figures::{and_more, duration, plural};
 use crate::model::{At, Tense};
 use crate::report::document::{Document, Figure, Item, Part, words};
+use crate::tuning::PAGES_AFTER;
 
 /// The most words of a review. Sections are added while they fit.
 const MAX_WORDS: usize = 3000;

@@ -3,11 +3,12 @@
 use super::Incident;
 use super::episode::{Count, End, Episode, MAX_LISTED};
 use super::story::{Moment, Story};
-use crate::health::SkipCause;
-use crate::health::tuning::CHANGE_LEAD;
-use crate::health::{Change, Verdict};
+use crate::evidence::SkipCause;
 use crate::model::figures::{and_more, count, duration, plural};
+use crate::rank::Verdict;
+use crate::rebalances::Change;
 use crate::report::document::{Cell, Part, Table, Title};
+use crate::tuning::CHANGE_LEAD;
 
 /// The worst episode of an incident, with the index of its story, and those of other groups that have the same cause.
 struct Row<'a> {

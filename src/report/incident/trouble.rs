@@ -4,9 +4,9 @@
 use std::sync::OnceLock;
 
 use super::story::Moment;
-use crate::health::Severity;
-use crate::monitor::advice::settling::AWAIT_EFFECT;
-use crate::monitor::advice::waiting::HANDOVER;
+use crate::cause::remedies::settling::AWAIT_EFFECT;
+use crate::cause::remedies::waiting::HANDOVER;
+use crate::rank::Severity;
 
 /// Each sample keeps a view of the group, and its advice takes several plans to compute.
 const MAX_SAMPLES: usize = 16;

@@ -3,13 +3,13 @@
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
-use crate::health::Change;
-use crate::health::lag_rise::LagRise;
-use crate::health::what_changed::Observation;
+use crate::cause::lag_rise::LagRise;
+use crate::cause::what_changed::Observation;
+use crate::cause::{Advice, Figure, Setting};
 use crate::model::calendar::rfc3339;
 use crate::model::{Name, millis};
-use crate::monitor::advice::{Advice, Figure, Setting};
-use crate::monitor::plan::rounded;
+use crate::plan::rounded;
+use crate::rebalances::Change;
 
 #[derive(Debug, Serialize)]
 pub(super) struct AdviceRow {
@@ -43,7 +43,7 @@ struct SettingRow {
 pub(super) fn row(advice: &Advice) -> AdviceRow {
     let figure = |(name, figure): &(&'static str, Figure)| {
         let value = match figure {
-            Figure::Count(count) => crate::health::verdict::number(*count),
+            Figure::Count(count) => crate::verdict::number(*count),
             Figure::Rate(rate) => json!(rounded(*rate)),
             Figure::Name(name) => json!(name),
         };

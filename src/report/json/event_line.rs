@@ -4,10 +4,10 @@ use serde::Serialize;
 use serde_json::{Map, Value};
 
 use super::{SCHEMA, rebalances};
-use crate::health::rebalances::{GroupEvent, GroupEventKind};
-use crate::health::rule_book::Ownership;
+use crate::evidence::limits::rule_book::Ownership;
 use crate::model::name::safe_json;
 use crate::model::{Name, rfc3339};
+use crate::rebalances::{GroupEvent, GroupEventKind};
 
 #[derive(Serialize)]
 struct Line<'a> {

@@ -5,11 +5,11 @@ use std::time::Duration;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
-use crate::health::verdict::number;
-use crate::health::{Direction, Finding, Incident, Judgement, Reason, Thresholds, TimeLag};
+use crate::assessment::Granted;
+use crate::evidence::{Direction, Thresholds, TimeLag};
 use crate::model::{At, Name, NoPast, millis, rfc3339};
-use crate::monitor::assessment::Granted;
-use crate::monitor::view::{GroupView, PartitionView, View};
+use crate::verdict::{Finding, Incident, Judgement, Reason, number};
+use crate::view::{GroupView, PartitionView, View};
 
 #[derive(Debug, Serialize)]
 pub struct VerdictRow {
@@ -285,8 +285,8 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::health::rebalances::Storm;
-    use crate::monitor::view::{CommitSigns, PartitionRates};
+    use crate::evidence::{CommitSigns, PartitionRates};
+    use crate::rebalances::Storm;
 
     #[test]
     fn what_the_rules_go_by_is_told() {

@@ -7,10 +7,9 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
+use crate::metadata::changes::Effect;
 use crate::model::{At, GroupKind, Name, Presence, millis, print_id, rfc3339};
-use crate::monitor::view::{
-    Consequence, Effect, Explanation, GroupMetadata, HashState, MetadataChange, Outcome, TopicMetadata, View,
-};
+use crate::view::{Consequence, Explanation, GroupMetadata, HashState, MetadataChange, Outcome, TopicMetadata, View};
 
 /// The most changes in a report, the newest first.
 const CHANGES: usize = 20;

@@ -6,8 +6,8 @@ use super::plans::{self, DrainRow};
 use crate::assign::Assignor;
 use crate::assign::switch::Setup;
 use crate::model::Name;
-use crate::monitor::plan::{Change, Fate, Options, PartialCure, PlanOption, rounded};
-use crate::monitor::view::GroupView;
+use crate::plan::{Change, Fate, Options, PartialCure, PlanOption, rounded};
+use crate::view::GroupView;
 use crate::wording::plan::effort;
 
 #[derive(Debug, Serialize)]

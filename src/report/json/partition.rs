@@ -4,9 +4,9 @@ use serde::Serialize;
 
 use super::probe::{self, ProbeRow};
 use super::{health, plans};
-use crate::health::PartitionLag;
+use crate::evidence::PartitionLag;
 use crate::model::{At, Name};
-use crate::monitor::view::{GroupView, Rates};
+use crate::view::{GroupView, Rates};
 
 #[derive(Debug, Serialize)]
 pub(super) struct PartitionRow {

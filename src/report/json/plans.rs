@@ -4,9 +4,12 @@ use serde::Serialize;
 
 use crate::assign::metrics::Metrics;
 use crate::assign::switch::Setup;
-use crate::health::{AHEAD, Drain, MemberForecast, Outlook, Rate};
+use crate::evidence::DrainView;
+use crate::evidence::Outlook;
+use crate::evidence::{Drain, MemberForecast, Rate};
 use crate::model::{Name, millis};
-use crate::monitor::view::{DrainView, Fit, MemberChange, PlanView, Rates, Way};
+use crate::plan::{AHEAD, Fit, MemberChange, PlanView, Way};
+use crate::view::Rates;
 
 /// Records per second.
 #[derive(Debug, Serialize)]

@@ -6,12 +6,12 @@
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
-use crate::health::rebalances::{
+use crate::model::{Evidence, MemberEpoch, MemberLog, Name, Tasks, TopicPartitions, millis, rfc3339};
+use crate::rebalances::{
     COMPARED, Cause, CauseKind, Certainty, Compared, Cost, DepartedMember, DepartureEvidence, GroupEvent,
     GroupEventKind, HourlyCost, MemberIdentity, Members, Moves, Ongoing, Rebalance, Took, Waiting,
 };
-use crate::model::{Evidence, MemberEpoch, MemberLog, Name, Tasks, TopicPartitions, millis, rfc3339};
-use crate::monitor::view::{GroupView, RebalanceView};
+use crate::view::{GroupView, RebalanceView};
 
 /// The most rebalances and events that are listed for a group.
 const LISTED: usize = 20;

@@ -2,9 +2,9 @@
 
 use serde::Serialize;
 
-use crate::health::shared_cause::SharedCause;
+use crate::cause::shared_cause::SharedCause;
 use crate::model::{Name, rfc3339};
-use crate::monitor::view::View;
+use crate::view::View;
 
 #[derive(Debug, Serialize)]
 pub(crate) struct SharedCauseRow {

@@ -7,8 +7,8 @@ use serde::ser::{Error, Serialize, SerializeSeq, Serializer};
 use super::{SCHEMA, Snapshot, brief, document};
 use crate::model::Name;
 use crate::model::name::safe_json;
-use crate::monitor::view::View;
 use crate::report::Outcome;
+use crate::view::View;
 
 const BUFFER_BYTES: usize = 64 << 10;
 

@@ -13,11 +13,12 @@ use uuid::Uuid;
 use super::names::MemberNames;
 use crate::assign::stack::Stack;
 use crate::assign::{FormerMember, GroupInput, MemberInput, Protocol, TopicInput, TopicPartition};
-use crate::health::{NoDrain, Pace, Reset};
+use crate::evidence::{NoDrain, Reset};
 use crate::metadata::changes::Observation;
 use crate::metadata::what_if::Reader;
 use crate::model::{Name, millis};
-use crate::monitor::plan::{Basis, CapacityErrors, Held, Options};
+use crate::plan::forecast::Pace;
+use crate::plan::{Basis, CapacityErrors, Held, Options};
 use crate::report::hash::Input as Metadata;
 
 /// A group at one moment, with everything that a plan for it needs.

@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::input::{Input, Saved};
 use super::{Moved, PlanReport};
 use crate::model::{Name, millis};
-use crate::monitor::plan::Question;
+use crate::plan::Question;
 use crate::report::hash::GroupRow;
 use crate::report::json::options::OptionRow;
 use crate::report::json::plans::{self, DrainRow, GroupDrainRow, Judged, Plan, WayRow};

@@ -10,12 +10,11 @@ mod text;
 
 use crate::assign::TopicPartition;
 use crate::assign::switch::Setup;
+use crate::cause::plan_command;
 use crate::metadata::edit::{Count, Edit};
 use crate::metadata::what_if::{Foreseen, foresee};
 use crate::model::{Name, name};
-use crate::monitor::advice::plan_command;
-use crate::monitor::plan::{Answer, Answered, Change, Options, PlanOption, Question, QuestionError, Terms};
-use crate::monitor::view::PlanView;
+use crate::plan::{Answer, Answered, Change, Options, PlanOption, PlanView, Question, QuestionError, Terms};
 
 pub(crate) use input::MemberDetails;
 pub use input::{InputError, Saved};

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use crate::assign::MemberInput;
 use crate::assign::client::without_uuid;
-use crate::health::member_name::{NameParts, unique_forms};
 use crate::model::Name;
+use crate::rebalances::member_name::{NameParts, unique_forms};
 
 /// Names by member id.
 #[derive(Debug, Clone, Default)]

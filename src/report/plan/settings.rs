@@ -4,7 +4,7 @@
 use super::PlanReport;
 use crate::assign::{Assignor, Protocol, TopicPartition};
 use crate::model::Name;
-use crate::monitor::plan::Change;
+use crate::plan::Change;
 use crate::wording::plan_properties::{Planned, comment, properties};
 
 const DOWNGRADE: [&str; 3] = [

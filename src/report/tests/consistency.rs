@@ -6,20 +6,21 @@ use std::fs::{self, File};
 use std::path::Path;
 use std::time::Duration;
 
+use crate::evidence::Drain;
 use crate::frame::Frame;
-use crate::health::{Drain, Severity, Verdict};
 use crate::look::theme::Theme;
 use crate::look::{Charset, Look};
 use crate::model::figures::duration;
 use crate::model::{Wall, Zone};
 use crate::monitor::Monitor;
-use crate::monitor::plan::{Change, PlanOption};
-use crate::monitor::view::GroupView;
+use crate::plan::{Change, PlanOption};
+use crate::rank::{Severity, Verdict};
 use crate::recording::Stream;
 use crate::report::document::{Cell, Part};
 use crate::report::incident::{self, Scope};
 use crate::source::demo::{Frames, Options, Scenario};
 use crate::tui::tests::answers;
+use crate::view::GroupView;
 use crate::wording::figures::rate;
 use crate::wording::group_summary::{NO_CAUSE, Summary, summary};
 

@@ -5,10 +5,10 @@ pub(super) mod key;
 pub(super) mod map;
 
 use crate::assign::Assignor;
-use crate::monitor::view::Breakdown;
 use crate::tui::keymap::key::Key::{
     self, BackTab, Backspace, Char, Ctrl, Down, End, Enter, Esc, Function, Home, Left, PageDown, PageUp, Right, Tab, Up,
 };
+use crate::view::Breakdown;
 
 /// A command of the user.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

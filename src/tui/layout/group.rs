@@ -4,10 +4,10 @@ use ratatui::layout::Constraint::{Fill, Length, Percentage};
 use ratatui::layout::{Layout, Rect};
 
 use super::{indented, rows};
-use crate::monitor::view::GroupView;
 use crate::tui::canvas::Frames;
 use crate::tui::pages::summary::needed_rows;
 use crate::tui::state::{State, Tab};
+use crate::view::GroupView;
 
 use crate::wording::plan_effect::shown_plan;
 use crate::wording::{changes, rebalance};

@@ -10,11 +10,11 @@ use ratatui::layout::Constraint::{Fill, Length};
 use ratatui::layout::{Layout, Rect};
 
 use crate::look::text;
-use crate::monitor::view::Breakdown;
 use crate::tui::canvas::Frames;
 use crate::tui::pages;
 use crate::tui::state::clusters::Clusters;
 use crate::tui::state::{Focus, Screen, State};
+use crate::view::Breakdown;
 use crate::wording::plan_effect::shown_plan;
 pub(super) use group::{GroupAreas, below_list, of_tab};
 

@@ -1,12 +1,12 @@
 //! Detail pages of groups, members, partitions and problems: keys and values, with full names and full figures.
 
 use crate::assign::metrics::Metrics;
-use crate::health::AHEAD;
-use crate::health::rule_book::Ownership;
+use crate::evidence::DrainView;
+use crate::evidence::PartitionRates;
+use crate::evidence::limits::rule_book::Ownership;
 use crate::look::Look;
 use crate::model::{At, Evidence, GroupKind, Name};
-use crate::monitor::plan::Change;
-use crate::monitor::view::{DrainView, Fit, GroupView, MemberView, PartitionRates, PartitionView, PlanView, Rates};
+use crate::plan::{AHEAD, Change, Fit, PlanView};
 use crate::tui::pages::Entry;
 use crate::tui::pages::detail_advice;
 use crate::tui::pages::detail_assessment;
@@ -16,6 +16,7 @@ use crate::tui::pages::detail_metadata;
 use crate::tui::pages::detail_verdict;
 use crate::tui::state::event_rows;
 use crate::tui::state::{Page, State};
+use crate::view::{GroupView, MemberView, PartitionView, Rates};
 use crate::wording::figures::{
     drain_range, duration, likely_time, outlook, plural, rate as rate_words, ratio, variation,
 };
@@ -220,7 +221,7 @@ fn of_drains(group: &GroupView, drains: &DrainView) -> Vec<Entry> {
 
 /// The rates, with the time over which they were measured.
 fn of_rates(rates: Rates) -> [Entry; 2] {
-    let words = |rate: Option<crate::health::Rate>| match rate {
+    let words = |rate: Option<crate::evidence::Rate>| match rate {
         None => "not enough data yet".to_owned(),
         Some(per) => format!("{} records per second, over {}", rate_words(rate), duration(per.window)),
     };

@@ -1,11 +1,11 @@
 //! Details of advice: each piece with the settings that it is about, and its source.
 
+use crate::cause::Setting;
 use crate::look::Look;
 use crate::model::{Tense, Wall};
-use crate::monitor::advice::Setting;
-use crate::monitor::plan::Change;
-use crate::monitor::view::GroupView;
+use crate::plan::Change;
 use crate::tui::pages::Entry;
+use crate::view::GroupView;
 use crate::wording::{advice, plan, plan_properties};
 
 /// The start of a group's page.

@@ -1,13 +1,13 @@
 //! The steps that led to a group's severity, with their figures. They say why it is OK as well as why it is critical.
 
-use crate::health::evidence::Limit;
-use crate::health::tuning::RECOVERS_AFTER;
+use crate::assessment::{Ground, Lateness, Trend};
+use crate::cause::Provenance;
+use crate::evidence::Limit;
 use crate::look::Look;
 use crate::model::At;
-use crate::monitor::advice::Provenance;
-use crate::monitor::assessment::{Ground, Lateness, Trend};
-use crate::monitor::view::{GroupView, View};
 use crate::tui::pages::Entry;
+use crate::tuning::RECOVERS_AFTER;
+use crate::view::{GroupView, View};
 use crate::wording::figures::{duration, rate};
 use crate::wording::verdict;
 

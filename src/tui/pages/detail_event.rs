@@ -1,11 +1,11 @@
 //! Detail pages of events, with full names.
 
-use crate::health::rebalances::{Cause, MemberIdentity, Rebalance};
 use crate::look::Look;
 use crate::model::{Evidence, Zone};
-use crate::monitor::view::GroupView;
+use crate::rebalances::{Cause, MemberIdentity, Rebalance};
 use crate::tui::pages::Entry;
 use crate::tui::state::State;
+use crate::view::GroupView;
 use crate::wording::event::{self, Event, EventLine};
 use crate::wording::figures::duration;
 use crate::wording::{member, rebalance};

@@ -4,9 +4,9 @@
 use std::time::Duration;
 
 use crate::model::{Evidence, GroupKind, LogGap, LogProgress, MemberEpoch, MemberLog, Scope, TopicPartitions};
-use crate::monitor::view::{GroupView, MemberView, View};
 use crate::tui::pages::Entry;
 use crate::tui::state::State;
+use crate::view::{GroupView, MemberView, View};
 use crate::wording::figures::duration;
 use crate::wording::member;
 

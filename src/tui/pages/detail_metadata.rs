@@ -1,9 +1,9 @@
 //! Details of a group's metadata (KIP-1101): the computed hash beside the stored one, the topics behind it, and each change.
 
 use crate::model::{Name, Presence, print_id};
-use crate::monitor::view::{Consequence, Explanation, GroupView, HashState, MetadataChange, Outcome, TopicMetadata};
 use crate::tui::pages::Entry;
 use crate::tui::state::State;
+use crate::view::{Consequence, Explanation, GroupView, HashState, MetadataChange, Outcome, TopicMetadata};
 use crate::wording::figures::{and_more, duration, plural};
 use crate::wording::hash_changes::hash;
 

@@ -1,11 +1,13 @@
 //! Details of a verdict: every finding with its rule, how complete the evidence is, and the figures behind the verdict.
 
-use crate::health::verdict::{ARRIVES, COMPLETE, Finding};
-use crate::health::{Incident, Judgement, Rewound, Severity, TimeLag, Verdict};
+use crate::evidence::{Rewound, TimeLag};
 use crate::look::Look;
 use crate::model::{At, Name, NoPast};
-use crate::monitor::view::{GroupView, PartitionView};
+use crate::rank::{Severity, Verdict};
 use crate::tui::pages::Entry;
+use crate::tuning::{ARRIVES, COMPLETE};
+use crate::verdict::{Finding, Incident, Judgement};
+use crate::view::{GroupView, PartitionView};
 use crate::wording::figures::{and_more, approximate, duration, plural};
 use crate::wording::group_summary;
 

@@ -3,10 +3,10 @@
 use ratatui::layout::Rect;
 
 use crate::look::{Look, text};
-use crate::monitor::view::GroupView;
 use crate::tui::canvas::Frames;
 use crate::tui::keymap::Command;
 use crate::tui::state::{State, Tab};
+use crate::view::GroupView;
 use crate::wording::group_summary::{Summary, summary};
 use crate::wording::{advice, metadata};
 

@@ -1,9 +1,9 @@
 //! What changed the hash of a topic (KIP-1101), for one group or for all, and what goes into the hashes of a group's topics.
 
 use crate::model::Name;
-use crate::monitor::view::GroupView;
 use crate::tui::pages::{Entry, detail_metadata};
 use crate::tui::state::State;
+use crate::view::GroupView;
 use crate::wording::hash_changes::{self, hash, is_hashed};
 
 pub(super) fn entries(state: &State, id: Option<&Name>) -> Vec<Entry> {

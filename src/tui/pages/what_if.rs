@@ -1,6 +1,7 @@
 //! The page that says what hypothetical changes of topics and brokers would do.
 
-use crate::monitor::metadata::{FORMS, Foreseen, Foresight, Impact};
+use crate::metadata::edit::FORMS;
+use crate::metadata::what_if::{Foreseen, Foresight, Impact};
 use crate::tui::pages::Entry;
 use crate::tui::state::State;
 use crate::wording::figures::{count, plural};

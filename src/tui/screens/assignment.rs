@@ -4,11 +4,11 @@
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 
-use crate::health::{Drain, Severity};
+use crate::evidence::Drain;
 use crate::look::text;
 use crate::look::theme::Role;
-use crate::monitor::plan::{Bars, Measure};
-use crate::monitor::view::{GroupView, PlanView, PlannedMember};
+use crate::plan::{Bars, Measure, PlanView, PlannedMember};
+use crate::rank::Severity;
 use crate::table::Priority::{Essential, Optional};
 use crate::table::Table;
 use crate::table::fit::Placed;
@@ -17,6 +17,7 @@ use crate::table::members::{DIVIDER, MemberRow, Members};
 use crate::tui::canvas::{BOLD, Canvas, Frames, Label, Panel};
 use crate::tui::state::{Focus, State};
 use crate::tui::widgets::table::Listed;
+use crate::view::GroupView;
 use crate::wording::figures::plural;
 
 use crate::wording::{plan, verdict};

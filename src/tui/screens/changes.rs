@@ -5,9 +5,9 @@ use ratatui::style::Style;
 
 use crate::look::text;
 use crate::look::theme::Role;
-use crate::monitor::view::GroupView;
 use crate::tui::canvas::{BOLD, Canvas, Panel};
 use crate::tui::state::State;
+use crate::view::GroupView;
 use crate::wording::changes::{Change, recent};
 
 /// More marks would hide the chart.

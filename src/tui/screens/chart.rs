@@ -7,7 +7,7 @@ use ratatui::widgets::{Axis, Chart, Dataset, GraphType};
 
 use crate::look::Charset;
 use crate::look::theme::Role;
-use crate::monitor::view::GroupView;
+use crate::view::GroupView;
 
 use crate::tui::canvas::{BOLD, Canvas, Label, Panel};
 use crate::tui::state::State;

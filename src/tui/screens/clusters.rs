@@ -11,13 +11,13 @@ use super::{footer, groups};
 use crate::look::text;
 use crate::look::theme::Role;
 use crate::model::Name;
-use crate::monitor::view::Counts;
 use crate::table::groups::listed;
 use crate::tui::canvas::{BOLD, Canvas, Frames, Label, Panel};
 use crate::tui::keymap::Command;
 use crate::tui::layout::{self, ClusterAreas};
 use crate::tui::state::State;
 use crate::tui::state::clusters::{Clusters, Condition};
+use crate::view::Counts;
 use crate::wording::figures::plural;
 use crate::wording::group_summary;
 

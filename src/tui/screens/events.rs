@@ -3,7 +3,6 @@
 use ratatui::layout::Rect;
 
 use crate::look::theme::Role;
-use crate::monitor::view::View;
 use crate::table::events::{EventRow, Events};
 use crate::tui::canvas::{Canvas, Label, Panel};
 use crate::tui::layout;
@@ -11,6 +10,7 @@ use crate::tui::screens::page;
 use crate::tui::state::columns::Table;
 use crate::tui::state::{Focus, State};
 use crate::tui::widgets::table::Listed;
+use crate::view::View;
 use crate::wording::event::Event;
 use crate::wording::figures::plural;
 

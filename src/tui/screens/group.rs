@@ -9,10 +9,10 @@ use super::{assignment, changes, chart, group_summary, lanes, moves, options, pa
 use crate::look::text;
 use crate::look::theme::Role;
 use crate::model::Name;
-use crate::monitor::view::GroupView;
 use crate::tui::canvas::{BOLD, Canvas, Panel};
 use crate::tui::layout::{self, GroupAreas};
 use crate::tui::state::{Freshness, State, Tab};
+use crate::view::GroupView;
 use crate::wording::rebalance;
 
 fn has_left_selection(state: &State, id: &Name) -> bool {

@@ -3,14 +3,14 @@
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 
-use crate::health::Severity;
 use crate::look::text;
 use crate::look::theme::Role;
-use crate::monitor::view::GroupView;
+use crate::rank::Severity;
 use crate::tui::canvas::{BOLD, Canvas, Label, Panel};
 use crate::tui::pages::detail_log;
 use crate::tui::pages::summary::{FittedSummary, INDENT};
 use crate::tui::state::State;
+use crate::view::GroupView;
 use crate::wording::verdict;
 
 /// The most further facts.

@@ -5,7 +5,6 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 
 use crate::look::theme::Role;
-use crate::monitor::view::{Counts, GroupView, NO_GROUPS, TallyPart};
 use crate::table::Priority;
 use crate::table::groups::{GroupRow, Groups, listed};
 use crate::tui::canvas::{Canvas, Label, Panel};
@@ -15,6 +14,7 @@ use crate::tui::state::columns::Table;
 use crate::tui::state::filter::Field;
 use crate::tui::state::{Focus, Freshness, State};
 use crate::tui::widgets::table::Listed;
+use crate::view::{Counts, GroupView, NO_GROUPS, TallyPart};
 use crate::wording::figures::plural;
 use crate::wording::selection::{NO_READERS, suggestion};
 

@@ -8,10 +8,10 @@ use ratatui::style::Style;
 use crate::look::text;
 use crate::look::theme::Role;
 use crate::model::Wall;
-use crate::monitor::view::GroupView;
 use crate::tui::canvas::{Canvas, Label, Panel};
 use crate::tui::state::State;
 use crate::tui::state::lanes::lanes;
+use crate::view::GroupView;
 use crate::wording::figures::plural;
 use crate::wording::rebalance::of_last_hour;
 

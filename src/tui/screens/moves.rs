@@ -9,9 +9,9 @@ use ratatui::widgets::{Row, Table};
 
 use crate::look::theme::Role;
 use crate::look::{names, text};
-use crate::monitor::view::GroupView;
 use crate::tui::canvas::{Canvas, Label, Panel};
 use crate::tui::state::State;
+use crate::view::GroupView;
 use crate::wording::figures::{count, rate};
 
 use crate::wording::plan_effect::shown_plan;

@@ -6,14 +6,14 @@ use ratatui::style::Style;
 use ratatui::text::Line;
 use ratatui::widgets::{Row, Table};
 
-use crate::health::Drain;
+use crate::evidence::Drain;
 use crate::look::text;
 use crate::look::theme::Role;
-use crate::monitor::plan::{Change, Outcome, PlanOption};
-use crate::monitor::view::GroupView;
+use crate::plan::{Change, Outcome, PlanOption};
 use crate::tui::canvas::{BOLD, Canvas, Label, Panel};
 use crate::tui::keymap::{self, Command};
 use crate::tui::state::State;
+use crate::view::GroupView;
 use crate::wording::figures::{plural, round_time};
 use crate::wording::plan;
 

@@ -8,12 +8,12 @@ use ratatui::widgets::{Row, Table};
 
 use crate::look::text;
 use crate::look::theme::Role;
-use crate::monitor::view::GroupView;
 use crate::tui::canvas::{BOLD, Canvas, Label, Panel};
 use crate::tui::keymap::Command;
 use crate::tui::layout::GroupAreas;
 use crate::tui::pages::{self, Line};
 use crate::tui::state::{Page, State};
+use crate::view::GroupView;
 use crate::wording::hash_changes;
 
 /// Draws a page that the user scrolls.

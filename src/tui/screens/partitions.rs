@@ -2,7 +2,6 @@
 
 use crate::look::text;
 use crate::look::theme::Role;
-use crate::monitor::view::GroupView;
 use crate::table::partitions::{PartitionRow, Partitions};
 use crate::table::slices::{SliceRow, Slices};
 use crate::tui::canvas::{Canvas, Label, Panel};
@@ -10,6 +9,7 @@ use crate::tui::layout::GroupAreas;
 use crate::tui::state::columns::Table;
 use crate::tui::state::{Focus, State};
 use crate::tui::widgets::table::Listed;
+use crate::view::GroupView;
 use crate::wording::figures::{and_more, plural};
 use crate::wording::plan_effect::shown_plan;
 use crate::wording::verdict;

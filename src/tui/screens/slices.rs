@@ -5,7 +5,6 @@ use ratatui::layout::{Layout, Rect};
 use ratatui::style::Style;
 
 use crate::look::theme::Role;
-use crate::monitor::view::{Breakdown, Dimension, Slice};
 use crate::table::groups::Groups;
 use crate::table::slices::{SliceRow, Slices};
 use crate::tui::canvas::{BOLD, Canvas, Frames, Label, Panel};
@@ -15,6 +14,7 @@ use crate::tui::screens::{groups, tally};
 use crate::tui::state::searched::field_of;
 use crate::tui::state::{Focus, State};
 use crate::tui::widgets::table::Listed;
+use crate::view::{Breakdown, Dimension, Slice};
 use crate::wording::breakdown::{concentration, noun};
 use crate::wording::figures::{capital, plural};
 

@@ -5,10 +5,10 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use crate::look::theme::Role;
-use crate::monitor::view::Counts;
 use crate::tui::canvas::Canvas;
 use crate::tui::keymap::Command;
 use crate::tui::state::State;
+use crate::view::Counts;
 use crate::wording::figures::{count, plural, rate_sum};
 use crate::wording::hash_changes;
 

@@ -4,12 +4,12 @@
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 
-use crate::health::Severity;
 use crate::look::text;
 use crate::look::theme::Role;
 use crate::look::{Charset, Look};
 use crate::model::{At, Name};
 use crate::playback::{MarkKind, Span, Speed, Timeline};
+use crate::rank::Severity;
 use crate::tui::canvas::Canvas;
 use crate::tui::state::State;
 use crate::tui::state::travel::Shown;

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use crate::model::Problem;
-use crate::monitor::view::{GroupView, View};
 use crate::table::slices::SliceRow;
 use crate::tui::state::list::List;
 use crate::tui::state::{Screen, State, event_rows};
+use crate::view::{GroupView, View};
 use crate::wording::selection::may_read_selected_topics;
 
 impl State {

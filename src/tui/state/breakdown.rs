@@ -3,8 +3,8 @@
 
 use std::sync::Arc;
 
-use crate::monitor::view::{Dimension, GroupView, Slice, View};
 use crate::tui::state::{Screen, State};
+use crate::view::{Dimension, GroupView, Slice, View};
 
 /// The most partitions that are added up while a key waits.
 const INLINE_PARTITIONS: usize = 5000;

@@ -3,10 +3,10 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use crate::health::Severity;
 use crate::model::Name;
-use crate::monitor::view::{Counts, GroupView};
+use crate::rank::Severity;
 use crate::tui::state::{Freshness, State};
+use crate::view::{Counts, GroupView};
 
 #[derive(Debug)]
 pub(in crate::tui) struct Clusters {

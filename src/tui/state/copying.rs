@@ -1,8 +1,8 @@
 //! What `y` copies. The footer and the key both ask here.
 
 use crate::assign::Assignor;
-use crate::monitor::view::GroupView;
 use crate::tui::state::{Screen, State, Tab};
+use crate::view::GroupView;
 use crate::wording::{advice, plan_properties};
 
 /// What is copied instead of the selected name.

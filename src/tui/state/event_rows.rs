@@ -3,12 +3,12 @@
 
 use std::collections::BTreeSet;
 
-use crate::health::rebalances::{GroupEvent, GroupEventKind};
 use crate::model::{Name, Wall};
-use crate::monitor::view::{GroupView, View};
+use crate::rebalances::{GroupEvent, GroupEventKind};
 use crate::table::events::{EventRow, Events, Rebalances};
 use crate::table::sorting::Sort;
 use crate::tui::state::filter::Filter;
+use crate::view::{GroupView, View};
 use crate::wording::event::Event;
 
 /// The identity of an event.

@@ -1,6 +1,8 @@
 //! The what-if question about topics and brokers, with its answer. The monitor computes the answer.
 
-use crate::monitor::metadata::{Edit, EditError, Foresight, edits, what_if};
+use crate::metadata::edit::{Edit, edits};
+use crate::metadata::what_if::{EditError, Foresight};
+use crate::monitor::metadata::what_if;
 use crate::tui::state::{Page, State};
 
 /// A question, and what the view answers.

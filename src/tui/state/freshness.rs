@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use crate::health::freshness::fresh_after;
+use crate::evidence::freshness::fresh_after;
 use crate::model::{At, Missing, Name, Problem, Scope, Wall};
-use crate::monitor::view::{Feed, GroupView, Switched};
 use crate::tui::state::State;
+use crate::view::{Feed, GroupView, Switched};
 use crate::wording::figures::duration;
 use crate::wording::shared_cause::headline;
 

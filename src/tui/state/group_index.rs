@@ -7,13 +7,13 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::model::{At, Name};
-use crate::monitor::view::{GroupView, TallyPart};
 use crate::table::groups::Groups;
 use crate::table::notes;
 use crate::table::sorting::{Sort, SortKey};
 use crate::tui::state::breakdown::Summing;
 use crate::tui::state::filter::{self, Filter};
 use crate::tui::state::ranking::Ranking;
+use crate::view::{GroupView, TallyPart};
 
 /// What is known of a group until it changes.
 #[derive(Debug, Clone, Default)]

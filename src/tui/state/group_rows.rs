@@ -4,12 +4,12 @@
 use std::sync::{Arc, Weak};
 
 use crate::model::Name;
-use crate::monitor::view::GroupView;
 use crate::table::members::{MemberRow, Members};
 use crate::table::partitions::{PartitionRow, Partitions};
 use crate::table::slices::topics_of;
 use crate::table::sorting::Sort;
 use crate::tui::state::State;
+use crate::view::GroupView;
 
 /// Sorted rows, and what they were made from.
 #[derive(Debug, Default)]

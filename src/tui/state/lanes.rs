@@ -3,9 +3,9 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use crate::health::rebalances::DepartureCause;
 use crate::model::{Name, Wall};
-use crate::monitor::view::GroupView;
+use crate::rebalances::DepartureCause;
+use crate::view::GroupView;
 use crate::wording::rebalance::of_last_hour;
 
 #[derive(Default)]

@@ -34,11 +34,10 @@ use std::time::Duration;
 
 use ratatui::style::Color;
 
-use crate::health::shared_cause::SharedCause;
+use crate::cause::shared_cause::SharedCause;
 use crate::journal::Logged;
 use crate::look::Look;
 use crate::model::{At, Missing, Name, Scope};
-use crate::monitor::view::{Breakdown, Counts, FreshCounts, GroupView, Slice, Tally, View};
 use crate::recording::Status;
 use crate::table::events::{Events, Rebalances};
 use crate::table::groups::Groups;
@@ -62,6 +61,7 @@ use crate::tui::state::palette::Palette;
 use crate::tui::state::travel::Travel;
 use crate::tui::state::what_if::Asked;
 use crate::tui::state::widths::Widths;
+use crate::view::{Breakdown, Counts, FreshCounts, GroupView, Slice, Tally, View};
 
 pub(crate) use crate::tui::state::freshness::Freshness;
 pub(crate) use crate::tui::state::tab::Tab;

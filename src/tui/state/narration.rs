@@ -1,7 +1,7 @@
 //! The captions of a narrator, as in the demo, and whether the dashboard opens the screens that they are about.
 
-use crate::monitor::view::Caption;
 use crate::tui::state::State;
+use crate::view::Caption;
 
 /// What the dashboard does with captions.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

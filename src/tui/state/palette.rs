@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use crate::assign::Assignor;
 use crate::look::theme::Theme;
+use crate::metadata::edit::{FORMS, edits};
 use crate::model::{At, Name, millis};
-use crate::monitor::metadata::{FORMS, edits};
 use crate::playback::Speed;
 use crate::tui::keymap::{Command, Place};
 use crate::tui::state::State;

@@ -4,11 +4,11 @@
 use std::collections::BTreeMap;
 
 use crate::model::Name;
-use crate::monitor::view::GroupView;
 use crate::table::groups::{GroupRow, Groups, PLAN_COLUMN};
 use crate::table::sorting::{Sort, SortKey};
 use crate::tui::state::State;
 use crate::tui::state::breakdown::Summing;
+use crate::view::GroupView;
 
 const WAITING: &str = "making the plans to sort by ...";
 

@@ -2,13 +2,13 @@
 
 use std::borrow::Cow;
 
-use crate::health::Severity;
-use crate::health::rebalances::{DepartedMember, MemberIdentity};
 use crate::model::{GroupKind, Name, Problem, Scope};
-use crate::monitor::view::{Dimension, GroupView, Slice};
+use crate::rank::Severity;
+use crate::rebalances::{DepartedMember, MemberIdentity};
 use crate::table::members::MemberRow;
 use crate::table::partitions::PartitionRow;
 use crate::tui::state::filter::{Field, Searched};
+use crate::view::{Dimension, GroupView, Slice};
 use crate::wording::event::{self, Event};
 use crate::wording::member;
 

@@ -1,9 +1,9 @@
 //! What is selected on the screen.
 
-use crate::monitor::view::{GroupView, Slice};
 use crate::table::groups::listed;
 use crate::tui::state::event_rows::EventKey;
 use crate::tui::state::{Focus, Page, Screen, State};
+use crate::view::{GroupView, Slice};
 
 impl State {
     /// The selected group in the list of groups.

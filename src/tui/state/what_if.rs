@@ -4,12 +4,11 @@ use std::sync::Arc;
 
 use crate::assign::Assignor;
 use crate::model::Name;
-use crate::monitor::plan::{self, PlanOption};
-use crate::monitor::view::{Fit, GroupView, PlanView};
-use crate::monitor::{Question, QuestionError, what_if};
+use crate::plan::{self, Fit, PlanOption, PlanView, Question, QuestionError, what_if};
 use crate::tui::keymap::Change;
 use crate::tui::state::breakdown::Summing;
 use crate::tui::state::{Screen, State, Tab};
+use crate::view::GroupView;
 use crate::wording::plan_effect::shown_plan;
 use crate::wording::verdict::is_quiet;
 

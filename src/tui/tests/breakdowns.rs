@@ -1,7 +1,7 @@
 //! Tests of the screens with all topics, hosts and brokers.
 
 use super::*;
-use crate::monitor::view::Breakdown;
+use crate::view::Breakdown;
 
 #[test]
 fn screens() {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::*;
-use crate::health::rule_book::Ownership;
+use crate::evidence::limits::rule_book::Ownership;
 use crate::tui::screens::clusters::draw;
 use crate::tui::state::clusters::Clusters;
 use crate::tui::update::clusters::update_all;

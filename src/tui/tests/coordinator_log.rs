@@ -74,7 +74,7 @@ fn missing_events_are_said() {
     let mut view = coordinator_log::view();
     let group = view.groups.iter_mut().find(|group| group.id.raw() == "billing").unwrap();
     let past = &mut std::sync::Arc::make_mut(group).rebalances;
-    (past.missing, past.lower_bound) = (Some(crate::health::rebalances::HistoryGap::Cut), true);
+    (past.missing, past.lower_bound) = (Some(crate::rebalances::HistoryGap::Cut), true);
     let mut bench = Bench::with(view, (160, 50));
     bench.open("billing");
     bench.press("e");

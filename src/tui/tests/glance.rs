@@ -3,8 +3,10 @@
 use std::sync::Arc;
 
 use super::*;
-use crate::health::{Direction, Judgement, PartitionLag, Severity, Verdict};
-use crate::monitor::view::GroupView;
+use crate::evidence::{Direction, PartitionLag};
+use crate::rank::{Severity, Verdict};
+use crate::verdict::Judgement;
+use crate::view::GroupView;
 
 fn changed(id: &str, change: impl FnOnce(&mut GroupView)) -> View {
     let mut view = incident::view();

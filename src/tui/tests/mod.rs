@@ -42,12 +42,12 @@ use crate::frame::Order;
 use crate::look::text;
 use crate::look::theme::Role;
 use crate::model::{At, Name, Problem, Scope, Zone};
-use crate::monitor::view::{Feed, View};
 use crate::tui::keymap::BINDINGS;
 use crate::tui::picture;
 use crate::tui::state::{Page, Pane, Screen};
 use crate::tui::tests::fixtures::incident;
 use crate::tui::update;
+use crate::view::{Feed, View};
 
 const SIZES: [(u16, u16); 4] = [(40, 10), (80, 24), (120, 40), (160, 50)];
 

@@ -6,10 +6,10 @@ use super::*;
 use crate::frame::Frame;
 use crate::monitor::Monitor;
 use crate::monitor::metadata::readers;
-use crate::monitor::view::GroupView;
 use crate::recording::Stream;
 use crate::source::demo::{Frames, Options, Scenario};
 use crate::table::groups::Groups;
+use crate::view::GroupView;
 
 /// No group rests: the tests of `monitor::rest` cover that.
 fn fold(monitors: &mut [Monitor; 2], frame: &Frame) {

@@ -9,7 +9,7 @@ use crate::model::{
     Topic, TopicOffsets,
 };
 use crate::monitor::Monitor;
-use crate::monitor::view::GroupView;
+use crate::view::GroupView;
 
 /// A poll of four members. The first reads 10 records a second from each partition, and these receive `input`. The others
 /// keep up with 2.

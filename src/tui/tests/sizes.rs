@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use super::*;
-use crate::monitor::view::GroupView;
 use crate::tui::tests::fixtures::coordinator_log;
+use crate::view::GroupView;
 
 /// The keys that lead to each screen and page.
 pub(super) const WAYS: [&str; 21] = [

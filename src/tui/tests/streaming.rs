@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use super::*;
-use crate::monitor::view::GroupView;
 use crate::tui::state::breakdown::Summing;
+use crate::view::GroupView;
 
 /// With each `shift`, every name gets the state of another group.
 fn fleet(groups: usize, shift: usize) -> View {

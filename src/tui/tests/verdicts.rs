@@ -3,12 +3,13 @@
 use std::sync::Arc;
 
 use super::*;
-use crate::health::verdict::{Distance, Position, Rebalancing, Remark, Silence};
-use crate::health::{
-    Direction, Drain, Finding, IdleReason, Judgement, MemberForecast, Reason, Rewound, Severity, TimeLag, Verdict,
-};
-use crate::monitor::view::{DrainView, GroupView};
+use crate::evidence::DrainView;
+use crate::evidence::{Direction, Drain, MemberForecast, Rewound, TimeLag};
+use crate::rank::{Severity, Verdict};
+use crate::rebalances::IdleReason;
 use crate::tui::tests::fixtures::coordinator_log;
+use crate::verdict::{Distance, Finding, Judgement, Position, Reason, Rebalancing, Remark, Silence};
+use crate::view::GroupView;
 use crate::wording::group_summary;
 
 /// All verdicts that a screen may show.

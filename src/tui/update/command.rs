@@ -2,8 +2,8 @@
 
 use crate::frame::Order;
 use crate::look::theme::Theme;
+use crate::metadata::edit::FORMS;
 use crate::model::Name;
-use crate::monitor::metadata::FORMS;
 use crate::playback::{Control, Place};
 use crate::table::sorting::SortChange;
 use crate::tui::keymap::{Change, Command};

@@ -1,8 +1,7 @@
 //! Navigation: opening screens and pages, and going back.
 
+use crate::metadata::changes::Change;
 use crate::model::Name;
-use crate::monitor::metadata::view::Change;
-use crate::monitor::view::{Breakdown, Dimension};
 use crate::tui::keymap::Place;
 use crate::tui::state::filter::Filter;
 use crate::tui::state::list::AnyList;
@@ -11,6 +10,7 @@ use crate::tui::state::palette::{Palette, term};
 use crate::tui::state::{Focus, Page, Pane, Screen, State, Tab};
 use crate::tui::update::arrange;
 use crate::tui::update::command::run;
+use crate::view::{Breakdown, Dimension};
 use crate::wording::breakdown::noun;
 
 pub(super) fn show(state: &mut State, page: Option<Page>) {

@@ -14,7 +14,6 @@ use std::time::Duration;
 use crate::frame::Order;
 use crate::journal::Logged;
 use crate::model::Name;
-use crate::monitor::view::View;
 use crate::playback::{Answer, Control};
 use crate::tui::keymap::SavedAs;
 use crate::tui::keymap::key::{Key, Mouse};
@@ -22,6 +21,7 @@ use crate::tui::layout;
 use crate::tui::screens;
 use crate::tui::state::narration::Narration;
 use crate::tui::state::{Screen, State};
+use crate::view::View;
 
 /// Input to the dashboard.
 #[derive(Debug, Clone, PartialEq)]

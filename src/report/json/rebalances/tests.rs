@@ -2,9 +2,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::*;
-use crate::health::verdict::Distance;
-use crate::health::{Reason, Severity, Verdict};
 use crate::model::{GroupKind, Wall};
+use crate::rank::{Severity, Verdict};
+use crate::verdict::{Distance, Reason};
 
 #[test]
 fn an_event_has_its_figures_beside_its_words() {
@@ -64,7 +64,7 @@ fn a_rebalance_has_all_its_fields() {
     let mut gone = Members { count: 1, list: Vec::new() };
     gone.list.push(DepartedMember { who: Arc::clone(&who), why });
     let from = Some(Arc::clone(&who));
-    let list = vec![crate::health::rebalances::Move { topic: "t".into(), partition: 3, from, to: None }];
+    let list = vec![crate::rebalances::Move { topic: "t".into(), partition: 3, from, to: None }];
     let rebalance = Rebalance {
         log: Some((3, 9)),
         took: Took::About { took: Duration::from_secs(3), error: Duration::from_millis(500) },

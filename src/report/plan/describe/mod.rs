@@ -13,7 +13,7 @@ use crate::assign::stack::Stack;
 use crate::assign::{GroupInput, MemberInput, Protocol, TopicInput, TopicPartition};
 use crate::model::Name;
 use crate::model::figures::{and_more, plural};
-use crate::monitor::plan::Basis;
+use crate::plan::Basis;
 use table::{Item, MEMBER, Row};
 
 /// Every member subscribes to every topic, so members times topics needs a limit of its own.

@@ -94,7 +94,7 @@ proptest::proptest! {
         let mut value = serde_json::to_value(Input::of(&saved())).unwrap();
         spoil(&mut value, &evil);
         let saved = Saved::read(&value.to_string()).unwrap();
-        let question = crate::monitor::plan::Question::of(crate::assign::Assignor::LagBalanced);
+        let question = crate::plan::Question::of(crate::assign::Assignor::LagBalanced);
         let report = PlanReport::of(&saved, &question).unwrap();
         for format in [PlanFormat::Table, PlanFormat::Markdown, PlanFormat::Json, PlanFormat::Properties] {
             let text = report.print(format).unwrap();

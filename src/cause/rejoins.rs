@@ -1,0 +1,30 @@
+//! Whether someone restarted the members of a group, or they only joined again after an outage.
+
+use crate::rebalances::{CauseKind, DepartedMember, DepartureCause, Rebalance, RollingRestart, Turnover};
+use crate::view::GroupView;
+
+impl GroupView {
+    /// Its newest rebalances, if something shows that they are a rolling restart. Members that merely leave and join in
+    /// turn make no storm either, but are not called one.
+    pub(crate) fn rolling_restart(&self) -> Option<RollingRestart> {
+        let restart = self.rebalances.restart?;
+        let rebalances = self.rebalances.list.get(..restart.rebalances)?;
+        let turnover =
+            Turnover::of(rebalances, restart.members, |departure, time| self.follows_outage(departure, time));
+        (turnover == Turnover::Deliberate).then_some(restart)
+    }
+
+    /// Whether a rebalance is that of members who lost their session with the brokers, and came back.
+    pub(crate) fn has_rejoined_after_outage(&self, rebalance: &Rebalance) -> bool {
+        // Java members keep their ids if the coordinator still knows them, so the record shows no change.
+        if rebalance.causes.iter().all(|cause| cause.kind == CauseKind::Untold) {
+            return self.follows_outage(DepartureCause::CannotTell, rebalance.began);
+        }
+        let has_rejoined = |gone: &DepartedMember| {
+            let is_back =
+                gone.why.back_after.is_some() || rebalance.joined.list.iter().any(|who| who.resembles(&gone.who));
+            is_back && self.follows_outage(gone.why.verdict, rebalance.began)
+        };
+        !rebalance.gone.list.is_empty() && rebalance.gone.list.iter().all(has_rejoined)
+    }
+}

@@ -1,0 +1,216 @@
+//! Other assignors: for skewed lag, for frequent rebalances, and for several small topics.
+
+use super::settling::{Disturbance, unsettled};
+use crate::assign::Assignor;
+use crate::assign::client::Client;
+use crate::assign::switch::Setup;
+use crate::cause::case::absences::HOUR;
+use crate::cause::case::speeds::{is_overloaded, lacks_capacity};
+use crate::cause::remainder::with_remainder;
+use crate::cause::{Answers, Case, Evidence, Found, Remedy, Setting, Subject, plan_command};
+use crate::evidence::Drain;
+use crate::model::figures::{count, plural};
+use crate::model::{GroupKind, Name};
+use crate::plan::{Change, PoolGrowth};
+use crate::rank::Severity;
+use crate::rebalances::IdleReason;
+use crate::tuning::FREQUENT_REBALANCES;
+use crate::verdict::rules;
+use crate::view::MemberView;
+
+/// Adds the setting that selects an assignor, and what the switch needs. An unknown client gets no value, since each
+/// library refuses the others' spelling.
+fn switching(case: &Case<'_>, found: Found, to: Assignor) -> Found {
+    let client = case.client;
+    let found = found.figure("assignor", &Name::new(to.kafka_name()));
+    let topics = case.partitions.chunk_by(|a, b| a.topic == b.topic).count();
+    let setup = Setup { client, assignor: case.assignor(), topics, ..case.setup() };
+    let Some(((name, _), value)) = client.setting(to).zip(setup.value(to)) else { return found };
+    let setting = if client.knows_value(to) { Setting::is(name, &value) } else { Setting::named(name) };
+    let found = setup.cautions(to).fold(found.setting(setting.now(case.assignor.as_ref())), Found::adding);
+    let found = match (client, to) {
+        (Client::Java, Assignor::LagBalanced) => found,
+        (_, Assignor::LagBalanced) => match case.predicted.options.helpful().find(|row| !row.change.needs_java()) {
+            Some(other) => found.adding(&format!("Clients other than Java: {} ({}).", other.label(), other.effect())),
+            None => found,
+        },
+        (Client::Sarama, Assignor::CooperativeSticky) => found.adding("Older versions of sarama lack it."),
+        (Client::Unknown, Assignor::CooperativeSticky) => found.adding("Not every client has it."),
+        _ => found,
+    };
+    if value.contains(',') && to != Assignor::LagBalanced {
+        return found.adding("Keep the current assignor in the list until the last member has restarted.");
+    }
+    found
+}
+
+pub(crate) const SKEWED_LAG: Remedy = Remedy {
+    name: "skewed_lag",
+    source: "KAFKA-5337",
+    evidence: Evidence::Rates,
+    answers: Answers::Slowness(&[]),
+    #[cfg(test)]
+    docs: "Members receive more than they read, and the recommended [option](#options) is another assignor or a plan, perhaps \
+           with more members. lagtop advises no further members until the last scale-out is measured. \
+           Figures: `assignor`, `moves`, `more_members`, `largest_lag`, `planned_largest_lag`, \
+           `nearest_largest_lag` (under the best built-in assignor), `cured` and `late` (partitions, if it cures a part). Settings: `partition.assignment.strategy`, \
+           `group.remote.assignor`.",
+};
+
+pub(in crate::cause) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
+    let row = case.recommended_switch()?;
+    let Change::Assignor(assignor, adds) = row.change else { return None };
+    if !is_overloaded(case) || (case.judgement.severity > Severity::Warn && !lacks_capacity(case)) {
+        return None;
+    }
+    // Members that were just added may turn out to be enough, or to share a limit. Only a member that the assignment
+    // still overloads, beside others with room, need not wait for that.
+    let is_still_overloaded = adds == 0 && case.predicted.drain == Drain::Never;
+    if case.has_unmeasured_scale_out() && !is_still_overloaded {
+        return None;
+    }
+    let (now, then) = (case.predicted.options.row(&Change::Leave)?.largest_lag, row.largest_lag);
+    let effect = match (case.predicted.drain, row.drain.drain, &row.cure.partial) {
+        (.., Some(partial)) => partial.cured_words(),
+        (before @ (Drain::In(_) | Drain::Never), after @ Drain::In(_), _) => {
+            format!("drains in {after} (now {before})")
+        }
+        (_, after @ Drain::In(_), _) => format!("drains in {after}"),
+        _ => format!("largest member lag {} (now {})", count(then), count(now)),
+    };
+    let added = PoolGrowth::counted(&row.pools, |pool| pool.more_members).unwrap_or_else(|| plural(adds, "member"));
+    let more = if adds > 0 { format!(" and add {added}") } else { String::new() };
+    // The screen has the drain time under the plan, so Do leaves it out.
+    let (moves, partitions) = (plural(row.moves, "move"), plural(row.moves, "partition"));
+    let found = if assignor == Assignor::LagBalanced {
+        let text = format!("Apply the lag-balanced plan with lagtop's Java assignor{more}: {effect}, {moves}.");
+        Found { action: format!("Move {partitions} with the lag-balanced plan{more}"), ..Found::new(text) }
+            .command(plan_command(case.around.bootstrap.as_ref(), &case.id, adds))
+    } else {
+        let action = format!("Switch to the {} assignor{more}", assignor.kafka_name());
+        let text = format!("{action}: {effect}, {moves}.");
+        Found { action, ..Found::new(text) }
+    };
+    let found = with_remainder(case, found, row).about(Subject::Load).explained_by(case.more_input());
+    let mut found = found.figure("moves", row.moves).figure("more_members", adds);
+    if row.approximate {
+        found = found.adding("This is approximate: no known client assigns as this group does.");
+    }
+    let found = switching(case, found.figure("largest_lag", now).figure("planned_largest_lag", then), assignor);
+    Some(found.figures([("nearest_largest_lag", case.planner.nearest().map(|(.., lag)| lag))]))
+}
+
+pub(crate) const EAGER_PROTOCOL: Remedy = Remedy {
+    name: "eager_protocol",
+    source: "KIP-429",
+    evidence: Evidence::Facts,
+    answers: Answers::Only(&[&rules::REBALANCING]),
+    #[cfg(test)]
+    docs: "There were at least 5 rebalances in the last hour, under range, roundrobin or sticky. One rolling \
+           restart adds the cooperative assignor to the list, and a second removes the old one. Java clients since \
+           3.0 list both by default and need only the second. librdkafka and kafka-python cannot list both, so all \
+           their members must stop first. Figures: `assignor`, `rebalances`, `members`, `paused`, `cooperative_paused`. Settings: \
+           `partition.assignment.strategy`.",
+};
+
+pub(in crate::cause) fn eager_protocol(case: &Case<'_>) -> Option<Found> {
+    let eager = [Assignor::Range, Assignor::RoundRobin, Assignor::Sticky];
+    case.assignor().filter(|own| case.kind == GroupKind::Classic && eager.contains(own))?;
+    case.client.setting(Assignor::CooperativeSticky)?;
+    // Rebalances up to the last slow poll or crash loop had another cure.
+    let cured = case
+        .absences
+        .iter()
+        .rfind(|absence| absence.slow_poll || absence.is_crash_loop())
+        .map(|last| last.left.plus(last.back_after));
+    let began = case.rebalances.list.iter().map(|rebalance| rebalance.began);
+    let explained = began
+        .filter(|began| case.now.since(*began) < HOUR && (Some(*began) <= cured || case.may_be_cure(*began)))
+        .count();
+    let (rebalances, members) = (case.rebalances.frequency.per_hour, case.members.len());
+    if rebalances < FREQUENT_REBALANCES + explained || members < 2 {
+        return None;
+    }
+    let cost = case.rebalances.cost.as_ref();
+    let found = match cost.and_then(|cost| Some((cost.paused, cost.by(Assignor::CooperativeSticky)?))) {
+        Some((paused, cooperative)) if paused <= cooperative => return None,
+        Some((paused, cooperative)) => Found::new(format!(
+            "Switch to the cooperative-sticky assignor: {}% fewer pauses of partitions.",
+            100 * (paused - cooperative) / paused
+        ))
+        .figure("paused", paused)
+        .figure("cooperative_paused", cooperative),
+        None => Found::new(format!(
+            "Switch to the cooperative-sticky assignor: it pauses only the partitions that move, not all {members} members."
+        )),
+    };
+    let found = found.figure("rebalances", rebalances).figure("members", members).about(Subject::Rebalances);
+    // `group.protocol=consumer` helps too, but clients refuse it beside this setting.
+    Some(switching(case, found, Assignor::CooperativeSticky))
+}
+
+pub(crate) const SMALL_TOPICS: Remedy = Remedy {
+    name: "small_topics",
+    source: "Kafka documentation, RangeAssignor",
+    evidence: Evidence::Facts,
+    answers: Answers::Slowness(&[]),
+    #[cfg(test)]
+    docs: "Range leaves members idle that another assignor would use. Do not follow this if the application joins \
+           topics by partition number, which needs range. Figures: `assignor`, `idle`, `members`, `partitions`. \
+           Settings: `partition.assignment.strategy`, `group.remote.assignor`.",
+};
+
+/// Members that are there and idle cost nothing, and partitions cannot be removed again.
+pub(in crate::cause) fn idle_despite_overload(case: &Case<'_>) -> Option<Found> {
+    small_topics(case).filter(|_| is_overloaded(case))
+}
+
+/// Members were added during an overload, and no more of them have partitions than before. The assignment shows that, so
+/// no commit need be waited for.
+pub(in crate::cause) fn added_in_vain(case: &Case<'_>) -> Option<Found> {
+    let last = case.tried().next().filter(|last| last.members.1 > last.members.0 && last.replaced == 0)?;
+    let is_in_vain = case.owners_added(last).is_none() && unsettled(case)?.1 == Disturbance::Rebalance;
+    idle_despite_overload(case).filter(|_| is_in_vain)
+}
+
+/// Without an overload, nothing shows that a backlog needs them, and the switch would pause the members that work.
+pub(in crate::cause) fn idle_members(case: &Case<'_>) -> Option<Found> {
+    Some(Found { secondary: case.speeds.is_too_slow, ..small_topics(case)? })
+}
+
+fn small_topics(case: &Case<'_>) -> Option<Found> {
+    let (own, client) = (case.assignor()?, case.client);
+    // Range has left nobody out of partitions that it has not dealt yet.
+    if case.partitions.iter().any(|row| row.owner.is_none() && row.subscribed == Some(true)) {
+        return None;
+    }
+    let left_out = |member: &&MemberView| member.idle == Some(IdleReason::LeftOut) && !member.idle_assumed;
+    let idle = Some(case.members.iter().filter(left_out).count()).filter(|idle| *idle > 0)?;
+    let switch = case.recommended_switch().and_then(|row| row.change.reassignment());
+    let listed = switch.map(|question| question.assignor).filter(|assignor| assignor.is_built_in());
+    let fails = |assignor| case.basis.as_ref().is_some_and(|basis| client.may_fail(assignor, &basis.input));
+    let better = match own {
+        _ if client == Client::KafkaGo => None,
+        Assignor::Range if listed.is_some() => listed,
+        Assignor::Range
+            if !matches!(client, Client::Unknown | Client::Sarama)
+                && client.setting(Assignor::CooperativeSticky).is_some() =>
+        {
+            Some(Assignor::CooperativeSticky)
+        }
+        Assignor::Range if !fails(Assignor::RoundRobin) => Some(Assignor::RoundRobin),
+        Assignor::ServerRange => Some(Assignor::Uniform),
+        _ => return None,
+    };
+    let members = plural(idle, "member");
+    let found = if let Some(better) = better {
+        let text = format!("Switch to the {better} assignor, to use the {members} that range leaves out.");
+        switching(case, Found::new(text).row(Change::Assignor(better, 0)), better)
+    } else {
+        let why = format!("kafka-go's balancers deal each topic by itself, and leave {members} idle");
+        Found::because(why, "Use one group per topic, and copy this group's offsets to each one before it starts")
+            .adding(&case.new_group_start())
+    };
+    let found = found.about(Subject::IdleMembers);
+    Some(found.figure("idle", idle).figure("members", case.members.len()).figure("partitions", case.partitions.len()))
+}

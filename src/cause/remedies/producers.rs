@@ -1,0 +1,36 @@
+//! Trouble that is not the consumers': nothing arrives for them to read.
+
+use crate::cause::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, Remedy};
+use crate::model::figures::{duration, rate};
+use crate::rank::{Severity, Verdict};
+use crate::verdict::rules;
+
+pub(crate) const NO_INPUT: Remedy = Remedy {
+    name: "no_input",
+    source: CONSUMER_GROUPS,
+    evidence: Evidence::Facts,
+    answers: Answers::Only(&[&rules::NO_INPUT]),
+    #[cfg(test)]
+    docs: "A topic that was busy receives nothing, or the group has had no input for longer than its `max-silence`. \
+           Figures: `topic`, `before` (records per second), if lagtop saw the input stop.",
+};
+
+pub(in crate::cause) fn no_input(case: &Case<'_>) -> Option<Found> {
+    let silence = duration(case.assessment().silence()?);
+    if case.judgement.verdict == Verdict::Unknown {
+        let why =
+            format!("No input for at least {silence}. lagtop cannot tell yet whether that is over its max-silence");
+        return Some(Found::because(why, "Keep watching, or check the producers of its topics"));
+    }
+    let is_limited = case.judgement.severity == Severity::Critical;
+    let unless = if is_limited { "" } else { ", unless they are meant to pause" };
+    let Some(stop) = &case.assessment().input_stop else {
+        let why = format!("No input for at least {silence}, which is over its max-silence");
+        return Some(Found::because(why, "Check the producers of its topics"));
+    };
+    let has_others = case.partitions.iter().any(|partition| partition.topic != stop.topic);
+    let place = if has_others { format!(" in {}", stop.topic) } else { String::new() };
+    let why = format!("No input{place} for {}; it was {}", duration(stop.lasting), rate(stop.before));
+    let found = Found::because(why, format!("Check the producers of {}{unless}", stop.topic));
+    Some(found.figure("topic", &stop.topic).figure("before", stop.before).naming([&stop.topic]))
+}

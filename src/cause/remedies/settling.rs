@@ -1,0 +1,201 @@
+//! After a disturbance, offsets and speeds prove nothing until the members have committed again. A member in its first
+//! batch looks like one that hangs, and a rate that includes the pause like that of a slow one.
+
+use std::time::Duration;
+
+use crate::cause::case::speeds::lacks_capacity;
+use crate::cause::what_changed::WhatChanged;
+use crate::cause::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, Provenance, Remedy};
+use crate::model::figures::{duration, plural};
+use crate::rank::Severity;
+use crate::rebalances::{Change, GroupEventKind, Rebalance};
+use crate::tuning::{COMMIT_GRACE, COMPLETE, MAX_GAP_WITHIN_ROLLOUT, PAGES_AFTER, PATIENCE};
+use crate::verdict::rules;
+use crate::view::GroupView;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Disturbance {
+    SharedCause,
+    Transaction,
+    LostCoordinator { broker: i32 },
+    Outage { lasted: Duration },
+    Restart,
+    Rebalance,
+    OngoingRebalance,
+}
+
+impl Disturbance {
+    /// What holds a group up now, and will leave no trace in its view.
+    pub(crate) fn of(group: &GroupView) -> Option<Self> {
+        if group.shared_cause().is_some_and(|cause| cause.clears_consumers()) {
+            return Some(Self::SharedCause);
+        }
+        let lead = group.judgement.lead().filter(|lead| lead.severity <= Severity::Note)?;
+        (*lead.reason.declaration() == rules::OPEN_TRANSACTION).then_some(Self::Transaction)
+    }
+}
+
+/// The last disturbance and how long ago it was, unless the group has settled since.
+pub(in crate::cause) fn unsettled(case: &Case<'_>) -> Option<(Duration, Disturbance)> {
+    *case.unsettled.get_or_init(|| open_disturbances(case).min())
+}
+
+/// Each disturbance that the group has not settled from, and how long ago it was.
+fn open_disturbances(case: &Case<'_>) -> impl Iterator<Item = (Duration, Disturbance)> {
+    let history = &case.rebalances;
+    let restart = history.side.iter().find(|event| matches!(event.what, GroupEventKind::StaticRestarted(_)));
+    let disturbances = [
+        // While a shared cause lasts, it decides itself what may be said beside it.
+        case.around.disturbed.filter(|_| case.shared_cause().is_none()),
+        case.what_changed()
+            .and_then(WhatChanged::lost_coordinator)
+            .map(|lost| (lost.began, Disturbance::LostCoordinator { broker: lost.broker })),
+        // Rates that include an outage, and what the producers sent after it, show neither input nor capacity.
+        case.around
+            .cluster
+            .outages
+            .last()
+            .map(|outage| (outage.until, Disturbance::Outage { lasted: outage.lasted() })),
+        restart.map(|event| (event.wall, Disturbance::Restart)),
+        history.list.first().map(|last| (case.now.minus(age(case, last)), Disturbance::Rebalance)),
+        history.ongoing.as_ref().map(|ongoing| (case.now.minus(ongoing.lasting), Disturbance::OngoingRebalance)),
+    ];
+    let all = disturbances.into_iter().flatten().map(|(at, what)| (case.now.since(at), what));
+    all.filter(|(ago, _)| !has_settled_since(case, *ago))
+}
+
+fn has_settled_since(case: &Case<'_>, ago: Duration) -> bool {
+    // A member that really hangs never commits again, so its page must not go without a cause for long.
+    if ago > if case.has_stopped() { PAGES_AFTER } else { PATIENCE } {
+        return true;
+    }
+    let have_committed = || {
+        let measured = case.owners(|row| row.signs.new_owners == 0 && row.signs.silent < ago && row.output().is_some());
+        case.owners(|row| case.is_unusual(row)).is_subset(&measured)
+    };
+    ago >= COMPLETE && case.rebalances.ongoing.is_none() && have_committed()
+}
+
+/// Whether the member that is furthest from catching up was there before the last rebalance, and so still has the
+/// capacity that was measured. Its new partitions and their input are facts.
+pub(in crate::cause) fn bottleneck_has_survived(case: &Case<'_>) -> bool {
+    // An outage spoils the measured speeds, even if a rebalance has followed it.
+    if open_disturbances(case).any(|(_, what)| !matches!(what, Disturbance::Rebalance | Disturbance::Restart)) {
+        return false;
+    }
+    // New partitions have no input rate for some seconds. Until then, no option has a forecast.
+    if case.loads().highest().is_none() {
+        return false;
+    }
+    // After a deployment or a switch of the assignor, every member is a new one.
+    let has_replaced_all = |change: &Change| change.replaces_all() || change.assignor.is_some();
+    if case.tried().any(|change| has_replaced_all(change) && case.now.since(change.ended) < PATIENCE) {
+        return false;
+    }
+    let Some(bottleneck) = case.drains.and_then(|drains| case.members.get(drains.last?)) else { return false };
+    let recent = case.rebalances.list.iter().take_while(|rebalance| age(case, rebalance) < COMPLETE);
+    let is_new = recent.flat_map(|rebalance| &rebalance.joined.list).any(|joined| joined.id == bottleneck.id);
+    bottleneck.capacity.is_some() && !is_new && lacks_capacity(case)
+}
+
+/// Whether someone may be in the middle of a cure, which a second step would only disturb. A new assignor takes effect
+/// with the last restart of a rollout, and the members of a scale-out join within seconds of each other.
+pub(in crate::cause) fn may_be_rolling_out(case: &Case<'_>) -> bool {
+    if open_disturbances(case).any(|(_, what)| what == Disturbance::Restart) {
+        return true;
+    }
+    case.rebalances.list.iter().any(|rebalance| {
+        let ago = age(case, rebalance);
+        match rebalance.gone.count {
+            0 => ago <= COMMIT_GRACE,
+            _ if follows_trouble(case, ago) => ago <= MAX_GAP_WITHIN_ROLLOUT,
+            // A restart from before the trouble is no cure, but its member may be about to come back.
+            _ => ago <= COMPLETE,
+        }
+    })
+}
+
+fn age(case: &Case<'_>, rebalance: &Rebalance) -> Duration {
+    case.now.since(rebalance.ended.minus(case.rebalances.clock_ahead.unwrap_or_default()))
+}
+
+/// Whether the group was already in trouble this long ago.
+fn follows_trouble(case: &Case<'_>, ago: Duration) -> bool {
+    case.incident().is_some_and(|incident| ago < case.around.at.since(incident.began))
+}
+
+/// The advice to wait after an event. What came after the oldest late record did not make it late, so the event goes
+/// into the step, and not into Why.
+fn waiting_after(case: &Case<'_>, event: String, ago: Duration, action: &str) -> Found {
+    let step = format!("{action} ({})", lower_first(&event));
+    let found = Found::because(event, action).figure("ago_ms", ago);
+    let was_behind = case.is_behind() && case.time_lag.at_least() > Some(ago + COMMIT_GRACE);
+    if was_behind || follows_trouble(case, ago) { Found { why: None, action: step, ..found } } else { found }
+}
+
+fn lower_first(sentence: &str) -> String {
+    let mut characters = sentence.chars();
+    characters.next().into_iter().flat_map(char::to_lowercase).chain(characters).collect()
+}
+
+pub(crate) const AWAIT_EFFECT: Remedy = Remedy {
+    name: "await_effect",
+    source: CONSUMER_GROUPS,
+    evidence: Evidence::Facts,
+    answers: Answers::Any,
+    #[cfg(test)]
+    docs: "The group has not [settled](#three-rules) yet. Or members were added or replaced, or the assignor changed, less than 5 min ago, and the throughput since \
+           is not known yet. Another assignor also gets that time if the group reads more than it receives. New members without partitions are no change. \
+           Figures: `ago_ms`, `cause` (the remedy whose cause has outlasted the change).",
+};
+
+pub(in crate::cause) fn await_commits(case: &Case<'_>) -> Option<Found> {
+    // A storm does not end by waiting, and no commit explains a reset or a fact that is missing.
+    let is_about_commits = case.is_behind() || case.has_stopped();
+    if !is_about_commits || case.rebalances.frequency.storm.is_some() || case.judgement.severity > Severity::Warn {
+        return None;
+    }
+    let (ago, disturbance) = unsettled(case)?;
+    let what = match disturbance {
+        Disturbance::SharedCause => "A shared cause ended",
+        Disturbance::Transaction => "A transaction that held it ended",
+        Disturbance::LostCoordinator { broker } => &format!("Broker {broker}, its coordinator, was lost"),
+        Disturbance::Outage { lasted } => &format!("The cluster was unreachable for {}, until", duration(lasted)),
+        Disturbance::Restart => "A static member restarted",
+        Disturbance::Rebalance => "It rebalanced",
+        Disturbance::OngoingRebalance => "A rebalance began",
+    };
+    let action = "Wait for the members' next commits before you change anything";
+    let event = format!("{what} {} ago", duration(ago));
+    let found = match disturbance {
+        Disturbance::Outage { .. } | Disturbance::Restart | Disturbance::Rebalance | Disturbance::OngoingRebalance => {
+            waiting_after(case, event, ago, action)
+        }
+        // These have made the backlog that is left.
+        _ => Found::because(event, action).figure("ago_ms", ago),
+    };
+    Some(Found { provenance: Some(Provenance::Observed), ..found })
+}
+
+pub(in crate::cause) fn await_effect(case: &Case<'_>) -> Option<Found> {
+    let change = case.tried().next().filter(|_| case.speeds.is_too_slow)?;
+    let (what, ago) = (change.describe("to"), case.now.since(change.ended));
+    // New members without partitions change nothing.
+    let has_effect = change.replaced > 0 || change.assignor.is_some() || case.owners_added(change).is_some();
+    if !has_effect || ago >= PATIENCE || change.members.1 < change.members.0 {
+        return None;
+    }
+    let input: f64 = case.speeds.owners.iter().map(|owner| owner.input).sum();
+    let action = match change.after {
+        None => "Wait until the effect of the change is measured",
+        // Under a new assignment, each member's rates need some minutes to forget the old one. Until then they would
+        // advise yet another plan, although the group gains as a whole.
+        Some(output) if change.assignor.is_some() && output > input => "Wait: it reads more than it receives now",
+        Some(_) => return None,
+    };
+    let why = match change.members {
+        (0, started) => format!("{} started {} ago", plural(started, "member"), duration(ago)),
+        _ => format!("Changed {} ago: {what}", duration(ago)),
+    };
+    Some(waiting_after(case, why, ago, action))
+}

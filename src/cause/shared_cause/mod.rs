@@ -1,0 +1,256 @@
+//! What several groups suffer from: the stage between verdicts and advice. It changes no severity.
+//!
+//! This file has the causes and their sentences. `find` has the rules, which read only the [`Symptoms`] of each group.
+
+mod find;
+pub(crate) mod search;
+pub(crate) mod symptoms;
+#[cfg(test)]
+mod tests;
+
+use std::fmt;
+
+use crate::model::figures::{and_more, plural};
+use crate::model::{At, Name, OFFSETS_TOPIC, Tense};
+pub(crate) use find::{Affected, Axis, Commits, Peers, Place, Symptoms, find};
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct SharedCause {
+    pub fault: Fault,
+    /// How many groups suffer from it.
+    pub groups: usize,
+    /// When the first of them began to, if that is known.
+    pub began: Option<At>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Fault {
+    Replicas(ReplicaFault),
+    /// The trouble is in these partitions, which one broker leads.
+    Leader {
+        broker: i32,
+        partitions: usize,
+    },
+    Coordinator {
+        broker: i32,
+    },
+    Host {
+        host: Name,
+    },
+    /// Many of the `active` groups have stopped, and nothing points to Kafka.
+    Standstill {
+        active: usize,
+    },
+    InputJump {
+        topic: Name,
+    },
+    SameOffset {
+        topic: Name,
+        partition: i32,
+        offset: i64,
+    },
+    /// The address leads to a cluster with another id.
+    AnotherCluster {
+        from: Name,
+        to: Name,
+    },
+}
+
+/// What Metadata shows. One lost broker causes all of it, so it is one fault.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct ReplicaFault {
+    /// Brokers that have replicas, and are not in the cluster.
+    pub down: Vec<i32>,
+    /// Brokers that are up, and out of sync in `__consumer_offsets`.
+    pub out_of_sync: Vec<i32>,
+    /// Topics with partitions under `min.insync.replicas`, sorted.
+    pub under_min_isr: Vec<Name>,
+    pub leaderless: usize,
+    /// The `min.insync.replicas` of `__consumer_offsets` is known, and met despite all that.
+    pub commits_are_safe: bool,
+    /// When the first broker of `down` was lost, if lagtop saw each of them go.
+    pub down_since: Option<At>,
+    /// How many groups have members and commit nothing.
+    pub blocked: usize,
+}
+
+impl ReplicaFault {
+    /// Whether it is a fault even if no group suffers. A replica that is only out of sync is none.
+    pub(crate) fn is_fault(&self) -> bool {
+        !self.down.is_empty() || !self.under_min_isr.is_empty() || self.blocked > 0
+    }
+
+    fn refuses_commits(&self) -> bool {
+        self.under_min_isr.iter().any(|topic| topic.raw() == OFFSETS_TOPIC)
+    }
+
+    /// Under the minimum, Kafka holds the high watermark, whatever the producers' `acks` are.
+    fn starved_topics(&self) -> impl Iterator<Item = &Name> {
+        self.under_min_isr.iter().filter(|topic| topic.raw() != OFFSETS_TOPIC)
+    }
+
+    /// The brokers to repair, and whether they are down.
+    fn brokers(&self) -> (&[i32], bool) {
+        if self.down.is_empty() { (&self.out_of_sync, false) } else { (&self.down, true) }
+    }
+
+    fn action(&self) -> String {
+        let first = match self.brokers() {
+            ([], _) => "Check the brokers' logs for failed disks and replicas".to_owned(),
+            (ids, true) => format!("Bring back {}", brokers(ids)),
+            (ids, false) => format!("Check the disk and the network of {}", brokers(ids)),
+        };
+        if self.blocked > 0 { format!("{first}. Restart no consumer: it may fail to rejoin") } else { first }
+    }
+
+    fn words(&self, tense: Tense) -> String {
+        let (ids, are_down) = self.brokers();
+        let state = if are_down { "down" } else { "out of sync" };
+        let lost = (!ids.is_empty()).then(|| format!("{} {} {state}", brokers(ids), tense.be(ids.len())));
+        let commits = if self.refuses_commits() {
+            let (is, fail) = (tense.be(1), tense.verb("fail", "failed"));
+            Some(format!("{OFFSETS_TOPIC} {is} under min.insync.replicas, so commits {fail}"))
+        } else {
+            let (groups, lacks) = (plural(self.blocked, "group"), tense.verb("lacks", "lacked"));
+            (self.blocked > 0)
+                .then(|| format!("{groups} stopped committing: {OFFSETS_TOPIC} probably {lacks} replicas"))
+        };
+        let leaders = (self.leaderless > 0).then(|| {
+            let have = tense.verb(if self.leaderless == 1 { "has" } else { "have" }, "had");
+            format!("{} {have} no leader", plural(self.leaderless, "partition"))
+        });
+        let topics: Vec<&Name> = self.starved_topics().collect();
+        let writes = topics.first().map(|first| {
+            let (more, are, get) = (and_more(topics.len() - 1), tense.be(topics.len()), tense.verb("get", "got"));
+            format!("{first}{more} {are} under min.insync.replicas, so readers {get} no new records")
+        });
+        [lost, commits, leaders, writes].into_iter().flatten().collect::<Vec<_>>().join("; ")
+    }
+}
+
+fn brokers(ids: &[i32]) -> String {
+    let named: Vec<String> = ids.iter().take(5).map(i32::to_string).collect();
+    let noun = if ids.len() == 1 { "broker" } else { "brokers" };
+    format!("{noun} {}{}", named.join(", "), and_more(ids.len() - named.len()))
+}
+
+impl SharedCause {
+    /// A fault that no group suffers from.
+    pub(crate) fn of_cluster(fault: Fault) -> Self {
+        Self { fault, groups: 0, began: None }
+    }
+
+    /// The name in JSON, in metrics and in the manual.
+    pub(crate) fn name(&self) -> &'static str {
+        match &self.fault {
+            Fault::Replicas(it) if it.refuses_commits() || it.blocked > 0 => "commits_fail",
+            Fault::Replicas(it) if it.leaderless > 0 => "no_leader",
+            Fault::Replicas(it) if !it.under_min_isr.is_empty() => "under_min_isr",
+            Fault::Replicas(_) => "broker_down",
+            Fault::Leader { .. } => "leader",
+            Fault::Coordinator { .. } => "coordinator",
+            Fault::Host { .. } => "host",
+            Fault::Standstill { .. } => "standstill",
+            Fault::InputJump { .. } => "input_jump",
+            Fault::SameOffset { .. } => "same_offset",
+            Fault::AnotherCluster { .. } => "another_cluster",
+        }
+    }
+
+    /// The broker, host, topic or partition that it is about. Empty for the whole cluster.
+    pub(crate) fn subject(&self) -> Name {
+        match &self.fault {
+            Fault::Replicas(it) if !it.brokers().0.is_empty() => brokers(it.brokers().0).into(),
+            Fault::Leader { broker, .. } | Fault::Coordinator { broker } => brokers(&[*broker]).into(),
+            Fault::Host { host: name } | Fault::InputJump { topic: name } => name.clone(),
+            Fault::SameOffset { topic, partition, .. } => format!("{}-{partition}", topic.raw()).into(),
+            Fault::Replicas(_) | Fault::Standstill { .. } | Fault::AnotherCluster { .. } => Name::default(),
+        }
+    }
+
+    /// Whether both are the same fault at two times.
+    pub(crate) fn continues(&self, earlier: &Self) -> bool {
+        matches!((&self.fault, &earlier.fault), (Fault::Replicas(_), Fault::Replicas(_)))
+            || (self.name() == earlier.name()
+                && self.subject() == earlier.subject()
+                && self.offset() == earlier.offset())
+    }
+
+    fn offset(&self) -> Option<i64> {
+        if let Fault::SameOffset { offset, .. } = self.fault { Some(offset) } else { None }
+    }
+
+    /// Whether it follows from a coincidence among groups, and not from what Metadata or offsets show.
+    pub(crate) fn is_inferred(&self) -> bool {
+        match &self.fault {
+            Fault::Replicas(fault) => fault.blocked > 0 && !fault.refuses_commits(),
+            Fault::Leader { .. } | Fault::Coordinator { .. } | Fault::Host { .. } | Fault::Standstill { .. } => true,
+            Fault::InputJump { .. } | Fault::SameOffset { .. } | Fault::AnotherCluster { .. } => false,
+        }
+    }
+
+    pub(crate) fn is_of_brokers(&self) -> bool {
+        matches!(self.fault, Fault::Replicas(_) | Fault::Leader { .. } | Fault::Coordinator { .. })
+    }
+
+    /// Whether the consumers are probably fine, so that no change to them helps.
+    pub(crate) fn clears_consumers(&self) -> bool {
+        self.is_of_brokers() || matches!(self.fault, Fault::Standstill { .. })
+    }
+
+    /// What to do, without a full stop.
+    pub(crate) fn action(&self) -> String {
+        match &self.fault {
+            Fault::Replicas(fault) => fault.action(),
+            Fault::Leader { broker, .. } | Fault::Coordinator { broker } => {
+                format!("Check broker {broker}, and the network to it")
+            }
+            Fault::Host { host } => format!("Check host {host}, and what runs there"),
+            Fault::Standstill { .. } => {
+                "Check Kafka, then the network or database that they share. Restart nothing yet".to_owned()
+            }
+            Fault::InputJump { topic } => format!("Ask the producers of {topic} whether that lasts. If so, scale out"),
+            Fault::SameOffset { topic, partition, offset } => {
+                format!("Look at offset {offset} of {topic}-{partition}, and ask its producer")
+            }
+            Fault::AnotherCluster { .. } => "Check where the bootstrap address leads".to_owned(),
+        }
+    }
+
+    /// The cause with its evidence, in lower case and without a full stop.
+    pub(crate) fn words(&self, tense: Tense) -> String {
+        let groups = self.groups;
+        match &self.fault {
+            Fault::Replicas(fault) => fault.words(tense),
+            Fault::Leader { broker, partitions } => format!(
+                "probably broker {broker}: it {} the {partitions} partitions in which {groups} groups fell behind together",
+                tense.verb("leads", "led")
+            ),
+            Fault::Coordinator { broker } => format!(
+                "probably broker {broker}: it {} the {groups} groups that stopped together",
+                tense.verb("coordinates", "coordinated")
+            ),
+            Fault::Host { host } => {
+                format!("probably host {host}: members of {groups} groups fell behind together there")
+            }
+            Fault::Standstill { active } => {
+                format!("{groups} of {active} active groups stopped together: probably Kafka, a network or a database")
+            }
+            Fault::InputJump { topic } => {
+                format!("the input of {topic} jumped, and {groups} of its readers fell behind")
+            }
+            Fault::SameOffset { topic, partition, offset } => {
+                format!("{groups} groups {} at offset {offset} of {topic}-{partition}", tense.verb("stop", "stopped"))
+            }
+            Fault::AnotherCluster { from, to } => {
+                format!("another cluster {}: {to}, not {from}", tense.verb("answers", "answered"))
+            }
+        }
+    }
+}
+
+impl fmt::Display for SharedCause {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.words(Tense::Present))
+    }
+}

@@ -1,0 +1,185 @@
+//! The time that a backlog takes to drain, or why no such time is given.
+
+use std::fmt;
+use std::time::Duration;
+
+/// The longest forecast. Anything longer counts as never.
+const LONGEST: Duration = Duration::from_secs(100 * 365 * 86_400);
+
+/// Why there is no drain time although there is a backlog.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub enum NoDrain {
+    /// No consumer commits.
+    Stopped,
+    /// A commit does not move.
+    Stalled,
+    /// A commit moved back, and the rate since then is not known yet.
+    Rewound,
+    /// Part of the lag is not known.
+    NotKnown,
+    /// The lag is an upper bound.
+    UpperBound,
+    /// The rates vary too much, or have just changed.
+    Uncertain,
+}
+
+/// How long a lag takes to drain.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub enum Drain {
+    /// There is no backlog.
+    Done,
+    In(Duration),
+    /// Records arrive at least as fast as they can be consumed.
+    Never,
+    /// There is no drain time, for this reason.
+    None(NoDrain),
+    #[default]
+    Unknown,
+}
+
+impl Drain {
+    /// The time for a backlog at these rates, in records per second.
+    pub(crate) fn of(backlog: f64, capacity: f64, written: f64) -> Self {
+        // Rates are rounded, so a smaller surplus means nothing.
+        if capacity <= written * 1.002 {
+            return Self::Never;
+        }
+        let time = Duration::try_from_secs_f64(backlog / (capacity - written)).unwrap_or(Duration::MAX);
+        if time > LONGEST { Self::Never } else { Self::In(time) }
+    }
+
+    /// The same drain time, or [`Drain::None`] if there is a reason to withhold it. `Unknown` never changes. `Done`
+    /// changes only if part of the lag is not known.
+    #[must_use]
+    pub fn withheld(self, why: Option<NoDrain>) -> Self {
+        match (self, why) {
+            (Self::In(_) | Self::Never, Some(why)) | (Self::Done, Some(why @ NoDrain::NotKnown)) => Self::None(why),
+            _ => self,
+        }
+    }
+}
+
+impl NoDrain {
+    /// The reverse of [`Self::name`]. A reason that a later version has added still withholds the forecast.
+    pub(crate) fn named(name: &str) -> Self {
+        let reasons = [Self::Stopped, Self::Stalled, Self::Rewound, Self::NotKnown, Self::UpperBound];
+        reasons.into_iter().find(|reason| reason.name() == name).unwrap_or(Self::Uncertain)
+    }
+
+    /// The name in JSON.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Stopped => "stopped",
+            Self::Stalled => "stalled",
+            Self::Rewound => "rewound",
+            Self::NotKnown => "not_known",
+            Self::UpperBound => "upper_bound",
+            Self::Uncertain => "uncertain",
+        }
+    }
+}
+
+impl fmt::Display for NoDrain {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Stopped => "no consumer commits",
+            Self::Stalled => "a commit does not move",
+            Self::Rewound => "a commit moved back; its rate since then is not known yet",
+            Self::NotKnown => "part of the lag is unknown",
+            Self::UpperBound => "the lag is an upper bound",
+            Self::Uncertain => "the rates are not steady enough for a forecast",
+        })
+    }
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct MemberForecast {
+    pub drain: Drain,
+    /// Whether the capacity is assumed, which makes the drain time an estimate.
+    pub assumed: bool,
+}
+
+impl MemberForecast {
+    /// The same forecast, with the drain time withheld if there is a reason to.
+    #[must_use]
+    pub fn withheld(self, why: Option<NoDrain>) -> Self {
+        let drain = self.drain.withheld(why);
+        Self { drain, assumed: self.assumed && !matches!(drain, Drain::None(_)) }
+    }
+}
+
+impl fmt::Display for Drain {
+    /// `0s`, `48s`, `2m10s`, `14m`, `6h05m`, `4d4h`, `never`, `none`, `unknown`.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let time = match self {
+            Self::Done => return f.pad("0s"),
+            Self::Never => return f.pad("never"),
+            Self::None(_) => return f.pad("none"),
+            Self::Unknown => return f.pad("unknown"),
+            Self::In(time) => time,
+        };
+        // Round up, since the lag is not gone before that.
+        let seconds = time.as_secs() + u64::from(time.subsec_nanos() > 0);
+        let minutes = seconds / 60;
+        f.pad(&match seconds {
+            0..60 => format!("{seconds}s"),
+            60..600 if seconds.is_multiple_of(60) => format!("{minutes}m"),
+            60..600 => format!("{minutes}m{:02}s", seconds % 60),
+            600..3600 => format!("{minutes}m"),
+            3600..86_400 => format!("{}h{:02}m", minutes / 60, minutes % 60),
+            _ => format!("{}d{}h", minutes / 1440, minutes % 1440 / 60),
+        })
+    }
+}
+
+impl fmt::Display for MemberForecast {
+    /// The drain time, with `~` before an estimate.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.assumed { f.pad(&format!("~{}", self.drain)) } else { self.drain.fmt(f) }
+    }
+}
+
+/// When a group drains its lag, and how even it is until then.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub struct DrainView {
+    /// The forecast for the last member to finish, including the time of a rebalance if one is needed.
+    pub group: MemberForecast,
+    /// The index of that member.
+    pub last: Option<usize>,
+    /// How many of the `of` members have a measured capacity. For the others it is assumed.
+    pub measured: usize,
+    pub of: usize,
+    /// The time that is added for the rebalance.
+    pub rebalance: Option<Duration>,
+    /// The lag of the members at the times [`crate::plan::forecast::outlook::AHEAD`]; `None` if it cannot be foretold.
+    pub ahead: [Option<Outlook>; 2],
+}
+
+/// The lag of the members some time ahead, if records keep arriving and members keep reading as fast as now.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub struct Outlook {
+    /// The largest lag of a member, without records in flight.
+    pub largest_lag: u128,
+    /// That lag ÷ the mean; `None` if no member has a lag.
+    pub over_mean: Option<f64>,
+    /// Whether a capacity is assumed.
+    pub assumed: bool,
+}
+
+impl DrainView {
+    /// Why the drain time is never or unknown, such as `m3 receives more than its capacity`. `called` names a member.
+    pub fn why(&self, called: impl Fn(usize) -> String) -> Option<String> {
+        let last = self.last.map(called);
+        match (self.group.drain, last) {
+            (Drain::Never, Some(member)) if self.group.assumed => {
+                Some(format!("{member} receives more than similar members can consume"))
+            }
+            (Drain::Never, Some(member)) => Some(format!("{member} receives more than its capacity")),
+            (Drain::Unknown, _) if self.measured == 0 => Some("the members' capacity is not measured yet".into()),
+            (Drain::Unknown, Some(member)) => Some(format!("how much {member} receives is unknown")),
+            (Drain::Unknown, None) => Some("a partition with lag is unassigned".into()),
+            (Drain::None(why), _) => Some(why.to_string()),
+            (Drain::Never | Drain::Done | Drain::In(_), _) => None,
+        }
+    }
+}

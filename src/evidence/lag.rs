@@ -1,0 +1,371 @@
+//! The lag of partitions and groups.
+//!
+//! A partition of a group is in exactly one state. A total is the sum of the known lags, plus the number of partitions
+//! in each other state. No lag is guessed, and no partition is left out silently.
+
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+use crate::model::{At, Presence, SharePartition};
+
+/// Everything that decides the lag of one partition.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[allow(clippy::struct_excessive_bools)] // each is a fact of its own
+pub struct PartitionFacts {
+    pub presence: Presence,
+    /// Whether the topic has a partition with this number.
+    pub exists: bool,
+    pub has_leader: bool,
+    pub commit: Option<i64>,
+    /// When lagtop learned of the commit, or of what a share group has done. The commit itself may be older.
+    pub told: Option<At>,
+    /// The commit from before the end was asked for, if `commit` is newer than that.
+    pub earlier: Option<i64>,
+    /// When lagtop last asked for the commit that goes with the end, and when it had the answer. `None` if the
+    /// end was read right after that.
+    pub confirmed: Option<(At, At)>,
+    /// Log start offset.
+    pub start: Option<i64>,
+    /// High watermark, and when it was read.
+    pub end: Option<(i64, At)>,
+    /// Whether lagtop asked for the end again since then and got no answer.
+    pub unanswered: bool,
+    /// The last known lag or backlog in this log, and when its end was read.
+    pub before: Option<(u64, At)>,
+    /// The last stable offset, and when it was read. It is set for a consumer that reads only committed records, which
+    /// cannot read past this offset yet.
+    pub stable: Option<(i64, At)>,
+    /// Whether the commit was already past the end in an earlier poll, and has not moved forward since.
+    pub past_end_before: bool,
+    /// How far a share group has read; `None` for other groups. A share group commits nothing.
+    pub share: Option<SharePartition>,
+    /// Whether the commit, or what a share group has done, has not been read. There may be one.
+    pub unread: bool,
+    /// When the group's commits were last read, if that is so long ago that they may have changed.
+    pub stale_since: Option<At>,
+    /// Whether a member subscribes to the topic; `None` if not all subscriptions are known.
+    pub subscribed: Option<bool>,
+    /// Whether the partition is assigned to a member.
+    pub owned: bool,
+    /// Whether nothing was committed here for [`super::Thresholds::abandoned_after`].
+    pub at_rest: bool,
+}
+
+/// A lag or backlog, and when its end was read.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Measured {
+    records: u64,
+    pub at: At,
+    /// The position that it counts from, or `None` if it is the lag of an earlier poll.
+    pub position: Option<i64>,
+}
+
+impl PartitionFacts {
+    /// The commit or, for a share group, the start offset plus the records that are done above it.
+    pub(crate) fn position(&self) -> Option<i64> {
+        match self.share {
+            Some(share) => Some(share.start?.saturating_add(share.done?.into())),
+            None => self.commit,
+        }
+    }
+
+    /// How far the group can read, and when lagtop asked for that.
+    pub(crate) fn readable_end(&self, now: At, fresh: Duration) -> Option<(i64, At)> {
+        let (end, read_at) = self.end?;
+        let stable = self.stable.filter(|(_, at)| self.share.is_none() && now.since(*at) <= fresh);
+        Some(stable.map_or((end, read_at), |(stable, at)| (stable.min(end), at.min(read_at))))
+    }
+
+    /// The position that the group had when lagtop asked for an end, if that is known.
+    fn position_at(&self, read_at: At) -> Option<i64> {
+        if self.told.is_some_and(|told| told > read_at) { self.earlier } else { self.position() }
+    }
+
+    /// The commit that can be compared with the log end offset.
+    pub(crate) fn commit_at_end(&self) -> Option<i64> {
+        self.commit.and(self.position_at(self.end?.1))
+    }
+
+    /// The newest lag whose commit and end belong together.
+    ///
+    /// A later commit minus an earlier end may be any number below the real lag, and an old commit minus a new end any
+    /// number above it. So an end goes only with the commit that was read last before it, and only if it is the first
+    /// end since then and follows within `fresh`. Otherwise the lag stays the one of an earlier poll.
+    pub(crate) fn measure(&self, now: At, fresh: Duration) -> Option<Measured> {
+        let (end, at) = self.readable_end(now, fresh)?;
+        let is_close = self.confirmed.is_none_or(|(asked, answered)| {
+            at.since(asked) <= fresh && self.before.is_none_or(|(_, since)| since < answered || since == at)
+        });
+        let position = self.position_at(at).filter(|_| is_close);
+        let paired =
+            position.map(|position| Measured { records: distance(position, end), at, position: Some(position) });
+        let before = self.before.map(|(records, at)| Measured { records, at, position: None });
+        // An end that is stale when it arrives may have been read at any time since it was asked for.
+        if now.since(at) <= fresh { paired.or(before) } else { before.or(paired) }
+    }
+}
+
+/// The lag of one partition, in records.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum PartitionLag {
+    /// end − commit. It is also 0 if only one poll has seen the commit past the end, since the end may have been read
+    /// first.
+    Known(u64),
+    /// A share group's backlog: end − share-partition start offset − records done above it. This is the broker's own
+    /// formula. It differs from lag, so the two are never added up.
+    Backlog(u64),
+    /// The group has never committed here, or its commit has expired. `held` is the number of records in the log, end −
+    /// start.
+    NoCommit { held: Option<u64> },
+    /// A share group has no start offset here yet. It gets one when a member first reads the partition, as
+    /// `share.auto.offset.reset` says. `held` is the number of records in the log, end − start.
+    NotInitialised { held: Option<u64> },
+    /// commit > end in two polls. The offsets were copied from elsewhere, or the topic was recreated.
+    PastEnd { by: u64 },
+    /// commit < log start. `lost` records were deleted before they were read, and `readable` is end − start.
+    Expired { lost: u64, readable: u64 },
+    /// The partition has no leader, so its end cannot be read.
+    NoLeader,
+    /// The cluster says that the topic does not exist.
+    TopicGone,
+    /// The topic exists, but has no partition with this number.
+    PartitionGone,
+    /// No member subscribes to the topic any more, and nothing was committed here for
+    /// [`super::Thresholds::abandoned_after`]. The group has members, and all their subscriptions are known. `behind`
+    /// is end − commit, and counts in no total.
+    Abandoned { behind: Option<u64> },
+    /// The last known lag or backlog, and when it was current. Since then the end or the commit could not be read, or
+    /// not together. The lag may now be larger or smaller.
+    Stale { last: u64, since: At },
+    /// Not read yet, or not readable with our rights.
+    #[default]
+    Unknown,
+}
+
+impl PartitionLag {
+    /// The state of a partition at the time `now`. An end that was read longer than `fresh` ago is stale. No other code
+    /// decides the state.
+    pub fn of(facts: &PartitionFacts, now: At, fresh: Duration) -> Self {
+        let state = Self::by_offsets(facts, now, fresh);
+        let Some(records) = state.records() else { return state };
+        if let Some(since) = facts.stale_since {
+            return Self::Stale { last: records, since };
+        }
+        if facts.subscribed == Some(false) && !facts.owned && facts.at_rest {
+            return Self::Abandoned { behind: Some(records) };
+        }
+        state
+    }
+
+    /// The state that follows from the commit and the log offsets.
+    fn by_offsets(facts: &PartitionFacts, now: At, fresh: Duration) -> Self {
+        match facts.presence {
+            Presence::Gone => return Self::TopicGone,
+            Presence::Present if !facts.exists => return Self::PartitionGone,
+            Presence::Present | Presence::Unknown | Presence::Denied => {}
+        }
+        if facts.exists && !facts.has_leader {
+            return Self::NoLeader;
+        }
+        let Some(((high_watermark, _), (end, read_at))) = facts.end.zip(facts.readable_end(now, fresh)) else {
+            return Self::Unknown;
+        };
+        let is_current = |at: At| !facts.unanswered && now.since(at) <= fresh;
+        if facts.position().is_none() {
+            let held = facts.start.filter(|_| is_current(read_at)).map(|start| distance(start, end));
+            return match facts.share {
+                _ if facts.unread => Self::Unknown,
+                Some(share) if share.start.is_some() => Self::Unknown,
+                Some(_) => Self::NotInitialised { held },
+                None => Self::NoCommit { held },
+            };
+        }
+        let Some(Measured { records, at, position }) = facts.measure(now, fresh) else { return Self::Unknown };
+        if let Some(until) = facts.share.and_then(|share| share.until) {
+            return Self::Stale { last: records, since: until.min(at) };
+        }
+        if !is_current(at) {
+            return Self::Stale { last: records, since: at };
+        }
+        match (facts.commit, facts.start, position) {
+            _ if facts.share.is_some() => Self::Backlog(records),
+            (.., Some(commit)) if commit > high_watermark && facts.past_end_before => {
+                Self::PastEnd { by: distance(high_watermark, commit) }
+            }
+            (Some(commit), Some(start), _) if commit < start => {
+                Self::Expired { lost: distance(commit, start), readable: distance(start, end) }
+            }
+            _ => Self::Known(records),
+        }
+    }
+
+    /// Records that the group has not read and still can. Only these count in a total and for a plan.
+    pub fn readable(&self) -> Option<u64> {
+        match self {
+            Self::Known(lag) | Self::Expired { readable: lag, .. } => Some(*lag),
+            _ => None,
+        }
+    }
+
+    /// The lag, or a share group's backlog; `None` if the state has neither.
+    pub fn records(&self) -> Option<u64> {
+        match self {
+            Self::Backlog(backlog) => Some(*backlog),
+            _ => self.readable(),
+        }
+    }
+
+    /// The lag or backlog, also for an abandoned partition.
+    pub fn behind(&self) -> Option<u64> {
+        match self {
+            Self::Abandoned { behind } => *behind,
+            _ => self.records(),
+        }
+    }
+
+    /// The state's name on screens and in JSON.
+    pub fn name(&self) -> &'static str {
+        match self {
+            Self::Known(_) => "known",
+            Self::Backlog(_) => "backlog",
+            Self::NoCommit { .. } => "no commit",
+            Self::NotInitialised { .. } => "not initialised",
+            Self::PastEnd { .. } => "past end",
+            Self::Expired { .. } => "expired",
+            Self::NoLeader => "no leader",
+            Self::TopicGone => "topic gone",
+            Self::PartitionGone => "partition gone",
+            Self::Abandoned { .. } => "abandoned",
+            Self::Stale { .. } => "stale",
+            Self::Unknown => "unknown",
+        }
+    }
+}
+
+/// `to − from`, or 0 if that is negative.
+fn distance(from: i64, to: i64) -> u64 {
+    u64::try_from(i128::from(to) - i128::from(from)).unwrap_or(0)
+}
+
+/// The total lag of a group, a member or a topic. It is the sum of the known lags and of the readable part of expired
+/// ones. All other states are counted.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LagTotals {
+    /// Records behind. The type is wider than that of a single lag, so that the sum cannot overflow.
+    pub lag: u128,
+    pub known: usize,
+    /// Share groups: records that are not done, over the partitions where that is known.
+    pub backlog: u128,
+    pub shared: usize,
+    pub no_commit: usize,
+    pub not_initialised: usize,
+    pub past_end: usize,
+    pub expired: usize,
+    /// Records deleted before they were read, over the expired partitions.
+    pub lost: u128,
+    pub no_leader: usize,
+    pub topic_gone: usize,
+    pub partition_gone: usize,
+    pub abandoned: usize,
+    pub stale: usize,
+    /// The sum of the last known lags of the stale partitions.
+    pub last: u128,
+    pub unknown: usize,
+    /// Records in `lag` that may not exist, because the topic is compacted or they may be transaction markers.
+    pub doubtful: u128,
+}
+
+/// Whether a number of records is only an upper bound, because more than 1 % of them may not exist.
+pub(crate) fn is_at_most(doubtful: u128, records: u128) -> bool {
+    doubtful > records / 100
+}
+
+impl LagTotals {
+    pub fn add(&mut self, lag: &PartitionLag) {
+        self.lag += u128::from(lag.readable().unwrap_or(0));
+        match lag {
+            PartitionLag::Known(_) => self.known += 1,
+            PartitionLag::Backlog(backlog) => {
+                self.shared += 1;
+                self.backlog += u128::from(*backlog);
+            }
+            PartitionLag::NoCommit { .. } => self.no_commit += 1,
+            PartitionLag::NotInitialised { .. } => self.not_initialised += 1,
+            PartitionLag::PastEnd { .. } => self.past_end += 1,
+            PartitionLag::Expired { lost, .. } => {
+                self.expired += 1;
+                self.lost += u128::from(*lost);
+            }
+            PartitionLag::NoLeader => self.no_leader += 1,
+            PartitionLag::TopicGone => self.topic_gone += 1,
+            PartitionLag::PartitionGone => self.partition_gone += 1,
+            PartitionLag::Abandoned { .. } => self.abandoned += 1,
+            PartitionLag::Stale { last, .. } => {
+                self.stale += 1;
+                self.last += u128::from(*last);
+            }
+            PartitionLag::Unknown => self.unknown += 1,
+        }
+    }
+
+    /// Notes that this many records of the sum may not exist.
+    pub fn doubt(&mut self, records: u64) {
+        self.doubtful += u128::from(records);
+    }
+
+    /// Whether the sum is only an upper bound, because more than 1 % of it may not exist.
+    pub fn at_most(&self) -> bool {
+        is_at_most(self.doubtful, self.lag)
+    }
+
+    /// Whether the sum is only a lower bound, because the lag of some partitions is not known now.
+    pub fn at_least(&self) -> bool {
+        self.stale + self.unknown + self.no_leader > 0
+    }
+
+    /// The total lag, or a share group's total backlog; `None` if neither is known.
+    pub fn behind(&self) -> Option<u128> {
+        if self.has_known() { Some(self.lag) } else { (self.shared > 0).then_some(self.backlog) }
+    }
+
+    /// The last known total, if none is known now.
+    pub fn was_behind(&self) -> Option<u128> {
+        (self.behind().is_none() && self.stale > 0).then_some(self.last)
+    }
+
+    /// Whether the lag of at least one partition is known.
+    pub fn has_known(&self) -> bool {
+        self.known + self.expired > 0
+    }
+
+    /// The number of partitions in each exceptional state. States without partitions are left out.
+    pub fn exceptions(&self) -> Vec<(&'static str, usize)> {
+        [
+            ("past end", self.past_end),
+            ("expired", self.expired),
+            ("no leader", self.no_leader),
+            ("topic gone", self.topic_gone),
+            ("partition gone", self.partition_gone),
+            ("abandoned", self.abandoned),
+            ("stale", self.stale),
+            ("unknown", self.unknown),
+            ("no commit", self.no_commit),
+            ("not initialised", self.not_initialised),
+        ]
+        .into_iter()
+        .filter(|(_, count)| *count > 0)
+        .collect()
+    }
+}
+
+impl<'a> FromIterator<&'a PartitionLag> for LagTotals {
+    fn from_iter<I: IntoIterator<Item = &'a PartitionLag>>(lags: I) -> Self {
+        let mut totals = Self::default();
+        lags.into_iter().for_each(|lag| totals.add(lag));
+        totals
+    }
+}
+
+#[cfg(test)]
+mod tests;

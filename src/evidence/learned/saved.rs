@@ -1,0 +1,283 @@
+//! What a state file has of one group: what lagtop has learned, and what was under way when it last looked.
+//!
+//! This is a stored format. Fields may be added, but none may change its name or its meaning. Points in time are
+//! milliseconds since the Unix epoch, and lengths of time whole seconds.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+use xxhash_rust::xxh3::xxh3_64;
+
+use super::waits::PastWait;
+use super::{Learned, Rhythm, Wait, WaitHistory, WaitKind};
+use crate::model::{Name, Wall};
+use crate::rank::{Severity, Verdict};
+use crate::tuning::{LONG_CYCLE, USUAL_FOR};
+
+/// The most members whose speed is saved. A few show whether all have slowed down.
+const MAX_SAVED_MEMBERS: usize = 8;
+/// Time closes no incident. This only keeps the file from growing for ever.
+const INCIDENT_KEPT_FOR: Duration = Duration::from_secs(366 * 24 * 3600);
+
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct SavedGroup {
+    /// When lagtop last read the group.
+    pub seen: Wall,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    alive: Option<Wall>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    reached_end: bool,
+    /// The pause, and when a commit last confirmed it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    rhythm: Option<(Seconds, Wall)>,
+    /// How long it has run since its pauses, and since its absences if that differs.
+    #[serde(default)]
+    on_time: Seconds,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    present: Option<Seconds>,
+    /// Without this, the coordinator log would show its runs as a schedule again after a restart.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    runs_on_input: bool,
+    /// The kind, the peak and the end of each wait that it has come back from.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    waits: Vec<(WaitKind, Seconds, Wall)>,
+    /// The beginning and the end of those that do not fit its schedule. Any other is taken to have ended at its peak.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    rests: Vec<(Wall, Wall)>,
+    /// The highest input that each member has kept up with, in records per second. A slowdown over days shows only
+    /// against that.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    kept_up_with: Vec<(MemberHash, f32)>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    open_wait: Option<SavedWait>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub incident: Option<SavedIncident>,
+    /// The partitions that are worst off, the worst first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub partitions: Vec<SavedPartition>,
+    /// Only for a group with a `max-silence`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_input: Option<LastInput>,
+    /// The topics whose last listener left without a deployment.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub lost_listeners: Vec<Name>,
+    /// At `seen`, it vanished while it was critical.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub vanished: bool,
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+struct Seconds(u32);
+
+/// Stands for the id of a member, which is long and may name a host.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+struct MemberHash(u32);
+
+/// See [`Wait`].
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+struct SavedWait {
+    kind: WaitKind,
+    began: Wall,
+    peak: Seconds,
+    silence: Seconds,
+    watched: Seconds,
+}
+
+/// When a group's topics last received a record. If their logs end at the same offsets later, none has arrived since.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct LastInput {
+    pub at: Wall,
+    pub or_earlier: bool,
+    /// The sum of the log end offsets.
+    pub log_ends: u64,
+}
+
+/// An incident that is open.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub(crate) struct SavedIncident {
+    pub began: Wall,
+    pub or_earlier: bool,
+    pub worst: Severity,
+    pub latest: (Severity, Verdict),
+    /// Since when it has had that verdict.
+    pub since: Wall,
+    /// It began to drain, and then stopped again.
+    pub relapsed: bool,
+    /// When the drain is due that it has promised, and its lowest backlog since.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub drain: Option<(Wall, u64)>,
+}
+
+/// A partition whose records wait, or that is in trouble.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub(crate) struct SavedPartition {
+    pub topic: Name,
+    pub partition: i32,
+    pub commit: Option<i64>,
+    /// When the record at the commit was written, and whether that is exact or only the latest possible time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub written: Option<(Wall, bool)>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub trouble: Option<(Severity, Verdict)>,
+}
+
+impl From<Duration> for Seconds {
+    fn from(time: Duration) -> Self {
+        Self(time.as_secs().try_into().unwrap_or(u32::MAX))
+    }
+}
+
+impl From<Seconds> for Duration {
+    fn from(Seconds(seconds): Seconds) -> Self {
+        Self::from_secs(seconds.into())
+    }
+}
+
+impl From<&Name> for MemberHash {
+    fn from(id: &Name) -> Self {
+        Self(xxh3_64(id.raw().as_bytes()) as u32)
+    }
+}
+
+impl SavedGroup {
+    /// What was learned until `seen`, with the wait that was open then.
+    pub(crate) fn new(learned: &Learned, open_wait: Option<Wait>, seen: Wall) -> Self {
+        // A short rhythm excuses nothing, and the next two commits show it again.
+        let rhythm = learned.rhythm.filter(|rhythm| rhythm.pause >= LONG_CYCLE && !rhythm.is_of_polls);
+        let (on_time, present) = (learned.waits.since_pause.time.into(), learned.waits.since_absence.time.into());
+        Self {
+            seen,
+            alive: learned.alive,
+            reached_end: learned.has_reached_end,
+            rhythm: rhythm.map(|rhythm| (rhythm.pause.into(), rhythm.confirmed)),
+            on_time,
+            present: (present != on_time).then_some(present),
+            runs_on_input: learned.waits.runs_on_input,
+            waits: learned.waits.waits.iter().map(|wait| (wait.kind, wait.peak.into(), wait.ended)).collect(),
+            rests: learned.waits.off_schedule().map(|wait| (wait.began, wait.ended)).collect(),
+            open_wait: open_wait.map(|Wait { kind, began, peak, silence, watched }| SavedWait {
+                kind,
+                began,
+                peak: peak.into(),
+                silence: silence.into(),
+                watched: watched.into(),
+            }),
+            ..Self::default()
+        }
+    }
+
+    /// The same with the highest input that each member has kept up with.
+    pub(crate) fn with_speeds<'a>(self, members: impl Iterator<Item = (&'a Name, f64)>) -> Self {
+        // JSON has no infinity.
+        let speeds = members.map(|(id, rate)| (id.into(), rate as f32)).filter(|(_, rate)| rate.is_finite());
+        Self { kept_up_with: speeds.take(MAX_SAVED_MEMBERS).collect(), ..self }
+    }
+
+    pub(crate) fn kept_up_with(&self, member: &Name) -> Option<f64> {
+        let member = MemberHash::from(member);
+        self.kept_up_with.iter().find(|(id, _)| *id == member).map(|(_, rate)| f64::from(*rate))
+    }
+
+    /// Drops the partitions of other topics, and the incident if it was theirs alone.
+    pub(crate) fn retain_topics(&mut self, is_kept: impl Fn(&Name) -> bool) {
+        let had_trouble = self.has_troubled_partition();
+        self.partitions.retain(|partition| is_kept(&partition.topic));
+        self.lost_listeners.retain(&is_kept);
+        if had_trouble && !self.has_troubled_partition() {
+            (self.incident, self.open_wait) = (None, None);
+        }
+    }
+
+    /// The same with the partitions that a run with other topics has saved of the group, and with their incident.
+    pub(crate) fn inherit(mut self, mut other: Self) -> Self {
+        other.partitions.retain(|new| {
+            !self.partitions.iter().any(|own| (&own.topic, own.partition) == (&new.topic, new.partition))
+        });
+        if other.has_troubled_partition() {
+            self.incident = self.incident.into_iter().chain(other.incident).min_by_key(|it| (it.latest.0, it.began));
+            (self.seen, self.vanished) = (self.seen.max(other.seen), false);
+            self.open_wait = self.open_wait.or(other.open_wait);
+        }
+        self.alive = self.alive.max(other.alive);
+        other.lost_listeners.retain(|topic| !self.lost_listeners.contains(topic));
+        self.lost_listeners.append(&mut other.lost_listeners);
+        self.partitions.append(&mut other.partitions);
+        self.partitions.sort_by_key(|it| (it.trouble.is_none(), it.trouble));
+        self
+    }
+
+    fn has_troubled_partition(&self) -> bool {
+        self.partitions.iter().any(|partition| partition.trouble.is_some())
+    }
+
+    /// Takes out the worst partition of each topic in trouble, except for the very worst, which comes first.
+    pub(crate) fn take_other_troubled_topics(&mut self) -> Vec<SavedPartition> {
+        let mut topics: BTreeSet<Name> = self.partitions.iter().take(1).map(|worst| worst.topic.clone()).collect();
+        self.partitions
+            .extract_if(.., |partition| partition.trouble.is_some() && topics.insert(partition.topic.clone()))
+            .collect()
+    }
+
+    /// Makes it smaller. The worst partition goes last, since it keeps the page. Returns false if nothing can go.
+    pub(crate) fn drop_least_important(&mut self) -> bool {
+        if self.kept_up_with.pop().is_some() {
+            return true;
+        }
+        if self.partitions.len() > 1 {
+            return self.partitions.pop().is_some();
+        }
+        if !self.rests.is_empty() {
+            self.rests.remove(0);
+            return true;
+        }
+        let lowest = (0..self.waits.len()).min_by_key(|index| self.waits[*index].1.0);
+        lowest.map(|index| self.waits.remove(index)).is_some() || self.lost_listeners.pop().is_some()
+    }
+
+    /// Whether it has anything that could change the group's limit.
+    pub(crate) fn affects_limit(&self) -> bool {
+        self.rhythm.is_some() || !self.waits.is_empty() || self.runs_on_input
+    }
+
+    pub(crate) fn is_expired(&self, now: Wall) -> bool {
+        now.since(self.seen) > if self.incident.is_some() { INCIDENT_KEPT_FOR } else { USUAL_FOR }
+    }
+
+    /// The wait that was open at `seen`.
+    pub(crate) fn open_wait(&self) -> Option<Wait> {
+        let SavedWait { kind, began, peak, silence, watched } = self.open_wait?;
+        Some(Wait { kind, began, peak: peak.into(), silence: silence.into(), watched: watched.into() })
+    }
+}
+
+impl From<SavedGroup> for Learned {
+    fn from(saved: SavedGroup) -> Self {
+        let mut waits = WaitHistory::default();
+        waits.since_pause.time = saved.on_time.into();
+        waits.since_absence.time = saved.present.unwrap_or(saved.on_time).into();
+        waits.runs_on_input = saved.runs_on_input;
+        let past_wait = |&(kind, peak, ended): &(WaitKind, Seconds, Wall)| {
+            let rest = saved.rests.iter().find(|(_, end)| *end == ended);
+            PastWait {
+                kind,
+                peak: peak.into(),
+                began: rest.map_or(ended.minus(peak.into()), |(began, _)| *began),
+                ended,
+            }
+        };
+        waits.waits = saved.waits.iter().map(past_wait).collect();
+        Self {
+            rhythm: saved.rhythm.map(|(pause, confirmed)| Rhythm {
+                pause: pause.into(),
+                confirmed,
+                is_of_polls: false,
+            }),
+            waits,
+            run_period: None,
+            alive: saved.alive,
+            has_reached_end: saved.reached_end,
+            resumed: Some(Box::new(saved)),
+        }
+    }
+}

@@ -1,0 +1,49 @@
+//! The mean of an input that comes in bursts. Between two of them, any consumer seems to gain on its backlog.
+
+use crate::evidence::Rate;
+use crate::model::At;
+use crate::tuning::{BURST_EDGE, CHANCE};
+
+/// The records per second in the last whole cycle of these log ends, which are oldest first. `None` after a single burst,
+/// and once the next one is a whole cycle overdue.
+pub(super) fn input_per_cycle(ends: &[(At, i64)]) -> Option<f64> {
+    let rate = |(from, before): (At, i64), (until, after): (At, i64)| {
+        Rate::of(after.saturating_sub(before), until.since(from)).per_second
+    };
+    let newest = *ends.last()?;
+    let mean = rate(ends[0], newest);
+    let (mut starts, mut is_lull) = (Vec::new(), true);
+    for step in ends.windows(2) {
+        let (records, expected) =
+            (step[1].1.abs_diff(step[0].1) as f64, mean * step[1].0.since(step[0].0).as_secs_f64());
+        // In a quiet topic, each single record is far above the mean.
+        if is_lull && records > BURST_EDGE.1 * expected + CHANCE * expected.max(1.0).sqrt() {
+            starts.push(step[0]);
+            is_lull = false;
+        } else if records < BURST_EDGE.0 * expected {
+            is_lull = true;
+        }
+    }
+    let [.., earlier, latest] = starts[..] else { return None };
+    (newest.0.since(latest.0) <= 2 * latest.0.since(earlier.0)).then(|| rate(earlier, latest))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The input per cycle after an hour in which so many records arrive in each minute.
+    fn per_cycle(input: impl Fn(i64) -> i64) -> Option<f64> {
+        let ends = (0..=60).map(|minute| (At(60_000 * minute), (0..minute).map(&input).sum()));
+        input_per_cycle(&ends.collect::<Vec<_>>())
+    }
+
+    #[test]
+    fn only_bursts_that_recur_and_go_on_have_a_cycle() {
+        let every_ten_until = |last: i64| per_cycle(|minute| if minute % 10 == 2 && minute <= last { 6000 } else { 0 });
+        assert_eq!([52, 42, 32, 2].map(every_ten_until), [Some(10.0), Some(10.0), None, None]);
+        assert_eq!(per_cycle(|_| 600), None);
+        assert_eq!(per_cycle(|minute| if minute == 50 { 60_000 } else { 600 }), None);
+        assert_eq!(per_cycle(|minute| i64::from(minute % 7 == 0)), None);
+    }
+}

@@ -1,0 +1,407 @@
+//! The history of a partition's log: its end and start offsets over time. All groups that read the log share it.
+//!
+//! Memory: at most [`ENDS`] ends and [`STARTS`] starts of 16 bytes, about 2.5 KB a partition.
+
+mod bursts;
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use crate::evidence::{Rate, Samples, TimeLag};
+use crate::model::At;
+use crate::tuning::SHORTEST;
+
+const ENDS: usize = 128;
+const STARTS: usize = 24;
+/// The divisor for the longest normal gap within a time lag: a quarter of it. A gap that is longer than this and than
+/// the usual interval is an outage.
+const LOOKED_AWAY: u32 = 4;
+/// How far back bursts of input count. Two that are half an hour apart always fit.
+const BURSTS_WITHIN: Duration = Duration::from_secs(3900);
+
+/// The history of one log.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct LogHistory {
+    ends: Samples,
+    starts: Samples,
+    /// The last stable offset, with the time it was read, and whether it stood still behind the end in two polls.
+    stable: Option<(At, i64, bool)>,
+    /// How often another log has taken its place. That shows when the end falls, or when the topic has a new id.
+    life: u32,
+}
+
+impl LogHistory {
+    /// An empty history of the same log.
+    #[must_use]
+    pub fn blank(&self) -> Self {
+        Self { life: self.life, ..Self::default() }
+    }
+
+    /// Since when the end is known.
+    pub fn known_since(&self) -> Option<At> {
+        self.ends.oldest().map(|(at, _)| at)
+    }
+
+    /// Where the log ended at a time, interpolated between two samples; `None` before the first.
+    pub fn end_at(&self, at: At) -> Option<i64> {
+        self.ends.backwards(at, Duration::ZERO).next().flatten().map(|end| end as i64)
+    }
+
+    /// Adds the log end offset (high watermark) that was read at `at`. If it is lower than before, it belongs to
+    /// another log.
+    pub fn end(&mut self, at: At, end: i64, keep: Duration) {
+        match self.ends.newest() {
+            Some((_, last)) if end < last => self.renewed(),
+            Some((last, _)) if at <= last => return,
+            _ => {}
+        }
+        self.ends.push(at, end, keep, ENDS);
+    }
+
+    /// Adds ends from before lagtop looked, or from a time in which it could not. `past` is oldest first. An end that
+    /// was read counts more: no end of the past is above a later one, or below an earlier one.
+    pub fn recall(&mut self, past: &[(At, i64)], keep: Duration) {
+        let read: Vec<(At, i64)> = std::mem::take(&mut self.ends).iter().collect();
+        let Some((newest, _)) = read.last().copied() else { return };
+        let mut all: BTreeMap<At, i64> = past.iter().copied().filter(|(at, _)| *at < newest).collect();
+        for (at, end) in &mut all {
+            let later = read.partition_point(|(read, _)| read <= at);
+            let before = later.checked_sub(1).and_then(|place| read.get(place)).map(|(_, end)| *end);
+            let after = read.get(later).map(|(_, end)| *end);
+            *end = before.map_or(*end, |before| before.max(*end));
+            *end = after.map_or(*end, |after| after.min(*end));
+        }
+        all.extend(read);
+        for (at, end) in all {
+            self.ends.push(at, end, keep, ENDS);
+        }
+    }
+
+    /// Drops the ends before `at`, because the timestamps that they came from are wrong.
+    pub(crate) fn forget_before(&mut self, at: At) {
+        self.ends.forget_before(at);
+    }
+
+    /// Adds the log start offset that was read at `at`.
+    pub fn start(&mut self, at: At, start: i64, keep: Duration) {
+        if self.starts.newest().is_none_or(|(last, _)| at > last) {
+            self.starts.push(at, start, keep, STARTS);
+        }
+    }
+
+    /// Adds the last stable offset, which was read just before `end`. If it stands still behind the end in two polls,
+    /// an open transaction holds it back. If it moves, it is only behind by what was written between the two reads.
+    pub fn stable(&mut self, at: At, stable: i64, end: i64) {
+        match self.stable {
+            Some((last, ..)) if at <= last => {}
+            Some((_, before, _)) => self.stable = Some((at, stable, stable == before && stable < end)),
+            None => self.stable = Some((at, stable, false)),
+        }
+    }
+
+    /// The number of records that an open transaction holds back, as of the newest end. It is 0 if the last stable
+    /// offset is older than `fresh`.
+    pub fn open_transaction(&self, fresh: Duration) -> u64 {
+        let (Some((at, stable, true)), Some((read, end))) = (self.stable, self.ends.newest()) else { return 0 };
+        if read.since(at) > fresh { 0 } else { u64::try_from(end.saturating_sub(stable)).unwrap_or(0) }
+    }
+
+    /// How long ago the first record behind the last stable offset was written. Its transaction has been open since
+    /// then.
+    pub fn open_for(&self, now: At, interval: Duration) -> TimeLag {
+        self.stable.map_or(TimeLag::Unknown, |(_, stable, _)| self.time_lag(stable, now, interval))
+    }
+
+    /// Starts over, because another log has taken the name.
+    pub fn renewed(&mut self) {
+        self.ends.clear();
+        self.starts.clear();
+        self.stable = None;
+        self.life += 1;
+    }
+
+    /// Which log this is. The number grows with each [`Self::renewed`].
+    pub fn life(&self) -> u32 {
+        self.life
+    }
+
+    /// Whether the end moved within the last `window`.
+    pub fn grew_within(&self, window: Duration, now: At) -> bool {
+        // Ends ascend, so the first sample with the newest end shows when it last moved.
+        let mut samples = self.ends.iter().rev();
+        let Some((mut moved, newest)) = samples.next() else { return false };
+        for (at, end) in samples {
+            if end < newest {
+                return now.since(moved) <= window;
+            }
+            moved = at;
+        }
+        false
+    }
+
+    /// How fast records are written, over at least `window`; `None` if the history is shorter.
+    pub fn produced(&self, window: Duration) -> Option<Rate> {
+        let (now, end) = self.ends.newest()?;
+        let from = now.minus(window.max(SHORTEST));
+        let (then, before) = self.ends.iter().rev().find(|(at, _)| *at <= from)?;
+        // A log that stands still keeps only its first and last sample. Hours of that must not dilute the input after it.
+        let has_resumed = end > before && self.ends.since_value(before).next().is_some_and(|(last, _)| last >= from);
+        Some(Rate::of(end - before, now.since(if has_resumed { from } else { then })))
+    }
+
+    /// How long ago the end first exceeded `commit`, interpolated linearly between two samples. This is a lower bound
+    /// if the commit is below the oldest sample, or if the end passed it during an outage. Gaps up to `interval` are
+    /// normal.
+    pub fn time_lag(&self, commit: i64, now: At, interval: Duration) -> TimeLag {
+        match self.ends.newest() {
+            Some((_, end)) if end <= commit => TimeLag::None,
+            _ => self.written(commit).map_or(TimeLag::Unknown, |written| written.time_lag(now, interval)),
+        }
+    }
+
+    /// When the record at `offset` was written; `None` if the log has not reached it.
+    pub(crate) fn written(&self, offset: i64) -> Option<Written> {
+        let mut samples = self.ends.since_value(offset);
+        let (first, first_end) = samples.next()?;
+        if first_end > offset {
+            return Some(Written { earliest: None, estimate: first, latest: first });
+        }
+        let (latest, end) = samples.next()?;
+        let part = end.abs_diff(offset) as f64 / end.abs_diff(first_end) as f64;
+        let estimate = latest.minus(latest.since(first).mul_f64(part.clamp(0.0, 1.0)));
+        Some(Written { earliest: Some(first), estimate, latest })
+    }
+
+    /// [`Self::grew_within`] for a moment that may be before the newest sample.
+    pub(crate) fn grew_before(&self, window: Duration, now: At) -> bool {
+        if self.ends.newest().is_none_or(|(newest, _)| newest <= now) {
+            return self.grew_within(window, now);
+        }
+        self.end_at(now) > self.end_at(now.minus(window)).or(self.ends.oldest().map(|(_, end)| end))
+    }
+
+    /// [`Self::produced`] for a moment that may be before the newest sample.
+    pub(crate) fn produced_before(&self, window: Duration, now: At) -> Option<Rate> {
+        if self.ends.newest()?.0 <= now {
+            return self.produced(window);
+        }
+        Some(Rate::of(self.end_at(now)? - self.end_at(now.minus(window))?, window))
+    }
+
+    /// The records per second from the last burst but one to the last, if the input comes in bursts and they go on.
+    pub(crate) fn produced_per_cycle(&self, now: At) -> Option<f64> {
+        let recent = self.ends.iter().filter(|(at, _)| *at <= now && now.since(*at) <= BURSTS_WITHIN);
+        bursts::input_per_cycle(&recent.collect::<Vec<_>>())
+    }
+
+    /// How long until retention reaches the offset `commit`. This assumes that the log start keeps its speed, and that
+    /// the group moves on by `pace` records per second. `None` if the log start did not move twice, does not come
+    /// closer, or has passed the offset.
+    pub fn time_to_loss(&self, commit: i64, pace: f64) -> Option<Duration> {
+        let ((first, from), (last, to)) = (self.starts.oldest()?, self.starts.newest()?);
+        // Retention deletes whole segments, so a single step gives no speed.
+        let steps = self.starts.iter().zip(self.starts.iter().skip(1)).filter(|(a, b)| a.1 < b.1).count();
+        if steps < 2 || commit < to {
+            return None;
+        }
+        let speed = (to - from) as f64 / last.since(first).as_secs_f64().max(0.001);
+        let closer = speed - pace;
+        (closer > 0.0).then(|| Duration::try_from_secs_f64((commit - to) as f64 / closer).unwrap_or(Duration::MAX))
+    }
+}
+
+/// When a record was written: between two samples of the log end offset.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Written {
+    /// `None` if the record is older than the first sample.
+    pub earliest: Option<At>,
+    pub estimate: At,
+    pub latest: At,
+}
+
+impl Written {
+    pub(crate) fn gap(self) -> Duration {
+        self.earliest.map_or(Duration::ZERO, |earliest| self.latest.since(earliest))
+    }
+
+    /// The record's age. It is a lower bound if it was written during an outage. Gaps up to `interval` are normal.
+    pub(crate) fn time_lag(self, now: At, interval: Duration) -> TimeLag {
+        let (time, error) = (now.since(self.estimate), self.gap());
+        if self.earliest.is_none() || error > interval.max(time / LOOKED_AWAY) {
+            return self.at_least(now);
+        }
+        TimeLag::Known { time, error }
+    }
+
+    /// The lower bound of its age, or `Unknown` if that is too short to say anything.
+    pub(crate) fn at_least(self, now: At) -> TimeLag {
+        let age = now.since(self.latest);
+        if age < Duration::from_secs(1) { TimeLag::Unknown } else { TimeLag::MoreThan(age) }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+
+    const HOUR: Duration = Duration::from_secs(3600);
+    const INTERVAL: Duration = Duration::from_secs(10);
+
+    fn log(ends: &[(i64, i64)]) -> LogHistory {
+        let mut log = LogHistory::default();
+        for (seconds, end) in ends {
+            log.end(At(seconds * 1000), *end, HOUR);
+        }
+        log
+    }
+
+    fn known(seconds: f64, error: u64) -> TimeLag {
+        TimeLag::Known { time: Duration::from_secs_f64(seconds), error: Duration::from_secs(error) }
+    }
+
+    #[test]
+    fn time_lag_is_that_of_the_first_end_past_the_commit() {
+        let log = log(&[(0, 0), (2, 100), (4, 100), (6, 300)]);
+        let lag = |commit| log.time_lag(commit, At(10_000), INTERVAL);
+        assert_eq!(lag(300), TimeLag::None);
+        assert_eq!(lag(301), TimeLag::None, "past the end");
+        assert_eq!(lag(200), known(5.0, 2));
+        // The end stood at 100 until 4 s.
+        assert_eq!(lag(100), known(6.0, 2));
+        assert_eq!(lag(50), known(9.0, 2));
+        assert_eq!(lag(0), known(10.0, 2));
+        assert_eq!(lag(-1), TimeLag::MoreThan(Duration::from_secs(10)));
+        assert_eq!(LogHistory::default().time_lag(0, At(5), INTERVAL), TimeLag::Unknown);
+    }
+
+    #[test]
+    fn one_sample_tells_nothing() {
+        assert_eq!(log(&[(5, 100)]).time_lag(50, At(5000), INTERVAL), TimeLag::Unknown);
+        assert_eq!(log(&[(5, 100)]).time_lag(100, At(5000), INTERVAL), TimeLag::None);
+    }
+
+    #[test]
+    fn what_was_written_while_nobody_looked_is_older_than_the_look_after() {
+        let suspended = log(&[(0, 100), (2, 110), (3000, 900), (3002, 910)]);
+        assert_eq!(suspended.time_lag(500, At(3_004_000), INTERVAL), TimeLag::MoreThan(Duration::from_secs(4)));
+        assert_eq!(suspended.time_lag(905, At(3_004_000), INTERVAL), known(3.0, 2));
+        // A quarter of the time lag may lie between two samples.
+        let coarse = log(&[(0, 0), (80, 100), (400, 400)]);
+        assert_eq!(coarse.time_lag(50, At(400_000), INTERVAL), known(360.0, 80));
+    }
+
+    #[test]
+    fn ends_of_the_past_come_before_those_that_were_read() {
+        let mut log = LogHistory::default();
+        log.recall(&[(At(-60_000), 50)], HOUR);
+        assert_eq!(log.time_lag(0, At(0), INTERVAL), TimeLag::Unknown, "of a log that was never read nothing is known");
+        for seconds in [0, 2] {
+            log.end(At(seconds * 1000), 1000 + seconds, HOUR);
+        }
+        // The last two contradict what was read: they are later than 0, or above the end that was read then.
+        log.recall(&[(At(-60_000), 400), (At(-20_000), 800), (At(-1000), 1007), (At(5000), 2000)], HOUR);
+        assert_eq!(
+            log.ends.iter().map(|(at, end)| (at.0, end)).collect::<Vec<_>>(),
+            [(-60_000, 400), (-20_000, 800), (-1000, 1000), (0, 1000), (2000, 1002)]
+        );
+        assert_eq!(log.time_lag(600, At(2000), HOUR), known(42.0, 40));
+        assert_eq!(log.produced(Duration::ZERO).map(|rate| rate.window.as_secs()), Some(22));
+        // Records that were written while lagtop was not watching are filled in.
+        log.end(At(602_000), 5002, HOUR);
+        assert_eq!(log.time_lag(3002, At(602_000), INTERVAL), TimeLag::Unknown);
+        log.recall(&[(At(100_000), 2000), (At(300_000), 3002), (At(301_000), 3100)], HOUR);
+        assert_eq!(log.time_lag(3002, At(602_000), INTERVAL), known(302.0, 1));
+    }
+
+    #[test]
+    fn an_end_that_falls_is_that_of_another_log() {
+        let mut log = log(&[(0, 100), (2, 200), (12, 300)]);
+        assert!(log.produced(Duration::ZERO).is_some());
+        log.end(At(14_000), 10, HOUR);
+        assert_eq!((log.life(), log.produced(Duration::ZERO)), (1, None));
+        assert_eq!(log.time_lag(5, At(14_000), INTERVAL), TimeLag::Unknown);
+    }
+
+    #[test]
+    fn a_stable_offset_that_stands_still_is_held() {
+        let mut log = LogHistory::default();
+        let mut look = |seconds: i64, stable: i64, end: i64| {
+            log.stable(At(seconds * 1000), stable, end);
+            log.end(At(seconds * 1000), end, HOUR);
+            log.open_transaction(INTERVAL)
+        };
+        assert_eq!(look(0, 100, 103), 0, "once may be what was written in between");
+        assert_eq!(look(2, 200, 203), 0);
+        assert_eq!(look(4, 200, 250), 50);
+        assert_eq!(look(6, 200, 260), 60);
+        assert_eq!(look(8, 260, 260), 0);
+        let mut held = LogHistory::default();
+        for (seconds, end) in [(0, 200), (2, 200), (4, 250), (6, 260)] {
+            held.stable(At(seconds * 1000), 200, end);
+            held.end(At(seconds * 1000), end, HOUR);
+        }
+        let open_for = held.open_for(At(10_000), INTERVAL).at_least();
+        assert_eq!(open_for, Some(Duration::from_secs(8)), "the first of them was written between 2 and 4");
+        log.stable(At(10_000), 260, 270);
+        log.end(At(10_000), 270, HOUR);
+        log.end(At(21_000), 300, HOUR);
+        assert_eq!(log.open_transaction(INTERVAL), 0, "too old");
+    }
+
+    #[test]
+    fn the_log_start_comes_closer_or_not() {
+        let mut log = LogHistory::default();
+        for (seconds, start) in [(0, 0), (30, 0), (60, 1000), (90, 1000), (100, 2000)] {
+            log.start(At(seconds * 1000), start, HOUR);
+        }
+        // The log start moves by 20 a second.
+        assert_eq!(log.time_to_loss(3000, 0.0), Some(Duration::from_secs(50)));
+        assert_eq!(log.time_to_loss(3000, 10.0), Some(Duration::from_secs(100)));
+        assert_eq!(log.time_to_loss(3000, 20.0), None);
+        assert_eq!(log.time_to_loss(1999, 0.0), None, "it is lost already");
+        let mut still = LogHistory::default();
+        for (seconds, start) in [(0, 5), (30, 9)] {
+            still.start(At(seconds * 1000), start, HOUR);
+        }
+        assert_eq!(still.time_to_loss(100, 0.0), None, "one step tells no speed");
+    }
+
+    proptest! {
+        #[test]
+        fn a_time_lag_is_sane_and_does_not_depend_on_the_clocks_zero(
+            steps in proptest::collection::vec((1i64..5000, 0i64..100), 1..60),
+            commit in 0i64..5000,
+            later in 0i64..100_000,
+        ) {
+            let (mut at, mut end) = (0, 0);
+            let samples: Vec<(i64, i64)> = steps.iter().map(|(time, records)| {
+                (at, end) = (at + time, end + records);
+                (at, end)
+            }).collect();
+            let lag = |shift: i64| {
+                let mut log = LogHistory::default();
+                for (at, end) in &samples {
+                    log.end(At(at + shift), *end, HOUR);
+                }
+                log.time_lag(commit, At(at + shift + later), INTERVAL)
+            };
+            let here = lag(0);
+            prop_assert_eq!(here, lag(1_000_000));
+            prop_assert_eq!(here == TimeLag::None, commit >= end);
+            if let TimeLag::Known { time, error } = here {
+                // This holds for any time at which the end may have passed the commit.
+                let exceeded = samples.iter().find(|(_, end)| *end > commit).map(|(seen, _)| at + later - seen).unwrap();
+                let seen = Duration::from_millis(exceeded.unsigned_abs());
+                prop_assert!(seen <= time && time <= seen + error + Duration::from_millis(1), "{:?} {:?}", time, seen);
+            }
+        }
+    }
+
+    #[test]
+    fn a_long_silence_is_no_part_of_the_input_after_it() {
+        let resumed = log(&[(0, 0), (1000, 0), (3000, 0), (3010, 600), (3020, 1200)]);
+        let window = Duration::from_secs(30);
+        assert_eq!(resumed.produced(window), Some(Rate { per_second: 40.0, window }));
+    }
+}

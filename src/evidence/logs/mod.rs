@@ -1,0 +1,146 @@
+//! The logs that groups read: the history of their ends and starts, kept once for all groups.
+
+pub(crate) mod history;
+pub(crate) mod inflow;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use uuid::Uuid;
+
+use super::LogHistory;
+use crate::model::{At, Column, Name, PastEnds, Snapshot};
+use inflow::Inflow;
+
+/// Log ends are only thinned out. If they expired, the age of records that wait for longer would stop growing.
+const KEEP_ENDS: Duration = Duration::MAX;
+
+/// The history of every partition of the topics that groups read.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Logs {
+    topics: BTreeMap<Name, Topic>,
+}
+
+#[derive(Debug, Clone, Default)]
+struct Topic {
+    id: Option<Uuid>,
+    /// Index = partition number.
+    partitions: Vec<LogHistory>,
+    inflow: Option<Inflow>,
+}
+
+impl Topic {
+    /// Follows the sum of its log ends. Silence is only proven up to the partition that was read longest ago.
+    fn follow_inflow(&mut self, mut ends: impl Iterator<Item = Option<(i64, At)>>) {
+        let sum = ends.try_fold((At(i64::MAX), 0), |(oldest, sum): (At, i128), read| {
+            read.map(|(end, at)| (oldest.min(at), sum + i128::from(end)))
+        });
+        if let Some(sample) = sum.filter(|_| !self.partitions.is_empty()) {
+            self.inflow.get_or_insert_with(|| Inflow::new(sample)).observe(sample);
+        }
+    }
+
+    /// Follows it anew from these times on, if they are before all that is known.
+    fn recall_inflow(&mut self, times: BTreeSet<At>) {
+        let Some(known) = self.inflow.filter(|known| times.first().is_some_and(|at| *at < known.first_read())) else {
+            return;
+        };
+        let partitions = &self.partitions;
+        let sum_at =
+            |at: At| Some((at, partitions.iter().map(|log| log.end_at(at).map(i128::from)).sum::<Option<_>>()?));
+        let mut samples = times.into_iter().filter(|at| *at < known.first_read()).filter_map(sum_at);
+        if let Some(mut inflow) = samples.next().map(Inflow::new) {
+            samples.chain(known.samples()).for_each(|sample| inflow.observe(sample));
+            self.inflow = Some(inflow);
+        }
+    }
+}
+
+impl Logs {
+    /// Takes the closer history of these topics.
+    pub(crate) fn take_over(&mut self, other: Self, topics: &std::collections::BTreeSet<Name>) {
+        self.topics.extend(other.topics.into_iter().filter(|(name, _)| topics.contains(name)));
+    }
+
+    /// Takes in the newest facts about these topics. Log starts expire after `keep`.
+    pub(crate) fn take<'a>(&mut self, facts: &Snapshot, topics: impl IntoIterator<Item = &'a Name>, keep: Duration) {
+        for name in topics {
+            let Some(topic) = facts.topics.get(name) else { continue };
+            let known = self.topics.entry(name.clone()).or_default();
+            if topic.id.is_some() && known.id != topic.id {
+                if known.id.is_some() {
+                    known.partitions.iter_mut().for_each(LogHistory::renewed);
+                }
+                known.id = topic.id;
+            }
+            known.partitions.resize_with(topic.partitions.len(), LogHistory::default);
+            let Some(offsets) = facts.offsets.get(name) else { continue };
+            let read = |column: &Option<Column>, number: usize| column.as_ref()?.get(i32::try_from(number).ok()?);
+            for (number, log) in known.partitions.iter_mut().enumerate() {
+                if let Some((end, at)) = read(&offsets.end, number) {
+                    if let Some((stable, at)) = read(&offsets.stable, number) {
+                        log.stable(at, stable, end);
+                    }
+                    log.end(at, end, KEEP_ENDS);
+                }
+                if let Some((start, at)) = read(&offsets.start, number) {
+                    log.start(at, start, keep);
+                }
+            }
+            known.follow_inflow((0..topic.partitions.len()).map(|number| read(&offsets.end, number)));
+        }
+    }
+
+    /// Adds ends of the past, by topic and partition.
+    pub(crate) fn apply_history(&mut self, ends: &PastEnds) {
+        for (topic, partitions) in ends {
+            let Some(known) = self.topics.get_mut(topic) else { continue };
+            for (number, ends) in partitions {
+                if let Some(log) = usize::try_from(*number).ok().and_then(|number| known.partitions.get_mut(number)) {
+                    log.recall(ends, KEEP_ENDS);
+                }
+            }
+            // All partitions were asked about the same times.
+            known.recall_inflow(partitions.values().take(1).flatten().map(|(at, _)| *at).collect());
+        }
+    }
+
+    /// Adds when the record at an offset was written, or at the latest, if that is before the history of its log.
+    pub(crate) fn date_record(&mut self, (topic, partition, offset): (&Name, i32, i64), written: At, is_exact: bool) {
+        let topic = self.topics.get_mut(topic);
+        let Some(log) = topic.and_then(|topic| topic.partitions.get_mut(usize::try_from(partition).ok()?)) else {
+            return;
+        };
+        if log.written(offset).is_some_and(|known| known.earliest.is_none() && written < known.latest) {
+            let ends = [(At(written.0.saturating_sub(1)), offset), (written, offset.saturating_add(1))];
+            log.recall(&ends[usize::from(!is_exact)..], KEEP_ENDS);
+        }
+    }
+
+    /// Drops a topic's ends before `at`.
+    pub(crate) fn forget_before(&mut self, topic: &Name, at: At) {
+        let logs = self.topics.get_mut(topic).into_iter().flat_map(|topic| &mut topic.partitions);
+        logs.for_each(|log| log.forget_before(at));
+    }
+
+    /// Forgets topics that are no longer read.
+    pub(crate) fn tidy(&mut self, facts: &Snapshot) {
+        if self.topics.len() > facts.topics.len() {
+            self.topics.retain(|name, _| facts.topics.contains_key(name));
+        }
+    }
+
+    pub(crate) fn inflow(&self, topic: &Name) -> Option<&Inflow> {
+        self.topics.get(topic)?.inflow.as_ref()
+    }
+
+    /// The history of one partition.
+    pub(crate) fn log(&self, topic: &Name, partition: i32) -> Option<&LogHistory> {
+        self.of(topic).get(usize::try_from(partition).ok()?)
+    }
+
+    /// The history of a topic's partitions, by partition number.
+    pub(crate) fn of(&self, topic: &Name) -> &[LogHistory] {
+        self.topics.get(topic).map_or(&[], |topic| &topic.partitions)
+    }
+}

@@ -1,0 +1,104 @@
+//! Where a group begins in a partition without a commit. No API reports `auto.offset.reset`, and a new group reads one
+//! partition first, so the others can be without a commit for an hour. Its first commits show the setting.
+
+use std::time::Duration;
+
+use super::PartitionPoll;
+use super::track::Reading;
+use crate::evidence::progress::ConsumerProgress;
+use crate::evidence::{PartitionLag, Reset};
+use crate::model::At;
+
+/// What plans assume for partitions without a commit, and on what grounds.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Start {
+    /// A flag, the configuration or the consumer's file says so.
+    Given(Reset),
+    /// The group was seen to read records that were there before it.
+    Oldest,
+    /// A member was seen to keep up while it left such records alone.
+    Newest,
+    #[default]
+    Unknown,
+}
+
+impl Start {
+    pub(crate) fn reset(self) -> Reset {
+        match self {
+            Self::Given(reset) => reset,
+            Self::Oldest => Reset::Earliest,
+            Self::Newest | Self::Unknown => Reset::Latest,
+        }
+    }
+
+    /// Adds other evidence. What a group has read outweighs what it has not read yet.
+    pub(super) fn and(self, other: Self) -> Self {
+        if self == Self::Oldest || other == Self::Unknown { self } else { other }
+    }
+
+    /// What the partitions of one member show. `created` is when the group began, if the coordinator log has that.
+    pub(super) fn shown_by(owned: &[Reading<'_>], progress: &ConsumerProgress, created: Option<At>) -> Self {
+        let is_before_group = |reading: &Reading<'_>| {
+            let written = created.and(reading.offset).and_then(|offset| reading.log.written(offset));
+            written.is_some_and(|written| Some(written.latest) <= created)
+        };
+        if owned.iter().any(|reading| reading.began_near_log_start || is_before_group(reading)) {
+            return Self::Oldest;
+        }
+        let has_old_records = |reading: &Reading<'_>| {
+            matches!(reading.lag, PartitionLag::NoCommit { held: Some(1..) })
+                && reading.track.anomalies.uncommitted_from > reading.poll.facts.start
+        };
+        let keeps_up = progress.throughput().is_some() && !progress.is_behind();
+        if keeps_up && owned.iter().any(has_old_records) { Self::Newest } else { Self::Unknown }
+    }
+
+    /// What `auto.offset.reset=by_duration` comes to (KIP-1106) for a group that has shown this start. A consumer counts
+    /// back from the moment when it gets the partition, which was at `assigned` or earlier. So the ages of records can
+    /// prove that it will read them all, but not that it has skipped any.
+    pub(crate) fn by_duration(self, duration: Duration, partitions: &[PartitionPoll<'_>], assigned: At) -> Self {
+        let is_covered = |partition: &PartitionPoll<'_>| {
+            let oldest = partition.log.zip(partition.facts.start).and_then(|(log, start)| log.written(start));
+            partition.facts.start == partition.facts.end.map(|(end, _)| end)
+                || partition.retention.is_some_and(|kept| kept <= duration)
+                || oldest.is_some_and(|oldest| oldest.earliest >= Some(assigned.minus(duration)))
+        };
+        if partitions.iter().filter(|partition| partition.commit.is_none()).all(is_covered) {
+            return Self::Given(Reset::Earliest);
+        }
+        // That it reads old records does not mean here that it began at the oldest.
+        if self == Self::Newest { self } else { Self::Unknown }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::evidence::{LogHistory, PartitionFacts};
+
+    #[test]
+    fn a_reset_by_duration_counts_from_the_assignment_and_never_hides_a_backlog() {
+        let (minute, mut log) = (|minute: i64| At(60_000 * minute), LogHistory::default());
+        for (at, end) in [(0, 0), (10, 100), (30, 100)] {
+            log.end(minute(at), end, Duration::from_secs(3600));
+        }
+        let partitions = [PartitionPoll {
+            topic: &"t".into(),
+            partition: 0,
+            facts: PartitionFacts { start: Some(0), end: Some((100, minute(30))), ..PartitionFacts::default() },
+            log: Some(&log),
+            commit: None,
+            owner: Some(0),
+            without_records: None,
+            is_compacted: false,
+            retention: None,
+        }];
+        let start = |(shown, assigned): (Start, i64)| {
+            shown.by_duration(Duration::from_secs(900), &partitions, minute(assigned))
+        };
+        assert_eq!(
+            [(Start::Unknown, 12), (Start::Oldest, 20), (Start::Unknown, 30), (Start::Newest, 30)].map(start),
+            [Start::Given(Reset::Earliest), Start::Unknown, Start::Unknown, Start::Newest]
+        );
+    }
+}

@@ -1,0 +1,282 @@
+//! From a [`Basis`] and a [`Question`] to a [`PlanView`].
+
+use std::collections::HashMap;
+
+use super::forecast::Forecast;
+use super::forecast::load::{DrainRange, Loads, MemberLoad};
+use super::forecast::pauses::Pauses;
+use super::forecast::solver::{Solved, Solver};
+use super::view::{Fit, MemberChange, PlanView, PlannedMember};
+use super::{Basis, Drawbacks, Held, PartialCure, PoolGrowth, Question, QuestionError, notes};
+use crate::assign::client::Client;
+use crate::assign::metrics::Metrics;
+use crate::assign::moves::{Moves, Owner};
+use crate::assign::{Assignment, Assignor, GroupInput};
+use crate::evidence::DrainView;
+use crate::evidence::{Drain, MemberForecast};
+use crate::model::Name;
+use crate::model::figures::plural;
+
+/// A plan, and the owner of each partition under it.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Answer {
+    pub plan: PlanView,
+    /// The owners by topic of the basis and partition number, as indexes into [`PlanView::members`].
+    owners: Vec<Vec<Option<u32>>>,
+    /// In the order of [`PlanView::members`].
+    pub(super) loads: Vec<Option<MemberLoad>>,
+    pub(crate) drawbacks: Drawbacks,
+    pub(crate) partial: Option<PartialCure>,
+    /// That part is worth the moves.
+    pub(super) gains_in_part: bool,
+}
+
+impl Answer {
+    /// How many partitions a topic of the basis has, including those that the question adds.
+    pub fn partitions(&self, topic: usize) -> usize {
+        self.owners.get(topic).map_or(0, Vec::len)
+    }
+
+    pub(crate) fn drain_range(&self) -> Option<DrainRange> {
+        self.loads.iter().copied().collect::<Loads>().drain_range(&self.plan)
+    }
+
+    /// The owner of a partition under the plan, as an index into [`PlanView::members`]. `topic` is an index into the
+    /// basis.
+    pub fn owner(&self, topic: usize, partition: i32) -> Option<usize> {
+        let owner = *self.owners.get(topic)?.get(usize::try_from(partition).ok()?)?;
+        owner.map(|owner| owner as usize)
+    }
+}
+
+/// Figures for the current assignment.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Answered {
+    pub metrics: Metrics,
+    pub drains: DrainView,
+    /// The forecast for each member of the basis.
+    pub members: Vec<MemberForecast>,
+}
+
+impl Basis {
+    /// The current assignment. It is empty during a rebalance, and if the group has no topics.
+    pub fn current(&self) -> Assignment {
+        Assignment::current(&self.input)
+    }
+
+    /// Figures for the current assignment.
+    pub fn now(&self) -> Answered {
+        let current = self.current();
+        let forecast = self.pace.forecast(&self.input, &current, 0);
+        let ahead = self.pace.outlook(&self.input, &current, 0);
+        Answered {
+            metrics: Metrics::of(&self.input, &current),
+            drains: DrainView::of(&forecast, None, ahead),
+            members: forecast.members,
+        }
+    }
+
+    /// The answer to a question.
+    ///
+    /// # Errors
+    /// If the question makes no sense for this group.
+    pub fn answer(&self, question: &Question) -> Result<Answer, QuestionError> {
+        self.answer_holding(question, None, self.client())
+    }
+
+    /// The same for a known client, with the plan that is held for the question if there is one.
+    pub(crate) fn answer_holding(
+        &self,
+        question: &Question,
+        held: Option<&Held>,
+        client: Client,
+    ) -> Result<Answer, QuestionError> {
+        let solver = Solver::new(self, held).for_client(client);
+        let result = solver.solve(question)?;
+        let (remarks, cost_assumption) = (solver.remarks(&result), solver.cost_assumption(&result));
+        let asked_loads = self.member_loads(solver.pace_for(&result), &result.asked, &result.assignment);
+        let drawbacks = Drawbacks::of(&solver, &result);
+        let cure = solver.cure(&result);
+        let gains_in_part = cure.partial.is_some()
+            && cure.gains_in_part(&solver.cure(&solver.unchanged()), solver.growing_now().len(), solver.within);
+        let Solved { asked, assignment, frontier, moves, forecast, pools, .. } = result;
+        let metrics = Metrics::of(&asked, &assignment);
+        let members = self.members(&asked, &metrics, &forecast, &moves);
+        let places: HashMap<&Name, usize> =
+            members.iter().enumerate().map(|(place, member)| (&member.id, place)).collect();
+        let place = |member: usize| places.get(&asked.members[member].id).copied();
+        let mut owners: Vec<Vec<Option<u32>>> =
+            asked.topics.iter().map(|topic| vec![None; topic.count() as usize]).collect();
+        for (member, held) in assignment.members.iter().enumerate() {
+            let owner = place(member).map(|place| place as u32);
+            for tp in held {
+                owners[tp.topic as usize][tp.partition as usize] = owner;
+            }
+        }
+        let mut loads = vec![None; members.len()];
+        for (member, load) in asked_loads.into_iter().enumerate() {
+            if let Some(place) = place(member) {
+                loads[place] = Some(load);
+            }
+        }
+        let rebalance = self.pace.rebalance.filter(|_| moves.count() > 0);
+        // The outlook counts records as if all cost the same.
+        let ahead =
+            if solver.costs.is_some() { [None; 2] } else { self.pace.outlook(&asked, &assignment, moves.count()) };
+        let mut drains = DrainView::of(&forecast, rebalance, ahead);
+        drains.last = drains.last.and_then(place);
+        let pauses = self.pauses(question.assignor, moves.count());
+        let doubt = self.approximation(question.assignor, solver.model()).map(|why| format!("approximate: {why}"));
+        let mut notes: Vec<String> = doubt.iter().cloned().chain(remarks).collect();
+        notes.extend(notes::of_assignor(question.assignor, &asked, &metrics, self.protocol));
+        notes.extend(pauses.map(Pauses::words));
+        notes.extend(self.unknown_assignor().map(|own| {
+            format!(
+                "the group's assignor {own} is unknown to lagtop; this is the plan if it used {}",
+                question.assignor
+            )
+        }));
+        let plan = PlanView {
+            approximate: doubt.is_some(),
+            assignor: question.assignor,
+            question: question.clone(),
+            if_used: self.unknown_assignor().is_some(),
+            notes,
+            pauses,
+            fit: self.fit_for(question.assignor, client),
+            hash_order: question.assignor.depends_on_hash_order(),
+            moves: moves.count(),
+            forced: moves.forced.len(),
+            assumptions: self.assumptions_of(question, &drains, &pools).into_iter().chain(cost_assumption).collect(),
+            members,
+            metrics,
+            drains,
+            frontier,
+        };
+        Ok(Answer { plan, owners, loads, drawbacks, partial: cure.partial, gains_in_part })
+    }
+
+    /// Whether the group could use an assignor.
+    pub fn fit(&self, assignor: Assignor) -> Fit {
+        self.fit_for(assignor, self.client())
+    }
+
+    fn fit_for(&self, assignor: Assignor, client: Client) -> Fit {
+        match self.protocol {
+            Some(protocol) if !assignor.protocols().contains(&protocol) => Fit::NotThisProtocol,
+            None => Fit::NotThisProtocol,
+            Some(_) if assignor == Assignor::Simple => Fit::BuiltIn,
+            Some(_) if assignor.is_built_in() && client.setting(assignor).is_some() => Fit::BuiltIn,
+            Some(_) => Fit::OwnClass,
+        }
+    }
+
+    /// All members of the basis, followed by new ones.
+    fn members(&self, asked: &GroupInput, metrics: &Metrics, forecast: &Forecast, moves: &Moves) -> Vec<PlannedMember> {
+        let all = asked.members.iter().zip(&metrics.loads).zip(&forecast.members);
+        let planned = all.map(|((member, load), drain)| PlannedMember {
+            id: member.id.clone(),
+            presence: MemberChange::New,
+            partitions: load.partitions as usize,
+            lag: load.lag,
+            drain: *drain,
+            ..PlannedMember::default()
+        });
+        let (mut planned, mut departed): (Vec<_>, _) = (planned.collect(), vec![0; asked.departed.len()]);
+        let handovers = moves.voluntary.iter().chain(&moves.forced).map(|it| (it.partition, Some(it.from), it.to));
+        for (partition, from, to) in handovers.chain(moves.taken.iter().map(|(partition, to)| (*partition, None, *to)))
+        {
+            let has_backlog = self.pace.backlog(partition) > 0;
+            planned[to as usize].gained += 1;
+            planned[to as usize].moves_backlog |= has_backlog;
+            match from {
+                Some(Owner::Member(from)) => {
+                    planned[from as usize].lost += 1;
+                    planned[from as usize].moves_backlog |= has_backlog;
+                }
+                Some(Owner::Former(from)) => departed[from as usize] += 1,
+                None => {}
+            }
+        }
+        let mut known: HashMap<&Name, PlannedMember> = asked.members.iter().map(|it| &it.id).zip(planned).collect();
+        let lost_by =
+            |id: &Name| asked.departed.iter().position(|gone| gone.id == *id).map_or(0, |gone| departed[gone]);
+        let mut members: Vec<PlannedMember> = Vec::with_capacity(known.len());
+        for member in &self.input.members {
+            members.push(match known.remove(&member.id) {
+                Some(planned) => PlannedMember { presence: MemberChange::Stays, ..planned },
+                None => PlannedMember {
+                    id: member.id.clone(),
+                    presence: MemberChange::Leaves,
+                    lost: lost_by(&member.id),
+                    ..PlannedMember::default()
+                },
+            });
+        }
+        members.extend(asked.members.iter().filter_map(|member| known.remove(&member.id)));
+        members
+    }
+
+    fn assumptions_of(&self, question: &Question, drains: &DrainView, pools: &[PoolGrowth]) -> Vec<String> {
+        let reset = Some(self.reset.words().to_owned()).filter(|_| !self.uncommitted.is_empty());
+        let mut assumptions: Vec<String> = reset.into_iter().chain(self.assumptions.iter().cloned()).collect();
+        if drains.group.assumed {
+            let DrainView { measured, of, .. } = drains;
+            assumptions.push(format!("unmeasured members count as the median ({measured} of {of} measured)"));
+        }
+        if question.members > 0 {
+            let topics = pools.iter().map(PoolGrowth::label).reduce(|all, next| format!("{all}, or to {next}"));
+            let topics = topics.as_deref().unwrap_or("the same topics as most members");
+            assumptions.push(format!("new members subscribe to {topics}"));
+        }
+        if !question.partitions.is_empty() {
+            assumptions.push("new partitions are empty and receive nothing".to_owned());
+        }
+        assumptions
+    }
+}
+
+impl Solver<'_> {
+    /// What a reader would not expect of a plan by rates.
+    fn remarks(&self, solved: &Solved<'_>) -> Vec<String> {
+        let mut remarks = Vec::new();
+        if !self.limits.is_empty() {
+            let partitions = plural(self.limits.len(), "partition");
+            remarks.push(format!("no member would read {partitions} faster than now: each has a limit of its own"));
+        }
+        if !solved.is_by_rate {
+            return remarks;
+        }
+        if self.cure(solved).curable == Drain::Never || (solved.drain() == Drain::Never && solved.moves.count() == 0) {
+            remarks.push("no assignment found that drains the lag; it grows most slowly under this one".to_owned());
+        } else if !self.has_headroom(solved) {
+            remarks.push("a member has less than 5 % of its capacity to spare".to_owned());
+        }
+        let counts = || solved.assignment.members.iter().map(Vec::len);
+        let (least, most) = (counts().min().unwrap_or(0), counts().max().unwrap_or(0));
+        if most > least + 1 && solved.moves.count() > 0 {
+            remarks.push(format!("partition counts are uneven on purpose: {least} to {most}"));
+        }
+        remarks
+    }
+
+    /// What the drain time of a plan for several topics assumes about their records.
+    fn cost_assumption(&self, solved: &Solved<'_>) -> Option<String> {
+        let topics = &self.basis.input.topics;
+        let read = (0..topics.len()).filter(|topic| self.pace.written.get(*topic).is_some_and(|it| !it.is_empty()));
+        if read.clone().count() < 2 || solved.moves.count() == 0 || !self.basis.is_planned_by_rate() {
+            return None;
+        }
+        let Some(costs) = &self.costs else {
+            let spread = if solved.is_by_rate { ", but each topic stays spread" } else { "" };
+            return Some(format!("records of all topics cost the same{spread}"));
+        };
+        let by_cost = |a: &usize, b: &usize| costs[*a].total_cmp(&costs[*b]);
+        let (cheap, dear) = read.clone().min_by(by_cost).zip(read.max_by(by_cost))?;
+        let (ratio, cheap, dear) = (costs[dear] / costs[cheap], &topics[cheap].name, &topics[dear].name);
+        Some(format!(
+            "a record of {dear} costs {ratio:.1} times as much as one of {cheap}, going by the members' throughput; \
+             members that keep up have room"
+        ))
+    }
+}

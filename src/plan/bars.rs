@@ -1,0 +1,204 @@
+//! An assignment as a picture: each member is a bar, and its partitions are the segments. The screen and the report both
+//! draw these.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+use super::{Loads, basis};
+use crate::evidence::{PartitionLag, Reset};
+use crate::model::Name;
+use crate::view::{GroupView, PartitionView};
+
+/// A longer bar is cut at this load, so that the members below 100 % still have a third of the width.
+const MAX_DRAWN_LOAD: f64 = 3.0;
+
+/// What the length of a bar means.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Measure {
+    Load,
+    Lag,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Side {
+    Current,
+    Planned,
+}
+
+/// A partition in a bar.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(crate) struct Segment<'a> {
+    /// Empty if the group has one topic.
+    pub topic_letter: &'a str,
+    pub partition: i32,
+    /// Its part of the bar, from 0 to 1.
+    pub share: f64,
+    pub moves: bool,
+}
+
+/// The bars of a group. Both sides have one measure and one scale.
+#[derive(Clone, Copy)]
+pub(crate) struct Bars<'a> {
+    pub group: &'a GroupView,
+    /// Whether the plan is drawn beside the current assignment.
+    pub has_plan: bool,
+}
+
+/// The letter that stands for a topic before the numbers of its partitions.
+#[derive(Debug, Clone)]
+pub(crate) struct TopicLetter {
+    pub topic: Name,
+    pub letter: String,
+    backlog: u128,
+}
+
+impl Measure {
+    pub(crate) fn title(self) -> &'static str {
+        match self {
+            Self::Load => "Load",
+            Self::Lag => "Lag",
+        }
+    }
+}
+
+impl Segment<'_> {
+    /// Such as `3`, or `p3*` for a partition of payments that moves.
+    pub(crate) fn label(&self) -> String {
+        format!("{}{}{}", self.topic_letter, self.partition, if self.moves { "*" } else { "" })
+    }
+}
+
+impl<'a> Bars<'a> {
+    pub(crate) fn loads(self, side: Side) -> Option<&'a Loads> {
+        match side {
+            Side::Current => Some(self.group.loads()),
+            Side::Planned if self.has_plan => self.group.planned_loads(),
+            Side::Planned => None,
+        }
+    }
+
+    /// On either side. It is 0 if no load is known.
+    pub(crate) fn highest_load(self) -> f64 {
+        let highest = [Side::Current, Side::Planned].into_iter().filter_map(|side| self.loads(side)?.highest());
+        highest.map(|(_, load)| load.ratio).fold(0.0, f64::max)
+    }
+
+    /// A member that receives more than it reads never catches up, whatever its lag. Otherwise the lag decides who is last.
+    pub(crate) fn measure(self) -> Measure {
+        if self.highest_load() > 1.0 { Measure::Load } else { Measure::Lag }
+    }
+
+    /// The value that fills the whole width.
+    pub(crate) fn scale(self) -> f64 {
+        if self.measure() == Measure::Load {
+            return self.highest_load().min(MAX_DRAWN_LOAD);
+        }
+        let planned = if self.has_plan { self.group.plan().map(|plan| &plan.metrics) } else { None };
+        self.group.metrics.iter().chain(planned).map(|metrics| metrics.largest_lag).fold(1, u128::max) as f64
+    }
+
+    /// The load or the lag of a member.
+    pub(crate) fn value(self, member: usize, side: Side) -> f64 {
+        let group = self.group;
+        let value = match (self.measure(), side) {
+            (Measure::Load, _) => self.loads(side).and_then(|loads| loads.of(member)).map(|load| load.ratio),
+            (Measure::Lag, Side::Current) => {
+                group.metrics.as_ref().and_then(|metrics| metrics.loads.get(member)).map(|load| load.lag as f64)
+            }
+            (Measure::Lag, Side::Planned) => {
+                group.plan().and_then(|plan| plan.members.get(member)).map(|planned| planned.lag as f64)
+            }
+        };
+        value.unwrap_or(0.0)
+    }
+
+    /// A member's partitions, by topic and number.
+    pub(crate) fn segments(self, member: usize, side: Side) -> Vec<Segment<'a>> {
+        let group = self.group;
+        let indexes = match side {
+            Side::Current => {
+                group.members.get(member).and_then(|member| member.partitions.as_deref()).unwrap_or_default()
+            }
+            Side::Planned => group.planned_partitions(member),
+        };
+        let measure = self.measure();
+        let weight = |partition: &PartitionView| match measure {
+            Measure::Load => partition.rates.written.map_or(0.0, |rate| rate.per_second.max(0.0)),
+            Measure::Lag => assumed_lag(group, partition) as f64,
+        };
+        let partitions = indexes.iter().filter_map(|index| Some((*index, group.partitions.get(*index)?)));
+        let total: f64 = partitions.clone().map(|(_, partition)| weight(partition)).sum();
+        let letters = group.topic_letters();
+        let segment = |(index, partition): (usize, &PartitionView)| Segment {
+            topic_letter: letters
+                .binary_search_by(|letter| letter.topic.cmp(&partition.topic))
+                .map_or("", |topic| &letters[topic].letter),
+            partition: partition.partition,
+            share: if total > 0.0 { weight(partition) / total } else { 0.0 },
+            moves: self.has_plan && group.planned_owner(index) != partition.owner,
+        };
+        partitions.map(segment).collect()
+    }
+
+    /// The topics with their letters. Those with a backlog come first, since a narrow legend names only some.
+    pub(crate) fn legend(self) -> Vec<&'a TopicLetter> {
+        let mut topics: Vec<&TopicLetter> = self.group.topic_letters().iter().collect();
+        topics.sort_by_key(|topic| Reverse(topic.backlog));
+        topics
+    }
+}
+
+/// The lag that plans count for a partition.
+fn assumed_lag(group: &GroupView, partition: &PartitionView) -> u64 {
+    match partition.lag {
+        PartitionLag::NoCommit { held } if group.lazy_plan.start.reset() == Reset::Earliest => held.unwrap_or(0),
+        lag => basis::counted(&lag),
+    }
+}
+
+/// The initials of the topics if they all differ, and otherwise a, b, c and so on.
+pub(super) fn topic_letters(partitions: &[PartitionView]) -> Box<[TopicLetter]> {
+    let topics: Vec<&[PartitionView]> = partitions.chunk_by(|a, b| a.topic == b.topic).collect();
+    let initial = |rows: &[PartitionView]| rows[0].topic.raw().chars().next().filter(char::is_ascii_alphabetic);
+    let initials: BTreeSet<char> = topics.iter().filter_map(|rows| initial(rows)).collect();
+    let letter = |(index, rows): (usize, &&[PartitionView])| TopicLetter {
+        topic: rows[0].topic.clone(),
+        letter: match initial(rows) {
+            _ if topics.len() == 1 => String::new(),
+            Some(initial) if initials.len() == topics.len() => initial.to_string(),
+            _ => alphabetic(index),
+        },
+        backlog: rows
+            .iter()
+            .filter(|row| !row.rates.in_flight)
+            .filter_map(|row| row.lag.records())
+            .map(u128::from)
+            .sum(),
+    };
+    topics.iter().enumerate().map(letter).collect()
+}
+
+/// Counts as spreadsheets do: a to z, and then aa.
+fn alphabetic(index: usize) -> String {
+    let mut letters = if index < 26 { String::new() } else { alphabetic(index / 26 - 1) };
+    letters.push(char::from(b'a' + (index % 26) as u8));
+    letters
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_topic_has_a_letter_of_its_own() {
+        let letters = |topics: &[&str]| -> Vec<String> {
+            let row = |topic: &&str| PartitionView { topic: Name::new(*topic), ..PartitionView::default() };
+            topic_letters(&topics.iter().map(row).collect::<Vec<_>>()).into_iter().map(|topic| topic.letter).collect()
+        };
+        assert_eq!(letters(&["orders", "orders"]), [""]);
+        assert_eq!(letters(&["orders", "refunds"]), ["o", "r"]);
+        assert_eq!(letters(&["prod.orders", "prod.refunds"]), ["a", "b"]);
+        assert_eq!(letters(&["\x1b", "7"]), ["a", "b"]);
+        assert_eq!([25, 26, 27, 702].map(alphabetic), ["z", "aa", "ab", "aaa"]);
+    }
+}

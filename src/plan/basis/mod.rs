@@ -1,0 +1,217 @@
+//! From a group's facts to a [`Basis`], with the assumptions that this needs.
+
+pub(crate) mod consumers;
+mod costs;
+pub(super) mod holding;
+pub(crate) mod partition_limits;
+
+use std::cell::LazyCell;
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use super::Basis;
+use super::forecast::Pace;
+use crate::assign::{GroupInput, MemberInput, Protocol, TopicInput, TopicPartition};
+use crate::evidence::{PartitionLag, Reset};
+use crate::model::{Cluster, Description, FlatGroup, FlatMember, GroupKind, Name, Snapshot, Topic, TopicSet};
+use crate::view::PartitionView;
+
+/// The input of a [`Basis`].
+pub struct Facts<'a> {
+    pub kind: &'a GroupKind,
+    pub description: &'a Description,
+    pub snapshot: &'a Snapshot,
+    /// Sorted by topic and number.
+    pub partitions: &'a [PartitionView],
+    pub reset: Reset,
+    /// Some member's assignment differs from its target.
+    pub reconciling: bool,
+    /// How many records per second each member can process, by member id.
+    pub capacity: &'a BTreeMap<Name, f64>,
+    /// How long rebalances of this group take.
+    pub rebalance: Option<Duration>,
+}
+
+impl Basis {
+    /// The group as an assignor sees it, and how fast its members are.
+    pub fn of(facts: &Facts<'_>) -> Self {
+        Self::of_flat(&FlatGroup::new(facts.kind.clone(), facts.description.clone()), facts)
+    }
+
+    /// The same with the assignments of `group`. The description in `facts` needs none.
+    pub(crate) fn of_flat(group: &FlatGroup, facts: &Facts<'_>) -> Self {
+        let mut basis = Self {
+            protocol: match facts.kind {
+                GroupKind::Classic => Some(Protocol::Classic),
+                GroupKind::Consumer => Some(Protocol::Consumer),
+                GroupKind::Share => Some(Protocol::Share),
+                _ => None,
+            },
+            assignor: facts.description.assignor.clone(),
+            input: GroupInput::default(),
+            pace: Pace { capacity: facts.capacity.clone(), rebalance: facts.rebalance, ..Pace::default() },
+            uncommitted: Vec::new(),
+            reset: facts.reset,
+            assumptions: assumptions(facts),
+        };
+        let places = basis.take_topics(facts);
+        basis.take_consumed(facts, &places);
+        basis.take_members(group, &places);
+        basis.with_reset(facts.reset)
+    }
+
+    /// Adds the topics with their lags and rates. Returns the index of each.
+    fn take_topics<'a>(&mut self, facts: &Facts<'a>) -> BTreeMap<&'a Name, u32> {
+        let mut places: BTreeMap<&Name, u32> = BTreeMap::new();
+        let with_racks = facts.description.members.iter().any(|member| member.rack.is_some());
+        let brokers = facts.snapshot.cluster.as_ref().filter(|_| with_racks);
+        let Self { input, pace, uncommitted, .. } = self;
+        // Views keep their basis, so spare capacity would add up.
+        let topics = facts.partitions.chunk_by(|a, b| a.topic == b.topic).count();
+        input.topics.reserve_exact(topics);
+        input.members.reserve_exact(facts.description.members.len());
+        pace.written.reserve_exact(topics);
+        pace.backlog.reserve_exact(topics);
+        for partition in facts.partitions {
+            let at = *places.entry(&partition.topic).or_insert_with(|| {
+                let topic = topic_input(&partition.topic, facts.snapshot.topics.get(&partition.topic), brokers, input);
+                pace.written.push(vec![None; topic.lags.len()]);
+                pace.backlog.push(vec![0; topic.lags.len()]);
+                input.topics.push(topic);
+                input.topics.len() as u32 - 1
+            }) as usize;
+            let Ok(number) = usize::try_from(partition.partition) else { continue };
+            let Some(lag) = input.topics[at].lags.get_mut(number) else { continue };
+            *lag = counted(&partition.lag);
+            if let PartitionLag::NoCommit { held } = partition.lag {
+                let tp = TopicPartition { topic: at as u32, partition: number as u32 };
+                uncommitted.push((tp, held.unwrap_or(0)));
+            }
+            pace.written[at][number] = partition.rates.written.map(|rate| rounded(rate.per_second));
+            pace.backlog[at][number] =
+                if partition.rates.in_flight { 0 } else { lag.saturating_sub(partition.rates.uncommitted) };
+        }
+        // A subscribed topic without partitions does not exist, or lagtop may not see it.
+        for topic in facts.description.subscriptions().flatten() {
+            if !places.contains_key(topic) {
+                input.topics.push(TopicInput { name: topic.clone(), ..TopicInput::default() });
+                pace.written.push(Vec::new());
+                pace.backlog.push(Vec::new());
+                places.insert(topic, input.topics.len() as u32 - 1);
+            }
+        }
+        places
+    }
+
+    /// Adds what [`Self::topic_costs`] needs.
+    fn take_consumed(&mut self, facts: &Facts<'_>, places: &BTreeMap<&Name, u32>) {
+        if places.len() < 2 || facts.capacity.is_empty() {
+            return;
+        }
+        self.pace.consumed = self.pace.written.iter().map(|rates| vec![None; rates.len()]).collect();
+        for partition in facts.partitions {
+            let rates = &mut self.pace.consumed[places[&partition.topic] as usize];
+            if let Some(rate) = usize::try_from(partition.partition).ok().and_then(|number| rates.get_mut(number)) {
+                *rate = partition.rates.consumed.map(|rate| rounded(rate.per_second));
+            }
+        }
+    }
+
+    fn take_members(&mut self, group: &FlatGroup, places: &BTreeMap<&Name, u32>) {
+        let owned_by_any = LazyCell::new(|| {
+            let held = group.members().flat_map(FlatMember::assigned);
+            let held = held.filter(|(_, numbers)| !numbers.is_empty()).map(|(topic, _)| topic);
+            let owned = held.chain(group.outline.subscriptions().flatten());
+            let mut owned: Vec<u32> = owned.filter_map(|topic| places.get(topic).copied()).collect();
+            owned.sort_unstable();
+            owned.dedup();
+            owned
+        });
+        // The last subscription with the places of its topics. Mostly the next member has the same.
+        let mut last: Option<(&TopicSet, Vec<u32>)> = None;
+        for flat in group.members() {
+            let member = flat.outline;
+            let topics = match (&member.subscription, &last) {
+                (Some(topics), Some((known, places))) if topics.is_shared_with(known) => places.clone(),
+                (Some(topics), _) => {
+                    let found: Vec<u32> = topics.iter().filter_map(|topic| places.get(topic).copied()).collect();
+                    last = Some((topics, found.clone()));
+                    found
+                }
+                (None, _) => (*owned_by_any).clone(),
+            };
+            let held = flat.assigned().filter_map(|(topic, numbers)| Some((*places.get(topic)?, numbers)));
+            let owned = held.flat_map(|(topic, numbers)| {
+                let numbers = numbers.iter().filter_map(|number| u32::try_from(*number).ok());
+                numbers.map(move |partition| TopicPartition { topic, partition })
+            });
+            let owned = owned.collect();
+            let rack = member.rack.as_ref().map(|rack| self.input.rack(rack.raw()));
+            self.input.members.push(MemberInput {
+                id: member.id.clone(),
+                instance_id: member.instance_id.clone(),
+                rack,
+                topics,
+                owned,
+                generation: member.joined_from,
+                user_data_generation: None,
+            });
+        }
+    }
+}
+
+fn assumptions(facts: &Facts<'_>) -> Vec<String> {
+    let mut assumptions = Vec::new();
+    let guessed = |partition: &&PartitionView| {
+        !matches!(partition.lag, PartitionLag::NoCommit { .. } | PartitionLag::TopicGone | PartitionLag::PartitionGone)
+            && !matches!(partition.lag, PartitionLag::Stale { .. })
+            && partition.lag.readable().is_none()
+    };
+    let stale = facts.partitions.iter().filter(|partition| matches!(partition.lag, PartitionLag::Stale { .. })).count();
+    if stale > 0 {
+        assumptions.push(format!("{stale} partitions count their last known lag"));
+    }
+    let unknown = facts.partitions.iter().filter(guessed).count();
+    if unknown > 0 {
+        assumptions.push(format!("{unknown} partitions with unknown lag count 0"));
+    }
+    if facts.reconciling {
+        assumptions.push("members are reconciling; the plan uses their current partitions".to_owned());
+    }
+    if facts.description.members.iter().any(|member| member.subscription.is_none()) {
+        assumptions.push("subscriptions unknown; assumes all members subscribe to all owned topics".into());
+    }
+    assumptions
+}
+
+/// The topic as an assignor sees it. `cluster` is only given if racks matter.
+fn topic_input(name: &Name, topic: Option<&Topic>, cluster: Option<&Cluster>, input: &mut GroupInput) -> TopicInput {
+    let partitions = topic.map(|topic| topic.partitions.len() as u32).filter(|count| *count > 0);
+    let racks = cluster.zip(topic).map(|(cluster, topic)| {
+        let rack = |broker: &i32| cluster.brokers.get(broker)?.rack.clone();
+        let of_partition = |replicas: &[i32], input: &mut GroupInput| {
+            replicas.iter().filter_map(rack).map(|rack| input.rack(rack.raw())).collect::<Vec<u32>>()
+        };
+        topic.partitions.iter().map(|partition| of_partition(&partition.replicas, input)).collect::<Vec<_>>()
+    });
+    TopicInput {
+        name: name.clone(),
+        id: topic.and_then(|topic| topic.id),
+        partitions,
+        racks: racks.filter(|racks| racks.iter().any(|racks| !racks.is_empty())).unwrap_or_default(),
+        lags: vec![0; partitions.unwrap_or(0) as usize],
+    }
+}
+
+/// The weight of a partition in a plan, in records. One without a commit follows later.
+pub(super) fn counted(lag: &PartitionLag) -> u64 {
+    match lag {
+        PartitionLag::Stale { last, .. } => *last,
+        lag => lag.readable().unwrap_or(0),
+    }
+}
+
+/// The rate, rounded to thousandths so that a saved plan has the same figure as the screen.
+pub fn rounded(per_second: f64) -> f64 {
+    (per_second * 1000.0).round() / 1000.0
+}

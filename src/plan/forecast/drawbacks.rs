@@ -1,0 +1,63 @@
+//! What a plan costs once the backlog is gone.
+
+use super::solver::{Solved, Solver};
+use crate::assign::TopicPartition;
+use crate::assign::moves::{Move, Owner};
+use crate::model::Name;
+use crate::model::figures::plural;
+
+#[derive(Debug, Clone, Default, PartialEq)]
+pub(crate) struct Drawbacks {
+    /// The id and the load of the member that even traffic would overload most.
+    overloaded: Option<(Name, f64)>,
+    out_of_rack: usize,
+}
+
+impl Drawbacks {
+    pub(in crate::plan) fn of(solver: &Solver<'_>, plan: &Solved<'_>) -> Self {
+        Self { overloaded: overloaded_by_even_traffic(solver, plan), out_of_rack: out_of_rack(plan) }
+    }
+
+    /// In lower case. `name_of` takes a member id.
+    pub(crate) fn sentences(&self, name_of: &dyn Fn(&Name) -> Name) -> Vec<String> {
+        let overload = self.overloaded.as_ref().map(|(id, load)| {
+            format!("if the traffic evens out, the plan puts {} at {:.0}%", name_of(id), 100.0 * load)
+        });
+        let racks = (self.out_of_rack > 0)
+            .then(|| format!("the plan moves {} out of the reader's rack", plural(self.out_of_rack, "partition")));
+        overload.into_iter().chain(racks).collect()
+    }
+}
+
+/// How many partitions are read from a replica in their reader's rack now (KIP-392), and would not be.
+pub(in crate::plan) fn out_of_rack(plan: &Solved<'_>) -> usize {
+    let group = &*plan.asked;
+    let is_local = |member: u32, tp: TopicPartition| {
+        let racks = group.topics[tp.topic as usize].racks.get(tp.partition as usize)?;
+        Some(racks.contains(&group.members[member as usize].rack?))
+    };
+    let leaves_rack = |moved: &&Move| match moved.from {
+        Owner::Member(from) => {
+            [from, moved.to].map(|member| is_local(member, moved.partition)) == [Some(true), Some(false)]
+        }
+        Owner::Former(_) => false,
+    };
+    plan.moves.voluntary.iter().filter(leaves_rack).count()
+}
+
+fn overloaded_by_even_traffic(solver: &Solver<'_>, plan: &Solved<'_>) -> Option<(Name, f64)> {
+    // Only a plan by rates gives up even partition counts.
+    if !plan.is_by_rate || plan.moves.count() == 0 {
+        return None;
+    }
+    let topics = solver.pace.written.iter().zip(&plan.asked.topics);
+    let means: Vec<f64> =
+        topics.map(|(rates, topic)| rates.iter().flatten().sum::<f64>() / f64::from(topic.count().max(1))).collect();
+    let members = plan.asked.members.iter().zip(&plan.assignment.members).zip(solver.pace.capacities(&plan.asked));
+    let loads = members.filter_map(|((member, assigned), capacity)| {
+        let input: f64 = assigned.iter().filter_map(|tp| means.get(tp.topic as usize)).sum();
+        Some((&member.id, input / capacity.filter(|capacity| *capacity > 0.0)?))
+    });
+    let (id, load) = loads.max_by(|a, b| a.1.total_cmp(&b.1))?;
+    (load >= 1.0).then(|| (id.clone(), load))
+}

@@ -1,0 +1,98 @@
+//! The load of a member: its input divided by its capacity. Above 1, its lag grows. This is what a plan balances.
+
+use std::fmt;
+use std::time::Duration;
+
+use super::Pace;
+use crate::assign::{Assignment, GroupInput, TopicPartition};
+use crate::evidence::Drain;
+use crate::plan::Basis;
+use crate::plan::view::{PlanView, PlannedMember};
+
+/// How far a member's real capacity may be from the one that a plan counts on, as factors.
+const MEASURED_CAPACITY: (f64, f64) = (0.96, 1.04);
+/// Capacities are measured in the members that fell behind, and those tend to be the slow ones.
+const ASSUMED_CAPACITY: (f64, f64) = (0.95, 1.2);
+
+/// The shortest and the longest likely drain time. The longest is [`Duration::MAX`] if the lag may never drain.
+pub(crate) type DrainRange = (Duration, Duration);
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(crate) struct MemberLoad {
+    pub ratio: f64,
+    /// The capacity is that of other members.
+    pub is_assumed: bool,
+}
+
+/// The loads of a group's members, by their index. Empty if the rates are not known.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Loads {
+    members: Vec<Option<MemberLoad>>,
+    highest: Option<(usize, MemberLoad)>,
+}
+
+impl Loads {
+    pub(crate) fn of(&self, member: usize) -> Option<MemberLoad> {
+        *self.members.get(member)?
+    }
+
+    /// The index of the most loaded member, and its load.
+    pub(crate) fn highest(&self) -> Option<(usize, MemberLoad)> {
+        self.highest
+    }
+
+    /// The likely drain times of a plan whose members have these loads. A member drains with what is left of its capacity,
+    /// so at a load of 90 %, a capacity that is 5 % higher cuts its time by a third.
+    pub(crate) fn drain_range(&self, plan: &PlanView) -> Option<DrainRange> {
+        let Drain::In(_) = plan.drains.group.drain else { return None };
+        let pause = plan.drains.rebalance.unwrap_or_default();
+        let of_member = |(member, load): (&PlannedMember, &Option<MemberLoad>)| {
+            let (Drain::In(time), Some(load)) = (member.drain.drain, load) else { return None };
+            let (slower, faster) = if load.is_assumed { ASSUMED_CAPACITY } else { MEASURED_CAPACITY };
+            let at = |capacity: f64| {
+                let seconds = time.as_secs_f64() * (1.0 - load.ratio) / (capacity - load.ratio);
+                Duration::try_from_secs_f64(seconds).map_or(Duration::MAX, |time| time.saturating_add(pause))
+            };
+            Some((at(faster), at(slower)))
+        };
+        plan.members.iter().zip(&self.members).filter_map(of_member).reduce(|a, b| (a.0.max(b.0), a.1.max(b.1)))
+    }
+}
+
+impl FromIterator<Option<MemberLoad>> for Loads {
+    fn from_iter<I: IntoIterator<Item = Option<MemberLoad>>>(loads: I) -> Self {
+        let members: Vec<_> = loads.into_iter().collect();
+        let known = members.iter().enumerate().filter_map(|(member, load)| Some((member, (*load)?)));
+        Self { highest: known.max_by(|(_, a), (_, b)| a.ratio.total_cmp(&b.ratio)), members }
+    }
+}
+
+impl Basis {
+    /// Those of the current assignment.
+    pub(in crate::plan) fn loads(&self) -> Loads {
+        self.member_loads(&self.pace, &self.input, &self.current()).into_iter().map(Some).collect()
+    }
+
+    /// Empty unless all inputs and some capacity are known, and the consumers make progress.
+    pub(in crate::plan) fn member_loads(
+        &self,
+        pace: &Pace,
+        group: &GroupInput,
+        assignment: &Assignment,
+    ) -> Vec<MemberLoad> {
+        let load = |((member, held), capacity): ((&crate::assign::MemberInput, &Vec<TopicPartition>), Option<f64>)| {
+            let input: f64 = held.iter().filter_map(|tp| pace.written(*tp)).sum();
+            let ratio = (input / capacity.filter(|capacity| *capacity > 0.0)?).max(0.0);
+            Some(MemberLoad { ratio, is_assumed: !pace.capacity.contains_key(&member.id) })
+        };
+        let loads = group.members.iter().zip(&assignment.members).zip(pace.capacities(group)).map(load);
+        let is_known = pace.none.is_none() && self.knows_input();
+        is_known.then(|| loads.collect::<Option<_>>()).flatten().unwrap_or_default()
+    }
+}
+
+impl fmt::Display for MemberLoad {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}{:.0}%", if self.is_assumed { "~" } else { "" }, 100.0 * self.ratio.abs())
+    }
+}

@@ -1,0 +1,149 @@
+//! Whether an assignment stays balanced: the largest lag of a member some time ahead, and how uneven the lags are then.
+//! KAFKA-5337 wants the assignment with "the best chance of remaining balanced".
+
+use std::time::Duration;
+
+use super::Pace;
+use crate::assign::{Assignment, GroupInput, TopicPartition};
+use crate::evidence::Outlook;
+
+/// How far ahead lagtop looks.
+pub const AHEAD: [Duration; 2] = [Duration::from_secs(600), Duration::from_secs(3600)];
+
+/// What decides the lag of a member.
+struct Load {
+    backlog: f64,
+    /// Records per second that arrive, and that it can read.
+    written: f64,
+    capacity: f64,
+}
+
+impl Pace {
+    /// The lags under the assignment `plan` at the times [`AHEAD`]. `None` if they depend on a rate that is not known, or
+    /// if there is a reason not to foretell anything.
+    pub fn outlook(&self, group: &GroupInput, plan: &Assignment, moves: usize) -> [Option<Outlook>; 2] {
+        let nothing = || self.backlog.iter().flatten().all(|backlog| *backlog == 0);
+        match self.none {
+            Some(_) => [None; 2],
+            // Members without a backlog keep up. Most groups of a cluster are like this.
+            None if moves == 0 && nothing() => [Some(Outlook::default()); 2],
+            None => self.loads(group, plan).map_or([None; 2], |(loads, assumed)| {
+                let pause = if moves > 0 { self.rebalance.unwrap_or_default() } else { Duration::ZERO };
+                AHEAD.map(|ahead| Some(Outlook::of(&loads, assumed, ahead, pause)))
+            }),
+        }
+    }
+
+    /// The members that may have a lag later, with an empty load for each of the others, and whether a capacity is
+    /// assumed.
+    fn loads(&self, group: &GroupInput, plan: &Assignment) -> Option<(Vec<Load>, bool)> {
+        let typical = self.typical();
+        let (mut loads, mut assumed) = (Vec::with_capacity(plan.members.len()), false);
+        for (member, held) in group.members.iter().zip(&plan.members) {
+            let (backlog, written) = (self.behind(held), self.arriving(held)?);
+            let keeps_up = self.keeps_up_with(&member.owned)?;
+            if backlog <= 0.0 && written <= keeps_up * 1.001 {
+                loads.push(Load { backlog: 0.0, written: 0.0, capacity: 0.0 });
+                continue;
+            }
+            let own = self.capacity.get(&member.id).copied();
+            assumed |= own.is_none();
+            loads.push(Load { backlog, written, capacity: own.or(typical)?.max(keeps_up) });
+        }
+        Some((loads, assumed))
+    }
+
+    fn behind(&self, held: &[TopicPartition]) -> f64 {
+        held.iter().map(|tp| self.backlog(*tp) as f64).sum()
+    }
+
+    fn arriving(&self, held: &[TopicPartition]) -> Option<f64> {
+        held.iter().map(|tp| self.written(*tp)).sum()
+    }
+}
+
+impl Outlook {
+    /// The lags after a time that begins with a pause.
+    fn of(loads: &[Load], assumed: bool, ahead: Duration, pause: Duration) -> Self {
+        let (time, reading) = (ahead.as_secs_f64(), ahead.saturating_sub(pause).as_secs_f64());
+        let lags = || loads.iter().map(|load| (load.backlog + load.written * time - load.capacity * reading).max(0.0));
+        let largest = lags().fold(0.0, f64::max);
+        let mean = lags().sum::<f64>() / loads.len().max(1) as f64;
+        Self { largest_lag: largest.round() as u128, over_mean: (mean >= 1.0).then(|| largest / mean), assumed }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::assign::{MemberInput, TopicInput};
+    use crate::evidence::NoDrain;
+
+    /// Members a and b on four partitions, each of which gets ten records a second.
+    fn scene(backlog: [u64; 4], capacity: &[(&str, f64)]) -> (GroupInput, Pace) {
+        let member = |id: &str, owned: &[u32]| MemberInput {
+            id: id.into(),
+            topics: vec![0],
+            owned: held(owned),
+            ..MemberInput::default()
+        };
+        let group = GroupInput {
+            members: vec![member("a", &[0]), member("b", &[1, 2, 3])],
+            topics: vec![TopicInput { partitions: Some(4), lags: backlog.to_vec(), ..TopicInput::default() }],
+            ..GroupInput::default()
+        };
+        let pace = Pace {
+            written: vec![vec![Some(10.0); 4]],
+            backlog: vec![backlog.to_vec()],
+            capacity: capacity.iter().map(|(id, rate)| ((*id).into(), *rate)).collect(),
+            ..Pace::default()
+        };
+        (group, pace)
+    }
+
+    fn held(partitions: &[u32]) -> Vec<TopicPartition> {
+        partitions.iter().map(|&partition| TopicPartition { topic: 0, partition }).collect()
+    }
+
+    fn plan(a: &[u32], b: &[u32]) -> Assignment {
+        Assignment { members: vec![held(a), held(b)] }
+    }
+
+    /// An assignment that is balanced by lag alone is worse than even counts ten minutes later.
+    #[test]
+    fn even_counts_have_the_best_chance_of_remaining_balanced() {
+        let (group, pace) = scene([9000, 3000, 3000, 3000], &[("a", 25.0), ("b", 25.0)]);
+        let ahead = |plan: &Assignment| pace.outlook(&group, plan, 0)[0].unwrap();
+        // Both members have 9,000 now. Then b gets 30 records a second, and reads 25.
+        let by_lag = ahead(&plan(&[0], &[1, 2, 3]));
+        assert_eq!((by_lag.largest_lag, by_lag.over_mean), (12_000, Some(2.0)));
+        // With two partitions each, a has 12,000 now, and both catch up.
+        let by_count = ahead(&plan(&[0, 1], &[2, 3]));
+        assert_eq!((by_count.largest_lag, by_count.assumed), (9000, false));
+        assert_eq!(pace.outlook(&group, &plan(&[0, 1], &[2, 3]), 2)[1], Some(Outlook::default()));
+    }
+
+    #[test]
+    fn who_keeps_up_needs_no_measured_capacity() {
+        let (group, pace) = scene([0; 4], &[]);
+        let now = Assignment::current(&group);
+        assert_eq!(pace.outlook(&group, &now, 0), [Some(Outlook::default()); 2]);
+        // How fast a could read more than its own partition is not known.
+        assert_eq!(pace.outlook(&group, &plan(&[0, 1], &[2, 3]), 1), [None; 2]);
+        let (group, pace) = scene([0; 4], &[("b", 15.0)]);
+        let more = pace.outlook(&group, &plan(&[0, 1], &[2, 3]), 1)[0].unwrap();
+        assert_eq!((more.largest_lag, more.assumed), (3000, true), "the median for a; b reads 30 a second now");
+    }
+
+    #[test]
+    fn nothing_is_foretold_without_ground() {
+        let (group, mut pace) = scene([100; 4], &[("a", 25.0), ("b", 50.0)]);
+        let now = Assignment::current(&group);
+        assert!(pace.outlook(&group, &now, 0)[0].is_some());
+        pace.written[0][2] = None;
+        assert_eq!(pace.outlook(&group, &now, 0), [None; 2]);
+        pace.written[0][2] = Some(1.0);
+        pace.none = Some(NoDrain::Stopped);
+        assert_eq!(pace.outlook(&group, &now, 0), [None; 2]);
+    }
+}

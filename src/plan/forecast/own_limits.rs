@@ -1,0 +1,85 @@
+//! What the [limits of single partitions](crate::plan::basis::partition_limits) do to a forecast.
+
+use super::solver::{Solved, Solver};
+use crate::assign::TopicPartition;
+use crate::assign::client::Client;
+use crate::evidence::{Drain, MemberForecast};
+use crate::plan::Basis;
+use crate::plan::basis::partition_limits::PartitionLimit;
+use crate::plan::options::cure::latest;
+use crate::tuning::{RATE_NOISE, SLOWER};
+
+impl Basis {
+    /// Whether a member only seems slow because it has fewer busy partitions than its peers. With one handler for each
+    /// partition, a member that reads 5/s from one is as fast as a peer that reads 15/s from three.
+    pub(crate) fn has_usual_handlers(&self, member: usize, limits: &[PartitionLimit]) -> bool {
+        let limit = |tp: &TopicPartition| {
+            let index = limits.binary_search_by_key(tp, |limit| limit.partition).ok()?;
+            Some(limits[index].per_second)
+        };
+        // A partition without a backlog is read at least as fast as it is written.
+        let speed = |tp: &TopicPartition| if self.pace.backlog(*tp) > 0 { limit(tp) } else { self.pace.written(*tp) };
+        let Some(own) = self.input.members[member].owned.iter().filter_map(limit).reduce(f64::max) else {
+            return false;
+        };
+        self.input.members.iter().flat_map(|peer| &peer.owned).filter_map(speed).all(|other| own >= SLOWER * other)
+    }
+}
+
+impl Solver<'_> {
+    /// The records per second at which a partition is read at most, whoever owns it.
+    fn own_limit(&self, partition: TopicPartition) -> Option<f64> {
+        let index = self.limits.binary_search_by_key(&partition, |limit| limit.partition).ok()?;
+        Some(self.limits[index].per_second)
+    }
+
+    /// The same in the records that [`Self::pace`] counts.
+    pub(super) fn weighted_limit(&self, partition: TopicPartition) -> Option<f64> {
+        let cost = self.costs.as_ref().and_then(|costs| costs.get(partition.topic as usize));
+        Some(self.own_limit(partition)? * cost.unwrap_or(&1.0))
+    }
+
+    /// Lets no member catch up sooner than its limited partitions do.
+    pub(super) fn apply_limits(&self, solved: &mut Solved<'_>) {
+        if self.limits.is_empty() {
+            return;
+        }
+        let pace = &self.basis.pace;
+        let own_drain = |partition: &TopicPartition| {
+            let (backlog, input) = (pace.backlog(*partition), pace.written(*partition)?);
+            (backlog > 0).then_some(Drain::of(backlog as f64, self.own_limit(*partition)?, input))
+        };
+        let forecast = &mut solved.forecast;
+        let members = solved.assignment.members.iter().zip(self.pace.capacities(&solved.asked));
+        for (member, (partitions, capacity)) in members.enumerate() {
+            if self.is_held_by_limits(partitions, capacity) {
+                solved.held_by_limits.push(member);
+            }
+            let drain = latest(partitions.iter().filter_map(own_drain));
+            let is_later = |other: MemberForecast| latest([drain, other.drain].into_iter()) != other.drain;
+            if is_later(forecast.members[member]) {
+                forecast.members[member] = MemberForecast { drain, assumed: false };
+            }
+            if is_later(forecast.group) {
+                (forecast.group, forecast.last) = (MemberForecast { drain, assumed: false }, Some(member));
+            }
+        }
+    }
+
+    /// Whether a member is behind in a limited partition, and has the capacity for its others beside that one. Those others
+    /// are not late, although the member as a whole receives more than it reads.
+    fn is_held_by_limits(&self, partitions: &[TopicPartition], capacity: Option<f64>) -> bool {
+        if !partitions.iter().any(|tp| self.pace.backlog(*tp) > 0 && self.own_limit(*tp).is_some()) {
+            return false;
+        }
+        // sarama's quiet partitions wait for the fetches of a busy neighbour, and catch up at once when that is cured.
+        if self.client == Some(Client::Sarama) {
+            return true;
+        }
+        let readable = |partition: &TopicPartition| {
+            self.pace.written(*partition).unwrap_or(0.0).min(self.weighted_limit(*partition).unwrap_or(f64::INFINITY))
+        };
+        // Its capacity was measured at those very limits, so the two are equal but for the noise.
+        capacity.is_some_and(|capacity| partitions.iter().map(readable).sum::<f64>() <= (1.0 + RATE_NOISE) * capacity)
+    }
+}

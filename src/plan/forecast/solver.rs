@@ -1,0 +1,311 @@
+//! [`Solver`]: runs an assignor on a group as a [`Question`] wants it, and says when the lag would be gone.
+
+use std::borrow::Cow;
+use std::cell::OnceCell;
+use std::time::Duration;
+
+use super::{Forecast, Pace};
+use crate::assign::by_rate::{self, Demand, HotPartition, Outcome, Rates};
+use crate::assign::client::Client;
+use crate::assign::client_model::ClientModel;
+use crate::assign::lag_balanced::{self, FrontierPoint};
+use crate::assign::metrics::Metrics;
+use crate::assign::moves::Moves;
+use crate::assign::{Assignment, Assignor, GroupInput, Protocol, TopicPartition, what_if};
+use crate::evidence::Drain;
+use crate::plan::basis::partition_limits::PartitionLimit;
+use crate::plan::options::change::Choice;
+use crate::plan::options::cure::{hot_partitions, latest};
+use crate::plan::options::needed::added_members;
+use crate::plan::options::pools::with_more_members;
+use crate::plan::{Basis, Held, PoolGrowth, Question, QuestionError, Terms};
+use crate::tuning::DRAIN_WITHIN;
+
+#[derive(Clone)]
+pub(in crate::plan) struct Solver<'a> {
+    pub basis: &'a Basis,
+    /// The basis's pace, weighted by `costs` if there are any.
+    pub pace: Cow<'a, Pace>,
+    pub costs: Option<Vec<f64>>,
+    /// The time in which the lag should be gone.
+    pub within: Duration,
+    /// Its plans are the answers to their questions.
+    held: Option<&'a Held>,
+    pub is_by_rate: bool,
+    /// Those of `held`, sorted.
+    pub limits: &'a [PartitionLimit],
+    /// What the group is taken to run. By default, its member ids decide.
+    pub client: Option<Client>,
+    model: OnceCell<ClientModel>,
+    hot: OnceCell<Vec<HotPartition>>,
+    growing_now: OnceCell<Vec<TopicPartition>>,
+}
+
+/// What an assignor made of a group.
+pub(in crate::plan) struct Solved<'a> {
+    pub asked: Cow<'a, GroupInput>,
+    pub assignment: Assignment,
+    pub frontier: Vec<FrontierPoint>,
+    pub moves: Moves,
+    pub forecast: Forecast,
+    /// It is lag-balanced, and was made from rates.
+    pub is_by_rate: bool,
+    /// Where its new members go. Empty if all members have one subscription.
+    pub pools: Vec<PoolGrowth>,
+    /// The members that only the limits of their partitions hold back, sorted.
+    pub held_by_limits: Vec<usize>,
+}
+
+impl Solved<'_> {
+    pub(in crate::plan) fn is_unchanged(&self) -> bool {
+        matches!(self.asked, Cow::Borrowed(_)) && self.moves == Moves::default()
+    }
+
+    pub(in crate::plan) fn drain(&self) -> Drain {
+        self.forecast.group.drain
+    }
+}
+
+impl Basis {
+    /// Whether there is a backlog, and the rates that say how it would drain.
+    pub(crate) fn is_planned_by_rate(&self) -> bool {
+        self.pace.none.is_none() && self.pace.typical() > Some(0.0) && self.has_backlog() && self.knows_input()
+    }
+
+    pub(crate) fn has_backlog(&self) -> bool {
+        self.pace.backlog.iter().flatten().any(|backlog| *backlog > 0)
+    }
+
+    /// Whether the write rate of every partition that a member could get is known.
+    pub(in crate::plan) fn knows_input(&self) -> bool {
+        let is_read = |topic: u32| self.input.members.iter().any(|member| member.topics.contains(&topic));
+        (0..).zip(&self.pace.written).all(|(topic, rates)| rates.iter().all(Option::is_some) || !is_read(topic))
+    }
+
+    /// Whether members own only partitions of topics that they subscribe to.
+    fn is_subscribed(&self) -> bool {
+        self.input.members.iter().all(|member| member.owned.iter().all(|tp| member.topics.contains(&tp.topic)))
+    }
+
+    /// The group with the changes that the question asks for.
+    fn asked(&self, question: &Question, pools: &[PoolGrowth]) -> Result<Cow<'_, GroupInput>, QuestionError> {
+        if self.assigns_tasks() {
+            return Err(QuestionError::Tasks);
+        }
+        if question.max_moves.is_some() && question.assignor != Assignor::LagBalanced {
+            return Err(QuestionError::MaxMoves(question.assignor));
+        }
+        let mut asked = Cow::Borrowed(&self.input);
+        for id in &question.without {
+            asked = Cow::Owned(what_if::without_member(&asked, id.raw())?);
+        }
+        for (topic, count) in &question.partitions {
+            asked = Cow::Owned(what_if::with_partitions(&asked, topic.raw(), *count)?);
+        }
+        let by = question.members.unsigned_abs() as usize;
+        Ok(match question.members {
+            ..0 => Cow::Owned(what_if::with_fewer_members(&asked, by)?),
+            0 => asked,
+            _ => Cow::Owned(with_more_members(&asked, by, pools)),
+        })
+    }
+}
+
+impl<'a> Solver<'a> {
+    pub(in crate::plan) fn new(basis: &'a Basis, held: Option<&'a Held>) -> Self {
+        let is_by_rate = basis.is_planned_by_rate();
+        let costs = is_by_rate.then(|| basis.topic_costs()).flatten();
+        let pace = costs.as_ref().map_or(Cow::Borrowed(&basis.pace), |costs| Cow::Owned(basis.weighted_pace(costs)));
+        let within = held.and_then(|held| held.within).unwrap_or(DRAIN_WITHIN);
+        let held = if is_by_rate { held } else { None };
+        let limits = held.map_or(&[][..], |held| &held.limits);
+        let (client, model, hot, growing_now) = Default::default();
+        Self { basis, pace, costs, within, held, is_by_rate, limits, client, model, hot, growing_now }
+    }
+
+    pub(in crate::plan) fn draining_within(self, within: Duration) -> Self {
+        Self { within, ..self }
+    }
+
+    pub(in crate::plan) fn for_client(self, client: Client) -> Self {
+        Self { client: Some(client), ..self }
+    }
+
+    pub(in crate::plan) fn under(self, terms: Terms) -> Self {
+        self.draining_within(terms.within).for_client(terms.client)
+    }
+
+    /// Whose range and round robin the group gets.
+    pub(in crate::plan) fn model(&self) -> ClientModel {
+        *self.model.get_or_init(|| self.basis.model(self.client.unwrap_or_else(|| self.basis.client())))
+    }
+
+    /// The partitions that are planned apart, sorted.
+    pub(in crate::plan) fn hot(&self) -> &[HotPartition] {
+        self.hot.get_or_init(|| {
+            let own_limit = |partition| self.weighted_limit(partition);
+            if self.is_by_rate {
+                hot_partitions(&self.basis.input, &self.pace, own_limit, self.within)
+            } else {
+                Vec::new()
+            }
+        })
+    }
+
+    /// The partitions that never catch up if nothing changes, sorted.
+    pub(in crate::plan) fn growing_now(&self) -> &[TopicPartition] {
+        self.growing_now.get_or_init(|| self.growing_partitions(&self.unchanged()))
+    }
+
+    /// The group as it is.
+    pub(in crate::plan) fn unchanged(&self) -> Solved<'a> {
+        self.judge(Cow::Borrowed(&self.basis.input), self.basis.current())
+    }
+
+    pub(in crate::plan) fn solve(&self, question: &Question) -> Result<Solved<'a>, QuestionError> {
+        let held = self.held.and_then(|held| held.pools(question)).map(<[PoolGrowth]>::to_vec);
+        let pools = held.unwrap_or_else(|| self.deal_members(question.members.max(0).unsigned_abs() as usize));
+        self.solve_with(question, pools)
+    }
+
+    /// Runs an assignor on the group with these new members.
+    pub(in crate::plan) fn solve_grown(
+        &self,
+        assignor: Assignor,
+        pools: Vec<PoolGrowth>,
+    ) -> Result<Solved<'a>, QuestionError> {
+        let question = Choice { assignor, more_members: added_members(&pools) }.question();
+        self.solve_with(&question, if self.basis.input.has_several_pools() { pools } else { Vec::new() })
+    }
+
+    fn solve_with(&self, question: &Question, pools: Vec<PoolGrowth>) -> Result<Solved<'a>, QuestionError> {
+        let solved = self.run_assignor(question, self.basis.asked(question, &pools)?)?;
+        Ok(Solved { pools, ..solved })
+    }
+
+    fn run_assignor(&self, question: &Question, asked: Cow<'a, GroupInput>) -> Result<Solved<'a>, QuestionError> {
+        if question.assignor != Assignor::LagBalanced {
+            let held = self.held.and_then(|held| held.built_in_assignment(question));
+            let assignment = held.map_or_else(|| assign(&asked, question.assignor, self.model().client), Ok)?;
+            return Ok(self.judge(asked, assignment));
+        }
+        if !self.is_by_rate {
+            return Ok(self.by_lag(asked, question.max_moves));
+        }
+        let mut solved = match self.held.and_then(|held| held.assignment(question)) {
+            Some(held) => self.judge(asked, held),
+            None => self.by_rate(asked, question.max_moves),
+        };
+        solved.is_by_rate = true;
+        solved.frontier = frontier(&solved);
+        Ok(solved)
+    }
+
+    pub(in crate::plan) fn judge(&self, asked: Cow<'a, GroupInput>, assignment: Assignment) -> Solved<'a> {
+        let moves = Moves::between(&asked, &assignment);
+        let (frontier, forecast, pools, held_by_limits) = Default::default();
+        let mut solved =
+            Solved { asked, assignment, frontier, moves, forecast, is_by_rate: false, pools, held_by_limits };
+        solved.forecast = self.pace_for(&solved).forecast(&solved.asked, &solved.assignment, solved.moves.count());
+        self.apply_limits(&mut solved);
+        solved
+    }
+
+    /// Each member's own figures say best how it does with the partitions that it has.
+    pub(in crate::plan) fn pace_for(&self, solved: &Solved<'_>) -> &Pace {
+        if solved.is_unchanged() { &self.basis.pace } else { &self.pace }
+    }
+
+    fn by_lag(&self, asked: Cow<'a, GroupInput>, max_moves: Option<u32>) -> Solved<'a> {
+        // Lag in flight is no reason to move anything.
+        let is_in_flight = self.basis.knows_input() && !self.basis.has_backlog();
+        let mut weighed = Cow::Borrowed(&*asked);
+        if is_in_flight {
+            let current = self.judge(asked.clone(), Assignment::current(&asked));
+            let (frontier, is_whole) =
+                (frontier(&current), current.assignment.len() == self.basis.readable_partitions());
+            // Most groups of a cluster are like this, and need no search.
+            if matches!(asked, Cow::Borrowed(_)) && is_whole && frontier[0].even && self.basis.is_subscribed() {
+                return Solved { frontier, ..current };
+            }
+            weighed.to_mut().topics.iter_mut().for_each(|topic| topic.lags.clear());
+        }
+        let plan = lag_balanced::plan(&weighed, max_moves);
+        let mut solved = self.judge(asked, plan.assignment);
+        let forced = solved.moves.forced.len() as u32;
+        let points = plan.frontier.into_iter().map(|point| FrontierPoint { moves: point.moves + forced, ..point });
+        solved.frontier = if is_in_flight { frontier(&solved) } else { points.collect() };
+        solved
+    }
+
+    fn by_rate(&self, asked: Cow<'a, GroupInput>, max_moves: Option<u32>) -> Solved<'a> {
+        let pause = self.pace.rebalance.unwrap_or_default().as_secs_f64();
+        let demand = |tp| {
+            let input = self.pace.written(tp).unwrap_or(0.0).max(0.0);
+            Demand { input, backlog: self.pace.backlog(tp) as f64 + input * pause }
+        };
+        let known = |capacity: Option<f64>| capacity.unwrap_or(0.0).max(0.0);
+        let plan = |capacities: &[f64]| {
+            by_rate::plan(
+                &asked,
+                &Rates {
+                    demand: &demand,
+                    capacities,
+                    hot: self.hot(),
+                    spreads_topics: self.costs.is_none(),
+                    drain_within: self.within.as_secs_f64() - pause,
+                },
+                max_moves,
+            )
+        };
+        let likely: Vec<f64> = self.pace.capacities(&asked).map(known).collect();
+        let cautious: Vec<f64> = self.pace.cautious_capacities(&asked).map(known).collect();
+        let safe = (cautious != likely).then(|| plan(&cautious)).filter(|(_, outcome)| *outcome == Outcome::Drains);
+        let (assignment, outcome) = safe.unwrap_or_else(|| plan(&likely));
+        let planned = self.judge(asked.clone(), assignment);
+        if outcome == Outcome::Grows || !planned.moves.forced.is_empty() || !planned.moves.taken.is_empty() {
+            return planned;
+        }
+        // Staying as it is needs no pause.
+        let current = Assignment::current(&asked);
+        let unchanged = Some(current).filter(|current| current.len() == planned.assignment.len());
+        let unchanged = unchanged.map(|current| self.judge(asked, current));
+        let is_no_slower = |now: &Solved<'_>| {
+            let (curable_now, curable_then) = (self.cure(now).curable, self.cure(&planned).curable);
+            matches!((now.drain(), planned.drain()), (Drain::In(now), Drain::In(then)) if now <= then)
+                && latest([curable_now, curable_then].into_iter()) == curable_then
+        };
+        unchanged.filter(is_no_slower).unwrap_or(planned)
+    }
+}
+
+/// The frontier of a plan that does not balance lag: where the group is without moves, and the plan.
+fn frontier(solved: &Solved<'_>) -> Vec<FrontierPoint> {
+    let point = |assignment: &Assignment, moves: usize| {
+        let Metrics { largest_lag, loads, .. } = Metrics::of(&solved.asked, assignment);
+        let counts = || loads.iter().map(|load| load.partitions);
+        FrontierPoint {
+            moves: moves as u32,
+            largest_lag,
+            even: counts().max() <= counts().min().map(|least| least + 1),
+        }
+    };
+    let Moves { voluntary, forced, taken, .. } = &solved.moves;
+    let may_stay = !voluntary.is_empty() && forced.is_empty() && taken.is_empty();
+    let now = may_stay.then(|| point(&Assignment::current(&solved.asked), 0));
+    now.into_iter().chain([point(&solved.assignment, solved.moves.count())]).collect()
+}
+
+/// A coordinator leaves topics that do not exist out of subscriptions, so its assignors never see them.
+fn assign(asked: &GroupInput, assignor: Assignor, client: Client) -> Result<Assignment, QuestionError> {
+    let by_client = assignor.protocols().contains(&Protocol::Classic);
+    let missing = |topic: &u32| asked.topics.get(*topic as usize).is_none_or(|topic| topic.partitions.is_none());
+    if by_client || !asked.members.iter().flat_map(|member| &member.topics).any(missing) {
+        return Ok(client.assign(assignor, asked)?);
+    }
+    let mut existing = asked.clone();
+    for member in &mut existing.members {
+        member.topics.retain(|topic| !missing(topic));
+    }
+    Ok(assignor.assign(&existing)?)
+}

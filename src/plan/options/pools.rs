@@ -1,0 +1,217 @@
+//! Members with the same subscription are a pool. A Spring application has one for each listener and each retry topic,
+//! all in one group. A new member helps only the pool that it joins, and each pool has a speed of its own.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+use super::cure::is_within;
+use crate::assign::{Assignor, GroupInput, TopicPartition, what_if};
+use crate::evidence::Drain;
+use crate::model::Name;
+use crate::model::figures::{and_more, plural};
+use crate::plan::Basis;
+use crate::plan::forecast::solver::Solver;
+use crate::tuning::HOT;
+
+/// A label names at most this many pools, and counts them if there are more.
+const MAX_NAMED_POOLS: usize = 2;
+
+/// A pool that is behind, and the members that it gets. Saved plans have it, too.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub(crate) struct PoolGrowth {
+    pub topics: Vec<Name>,
+    pub members: usize,
+    pub more_members: usize,
+    pub partitions: usize,
+    subscription: Vec<u32>,
+}
+
+/// A pool that is behind, as it is.
+pub(super) struct Pool {
+    /// The indexes of its members.
+    pub members: Vec<usize>,
+    /// The partitions that those members have now, without the hot ones.
+    pub curable: Vec<TopicPartition>,
+    pub has_hot_partition: bool,
+    /// Some partition is much busier than the others, so it matters which of them share a member.
+    pub is_uneven: bool,
+    /// The capacity of its fastest member. A new one is no faster. `None` without rates.
+    pub fastest: Option<f64>,
+    growth: PoolGrowth,
+}
+
+impl PoolGrowth {
+    pub(crate) fn target(&self) -> usize {
+        self.members + self.more_members
+    }
+
+    /// Its topics, such as `orders and 2 more`.
+    pub(crate) fn label(&self) -> String {
+        self.topics.first().map(|first| format!("{first}{}", and_more(self.topics.len() - 1))).unwrap_or_default()
+    }
+
+    /// Such as `from 6 to 12 members for rebates`.
+    pub(crate) fn step(&self) -> String {
+        format!("from {} to {} members for {}", self.members, self.target(), self.label())
+    }
+
+    /// Whether a label can name each of these pools, and stay short.
+    pub(crate) fn are_few(pools: &[Self]) -> bool {
+        pools.len() <= MAX_NAMED_POOLS
+    }
+
+    /// The members of some pools, such as `3 members for orders, 12 for refunds` or `24 members in each of 5 pools`.
+    /// `count` is the number for a pool.
+    pub(crate) fn counted(pools: &[Self], count: fn(&Self) -> usize) -> Option<String> {
+        let (first, others) = pools.split_first()?;
+        let members = plural(count(first), "member");
+        Some(if Self::are_few(pools) {
+            let others = others.iter().map(|pool| format!(", {} for {}", count(pool), pool.label()));
+            others.fold(format!("{members} for {}", first.label()), |all, next| all + &next)
+        } else if others.iter().all(|pool| count(pool) == count(first)) {
+            format!("{members} in each of {} pools", pools.len())
+        } else {
+            format!("{} members in {} pools", pools.iter().map(count).sum::<usize>(), pools.len())
+        })
+    }
+
+    /// Whether it is about the topics and the members of this group. A file may say anything.
+    pub(in crate::plan) fn fits(&self, group: &GroupInput) -> bool {
+        self.members <= group.members.len()
+            && self.subscription.iter().all(|topic| (*topic as usize) < group.topics.len())
+    }
+}
+
+impl Pool {
+    pub(super) fn grown_to(&self, members: usize) -> PoolGrowth {
+        PoolGrowth { more_members: members.saturating_sub(self.members.len()), ..self.growth.clone() }
+    }
+
+    /// The size beyond which a new member would get no partition that matters.
+    pub(super) fn most_members(&self, group: &GroupInput, assignor: Assignor) -> usize {
+        // Range deals each topic by itself.
+        if !assignor.is_range() {
+            return self.growth.partitions;
+        }
+        self.growth.subscription.iter().map(|topic| group.topics[*topic as usize].count() as usize).max().unwrap_or(0)
+    }
+}
+
+/// The rate at which a partition must be read for its backlog to be gone in time.
+pub(in crate::plan) fn required_rate(input: Option<f64>, backlog: u64, within: Duration) -> f64 {
+    input.unwrap_or(0.0) + backlog as f64 / within.as_secs_f64().max(1.0)
+}
+
+impl Basis {
+    /// Whether the busiest partition with a backlog stands out in its topic. Then only the members that separate it help.
+    pub(crate) fn has_busy_partitions(&self, within: Duration) -> bool {
+        let demand = |tp| required_rate(self.pace.written(tp), self.pace.backlog(tp), within);
+        let owned = self.input.members.iter().flat_map(|member| member.owned.iter().copied());
+        let behind = owned.filter(|tp| self.pace.backlog(*tp) > 0);
+        let Some(busiest) = behind.max_by(|a, b| demand(*a).total_cmp(&demand(*b))) else { return false };
+        let partitions = self.input.topics[busiest.topic as usize].count();
+        let total: f64 = (0..partitions).map(|partition| demand(TopicPartition { partition, ..busiest })).sum();
+        demand(busiest) * f64::from(partitions) > HOT * total
+    }
+
+    /// The pools that are behind, without new members. Empty if the whole group is one pool.
+    pub(crate) fn pools_behind(&self, within: Duration) -> Vec<PoolGrowth> {
+        if !self.input.has_several_pools() {
+            return Vec::new();
+        }
+        Solver::new(self, None).draining_within(within).pools_behind().into_iter().map(|pool| pool.growth).collect()
+    }
+}
+
+impl Solver<'_> {
+    /// The pools that new members would help to be in time. If there are none, those that will be late all the same, or
+    /// else those with a backlog. A group with one subscription is one pool.
+    pub(super) fn pools_behind(&self) -> Vec<Pool> {
+        let group = &self.basis.input;
+        let capacities: Vec<Option<f64>> = self.pace.capacities(group).collect();
+        let mut pools: BTreeMap<Vec<u32>, Vec<usize>> = BTreeMap::new();
+        if group.has_several_pools() {
+            for (index, member) in group.members.iter().enumerate() {
+                pools.entry(member.pool()).or_default().push(index);
+            }
+            let is_behind = self.members_behind();
+            pools.retain(|_, members| members.iter().any(|member| is_behind[*member]));
+        } else if let Some(first) = group.members.first() {
+            pools.insert(first.pool(), (0..group.members.len()).collect());
+        }
+        let pool = |(subscription, members): (Vec<u32>, Vec<usize>)| {
+            let topics = subscription.iter().map(|topic| &group.topics[*topic as usize]);
+            let owned = members.iter().flat_map(|member| group.members[*member].owned.iter().copied());
+            let (hot, curable): (Vec<_>, _) = owned.partition(|partition| self.is_hot(*partition));
+            let rates =
+                curable.iter().map(|tp| required_rate(self.pace.written(*tp), self.pace.backlog(*tp), self.within));
+            let stands_out = rates.clone().fold(0.0, f64::max) * curable.len() as f64 > HOT * rates.sum::<f64>();
+            Pool {
+                is_uneven: stands_out || !hot.is_empty(),
+                curable,
+                has_hot_partition: !hot.is_empty(),
+                fastest: members.iter().filter_map(|member| capacities[*member]).reduce(f64::max),
+                growth: PoolGrowth {
+                    topics: topics.clone().map(|topic| topic.name.clone()).collect(),
+                    members: members.len(),
+                    more_members: 0,
+                    partitions: topics.map(|topic| topic.count() as usize).sum(),
+                    subscription,
+                },
+                members,
+            }
+        };
+        pools.into_iter().map(pool).collect()
+    }
+
+    /// For each member, whether it makes its pool one of [`Self::pools_behind`].
+    fn members_behind(&self) -> Vec<bool> {
+        let now = self.unchanged();
+        let is_late = |drain: Drain| matches!(drain, Drain::In(_) | Drain::Never) && !is_within(drain, self.within);
+        let can_be_helped: Vec<bool> = self.curable_drains(&now).map(is_late).collect();
+        if can_be_helped.contains(&true) {
+            return can_be_helped;
+        }
+        let are_late: Vec<bool> = now.forecast.members.iter().map(|member| is_late(member.drain)).collect();
+        if are_late.contains(&true) {
+            return are_late;
+        }
+        now.assignment.members.iter().map(|owned| owned.iter().any(|tp| self.pace.backlog(*tp) > 0)).collect()
+    }
+
+    /// Deals the members of a what-if question to the pools that are behind, each to the one that is then the most loaded.
+    /// Empty if the whole group is one pool.
+    pub(in crate::plan) fn deal_members(&self, more_members: usize) -> Vec<PoolGrowth> {
+        if more_members == 0 || !self.basis.input.has_several_pools() {
+            return Vec::new();
+        }
+        let with_work = |pool: Pool| {
+            let rate = |tp: &TopicPartition| required_rate(self.pace.written(*tp), self.pace.backlog(*tp), self.within);
+            // In members. Without rates, every member counts as equally fast.
+            let work = pool.curable.iter().map(rate).sum::<f64>() / pool.fastest.unwrap_or(1.0).max(f64::EPSILON);
+            (pool.growth, work + f64::from(u8::from(pool.has_hot_partition)))
+        };
+        let mut pools: Vec<(PoolGrowth, f64)> = self.pools_behind().into_iter().map(with_work).collect();
+        // A pool with a member for each partition has no use for another.
+        let load = |(pool, work): &(PoolGrowth, f64)| {
+            if pool.target() < pool.partitions { work / pool.target() as f64 } else { 0.0 }
+        };
+        for _ in 0..more_members {
+            let Some((busiest, _)) = pools.iter_mut().max_by(|a, b| load(a).total_cmp(&load(b))) else { break };
+            busiest.more_members += 1;
+        }
+        pools.into_iter().map(|(pool, _)| pool).filter(|pool| pool.more_members > 0).collect()
+    }
+}
+
+/// Adds members to the end of `group`, pool by pool. Those that `pools` do not count get the most common subscription.
+pub(in crate::plan) fn with_more_members(group: &GroupInput, count: usize, pools: &[PoolGrowth]) -> GroupInput {
+    let mut grown = what_if::with_more_members(group, count);
+    let subscriptions = pools.iter().flat_map(|pool| std::iter::repeat_n(&pool.subscription, pool.more_members));
+    for (member, subscription) in grown.members[group.members.len()..].iter_mut().zip(subscriptions) {
+        member.topics.clone_from(subscription);
+    }
+    grown
+}

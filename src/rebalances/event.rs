@@ -1,0 +1,149 @@
+//! The events of the feed. The history keeps them beside the rebalances. The released [`GroupEventKind`] also has variants
+//! for what later stages find, so this file may name their types.
+
+use std::fmt;
+use std::sync::Arc;
+
+use super::rebalance::{MemberIdentity, Rebalance, in_words};
+use crate::evidence::SkipCause;
+use crate::model::figures::{and_more, plural};
+use crate::model::{GroupKind, Name, Wall};
+use crate::rank::{Severity, Verdict};
+use crate::verdict::Reason;
+
+/// An event of one group that has its own line in the feed.
+#[derive(Debug, Clone, PartialEq)]
+pub struct GroupEvent {
+    pub group: Name,
+    pub wall: Wall,
+    /// Its place in `__consumer_offsets`; `None` if it does not come from there.
+    pub log: Option<(i32, i64)>,
+    pub what: GroupEventKind,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub enum GroupEventKind {
+    Rebalance(Arc<Rebalance>),
+    Created,
+    Deleted,
+    TypeChanged {
+        from: GroupKind,
+        to: GroupKind,
+    },
+    /// A static member went away and may come back. Its partitions are not reassigned until its session expires.
+    StaticAway(Arc<MemberIdentity>),
+    /// A static member came back under a new member id, and kept its partitions. `None` if the record does not say
+    /// which one.
+    StaticRestarted(Option<Arc<MemberIdentity>>),
+    /// Commits moved back within a few seconds. Offsets were reset, or a member committed late.
+    CommitsBack {
+        partitions: usize,
+        /// The sum over all partitions.
+        records: u64,
+        /// The first partition that moved back.
+        topic: Name,
+        partition: i32,
+        from: i64,
+        to: i64,
+    },
+    /// Commits leapt over records that no consumer read.
+    Skipped {
+        cause: SkipCause,
+        partitions: usize,
+        /// The sum over all partitions.
+        records: u64,
+        /// The first of them.
+        topic: Name,
+        partition: i32,
+    },
+    /// The verdict or its severity changed, and the new one has held for a while.
+    Verdict {
+        from: Verdict,
+        to: Verdict,
+        severity: Severity,
+        /// The deciding reason, and the partition that shows it most.
+        reason: Reason,
+        partition: Option<(Name, i32)>,
+    },
+    /// Topics, racks or subscriptions changed in a way that may change the assignment (KIP-1101). Without a group, a
+    /// shared cause began or ended.
+    Metadata {
+        subject: Name,
+        text: String,
+    },
+    /// The last member that subscribed to a topic left, or changed its subscription.
+    TopicLeft {
+        topic: Name,
+    },
+    /// lagtop reads another cluster (`cluster.id`) from here on. This belongs to no group.
+    OtherCluster {
+        from: Name,
+        to: Name,
+    },
+}
+
+impl GroupEventKind {
+    /// Whether it belongs to no group.
+    pub(crate) fn is_of_cluster(&self) -> bool {
+        matches!(self, Self::OtherCluster { .. }) || self.shared_cause().is_some()
+    }
+
+    /// Name in reports.
+    pub fn name(&self) -> &'static str {
+        match self {
+            _ if self.shared_cause().is_some() => "shared_cause",
+            _ if self.is_unwatched() => "unwatched",
+            Self::Rebalance(_) => "rebalance",
+            Self::Created => "created",
+            Self::Deleted => "deleted",
+            Self::TypeChanged { .. } => "type_changed",
+            Self::StaticAway(_) => "static_away",
+            Self::StaticRestarted(_) => "static_restarted",
+            Self::CommitsBack { .. } => "commits_back",
+            Self::Skipped { .. } => "skipped",
+            Self::Verdict { .. } => "verdict",
+            Self::TopicLeft { .. } => "topic_left",
+            Self::Metadata { .. } => "metadata",
+            Self::OtherCluster { .. } => "other_cluster",
+        }
+    }
+}
+
+impl fmt::Display for GroupEventKind {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Rebalance(rebalance) => f.write_str(&in_words(&rebalance.causes, &rebalance.beside)),
+            Self::OtherCluster { from, to } => write!(f, "another cluster answers: {to}, not {from}"),
+            Self::Created => f.write_str("group created"),
+            Self::Deleted => f.write_str("group deleted"),
+            Self::TypeChanged { from, to } => write!(f, "group changed from {from} to {to}"),
+            Self::StaticAway(who) => write!(f, "static member {who} left, may come back"),
+            Self::StaticRestarted(Some(who)) => write!(f, "static member {who} restarted"),
+            Self::StaticRestarted(None) => f.write_str("a static member restarted"),
+            Self::Verdict { from, to, severity, reason, partition } => {
+                match severity {
+                    _ if from == to => write!(f, "{to}, now {}: ", severity.name()),
+                    Severity::Critical => write!(f, "{to}, was {from}, now critical: "),
+                    _ => write!(f, "{to}, was {from}: "),
+                }?;
+                match partition {
+                    Some((topic, number)) => write!(f, "{topic}-{number}: {reason}"),
+                    None => write!(f, "{reason}"),
+                }
+            }
+            Self::Skipped { cause, partitions, records, topic, partition } => {
+                write!(f, "{topic}-{partition}{}: {}", and_more(partitions - 1), cause.describe((*records).into()))
+            }
+            Self::Metadata { text, .. } if self.is_of_cluster() || self.is_unwatched() => f.write_str(text),
+            Self::Metadata { subject, text } => write!(f, "{subject}: {text}"),
+            Self::TopicLeft { topic } => write!(f, "no member subscribes to {topic} any more"),
+            Self::CommitsBack { partitions, records, topic, partition, from, to } => {
+                write!(f, "commit of {topic}-{partition} moved back from {from} to {to}")?;
+                match partitions {
+                    0 | 1 => Ok(()),
+                    more => write!(f, " (and {}, {records} records in all)", plural(more - 1, "more partition")),
+                }
+            }
+        }
+    }
+}

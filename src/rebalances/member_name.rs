@@ -1,0 +1,131 @@
+//! The shortest name that is unique in a group: the instance id or client id, then with the host, and only then with
+//! the end of the member id. The host replaces a default client id.
+
+use super::MemberIdentity;
+use crate::assign::client::Client;
+use crate::model::Name;
+
+/// The fewest characters of a member id in a name.
+pub(crate) const SHORTEST_SUFFIX: usize = 4;
+
+/// What a member's name needs to be unique.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub enum NameForm {
+    /// `fraud-3`
+    #[default]
+    Plain,
+    /// `fraud@10.0.2.17`
+    WithHost,
+    /// `10.0.2.17#e451`, with this many characters of the member id.
+    WithSuffix(usize),
+}
+
+/// What a member's name is made of.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct NameParts<'a> {
+    base: &'a str,
+    host: &'a str,
+    id: &'a str,
+}
+
+impl<'a> NameParts<'a> {
+    pub(crate) fn new(id: &'a Name, instance_id: Option<&'a Name>, client_id: &'a Name, host: &'a Name) -> Self {
+        let base = instance_id.into_iter().chain([client_id]).find(|name| !name.is_empty()).unwrap_or(id).raw();
+        // Kafka Streams puts a UUID before the name of the thread, which no column has room for.
+        let thread = base.rfind("-StreamThread-").and_then(|start| base[start + 1..].strip_suffix("-consumer"));
+        let base = thread.unwrap_or(base);
+        let host = host.raw().trim_start_matches('/');
+        Self { base: if Client::is_default_id(base) && !host.is_empty() { host } else { base }, host, id: id.raw() }
+    }
+
+    pub(crate) fn of(who: &'a MemberIdentity) -> Self {
+        Self::new(&who.id, who.instance_id.as_ref(), &who.client_id, &who.host)
+    }
+
+    pub(crate) fn name(self, form: NameForm) -> Name {
+        match form {
+            NameForm::Plain => Name::new(self.base),
+            NameForm::WithHost => Name::new(format!("{}@{}", self.base, self.host)),
+            NameForm::WithSuffix(length) => {
+                let start = self.id.char_indices().rev().take(length).last().map_or(0, |(start, _)| start);
+                Name::new(format!("{}#{}", self.base, &self.id[start..]))
+            }
+        }
+    }
+
+    /// The name of a current or former member. One that came back under a new id keeps its name.
+    pub(crate) fn name_among(self, members: impl Iterator<Item = Self>) -> Name {
+        let mut namesakes: Vec<Self> = members.filter(|other| other.base == self.base).collect();
+        let same_host: Vec<usize> = (0..namesakes.len()).filter(|index| namesakes[*index].host == self.host).collect();
+        let successor = same_host.first().copied().filter(|_| same_host.len() == 1);
+        let index = namesakes.iter().position(|other| other.id == self.id).or(successor).unwrap_or_else(|| {
+            namesakes.push(self);
+            namesakes.len() - 1
+        });
+        self.name(unique_forms(&namesakes)[index])
+    }
+
+    fn reversed_id(self) -> impl Iterator<Item = char> {
+        self.id.chars().rev()
+    }
+}
+
+/// The form of each member's name.
+pub(crate) fn unique_forms(members: &[NameParts<'_>]) -> Vec<NameForm> {
+    let mut forms = vec![NameForm::Plain; members.len()];
+    let mut order: Vec<usize> = (0..members.len()).collect();
+    order.sort_unstable_by_key(|index| (members[*index].base, members[*index].host));
+    for namesakes in order.chunk_by_mut(|a, b| members[*a].base == members[*b].base).filter(|same| same.len() > 1) {
+        let form = if namesakes.windows(2).all(|pair| members[pair[0]].host != members[pair[1]].host) {
+            NameForm::WithHost
+        } else {
+            // Ids with the longest common end are neighbours in this order.
+            let id = |index: usize| members[index].reversed_id();
+            namesakes.sort_unstable_by(|a, b| id(*a).cmp(id(*b)));
+            let needed = |pair: &[usize]| id(pair[0]).zip(id(pair[1])).take_while(|(a, b)| a == b).count() + 1;
+            NameForm::WithSuffix(namesakes.windows(2).map(needed).fold(SHORTEST_SUFFIX, usize::max))
+        };
+        for index in namesakes {
+            forms[*index] = form;
+        }
+    }
+    forms
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn member(id: &str, client_id: &str, host: &str) -> MemberIdentity {
+        MemberIdentity { id: id.into(), client_id: client_id.into(), host: host.into(), instance_id: None }
+    }
+
+    #[test]
+    fn a_name_is_as_short_as_it_can_be() {
+        let cases = [
+            (member("fraud-3-9be451", "fraud-3", "/h1"), "fraud-3"),
+            (MemberIdentity { instance_id: Some("pod-0".into()), ..member("x", "fraud-3", "/h1") }, "pod-0"),
+            (member("pay-1", "pay", "/h1"), "pay@h1"),
+            (member("pay-2", "pay", "/h2"), "pay@h2"),
+            (member("cart-9be451", "cart", "/h1"), "cart#e451"),
+            (member("cart-77a0组2", "cart", "/h1"), "cart#a0组2"),
+            (member("go-a0000", "go", "/h1"), "go#a0000"),
+            (member("go-b0000", "go", "/h1"), "go#b0000"),
+            (member("a", "app-2bc463c1-StreamThread-1-consumer", "/h1"), "StreamThread-1@h1"),
+            (member("b", "app-90ff17aa-StreamThread-1-consumer", "/h2"), "StreamThread-1@h2"),
+            (member("c-1", "consumer-prod.ledger.v2-1", "/h4"), "h4"),
+            (member("c-7846", "consumer-prod.ledger.v2-1", "/h5"), "h5#7846"),
+            (member("r-90ab", "rdkafka", "/h5"), "h5#90ab"),
+            (member("t", "connector-consumer-sink-3", "/h5"), "connector-consumer-sink-3"),
+            (member("Zk9", "", ""), "Zk9"),
+        ];
+        let all: Vec<NameParts<'_>> = cases.iter().map(|(who, _)| NameParts::of(who)).collect();
+        let among = |who: &MemberIdentity| NameParts::of(who).name_among(all.iter().copied());
+        for ((who, expected), form) in cases.iter().zip(unique_forms(&all)) {
+            assert_eq!((NameParts::of(who).name(form).raw(), among(who).raw()), (*expected, *expected));
+        }
+        assert_eq!(among(&member("fraud-3-former", "fraud-3", "/h1")).raw(), "fraud-3");
+        assert_eq!(among(&member("pay-0", "pay", "/h3")).raw(), "pay@h3");
+        assert_eq!(among(&member("cart-00ffee", "cart", "/h1")).raw(), "cart#ffee");
+    }
+}

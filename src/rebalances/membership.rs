@@ -1,0 +1,127 @@
+//! What the comings and goings of members show: a job that runs on a schedule, owners that all stop at one offset, and
+//! a listener that has left.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::{DepartedMember, DepartureCause, MAX_REBALANCES, Move, Rebalance, Summary};
+use crate::assign::client::Client;
+use crate::model::{Name, Wall};
+use crate::tuning::{CRASH_LOOP_OWNERS, CRASH_LOOP_TIME, MIN_ABSENCE, MIN_POLL_INTERVAL};
+
+/// Kubernetes gives up a rollout that makes no progress for this long, by default.
+const SLOWEST_ROLLOUT_STEP: Duration = Duration::from_secs(600);
+
+/// The time from run to run of a job that has come back at least twice at similar intervals, is away for most of
+/// the time, and is not overdue. `rebalances` are newest first.
+pub(crate) fn run_period(rebalances: &[Arc<Rebalance>], now: Wall) -> Option<Duration> {
+    // For each absence: when the run before it ended, and when the next one began.
+    let absences = rebalances.windows(2).filter(|pair| pair[1].emptied && !pair[0].emptied);
+    let absences: Vec<(Wall, Wall)> = absences.map(|pair| (pair[1].ended, pair[0].began)).take(3).collect();
+    let period = absences.windows(2).map(|pair| pair[0].1.since(pair[1].1)).max()?;
+    let lengths = || absences.iter().map(|(left, back)| back.since(*left));
+    let (shortest, longest) = (lengths().min()?, lengths().max()?);
+    let regular = shortest >= MIN_ABSENCE && longest <= shortest + shortest / 2 && period <= 2 * longest;
+    let evicted = rebalances.iter().take(4).flat_map(|rebalance| &rebalance.gone.list).any(polled_slowly);
+    (regular && !evicted && now.since(absences[0].1) <= period + period / 2).then_some(period)
+}
+
+fn polled_slowly(member: &DepartedMember) -> bool {
+    member.why.verdict == DepartureCause::SlowPoll
+}
+
+/// A partition whose commit stands still although records wait.
+pub(crate) struct StalledPartition<'a> {
+    pub topic: &'a Name,
+    pub partition: i32,
+    pub stalled_for: Duration,
+}
+
+/// How many owners in a row have left the group at this partition's commit, if that is a crash loop and it goes on.
+///
+/// Members that are evicted for slow polls also stop at one offset, but no record is to blame. So a departure counts
+/// only if it cannot have been such an eviction. `assignor` is the group's name for its assignor.
+pub(crate) fn crash_loop(
+    stalled: &StalledPartition<'_>,
+    rebalances: &[Arc<Rebalance>],
+    assignor: Option<&Name>,
+    now: Wall,
+) -> Option<usize> {
+    let (mut owners, mut evicted, mut newest) = (0_usize, 0, None);
+    let recent = rebalances.iter().take_while(|rebalance| now.since(rebalance.ended) <= stalled.stalled_for);
+    for (index, rebalance) in recent.enumerate() {
+        let owner = departed_owner(rebalance, stalled.topic, stalled.partition);
+        // Polls miss a member that dies at once. They only see an empty group rebalance and end up empty.
+        let unseen = rebalance.emptied && rebalance.log.is_none();
+        if owner.is_none() && !unseen {
+            continue;
+        }
+        let (cause, poll_interval) = owner.map(|it| (it.why.verdict, it.why.rebalance_timeout)).unwrap_or_default();
+        let poll_interval =
+            poll_interval.or_else(|| Client::of_group([&owner?.who.client_id], assignor).batch_timeout());
+        let assigned = rebalances[index + 1..]
+            .iter()
+            .find(|earlier| earlier.emptied || move_of(earlier, stalled.topic, stalled.partition).is_some());
+        let left = if rebalance.emptied { rebalance.began } else { rebalance.ended };
+        let crashed = match (cause, poll_interval.zip(assigned)) {
+            (DepartureCause::SlowPoll, _) => false,
+            (_, Some((poll_interval, assigned))) => rebalance.ended.since(assigned.began) < poll_interval,
+            (DepartureCause::Left | DepartureCause::Crashed, None) => true,
+            (_, None) => assigned.is_some_and(|it| it.emptied || left.since(it.ended) < MIN_POLL_INTERVAL),
+        };
+        *if crashed { &mut owners } else { &mut evicted } += 1;
+        newest = newest.or(Some(rebalance.ended));
+    }
+    let interval = stalled.stalled_for / owners.max(1) as u32;
+    let goes_on = now.since(newest?) <= 3 * interval.max(CRASH_LOOP_TIME);
+    (owners >= CRASH_LOOP_OWNERS && owners > 2 * evicted && goes_on).then_some(owners)
+}
+
+/// Whether a partition got or lost an owner within the last `time`.
+pub(crate) fn moved_within(
+    topic: &Name,
+    partition: i32,
+    rebalances: &[Arc<Rebalance>],
+    time: Duration,
+    now: Wall,
+) -> bool {
+    let mut recent = rebalances.iter().take_while(|rebalance| now.since(rebalance.ended) < time);
+    recent.any(|rebalance| move_of(rebalance, topic, partition).is_some())
+}
+
+/// The last owner of a partition, if it left while the other members stayed. A deployment that drops a topic also takes
+/// its owner away, but brings a new member at about that time.
+pub(crate) fn lost_listener<'a>(topic: &Name, partition: i32, history: &'a Summary) -> Option<&'a DepartedMember> {
+    let departure = history.list.iter().find(|rebalance| move_of(rebalance, topic, partition).is_some())?;
+    let listener = departed_owner(departure, topic, partition).filter(|_| !departure.emptied)?;
+    let (from, until) = (departure.began.minus(SLOWEST_ROLLOUT_STEP), departure.ended.plus(SLOWEST_ROLLOUT_STEP));
+    for rebalance in history.list.iter().skip_while(|rebalance| rebalance.began > until) {
+        // Members that are as old as the listener did not replace it.
+        let is_its_arrival =
+            rebalance.began < departure.began && rebalance.joined.list.iter().any(|who| who.id == listener.who.id);
+        if is_its_arrival || rebalance.ended < from {
+            return Some(listener);
+        }
+        if rebalance.joined.count > 0 {
+            return None;
+        }
+    }
+    // A history that begins later, or has dropped its oldest entries, may lack the new member.
+    (history.since? <= from && history.list.len() < MAX_REBALANCES).then_some(listener)
+}
+
+/// Whether a partition has lost its listener so long ago that no member of a deployment can follow any more.
+pub(crate) fn has_lost_listener_for_good(topic: &Name, partition: i32, history: &Summary, now: Wall) -> bool {
+    !moved_within(topic, partition, &history.list, SLOWEST_ROLLOUT_STEP, now)
+        && lost_listener(topic, partition, history).is_some()
+}
+
+fn move_of<'a>(rebalance: &'a Rebalance, topic: &Name, partition: i32) -> Option<&'a Move> {
+    let moves = &rebalance.moves.as_ref()?.list;
+    moves.get(moves.binary_search_by(|it| (&it.topic, it.partition).cmp(&(topic, partition))).ok()?)
+}
+
+fn departed_owner<'a>(rebalance: &'a Rebalance, topic: &Name, partition: i32) -> Option<&'a DepartedMember> {
+    let owner = move_of(rebalance, topic, partition)?.from.as_ref()?;
+    rebalance.gone.list.iter().find(|gone| gone.who.is(owner))
+}

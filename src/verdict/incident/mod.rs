@@ -1,0 +1,401 @@
+//! Stage 3: incidents. One opens on evidence of trouble, and closes only on evidence of recovery. This stage reads the
+//! verdicts of the rules, and never an offset's history.
+
+mod spell;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::{Finding, Judgement, Position, Reason, Silence, Unresolved};
+use crate::evidence::learned::saved::{SavedGroup, SavedIncident};
+use crate::evidence::{OnTimeSoon, PartitionEvidence, Recovery, TimeLag};
+use crate::model::{At, Name, Wall};
+use crate::rank::{Severity, Verdict};
+use crate::tuning::{COMPLETE, PAGES_AFTER, PATIENCE, REOPENS_WITHIN};
+pub(crate) use spell::Timeliness;
+use spell::{DrainPromise, LateSpell};
+
+/// The most incidents of a group, verdicts of an incident, and stuck offsets of an incident that are kept.
+const MAX_INCIDENTS: usize = 16;
+const MAX_SPANS: usize = 64;
+const MAX_STUCK: usize = 16;
+
+/// A time in which a group was in trouble, up to the end of its catching up.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Incident {
+    pub began: At,
+    /// It was already open when the history begins.
+    pub or_earlier: bool,
+    /// `None` while it is open.
+    pub ended: Option<At>,
+    /// The worst so far.
+    pub severity: Severity,
+    /// Oldest first. The last one of a closed incident is the verdict that closed it.
+    pub verdicts: Vec<VerdictSpan>,
+    /// The offsets that were proven to be stuck.
+    pub stuck: Vec<StuckOffset>,
+}
+
+impl Incident {
+    /// The proof that a commit is stuck comes when its owner has read everything older. It also holds for the time
+    /// before, in which that partition only seemed to lag.
+    fn push(&mut self, span: VerdictSpan, reason: Option<Reason>) {
+        let mut at = span.at;
+        if let Some(Reason::Silence(Silence::Stuck { silent, patience })) = reason {
+            let overdue = span.at.minus(silent.saturating_sub(patience));
+            while let Some(last) = self.verdicts.last().filter(|last| last.verdict == Verdict::Lagging && at > overdue)
+            {
+                at = last.at.max(overdue);
+                self.verdicts.pop_if(|last| last.at == at);
+            }
+        }
+        if self.verdicts.last().is_none_or(|last| (last.verdict, last.severity) != (span.verdict, span.severity)) {
+            self.verdicts.push(VerdictSpan { at, ..span });
+        }
+    }
+}
+
+/// A verdict from `at` until the next one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct VerdictSpan {
+    pub at: At,
+    pub verdict: Verdict,
+    pub severity: Severity,
+}
+
+impl VerdictSpan {
+    /// Whether the group is known to be well, and has caught up.
+    pub(crate) fn ends_incident(self) -> bool {
+        self.severity > Severity::Warn && !matches!(self.verdict, Verdict::Unknown | Verdict::CatchingUp)
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct StuckOffset {
+    pub topic: Name,
+    pub partition: i32,
+    pub offset: i64,
+}
+
+/// A partition with the verdict of the rules.
+pub(crate) struct Judged<'a> {
+    pub topic: &'a Name,
+    pub partition: i32,
+    pub commit: Option<i64>,
+    pub evidence: &'a PartitionEvidence,
+    pub judgement: &'a Judgement,
+}
+
+/// The trouble of a partition that has not recovered.
+#[derive(Debug, Clone)]
+struct OpenPartition {
+    topic: Name,
+    partition: i32,
+    /// Its commit when the rules last found trouble.
+    commit: Option<i64>,
+    verdict: Verdict,
+    severity: Severity,
+    since: At,
+    /// The rules found that this commit is stuck.
+    is_stuck: bool,
+    /// It had the oldest record when its owner stopped. A member that blocks at one record stops all its partitions, and
+    /// may read the others for a moment after a restart.
+    stopped_first: bool,
+}
+
+/// What is remembered about the trouble of a group.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Incidents {
+    /// Sorted by topic and number.
+    partitions: Vec<OpenPartition>,
+    /// Oldest first.
+    list: Option<Arc<Vec<Incident>>>,
+    was_fine: bool,
+    backlog: BacklogFate,
+    pub spell: LateSpell,
+}
+
+/// What has become of the backlog of the latest incident.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+enum BacklogFate {
+    /// The group has caught up since, or there was no incident.
+    #[default]
+    Cleared,
+    Open,
+    /// It has begun to drain.
+    Draining,
+    /// The consumers then stopped again, as a job does whose runs are cut off. The next drain proves nothing.
+    Relapsed,
+}
+
+impl Incidents {
+    /// Continues the incident that a state file has. `started` is the wall clock at the stream's time 0.
+    pub(crate) fn resume(saved: &SavedGroup, started: Wall) -> Option<Self> {
+        let SavedIncident { began, or_earlier, worst, latest: (severity, verdict), since, relapsed, drain } =
+            saved.incident?;
+        let began = started.when(began);
+        let troubled = saved.partitions.iter().enumerate().filter_map(|(rank, partition)| {
+            let (severity, verdict) = partition.trouble?;
+            Some(OpenPartition {
+                topic: partition.topic.clone(),
+                partition: partition.partition,
+                commit: partition.commit,
+                verdict,
+                severity,
+                since: began,
+                is_stuck: verdict == Verdict::Stalled,
+                stopped_first: rank == 0,
+            })
+        });
+        let mut partitions: Vec<OpenPartition> = troubled.collect();
+        partitions.sort_by(|a, b| (&a.topic, a.partition).cmp(&(&b.topic, b.partition)));
+        let verdicts = vec![VerdictSpan { at: started.when(since), verdict, severity }];
+        let incident = Incident { began, or_earlier, ended: None, severity: worst, verdicts, stuck: Vec::new() };
+        let backlog = if relapsed { BacklogFate::Relapsed } else { BacklogFate::Open };
+        let mut spell = LateSpell::default();
+        spell.promise = drain.map(|(due, low)| DrainPromise { due: started.when(due), low });
+        Some(Self { partitions, list: Some(Arc::new(vec![incident])), was_fine: false, backlog, spell })
+    }
+
+    /// The open incident, for a state file.
+    pub(crate) fn save(&self, started: Wall) -> Option<SavedIncident> {
+        let open = self.open()?;
+        let latest = open.verdicts.last()?;
+        Some(SavedIncident {
+            began: started.at(open.began),
+            or_earlier: open.or_earlier,
+            worst: open.severity,
+            latest: (latest.severity, latest.verdict),
+            since: started.at(latest.at),
+            relapsed: self.backlog == BacklogFate::Relapsed,
+            drain: self.spell.promise.map(|promise| (started.at(promise.due), promise.low)),
+        })
+    }
+
+    /// The trouble that a partition has not recovered from.
+    pub(crate) fn trouble_of(&self, topic: &Name, partition: i32) -> Option<(Severity, Verdict)> {
+        let index = self.partitions.binary_search_by(|open| (&open.topic, open.partition).cmp(&(topic, partition)));
+        index.ok().map(|index| (self.partitions[index].severity, self.partitions[index].verdict))
+    }
+
+    /// Whether a partition of this topic was critical, and has not recovered.
+    pub(crate) fn is_critical_in(&self, topic: &Name) -> bool {
+        let from = self.partitions.partition_point(|open| open.topic < *topic);
+        self.partitions[from..]
+            .iter()
+            .take_while(|open| open.topic == *topic)
+            .any(|open| open.severity == Severity::Critical)
+    }
+
+    /// Whether a group that is gone now was paged for until then. Its commits may vanish a poll before it does.
+    pub(crate) fn was_critical_to_the_end(&self, now: At) -> bool {
+        let Some(last) = self.list.as_ref().and_then(|list| list.last()) else { return false };
+        let has_no_commits = |span: &&VerdictSpan| {
+            matches!(span.verdict, Verdict::Empty | Verdict::Unknown) && now.since(span.at) <= PAGES_AFTER
+        };
+        let latest = last.verdicts.iter().rev().find(|span| !has_no_commits(span));
+        latest.is_some_and(|span| span.severity == Severity::Critical) && now.since(last.began) >= PAGES_AFTER
+    }
+
+    pub(crate) fn list(&self) -> Option<Arc<Vec<Incident>>> {
+        self.list.clone()
+    }
+
+    /// Takes in the verdicts on all partitions, in their order. Returns the index of each whose trouble stays although
+    /// its verdict does not show it.
+    pub(crate) fn review_partitions<'a>(
+        &mut self,
+        partitions: impl Iterator<Item = Judged<'a>>,
+        now: At,
+    ) -> Vec<(usize, Unresolved)> {
+        let (before, mut carried) = (std::mem::take(&mut self.partitions), Vec::new());
+        self.partitions.reserve_exact(before.len());
+        let mut oldest_silent = None;
+        for (index, judged) in partitions.enumerate() {
+            let found =
+                before.binary_search_by(|open| (&open.topic, open.partition).cmp(&(judged.topic, judged.partition)));
+            let open = found.ok().map(|index| &before[index]);
+            if let Some((open, unresolved)) =
+                open.and_then(|open| Some((open, open.unresolved(&judged, self.backlog, now)?)))
+            {
+                let verdict = if unresolved.verdict == Verdict::Unknown { open.verdict } else { unresolved.verdict };
+                self.partitions.push(OpenPartition { verdict, ..open.clone() });
+                carried.push((index, unresolved));
+            } else if let Some(finding) = judged.judgement.reasons.iter().find(|finding| is_trouble(finding)) {
+                if matches!(finding.reason, Reason::Silence(_)) {
+                    oldest_silent =
+                        oldest_silent.max(Some((judged.evidence.time_lag.at_least(), self.partitions.len())));
+                }
+                self.partitions.push(OpenPartition {
+                    verdict: finding.verdict.min(Verdict::Lagging),
+                    severity: finding.severity,
+                    since: open.map_or(now, |open| open.since),
+                    is_stuck: matches!(
+                        finding.reason,
+                        Reason::Silence(Silence::Stuck { .. } | Silence::CrashLoop { .. })
+                    ),
+                    stopped_first: open.is_some_and(|open| open.stopped_first && open.commit == judged.commit),
+                    topic: judged.topic.clone(),
+                    partition: judged.partition,
+                    commit: judged.commit,
+                });
+            }
+        }
+        if let Some((_, index)) = oldest_silent {
+            self.partitions[index].stopped_first = true;
+        }
+        self.partitions.shrink_to_fit();
+        carried
+    }
+
+    /// The gravest trouble that a partition has not recovered from. While nothing of the group is read, trouble of the whole
+    /// counts, too, such as a silence or a storm.
+    pub(crate) fn unresolved_severity(&self, is_unread: bool) -> Option<Severity> {
+        // A broker that restarts may show no leader in one poll, and nothing in the next. That is no trouble of the group.
+        let is_established = |open: &&Incident| {
+            open.began < At::default() || open.verdicts.iter().any(|span| span.verdict != Verdict::Unknown)
+        };
+        let latest = self.open().filter(is_established).and_then(|open| open.verdicts.last()).map(|span| span.severity);
+        let of_whole = latest.filter(|severity| is_unread && *severity <= Severity::Warn);
+        self.partitions.iter().map(|open| open.severity).chain(of_whole).min()
+    }
+
+    /// The incident of a group that was late a moment ago, and has neither drained nor stayed on time since.
+    pub(crate) fn awaiting_recovery(&self) -> Option<&Incident> {
+        let was_draining = self.open()?.verdicts.last()?.verdict == Verdict::CatchingUp;
+        if was_draining || self.spell.has_recovered() { None } else { self.open() }
+    }
+
+    /// Notes a moment without a verdict. The next incident may have begun in it.
+    pub(crate) fn lose_sight(&mut self) {
+        self.was_fine = false;
+    }
+
+    pub(crate) fn open(&self) -> Option<&Incident> {
+        self.list.as_ref()?.last().filter(|incident| incident.ended.is_none())
+    }
+
+    /// Adds the final verdict to the open incident, opens one, or closes it. Forgets those that ended `keep` ago.
+    /// `age` is that of the group's oldest record.
+    pub(crate) fn record(&mut self, judgement: &Judgement, age: TimeLag, now: At, keep: Duration) {
+        let span = VerdictSpan { at: now, verdict: judgement.verdict, severity: judgement.severity };
+        let is_fine = span.ends_incident();
+        let is_expired = |incident: &Incident| incident.ended.is_some_and(|ended| now.since(ended) > keep);
+        if self.list.as_ref().is_some_and(|list| list.first().is_some_and(is_expired)) {
+            self.list = self.list.take().map(|list| Arc::new(list[1..].to_vec())).filter(|list| !list.is_empty());
+        }
+        let or_earlier = !self.was_fine;
+        self.was_fine |= is_fine;
+        self.follow_backlog(span, age);
+        if self.open().is_none() {
+            if span.severity > Severity::Warn {
+                return;
+            }
+            let list = Arc::make_mut(self.list.get_or_insert_default());
+            // An age that swings around the limit is one incident. So is a job whose runs only get back below its limit.
+            let is_same_backlog = self.backlog != BacklogFate::Cleared;
+            if !is_same_backlog {
+                self.backlog = BacklogFate::Open;
+            }
+            if let Some(last) =
+                list.last_mut().filter(|last| is_same_backlog || last.ended >= Some(now.minus(REOPENS_WITHIN)))
+            {
+                last.ended = None;
+            } else {
+                self.backlog = BacklogFate::Open;
+                list.drain(..(list.len() + 1).saturating_sub(MAX_INCIDENTS));
+                let (verdicts, stuck) = Default::default();
+                list.push(Incident { began: now, or_earlier, ended: None, severity: span.severity, verdicts, stuck });
+            }
+        }
+        let Some(open) = self.open() else { return };
+        let stuck = self.partitions.iter().filter(|partition| partition.is_stuck).filter_map(|partition| {
+            Some(StuckOffset {
+                topic: partition.topic.clone(),
+                partition: partition.partition,
+                offset: partition.commit?,
+            })
+        });
+        let room = MAX_STUCK - open.stuck.len();
+        let stuck: Vec<StuckOffset> = stuck.filter(|offset| !open.stuck.contains(offset)).take(room).collect();
+        let is_new =
+            open.verdicts.last().is_none_or(|last| (last.verdict, last.severity) != (span.verdict, span.severity));
+        let list = self.list.as_mut().filter(|_| is_new || !stuck.is_empty());
+        let Some(open) = list.and_then(|list| Arc::make_mut(list).last_mut()) else { return };
+        open.stuck.extend(stuck);
+        if is_new {
+            open.verdicts.truncate(MAX_SPANS - 1);
+            open.push(span, judgement.lead().map(|lead| lead.reason));
+            open.severity = open.severity.min(span.severity);
+            open.ended = is_fine.then_some(now);
+        }
+    }
+
+    fn follow_backlog(&mut self, span: VerdictSpan, age: TimeLag) {
+        // A deployment also leaves a group without members, but not for minutes.
+        let latest = self.open().and_then(|open| open.verdicts.last());
+        let has_stopped_again = latest.is_some_and(|latest| {
+            (latest.severity, latest.verdict) == (Severity::Critical, Verdict::Stopped)
+                && span.at.since(latest.at) >= PATIENCE
+        });
+        self.backlog = match self.backlog {
+            _ if span.ends_incident() && age.is_at_most(COMPLETE) => BacklogFate::Cleared,
+            BacklogFate::Open if span.verdict == Verdict::CatchingUp => BacklogFate::Draining,
+            BacklogFate::Draining if has_stopped_again => BacklogFate::Relapsed,
+            fate => fate,
+        };
+    }
+
+    /// Forgets the verdicts from `at` on, so that they can be judged again.
+    pub(crate) fn rewind(&mut self, at: At) {
+        let Some(list) = self.list.as_mut().map(Arc::make_mut) else { return };
+        list.retain(|incident| incident.began < at);
+        if let Some(last) = list.last_mut() {
+            last.verdicts.retain(|span| span.at < at);
+            last.ended = last.ended.filter(|ended| *ended < at);
+        }
+    }
+}
+
+/// Whether a finding is trouble that lasts until the partition recovers. A leap of the commit is over when it is seen.
+fn is_trouble(finding: &Finding) -> bool {
+    finding.severity <= Severity::Warn
+        && match finding.verdict {
+            Verdict::Stalled | Verdict::Stopped => true,
+            Verdict::Lagging => !matches!(finding.reason, Reason::Position(Position::Skipped { .. })),
+            Verdict::Rebalancing | Verdict::CatchingUp => finding.severity == Severity::Critical,
+            _ => false,
+        }
+}
+
+impl OpenPartition {
+    /// What stays of this trouble, if the new verdict would say less. Nothing here depends on time.
+    fn unresolved(&self, judged: &Judged<'_>, backlog: BacklogFate, now: At) -> Option<Unresolved> {
+        let (new, evidence, has_moved) = (judged.judgement, judged.evidence, judged.commit != self.commit);
+        // A stop ends with the owner's first commit, and a record that is or may be stuck with its own.
+        let awaits_turn = evidence.signs.in_turn && !self.is_stuck && !self.stopped_first;
+        let stands_still = self.verdict < Verdict::Lagging && !has_moved && !awaits_turn;
+        let has_turned = match self.severity {
+            Severity::Critical => evidence.recovery != Recovery::None && backlog != BacklogFate::Relapsed,
+            _ => new.verdict == Verdict::CatchingUp,
+        };
+        // Beyond the user's own limit, it is no recovery that a backlog has turned or is steady.
+        let is_strict = evidence.limit.is_own() && self.severity == Severity::Critical;
+        let has_recovered = has_turned && (!is_strict || evidence.on_time_soon == OnTimeSoon::Surely);
+        // A limit that lagtop learns in the middle of a stop must not end its page. It may end the doubt of a first look.
+        let is_limit_trusted = !is_strict && (has_moved || self.severity != Severity::Critical);
+        let verdict = match new.verdict {
+            _ if new.severity < self.severity => return None,
+            _ if new.is_unread() => Verdict::Unknown,
+            _ if !new.may_be_late(is_limit_trusted) || (has_recovered && !stands_still) => return None,
+            Verdict::Stalled | Verdict::Stopped | Verdict::Rewound => new.verdict,
+            Verdict::Rebalancing if new.severity == self.severity => new.verdict,
+            _ if stands_still => self.verdict,
+            Verdict::CatchingUp if has_turned => new.verdict,
+            _ => Verdict::Lagging,
+        };
+        let unresolved =
+            Unresolved { verdict, severity: self.severity, lasting: now.since(self.since), time: evidence.time_lag };
+        ((self.severity, verdict) != new.rank()).then_some(unresolved)
+    }
+}

@@ -1,0 +1,283 @@
+//! The symptom: the oldest record of a partition has waited too long. Only positive evidence excuses it.
+
+use std::fmt;
+use std::time::Duration;
+
+use serde_json::{Value, json};
+
+use crate::evidence::{AgeTrend, Away, Direction, Limit, PartitionLag, Thresholds, TimeLag};
+use crate::model::figures::{count, duration};
+use crate::model::millis;
+use crate::rank::{Severity, Verdict};
+use crate::tuning::{AGE_MARGIN, SHORTEST};
+use crate::verdict::rules::{self, Rule, declare};
+use crate::verdict::{Explains, Finding, PartitionSigns, Records, number};
+
+declare! {
+    CAUGHT_UP = "caught_up", "OK",
+        "no lag";
+    IN_FLIGHT = "in_flight", "OK",
+        "the lag waits for the next commit: it is young and no more than usual, or the last commit caught up and the \
+         next is on time by the group's rhythm. After an outage, the age must fit that rhythm, too";
+    WITHIN = "within", "OK",
+        "behind by less than the thresholds";
+    USUAL_PEAK = "usual_peak", "OK, note",
+        "older than `--time-lag`, but within [a learned limit](#the-limit), and the backlog does not grow from commit to \
+         commit";
+    CATCHING_UP = "catching_up", "CATCHING UP; note, or warn for the group",
+        "late, and the lag falls. It is a warning until each late partition has lost a tenth, and while the rest takes \
+         longer than `--drain-within`";
+    STEADILY_BEHIND = "steadily_behind", "LAGGING, warn",
+        "older than `--time-lag`, and the age is [steady](#growing-and-draining)";
+    BEHIND = "behind", "LAGGING, warn; critical once it has grown",
+        "late. See [growing and draining](#growing-and-draining). Only a warning while a learned limit delays its page, or \
+         while only lag ÷ input says that it is late";
+    BEHIND_BY = "behind_by", "the same",
+        "more records than `--lag`";
+    NO_TREND = "no_trend", "LAGGING for the group, UNKNOWN for the partition; warn",
+        "older than `--time-lag`, and there are too few commits to show whether it drains";
+    WATCHED_SHORTLY = "watched_shortly", "UNKNOWN",
+        "records wait and their age is not known yet, or they are only old because of an outage. Also a group that \
+         never had members, until a commit is overdue: only commits show whether its consumer lives";
+}
+
+/// A shorter time counts as a single sample.
+const MOMENT: Duration = Duration::from_secs(1);
+
+/// How far behind a partition is. `estimate` is the lag divided by the write rate. It is set if the time lag is not known
+/// exactly, and is no age: the records may have come in one burst.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Distance {
+    /// Behind for longer than the threshold.
+    Behind {
+        time: TimeLag,
+        estimate: Option<Duration>,
+        threshold: Duration,
+        growing: bool,
+    },
+    /// Behind by more records than the threshold.
+    BehindBy {
+        lag: Records,
+        threshold: u128,
+        growing: bool,
+    },
+    CatchingUp {
+        time: TimeLag,
+        estimate: Option<Duration>,
+    },
+    CaughtUp,
+    /// In flight: the lag is what arrives between the commits of a consumer that keeps up.
+    InFlight {
+        lag: Records,
+        threshold: u128,
+    },
+    /// Behind, but not for longer than the threshold.
+    Within {
+        time: TimeLag,
+        estimate: Option<Duration>,
+        threshold: Duration,
+    },
+    /// Behind for longer than the threshold, but it has not been watched long enough to show whether it catches up.
+    NoTrend {
+        time: TimeLag,
+        threshold: Duration,
+        watched: Duration,
+    },
+    /// It has not been watched long enough to show a trend.
+    WatchedShortly {
+        watched: Duration,
+    },
+    /// Commits come this long after their records, and have done so for a while.
+    Steady {
+        level: Duration,
+        threshold: Duration,
+    },
+    /// Behind for longer than the threshold, but not for much longer than a peak that it has caught up from.
+    UsualPeak {
+        time: TimeLag,
+        peak: Duration,
+    },
+}
+
+pub(in crate::verdict) fn caught_up() -> Finding {
+    Finding::new(Severity::Ok, Verdict::Ok, Distance::CaughtUp)
+}
+
+/// The finding for a partition that has a consumer and a lag.
+pub(in crate::verdict) fn find(signs: &PartitionSigns) -> Finding {
+    let Thresholds { lag: most, time_lag: longest, .. } = signs.thresholds;
+    let (lag, time, direction) = (signs.waiting(), signs.time_lag, signs.direction());
+    let rising = direction == Direction::Rising;
+    let has_grown = signs.commit.age_trend.map_or(rising, |trend| trend == AgeTrend::Growing);
+    let (growing, estimate) = (has_grown && rising, signs.estimate());
+    let severity = if has_grown && signs.is_over_limit() { Severity::Critical } else { Severity::Warn };
+    // Retention alone also makes a lag fall, so the commit must move. A share group may finish records while its start
+    // stays.
+    let goes_on = signs.commit.moves || signs.commit.owner_moves || matches!(signs.lag, PartitionLag::Backlog(_));
+    let falling = direction == Direction::Falling && goes_on && !has_grown;
+    let catching_up = || Finding::new(Severity::Note, Verdict::CatchingUp, Distance::CatchingUp { time, estimate });
+    if let Some(threshold) = most.map(u128::from).filter(|most| lag.count > *most) {
+        let reason = Distance::BehindBy { lag, threshold, growing };
+        return if falling { catching_up() } else { Finding::new(severity, Verdict::Lagging, reason) };
+    }
+    if let Some(threshold) = signs.in_flight {
+        return Finding::new(Severity::Ok, Verdict::Ok, Distance::InFlight { lag, threshold: threshold.into() });
+    }
+    if signs.is_late() || estimate > Some(longest) {
+        // No consumer could commit during an outage. Only the time since then shows whether this one lags.
+        let seen = |away: &Away| time.at_least().map(|time| time.saturating_sub(away.time)).max(estimate);
+        let excused = signs.commit.away.filter(|away| seen(away) <= Some(longest));
+        let awaits_trend = signs.commit.owner_trend == Some(Direction::Unknown);
+        return match (signs.commit.age_trend, excused) {
+            (Some(AgeTrend::Steady(level)), _) => {
+                Finding::new(Severity::Warn, Verdict::Lagging, Distance::Steady { level, threshold: longest })
+            }
+            // A lower bound within the learned limit does not show that the age is.
+            (Some(AgeTrend::Usual(peak)), _) if !Limit::usual_stop_covers(peak, estimate.unwrap_or_default()) => {
+                watched_shortly(signs.commit.watched)
+            }
+            (Some(AgeTrend::Usual(peak)), _) => {
+                Finding::new(Severity::Note, Verdict::Ok, Distance::UsualPeak { time, peak })
+            }
+            _ if falling => catching_up(),
+            (_, Some(away)) => watched_shortly(away.since),
+            _ if signs.commit.watched < SHORTEST || awaits_trend => no_trend(signs),
+            (_, None) => {
+                let reason = Distance::Behind { time, estimate, threshold: longest, growing };
+                Finding::new(severity, Verdict::Lagging, reason)
+            }
+        };
+    }
+    // The lag is not old as far as it is known. That says little until its commit has moved.
+    let told = signs.commit.watched >= SHORTEST && signs.commit.moves;
+    if told || matches!(time, TimeLag::Known { .. }) {
+        return Finding::new(Severity::Ok, Verdict::Ok, Distance::Within { time, estimate, threshold: longest });
+    }
+    watched_shortly(signs.commit.watched)
+}
+
+pub(super) fn no_trend(signs: &PartitionSigns) -> Finding {
+    let (time, threshold, watched) = (signs.time_lag, signs.thresholds.time_lag, signs.commit.watched);
+    Finding::new(Severity::Warn, Verdict::Unknown, Distance::NoTrend { time, threshold, watched })
+}
+
+pub(in crate::verdict) fn watched_shortly(watched: Duration) -> Finding {
+    Finding::new(Severity::Unknown, Verdict::Unknown, Distance::WatchedShortly { watched })
+}
+
+impl Explains for Distance {
+    fn rule(&self) -> &'static Rule {
+        match self {
+            Self::Behind { .. } => &rules::BEHIND,
+            Self::BehindBy { .. } => &rules::BEHIND_BY,
+            Self::CatchingUp { .. } => &rules::CATCHING_UP,
+            Self::CaughtUp => &rules::CAUGHT_UP,
+            Self::InFlight { .. } => &rules::IN_FLIGHT,
+            Self::Within { .. } => &rules::WITHIN,
+            Self::NoTrend { .. } => &rules::NO_TREND,
+            Self::WatchedShortly { .. } => &rules::WATCHED_SHORTLY,
+            Self::Steady { .. } => &rules::STEADILY_BEHIND,
+            Self::UsualPeak { .. } => &rules::USUAL_PEAK,
+        }
+    }
+
+    fn figures(&self) -> Value {
+        match *self {
+            Self::Behind { time, estimate, threshold, growing } => {
+                json!({ "time_lag": time.figures(), "estimate_ms": estimate.map(millis), "threshold_ms": millis(threshold), "growing": growing })
+            }
+            Self::BehindBy { lag, threshold, growing } => {
+                lag.figures(json!({ "threshold": number(threshold), "growing": growing }))
+            }
+            Self::CatchingUp { time, estimate } => {
+                json!({ "time_lag": time.figures(), "estimate_ms": estimate.map(millis) })
+            }
+            Self::InFlight { lag, threshold } => lag.figures(json!({ "threshold": number(threshold) })),
+            Self::Within { time, estimate, threshold } => {
+                json!({ "time_lag": time.figures(), "estimate_ms": estimate.map(millis), "threshold_ms": millis(threshold) })
+            }
+            Self::NoTrend { time, threshold, watched } => {
+                json!({ "time_lag": time.figures(), "threshold_ms": millis(threshold), "watched_ms": millis(watched) })
+            }
+            Self::WatchedShortly { watched } => json!({ "watched_ms": millis(watched) }),
+            Self::Steady { level, threshold } => {
+                json!({ "level_ms": millis(level), "threshold_ms": millis(threshold) })
+            }
+            Self::UsualPeak { time, peak } => json!({ "time_lag": time.figures(), "peak_ms": millis(peak) }),
+            Self::CaughtUp => Value::Null,
+        }
+    }
+
+    fn records(&mut self) -> Option<&mut Records> {
+        if let Self::InFlight { lag, .. } = self { Some(lag) } else { None }
+    }
+
+    fn size(&self) -> u128 {
+        match self {
+            Self::BehindBy { lag, .. } => lag.count,
+            Self::Behind { time, estimate, .. }
+            | Self::CatchingUp { time, estimate }
+            | Self::Within { time, estimate, .. } => millis(time.at_least().max(*estimate).unwrap_or_default()).into(),
+            Self::NoTrend { time, .. } | Self::UsualPeak { time, .. } => {
+                millis(time.at_least().unwrap_or_default()).into()
+            }
+            Self::Steady { level, .. } => millis(*level).into(),
+            Self::InFlight { .. } | Self::CaughtUp | Self::WatchedShortly { .. } => 0,
+        }
+    }
+
+    fn after_verdict(&self) -> String {
+        if let Self::CatchingUp { time, estimate } = *self { behind(time, estimate) } else { self.to_string() }
+    }
+}
+
+/// `12m behind`, or `more than 4.0s behind`. Lag ÷ input follows if it says far more, and is never worded as an age.
+pub(in crate::verdict) fn behind(time: TimeLag, estimate: Option<Duration>) -> String {
+    let age = match time {
+        TimeLag::Known { time, .. } => format!("{} behind", duration(time)),
+        TimeLag::MoreThan(time) => format!("more than {} behind", duration(time)),
+        TimeLag::None | TimeLag::Unknown => "behind".to_owned(),
+    };
+    match estimate.filter(|estimate| Some(*estimate / 2) > time.at_least()) {
+        Some(estimate) => format!("{age}, with {} of input unread", duration(estimate)),
+        None => age,
+    }
+}
+
+/// An age without the digits that are only noise.
+fn rounded(age: Duration) -> Duration {
+    let step = AGE_MARGIN.as_secs();
+    Duration::from_secs((age.as_secs() + step / 2) / step * step)
+}
+
+impl fmt::Display for Distance {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let towards = |growing: bool| if growing { ", and growing" } else { "" };
+        match *self {
+            Self::Behind { time, estimate, growing, .. } => {
+                write!(f, "{}{}", behind(time, estimate), towards(growing))
+            }
+            Self::BehindBy { lag, threshold, growing } => {
+                write!(f, "{lag} records behind, more than {}{}", count(threshold), towards(growing))
+            }
+            Self::CatchingUp { .. } => write!(f, "{}, catching up", self.after_verdict()),
+            Self::CaughtUp => f.write_str("caught up"),
+            Self::InFlight { lag, .. } => write!(f, "{lag} in flight"),
+            Self::Within { time: time @ TimeLag::Known { .. }, threshold, .. } => {
+                write!(f, "{}, within its {} limit", behind(time, None), duration(threshold))
+            }
+            Self::Within { time, threshold, .. } => {
+                write!(f, "{}, probably within its {} limit", behind(time, None), duration(threshold))
+            }
+            Self::Steady { level, .. } => write!(f, "steadily {} behind", duration(rounded(level))),
+            Self::UsualPeak { time, peak } => {
+                write!(f, "{}; peaks of {} are usual for this group", behind(time, None), duration(rounded(peak)))
+            }
+            Self::NoTrend { time, .. } => write!(f, "{}; no trend yet", behind(time, None)),
+            Self::WatchedShortly { watched } if watched < MOMENT => f.write_str("one sample; no trend yet"),
+            Self::WatchedShortly { watched } => {
+                write!(f, "{} of data; no trend yet", duration(watched))
+            }
+        }
+    }
+}

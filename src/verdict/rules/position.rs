@@ -1,0 +1,144 @@
+//! A commit in a bad place: past the end, before the log start or close to it, moved back, or leapt forward.
+
+use std::fmt;
+use std::time::Duration;
+
+use serde_json::{Value, json};
+
+use crate::evidence::{PartitionLag, Rewound, Skip, SkipCause};
+use crate::model::figures::{count, duration};
+use crate::model::millis;
+use crate::rank::{Severity, Verdict};
+use crate::tuning::NEAR_LOSS;
+use crate::verdict::rules::{self, Rule, declare};
+use crate::verdict::{Explains, Finding, PartitionSigns, Records, number};
+
+declare! {
+    PAST_END = "past_end", "STALLED, warn",
+        "the commit is past the end of the log in two polls in a row";
+    LOST = "lost", "LAGGING, critical",
+        "retention has deleted unread records";
+    MAYBE_LOST = "maybe_lost", "OK, note",
+        "exactly one offset expired: a transaction marker, a commit that is one too low, or one record";
+    NEAR_LOSS = "near_loss", "LAGGING, critical",
+        "retention will delete unread records within 15 min at the current pace: by two steps of the log start, or \
+         by an age beyond half of `retention.ms`. Not for a purge that follows the commit, as in the repartition topics of Kafka Streams";
+    SKIPPED = "skipped", "LAGGING, warn; OK, note for one record",
+        "within the last 5 min, the commit leapt: off deleted records (`retention`), while the group had no members \
+         or its offsets had expired (`reset`), or over most of its backlog and 20 times faster than before (`leap`, which a sudden recovery \
+         looks like). So does the first commit of a partition that waited unassigned, at 3 times its owner's speed";
+    REWOUND = "rewound", "REWOUND, warn",
+        "the commit moved back, and has not returned to where it was or to the end of the log";
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Position {
+    /// The commit is past the end of the log.
+    PastEnd { by: u128 },
+    /// Records were deleted before they were read.
+    Lost { records: Records },
+    /// Retention will reach the commit.
+    NearLoss { time: Duration },
+    /// The commit moved back, this long ago.
+    Rewound { from: i64, to: i64, ago: Duration },
+    /// One offset expired. It may have been a transaction marker, or a record that was read and committed one too low.
+    MaybeLost,
+    /// The commit leapt over records, this long ago.
+    Skipped { records: Records, cause: SkipCause, ago: Duration },
+}
+
+pub(in crate::verdict) fn past_end(signs: &PartitionSigns) -> Option<Finding> {
+    let PartitionLag::PastEnd { by } = signs.lag else { return None };
+    Some(Finding::new(Severity::Warn, Verdict::Stalled, Position::PastEnd { by: by.into() }))
+}
+
+pub(in crate::verdict) fn lost(signs: &PartitionSigns) -> Option<Finding> {
+    let PartitionLag::Expired { lost, .. } = signs.lag else { return None };
+    if lost == 1 {
+        return Some(Finding::new(Severity::Note, Verdict::Ok, Position::MaybeLost));
+    }
+    Some(Finding::new(Severity::Critical, Verdict::Lagging, Position::Lost { records: lost.into() }))
+}
+
+pub(in crate::verdict) fn near_loss(signs: &PartitionSigns) -> Option<Finding> {
+    let time = signs.commit.time_to_loss.filter(|time| *time < NEAR_LOSS)?;
+    if signs.control_record || u128::from(signs.without_records) >= signs.waiting().count {
+        return None;
+    }
+    Some(Finding::new(Severity::Critical, Verdict::Lagging, Position::NearLoss { time }))
+}
+
+pub(in crate::verdict) fn rewound(signs: &PartitionSigns) -> Option<Finding> {
+    let Rewound { from, to, at } = signs.commit.rewound?;
+    let reason = Position::Rewound { from, to, ago: signs.now.since(at) };
+    Some(Finding::new(Severity::Warn, Verdict::Rewound, reason))
+}
+
+pub(in crate::verdict) fn skipped(signs: &PartitionSigns) -> Option<Finding> {
+    let Skip { records, cause, at } = signs.commit.skipped?;
+    let (severity, verdict) =
+        if records > 1 { (Severity::Warn, Verdict::Lagging) } else { (Severity::Note, Verdict::Ok) };
+    Some(Finding::new(
+        severity,
+        verdict,
+        Position::Skipped { records: records.into(), cause, ago: signs.now.since(at) },
+    ))
+}
+
+impl Explains for Position {
+    fn rule(&self) -> &'static Rule {
+        match self {
+            Self::PastEnd { .. } => &rules::PAST_END,
+            Self::Lost { .. } => &rules::LOST,
+            Self::MaybeLost => &rules::MAYBE_LOST,
+            Self::NearLoss { .. } => &rules::NEAR_LOSS,
+            Self::Rewound { .. } => &rules::REWOUND,
+            Self::Skipped { .. } => &rules::SKIPPED,
+        }
+    }
+
+    fn figures(&self) -> Value {
+        match *self {
+            Self::PastEnd { by } => json!({ "by": number(by) }),
+            Self::Lost { records } => json!({ "records": number(records.count) }),
+            Self::MaybeLost => Value::Null,
+            Self::NearLoss { time } => json!({ "time_to_loss_ms": millis(time) }),
+            Self::Rewound { from, to, ago } => json!({ "from": from, "to": to, "ago_ms": millis(ago) }),
+            Self::Skipped { records, cause, ago } => {
+                json!({ "records": number(records.count), "cause": cause.name(), "ago_ms": millis(ago) })
+            }
+        }
+    }
+
+    fn records(&mut self) -> Option<&mut Records> {
+        if let Self::Lost { records } | Self::Skipped { records, .. } = self { Some(records) } else { None }
+    }
+
+    fn size(&self) -> u128 {
+        match self {
+            Self::PastEnd { by } => *by,
+            Self::MaybeLost | Self::Lost { .. } | Self::Skipped { .. } => 0,
+
+            Self::NearLoss { time } => u128::from(u64::MAX - millis(*time)),
+            Self::Rewound { from, to, .. } => from.abs_diff(*to).into(),
+        }
+    }
+}
+
+impl fmt::Display for Position {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match *self {
+            Self::PastEnd { by } => write!(f, "committed offset is {} past the end of the log", count(by)),
+            Self::Lost { records } => write!(f, "{records} records were deleted before they were read"),
+            Self::Skipped { records, cause, ago } => {
+                write!(f, "{}, {} ago", cause.describe(records.count), duration(ago))
+            }
+            Self::MaybeLost => f.write_str("one offset expired: a transaction marker, or at most one unread record"),
+            Self::NearLoss { time: Duration::ZERO } => f.write_str("retention can delete unread records at any moment"),
+            Self::NearLoss { time } => write!(f, "retention deletes unread records in about {}", duration(time)),
+            Self::Rewound { from, to, ago } => {
+                write!(f, "committed offset moved back from {from} to {to}, {} ago", duration(ago))
+            }
+        }
+    }
+}

@@ -1,0 +1,177 @@
+//! Records without a consumer: STOPPED. Also consumers that are not members of the group.
+
+use std::fmt;
+use std::time::Duration;
+
+use serde_json::{Value, json};
+
+use super::distance::{self, Distance};
+use crate::evidence::{Dormancy, TimeLag};
+use crate::model::figures::duration;
+use crate::model::millis;
+use crate::rank::{Severity, Verdict};
+use crate::tuning::DORMANT_AFTER;
+use crate::verdict::rules::{self, Rule, declare};
+use crate::verdict::{Explains, Finding, Judgement, Owner, PartitionSigns, Reason, Records, judge};
+
+declare! {
+    NO_MEMBERS = "no_members", "STOPPED; note while the records are young, then critical",
+        "records wait, and there are neither members nor commits. Only warn if their age is not known, if they are \
+         over a day old and no more arrive, or if the group was never seen with a consumer";
+    NO_OWNER = "no_owner", "the same; OK, note without lag",
+        "a member subscribes to the topic, but the partition has no owner although the group is Stable. Without a \
+         commit, its whole log waits";
+    NOT_SUBSCRIBED = "not_subscribed", "STOPPED; note, then warn or critical",
+        "no member subscribes to the topic, but it is not abandoned yet. Critical if its last reader left while the \
+         other members stayed and none joined; a warning if a deployment may have dropped the topic";
+    STANDALONE = "standalone", "by the age",
+        "no members, but the commit advanced twice (once if the group never had members)";
+    BETWEEN_RUNS = "between_runs", "OK, note",
+        "no members, but such an absence is [usual](#the-limit), and no record is late";
+    DORMANT = "dormant", "STOPPED, note",
+        "no members or commits for 24 h, if lagtop never saw it alive, it has no open incident, and you did not name it. \
+         At once for generated \
+         ids: `console-consumer-`, `perf-consumer-`, `spark-kafka-source-`, `spark-kafka-relation-`, `anonymous.`, \
+         transient ksqlDB queries, and an id with a UUID if a newer group differs only in that and reads its topics";
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Readers {
+    /// The group has no members. `lag` is 0 if there is also nothing to read, and `growing` means that records keep
+    /// arriving.
+    NoMembers { lag: Records, growing: bool },
+    /// The partition is unassigned although the group is Stable.
+    NoOwner { lag: Records },
+    /// No member subscribes to its topic.
+    NotSubscribed { lag: Records },
+    /// The group has no members, but commits move: a standalone consumer.
+    Standalone,
+    /// A job has no members now, and its next run is not overdue. `period` is the usual wait for a run.
+    BetweenRuns { period: Duration },
+    /// Nobody uses the group any more. `unused_for` is `None` if its name shows that a tool made it for one run.
+    Dormant { lag: Records, unused_for: Option<Duration> },
+}
+
+/// The finding if records wait for the next run of a job.
+pub(in crate::verdict) fn between_runs(signs: &PartitionSigns) -> Option<Finding> {
+    let period = signs.commit.run_period.filter(|_| matches!(signs.owner, Owner::NoMembers { .. }))?;
+    Some(Finding::new(Severity::Note, Verdict::Ok, Readers::BetweenRuns { period }))
+}
+
+/// The finding if records wait in a group that nobody uses any more.
+pub(in crate::verdict) fn dormant(signs: &PartitionSigns) -> Option<Finding> {
+    let unused_for = match signs.commit.dormancy? {
+        Dormancy::Unused(time) => Some(time),
+        Dormancy::Throwaway => None,
+    };
+    Some(Finding::new(Severity::Note, Verdict::Stopped, Readers::Dormant { lag: signs.waiting(), unused_for }))
+}
+
+/// The finding if `lag` waits and there is no consumer. Its severity follows the `symptom`.
+pub(in crate::verdict) fn nobody(signs: &PartitionSigns, lag: Records, symptom: &Finding) -> Option<Finding> {
+    let commit = &signs.commit;
+    if commit.unheld {
+        return None;
+    }
+    // Without a record of its last use, a group that was given up long ago looks the same.
+    let is_recent = commit.arrives || matches!(signs.time_lag, TimeLag::Known { time, .. } if time < DORMANT_AFTER);
+    let has_read = signs.owner != (Owner::NoMembers { ever: false }) || commit.alone;
+    let severity = match symptom.reason {
+        Reason::Distance(Distance::Within { .. } | Distance::InFlight { .. }) => Severity::Note,
+        Reason::Distance(Distance::WatchedShortly { .. }) if !has_read => Severity::Note,
+        Reason::Distance(Distance::WatchedShortly { .. }) => Severity::Warn,
+        _ if is_recent && signs.is_over_limit() => Severity::Critical,
+        _ => Severity::Warn,
+    };
+    let (growing, at_most_warn) = (commit.arrives, severity.max(Severity::Warn));
+    let (severity, reason) = match signs.owner {
+        // A consumer that assigns itself shows only by its commits, and those may be rare.
+        Owner::NoMembers { ever: false } if growing && commit.watched <= commit.patience => {
+            return Some(distance::watched_shortly(commit.watched));
+        }
+        Owner::NoMembers { .. } if has_read => (severity, Readers::NoMembers { lag, growing }),
+        Owner::NoMembers { .. } => (at_most_warn, Readers::NoMembers { lag, growing }),
+        Owner::Nobody { subscribed: true } => (severity, Readers::NoOwner { lag }),
+        // The subscription may have been changed on purpose.
+        Owner::Nobody { subscribed: false } => (at_most_warn, Readers::NotSubscribed { lag }),
+        Owner::Member | Owner::Unsettled => return None,
+    };
+    Some(Finding::new(severity, Verdict::Stopped, reason))
+}
+
+/// The verdict on a partition whose only listener has left. That is a stop like that of a whole group, and no change of the
+/// subscription. It is apart from `judge` because the released signs cannot get another field.
+pub(crate) fn judge_without_listener(signs: &PartitionSigns) -> Judgement {
+    let mut judgement = judge(&PartitionSigns { owner: Owner::Nobody { subscribed: true }, ..*signs });
+    for finding in &mut judgement.reasons {
+        if let Reason::Readers(Readers::NoOwner { lag }) = finding.reason {
+            finding.reason = Readers::NotSubscribed { lag }.into();
+        }
+    }
+    judgement
+}
+
+/// The finding if no records wait, but new ones would have no consumer.
+pub(in crate::verdict) fn nobody_later(signs: &PartitionSigns) -> Option<Finding> {
+    let reason = Readers::NoOwner { lag: Records::default() };
+    (signs.owner == (Owner::Nobody { subscribed: true })).then(|| Finding::new(Severity::Note, Verdict::Ok, reason))
+}
+
+/// The finding if a consumer commits that is not a member.
+pub(in crate::verdict) fn standalone(signs: &PartitionSigns) -> Option<Finding> {
+    let alone = matches!(signs.owner, Owner::NoMembers { .. });
+    alone.then(|| Finding::new(Severity::Ok, Verdict::Ok, Readers::Standalone))
+}
+
+impl Explains for Readers {
+    fn rule(&self) -> &'static Rule {
+        match self {
+            Self::NoMembers { .. } => &rules::NO_MEMBERS,
+            Self::NoOwner { .. } => &rules::NO_OWNER,
+            Self::NotSubscribed { .. } => &rules::NOT_SUBSCRIBED,
+            Self::Standalone => &rules::STANDALONE,
+            Self::BetweenRuns { .. } => &rules::BETWEEN_RUNS,
+            Self::Dormant { .. } => &rules::DORMANT,
+        }
+    }
+
+    fn figures(&self) -> Value {
+        match *self {
+            Self::NoMembers { lag, growing } => lag.figures(json!({ "growing": growing })),
+            Self::NoOwner { lag } | Self::NotSubscribed { lag } => lag.figures(json!({})),
+            Self::BetweenRuns { period } => json!({ "period_ms": millis(period) }),
+            Self::Dormant { lag, unused_for } => lag.figures(json!({ "unused_ms": unused_for.map(millis) })),
+            Self::Standalone => Value::Null,
+        }
+    }
+
+    fn records(&mut self) -> Option<&mut Records> {
+        match self {
+            Self::NoMembers { lag, .. }
+            | Self::NoOwner { lag }
+            | Self::NotSubscribed { lag }
+            | Self::Dormant { lag, .. } => Some(lag),
+            Self::Standalone | Self::BetweenRuns { .. } => None,
+        }
+    }
+}
+
+impl fmt::Display for Readers {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::NoMembers { lag: Records { count: 0, .. }, .. } => f.write_str("no members, and no lag"),
+            Self::NoMembers { lag, growing: true } => write!(f, "no consumers; backlog {lag} and growing"),
+            Self::NoMembers { lag, growing: false } => write!(f, "no consumers; backlog {lag}"),
+            Self::NoOwner { lag: Records { count: 0, .. } } => f.write_str("no member owns this partition"),
+            Self::NoOwner { lag } => write!(f, "no member owns this partition; backlog {lag}"),
+            Self::NotSubscribed { lag: Records { count: 0, .. } } => f.write_str("no member subscribes to its topic"),
+            Self::NotSubscribed { lag } => write!(f, "no member subscribes to its topic; backlog {lag}"),
+            Self::BetweenRuns { period } => write!(f, "between runs; waits of {} are usual", duration(*period)),
+            Self::Dormant { lag, unused_for: None } => write!(f, "dormant: a generated id; backlog {lag}"),
+            Self::Dormant { lag, unused_for: Some(time) } => {
+                write!(f, "dormant: no members or commits for {}; backlog {lag}", duration(*time))
+            }
+            Self::Standalone => f.write_str("no members, but commits move: a standalone consumer"),
+        }
+    }
+}

@@ -1,0 +1,88 @@
+//! Groups that are rebalancing: REBALANCING.
+
+use std::fmt;
+use std::time::Duration;
+
+use serde_json::{Value, json};
+
+use crate::model::figures::duration;
+use crate::model::millis;
+use crate::rank::{Severity, Verdict};
+use crate::tuning::{LONG_REBALANCE, SHORTEST};
+use crate::verdict::rules::{self, Rule, declare};
+use crate::verdict::{Explains, Finding, GroupSigns, PartitionSigns};
+
+declare! {
+    REBALANCING = "rebalancing", "REBALANCING; note, warn after 30 s, critical with late records after `--time-lag`",
+        "the group is rebalancing, or waits up to 10 s for the second round of a cooperative rebalance. In the first \
+         30 s, a group that is OK stays OK. One that was under way at the first poll counts as long after 10 s, if \
+         records are late and commits stand still";
+    STORM = "storm", "REBALANCING, warn; a note after a minute without a rebalance, if there is no backlog",
+        "as many rebalances as `--storm` allows, within its time. A deployment counts as one. Second rounds do not \
+         count, and neither do the runs of a job that leaves when it has read everything, and stays away for 30 s";
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Rebalancing {
+    /// The rebalance has lasted this long. With `at_least`, it may have begun earlier.
+    Ongoing { lasting: Duration, at_least: bool },
+    /// There were many rebalances within a short time.
+    Storm { count: usize, window: Duration },
+}
+
+pub(in crate::verdict) fn find(signs: &PartitionSigns) -> Option<Finding> {
+    let (lasting, at_least) = signs.rebalancing?;
+    // At a first look, the rebalance may be much older than the watch. A routine one is over within seconds, so late
+    // records behind a commit that stands still date it.
+    let is_older = at_least && lasting >= SHORTEST && signs.is_late() && !signs.commit.moves;
+    if lasting <= LONG_REBALANCE && !is_older {
+        return None;
+    }
+    let blocked_for = if is_older { lasting.max(signs.commit.silent) } else { lasting };
+    let severity =
+        if blocked_for > signs.thresholds.time_lag && signs.is_late() { Severity::Critical } else { Severity::Warn };
+    Some(Finding::new(severity, Verdict::Rebalancing, Rebalancing::Ongoing { lasting, at_least }))
+}
+
+pub(in crate::verdict) fn find_in_group(signs: &GroupSigns) -> impl Iterator<Item = Finding> + use<> {
+    let ongoing = signs.rebalancing.map(|(lasting, at_least)| Rebalancing::Ongoing { lasting, at_least });
+    let storm = signs.storm.map(|(count, window)| Rebalancing::Storm { count, window });
+    ongoing.into_iter().chain(storm).map(|reason| {
+        let is_routine = matches!(reason, Rebalancing::Ongoing { lasting, .. } if lasting <= LONG_REBALANCE);
+        Finding::new(if is_routine { Severity::Note } else { Severity::Warn }, Verdict::Rebalancing, reason)
+    })
+}
+
+impl Explains for Rebalancing {
+    fn rule(&self) -> &'static Rule {
+        match self {
+            Self::Ongoing { .. } => &rules::REBALANCING,
+            Self::Storm { .. } => &rules::STORM,
+        }
+    }
+
+    fn figures(&self) -> Value {
+        match *self {
+            Self::Ongoing { lasting, at_least } => json!({ "lasting_ms": millis(lasting), "at_least": at_least }),
+            Self::Storm { count, window } => json!({ "count": count, "window_ms": millis(window) }),
+        }
+    }
+
+    fn after_verdict(&self) -> String {
+        match *self {
+            Self::Ongoing { lasting, at_least } => {
+                format!("for {}{}", if at_least { "at least " } else { "" }, duration(lasting))
+            }
+            Self::Storm { .. } => self.to_string(),
+        }
+    }
+}
+
+impl fmt::Display for Rebalancing {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match *self {
+            Self::Ongoing { .. } => write!(f, "rebalancing {}", self.after_verdict()),
+            Self::Storm { count, window } => write!(f, "{count} rebalances within {}", duration(window)),
+        }
+    }
+}

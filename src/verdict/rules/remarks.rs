@@ -1,0 +1,134 @@
+//! Remarks on a group or a member. They do not change the verdict.
+
+use std::fmt;
+
+use serde_json::{Value, json};
+
+use crate::model::figures::{duration, plural};
+use crate::model::millis;
+use crate::verdict::rules::{self, Rule, declare};
+use crate::verdict::{Explains, GroupSigns};
+
+declare! {
+    OWNERS_UNKNOWN = "owners_unknown", "note",
+        "the assignment of a member cannot be decoded";
+    IDLE = "idle", "note",
+        "members without partitions, once the assignment is complete";
+    NOTHING_ARRIVES = "nothing_arrives", "note",
+        "members that only own partitions without new records, while other partitions receive some";
+    NO_INPUT = "no_input", "note; EMPTY, critical; or UNKNOWN",
+        "a topic has received nothing for a minute, and for twice as long as its longest pause of the last day. Critical \
+         if none of the group's topics has for longer than its `max-silence`, and UNKNOWN while lagtop has seen no input for less";
+    UNEVEN = "uneven", "note",
+        "one member owns twice its fair share of the partitions, and at least two more than that share";
+    PROBLEMS = "problems", "note; or UNKNOWN, warn",
+        "some facts are unavailable. A warning if one of its topics is under `min.insync.replicas`: its consumers get no \
+         new records then, and have no lag";
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Remark {
+    /// Members whose assignment cannot be decoded, so it is not known who owns what.
+    OwnersUnknown {
+        members: usize,
+    },
+    Idle {
+        members: usize,
+        of: usize,
+    },
+    /// Members that have only partitions without new records. `first` is the place of the first of them in the group.
+    ///
+    /// With 0 members, it is about the group's topics, and `first` is the seconds since their last record.
+    NothingArrives {
+        members: usize,
+        first: usize,
+    },
+    /// One member has a large part of the partitions. `member` is its place in the group.
+    Uneven {
+        partitions: usize,
+        of: usize,
+        members: usize,
+        member: usize,
+    },
+    /// Facts that lagtop could not get.
+    Problems {
+        count: usize,
+    },
+}
+
+impl Remark {
+    /// The index of the member that it is about.
+    pub(crate) fn member(self) -> Option<usize> {
+        match self {
+            _ if self.silence().is_some() => None,
+            Self::NothingArrives { first: member, .. } | Self::Uneven { member, .. } => Some(member),
+            Self::OwnersUnknown { .. } | Self::Idle { .. } | Self::Problems { .. } => None,
+        }
+    }
+}
+
+pub(in crate::verdict) fn find(signs: &GroupSigns) -> impl Iterator<Item = Remark> + use<> {
+    let GroupSigns { members, idle, nothing_arrives, most, largest, owned, problems, undecodable, .. } = *signs;
+    // Twice a fair share, and more than one above it.
+    let fair = owned.div_ceil(members.max(1));
+    let uneven = members > 1 && most >= 2 * fair && most > fair + 1;
+    let said = [
+        (undecodable > 0).then_some(Remark::OwnersUnknown { members: undecodable }),
+        (idle > 0).then_some(Remark::Idle { members: idle, of: members }),
+        nothing_arrives.map(|(members, first)| Remark::NothingArrives { members, first }),
+        uneven.then_some(Remark::Uneven { partitions: most, of: owned, members, member: largest }),
+        (problems > 0).then_some(Remark::Problems { count: problems }),
+    ];
+    said.into_iter().flatten()
+}
+
+impl Explains for Remark {
+    fn rule(&self) -> &'static Rule {
+        match self {
+            Self::OwnersUnknown { .. } => &rules::OWNERS_UNKNOWN,
+            Self::Idle { .. } => &rules::IDLE,
+            _ if self.silence().is_some() => &rules::NO_INPUT,
+            Self::NothingArrives { .. } => &rules::NOTHING_ARRIVES,
+            Self::Uneven { .. } => &rules::UNEVEN,
+            Self::Problems { .. } => &rules::PROBLEMS,
+        }
+    }
+
+    fn figures(&self) -> Value {
+        if let Some(silence) = self.silence() {
+            return json!({ "silent_ms": millis(silence) });
+        }
+        match *self {
+            Self::OwnersUnknown { members } | Self::NothingArrives { members, .. } => json!({ "members": members }),
+            Self::Idle { members, of } => json!({ "members": members, "of": of }),
+            Self::Uneven { partitions, of, members, .. } => {
+                json!({ "owned": partitions, "of": of, "members": members })
+            }
+            Self::Problems { count } => json!({ "count": count }),
+        }
+    }
+}
+
+impl fmt::Display for Remark {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Some(silence) = self.silence() {
+            return write!(f, "no input for {}", duration(silence));
+        }
+        match self {
+            Self::OwnersUnknown { members } => {
+                let members = plural(*members, "member");
+                write!(f, "owners unknown: cannot decode the assignment of {members}")
+            }
+            Self::Idle { members, of } => write!(f, "{members} of {of} members idle"),
+            Self::NothingArrives { members: 1, .. } => f.write_str("1 member owns only partitions without new records"),
+            Self::NothingArrives { members, .. } => {
+                write!(f, "{members} members own only partitions without new records")
+            }
+            Self::Uneven { partitions, of, members, .. } => {
+                write!(f, "one of {members} members owns {partitions} of {of} partitions")
+            }
+            Self::Problems { count: 1 } => f.write_str("1 fact unavailable"),
+            Self::Problems { count } => write!(f, "{count} facts unavailable"),
+        }
+    }
+}

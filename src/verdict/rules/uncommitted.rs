@@ -1,0 +1,124 @@
+//! Partitions without a commit, or without a share group's start offset. No API shows where a consumer would begin.
+
+use std::fmt;
+
+use serde_json::{Value, json};
+
+use crate::evidence::PartitionLag;
+use crate::rank::{Severity, Verdict};
+use crate::tuning::COMPLETE;
+use crate::verdict::rules::{self, Rule, declare, distance, readers, silence};
+use crate::verdict::{Explains, Finding, Owner, PartitionSigns, Records, number};
+
+declare! {
+    NEVER_CONSUMED = "never_consumed", "STALLED, critical",
+        "the partition has an owner but no commit, although the group commits or did, and records that arrived since \
+         are overdue";
+    COMMITS_NOTHING = "commits_nothing", "UNKNOWN",
+        "the group was never seen with a commit";
+    NO_COMMIT = "no_commit", "UNKNOWN, note",
+        "no commit, and no record is known to have waited too long. It does not decide for the group";
+    NOT_INITIALISED = "not_initialised", "UNKNOWN, note",
+        "a share group has no start offset yet: no member has read the partition";
+}
+
+/// Why a partition has no commit. `held` is the number of records in the log.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Uncommitted {
+    NoCommit {
+        held: Option<Records>,
+    },
+    /// A share group has no start offset here yet.
+    NotInitialised {
+        held: Option<Records>,
+    },
+    /// No partition of the group has a commit.
+    CommitsNothing,
+    /// The owner has never committed here, although it does elsewhere and records arrive.
+    NeverConsumed {
+        held: Records,
+    },
+}
+
+pub(in crate::verdict) fn find(signs: &PartitionSigns) -> Option<Finding> {
+    Some(match signs.lag {
+        PartitionLag::NotInitialised { held } => {
+            let reason = Uncommitted::NotInitialised { held: held.map(Into::into) };
+            Finding::new(Severity::Note, Verdict::Unknown, reason)
+        }
+        PartitionLag::NoCommit { held } => without_commit(signs, held.map(Into::into)),
+        _ => return None,
+    })
+}
+
+fn without_commit(signs: &PartitionSigns, held: Option<Records>) -> Finding {
+    let (commit, threshold) = (&signs.commit, signs.thresholds.time_lag);
+    if let (Owner::Nobody { subscribed: true }, Some(held)) = (signs.owner, held)
+        && let Some(finding) = readers::nobody(signs, held, &distance::find(signs))
+    {
+        return finding;
+    }
+    if !signs.group_commits {
+        return Finding::new(Severity::Unknown, Verdict::Unknown, Uncommitted::CommitsNothing);
+    }
+    let is_old = signs.time_lag.at_least().is_some_and(|time| time > threshold);
+    match (signs.owner, held) {
+        (Owner::Member, Some(held)) if is_old && silence::is_overdue(signs) => {
+            Finding::new(Severity::Critical, Verdict::Stalled, Uncommitted::NeverConsumed { held })
+        }
+        // The owner's other partitions show how a partition is doing that waits its turn.
+        (Owner::Member, _) if is_old && !commit.in_turn => distance::no_trend(signs),
+        (Owner::Member, _) if commit.arrives && commit.watched < COMPLETE && !commit.in_turn => {
+            distance::watched_shortly(commit.watched)
+        }
+        (Owner::NoMembers { .. }, Some(held)) if is_old && commit.dormancy.is_none() && commit.run_period.is_none() => {
+            let nobody = readers::nobody(signs, held, &distance::find(signs));
+            nobody.unwrap_or(Finding::new(Severity::Note, Verdict::Unknown, Uncommitted::NoCommit { held: Some(held) }))
+        }
+        _ => Finding::new(Severity::Note, Verdict::Unknown, Uncommitted::NoCommit { held }),
+    }
+}
+
+impl Explains for Uncommitted {
+    fn rule(&self) -> &'static Rule {
+        match self {
+            Self::NoCommit { .. } => &rules::NO_COMMIT,
+            Self::NotInitialised { .. } => &rules::NOT_INITIALISED,
+            Self::CommitsNothing => &rules::COMMITS_NOTHING,
+            Self::NeverConsumed { .. } => &rules::NEVER_CONSUMED,
+        }
+    }
+
+    fn figures(&self) -> Value {
+        match *self {
+            Self::NoCommit { held } | Self::NotInitialised { held } => {
+                json!({ "held": held.map(|held| number(held.count)) })
+            }
+            Self::NeverConsumed { held } => json!({ "held": number(held.count) }),
+            Self::CommitsNothing => Value::Null,
+        }
+    }
+
+    fn records(&mut self) -> Option<&mut Records> {
+        match self {
+            Self::NoCommit { held } | Self::NotInitialised { held } => held.as_mut(),
+            Self::NeverConsumed { held } => Some(held),
+            Self::CommitsNothing => None,
+        }
+    }
+}
+
+impl fmt::Display for Uncommitted {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::NoCommit { held: None } => f.write_str("no commit"),
+            Self::NoCommit { held: Some(held) } => write!(f, "no commit; {held} records in the log"),
+            Self::NotInitialised { held: None } => f.write_str("not initialised"),
+            Self::NotInitialised { held: Some(held) } => write!(f, "not initialised; {held} records in the log"),
+            Self::CommitsNothing => f.write_str("commits nothing"),
+            Self::NeverConsumed { held } => {
+                write!(f, "assigned, and records arrive, but it has no commit; backlog {held}")
+            }
+        }
+    }
+}

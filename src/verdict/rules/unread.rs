@@ -1,0 +1,140 @@
+//! Facts that lagtop could not read, or not lately: UNKNOWN.
+
+use std::fmt;
+use std::time::Duration;
+
+use serde_json::{Value, json};
+
+use crate::evidence::PartitionLag;
+use crate::model::figures::{duration, plural};
+use crate::model::millis;
+use crate::rank::{Severity, Verdict};
+use crate::verdict::rules::{self, Rule, declare};
+use crate::verdict::{Explains, Finding, GroupSigns, PartitionSigns};
+
+declare! {
+    NOT_READ = "not_read", "UNKNOWN",
+        "the end, the commit or the members were not read yet, or cannot be read";
+    STALE = "stale", "UNKNOWN",
+        "they were not read recently, or the commit and the log end were read too far apart. It decides for a group after 30 s";
+    NO_LEADER = "no_leader", "UNKNOWN, critical",
+        "the partition has no leader";
+    NO_OFFSETS = "no_offsets", "UNKNOWN",
+        "another protocol type (Connect) with members";
+    NEEDS_LOG = "needs_log", "UNKNOWN",
+        "a share or streams group whose kind and progress only `__consumer_offsets` shows: with `--kafka-client \
+         librdkafka`, and without READ on that topic";
+    NOT_DECODABLE = "not_decodable", "UNKNOWN",
+        "the assignment of this member cannot be decoded";
+    HIDDEN = "hidden", "UNKNOWN instead of OK and EMPTY",
+        "missing ACLs may hide something";
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Unread {
+    /// The facts were not read yet, or lagtop may not read them.
+    NotRead,
+    /// The log end offset, or the group's commits, were last read this long ago.
+    Stale {
+        since: Duration,
+    },
+    NoLeader,
+    /// The group has another protocol type, which does not show what its members read.
+    NoOffsets,
+    /// This is a share or streams group, and lagtop has no READ on `__consumer_offsets`.
+    NeedsLog,
+    /// The assignment of a member cannot be decoded. It has this many bytes.
+    NotDecodable {
+        bytes: usize,
+    },
+    /// Missing ACLs may hide a part of it.
+    Hidden(Hidden),
+}
+
+/// What missing ACLs may hide of a group. Brokers leave out the topics that the principal may not describe, without
+/// saying so.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Hidden {
+    /// The broker's answer with all commits of the group is empty.
+    Commits,
+    /// This many topics of the group are known, but lagtop may not describe them.
+    Topics(usize),
+    /// lagtop may not read the members or the commits of the group.
+    Group,
+    /// It is not known how far a share group has read some topics. Their names, or a part of its log, cannot be read.
+    Shares,
+    /// Some commits are visible. The principal may not describe every topic, so there may be more.
+    More,
+}
+
+pub(in crate::verdict) fn find(signs: &PartitionSigns) -> Option<Finding> {
+    let (severity, reason) = match signs.lag {
+        PartitionLag::Unknown => (Severity::Unknown, Unread::NotRead),
+        PartitionLag::Stale { since, .. } => (Severity::Unknown, Unread::Stale { since: signs.now.since(since) }),
+        PartitionLag::NoLeader => (Severity::Critical, Unread::NoLeader),
+        _ => return None,
+    };
+    Some(Finding::new(severity, Verdict::Unknown, reason))
+}
+
+pub(in crate::verdict) fn find_in_group(signs: &GroupSigns) -> Option<Finding> {
+    let reason = match signs {
+        GroupSigns { needs_log: true, .. } => Unread::NeedsLog,
+        GroupSigns { described: false, .. } => Unread::NotRead,
+        GroupSigns { reads_partitions: false, members: 1.., .. } => Unread::NoOffsets,
+        _ => return None,
+    };
+    Some(Finding::new(Severity::Unknown, Verdict::Unknown, reason))
+}
+
+impl Explains for Unread {
+    fn rule(&self) -> &'static Rule {
+        match self {
+            Self::NotRead => &rules::NOT_READ,
+            Self::Stale { .. } => &rules::STALE,
+            Self::NoLeader => &rules::NO_LEADER,
+            Self::NoOffsets => &rules::NO_OFFSETS,
+            Self::NeedsLog => &rules::NEEDS_LOG,
+            Self::NotDecodable { .. } => &rules::NOT_DECODABLE,
+            Self::Hidden(_) => &rules::HIDDEN,
+        }
+    }
+
+    fn figures(&self) -> Value {
+        match *self {
+            Self::Stale { since } => json!({ "since_ms": millis(since) }),
+            Self::NotDecodable { bytes } => json!({ "bytes": bytes }),
+            Self::NotRead | Self::NoLeader | Self::NoOffsets | Self::NeedsLog | Self::Hidden(_) => Value::Null,
+        }
+    }
+
+    fn size(&self) -> u128 {
+        if let Self::Stale { since } = self { millis(*since).into() } else { 0 }
+    }
+}
+
+impl fmt::Display for Unread {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match *self {
+            Self::NotRead => f.write_str("not read yet, or not readable"),
+            Self::Stale { since } => write!(f, "not read for {}", duration(since)),
+            Self::NoLeader => f.write_str("no leader, so it cannot be read"),
+            Self::NoOffsets => f.write_str("such groups commit no offsets"),
+            Self::NeedsLog => f.write_str("needs READ on __consumer_offsets"),
+            Self::NotDecodable { bytes } => write!(f, "cannot decode its assignment ({})", plural(bytes, "byte")),
+            Self::Hidden(hidden) => hidden.fmt(f),
+        }
+    }
+}
+
+impl fmt::Display for Hidden {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Commits => f.write_str("no commits visible; topics you may not DESCRIBE are hidden"),
+            Self::Topics(count) => write!(f, "no DESCRIBE on {count} of its topics"),
+            Self::Group => f.write_str("missing ACL to read its members or commits"),
+            Self::Shares => f.write_str("backlog unknown for some topics"),
+            Self::More => f.write_str("topics you may not DESCRIBE are hidden; it may have commits there"),
+        }
+    }
+}

@@ -1,0 +1,109 @@
+//! Offsets without a record that a consumer could read. They are no lag.
+
+use std::fmt;
+
+use serde_json::{Value, json};
+
+use crate::evidence::{AgeTrend, TimeLag, is_held};
+use crate::model::figures::count;
+use crate::rank::{Severity, Verdict};
+use crate::tuning::LONG_TRANSACTION;
+use crate::verdict::rules::{self, Rule, declare};
+use crate::verdict::{Explains, Finding, PartitionSigns, Records, number};
+
+declare! {
+    CONTROL_RECORD = "control_record", "OK",
+        "the lag is one record and nothing was written for 10 s: it may be a transaction marker";
+    NO_RECORDS = "no_records", "OK",
+        "lagtop read at the commit and found no committed record up to the end, as after aborted transactions";
+    OPEN_TRANSACTION = "open_transaction", "OK; note after `--time-lag`; STALLED, warn after 5 min",
+        "an open transaction holds back all of the lag. With `--isolation read_committed`: everything after the lag. \
+         It is no warning within [the limit](#the-limit). When it ends, the members get their usual time to commit";
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Unreadable {
+    /// A single record, which may be a transaction marker.
+    ControlRecord,
+    /// lagtop looked for a record after the commit, and there is no committed one up to the end.
+    NoRecords { lag: Records },
+    /// A `read_committed` consumer has read all that it may. An open transaction holds back the rest. `open_for` is how
+    /// long ago the first of it was written.
+    OpenTransaction { to_end: Records, open_for: TimeLag },
+}
+
+/// The finding if all waiting records may be unreadable.
+pub(in crate::verdict) fn find(signs: &PartitionSigns) -> Option<Finding> {
+    if signs.control_record {
+        return Some(Finding::new(Severity::Ok, Verdict::Ok, Unreadable::ControlRecord));
+    }
+    let lag = signs.waiting();
+    if u128::from(signs.without_records) >= lag.count {
+        return Some(Finding::new(Severity::Ok, Verdict::Ok, Unreadable::NoRecords { lag }));
+    }
+    // No API shows a group's isolation level. But one whose commit is beyond the open transaction does not wait for it.
+    open_transaction(signs).filter(|_| is_held(signs.to_end, signs.open_transaction, signs.without_records))
+}
+
+/// The finding for an open transaction. If it stays open for long, that is not the consumer's fault, but it holds the
+/// consumer up.
+pub(in crate::verdict) fn open_transaction(signs: &PartitionSigns) -> Option<Finding> {
+    let (to_end, open_for) = (signs.open_transaction, signs.open_for);
+    let long = open_for.at_least().is_some_and(|time| time > signs.thresholds.time_lag);
+    // The reader of a producer that always commits rarely has learned a limit for that.
+    let is_usual = signs.waiting().count > 0
+        && (signs.in_flight.is_some() || matches!(signs.commit.age_trend, Some(AgeTrend::Usual(_))));
+    let blocks = signs.to_end >= to_end
+        && open_for.at_least() > Some(LONG_TRANSACTION)
+        && !is_usual
+        && signs.commit.dormancy.is_none();
+    let (severity, verdict) = match (long, blocks) {
+        (true, true) => (Severity::Warn, Verdict::Stalled),
+        (true, false) => (Severity::Note, Verdict::Ok),
+        (false, _) => (Severity::Ok, Verdict::Ok),
+    };
+    let reason = Unreadable::OpenTransaction { to_end: to_end.into(), open_for };
+    (to_end > 0).then(|| Finding::new(severity, verdict, reason))
+}
+
+impl Explains for Unreadable {
+    fn rule(&self) -> &'static Rule {
+        match self {
+            Self::ControlRecord => &rules::CONTROL_RECORD,
+            Self::NoRecords { .. } => &rules::NO_RECORDS,
+            Self::OpenTransaction { .. } => &rules::OPEN_TRANSACTION,
+        }
+    }
+
+    fn figures(&self) -> Value {
+        match *self {
+            Self::OpenTransaction { to_end, open_for } => {
+                json!({ "to_end": number(to_end.count), "open_for": open_for.figures() })
+            }
+            Self::NoRecords { lag } => lag.figures(json!({})),
+            Self::ControlRecord => Value::Null,
+        }
+    }
+
+    fn records(&mut self) -> Option<&mut Records> {
+        match self {
+            Self::ControlRecord => None,
+            Self::NoRecords { lag: records } | Self::OpenTransaction { to_end: records, .. } => Some(records),
+        }
+    }
+}
+
+impl fmt::Display for Unreadable {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::ControlRecord => f.write_str("at most one record, which may be a transaction's marker"),
+            Self::NoRecords { lag } => {
+                write!(f, "nothing to read: no committed record in the last {} offsets", count(lag.count))
+            }
+            Self::OpenTransaction { to_end, open_for } => {
+                write!(f, "caught up except for {to_end} records of an open transaction")?;
+                open_for.lasting().map_or(Ok(()), |lasting| write!(f, ", {lasting}"))
+            }
+        }
+    }
+}
