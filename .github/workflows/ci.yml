@@ -4,16 +4,22 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
 
 permissions:
   contents: read
+
+# A new Rust brings new lints, which must not fail an unrelated change. release.yml names the same version.
+env:
+  RUSTUP_TOOLCHAIN: 1.95.0
 
 jobs:
   check:
     runs-on: ubuntu-24.04
     timeout-minutes: 75
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update
       - name: Install what the tests need
         run: sudo --preserve-env env "PATH=$PATH" tests/run --all --install-only
       - run: .ci/run
@@ -24,11 +30,13 @@ jobs:
   portability:
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update
       - run: .ci/portability
 
   advisories:
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update
       - run: .ci/advisories

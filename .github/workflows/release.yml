@@ -19,7 +19,7 @@ jobs:
     outputs:
       number: ${{ steps.read.outputs.number }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - id: read
         name: Check that the tag, Cargo.toml and the changelog agree
         run: |
@@ -30,6 +30,10 @@ jobs:
           fi
           .ci/release-notes "$number" "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" >>"$GITHUB_STEP_SUMMARY"
           echo "number=$number" >>"$GITHUB_OUTPUT"
+
+  tests:
+    needs: version
+    uses: ./.github/workflows/ci.yml
 
   build:
     needs: version
@@ -42,7 +46,7 @@ jobs:
     env:
       VERSION: ${{ needs.version.outputs.number }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update
       - if: runner.os == 'Linux'
         run: sudo apt-get update && sudo apt-get install -y buildah musl-tools
@@ -62,15 +66,15 @@ jobs:
           cd target/packages
           buildah push "lagtop:$VERSION" "docker-archive:$archive:lagtop:$VERSION"
           shasum -a 256 "$archive" | tee -a SHA256SUMS-*
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.runner }}
           path: target/packages/
 
   # This also runs after a build has failed. A platform that failed has uploaded nothing, and only Linux on x86-64 is required.
   publish:
-    needs: [version, build]
-    if: ${{ !cancelled() && needs.version.result == 'success' }}
+    needs: [version, tests, build]
+    if: ${{ !cancelled() && needs.tests.result == 'success' }}
     runs-on: ubuntu-24.04
     permissions:
       contents: write
@@ -79,8 +83,8 @@ jobs:
       VERSION: ${{ needs.version.outputs.number }}
       GH_TOKEN: ${{ github.token }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/download-artifact@v4
+      - uses: actions/checkout@v7
+      - uses: actions/download-artifact@v8
         with:
           path: packages
           merge-multiple: true
