@@ -1,4 +1,5 @@
-//! What was changed in a group around its incidents, and how its throughput differed before and after.
+//! The scale-outs, deployments and assignor changes around a group's incidents, with the throughput before and after
+//! each.
 
 use std::time::Duration;
 
@@ -11,88 +12,102 @@ use crate::tuning::{BEFORE_CHANGE, CHANGE_LEAD, COMPLETE, MAX_DEPLOYMENTS, MAX_G
 use crate::verdict::Incident;
 use crate::view::{GroupView, MemberView};
 
-const MAX_CHANGES: usize = 16;
+const MAX_CHANGES_PER_GROUP: usize = 16;
 
-/// A group at one moment.
-pub(crate) struct History<'a> {
+/// The past incidents, rebalances and rates of one group, from which its changes are reconstructed.
+pub(crate) struct GroupHistory<'a> {
     pub incidents: &'a [Incident],
     pub rebalances: &'a Summary,
     pub cluster: &'a ClusterTroubles,
     pub flow: &'a FlowHistory,
     pub members: usize,
-    /// The records per second that its present members read.
+    /// The records per second that the group's current members read. `None` until each busy member has committed.
     pub throughput: Option<f64>,
     pub time_lag: Duration,
-    /// The wall clock at the stream's time 0.
+    /// The wall-clock time at which the stream of frames began.
     pub started: Wall,
     pub now: At,
 }
 
-impl History<'_> {
-    /// The changes since shortly before its first incident, oldest first.
+impl GroupHistory<'_> {
+    /// Returns the group's changes since shortly before its first incident, oldest first.
     pub(crate) fn changes(&self) -> Vec<Change> {
         let Some(first) = self.incidents.first() else { return Vec::new() };
-        let mut changes = self.unmeasured(self.started.at(first.began).minus(CHANGE_LEAD));
+        let mut changes = self.changes_without_throughput(self.started.at(first.began).minus(CHANGE_LEAD));
         let spans: Vec<(At, At)> =
             changes.iter().map(|change| (self.started.when(change.began), self.started.when(change.ended))).collect();
-        let open = self.incidents.last().filter(|it| it.ended.is_none());
-        let opened = open.map(|it| it.began);
+        let open = self.incidents.last().filter(|incident| incident.ended.is_none());
+        let opened = open.map(|incident| incident.began);
         let relapse = self.incidents.iter().rev().nth(1).zip(opened);
-        let relapse = relapse.filter(|(last, opened)| last.ended.is_some_and(|it| opened.since(it) <= CHANGE_LEAD));
+        let relapse =
+            relapse.filter(|(last, opened)| last.ended.is_some_and(|ended| opened.since(ended) <= CHANGE_LEAD));
         let first_opened = relapse.map(|(last, _)| last.began).or(opened);
         // A consumer that waits on purpose is in an incident all the time.
-        let worsened = open.and_then(|it| it.verdicts.iter().find(|span| span.severity == Severity::Critical));
+        let worsened =
+            open.and_then(|incident| incident.verdicts.iter().find(|span| span.severity == Severity::Critical));
         let onsets = [opened, worsened.map(|span| span.at)];
         for (index, (change, (began, ended))) in changes.iter_mut().zip(&spans).enumerate() {
-            let incident = self.incidents.iter().find(|it| it.ended.is_none_or(|it| it > *began));
+            let incident = self.incidents.iter().find(|incident| incident.ended.is_none_or(|ended| ended > *began));
             // Only with a backlog is the throughput a limit. It had one before the incident opened.
-            let busy_since = incident.filter(|it| it.began <= *began).map(|it| it.began.minus(self.time_lag));
+            let busy_since = incident
+                .filter(|incident| incident.began <= *began)
+                .map(|incident| incident.began.minus(self.time_lag));
             change.is_in_open_incident = busy_since.is_some() && first_opened.is_some_and(|at| at <= *began);
             change.precedes_open_incident =
                 onsets.into_iter().flatten().any(|at| at > *began && at.since(*ended) <= CHANGE_LEAD);
             let earlier = index.checked_sub(1).map(|earlier| spans[earlier].1);
             let from =
                 busy_since.max(earlier).map_or(began.minus(BEFORE_CHANGE), |from| from.max(began.minus(BEFORE_CHANGE)));
-            change.before = self.flow.output(from, *began);
-            let until = [spans.get(index + 1).map(|next| next.0), incident.and_then(|it| it.ended)];
+            change.before = self.flow.mean_throughput(from, *began);
+            let until = [spans.get(index + 1).map(|next| next.0), incident.and_then(|incident| incident.ended)];
             change.after = match until.into_iter().flatten().min() {
-                Some(until) => self.flow.output(*ended, until),
-                None => self.throughput.filter(|_| self.now.since(*ended) >= COMPLETE),
+                Some(until) => self.flow.mean_throughput(*ended, until),
+                None if self.now.since(*ended) >= COMPLETE => self.throughput,
+                None => None,
             };
         }
         changes
     }
 
-    fn unmeasured(&self, since: Wall) -> Vec<Change> {
-        let ongoing = self.rebalances.ongoing.as_ref().map(|it| (it.joined.count, it.gone.count)).unwrap_or_default();
+    fn changes_without_throughput(&self, since: Wall) -> Vec<Change> {
+        let ongoing = self
+            .rebalances
+            .ongoing
+            .as_ref()
+            .map(|rebalance| (rebalance.joined.count, rebalance.gone.count))
+            .unwrap_or_default();
         let mut members = (self.members + ongoing.1).saturating_sub(ongoing.0);
         let mut changes = Vec::new();
         for chain in
             self.rebalances.list.chunk_by(|newer, older| newer.began.since(older.ended) <= MAX_GAP_WITHIN_ROLLOUT)
         {
             let (began, ended) = (chain[chain.len() - 1].began, chain[0].ended);
-            if ended < since || changes.len() == MAX_CHANGES {
+            if ended < since || changes.len() == MAX_CHANGES_PER_GROUP {
                 break;
             }
-            let (joined, gone) = chain.iter().fold((0, 0), |sum, it| (sum.0 + it.joined.count, sum.1 + it.gone.count));
+            let (joined, gone) = chain
+                .iter()
+                .fold((0, 0), |sum, rebalance| (sum.0 + rebalance.joined.count, sum.1 + rebalance.gone.count));
             let counts = ((members + gone).saturating_sub(joined), members);
             members = counts.0;
-            let assignor = chain.iter().flat_map(|it| &it.causes).find_map(|cause| match &cause.kind {
+            let assignor = chain.iter().flat_map(|rebalance| &rebalance.causes).find_map(|cause| match &cause.kind {
                 CauseKind::Assignor { from: Some(_), to } => to.clone(),
                 _ => None,
             });
             let replaced = joined.min(gone);
             // Members that come and go again and again were not changed by anybody, and neither was a new group.
             let is_churn = replaced > (MAX_DEPLOYMENTS + 1) * counts.0.max(counts.1);
-            let is_birth =
-                counts.0 == 0 && self.rebalances.since.is_some_and(|it| began.since(it) <= MAX_GAP_WITHIN_ROLLOUT);
-            if is_churn || is_birth {
+            let is_new_group = counts.0 == 0
+                && self.rebalances.since.is_some_and(|since| began.since(since) <= MAX_GAP_WITHIN_ROLLOUT);
+            if is_churn || is_new_group {
                 continue;
             }
             let replaced = replaced.min(counts.0);
             let turnover = match (replaced, &assignor) {
                 (0, _) | (_, Some(_)) => Turnover::Deliberate,
-                _ => Turnover::of(chain, replaced, |departure, time| self.cluster.explain(departure, time)),
+                _ => {
+                    Turnover::of(chain, replaced, |departure, time| self.cluster.may_explain_departure(departure, time))
+                }
             };
             // The processes that rejoin are the same as before, so nothing was tried.
             let replaced = if turnover == Turnover::Rejoin { 0 } else { replaced };
@@ -113,7 +128,7 @@ impl History<'_> {
     }
 }
 
-/// What was changed around the incidents of a judged group.
+/// Returns the scale-outs, deployments and assignor changes around the group's incidents, oldest first.
 pub(crate) fn of_group(
     flow: &FlowHistory,
     group: &GroupView,
@@ -125,16 +140,20 @@ pub(crate) fn of_group(
     // A member with a backlog that has not committed yet would count as 0.
     let is_measured = |member: &MemberView| {
         let mut partitions = member.partitions.iter().flatten().filter_map(|index| group.partitions.get(*index));
-        partitions.all(|it| it.signs.owner_trend.is_none())
-            || member.rates.consumed.is_some_and(|it| it.per_second > 0.0)
+        partitions.all(|partition| partition.signs.owner_trend.is_none())
+            || member.rates.consumed.is_some_and(|rate| rate.per_second > 0.0)
     };
-    let history = History {
+    let throughput = match group.rates.consumed {
+        Some(rate) if group.members.iter().all(is_measured) => Some(rate.per_second),
+        _ => None,
+    };
+    let history = GroupHistory {
         incidents: group.incidents(),
         rebalances: &group.rebalances,
         cluster,
         flow,
         members,
-        throughput: group.rates.consumed.filter(|_| group.members.iter().all(is_measured)).map(|rate| rate.per_second),
+        throughput,
         time_lag: group.thresholds.time_lag,
         started,
         now,

@@ -1,5 +1,5 @@
-//! From a group's view to the advice for it. Like a plan, advice is made when a
-//! screen or a report first asks for it: how many members are enough takes several plans to find out.
+//! Computes a group's advice when a screen or a report first asks for it. Advice is lazy because it is costly: finding
+//! out how many members are enough takes several simulated plans.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
@@ -21,37 +21,39 @@ use crate::rank::{Severity, Verdict};
 use crate::rebalances::DepartureCause;
 use crate::view::{GroupView, View};
 
-/// How long after a switch to another cluster no advice is given. Offsets that came from the old cluster, and consumers
-/// that have not followed yet, look like faults.
-const SETTLES: Duration = Duration::from_secs(600);
+/// How long lagtop gives no advice after its address starts leading to another cluster. Offsets from the old cluster,
+/// and consumers that have not moved yet, would look like faults.
+const CLUSTER_SWITCH_GRACE: Duration = Duration::from_secs(600);
 
-/// Whether another cluster answers since a short time.
+/// Whether lagtop's address began to lead to another cluster less than [`CLUSTER_SWITCH_GRACE`] ago.
 pub(crate) fn is_new_cluster(view: &View) -> bool {
-    view.switched.as_ref().is_some_and(|switched| view.now.since(switched.at) < SETTLES)
+    view.switched.as_ref().is_some_and(|switched| view.now.since(switched.at) < CLUSTER_SWITCH_GRACE)
 }
 
-/// Advice that is made on demand.
+/// The inputs of a group's advice, and the advice itself once it has been computed.
 #[derive(Debug, Clone, Default)]
 pub struct LazyAdvice {
-    /// `None` if no advice is given.
-    basis: Option<Surroundings>,
-    /// With `--advice=false`, the cause is still found.
+    /// What the advice needs besides the group's view. `None` if the group gets no advice.
+    context: Option<Surroundings>,
+    /// Set by `--advice=false`. lagtop then hides the advice, but still finds the cause.
     is_hidden: bool,
-    /// These five are known also if no advice is given.
+    /// What lagtop knows about the group's consumers, such as their client library. Set even if the group gets no
+    /// advice.
     pub(crate) consumers: Consumers,
     shared_cause: Option<Arc<SharedCause>>,
     pub(crate) assessment: Assessment,
     what_changed: Option<Arc<WhatChanged>>,
     ownership: Option<Arc<Ownership>>,
-    made: OnceLock<Vec<Advice>>,
-    /// The list of options as the rates give it, and as the cause leaves it.
+    cached_advice: OnceLock<Vec<Advice>>,
+    /// The options for clearing the lag, simulated from the rates alone, before the cause is taken into account.
     simulated_options: OnceLock<Box<Options>>,
+    /// The options that remain useful, given the cause of the group's trouble.
     options: OnceLock<Box<Options>>,
-    /// The view with the recommended plan, if that is not its own.
-    recommending: OnceLock<Option<Arc<GroupView>>>,
+    /// A copy of the group's view that shows the recommended plan, if that differs from the view's own plan.
+    recommended_view: OnceLock<Option<Arc<GroupView>>>,
 }
 
-/// The advice follows from the group's other fields.
+/// Always equal, because the advice is derived from the other fields of the group's view.
 impl PartialEq for LazyAdvice {
     fn eq(&self, _: &Self) -> bool {
         true
@@ -67,7 +69,8 @@ pub(crate) struct Wishes {
 }
 
 impl GroupView {
-    /// Notes what the advice for a group that was just judged will need.
+    /// Stores the inputs that the group's advice will need. A dormant group, or a healthy one without recent
+    /// rebalances, gets no advice.
     pub(crate) fn enable_advice(
         &mut self,
         (tracker, disturbed): (&Tracker, Option<(Wall, Disturbance)>),
@@ -79,32 +82,32 @@ impl GroupView {
             return;
         }
         let read = self.partitions.chunk_by(|a, b| a.topic == b.topic).filter_map(|same| same.first());
-        let retention =
-            read.filter_map(|partition| Some((partition.topic.clone(), retention(topics.get(&partition.topic)?))));
+        let retention = read
+            .filter_map(|partition| Some((partition.topic.clone(), retention_limits(topics.get(&partition.topic)?))));
         let basis = Surroundings {
             now: view.wall(view.now).unwrap_or_default(),
             at: view.now,
             disturbed,
-            may_pause: tracker.may_pause_for(self.thresholds.time_lag) && !wishes.has_own_limit,
-            costly: tracker
+            may_pause_by_design: tracker.may_pause_for(self.thresholds.time_lag) && !wishes.has_own_limit,
+            costly_partitions: tracker
                 .costly_partitions()
                 .map(|(topic, partition, speed)| (topic.clone(), partition, speed))
                 .collect(),
             rough_capacities: tracker.rough_capacities().collect(),
             was_stuck_before_handover: self.judgement.verdict == Verdict::Stalled
                 && tracker.was_stuck_before_handover(),
-            bootstrap: bootstrap(view),
+            bootstrap: bootstrap_address(view),
             fetch_quotas: Arc::clone(&view.cluster.fetch_quotas),
             cluster: Arc::clone(&brokers.troubles),
             drain_within: wishes.drain_within,
             retention: retention.collect(),
         };
-        (self.lazy_advice.basis, self.lazy_advice.is_hidden) = (Some(basis), !wishes.shows_advice);
+        (self.lazy_advice.context, self.lazy_advice.is_hidden) = (Some(basis), !wishes.shows_advice);
     }
 }
 
-/// The address for commands: the one that the user gave, or else a broker's.
-fn bootstrap(view: &View) -> Option<Name> {
+/// The bootstrap address to put into suggested commands: the address that the user gave, or else that of a broker.
+fn bootstrap_address(view: &View) -> Option<Name> {
     let cluster = &view.cluster;
     let is_address = |text: &str| text.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
     if cluster.name.raw().split(',').all(is_address) {
@@ -114,31 +117,31 @@ fn bootstrap(view: &View) -> Option<Name> {
 }
 
 impl GroupView {
-    /// What it suffers from together with other groups, or what the cluster does to it.
+    /// The fault that this group shares with other groups, or the cluster fault that affects it.
     pub(crate) fn shared_cause(&self) -> Option<&Arc<SharedCause>> {
         self.lazy_advice.shared_cause.as_ref()
     }
 
-    /// Forgets the advice that was made without it.
+    /// Sets the group's shared cause, and discards the cached advice, which depends on it.
     pub(super) fn set_shared_cause(&mut self, shared_cause: Option<Arc<SharedCause>>) {
-        let (made, simulated_options, options, recommending) = Default::default();
+        let (cached_advice, simulated_options, options, recommended_view) = Default::default();
         self.lazy_advice = LazyAdvice {
             shared_cause,
-            made,
+            cached_advice,
             simulated_options,
             options,
-            recommending,
+            recommended_view,
             ..std::mem::take(&mut self.lazy_advice)
         };
         self.packed.iter_mut().for_each(|packed| packed.forget_unpacked());
     }
 
-    /// Whether a member that was gone at this time may have lost its session because of the brokers.
+    /// Whether a broker failure may explain why a member left the group at `time`.
     pub(crate) fn follows_outage(&self, departure: DepartureCause, time: Wall) -> bool {
-        self.lazy_advice.basis.as_ref().is_some_and(|basis| basis.cluster.explain(departure, time))
+        self.lazy_advice.context.as_ref().is_some_and(|basis| basis.cluster.may_explain_departure(departure, time))
     }
 
-    /// What changed around its open incident.
+    /// The events that lagtop observed around the group's open incident.
     pub(crate) fn what_changed(&self) -> Option<&WhatChanged> {
         self.lazy_advice.what_changed.as_deref()
     }
@@ -159,24 +162,24 @@ impl GroupView {
         self.lazy_advice.ownership = ownership;
     }
 
-    /// The assignor that it uses, if lagtop knows that one.
+    /// The assignor that the group uses, if lagtop implements that assignor.
     pub(crate) fn own_assignor(&self) -> Option<Assignor> {
         self.basis.as_ref()?.own_assignor()
     }
 
-    /// How to make a change, if it takes a setting.
+    /// The instruction for applying `change` to this group, if the change needs a client setting.
     pub(crate) fn instruction(&self, change: &Change) -> Option<String> {
-        let bootstrap = self.lazy_advice.basis.as_ref().and_then(|basis| basis.bootstrap.as_ref());
+        let bootstrap = self.lazy_advice.context.as_ref().and_then(|basis| basis.bootstrap.as_ref());
         change.instruction(self.setup(), |more_members| plan_command(bootstrap, &self.id, more_members))
     }
 
-    /// Whether its cause leaves room for another assignment or more members.
-    fn may_scale(&self) -> bool {
+    /// Whether another assignment or more members could help, given the cause of the group's trouble.
+    fn may_benefit_from_scaling(&self) -> bool {
         !self.lazy_advice.is_hidden && !self.has_outside_cause() && !self.advice().iter().any(Advice::rules_out_scaling)
     }
 
-    /// Whether its members' loads are a fact that its cause leaves standing. An unknown cause, a restart and a lost
-    /// coordinator all change nothing about one member that gets too much beside others with room.
+    /// Whether one member is measurably overloaded while others have spare capacity, and the cause does not contradict
+    /// that. An unknown cause, a restart and a lost coordinator all leave such a skew valid.
     fn has_measured_skew(&self) -> bool {
         let is_beside_skew = self.cause().is_some_and(|cause| {
             let has_lost_coordinator = self.what_changed().is_some_and(WhatChanged::has_lost_coordinator);
@@ -196,13 +199,16 @@ impl GroupView {
         self.shared_cause().is_some_and(|cause| cause.clears_consumers())
     }
 
-    /// Whether the plan is worth its moves: the lag, or that of some partitions, drains clearly sooner. Without drain
-    /// times, the most loaded member must have clearly less of it.
-    /// No assignment cures a consumer that hangs or is stuck, nor what the advice rules out.
+    /// Whether the plan is worth its partition moves, because the lag of the group or of some partitions drains clearly
+    /// sooner. Without drain times, the plan must clearly cut the largest lag of a member. Always false if a consumer
+    /// hangs or is stuck, or if the advice rules out a plan.
     pub fn would_gain(&self) -> bool {
         let drain = self.drain_at_present_rates();
         let is_blocked = matches!(self.judgement.rank(), (Severity::Critical, Verdict::Stopped | Verdict::Stalled));
-        let plan = (drain != Drain::Done && !is_blocked).then(|| self.plan()).flatten().filter(|plan| plan.moves > 0);
+        if drain == Drain::Done || is_blocked {
+            return false;
+        }
+        let plan = self.plan().filter(|plan| plan.moves > 0);
         // A silent member is a fault to mend, and no reason to rebalance the others.
         let plan = plan.filter(|plan| plan.question.without.is_empty() || self.is_plan_requested());
         plan.zip(self.metrics.as_ref()).is_some_and(|(plan, now)| {
@@ -211,14 +217,15 @@ impl GroupView {
         }) && !self.is_plan_ruled_out()
     }
 
-    /// Whether no assignment would cure its trouble, whatever the forecasts say. In a storm, none would last.
+    /// Whether no assignment would cure the group's trouble, whatever the forecasts say. In a rebalance storm, no
+    /// assignment would last.
     pub(crate) fn is_plan_ruled_out(&self) -> bool {
         let is_in_storm = self.rebalances.frequency.storm.is_some() && self.advised_switch().is_none();
         let is_ruled_out_by_cause = self.advice().iter().any(Advice::rules_out_plans) && !self.has_measured_skew();
         is_in_storm || self.has_outside_cause() || is_ruled_out_by_cause
     }
 
-    /// The what-if question that draws an option.
+    /// The what-if question whose plan shows the effect of `option`.
     pub(crate) fn question_of(&self, option: &PlanOption) -> Option<Question> {
         match option.change {
             Change::Members(_) => Some(Question {
@@ -229,7 +236,7 @@ impl GroupView {
         }
     }
 
-    /// The option that Do is about: the one that the user asked for, or else the advised one.
+    /// The option that the `Do` line describes: the option that the user asked for, or else the advised one.
     pub(crate) fn marked_option(&self) -> Option<&PlanOption> {
         if self.is_plan_requested() {
             let is_asked = |option: &&PlanOption| self.question_of(option).as_ref() == Some(&self.lazy_plan.question);
@@ -238,12 +245,12 @@ impl GroupView {
         self.options().row(self.advised_change()?)
     }
 
-    /// What it can do about its lag, with the row that Do names as the recommended one. The list is empty if its cause
-    /// makes the forecasts void.
+    /// The group's options for clearing its lag, with the advised one marked as recommended. The list is empty if the
+    /// cause of the trouble invalidates the forecasts.
     pub(crate) fn options(&self) -> &Options {
         self.lazy_advice.options.get_or_init(|| {
-            let (Some(basis), Some(terms)) = (&self.basis, self.terms()) else { return Box::default() };
-            if !self.may_scale() && !self.has_measured_skew() {
+            let (Some(basis), Some(terms)) = (&self.basis, self.option_terms()) else { return Box::default() };
+            if !self.may_benefit_from_scaling() && !self.has_measured_skew() {
                 return Box::default();
             }
             let options = self.simulated_options().clone();
@@ -263,47 +270,50 @@ impl GroupView {
         })
     }
 
-    fn terms(&self) -> Option<Terms> {
-        Some(Terms { client: self.client(), within: self.lazy_advice.basis.as_ref()?.drain_within })
+    fn option_terms(&self) -> Option<Terms> {
+        Some(Terms { client: self.client(), within: self.lazy_advice.context.as_ref()?.drain_within })
     }
 
-    /// Whether its present members would be enough under another assignment, even if it cannot have that one.
+    /// Whether the group's current members would be enough under another assignment, even one that the group cannot
+    /// use.
     pub(crate) fn is_unevenly_assigned(&self) -> bool {
         let options = self.simulated_options();
         // An assignment that only halves a wait of hours is not the cause, beside members that would end it in time.
         let best = options.recommended().map_or(Outcome::Helps, |best| best.outcome);
-        options.better_assignment().is_some_and(|row| row.is_by_rate && row.outcome <= best)
+        options.better_assignment().is_some_and(|option| option.is_by_rate && option.outcome <= best)
     }
 
-    /// How many members would drain its lag within `--drain-within`: those that it has, or more. `None` if no number is
-    /// known to, as when they all wait for one database.
+    /// How many members would drain the group's lag within `--drain-within`; never fewer than it has. `None` if no
+    /// number is known to be enough, as when all members wait for one database.
     pub(crate) fn members_needed(&self) -> Option<usize> {
-        let within = self.lazy_advice.basis.as_ref()?.drain_within;
+        let within = self.lazy_advice.context.as_ref()?.drain_within;
         if matches!(self.drains?.group.drain, Drain::In(time) if time <= within) {
             return Some(self.members_now());
         }
-        self.may_scale().then(|| Planner::needed(self, within)?.in_time).flatten()
+        if self.may_benefit_from_scaling() { Planner::needed(self, within)?.in_time } else { None }
     }
 
     pub(super) fn simulated_options(&self) -> &Options {
         self.lazy_advice.simulated_options.get_or_init(|| {
-            let (Some(basis), Some(terms)) = (&self.basis, self.terms()) else { return Box::default() };
+            let (Some(basis), Some(terms)) = (&self.basis, self.option_terms()) else { return Box::default() };
             let options = self.held_options().unwrap_or_else(|| basis.options(&basis.review(terms), terms));
             Box::new(if self.has_scaled_in_vain() { options.without_scale_outs() } else { options })
         })
     }
 
-    /// The row that Do names. Idle members need no backlog, so the assignor for them may be in no list.
+    /// The change that the `Do` line recommends. It may be missing from the list of options, because an assignor for
+    /// idle members is advised even without a backlog.
     pub(crate) fn advised_change(&self) -> Option<&Change> {
         self.advice().first()?.row()
     }
 
-    /// The assignor or the plan that Do is about. It may add members.
+    /// The advised change as a what-if question, if it is another assignor or a plan. The change may also add members.
     pub(crate) fn advised_switch(&self) -> Option<Question> {
         self.advised_change()?.reassignment()
     }
 
-    /// The view whose plan is the recommended one. That is this view, unless the advice adds members to the plan.
+    /// The view of this group that shows the recommended plan. This is `self`, unless the advice adds members to the
+    /// plan.
     pub(crate) fn as_recommended(&self) -> &Self {
         let other = || {
             let question = self.advised_switch().filter(|advised| advised.assignor == Assignor::LagBalanced)?;
@@ -312,10 +322,10 @@ impl GroupView {
             }
             recommending(self, &question).map(Arc::new)
         };
-        self.lazy_advice.recommending.get_or_init(other).as_deref().unwrap_or(self)
+        self.lazy_advice.recommended_view.get_or_init(other).as_deref().unwrap_or(self)
     }
 
-    /// Makes the plans and the advice, so that a screen need not.
+    /// Computes and caches the plans and the advice now, so that drawing a screen does not have to.
     pub(crate) fn prepare(&self) {
         self.options();
         self.prepare_bars();
@@ -323,17 +333,17 @@ impl GroupView {
         self.as_recommended().prepare_bars();
     }
 
-    /// What would help, the root cause first.
+    /// The advice for this group, with the root cause first. Empty with `--advice=false`.
     pub fn advice(&self) -> &[Advice] {
-        if self.lazy_advice.is_hidden { &[] } else { self.diagnosis() }
+        if self.lazy_advice.is_hidden { &[] } else { self.advice_even_if_hidden() }
     }
 
-    fn diagnosis(&self) -> &[Advice] {
-        let advise = |around| Case::new(self, around, self.client(), self.prospects(), self).advise();
-        self.lazy_advice.made.get_or_init(|| self.lazy_advice.basis.as_ref().map(advise).unwrap_or_default())
+    fn advice_even_if_hidden(&self) -> &[Advice] {
+        let advise = |context| Case::new(self, context, self.client(), self.lag_forecast(), self).advise();
+        self.lazy_advice.cached_advice.get_or_init(|| self.lazy_advice.context.as_ref().map(advise).unwrap_or_default())
     }
 
-    fn prospects(&self) -> Prospects<'_> {
+    fn lag_forecast(&self) -> Prospects<'_> {
         let shown = self.drains.unwrap_or_default().group.drain;
         // A group whose capacity about equals its input has no drain time that could be shown, and still needs advice.
         let stagnates = shown == Drain::None(NoDrain::Uncertain) && self.direction == Direction::Flat;
@@ -347,21 +357,22 @@ impl GroupView {
         }
     }
 
-    /// Step 4 of its assessment. It takes plans to find, so that waits until something shows it.
+    /// The advice that names the cause of the group's trouble. It is computed on first use, because that takes
+    /// simulated plans.
     pub(crate) fn cause(&self) -> Option<&Advice> {
-        let primary = || self.diagnosis().iter().filter(|advice| !advice.is_secondary());
+        let primary = || self.advice_even_if_hidden().iter().filter(|advice| !advice.is_secondary());
         // A loss, or restarts that make a storm, may be all that is wrong.
         let first = primary().find(|advice| advice.provenance().is_some()).or_else(|| primary().next())?;
-        Some(first.found.lasting_cause.as_deref().unwrap_or(first))
+        Some(first.found.cause_before_rebalance.as_deref().unwrap_or(first))
     }
 
-    /// Whether this is the change that brought its cause about.
+    /// Whether `observation` is the event that led to the cause of the group's trouble.
     pub(crate) fn is_explained_by(&self, observation: &Observation) -> bool {
-        self.cause().is_some_and(|cause| cause.found.explained_by.as_ref() == Some(observation))
+        self.cause().is_some_and(|cause| cause.found.triggering_event.as_ref() == Some(observation))
     }
 }
 
-fn retention(topic: &Topic) -> Retention {
+fn retention_limits(topic: &Topic) -> Retention {
     Retention {
         time: Limit::of(topic.retention_ms),
         size: Limit::of(topic.retention_bytes),
@@ -380,7 +391,10 @@ impl Planner for GroupView {
     }
 
     fn needed(&self, within: Duration) -> Option<Needed> {
-        let is_held = self.lazy_advice.basis.as_ref().is_some_and(|advice| advice.drain_within == within);
-        self.held().filter(|_| is_held).map_or_else(|| self.basis.as_ref()?.needed(within), |held| held.needed)
+        let is_cached = self.lazy_advice.context.as_ref().is_some_and(|context| context.drain_within == within);
+        match self.held() {
+            Some(held) if is_cached => held.needed,
+            _ => self.basis.as_ref()?.needed(within),
+        }
     }
 }

@@ -1,11 +1,34 @@
-//! What would help a group, with the figures that this follows from. docs/reference/advice.md lists every remedy.
+//! The cause stage answers: why is a group in trouble, and what is the next step? docs/reference/advice.md lists every
+//! remedy.
 //!
-//! `causes` has the one ordered list that decides why a group is in trouble. The other files have one family of remedies
-//! each: the rules that a remedy answers, when it is given, what it says, and its section of the manual. They read the
-//! group's view through a [`Case`].
+//! | entry | what it holds |
+//! | --- | --- |
+//! | `lag_rise` | when the lag rose, and whether the input rose or the throughput fell |
+//! | `changes` | the scale-outs, deployments and assignor changes around an incident |
+//! | `rejoins` | whether members were restarted, or only rejoined after an outage |
+//! | `what_changed` | the timeline of observed events around an open incident |
+//! | `shared_cause` | faults that affect several groups, such as a lost broker |
+//! | `case` | [`Case`], the input of every remedy: the group's view, its members' speeds and their absences |
+//! | `remedies` | one file for each family of remedies: when each applies, and what it says |
+//! | `order` | the order in which the remedies are tried |
+//! | `remainder` | the extra step for the partitions that the advised option does not cure |
+//! | `planner` | the costly questions that a remedy may ask the plan stage |
+//! | `figure`, `setting` | the numbers and the Kafka settings that advice carries |
+//! | `lazy` | the methods of `GroupView` that compute the advice on first use |
+//!
+//! # Example
+//!
+//! A lagging group with three members reads a topic with six partitions. `orders-0` receives 900 records a second and
+//! has 80% of the lag, and the other partitions receive 100 each. The fastest member reads 400 a second. No broker is
+//! down, no member has left and none has slowed, so the earlier remedies in `order` do not apply.
+//!
+//! `hot_partition` does apply: 900 is more than any member reads, and more than 1.5 times the mean of the other
+//! partitions. Each partition should use at most 85% of a member's capacity, and 900 ÷ (400 × 0.85) is 2.6. So the
+//! advice is "Spread its keys over 3 partitions: no member can read it alone".
 
 mod case;
 pub(crate) mod changes;
+mod figure;
 pub(crate) mod lag_rise;
 mod lazy;
 mod order;
@@ -13,62 +36,55 @@ mod planner;
 mod rejoins;
 mod remainder;
 pub(crate) mod remedies;
+mod setting;
 pub(crate) mod shared_cause;
 #[cfg(test)]
 mod tests;
 pub(crate) mod what_changed;
 
-use std::time::Duration;
-
-use crate::assign::client::Client;
-use crate::assign::stack::{CONNECT_PREFIX, SPRING_PREFIX};
-use crate::model::{Name, millis};
+use crate::model::Name;
 use crate::plan::Change;
 use crate::verdict::rules::{self, Rule};
-use remedies::settling;
-use remedies::waiting;
+use remedies::{assignment, capacity, partitions, settling, slowness, waiting};
 use what_changed::Observation;
 
 pub(crate) use case::{Case, Prospects, Surroundings, plan_command};
+pub use figure::Figure;
 pub use lazy::LazyAdvice;
 pub(crate) use lazy::{Wishes, is_new_cluster};
 pub(crate) use order::Provenance;
 pub use planner::Planner;
 pub(crate) use remedies::assignment::SKEWED_LAG;
-use remedies::assignment::SMALL_TOPICS;
-use remedies::capacity::MORE_MEMBERS;
-use remedies::departures::RESTARTS;
-use remedies::offsets::STUCK_RECORD;
-use remedies::partitions::HOT_PARTITION;
 pub use remedies::partitions::{Limit, Retention};
 pub(crate) use remedies::producers::NO_INPUT;
 pub(crate) use remedies::settling::Disturbance;
 pub(crate) use remedies::shared::SHARED_CAUSE;
-use remedies::slowness::{COSTLY_RECORDS, SHARED_LIMIT, SLOW_MEMBER};
-use remedies::stopped::{NO_CONSUMERS, SILENT_MEMBERS};
 pub(crate) use remedies::unexplained::place_to_look;
+pub use setting::Setting;
 
-/// A kind of advice.
+/// A kind of advice, such as "add members" or "raise the poll interval".
 #[derive(Debug)]
 pub struct Remedy {
-    /// The name in JSON and in docs/reference/advice.md.
+    /// The remedy's name in JSON and in docs/reference/advice.md.
     pub name: &'static str,
-    /// The KIP or the page of Kafka's documentation that says so.
+    /// The KIP or the page of Kafka's documentation that the remedy is based on.
     pub source: &'static str,
-    evidence: Evidence,
-    /// The reasons for a verdict that it addresses. Under any other, it is secondary.
-    answers: Answers,
-    /// When it is given, how to follow it, and its figures and settings, in Markdown.
+    /// The kind of data that the remedy needs.
+    requires: RequiredData,
+    /// The health rules that the remedy addresses. If another rule decides the verdict, the advice is secondary.
+    addresses: AddressedRules,
+    /// The remedy's section of the manual, in Markdown: when it applies, how to follow it, and its figures and
+    /// settings.
     #[cfg(test)]
     docs: &'static str,
 }
 
-/// What a remedy follows from, which decides how long the group must have been watched.
+/// The kind of data that a remedy needs. This decides how long lagtop must have watched the group first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Evidence {
-    /// Members, assignments, or past rebalances. One look is enough.
+enum RequiredData {
+    /// Members, assignments or past rebalances, which a single poll shows.
     Facts,
-    /// Lags or rates. They mean little until every partition was watched for [`crate::tuning::COMPLETE`].
+    /// Lags or rates, which are unreliable until lagtop has watched every partition for [`crate::tuning::COMPLETE`].
     Rates,
 }
 
@@ -76,17 +92,17 @@ const CONSUMER_CONFIGS: &str = "Kafka documentation, Consumer Configs";
 const CONSUMER_GROUPS: &str = "Kafka documentation, Consumer Groups";
 const MANAGING_GROUPS: &str = "Kafka documentation, Managing Consumer Groups";
 
-/// A set of rules.
+/// The set of health rules that a remedy addresses.
 #[derive(Debug, Clone, Copy)]
-enum Answers {
+enum AddressedRules {
     Any,
     Only(&'static [&'static Rule]),
-    /// Every rule that says that consumers are too slow, and these. A backlog moves from one such rule to the next as it
-    /// ages, and its cause stays the same.
+    /// Every rule about consumers that are too slow, plus the listed rules. The former form one set because a backlog
+    /// moves from one of them to the next as it ages, while its cause stays the same.
     Slowness(&'static [&'static Rule]),
 }
 
-impl Answers {
+impl AddressedRules {
     fn contains(self, rule: &Rule) -> bool {
         use rules::{BEHIND, BEHIND_BY, CATCHING_UP, LOST, NEAR_LOSS, NO_TREND, STEADILY_BEHIND};
         let too_slow = [&BEHIND, &BEHIND_BY, &STEADILY_BEHIND, &NO_TREND, &CATCHING_UP, &NEAR_LOSS, &LOST];
@@ -98,79 +114,60 @@ impl Answers {
     }
 }
 
-/// Advice for one group.
+/// One piece of advice for one group: a remedy, and what the remedy found there.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Advice {
-    /// [`Remedy::name`].
+    /// The name of the remedy that gave this advice; see [`Remedy::name`].
     pub remedy: &'static str,
-    /// [`Remedy::source`].
+    /// The KIP or documentation page that the advice is based on; see [`Remedy::source`].
     pub source: &'static str,
+    /// The sentences, figures and settings of the advice.
     pub found: Found,
 }
 
-/// What a remedy found: a sentence or two, and the figures and settings in it.
+/// The result of a remedy that applies: a sentence or two, and the figures and settings that they mention.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Found {
+    /// The full text of the advice, as the details page shows it.
     text: String,
-    /// The parts of the text that are Why and Do in the summary of a group. The action is one sentence.
+    /// The cause, for the `Why` line of the group's summary.
     why: Option<String>,
+    /// The next step in one sentence, for the `Do` line of the group's summary.
     action: String,
-    /// The names in the text. A screen may shorten them.
+    /// The topic and member names that occur in the text, so that a screen can shorten them.
     names: Vec<Name>,
     pub figures: Vec<(&'static str, Figure)>,
     pub settings: Vec<Setting>,
     command: Option<String>,
     check_command: Option<String>,
     configuration: Option<String>,
-    /// The row of the list of options that the action is.
-    row: Option<Change>,
-    /// The facts that are Why, if it has no sentence for that.
+    /// The entry in the group's list of options that the action recommends.
+    advised_option: Option<Change>,
+    /// The kind of fact that the `Why` line shows if `why` is `None`.
     subject: Subject,
-    /// Set if it is the cause of the group's trouble.
+    /// How lagtop knows that this is the cause of the group's trouble. `None` for advice that names no cause.
     provenance: Option<Provenance>,
-    /// The change that brought that cause about.
-    explained_by: Option<Observation>,
-    /// If the step is only to wait: the cause that was there before the rebalance, and still is.
-    lasting_cause: Option<Box<Advice>>,
-    /// It does not explain what is wrong now, so it comes last.
-    secondary: bool,
+    /// The observed event, such as a burst of input, that led to the cause.
+    triggering_event: Option<Observation>,
+    /// If the advice is only to wait after a rebalance: the cause that existed before the rebalance and still holds.
+    cause_before_rebalance: Option<Box<Advice>>,
+    /// The advice does not explain the group's current trouble, so it is listed last.
+    is_secondary: bool,
 }
 
-/// A kind of fact in the summary of a group.
+/// The kind of fact that a group's summary shows to support the advice.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) enum Subject {
-    /// How its lag rose.
+    /// How the group's lag rose.
     #[default]
     Backlog,
-    /// How its input is spread over its members.
+    /// How the group's input is spread over its members.
     Load,
     Rebalances,
     IdleMembers,
-    /// Something that could not be read.
+    /// Data that lagtop could not read from the cluster.
     Access,
     Other,
-}
-
-/// A figure in JSON. Durations are milliseconds, and their names end in `_ms`.
-#[derive(Debug, Clone, PartialEq)]
-pub enum Figure {
-    Count(u128),
-    /// Records per second, or a share of 1.
-    Rate(f64),
-    Name(Name),
-}
-
-/// A setting that would help.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Setting {
-    /// The name in the group's client library if that is known, or else Kafka's.
-    pub name: &'static str,
-    /// The value that follows from the figures; `None` if they only show the direction.
-    pub value: Option<String>,
-    /// Whether a larger value helps, too.
-    pub at_least: bool,
-    /// The current value, if a record or an API shows it.
-    pub now: Option<String>,
 }
 
 impl Advice {
@@ -179,12 +176,12 @@ impl Advice {
         self.found.command.as_deref()
     }
 
-    /// A command that only reads, and shows whether the advice is right. It comes before [`Self::command`].
+    /// A read-only command that shows whether the advice is right. The user should run it before [`Self::command`].
     pub fn check_command(&self) -> Option<&str> {
         self.found.check_command.as_deref()
     }
 
-    /// Lines for lagtop's configuration file.
+    /// The lines that the advice suggests adding to lagtop's configuration file.
     pub(crate) fn configuration(&self) -> Option<&str> {
         self.found.configuration.as_deref()
     }
@@ -193,7 +190,7 @@ impl Advice {
         self.remedy == remedy.name
     }
 
-    /// How lagtop knows that it is the cause. `None` for other advice.
+    /// How lagtop knows that this advice names the cause of the trouble. `None` if the advice names no cause.
     pub(crate) fn provenance(&self) -> Option<Provenance> {
         self.found.provenance
     }
@@ -202,23 +199,31 @@ impl Advice {
         self.found.figures.iter().find(|(other, _)| *other == name).map(|(_, figure)| figure)
     }
 
-    /// The row of the list of options that it names.
+    /// The entry in the group's list of options that this advice recommends.
     pub(crate) fn row(&self) -> Option<&Change> {
-        self.found.row.as_ref()
+        self.found.advised_option.as_ref()
     }
 
     pub(crate) fn subject(&self) -> Subject {
         self.found.subject
     }
 
-    /// Whether it names a cause that no change of members or assignor is known to cure.
+    /// Whether the advice names a cause that neither more members nor another assignor is known to cure.
     pub(crate) fn rules_out_scaling(&self) -> bool {
-        let leave_room = [waiting::DRAINING, SLOW_MEMBER, SKEWED_LAG, SMALL_TOPICS, MORE_MEMBERS, HOT_PARTITION];
+        let compatible_with_scaling = [
+            waiting::DRAINING,
+            slowness::SLOW_MEMBER,
+            SKEWED_LAG,
+            assignment::SMALL_TOPICS,
+            capacity::MORE_MEMBERS,
+            partitions::HOT_PARTITION,
+        ];
         let is_own_cause = self.provenance().is_some_and(|provenance| provenance != Provenance::Shared);
-        is_own_cause && !leave_room.iter().any(|remedy| self.is(remedy))
+        is_own_cause && !compatible_with_scaling.iter().any(|remedy| self.is(remedy))
     }
 
-    /// Whether its cause stays under any other assignment. A wait and an unknown cause leave that open.
+    /// Whether the advice names a cause that would remain under any other assignment. Advice to wait and an unknown
+    /// cause do not rule out a plan.
     fn rules_out_plans(&self) -> bool {
         self.rules_out_scaling() && !self.is(&settling::AWAIT_EFFECT) && self.provenance() != Some(Provenance::Unknown)
     }
@@ -228,20 +233,20 @@ impl Advice {
         &self.found.text
     }
 
-    /// The same with shorter names.
+    /// The text of the advice, with each topic or member name replaced by the result of `short`.
     pub fn shortened(&self, short: impl Fn(&Name) -> String) -> String {
         self.found.shorten(&self.found.text, &short)
     }
 
-    /// The cause of the group's trouble, if the advice names it, and the action that removes it.
+    /// The `Why` line, if the advice names a cause, and the `Do` line. `short` shortens the names in both.
     pub(crate) fn brief(&self, short: impl Fn(&Name) -> String) -> (Option<String>, String) {
         let shorten = |text: &String| self.found.shorten(text, &short);
         (self.found.why.as_ref().map(shorten), shorten(&self.found.action))
     }
 
-    /// Whether it is about something other than what is wrong now.
+    /// Whether the advice is about something other than the group's current trouble.
     pub(crate) fn is_secondary(&self) -> bool {
-        self.found.secondary
+        self.found.is_secondary
     }
 }
 
@@ -250,163 +255,80 @@ impl Found {
         self.names.iter().fold(text.to_owned(), |text, name| text.replace(&*name.safe(), &short(name)))
     }
 
-    /// Sets Why and Do, where they are not whole sentences of the text.
-    fn brief(self, why: String, action: String) -> Self {
+    /// Sets the `Why` and `Do` lines of the summary, without changing the full text.
+    fn with_summary(self, why: String, action: String) -> Self {
         Self { why: Some(why), action, ..self }
     }
 
-    /// A finding that is told as its action.
+    /// Creates advice whose text consists only of the action.
     fn new(action: impl Into<String>) -> Self {
         let action = action.into();
         Self { text: action.clone(), action, ..Self::default() }
     }
 
-    /// Appends a sentence for the details page.
-    fn adding(self, sentence: &str) -> Self {
+    /// Appends a sentence to the full text, which only the details page shows.
+    fn with_sentence(self, sentence: &str) -> Self {
         Self { text: format!("{} {sentence}", self.text), ..self }
     }
 
-    /// A finding that is told as its cause and its action.
+    /// Creates advice whose text is the cause followed by the action.
     fn because(why: String, action: impl Into<String>) -> Self {
         let action = action.into();
-        Self::new(format!("{why}. {action}.")).brief(why, action)
+        Self::new(format!("{why}. {action}.")).with_summary(why, action)
     }
 
-    /// Names the other cause that fits the offsets. The text says how to tell them apart.
-    fn or_else(self, other: &Remedy) -> Self {
-        let has_one = self.figures.iter().any(|(name, _)| *name == "alternative");
-        if has_one { self } else { self.figure("alternative", &Name::new(other.name)) }
+    /// Records another remedy whose cause also fits the offsets, as the figure `alternative`. The first one recorded
+    /// stays.
+    fn with_alternative(self, other: &Remedy) -> Self {
+        let has_alternative = self.figures.iter().any(|(name, _)| *name == "alternative");
+        if has_alternative { self } else { self.with_figure("alternative", &Name::new(other.name)) }
     }
 
-    /// Names two causes that other remedies are about, the likelier one first.
-    fn either(self, cause: &Remedy, other: &Remedy) -> Self {
-        self.figure("cause", &Name::new(cause.name)).or_else(other)
+    /// Records two possible causes as the figures `cause` and `alternative`. `cause` is the likelier one.
+    fn with_cause_and_alternative(self, cause: &Remedy, other: &Remedy) -> Self {
+        self.with_figure("cause", &Name::new(cause.name)).with_alternative(other)
     }
 
-    /// Adds the figures that are known.
-    fn figures<T: Into<Figure>>(self, figures: impl IntoIterator<Item = (&'static str, Option<T>)>) -> Self {
-        figures.into_iter().fold(self, |found, (name, value)| value.into_iter().fold(found, |it, v| it.figure(name, v)))
+    /// Adds each figure that has a value, and skips those that are `None`.
+    fn with_known_figures<T: Into<Figure>>(self, figures: impl IntoIterator<Item = (&'static str, Option<T>)>) -> Self {
+        figures.into_iter().fold(self, |found, (name, value)| {
+            value.into_iter().fold(found, |found, value| found.with_figure(name, value))
+        })
     }
 
-    fn row(self, change: Change) -> Self {
-        Self { row: Some(change), ..self }
+    fn with_option(self, change: Change) -> Self {
+        Self { advised_option: Some(change), ..self }
     }
 
-    fn about(self, subject: Subject) -> Self {
+    fn with_subject(self, subject: Subject) -> Self {
         Self { subject, ..self }
     }
 
-    fn explained_by(self, observation: Option<&Observation>) -> Self {
-        Self { explained_by: observation.cloned(), ..self }
+    fn with_triggering_event(self, observation: Option<&Observation>) -> Self {
+        Self { triggering_event: observation.cloned(), ..self }
     }
 
-    fn checked_by(self, check_command: Option<String>) -> Self {
+    fn with_check_command(self, check_command: Option<String>) -> Self {
         Self { check_command, ..self }
     }
 
-    fn command(self, command: Option<String>) -> Self {
+    fn with_command(self, command: Option<String>) -> Self {
         Self { command, ..self }
     }
 
-    /// Adds names that are in the text.
-    fn naming<'a>(mut self, names: impl IntoIterator<Item = &'a Name>) -> Self {
+    /// Registers topic or member names that occur in the text, so that a screen can shorten them.
+    fn with_names<'a>(mut self, names: impl IntoIterator<Item = &'a Name>) -> Self {
         self.names.extend(names.into_iter().cloned());
         self
     }
 
-    fn figure(mut self, name: &'static str, figure: impl Into<Figure>) -> Self {
+    fn with_figure(mut self, name: &'static str, figure: impl Into<Figure>) -> Self {
         self.figures.push((name, figure.into()));
         self
     }
 
-    fn setting(mut self, setting: Setting) -> Self {
+    fn with_setting(mut self, setting: Setting) -> Self {
         self.settings.push(setting);
         self
     }
-}
-
-impl Setting {
-    /// A setting that is only named.
-    fn named(name: &'static str) -> Self {
-        Self { name, value: None, at_least: false, now: None }
-    }
-
-    fn is(name: &'static str, value: &impl ToString) -> Self {
-        Self { value: Some(value.to_string()), ..Self::named(name) }
-    }
-
-    fn at_least(name: &'static str, value: &impl ToString) -> Self {
-        Self { at_least: true, ..Self::is(name, value) }
-    }
-
-    /// A time in milliseconds, as Kafka's settings have it.
-    fn longer(name: &'static str, value: Duration) -> Self {
-        Self::at_least(name, &millis(value))
-    }
-
-    fn now(self, now: Option<impl ToString>) -> Self {
-        Self { now: now.map(|now| now.to_string()), ..self }
-    }
-
-    /// Whether its current value can be seen from outside.
-    pub fn is_seen(&self) -> bool {
-        let name = self.name.trim_start_matches(CONNECT_PREFIX).trim_start_matches(SPRING_PREFIX);
-        let mut dialects = Client::DIALECTS.into_iter().map(Client::dialect);
-        !dialects.any(|names| [names.poll_records, names.auto_commit, Some(names.offset_reset)].contains(&Some(name)))
-    }
-}
-
-impl From<usize> for Figure {
-    fn from(count: usize) -> Self {
-        Self::Count(count as u128)
-    }
-}
-
-impl From<u128> for Figure {
-    fn from(count: u128) -> Self {
-        Self::Count(count)
-    }
-}
-
-impl From<i32> for Figure {
-    fn from(number: i32) -> Self {
-        Self::from(i64::from(number))
-    }
-}
-
-impl From<i64> for Figure {
-    /// Offsets and partition numbers are never negative.
-    fn from(offset: i64) -> Self {
-        Self::Count(u128::try_from(offset).unwrap_or(0))
-    }
-}
-
-impl From<Duration> for Figure {
-    fn from(time: Duration) -> Self {
-        Self::Count(millis(time).into())
-    }
-}
-
-impl From<f64> for Figure {
-    fn from(rate: f64) -> Self {
-        Self::Rate(rate)
-    }
-}
-
-impl From<&Name> for Figure {
-    fn from(name: &Name) -> Self {
-        Self::Name(name.clone())
-    }
-}
-
-/// A value for a timeout that must be longer than what was observed: a fifth longer, and round.
-fn longer_than(observed: Duration) -> Duration {
-    let seconds = (observed.as_secs_f64() * 1.2).ceil() as u64;
-    let step = match seconds {
-        0..60 => 5,
-        60..600 => 30,
-        600..7200 => 60,
-        _ => 3600,
-    };
-    Duration::from_secs(seconds.div_ceil(step) * step)
 }

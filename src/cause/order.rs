@@ -1,16 +1,17 @@
-//! Step 4 of the assessment: why a group is in trouble. The first cause that fits is the cause: a shared one, an observed
-//! one, an inferred one, or else it is unknown. To add a cause, give it a row.
+//! Decides why a group is in trouble, by trying the remedies in a fixed order. The first one that applies is the cause:
+//! a shared cause, an observed one, an inferred one, or else "unknown". To add a cause, add it to one of the lists
+//! here.
 
 use super::remedies::{
     assignment, capacity, departures, members, observed, offsets, own_limit, partitions, producers, restarted,
     settling, shared, slowness, stopped, unexplained, waiting,
 };
-use super::{Advice, Case, Evidence, Found, Remedy, Subject};
+use super::{Advice, Case, Found, Remedy, RequiredData, Subject};
 use crate::model::Name;
 use crate::plan::Change;
 use crate::rank::{Severity, Verdict};
 
-/// How lagtop knows a cause.
+/// How lagtop knows the cause of a group's trouble.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Provenance {
     Shared,
@@ -19,183 +20,192 @@ pub(crate) enum Provenance {
     Unknown,
 }
 
-/// A remedy, and one way to find that it applies.
-type Row = (&'static Remedy, fn(&Case<'_>) -> Option<Found>);
+/// A remedy, and a function that returns its advice if the remedy applies to a group.
+type Candidate = (&'static Remedy, fn(&Case<'_>) -> Option<Found>);
 
-/// Records that are lost or out of reach. That is told first, whatever else is wrong.
-const LOSSES: &[Row] = &[
+/// Remedies for records that are lost or unreadable. They come before the group's own cause, whatever else is wrong.
+const DATA_LOSS_REMEDIES: &[Candidate] = &[
     (&partitions::NO_LEADER, partitions::no_leader),
-    (&partitions::RETENTION, partitions::retention),
+    (&partitions::RETENTION, partitions::raise_retention),
     (&offsets::SKIPPED_RECORDS, offsets::skipped_records),
 ];
 
-/// What was seen, or has happened again and again. An earlier one can bring about a later one: an evicted member cannot
-/// commit, so its partitions look stuck.
-const OBSERVED: &[Row] = &[
+/// Causes that lagtop saw directly or repeatedly. The order matters, because an earlier cause can produce the symptoms
+/// of a later one: an evicted member cannot commit, so its partitions seem stuck.
+const OBSERVED_CAUSES: &[Candidate] = &[
     (&producers::NO_INPUT, producers::no_input),
     (&partitions::OPEN_TRANSACTION, partitions::open_transaction),
-    (&observed::BROKER_TROUBLE, observed::outage),
+    (&observed::BROKER_TROUBLE, observed::wait_after_outage),
     (&observed::BROKER_TROUBLE, observed::broker_trouble),
     (&departures::SLOW_POLL, departures::slow_poll),
     (&observed::BLOCKED_REBALANCE, observed::blocked_rebalance),
     (&restarted::SHARED_INSTANCE_ID, restarted::shared_instance_id),
-    (&restarted::RESTORING, restarted::restoring),
-    (&departures::LONG_BATCH, departures::long_batch),
-    (&waiting::HANDOVER, waiting::handover),
-    (&offsets::STUCK_RECORD, offsets::stuck_again),
+    (&restarted::RESTORING, restarted::wait_for_state_restore),
+    (&departures::LONG_BATCH, departures::wait_for_long_batch),
+    (&waiting::HANDOVER, waiting::wait_for_handover),
+    (&offsets::STUCK_RECORD, offsets::stuck_despite_disturbance),
     (&stopped::SILENT_MEMBERS, stopped::silent_despite_rebalances),
-    (&offsets::PAST_END, offsets::past_end),
+    (&offsets::PAST_END, offsets::commit_past_log_end),
     (&members::SHARED_GROUP_ID, members::shared_group_id),
     (&stopped::NO_CONSUMERS, stopped::no_consumers),
-    (&members::SURPLUS_MEMBERS, members::surplus_restarts),
-    (&members::NEW_TOPICS, members::new_topics),
-    (&offsets::LEFT_BEHIND, offsets::left_by_each_owner),
+    (&members::SURPLUS_MEMBERS, members::restarting_surplus_members),
+    (&members::NEW_TOPICS, members::storm_from_topic_changes),
+    (&offsets::LEFT_BEHIND, offsets::unmoved_by_successive_owners),
 ];
 
-/// What offsets and speeds suggest.
-const INFERRED: &[Row] = &[
+/// Causes that lagtop infers from offsets and rates. They are tried if no observed cause applies.
+const INFERRED_CAUSES: &[Candidate] = &[
     (&stopped::FETCH_QUOTA, stopped::fetch_quota),
     (&offsets::STUCK_RECORD, offsets::stuck_record),
     (&stopped::SILENT_MEMBERS, stopped::silent_members),
-    (&offsets::LEFT_BEHIND, offsets::left_behind),
+    (&offsets::LEFT_BEHIND, offsets::partition_left_behind),
     // What needs no action comes next, because a needless restart or rebalance slows a group down.
     (&waiting::WAITS_ON_PURPOSE, waiting::waits_on_purpose),
-    (&waiting::DRAINING, waiting::draining),
+    (&waiting::DRAINING, waiting::wait_for_drain),
     (&settling::AWAIT_EFFECT, settling::await_effect),
-    (&unexplained::WHERE_TO_LOOK, unexplained::silence),
+    (&unexplained::WHERE_TO_LOOK, unexplained::lone_silent_member),
 ];
 
-/// Why members that work are too slow. These follow [`INFERRED`].
-const TOO_SLOW: &[Row] = &[
+/// Causes for members that consume, but too slowly. They are tried after [`INFERRED_CAUSES`].
+const SLOWNESS_CAUSES: &[Candidate] = &[
     // First what more members would not cure, unless members were seen to go.
     (&slowness::SHARED_LIMIT, slowness::does_not_scale),
     (&capacity::MORE_MEMBERS, capacity::lost_members),
     (&slowness::COSTLY_RECORDS, slowness::costly_topic),
     (&slowness::SLOW_DEPLOYMENT, slowness::slow_deployment),
     (&slowness::COSTLY_RECORDS, slowness::costly_partition),
-    (&unexplained::WHERE_TO_LOOK, slowness::slower_without_witness),
+    (&unexplained::WHERE_TO_LOOK, slowness::ambiguous_slow_member),
     (&slowness::SLOW_MEMBER, slowness::slow_member),
-    (&slowness::SHARED_LIMIT, slowness::slower_for_all),
+    (&slowness::SHARED_LIMIT, slowness::all_members_slowed),
     (&unexplained::WHERE_TO_LOOK, unexplained::overload_or_slowdown),
-    (&partitions::HOT_PARTITION, own_limit::own_limit),
+    (&partitions::HOT_PARTITION, own_limit::partition_at_own_limit),
     (&partitions::HOT_PARTITION, partitions::hot_partition),
-    (&unexplained::WHERE_TO_LOOK, unexplained::unknown_start),
+    (&unexplained::WHERE_TO_LOOK, unexplained::unknown_start_offset),
     // An overload, with the cheapest cure first.
     (&assignment::SKEWED_LAG, assignment::skewed_lag),
     (&assignment::SMALL_TOPICS, assignment::idle_despite_overload),
     (&capacity::MORE_MEMBERS, capacity::more_members),
 ];
 
-/// These take their place until the group has [settled](settling). None rests on the speed of one member.
-const UNSETTLED: &[Row] = &[
+/// The remedies that replace the inferred causes until the group has [settled](settling) after a disturbance. None of
+/// them relies on the speed of a single member, which is unreliable until then.
+const REMEDIES_WHILE_UNSETTLED: &[Candidate] = &[
     (&waiting::WAITS_ON_PURPOSE, waiting::waits_on_purpose),
-    (&waiting::DRAINING, waiting::draining),
+    (&waiting::DRAINING, waiting::wait_for_drain),
     (&settling::AWAIT_EFFECT, settling::await_effect),
     (&slowness::SHARED_LIMIT, slowness::does_not_scale),
-    (&assignment::SMALL_TOPICS, assignment::added_in_vain),
+    (&assignment::SMALL_TOPICS, assignment::added_members_stay_idle),
     (&settling::AWAIT_EFFECT, settling::await_commits),
 ];
 
-/// What makes rebalances cheaper. It would only distract from a cause.
-const TUNING: &[Row] = &[
+/// Remedies that make rebalances rarer or cheaper. They are left out if a cause was found, so as not to distract from
+/// it.
+const REBALANCE_TUNING_REMEDIES: &[Candidate] = &[
     (&departures::SLOW_POLL, departures::slow_poll),
     (&departures::SESSION_TIMEOUT, departures::killed_in_rollout),
     (&departures::SESSION_TIMEOUT, departures::session_timeout),
-    (&departures::RESTARTS, departures::restarts),
+    (&departures::RESTARTS, departures::advise_static_membership),
     (&assignment::EAGER_PROTOCOL, assignment::eager_protocol),
 ];
 
-/// What is worth doing in any case.
-const HOUSEKEEPING: &[Row] = &[
+/// Remedies that are worth following whether or not the group is in trouble.
+const HOUSEKEEPING_REMEDIES: &[Candidate] = &[
     (&producers::NO_INPUT, producers::no_input),
-    (&offsets::PAST_END, offsets::past_end),
+    (&offsets::PAST_END, offsets::commit_past_log_end),
     (&partitions::OPEN_TRANSACTION, partitions::open_transaction),
     (&members::SHARED_GROUP_ID, members::shared_group_id),
     (&assignment::SMALL_TOPICS, assignment::idle_members),
     (&members::SURPLUS_MEMBERS, members::surplus_members),
     (&offsets::COMMITS_NOTHING, offsets::commits_nothing),
-    (&offsets::FIRST_COMMIT, offsets::first_commit),
-    (&offsets::NOT_SUBSCRIBED, offsets::not_subscribed),
+    (&offsets::FIRST_COMMIT, offsets::partitions_without_commit),
+    (&offsets::NOT_SUBSCRIBED, offsets::abandoned_topic),
 ];
 
 impl Case<'_> {
-    /// All advice, the cause first.
+    /// Returns all advice for the group, with the cause of its trouble first.
     pub(crate) fn advise(&self) -> Vec<Advice> {
         let shared = self.first_cause(&[(&shared::SHARED_CAUSE, shared::shared_cause)], Provenance::Shared);
-        let own = self.first_cause(OBSERVED, Provenance::Observed).or_else(|| self.inferred_cause());
+        let own = self.first_cause(OBSERVED_CAUSES, Provenance::Observed).or_else(|| self.inferred_cause());
         let has_cause = shared.is_some() || own.is_some();
-        let mut given: Vec<Advice> = shared.into_iter().chain(self.find(LOSSES)).chain(own).collect();
-        for mut advice in self.find(if has_cause { &[] } else { TUNING }).chain(self.find(HOUSEKEEPING)) {
-            advice.found.secondary |= has_cause;
-            if !given.iter().any(|earlier| covers(earlier, &advice)) {
+        let mut given: Vec<Advice> =
+            shared.into_iter().chain(self.applicable_advice(DATA_LOSS_REMEDIES)).chain(own).collect();
+        for mut advice in self
+            .applicable_advice(if has_cause { &[] } else { REBALANCE_TUNING_REMEDIES })
+            .chain(self.applicable_advice(HOUSEKEEPING_REMEDIES))
+        {
+            advice.found.is_secondary |= has_cause;
+            if !given.iter().any(|earlier| makes_redundant(earlier, &advice)) {
                 given.push(advice);
             }
         }
         // While a cause may still show, only housekeeping needs something to come before it.
-        let may_still_show = !self.is_watched || self.judgement.verdict == Verdict::Unknown;
+        let may_still_show = !self.is_watched_long_enough || self.judgement.verdict == Verdict::Unknown;
         if given.iter().all(Advice::is_secondary) && !(may_still_show && given.is_empty()) {
             given.extend(
                 self.first_cause(&[(&unexplained::WHERE_TO_LOOK, unexplained::where_to_look)], Provenance::Unknown),
             );
         }
         given.sort_by_key(Advice::is_secondary);
-        // Whoever followed the last advice must hear why it failed before they follow the next.
+        // A user who followed the last advice needs to know that it failed before following the next.
         if let Some((first, broken)) = given.first_mut().zip(self.broken_promise()) {
-            first.found = std::mem::take(&mut first.found).adding(&format!("The last change {broken}."));
+            first.found = std::mem::take(&mut first.found).with_sentence(&format!("The last change {broken}."));
         }
         given
     }
 
     fn inferred_cause(&self) -> Option<Advice> {
-        let infer = |rows| self.first_cause(rows, Provenance::Inferred);
-        if self.judgement.severity > Severity::Warn && waiting::drains(self) {
-            return infer(UNSETTLED);
+        let infer = |candidates| self.first_cause(candidates, Provenance::Inferred);
+        if self.judgement.severity > Severity::Warn && waiting::is_draining(self) {
+            return infer(REMEDIES_WHILE_UNSETTLED);
         }
-        let mut step = match settling::unsettled(self) {
-            Some(_) => infer(UNSETTLED)?,
-            None => infer(INFERRED).or_else(|| infer(TOO_SLOW))?,
+        let mut step = match settling::pending_disturbance(self) {
+            Some(_) => infer(REMEDIES_WHILE_UNSETTLED)?,
+            None => infer(INFERRED_CAUSES).or_else(|| infer(SLOWNESS_CAUSES))?,
         };
-        if !step.is(&settling::AWAIT_EFFECT) || !settling::bottleneck_has_survived(self) {
+        if !step.is(&settling::AWAIT_EFFECT) || !settling::bottleneck_predates_rebalance(self) {
             return Some(step);
         }
         // These follow from input rates, the assignment and capacities. The others compare the group's output with its
         // past, and that includes the pause of the rebalance.
         let lasting =
             [assignment::SKEWED_LAG, capacity::MORE_MEMBERS, partitions::HOT_PARTITION, slowness::SLOW_MEMBER];
-        let Some(cause) = infer(TOO_SLOW).filter(|cause| lasting.iter().any(|remedy| cause.is(remedy))) else {
+        let Some(cause) = infer(SLOWNESS_CAUSES).filter(|cause| lasting.iter().any(|remedy| cause.is(remedy))) else {
             return Some(step);
         };
         if !settling::may_be_rolling_out(self) {
             return Some(cause);
         }
-        step.found = step.found.figure("cause", &Name::new(cause.remedy));
-        step.found.lasting_cause = Some(Box::new(cause));
+        step.found = step.found.with_figure("cause", &Name::new(cause.remedy));
+        step.found.cause_before_rebalance = Some(Box::new(cause));
         Some(step)
     }
 
-    fn first_cause(&self, rows: &[Row], provenance: Provenance) -> Option<Advice> {
-        let mut cause = self.find(rows).find(|advice| !advice.is_secondary())?;
+    fn first_cause(&self, candidates: &[Candidate], provenance: Provenance) -> Option<Advice> {
+        let mut cause = self.applicable_advice(candidates).find(|advice| !advice.is_secondary())?;
         let provenance = if cause.is(&unexplained::WHERE_TO_LOOK) { Provenance::Unknown } else { provenance };
         cause.found.provenance.get_or_insert(provenance);
         Some(cause)
     }
 
-    /// The advice of the rows that apply. In a group that is behind or in trouble, it is secondary unless it answers the
-    /// reason for the verdict.
-    fn find(&self, rows: &[Row]) -> impl Iterator<Item = Advice> {
+    /// Returns the advice of each candidate that applies. If the group is behind or in trouble, advice that does not
+    /// address the rule behind the verdict is marked as secondary.
+    fn applicable_advice(&self, candidates: &[Candidate]) -> impl Iterator<Item = Advice> {
         let needs_answer = self.judgement.severity <= Severity::Warn || self.judgement.verdict == Verdict::CatchingUp;
-        let reason = self.reason().filter(|_| needs_answer);
-        let ready = rows.iter().filter(|(remedy, _)| self.is_watched || remedy.evidence == Evidence::Facts);
+        let reason = if needs_answer { self.deciding_rule() } else { None };
+        let ready = candidates
+            .iter()
+            .filter(|(remedy, _)| self.is_watched_long_enough || remedy.requires == RequiredData::Facts);
         ready.filter_map(move |(remedy, find)| {
-            let mut found = shared::beside_shared_cause(self, remedy, find(self)?)?;
-            found.secondary |= reason.is_some_and(|reason| !remedy.answers.contains(reason));
-            Some(Advice { remedy: remedy.name, source: remedy.source, found: self.framework.renaming(found) })
+            let mut found = shared::adjust_for_shared_cause(self, remedy, find(self)?)?;
+            found.is_secondary |= reason.is_some_and(|reason| !remedy.addresses.contains(reason));
+            Some(Advice { remedy: remedy.name, source: remedy.source, found: self.framework.rename_settings(found) })
         })
     }
 }
 
-/// No remedy is given twice, a group can have only one assignor, and no tuning of rebalances or commits ends evictions.
-fn covers(earlier: &Advice, later: &Advice) -> bool {
+/// Whether earlier advice makes later advice redundant. No remedy is given twice, a group can have only one assignor,
+/// and tuning rebalances or commits does not end evictions.
+fn makes_redundant(earlier: &Advice, later: &Advice) -> bool {
     earlier.remedy == later.remedy
         || (earlier.is(&departures::SLOW_POLL)
             && (later.subject() == Subject::Rebalances || later.is(&offsets::COMMITS_NOTHING)))

@@ -1,16 +1,16 @@
-//! What advice learns from plans besides the list of options.
+//! The questions that remedies ask the plan stage, besides its list of options.
 
 use std::time::Duration;
 
 use crate::assign::Assignor;
-use crate::plan::options::needed::Needed;
+use crate::plan::Needed;
 
-/// Questions that take time to answer. A remedy asks them only if the answer matters.
+/// Answers questions that need simulated plans. These are costly, so a remedy asks only if the answer matters.
 pub trait Planner {
-    /// The built-in assignor that comes nearest to the plan: its setting, and the largest lag of a member under it.
-    /// `None` if none is better than the current assignment.
+    /// The best built-in assignor for the group, as (setting name, setting value, assignor, largest lag of a member).
+    /// `None` if no built-in assignor improves on the current assignment.
     fn nearest(&self) -> Option<(&'static str, &'static str, Assignor, u128)>;
 
-    /// How many members the group needs.
+    /// How many members the group needs to clear its lag in the time `within`.
     fn needed(&self, within: Duration) -> Option<Needed>;
 }

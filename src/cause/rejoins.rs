@@ -4,8 +4,8 @@ use crate::rebalances::{CauseKind, DepartedMember, DepartureCause, Rebalance, Ro
 use crate::view::GroupView;
 
 impl GroupView {
-    /// Its newest rebalances, if something shows that they are a rolling restart. Members that merely leave and join in
-    /// turn make no storm either, but are not called one.
+    /// The group's latest rebalances as a rolling restart, if there is evidence that someone restarted the members.
+    /// Members that merely leave and join in turn do not count.
     pub(crate) fn rolling_restart(&self) -> Option<RollingRestart> {
         let restart = self.rebalances.restart?;
         let rebalances = self.rebalances.list.get(..restart.rebalances)?;
@@ -14,7 +14,7 @@ impl GroupView {
         (turnover == Turnover::Deliberate).then_some(restart)
     }
 
-    /// Whether a rebalance is that of members who lost their session with the brokers, and came back.
+    /// Whether `rebalance` happened only because members lost their sessions in a broker outage and then rejoined.
     pub(crate) fn has_rejoined_after_outage(&self, rebalance: &Rebalance) -> bool {
         // Java members keep their ids if the coordinator still knows them, so the record shows no change.
         if rebalance.causes.iter().all(|cause| cause.kind == CauseKind::Untold) {

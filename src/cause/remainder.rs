@@ -1,14 +1,14 @@
-//! The step for the partitions that an option leaves behind. It follows the option in Do.
+//! Extends the `Do` line for the partitions that the advised option does not cure.
 
 use super::{Case, Found};
 use crate::plan::{Fate, Limit, PlanOption};
 use crate::rank::Severity;
 
-/// Makes a step the given row. If that cures only a part, Do says which, and what to do about the rest. The text of the
-/// step must already say what is cured.
-pub(super) fn with_remainder(case: &Case<'_>, step: Found, row: &PlanOption) -> Found {
-    let step = step.row(row.change.clone());
-    let Some(partial) = &row.cure.partial else { return step };
+/// Links the advice `step` to `option`. If the option cures only some late partitions, this adds what happens
+/// to the others. The text of `step` must already say which partitions are cured.
+pub(super) fn with_uncured_partitions(case: &Case<'_>, step: Found, option: &PlanOption) -> Found {
+    let step = step.with_option(option.change.clone());
+    let Some(partial) = &option.cure.partial else { return step };
     let remainder = &partial.remainder;
     let (names, fate) = (remainder.names(), remainder.fate_words());
     let next_step = match remainder.fate {
@@ -25,6 +25,6 @@ pub(super) fn with_remainder(case: &Case<'_>, step: Found, row: &PlanOption) -> 
         None => (format!("{names} {fate}"), format!("But {names} {fate}.")),
     };
     let action = format!("{}: {}; {in_action}", step.action, partial.cured_words());
-    let found = Found { action, ..step }.adding(&in_text).naming([&remainder.topic]);
-    found.figure("cured", partial.cured).figure("late", partial.late)
+    let found = Found { action, ..step }.with_sentence(&in_text).with_names([&remainder.topic]);
+    found.with_figure("cured", partial.cured).with_figure("late", partial.late)
 }

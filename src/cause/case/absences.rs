@@ -11,85 +11,96 @@ use crate::verdict::rules;
 use crate::view::GroupView;
 
 pub(in crate::cause) const HOUR: Duration = Duration::from_secs(3600);
-/// The longest absence that counts as a return, unless the rebalance history knows of a longer one.
-pub(in crate::cause) const RETURN_WINDOW: Duration = Duration::from_secs(300);
-/// A member that leaves sooner after it joined did not wait for any timeout.
-const SHORTEST_TIMEOUT: Duration = Duration::from_secs(6);
+/// A member that rejoins within this time counts as having returned. The rebalance history may know of later returns,
+/// too.
+pub(in crate::cause) const MAX_ABSENCE_BEFORE_RETURN: Duration = Duration::from_secs(300);
+/// The lowest session timeout that brokers accept by default. A member that leaves sooner cannot have timed out.
+const MIN_SESSION_TIMEOUT: Duration = Duration::from_secs(6);
 
-/// See [`Absence::is_crash_loop`].
-const SHORTEST_RUN: Duration = Duration::from_secs(30);
-/// See [`Absence::is_next_step_down`].
-const SCALING_STEP: Duration = Duration::from_secs(10);
+/// A member that leaves within this time after joining is probably in a crash loop.
+const CRASH_LOOP_MAX_UPTIME: Duration = Duration::from_secs(30);
+/// Departures that are at least this far apart count as separate steps of a scale-in.
+const MIN_SCALE_IN_INTERVAL: Duration = Duration::from_secs(10);
 /// The default of `auto.commit.interval.ms`.
-const AUTO_COMMIT: Duration = Duration::from_secs(5);
+const DEFAULT_AUTO_COMMIT_INTERVAL: Duration = Duration::from_secs(5);
 
-/// A member that left and came back.
+/// One member's departure from the group, and its return.
 #[derive(Debug, Clone, Copy)]
 pub(in crate::cause) struct Absence<'a> {
     pub gone: &'a DepartedMember,
-    /// The rebalance in which it left.
+    /// The rebalance in which the member left.
     pub rebalance: &'a Rebalance,
     pub left: Wall,
     pub back_after: Duration,
-    /// How long it had been a member, if its arrival is known.
-    pub tenure: Option<Duration>,
-    /// It came back under the same member id, so its process lived on (KIP-848).
-    pub same_process: bool,
-    /// It probably took too long between two polls.
-    pub slow_poll: bool,
-    /// A slow poll fits, even if this one absence does not prove it.
-    pub suspect: bool,
+    /// How long the member had been in the group when it left, if lagtop saw it join.
+    pub time_in_group: Option<Duration>,
+    /// The member came back with the same member id, so its process kept running (KIP-848).
+    pub is_same_process: bool,
+    /// The member was probably evicted for exceeding `max.poll.interval.ms`.
+    pub is_slow_poll: bool,
+    /// The departure is consistent with exceeding `max.poll.interval.ms`, but may not have recurred often enough to
+    /// prove it.
+    pub may_be_slow_poll: bool,
 }
 
-/// The absences of the last hour, oldest first.
-pub(in crate::cause) fn of(group: &GroupView, client: Client, now: Wall) -> Vec<Absence<'_>> {
-    let (mut absences, still_away) = pair_up(group, now);
+/// Returns the absences of the group's members in the last hour, oldest first.
+pub(in crate::cause) fn in_last_hour(group: &GroupView, client: Client, now: Wall) -> Vec<Absence<'_>> {
+    let (mut absences, still_away) = match_departures_with_returns(group, now);
     // Rebalances leave no rates. But a partition is only stuck beside others that are committed.
-    let stands_still = group.partitions.iter().all(|row| row.output().unwrap_or(0.0) <= 0.0 && !row.has(&rules::STUCK));
-    let needed = |absence: &Absence<'_>| absence.repeats_needed(client, stands_still, group.members.len());
+    let stands_still = group
+        .partitions
+        .iter()
+        .all(|partition| partition.output_rate().unwrap_or(0.0) <= 0.0 && !partition.has_finding(&rules::STUCK));
+    let needed = |absence: &Absence<'_>| absence.repeats_to_blame_slow_poll(client, stands_still, group.members.len());
     // An evicted member is away until its batch is done. Once one has come back, the next need not be waited for.
-    if absences.iter().any(|absence| needed(absence).is_some() && now.since(absence.left) <= RETURN_WINDOW) {
+    if absences.iter().any(|absence| needed(absence).is_some() && now.since(absence.left) <= MAX_ABSENCE_BEFORE_RETURN)
+    {
         absences.extend(still_away.into_iter().filter(|absence| needed(absence).is_some()));
         absences.sort_by_key(|absence| absence.left);
     }
     let suspects = absences.iter().filter_map(needed).count();
     for absence in &mut absences {
-        absence.suspect = needed(absence).is_some();
-        absence.slow_poll = needed(absence).is_some_and(|needed| suspects >= needed);
+        absence.may_be_slow_poll = needed(absence).is_some();
+        absence.is_slow_poll = needed(absence).is_some_and(|needed| suspects >= needed);
     }
     absences
 }
 
-/// The host and the number of the members that left in the last 5 min, if they all came from it and stayed for seconds.
-pub(in crate::cause) fn short_lived(group: &GroupView, now: Wall) -> Option<(&Name, usize)> {
-    let (returned, still_away) = pair_up(group, now);
-    let recent: Vec<_> = returned.iter().chain(&still_away).filter(|it| now.since(it.left) <= RETURN_WINDOW).collect();
+/// Returns the host and the number of the members that left in the last 5 min, if there are several, they all ran on
+/// that host, and each stayed only for seconds.
+pub(in crate::cause) fn host_of_short_lived_members(group: &GroupView, now: Wall) -> Option<(&Name, usize)> {
+    let (returned, still_away) = match_departures_with_returns(group, now);
+    let recent: Vec<_> = returned
+        .iter()
+        .chain(&still_away)
+        .filter(|absence| now.since(absence.left) <= MAX_ABSENCE_BEFORE_RETURN)
+        .collect();
     let host = &recent.first()?.gone.who.host;
     let are_alike = recent.iter().all(|absence| absence.is_crash_loop() && absence.gone.who.host == *host);
     (are_alike && recent.len() > 1).then_some((host, recent.len()))
 }
 
 /// Matches each departure with the next arrival of the same member id, or else of the same client id on the same host.
-/// Returns those that came back, and those that still may.
-fn pair_up<'a>(group: &'a GroupView, now: Wall) -> (Vec<Absence<'a>>, Vec<Absence<'a>>) {
+/// Returns the members that came back, and the members that may still come back.
+fn match_departures_with_returns<'a>(group: &'a GroupView, now: Wall) -> (Vec<Absence<'a>>, Vec<Absence<'a>>) {
     let mut departures: Vec<(Absence<'a>, Option<Duration>)> = Vec::new();
     let mut joined: HashMap<&Name, Wall> = HashMap::new();
     let mut away: HashMap<(&Name, &Name), Vec<usize>> = HashMap::new();
     let recent = group.rebalances.list.iter().rev().filter(|rebalance| now.since(rebalance.began) < HOUR);
     for rebalance in recent {
-        let (left, arrived) = times(rebalance);
+        let (left, arrived) = leave_and_join_times(rebalance);
         for gone in &rebalance.gone.list {
             away.entry((&gone.who.client_id, &gone.who.host)).or_default().push(departures.len());
-            let tenure = joined.remove(&gone.who.id).map(|joined| left.since(joined));
+            let time_in_group = joined.remove(&gone.who.id).map(|joined| left.since(joined));
             let absence = Absence {
                 gone,
                 rebalance,
                 left,
                 back_after: Duration::ZERO,
-                tenure,
-                same_process: false,
-                slow_poll: false,
-                suspect: false,
+                time_in_group,
+                is_same_process: false,
+                is_slow_poll: false,
+                may_be_slow_poll: false,
             };
             departures.push((absence, gone.why.back_after));
         }
@@ -101,20 +112,23 @@ fn pair_up<'a>(group: &'a GroupView, now: Wall) -> (Vec<Absence<'a>>, Vec<Absenc
                 let (absence, back) = &mut departures[index];
                 // Within one rebalance, the member may have joined first and then left for good.
                 if arrived >= absence.left || back.is_some() {
-                    absence.same_process = absence.gone.who.id == who.id && who.instance_id.is_none();
-                    *back = back.or(Some(arrived.since(absence.left)).filter(|back| *back <= RETURN_WINDOW));
+                    absence.is_same_process = absence.gone.who.id == who.id && who.instance_id.is_none();
+                    *back =
+                        back.or(Some(arrived.since(absence.left)).filter(|back| *back <= MAX_ABSENCE_BEFORE_RETURN));
                 }
             }
         }
     }
     let returned = departures.iter().filter_map(|&(absence, back)| Some(Absence { back_after: back?, ..absence }));
-    let still_away =
-        departures.iter().filter(|(absence, back)| back.is_none() && now.since(absence.left) <= RETURN_WINDOW);
+    let still_away = departures
+        .iter()
+        .filter(|(absence, back)| back.is_none() && now.since(absence.left) <= MAX_ABSENCE_BEFORE_RETURN);
     (returned.collect(), still_away.map(|(absence, _)| *absence).collect())
 }
 
-/// When members left in a rebalance, and when members joined. Polls only know when it began and ended.
-fn times(rebalance: &Rebalance) -> (Wall, Wall) {
+/// Returns when members left and when members joined in a rebalance. Without `__consumer_offsets`, these are the start
+/// and the end of the rebalance.
+fn leave_and_join_times(rebalance: &Rebalance) -> (Wall, Wall) {
     let recorded = |is_kind: fn(&CauseKind) -> bool| {
         rebalance.log.and(rebalance.causes.iter().find(|cause| is_kind(&cause.kind))).map(|cause| cause.wall)
     };
@@ -125,69 +139,72 @@ fn times(rebalance: &Rebalance) -> (Wall, Wall) {
 }
 
 impl Absence<'_> {
-    /// How many absences like this one it takes to blame slow polls; `None` if it does not look like one.
-    fn repeats_needed(&self, client: Client, stands_still: bool, members: usize) -> Option<usize> {
+    /// How many similar absences lagtop must see before it blames slow polls. `None` if a slow poll does not fit this
+    /// absence.
+    fn repeats_to_blame_slow_poll(&self, client: Client, stands_still: bool, members: usize) -> Option<usize> {
         let why = &self.gone.why;
         // librdkafka commits in the background, up to an auto-commit interval after the last poll.
         let committed_late = why.quiet.zip(why.rebalance_timeout).is_some_and(|(quiet, limit)| {
-            client == Client::Librdkafka && quiet <= limit && limit <= quiet + AUTO_COMMIT
+            client == Client::Librdkafka && quiet <= limit && limit <= quiet + DEFAULT_AUTO_COMMIT_INTERVAL
         });
         match why.verdict {
             DepartureCause::SlowPoll => Some(1),
             _ if why.idle || why.lag_waiting == Some(false) || !client.limits_poll_interval() => None,
             DepartureCause::CrashedOrSlowPoll => Some(2),
             _ if committed_late => Some(2),
-            // aiokafka goes on committing while its handler is busy, and then leaves cleanly. In a rolling restart, each
-            // member would do so only once.
+            // aiokafka goes on committing while its handler is busy, and then leaves cleanly. In a rolling restart,
+            // each member would do so only once.
             DepartureCause::Left if client == Client::Aiokafka => Some(members + 1).max(Some(2)),
             // Polls do not show the poll interval, so an eviction may fit the session timeout by chance.
-            DepartureCause::Crashed if self.same_process && why.rebalance_timeout.is_none() => Some(3),
+            DepartureCause::Crashed if self.is_same_process && why.rebalance_timeout.is_none() => Some(3),
             DepartureCause::Left | DepartureCause::Crashed => None,
-            DepartureCause::CannotTell if self.same_process => Some(2),
+            DepartureCause::CannotTell if self.is_same_process => Some(2),
             DepartureCause::CannotTell => {
-                let tenure = self.tenure?;
-                let never_committed = why.quiet.is_none_or(|quiet| quiet >= tenure);
+                let time_in_group = self.time_in_group?;
+                let never_committed = why.quiet.is_none_or(|quiet| quiet >= time_in_group);
                 match why.rebalance_timeout {
                     // Its first batch already took too long.
                     Some(limit) => {
-                        let expected = limit.mul_f64(0.9)..=limit.mul_f64(1.5) + SHORTEST_TIMEOUT;
-                        (never_committed && expected.contains(&tenure)).then_some(2)
+                        let expected = limit.mul_f64(0.9)..=limit.mul_f64(1.5) + MIN_SESSION_TIMEOUT;
+                        (never_committed && expected.contains(&time_in_group)).then_some(2)
                     }
-                    None => (never_committed && stands_still && tenure >= SHORTEST_TIMEOUT).then_some(3),
+                    None => (never_committed && stands_still && time_in_group >= MIN_SESSION_TIMEOUT).then_some(3),
                 }
             }
         }
     }
 
-    /// Why the member left. Polls do not show a classic member's timeouts. But Java commits only while it polls, so no
-    /// timeout can have passed just after a commit.
+    /// Why the member left. Polling does not reveal a classic member's timeouts. But a Java consumer commits only while
+    /// it polls, so one that left right after a commit cannot have timed out.
     pub(in crate::cause) fn cause(&self, client: Client) -> DepartureCause {
         let why = &self.gone.why;
         let just_committed =
-            !why.idle && why.session_timeout.is_none() && why.quiet.is_some_and(|quiet| quiet < SHORTEST_TIMEOUT);
+            !why.idle && why.session_timeout.is_none() && why.quiet.is_some_and(|quiet| quiet < MIN_SESSION_TIMEOUT);
         match why.verdict {
-            DepartureCause::CannotTell if just_committed && client == Client::Java && !self.same_process => {
+            DepartureCause::CannotTell if just_committed && client == Client::Java && !self.is_same_process => {
                 DepartureCause::Left
             }
             cause => cause,
         }
     }
 
-    /// Whether the member failed soon after it joined. Nobody restarts a member that quickly on purpose.
+    /// Whether the member left within 30 s of joining. Nobody restarts a member that quickly on purpose.
     pub(in crate::cause) fn is_crash_loop(&self) -> bool {
-        self.tenure.is_some_and(|tenure| tenure < SHORTEST_RUN)
+        self.time_in_group.is_some_and(|time_in_group| time_in_group < CRASH_LOOP_MAX_UPTIME)
     }
 
-    /// Whether it left well after another member, and before that one was replaced. A rolling restart waits for the
-    /// replacement, or stops several members at once. An autoscaler takes one step every 15 s.
-    pub(in crate::cause) fn is_next_step_down(&self, earlier: &Self) -> bool {
-        (SCALING_STEP..earlier.back_after).contains(&self.left.since(earlier.left))
+    /// Whether this member left well after the member of `earlier`, and before that member was replaced. That points to
+    /// an autoscaler, which removes members every 15 s. A rolling restart waits for the replacement, or stops several
+    /// members at once.
+    pub(in crate::cause) fn is_next_scale_in_step(&self, earlier: &Self) -> bool {
+        (MIN_SCALE_IN_INTERVAL..earlier.back_after).contains(&self.left.since(earlier.left))
     }
 
-    /// The longest that its last batch can have taken: a member joins again with its next poll.
-    pub(in crate::cause) fn batch_time(&self) -> Duration {
+    /// An upper bound on how long the member's last batch took. An evicted member rejoins with its next poll, so the
+    /// batch ended by then.
+    pub(in crate::cause) fn max_batch_time(&self) -> Duration {
         let why = &self.gone.why;
-        let timed = why.quiet.filter(|_| why.verdict != DepartureCause::CannotTell);
-        timed.max(why.rebalance_timeout).or(self.tenure).unwrap_or_default() + self.back_after
+        let timed = if why.verdict == DepartureCause::CannotTell { None } else { why.quiet };
+        timed.max(why.rebalance_timeout).or(self.time_in_group).unwrap_or_default() + self.back_after
     }
 }

@@ -1,4 +1,4 @@
-//! The frameworks that run consumers, as data: the ids that reveal each, and how its advice differs.
+//! The frameworks that run consumers, such as Kafka Connect: how lagtop recognizes each, and how its advice differs.
 
 use std::sync::LazyLock;
 
@@ -12,32 +12,34 @@ use crate::view::GroupView;
 
 #[derive(Debug)]
 pub(in crate::cause) struct Framework {
-    /// A regular expression for any of `group ID`, `client ID`, `assignor NAME`, `topic NAME` (the one that decides the
-    /// verdict), and `standalone` (commits without members). If the runtime is known, `connect` or `spring TOPIC` is
-    /// tried, too.
-    pattern: &'static str,
-    /// The setting for the number of members.
-    pub member_count: Option<&'static str>,
-    /// Consumer settings with their names in this framework.
-    settings: &'static [(&'static str, &'static str)],
-    /// The prefix of its group ids, and where its state shows. `NAME` is the rest of the id.
-    status: Option<(&'static str, &'static str)>,
-    pub waits: Option<Delay>,
-    /// A member that fails leaves the group as if it were shut down. All members share one configuration, so none can
-    /// have an instance id.
-    pub hides_failures: bool,
-    /// A member without partitions may keep a standby of another's state. Only the streams protocol shows that.
+    /// A regular expression that recognizes the framework. It is matched against `group ID`, `client ID`, `assignor
+    /// NAME`, `topic NAME` (the topic that decides the verdict) and `standalone` (commits without members). If the
+    /// runtime is known, it is also matched against `connect` or `spring TOPIC`.
+    detection_pattern: &'static str,
+    /// The framework's setting that controls the number of members, such as `tasks.max`.
+    pub member_count_setting: Option<&'static str>,
+    /// Pairs of a Kafka consumer setting and the name that this framework uses for it.
+    setting_names: &'static [(&'static str, &'static str)],
+    /// The prefix of the framework's group ids, and a phrase that says where to check its status. `NAME` in the phrase
+    /// stands for the group id without the prefix.
+    status_location_template: Option<(&'static str, &'static str)>,
+    /// Why the framework's commits may be late although nothing is wrong.
+    pub expected_delay: Option<ExpectedDelay>,
+    /// In this framework, a member that fails leaves the group as if it were shut down. All members also share one
+    /// configuration, so none can have its own instance id.
+    pub failure_looks_like_shutdown: bool,
+    /// In this framework, a member without partitions may keep a standby copy of another member's state.
     pub has_standbys: bool,
-    /// It may hold back the commit of each partition until that has filled a file.
-    pub buffers: bool,
+    /// The framework may delay a partition's commit until it has buffered enough records to write a file.
+    pub buffers_before_commit: bool,
 }
 
-/// Why a framework's commits are late without a fault.
+/// Why a framework's commits are late although nothing is wrong.
 #[derive(Debug, Clone, Copy)]
-pub(in crate::cause) enum Delay {
-    /// With the reason in a sentence.
+pub(in crate::cause) enum ExpectedDelay {
+    /// The consumer delays records on purpose. The string explains that to the user.
     ByDesign(&'static str),
-    /// Its commits only copy a position that it keeps elsewhere.
+    /// The consumer stores its real position elsewhere, and only copies it to Kafka from time to time.
     CommitsTrail,
 }
 
@@ -49,85 +51,98 @@ macro_rules! prefixed {
     ($prefix:literal: $($name:literal),*) => { &[$(($name, concat!($prefix, $name))),*] };
 }
 
-const RETRY_DELAY: Option<Delay> = Some(Delay::ByDesign("A retry topic waits on purpose"));
+const RETRY_DELAY: Option<ExpectedDelay> = Some(ExpectedDelay::ByDesign("A retry topic waits on purpose"));
 
-const PLAIN: Framework = Framework {
-    pattern: "",
-    member_count: None,
-    settings: &[],
-    status: None,
-    waits: None,
-    hides_failures: false,
+const NO_FRAMEWORK: Framework = Framework {
+    detection_pattern: "",
+    member_count_setting: None,
+    setting_names: &[],
+    status_location_template: None,
+    expected_delay: None,
+    failure_looks_like_shutdown: false,
     has_standbys: false,
-    buffers: false,
+    buffers_before_commit: false,
 };
 
-const SPRING: Framework =
-    Framework { pattern: "^spring ", settings: prefixed!("spring.kafka.consumer.properties."), ..PLAIN };
+const SPRING: Framework = Framework {
+    detection_pattern: "^spring ",
+    setting_names: prefixed!("spring.kafka.consumer.properties."),
+    ..NO_FRAMEWORK
+};
 
-/// The first one that matches counts.
+/// The known frameworks. If several match a group, the first in this list wins.
 static FRAMEWORKS: &[Framework] = &[
     // A sink of Kafka Connect
     Framework {
-        pattern: "^client connector-consumer-|^group connect-|^connect$",
-        member_count: Some("tasks.max"),
-        settings: prefixed!("consumer.override."),
-        status: Some(("connect-", "the connector's status (GET /connectors/NAME/status)")),
-        hides_failures: true,
-        buffers: true,
-        ..PLAIN
+        detection_pattern: "^client connector-consumer-|^group connect-|^connect$",
+        member_count_setting: Some("tasks.max"),
+        setting_names: prefixed!("consumer.override."),
+        status_location_template: Some(("connect-", "the connector's status (GET /connectors/NAME/status)")),
+        failure_looks_like_shutdown: true,
+        buffers_before_commit: true,
+        ..NO_FRAMEWORK
     },
     // Kafka Streams
     Framework {
-        pattern: "^assignor stream$|^client .*-StreamThread-",
-        member_count: Some("num.stream.threads"),
+        detection_pattern: "^assignor stream$|^client .*-StreamThread-",
+        member_count_setting: Some("num.stream.threads"),
         has_standbys: true,
-        ..PLAIN
+        ..NO_FRAMEWORK
     },
     // Spring for Apache Kafka
-    Framework { pattern: "^spring .*-retry(-[0-9]+)?$", waits: RETRY_DELAY, ..SPRING },
+    Framework { detection_pattern: "^spring .*-retry(-[0-9]+)?$", expected_delay: RETRY_DELAY, ..SPRING },
     SPRING,
     // Other applications name their retry topics in the same way, so the name does not call for Spring's settings.
-    Framework { pattern: "^topic .*-retry(-[0-9]+)?$", waits: RETRY_DELAY, ..PLAIN },
+    Framework { detection_pattern: "^topic .*-retry(-[0-9]+)?$", expected_delay: RETRY_DELAY, ..NO_FRAMEWORK },
     // A target group of MirrorMaker 2, or a job of Flink or Spark
-    Framework { pattern: "^standalone$", waits: Some(Delay::CommitsTrail), ..PLAIN },
+    Framework { detection_pattern: "^standalone$", expected_delay: Some(ExpectedDelay::CommitsTrail), ..NO_FRAMEWORK },
 ];
 
-/// The framework that runs a group.
-pub(in crate::cause) fn of(group: &GroupView) -> &'static Framework {
+/// Detects the framework that runs a group's consumers.
+pub(in crate::cause) fn detect(group: &GroupView) -> &'static Framework {
     #[expect(clippy::expect_used, reason = "the patterns are constants, and every test of advice compiles them")]
-    static PATTERNS: LazyLock<RegexSet> =
-        LazyLock::new(|| RegexSet::new(FRAMEWORKS.iter().map(|it| it.pattern)).expect("valid patterns"));
+    static PATTERNS: LazyLock<RegexSet> = LazyLock::new(|| {
+        RegexSet::new(FRAMEWORKS.iter().map(|framework| framework.detection_pattern)).expect("valid patterns")
+    });
     let reasons = &group.judgement.reasons;
     let worst = reasons.iter().find_map(|finding| group.partitions.get(finding.partition?));
     // The client ids of members say more than a name that anybody may choose.
     let client = group.members.first().map(|member| &member.client_id).filter(|id| !id.is_empty());
     let id = client.map_or(("group", &group.id), |id| ("client", id));
-    let names = [Some(id), group.assignor.as_ref().map(|it| ("assignor", it)), worst.map(|it| ("topic", &it.topic))];
-    let signs = names.into_iter().flatten().map(|(kind, name)| format!("{kind} {}", name.raw()));
+    let names = [
+        Some(id),
+        group.assignor.as_ref().map(|assignor| ("assignor", assignor)),
+        worst.map(|partition| ("topic", &partition.topic)),
+    ];
+    let clues = names.into_iter().flatten().map(|(kind, name)| format!("{kind} {}", name.raw()));
     let is_standalone = reasons.iter().any(|finding| *finding.reason.declaration() == rules::STANDALONE);
     // Commits that trail the work do not explain a partition that has never had one.
-    let may_trail = is_standalone && worst.is_none_or(|row| row.commit.is_some());
+    let may_trail = is_standalone && worst.is_none_or(|partition| partition.commit.is_some());
     let runtime = match group.stack().runtime {
         Runtime::Plain => None,
         Runtime::Connect => Some("connect".to_owned()),
-        Runtime::Spring => Some(format!("spring {}", worst.map_or("", |row| row.topic.raw()))),
+        Runtime::Spring => Some(format!("spring {}", worst.map_or("", |partition| partition.topic.raw()))),
     };
-    let signs = signs.chain(may_trail.then(|| "standalone".to_owned())).chain(runtime);
-    signs.filter_map(|sign| PATTERNS.matches(&sign).iter().next()).min().map_or(&PLAIN, |index| &FRAMEWORKS[index])
+    let clues = clues.chain(may_trail.then(|| "standalone".to_owned())).chain(runtime);
+    clues
+        .filter_map(|clue| PATTERNS.matches(&clue).iter().next())
+        .min()
+        .map_or(&NO_FRAMEWORK, |index| &FRAMEWORKS[index])
 }
 
 impl Framework {
-    /// Where the state of a group's consumers shows, if not in their logs.
-    pub(in crate::cause) fn status(&self, group: &Name) -> Option<String> {
-        let ((prefix, place), group) = (self.status?, group.safe());
-        Some(place.replace("NAME", group.strip_prefix(prefix).unwrap_or("NAME")))
+    /// A phrase that says where to check the status of the group's consumers, if the framework offers more than logs.
+    pub(in crate::cause) fn status_location(&self, group: &Name) -> Option<String> {
+        let ((prefix, location), group) = (self.status_location_template?, group.safe());
+        Some(location.replace("NAME", group.strip_prefix(prefix).unwrap_or("NAME")))
     }
 
-    /// The advice with this framework's names for settings.
-    pub(in crate::cause) fn renaming(&self, mut found: Found) -> Found {
+    /// Replaces Kafka's setting names in the advice with the names that this framework uses.
+    pub(in crate::cause) fn rename_settings(&self, mut found: Found) -> Found {
         for setting in &mut found.settings {
-            let Some((usual, own)) = self.settings.iter().find(|(usual, _)| *usual == setting.name) else { continue };
+            let Some((usual, own)) = self.setting_names.iter().find(|(usual, _)| *usual == setting.name) else {
+                continue;
+            };
             setting.name = own;
             for text in [&mut found.action, &mut found.text] {
                 *text = text.replace(usual, own);

@@ -1,33 +1,40 @@
-//! Why the lag rose: input went up, output went down, or both; when, and by how much.
+//! Explains when and by how much a group's lag rose, and whether the input rose, the throughput fell, or both.
 
 mod of_group;
+#[cfg(test)]
+mod tests;
 
 use std::time::Duration;
 
 use super::what_changed::{Outage, RECOVERY_TIME};
 use crate::model::calendar::Zone;
-use crate::model::figures::rate;
-use crate::model::figures::{capital, count, duration};
+use crate::model::figures::{capital, count, duration, rate};
 use crate::model::{At, Name, Wall};
 use crate::rebalances::{GroupEventKind, MemberIdentity, Summary};
 pub(crate) use of_group::{explain, record};
 
-/// The most samples of a group, of 32 bytes each.
+/// The most samples that lagtop keeps for one group. Each takes 32 bytes.
 const MAX_SAMPLES: usize = 128;
-/// The time before a rise that gives the usual rates: at least the first, and about the second if it is known.
-const BASELINE: (Duration, Duration) = (Duration::from_secs(15), Duration::from_secs(300));
-/// Fewer records need no explanation.
-const SMALLEST_RISE: f64 = 20.0;
-/// A rise is named if it makes this share of the lag, and a cause if it makes this share of the rise.
-const SIGNIFICANT: f64 = 0.25;
-/// In a burst, input is this many times the usual rate.
-const BURST_FACTOR: f64 = 4.0;
+/// The least history before a rise from which lagtop computes the usual rates.
+const MIN_BASELINE_SPAN: Duration = Duration::from_secs(15);
+/// How much history before a rise lagtop uses for the usual rates, if it has that much.
+const FULL_BASELINE_SPAN: Duration = Duration::from_secs(300);
+/// A rise of the lag by fewer records than this needs no explanation.
+const MIN_RISE_RECORDS: f64 = 20.0;
+/// The fraction of the lag that a rise must account for to be reported, and the fraction of the rise that a change of
+/// the input or the throughput must account for to count as a cause.
+const MIN_SIGNIFICANT_FRACTION: f64 = 0.25;
+/// The input at the peak of a burst is more than this many times the input before and after the burst.
+const MIN_BURST_INPUT_RATIO: f64 = 4.0;
 /// A burst is over once the input has been low for this long.
-const BURST_OVER: Duration = Duration::from_secs(5);
-/// How long before and after the start of a rise an event counts as at that time. A crash shows a session timeout later.
-const COINCIDENT: (Duration, Duration) = (Duration::from_secs(15), Duration::from_secs(60));
+const CALM_TIME_TO_END_BURST: Duration = Duration::from_secs(5);
+/// An event this close to the start of a rise, before or after it, counts as simultaneous with the rise.
+const MAX_EVENT_DISTANCE: Duration = Duration::from_secs(15);
+/// How long after a fall of the throughput a rebalance may still explain it. A crash only shows a session timeout
+/// later.
+const MAX_CRASH_DETECTION_DELAY: Duration = Duration::from_secs(60);
 
-/// Gives a member's short name.
+/// A function that returns a member's display name.
 type MemberNamer<'a> = &'a dyn Fn(&MemberIdentity) -> Name;
 
 /// The rise that led to a group's current lag.
@@ -38,10 +45,10 @@ pub struct LagRise {
     pub(crate) lasted: Duration,
     /// By how many records the lag rose.
     pub(crate) records: u64,
-    /// `None` if the history does not reach back before the rise.
+    /// The usual input and throughput before the rise. `None` if the history does not reach back that far.
     pub(crate) before: Option<Flow>,
     pub(crate) during: Flow,
-    /// The rebalance or metadata change nearest to its start.
+    /// The time and the description of the rebalance or metadata change that is nearest to the start of the rise.
     pub(crate) event: Option<(Wall, String)>,
 }
 
@@ -54,13 +61,13 @@ pub(crate) enum RiseCause {
     Both,
     /// Output stopped while the cluster was unreachable, and the rise ended soon after.
     Outage(Outage),
-    /// Commits moved back.
+    /// The group's committed offsets moved back, as after an offset reset.
     Rewind,
-    /// Input exceeds output, and no change of either was seen.
+    /// The input exceeds the throughput, but lagtop saw no change in either.
     Deficit,
 }
 
-/// Records per second.
+/// A group's input and throughput, in records per second.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) struct Flow {
     pub input: f64,
@@ -70,11 +77,11 @@ pub(crate) struct Flow {
 #[derive(Debug, Clone, Copy)]
 struct Sample {
     at: At,
-    /// The sum of the log end offsets.
-    written: f64,
+    /// The sum of the log end offsets of the group's partitions.
+    end_offset_sum: f64,
     lag: f64,
-    /// All records that commits have leapt over so far.
-    skipped: f64,
+    /// The total number of records that the group's commits have jumped over so far.
+    skipped_records: f64,
 }
 
 impl Sample {
@@ -83,33 +90,35 @@ impl Sample {
     }
 
     fn flow_to(self, later: Self) -> Flow {
-        let (written, seconds) = (later.written - self.written, self.seconds_to(later));
+        let (written, seconds) = (later.end_offset_sum - self.end_offset_sum, self.seconds_to(later));
         Flow {
             input: written / seconds,
-            output: (written - (later.lag - self.lag) - (later.skipped - self.skipped)) / seconds,
+            output: (written - (later.lag - self.lag) - (later.skipped_records - self.skipped_records)) / seconds,
         }
     }
 }
 
-/// A group's input and lag over time. Thinning keeps the corners of both curves, so an old burst keeps its time.
+/// Samples of a group's input and lag over time. When the history is full, the least informative sample is dropped, so
+/// that even an old burst keeps its exact time.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct FlowHistory {
     samples: Vec<Sample>,
-    partitions: usize,
-    /// The sum of the committed offsets.
-    committed: i64,
-    /// When a commit last moved back.
+    partition_count: usize,
+    /// The sum of the group's committed offsets at the last poll, to detect new commits.
+    committed_offset_sum: i64,
+    /// When one of the group's committed offsets last moved back.
     pub rewound_at: Option<At>,
 }
 
 impl FlowHistory {
-    /// Whether these committed offsets differ from those of the last call.
-    pub(crate) fn has_new_commits(&mut self, commits: impl Iterator<Item = i64>) -> bool {
+    /// Stores the sum of the committed offsets, and returns whether it has changed since the last call.
+    pub(crate) fn update_commit_sum(&mut self, commits: impl Iterator<Item = i64>) -> bool {
         let sum = commits.fold(0, i64::wrapping_add);
-        std::mem::replace(&mut self.committed, sum) != sum
+        std::mem::replace(&mut self.committed_offset_sum, sum) != sum
     }
 
-    /// Adds the log end offset and the lag of each partition that has both. Replaces samples from `at` on.
+    /// Adds a sample from the (log end offset, lag) of each partition. Drops the samples from `at` on, and those older
+    /// than `keep`.
     pub(crate) fn record(
         &mut self,
         at: At,
@@ -117,38 +126,43 @@ impl FlowHistory {
         skipped: u64,
         keep: Duration,
     ) {
-        let (mut sample, mut known) = (Sample { at, written: 0.0, lag: 0.0, skipped: skipped as f64 }, 0);
+        let (mut sample, mut known) =
+            (Sample { at, end_offset_sum: 0.0, lag: 0.0, skipped_records: skipped as f64 }, 0);
         for (end, lag) in partitions {
-            sample.written += end as f64;
+            sample.end_offset_sum += end as f64;
             sample.lag += lag as f64;
             known += 1;
         }
         // A replay of the past counts from zero.
-        let recounted = self.samples.iter().rfind(|old| old.at < at).is_some_and(|old| old.skipped > sample.skipped);
+        let recounted = self
+            .samples
+            .iter()
+            .rfind(|old| old.at < at)
+            .is_some_and(|old| old.skipped_records > sample.skipped_records);
         // Partitions drop out while their broker is away.
-        if known < self.partitions
-            && self.samples.last().is_some_and(|last| last.at <= at && at.since(last.at) < BASELINE.1)
+        if known < self.partition_count
+            && self.samples.last().is_some_and(|last| last.at <= at && at.since(last.at) < FULL_BASELINE_SPAN)
         {
             return;
         }
         while self.samples.pop_if(|old| old.at >= at).is_some() {}
         self.samples.drain(..self.samples.iter().take_while(|old| at.since(old.at) > keep).count());
         if recounted
-            || known != self.partitions
-            || self.samples.last().is_some_and(|last| last.written > sample.written)
+            || known != self.partition_count
+            || self.samples.last().is_some_and(|last| last.end_offset_sum > sample.end_offset_sum)
         {
             self.samples.clear();
         }
-        self.partitions = known;
+        self.partition_count = known;
         if self.samples.len() == MAX_SAMPLES {
-            self.thin();
+            self.drop_least_informative_sample();
         }
         self.samples.push(sample);
     }
 
-    /// Drops the samples between two times, except the newest one. After an outage, producers send within seconds what
-    /// they have held back. Over the whole gap, that is their usual input and no burst.
-    pub(crate) fn bridge(&mut self, from: At, until: At) {
+    /// Drops the samples between `from` and `until`, but never the newest sample. After an outage, producers send their
+    /// buffered records within seconds. Averaged over the whole outage, that is the usual input and not a burst.
+    pub(crate) fn drop_samples_between(&mut self, from: At, until: At) {
         let first = self.samples.partition_point(|sample| sample.at <= from);
         let newest = self.samples.len().saturating_sub(1);
         let end = self.samples.partition_point(|sample| sample.at < until).min(newest);
@@ -157,20 +171,24 @@ impl FlowHistory {
         }
     }
 
-    /// The mean rates at the start and the end of successive spans, which are long enough to even out commits.
+    /// Returns the mean input and throughput over successive spans of at least a minute, which evens out the commits.
+    /// Each span gives two points: one at its start and one at its end.
     pub(crate) fn flows(&self) -> Vec<(At, Flow)> {
         let mut ends = self.samples.clone();
         ends.dedup_by(|next, kept| next.at.since(kept.at) < Duration::from_secs(60));
         ends.windows(2).flat_map(|span| [span[0].at, span[1].at].map(|at| (at, span[0].flow_to(span[1])))).collect()
     }
 
-    /// The records per second that were read in a span, or in the part of it that is known if that is long enough.
-    pub(crate) fn output(&self, from: At, until: At) -> Option<f64> {
+    /// The mean records per second that the group read between `from` and `until`. `None` if the history covers less
+    /// than a minute of that time.
+    pub(crate) fn mean_throughput(&self, from: At, until: At) -> Option<f64> {
         let read = |at: At| {
             let later = self.samples.partition_point(|sample| sample.at <= at);
             let sample = *self.samples.get(later.checked_sub(1)?)?;
             let since = self.samples.get(later).map_or(0.0, |next| sample.flow_to(*next).output);
-            Some(sample.written - sample.lag - sample.skipped + since * at.since(sample.at).as_secs_f64())
+            Some(
+                sample.end_offset_sum - sample.lag - sample.skipped_records + since * at.since(sample.at).as_secs_f64(),
+            )
         };
         let (from, until) = (from.max(self.samples.first()?.at), until.min(self.samples.last()?.at));
         let span = Some(until.since(from)).filter(|span| *span >= crate::tuning::COMPLETE)?;
@@ -178,7 +196,7 @@ impl FlowHistory {
     }
 
     /// Drops the sample that its neighbours predict best (Visvalingam's algorithm).
-    fn thin(&mut self) {
+    fn drop_least_informative_sample(&mut self) {
         let area = |three: &[Sample]| {
             let (first, second) = (three[0].flow_to(three[1]), three[1].flow_to(three[2]));
             // The constant spreads the samples of a straight line evenly.
@@ -190,7 +208,7 @@ impl FlowHistory {
         }
     }
 
-    /// The rise that led to the newest lag. `started` is the wall clock at the stream's time 0.
+    /// Explains the rise that led to the current lag. `started` is the wall-clock time at which the stream began.
     pub(crate) fn explain(
         &self,
         started: Wall,
@@ -198,18 +216,18 @@ impl FlowHistory {
         outages: &[Outage],
         name: MemberNamer<'_>,
     ) -> Option<LagRise> {
-        let rise = self.rise()?;
-        let burst = self.burst(rise);
+        let rise = self.find_rise()?;
+        let burst = self.find_burst(rise);
         let (start, end) = burst.unwrap_or(rise);
         let (first, last) = (self.samples[start], self.samples[end]);
         let during = first.flow_to(last);
-        let before = self.baseline(start);
-        let threshold = SIGNIFICANT * (during.input - during.output);
+        let before = self.usual_flow_before(start);
+        let threshold = MIN_SIGNIFICANT_FRACTION * (during.input - during.output);
         let changed =
             before.map(|before| (during.input - before.input >= threshold, before.output - during.output >= threshold));
         let (began, ended) = (started.at(first.at), started.at(last.at));
         let outage = outages.iter().rfind(|outage| {
-            outage.reaches(began) && began <= outage.until && ended <= outage.until.plus(RECOVERY_TIME)
+            outage.may_have_caused(began) && began <= outage.until && ended <= outage.until.plus(RECOVERY_TIME)
         });
         let cause = match changed {
             _ if -during.output >= threshold && self.rewound_at >= Some(first.at) => RiseCause::Rewind,
@@ -221,18 +239,18 @@ impl FlowHistory {
             Some((false, true)) => outage.map_or(RiseCause::OutputDown, |outage| RiseCause::Outage(*outage)),
             Some((false, false)) | None => RiseCause::Deficit,
         };
-        let event = coincident(history, began, matches!(cause, RiseCause::OutputDown | RiseCause::Both), name);
+        let event = event_near_rise(history, began, matches!(cause, RiseCause::OutputDown | RiseCause::Both), name);
         // A deficit may have begun at any earlier time, and the rebalances after an outage are its effect.
         let event = if matches!(cause, RiseCause::Deficit | RiseCause::Outage(_)) { None } else { event };
         let (lasted, records) = (last.at.since(first.at), (last.lag - first.lag) as u64);
         Some(LagRise { cause, began, lasted, records, before, during, event })
     }
 
-    /// The usual rates before the sample with this index.
-    fn baseline(&self, start: usize) -> Option<Flow> {
+    /// The usual input and throughput before the sample with the index `start`.
+    fn usual_flow_before(&self, start: usize) -> Option<Flow> {
         let (earlier, first) = (&self.samples[..start], self.samples[start]);
-        let oldest = *earlier.iter().rfind(|old| first.at.since(old.at) >= BASELINE.1).or(earlier.first())?;
-        let span = Some(first.at.since(oldest.at)).filter(|span| *span >= BASELINE.0)?;
+        let oldest = *earlier.iter().rfind(|old| first.at.since(old.at) >= FULL_BASELINE_SPAN).or(earlier.first())?;
+        let span = Some(first.at.since(oldest.at)).filter(|span| *span >= MIN_BASELINE_SPAN)?;
         // A change of the input can precede the start of the rise by a commit cycle.
         let unchanged = earlier.iter().rfind(|old| old.at > oldest.at && first.at.since(old.at) >= span / 4);
         let input = oldest.flow_to(unchanged.copied().unwrap_or(first)).input;
@@ -240,12 +258,13 @@ impl FlowHistory {
         Some(Flow { input, output: oldest.flow_to(first).output.min(input) })
     }
 
-    /// The indexes where the lag left its floor for the last time, and where it stopped rising.
-    fn rise(&self) -> Option<(usize, usize)> {
+    /// The indexes of the samples at which the latest rise of the lag began and ended. `None` if the lag has hardly
+    /// risen.
+    fn find_rise(&self) -> Option<(usize, usize)> {
         let samples = &self.samples;
         let now = samples.last()?.lag;
         let floor = samples.iter().map(|sample| sample.lag).fold(now, f64::min);
-        if now - floor < SMALLEST_RISE.max(SIGNIFICANT * now) {
+        if now - floor < MIN_RISE_RECORDS.max(MIN_SIGNIFICANT_FRACTION * now) {
             return None;
         }
         let low = samples.iter().rposition(|sample| sample.lag <= floor + 0.1 * (now - floor))?;
@@ -262,27 +281,32 @@ impl FlowHistory {
         Some((start, end))
     }
 
-    /// The stretch of much higher input that made at least half of a rise, if it is over.
-    fn burst(&self, (start, end): (usize, usize)) -> Option<(usize, usize)> {
+    /// The first and last sample index of a finished burst of input that caused at least half of the given rise.
+    fn find_burst(&self, (start, end): (usize, usize)) -> Option<(usize, usize)> {
         let samples = &self.samples;
         let input = |index: usize| samples[index].flow_to(samples[index + 1]).input;
         let steepest = (start..end).max_by(|a, b| input(*a).total_cmp(&input(*b)))?;
-        let is_calm = |index: &usize| input(*index) * BURST_FACTOR < input(steepest);
+        let is_calm = |index: &usize| input(*index) * MIN_BURST_INPUT_RATIO < input(steepest);
         // Input that was high from the first sample on may have been the usual one.
         let from = (0..steepest).rfind(is_calm)? + 1;
         let to = (steepest..samples.len() - 1).find(is_calm)?;
         // One calm poll does not end a burst: producers write in batches.
         let newest = *samples.last()?;
-        let is_over = newest.at.since(samples[to].at) >= BURST_OVER
+        let is_over = newest.at.since(samples[to].at) >= CALM_TIME_TO_END_BURST
             && 2.0 * samples[to].flow_to(newest).input < samples[from].flow_to(samples[to]).input;
         (is_over && samples[to].lag - samples[from].lag >= 0.5 * (samples[end].lag - samples[start].lag))
             .then_some((from, to))
     }
 }
 
-/// The rebalance or metadata change nearest to the start of a rise. Only a fall of the output can show late.
-fn coincident(history: &Summary, began: Wall, output_fell: bool, name: MemberNamer<'_>) -> Option<(Wall, String)> {
-    let window = began.minus(COINCIDENT.0)..=began.plus(if output_fell { COINCIDENT.1 } else { COINCIDENT.0 });
+/// The time and the description of the rebalance or metadata change nearest to the start of a rise. If the throughput
+/// fell, the event may come later, because a crashed member is only noticed when its session ends.
+fn event_near_rise(history: &Summary, began: Wall, output_fell: bool, name: MemberNamer<'_>) -> Option<(Wall, String)> {
+    let window = began.minus(MAX_EVENT_DISTANCE)..=began.plus(if output_fell {
+        MAX_CRASH_DETECTION_DELAY
+    } else {
+        MAX_EVENT_DISTANCE
+    });
     let rebalances = history.list.iter().filter(|rebalance| window.contains(&rebalance.began));
     let rebalances = rebalances.filter_map(|rebalance| {
         Some((rebalance.began, format!("rebalance, {}", rebalance.causes.first()?.renamed(name))))
@@ -294,7 +318,7 @@ fn coincident(history: &Summary, began: Wall, output_fell: bool, name: MemberNam
 }
 
 impl RiseCause {
-    /// The name in JSON.
+    /// The value of `lag_rise.cause` in JSON.
     pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Burst => "burst",
@@ -308,18 +332,18 @@ impl RiseCause {
 }
 
 impl LagRise {
-    /// What changed, as `lag_rise.cause` in JSON names it.
+    /// Why the lag rose, as the value of `lag_rise.cause` in JSON, such as `burst` or `output_down`.
     pub fn cause(&self) -> &'static str {
         self.cause.name()
     }
 
-    /// The records that were written during the rise.
+    /// The number of records that producers wrote while the lag rose.
     pub(crate) fn arrived(&self) -> u64 {
         (self.during.input * self.lasted.as_secs_f64()).round() as u64
     }
 
-    /// The rise in a sentence in the past tense, because its rates need not be those of now, and the event at that
-    /// time in another. Times on another day than `now` have a date.
+    /// Describes the rise in one sentence, and any simultaneous event in a second. The text is in the past tense,
+    /// because the rates may have changed since. A time on another day than `now` gets a date.
     pub fn describe(&self, zone: &Zone, now: Option<Wall>) -> String {
         self.describe_with(|wall| zone.time(wall, now))
     }
@@ -339,107 +363,5 @@ impl LagRise {
         };
         let event = self.event.as_ref().map(|(wall, what)| format!(" At {}: {what}.", time(*wall)));
         format!("{cause}: lag +{} in {}.{}", count(self.records), duration(self.lasted), event.unwrap_or_default())
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use std::sync::Arc;
-
-    use super::*;
-    use crate::rebalances::GroupEvent;
-
-    /// Polls every 2 s for 20 minutes. `rates` gives input and capacity at each second; commits come every 5 s.
-    fn watch(rates: impl Fn(i64) -> (i64, i64)) -> FlowHistory {
-        let (mut history, mut end, mut position, mut commit) = (FlowHistory::default(), 0, 0, 0);
-        for second in 0..1200 {
-            let (input, capacity) = rates(second);
-            end += input;
-            position = end.min(position + capacity);
-            if second % 5 == 0 {
-                commit = position;
-            }
-            if second % 2 == 0 {
-                history.record(At(second * 1000), [(end, (end - commit) as u64)].into_iter(), 0, Duration::MAX);
-            }
-        }
-        history
-    }
-
-    #[test]
-    fn each_cause_is_found_with_its_time_and_rates() {
-        for (after, cause) in
-            [((200, 120), RiseCause::InputUp), ((100, 40), RiseCause::OutputDown), ((150, 50), RiseCause::Both)]
-        {
-            let history = watch(|second| if second < 600 { (100, 120) } else { after });
-            let rise = history.explain(Wall(0), &Summary::default(), &[], &|who| who.id.clone()).unwrap();
-            assert_eq!(rise.cause, cause);
-            assert!(rise.began.0.abs_diff(600_000) <= 15_000, "{rise:?}");
-            assert!((rise.during.input - after.0 as f64).abs() < 3.0, "{rise:?}");
-            assert!((rise.during.output - after.1 as f64).abs() < 3.0, "{rise:?}");
-        }
-    }
-
-    #[test]
-    fn an_old_burst_keeps_its_time_beside_a_slow_rise() {
-        let history = watch(|second| (if second == 301 { 8000 } else { 11 }, 10));
-        let rise = history.explain(Wall(0), &Summary::default(), &[], &|who| who.id.clone()).unwrap();
-        assert_eq!((rise.cause, rise.began, rise.records / 100), (RiseCause::Burst, Wall(300_000), 80));
-    }
-
-    #[test]
-    fn no_change_is_claimed_that_was_not_seen() {
-        let cause = |history: FlowHistory| {
-            history.explain(Wall(0), &Summary::default(), &[], &|who| who.id.clone()).map(|rise| rise.cause)
-        };
-        let hiccup = |second| if second < 600 || (1000..1004).contains(&second) { 5 } else { 90 };
-        assert_eq!(cause(watch(|second| (hiccup(second), 50))), Some(RiseCause::InputUp));
-        assert_eq!(cause(watch(|_| (30, 20))), Some(RiseCause::Deficit));
-        let overload = |second| (if second < 1100 { 20 } else { 1 }, 10);
-        assert_eq!(cause(watch(overload)), Some(RiseCause::Deficit), "no calm time came before");
-        assert_eq!(cause(watch(|second| (if second == 0 { 90_000 } else { 10 }, 20))), None, "it only fell");
-    }
-
-    #[test]
-    fn what_producers_held_back_during_an_outage_is_no_burst() {
-        let mut history = watch(|second| match second {
-            1100..1145 => (0, 0),
-            1145 => (4600, 0),
-            _ => (100, 110),
-        });
-        let outage = Outage { began: Wall(1_100_000), until: Wall(1_144_000), is_over: true };
-        let cause = |history: &FlowHistory| {
-            history.explain(Wall(0), &Summary::default(), &[outage], &|who| who.id.clone()).map(|rise| rise.cause)
-        };
-        assert_eq!(cause(&history), Some(RiseCause::Burst));
-        history.bridge(At(outage.began.0), At(outage.caught_up_at().0));
-        assert_eq!(cause(&history), Some(RiseCause::Outage(outage)));
-    }
-
-    #[test]
-    fn only_an_event_at_that_time_is_named() {
-        let history = watch(|second| (100, if second <= 600 { 120 } else { 0 }));
-        let said = |at: i64| {
-            let what = GroupEventKind::Metadata { subject: "t".into(), text: "6 partitions".into() };
-            let event = GroupEvent { group: "g".into(), wall: Wall(at * 1000), log: None, what };
-            let summary = Summary { side: Arc::new(vec![Arc::new(event)]), ..Summary::default() };
-            history
-                .explain(Wall(0), &summary, &[], &|who| who.id.clone())
-                .unwrap()
-                .describe_with(|wall| (wall.0 / 1000).to_string())
-        };
-        assert!(said(605).starts_with("Output fell from ") && said(605).ends_with("At 605: t: 6 partitions."));
-        assert!(!said(300).contains("partitions"));
-    }
-
-    #[test]
-    fn only_a_commit_that_moved_back_is_a_rewind() {
-        let mut history = watch(|_| (100, 120));
-        history.record(At(1_200_000), [(120_100, 50_000)].into_iter(), 0, Duration::MAX);
-        let cause = |rewound_at| {
-            let history = FlowHistory { rewound_at, ..history.clone() };
-            history.explain(Wall(0), &Summary::default(), &[], &|who| who.id.clone()).map(|rise| rise.cause)
-        };
-        assert_eq!([None, Some(At(5000)), Some(At(1_200_000))].map(cause), [None, None, Some(RiseCause::Rewind)]);
     }
 }

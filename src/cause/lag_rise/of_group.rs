@@ -1,4 +1,4 @@
-//! Feeds a group's [`FlowHistory`], and asks it why the lag rose.
+//! Feeds a group's [`FlowHistory`] from its view, and explains the rise of the group's lag.
 
 use std::time::Duration;
 
@@ -9,19 +9,19 @@ use crate::model::Wall;
 use crate::rank::{Severity, Verdict};
 use crate::view::{GroupView, PartitionView};
 
-/// Adds the offsets of a poll. A consumer that commits rarely counts as of its commits: between them, its output would
-/// seem to be 0.
+/// Adds one poll's offsets to the history. A consumer that commits rarely is sampled only when it commits, because its
+/// throughput would seem to be 0 in between.
 pub(crate) fn record(history: &mut FlowHistory, partitions: &[PartitionView], skipped: u64, keep: Duration) {
-    let rewinds = partitions.iter().filter_map(|it| Some(it.signs.rewound?.at));
+    let rewinds = partitions.iter().filter_map(|partition| Some(partition.signs.rewound?.at));
     history.rewound_at = rewinds.chain(history.rewound_at).max();
-    let awaits_commit = |it: &PartitionView| it.rates.awaits_commit;
-    let is_news = history.has_new_commits(partitions.iter().filter_map(|it| it.commit));
-    let is_late = |it: &PartitionView| it.lag.records() > Some(0) && !awaits_commit(it);
-    if !is_news && partitions.iter().any(awaits_commit) && !partitions.iter().any(is_late) {
+    let awaits_commit = |partition: &PartitionView| partition.rates.awaits_commit;
+    let has_new_commits = history.update_commit_sum(partitions.iter().filter_map(|partition| partition.commit));
+    let is_late = |partition: &PartitionView| partition.lag.records() > Some(0) && !awaits_commit(partition);
+    if !has_new_commits && partitions.iter().any(awaits_commit) && !partitions.iter().any(is_late) {
         return;
     }
     if let Some(at) = partitions.iter().filter_map(|partition| partition.end_at).max() {
-        // Retention does not read.
+        // Records that retention deleted were not read, so they still count as lag.
         let unread = |partition: &PartitionView| match partition.lag {
             PartitionLag::Expired { lost, readable } => Some(lost.saturating_add(readable)),
             _ => partition.lag_at_commit(),
@@ -31,7 +31,8 @@ pub(crate) fn record(history: &mut FlowHistory, partitions: &[PartitionView], sk
     }
 }
 
-/// Why the lag of a judged group rose. Records in flight between two commits need no explanation.
+/// Explains why the group's lag rose. `None` without a backlog: records in flight between two commits need no
+/// explanation.
 pub(crate) fn explain(
     history: &mut FlowHistory,
     group: &GroupView,
@@ -39,7 +40,7 @@ pub(crate) fn explain(
     started: Wall,
 ) -> Option<LagRise> {
     for outage in outages {
-        history.bridge(started.when(outage.began), started.when(outage.caught_up_at()));
+        history.drop_samples_between(started.when(outage.began), started.when(outage.producers_caught_up_at()));
     }
     let has_backlog = match group.judgement.verdict {
         Verdict::Lagging | Verdict::CatchingUp | Verdict::Stalled | Verdict::Stopped => true,
@@ -48,5 +49,8 @@ pub(crate) fn explain(
         Verdict::Empty => false,
         _ => group.drains.is_some_and(|drains| !matches!(drains.group.drain, Drain::Done | Drain::Unknown)),
     };
-    has_backlog.then(|| history.explain(started, &group.rebalances, outages, &|who| group.name_of(who))).flatten()
+    if !has_backlog {
+        return None;
+    }
+    history.explain(started, &group.rebalances, outages, &|who| group.name_of(who))
 }

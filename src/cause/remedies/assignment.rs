@@ -1,13 +1,13 @@
-//! Other assignors: for skewed lag, for frequent rebalances, and for several small topics.
+//! Remedies that switch the assignor: for skewed lag, for frequent rebalances, and for several small topics.
 
-use super::settling::{Disturbance, unsettled};
+use super::settling::{Disturbance, pending_disturbance};
 use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::switch::Setup;
 use crate::cause::case::absences::HOUR;
 use crate::cause::case::speeds::{is_overloaded, lacks_capacity};
-use crate::cause::remainder::with_remainder;
-use crate::cause::{Answers, Case, Evidence, Found, Remedy, Setting, Subject, plan_command};
+use crate::cause::remainder::with_uncured_partitions;
+use crate::cause::{AddressedRules, Case, Found, Remedy, RequiredData, Setting, Subject, plan_command};
 use crate::evidence::Drain;
 use crate::model::figures::{count, plural};
 use crate::model::{GroupKind, Name};
@@ -18,28 +18,34 @@ use crate::tuning::FREQUENT_REBALANCES;
 use crate::verdict::rules;
 use crate::view::MemberView;
 
-/// Adds the setting that selects an assignor, and what the switch needs. An unknown client gets no value, since each
-/// library refuses the others' spelling.
-fn switching(case: &Case<'_>, found: Found, to: Assignor) -> Found {
+/// Adds the setting that selects the assignor `to`, and any cautions about the switch. An unknown client gets no value,
+/// because each library rejects the spelling of the others.
+fn with_assignor_setting(case: &Case<'_>, found: Found, to: Assignor) -> Found {
     let client = case.client;
-    let found = found.figure("assignor", &Name::new(to.kafka_name()));
+    let found = found.with_figure("assignor", &Name::new(to.kafka_name()));
     let topics = case.partitions.chunk_by(|a, b| a.topic == b.topic).count();
     let setup = Setup { client, assignor: case.assignor(), topics, ..case.setup() };
     let Some(((name, _), value)) = client.setting(to).zip(setup.value(to)) else { return found };
-    let setting = if client.knows_value(to) { Setting::is(name, &value) } else { Setting::named(name) };
-    let found = setup.cautions(to).fold(found.setting(setting.now(case.assignor.as_ref())), Found::adding);
+    let setting = if client.knows_value(to) { Setting::exactly(name, &value) } else { Setting::without_value(name) };
+    let found = setup
+        .cautions(to)
+        .fold(found.with_setting(setting.with_current_value(case.assignor.as_ref())), Found::with_sentence);
     let found = match (client, to) {
         (Client::Java, Assignor::LagBalanced) => found,
-        (_, Assignor::LagBalanced) => match case.predicted.options.helpful().find(|row| !row.change.needs_java()) {
-            Some(other) => found.adding(&format!("Clients other than Java: {} ({}).", other.label(), other.effect())),
-            None => found,
-        },
-        (Client::Sarama, Assignor::CooperativeSticky) => found.adding("Older versions of sarama lack it."),
-        (Client::Unknown, Assignor::CooperativeSticky) => found.adding("Not every client has it."),
+        (_, Assignor::LagBalanced) => {
+            match case.forecast.options.helpful().find(|option| !option.change.needs_java()) {
+                Some(other) => {
+                    found.with_sentence(&format!("Clients other than Java: {} ({}).", other.label(), other.effect()))
+                }
+                None => found,
+            }
+        }
+        (Client::Sarama, Assignor::CooperativeSticky) => found.with_sentence("Older versions of sarama lack it."),
+        (Client::Unknown, Assignor::CooperativeSticky) => found.with_sentence("Not every client has it."),
         _ => found,
     };
     if value.contains(',') && to != Assignor::LagBalanced {
-        return found.adding("Keep the current assignor in the list until the last member has restarted.");
+        return found.with_sentence("Keep the current assignor in the list until the last member has restarted.");
     }
     found
 }
@@ -47,14 +53,14 @@ fn switching(case: &Case<'_>, found: Found, to: Assignor) -> Found {
 pub(crate) const SKEWED_LAG: Remedy = Remedy {
     name: "skewed_lag",
     source: "KAFKA-5337",
-    evidence: Evidence::Rates,
-    answers: Answers::Slowness(&[]),
+    requires: RequiredData::Rates,
+    addresses: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "Members receive more than they read, and the recommended [option](#options) is another assignor or a plan, perhaps \
-           with more members. lagtop advises no further members until the last scale-out is measured. \
-           Figures: `assignor`, `moves`, `more_members`, `largest_lag`, `planned_largest_lag`, \
-           `nearest_largest_lag` (under the best built-in assignor), `cured` and `late` (partitions, if it cures a part). Settings: `partition.assignment.strategy`, \
-           `group.remote.assignor`.",
+    docs: "Members receive more than they read, and the recommended [option](#options) is another assignor or a plan, \
+           perhaps with more members. lagtop advises no further members until the last scale-out is measured. \
+           Figures: `assignor`, `moves`, `more_members`, `largest_lag`, `planned_largest_lag`, `nearest_largest_lag` \
+           (under the best built-in assignor), `cured` and `late` (partitions, if it cures a part). Settings: \
+           `partition.assignment.strategy`, `group.remote.assignor`.",
 };
 
 pub(in crate::cause) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
@@ -65,12 +71,12 @@ pub(in crate::cause) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
     }
     // Members that were just added may turn out to be enough, or to share a limit. Only a member that the assignment
     // still overloads, beside others with room, need not wait for that.
-    let is_still_overloaded = adds == 0 && case.predicted.drain == Drain::Never;
+    let is_still_overloaded = adds == 0 && case.forecast.drain == Drain::Never;
     if case.has_unmeasured_scale_out() && !is_still_overloaded {
         return None;
     }
-    let (now, then) = (case.predicted.options.row(&Change::Leave)?.largest_lag, row.largest_lag);
-    let effect = match (case.predicted.drain, row.drain.drain, &row.cure.partial) {
+    let (now, then) = (case.forecast.options.row(&Change::Leave)?.largest_lag, row.largest_lag);
+    let effect = match (case.forecast.drain, row.drain.drain, &row.cure.partial) {
         (.., Some(partial)) => partial.cured_words(),
         (before @ (Drain::In(_) | Drain::Never), after @ Drain::In(_), _) => {
             format!("drains in {after} (now {before})")
@@ -85,32 +91,38 @@ pub(in crate::cause) fn skewed_lag(case: &Case<'_>) -> Option<Found> {
     let found = if assignor == Assignor::LagBalanced {
         let text = format!("Apply the lag-balanced plan with lagtop's Java assignor{more}: {effect}, {moves}.");
         Found { action: format!("Move {partitions} with the lag-balanced plan{more}"), ..Found::new(text) }
-            .command(plan_command(case.around.bootstrap.as_ref(), &case.id, adds))
+            .with_command(plan_command(case.context.bootstrap.as_ref(), &case.id, adds))
     } else {
         let action = format!("Switch to the {} assignor{more}", assignor.kafka_name());
         let text = format!("{action}: {effect}, {moves}.");
         Found { action, ..Found::new(text) }
     };
-    let found = with_remainder(case, found, row).about(Subject::Load).explained_by(case.more_input());
-    let mut found = found.figure("moves", row.moves).figure("more_members", adds);
+    let found = with_uncured_partitions(case, found, row)
+        .with_subject(Subject::Load)
+        .with_triggering_event(case.input_increase());
+    let mut found = found.with_figure("moves", row.moves).with_figure("more_members", adds);
     if row.approximate {
-        found = found.adding("This is approximate: no known client assigns as this group does.");
+        found = found.with_sentence("This is approximate: no known client assigns as this group does.");
     }
-    let found = switching(case, found.figure("largest_lag", now).figure("planned_largest_lag", then), assignor);
-    Some(found.figures([("nearest_largest_lag", case.planner.nearest().map(|(.., lag)| lag))]))
+    let found = with_assignor_setting(
+        case,
+        found.with_figure("largest_lag", now).with_figure("planned_largest_lag", then),
+        assignor,
+    );
+    Some(found.with_known_figures([("nearest_largest_lag", case.planner.nearest().map(|(.., lag)| lag))]))
 }
 
 pub(crate) const EAGER_PROTOCOL: Remedy = Remedy {
     name: "eager_protocol",
     source: "KIP-429",
-    evidence: Evidence::Facts,
-    answers: Answers::Only(&[&rules::REBALANCING]),
+    requires: RequiredData::Facts,
+    addresses: AddressedRules::Only(&[&rules::REBALANCING]),
     #[cfg(test)]
-    docs: "There were at least 5 rebalances in the last hour, under range, roundrobin or sticky. One rolling \
-           restart adds the cooperative assignor to the list, and a second removes the old one. Java clients since \
-           3.0 list both by default and need only the second. librdkafka and kafka-python cannot list both, so all \
-           their members must stop first. Figures: `assignor`, `rebalances`, `members`, `paused`, `cooperative_paused`. Settings: \
-           `partition.assignment.strategy`.",
+    docs: "There were at least 5 rebalances in the last hour, under range, roundrobin or sticky. One rolling restart \
+           adds the cooperative assignor to the list, and a second removes the old one. Java clients since 3.0 list \
+           both by default and need only the second. librdkafka and kafka-python cannot list both, so all their \
+           members must stop first. Figures: `assignor`, `rebalances`, `members`, `paused`, `cooperative_paused`. \
+           Settings: `partition.assignment.strategy`.",
 };
 
 pub(in crate::cause) fn eager_protocol(case: &Case<'_>) -> Option<Found> {
@@ -121,11 +133,11 @@ pub(in crate::cause) fn eager_protocol(case: &Case<'_>) -> Option<Found> {
     let cured = case
         .absences
         .iter()
-        .rfind(|absence| absence.slow_poll || absence.is_crash_loop())
+        .rfind(|absence| absence.is_slow_poll || absence.is_crash_loop())
         .map(|last| last.left.plus(last.back_after));
     let began = case.rebalances.list.iter().map(|rebalance| rebalance.began);
     let explained = began
-        .filter(|began| case.now.since(*began) < HOUR && (Some(*began) <= cured || case.may_be_cure(*began)))
+        .filter(|began| case.now.since(*began) < HOUR && (Some(*began) <= cured || case.may_be_attempted_fix(*began)))
         .count();
     let (rebalances, members) = (case.rebalances.frequency.per_hour, case.members.len());
     if rebalances < FREQUENT_REBALANCES + explained || members < 2 {
@@ -138,55 +150,62 @@ pub(in crate::cause) fn eager_protocol(case: &Case<'_>) -> Option<Found> {
             "Switch to the cooperative-sticky assignor: {}% fewer pauses of partitions.",
             100 * (paused - cooperative) / paused
         ))
-        .figure("paused", paused)
-        .figure("cooperative_paused", cooperative),
+        .with_figure("paused", paused)
+        .with_figure("cooperative_paused", cooperative),
         None => Found::new(format!(
-            "Switch to the cooperative-sticky assignor: it pauses only the partitions that move, not all {members} members."
+            "Switch to the cooperative-sticky assignor: it pauses only the partitions that move, not all {members} \
+             members."
         )),
     };
-    let found = found.figure("rebalances", rebalances).figure("members", members).about(Subject::Rebalances);
+    let found =
+        found.with_figure("rebalances", rebalances).with_figure("members", members).with_subject(Subject::Rebalances);
     // `group.protocol=consumer` helps too, but clients refuse it beside this setting.
-    Some(switching(case, found, Assignor::CooperativeSticky))
+    Some(with_assignor_setting(case, found, Assignor::CooperativeSticky))
 }
 
 pub(crate) const SMALL_TOPICS: Remedy = Remedy {
     name: "small_topics",
     source: "Kafka documentation, RangeAssignor",
-    evidence: Evidence::Facts,
-    answers: Answers::Slowness(&[]),
+    requires: RequiredData::Facts,
+    addresses: AddressedRules::Slowness(&[]),
     #[cfg(test)]
     docs: "Range leaves members idle that another assignor would use. Do not follow this if the application joins \
            topics by partition number, which needs range. Figures: `assignor`, `idle`, `members`, `partitions`. \
            Settings: `partition.assignment.strategy`, `group.remote.assignor`.",
 };
 
-/// Members that are there and idle cost nothing, and partitions cannot be removed again.
+/// Advises an assignor that uses the idle members of an overloaded group. That is cheaper than adding members, and
+/// safer than adding partitions, which cannot be removed again.
 pub(in crate::cause) fn idle_despite_overload(case: &Case<'_>) -> Option<Found> {
-    small_topics(case).filter(|_| is_overloaded(case))
+    let found = assignor_for_idle_members(case)?;
+    if is_overloaded(case) { Some(found) } else { None }
 }
 
-/// Members were added during an overload, and no more of them have partitions than before. The assignment shows that, so
-/// no commit need be waited for.
-pub(in crate::cause) fn added_in_vain(case: &Case<'_>) -> Option<Found> {
-    let last = case.tried().next().filter(|last| last.members.1 > last.members.0 && last.replaced == 0)?;
-    let is_in_vain = case.owners_added(last).is_none() && unsettled(case)?.1 == Disturbance::Rebalance;
-    idle_despite_overload(case).filter(|_| is_in_vain)
+/// Advises another assignor if members were added during an overload but got no partitions. The assignment alone shows
+/// that, so lagtop need not wait for commits.
+pub(in crate::cause) fn added_members_stay_idle(case: &Case<'_>) -> Option<Found> {
+    let last =
+        case.changes_during_incident().next().filter(|last| last.members.1 > last.members.0 && last.replaced == 0)?;
+    let is_in_vain =
+        case.owner_count_increase(last).is_none() && pending_disturbance(case)?.1 == Disturbance::Rebalance;
+    if is_in_vain { idle_despite_overload(case) } else { None }
 }
 
-/// Without an overload, nothing shows that a backlog needs them, and the switch would pause the members that work.
+/// Advises an assignor that uses the idle members. The advice is secondary if the group is behind without an overload:
+/// nothing shows that more readers would help, and the switch would pause the working members.
 pub(in crate::cause) fn idle_members(case: &Case<'_>) -> Option<Found> {
-    Some(Found { secondary: case.speeds.is_too_slow, ..small_topics(case)? })
+    Some(Found { is_secondary: case.speeds.is_too_slow, ..assignor_for_idle_members(case)? })
 }
 
-fn small_topics(case: &Case<'_>) -> Option<Found> {
+fn assignor_for_idle_members(case: &Case<'_>) -> Option<Found> {
     let (own, client) = (case.assignor()?, case.client);
     // Range has left nobody out of partitions that it has not dealt yet.
-    if case.partitions.iter().any(|row| row.owner.is_none() && row.subscribed == Some(true)) {
+    if case.partitions.iter().any(|partition| partition.owner.is_none() && partition.subscribed == Some(true)) {
         return None;
     }
     let left_out = |member: &&MemberView| member.idle == Some(IdleReason::LeftOut) && !member.idle_assumed;
     let idle = Some(case.members.iter().filter(left_out).count()).filter(|idle| *idle > 0)?;
-    let switch = case.recommended_switch().and_then(|row| row.change.reassignment());
+    let switch = case.recommended_switch().and_then(|option| option.change.reassignment());
     let listed = switch.map(|question| question.assignor).filter(|assignor| assignor.is_built_in());
     let fails = |assignor| case.basis.as_ref().is_some_and(|basis| client.may_fail(assignor, &basis.input));
     let better = match own {
@@ -205,12 +224,17 @@ fn small_topics(case: &Case<'_>) -> Option<Found> {
     let members = plural(idle, "member");
     let found = if let Some(better) = better {
         let text = format!("Switch to the {better} assignor, to use the {members} that range leaves out.");
-        switching(case, Found::new(text).row(Change::Assignor(better, 0)), better)
+        with_assignor_setting(case, Found::new(text).with_option(Change::Assignor(better, 0)), better)
     } else {
         let why = format!("kafka-go's balancers deal each topic by itself, and leave {members} idle");
         Found::because(why, "Use one group per topic, and copy this group's offsets to each one before it starts")
-            .adding(&case.new_group_start())
+            .with_sentence(&case.new_group_offsets_warning())
     };
-    let found = found.about(Subject::IdleMembers);
-    Some(found.figure("idle", idle).figure("members", case.members.len()).figure("partitions", case.partitions.len()))
+    let found = found.with_subject(Subject::IdleMembers);
+    Some(
+        found
+            .with_figure("idle", idle)
+            .with_figure("members", case.members.len())
+            .with_figure("partitions", case.partitions.len()),
+    )
 }

@@ -1,5 +1,5 @@
-//! One file for each family of remedies: the rules that a remedy answers, when it is given, what it says, and its
-//! section of the manual.
+//! One file for each family of remedies. A `Remedy` constant declares a remedy and holds its section of the manual. A
+//! function that takes a `Case` returns the remedy's advice, or `None` if the remedy does not apply.
 
 pub(crate) mod assignment;
 pub(crate) mod capacity;

@@ -1,33 +1,34 @@
-//! Single partitions: one that is too hot, one whose records are about to be lost, one that a transaction holds, and one
-//! without a leader.
+//! Remedies for a single partition that is hot, is about to lose records, is blocked by a transaction, or has no
+//! leader.
 
 use std::time::Duration;
 
 use super::assignment::skewed_lag;
 use super::capacity::more_members;
 use super::offsets::retained_records;
-use crate::cause::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, Remedy, Setting, longer_than};
+use crate::cause::setting::timeout_with_margin;
+use crate::cause::{AddressedRules, CONSUMER_GROUPS, Case, Found, Remedy, RequiredData, Setting};
 use crate::evidence::Drain;
-use crate::model::figures::rate;
-use crate::model::figures::{count, duration};
+use crate::model::figures::{count, duration, rate};
 use crate::rank::Severity;
 use crate::tuning::{HOT, HOT_LAG_SHARE};
 use crate::verdict::rules;
 use crate::view::PartitionView;
 
-/// The default of the broker's `transaction.max.timeout.ms`. A transaction that is open for longer may hang. But clusters
-/// that serve Flink raise it to an hour, and only the transaction coordinator knows whether one is still alive.
-const LONGEST_TRANSACTION: Duration = Duration::from_secs(900);
-/// The share of a member's capacity that each part of a hot partition should take. Keys never spread quite evenly.
-pub(super) const LOAD_AFTER_SPREADING: f64 = 0.85;
+/// The default of the broker's `transaction.max.timeout.ms`. A transaction that is open for longer may hang. That is
+/// not certain, because clusters that serve Flink raise the limit to an hour.
+const DEFAULT_MAX_TRANSACTION_TIMEOUT: Duration = Duration::from_secs(900);
+/// The fraction of a member's capacity that each partition should use once a hot partition's keys are spread. It is
+/// below 1 because keys never spread quite evenly.
+pub(super) const TARGET_UTILIZATION_AFTER_SPREADING: f64 = 0.85;
 const ABORT_CAUTION: &str =
     ". Flink's may last an hour, and an abort loses their records. Abort it only if this lists it";
 
 pub(crate) const NO_LEADER: Remedy = Remedy {
     name: "no_leader",
     source: "Kafka documentation, Unclean leader election",
-    evidence: Evidence::Facts,
-    answers: Answers::Only(&[&rules::NO_LEADER]),
+    requires: RequiredData::Facts,
+    addresses: AddressedRules::Only(&[&rules::NO_LEADER]),
     #[cfg(test)]
     docs: "A partition has no leader. Figures: `partitions`.",
 };
@@ -35,22 +36,22 @@ pub(crate) const NO_LEADER: Remedy = Remedy {
 pub(in crate::cause) fn no_leader(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) = case.finding(&rules::NO_LEADER)?;
     let found = Found::new(format!("Bring back a broker with an in-sync replica of {}.", partition.name()));
-    let found = found.adding("An unclean leader election would lose records.");
-    Some(found.naming([&partition.topic]).figure("partitions", finding.count))
+    let found = found.with_sentence("An unclean leader election would lose records.");
+    Some(found.with_names([&partition.topic]).with_figure("partitions", finding.count))
 }
 
 pub(crate) const HOT_PARTITION: Remedy = Remedy {
     name: "hot_partition",
     source: CONSUMER_GROUPS,
-    evidence: Evidence::Rates,
-    answers: Answers::Slowness(&[]),
+    requires: RequiredData::Rates,
+    addresses: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "One partition has at least a fifth of the lag, and receives more than any member reads and 1.5 \
-           times the mean of the others of its topic. No assignment and no number of members cures that partition. If an \
-           [option](#options) cures other late partitions, that is the first step, with the figures and settings of \
-           `skewed_lag` or `more_members`. A partition is also hot if it receives more than [its own \
-           limit](assignors.md#a-partition-as-the-limit). Figures: `topic`, `partition`, `share_of_lag`, `written`, `capacity`, \
-           `spread_over` (the partitions that its keys need).",
+    docs: "One partition has at least a fifth of the lag, and receives more than any member can read. Its input is \
+           also more than 1.5 times the mean of the topic's other partitions. No assignment and no number of members \
+           cures that partition. If an [option](#options) cures other late partitions, that is the first step, with \
+           the figures and settings of `skewed_lag` or `more_members`. A partition is also hot if it receives more \
+           than [its own limit](assignors.md#a-partition-as-the-limit). Figures: `topic`, `partition`, \
+           `share_of_lag`, `written`, `capacity`, `spread_over` (the partitions that its keys need).",
 };
 
 pub(in crate::cause) fn hot_partition(case: &Case<'_>) -> Option<Found> {
@@ -59,12 +60,13 @@ pub(in crate::cause) fn hot_partition(case: &Case<'_>) -> Option<Found> {
     let (owners, totals) = (&case.speeds.owners, &case.totals);
     let measured = owners.iter().filter_map(|owner| owner.speed).reduce(f64::max)?;
     let speed = owners.iter().filter(|owner| !owner.is_behind).map(|owner| owner.output).fold(measured, f64::max);
-    let overloaded = case.partitions.iter().filter(|row| row.owner.is_some() && row.input() > Some(speed));
-    let hot = overloaded.max_by_key(|row| row.lag.readable())?;
+    let overloaded =
+        case.partitions.iter().filter(|partition| partition.owner.is_some() && partition.input_rate() > Some(speed));
+    let hot = overloaded.max_by_key(|partition| partition.lag.readable())?;
     // Keys can only be spread within a topic, and every partition stands out beside a quiet topic.
-    let is_alone = case.partitions.iter().filter(|row| row.topic == hot.topic).count() == 1;
-    let compared = || case.partitions.iter().filter(|row| is_alone || row.topic == hot.topic);
-    let (input, total) = (hot.input()?, compared().filter_map(PartitionView::input).sum::<f64>());
+    let is_alone = case.partitions.iter().filter(|partition| partition.topic == hot.topic).count() == 1;
+    let compared = || case.partitions.iter().filter(|partition| is_alone || partition.topic == hot.topic);
+    let (input, total) = (hot.input_rate()?, compared().filter_map(PartitionView::input_rate).sum::<f64>());
     let stands_out = input * (compared().count() - 1) as f64 > HOT * (total - input);
     let share = hot.lag.readable()? as f64 / totals.lag.max(1) as f64;
     // New keys or partitions cannot be undone, so this advice needs real trouble and an exact lag.
@@ -72,12 +74,12 @@ pub(in crate::cause) fn hot_partition(case: &Case<'_>) -> Option<Found> {
     if !stands_out || share < HOT_LAG_SHARE || !is_certain {
         return None;
     }
-    let spread = (input / (speed * LOAD_AFTER_SPREADING)).ceil() as usize;
+    let spread = (input / (speed * TARGET_UTILIZATION_AFTER_SPREADING)).ceil() as usize;
     let why = format!("Hot partition: {} receives {}, and a member reads {}", hot.name(), rate(input), rate(speed));
     // It stays behind under any option, but it must not keep other partitions from their cure.
     let cures_others = |step: &Found| {
-        let row = step.row.as_ref().and_then(|change| case.predicted.options.row(change));
-        row.is_some_and(|row| row.is_advisable() && row.cure.partial.is_some())
+        let row = step.advised_option.as_ref().and_then(|change| case.forecast.options.row(change));
+        row.is_some_and(|option| option.is_advisable() && option.cure.partial.is_some())
     };
     let step = skewed_lag(case).or_else(|| more_members(case)).filter(cures_others);
     let found = if let Some(mut step) = step {
@@ -88,23 +90,27 @@ pub(in crate::cause) fn hot_partition(case: &Case<'_>) -> Option<Found> {
     } else {
         Found::because(why, format!("Spread its keys over {spread} partitions: no member can read it alone"))
     };
-    let found = found.naming([&hot.topic]).figure("topic", &hot.topic);
-    let found = found.figure("partition", hot.partition).figure("share_of_lag", share).explained_by(case.more_input());
-    Some(found.figure("written", input).figure("capacity", speed).figure("spread_over", spread))
+    let found = found.with_names([&hot.topic]).with_figure("topic", &hot.topic);
+    let found = found
+        .with_figure("partition", hot.partition)
+        .with_figure("share_of_lag", share)
+        .with_triggering_event(case.input_increase());
+    Some(found.with_figure("written", input).with_figure("capacity", speed).with_figure("spread_over", spread))
 }
 
-/// What a topic keeps of a partition.
+/// The topic settings that limit how much data a partition keeps.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Retention {
-    /// `retention.ms`
+    /// The topic's `retention.ms`, in milliseconds.
     pub time: Limit,
-    /// `retention.bytes`
+    /// The topic's `retention.bytes`, in bytes for each partition.
     pub size: Limit,
-    /// `segment.bytes`: how much more than its limit a partition may hold.
+    /// The topic's `segment.bytes`. Kafka deletes whole segments, so a partition may exceed `retention.bytes` by this
+    /// much.
     pub segment: Limit,
 }
 
-/// A limit in milliseconds or bytes.
+/// The value of a topic's retention setting, in milliseconds or bytes.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Limit {
     #[default]
@@ -114,7 +120,7 @@ pub enum Limit {
 }
 
 impl Limit {
-    /// The limit that a topic's configuration sets. −1 means that there is none.
+    /// Converts a value from a topic's configuration, where −1 means unlimited. `None` becomes [`Self::Unknown`].
     pub fn of(value: Option<i64>) -> Self {
         value.map_or(Self::Unknown, |value| u64::try_from(value).map_or(Self::Unlimited, Self::At))
     }
@@ -127,22 +133,21 @@ impl Limit {
 pub(crate) const RETENTION: Remedy = Remedy {
     name: "retention",
     source: "Kafka documentation, Topic Configs",
-    evidence: Evidence::Rates,
-    answers: Answers::Any,
+    requires: RequiredData::Rates,
+    addresses: AddressedRules::Any,
     #[cfg(test)]
     docs: "Retention reaches unread records within 15 min, or has deleted some. That comes first, whatever the \
-           verdict. Figures: `topic`, `partition`, \
-           `consumed`, `needed` (the records per second that would save them), `time_to_loss_ms`. Settings: \
-           `retention.ms` and `retention.bytes`, if they have a limit, with values that keep everything until the \
-           lag is gone.",
+           verdict. Figures: `topic`, `partition`, `consumed`, `needed` (the records per second that would save \
+           them), `time_to_loss_ms`. Settings: `retention.ms` and `retention.bytes`, if they have a limit, with \
+           values that keep everything until the lag is gone.",
 };
 
-pub(in crate::cause) fn retention(case: &Case<'_>) -> Option<Found> {
+pub(in crate::cause) fn raise_retention(case: &Case<'_>) -> Option<Found> {
     let near = case.finding(&rules::NEAR_LOSS);
     let (_, partition) = near.or_else(|| case.finding(&rules::LOST))?;
     let name = partition.name();
-    let consumed = partition.output().unwrap_or(0.0);
-    let limits = limits(case, partition);
+    let consumed = partition.output_rate().unwrap_or(0.0);
+    let limits = retention_settings_to_raise(case, partition);
     let raised: Vec<&str> = limits.iter().map(|(words, _)| words.as_str()).collect();
     let raised = raised.join(" and ");
     let time = near.and(partition.signs.time_to_loss).filter(|time| time.as_secs() > 0);
@@ -157,60 +162,71 @@ pub(in crate::cause) fn retention(case: &Case<'_>) -> Option<Found> {
     };
     let found = match time.zip(needed) {
         Some((time, needed)) => Found::new(format!("{step}: unread records are deleted in about {}.", duration(time)))
-            .adding(&format!("Or read {name} at {} (now {}).", rate(needed), rate(consumed))),
+            .with_sentence(&format!("Or read {name} at {} (now {}).", rate(needed), rate(consumed))),
         None => Found::new(format!("{step} before {name} loses more records."))
-            .adding("Deleted records cannot be recovered."),
+            .with_sentence("Deleted records cannot be recovered."),
     };
     let found = if limits.is_empty() {
-        found.adding("No retention limit is set, so only a program can delete them.")
+        found.with_sentence("No retention limit is set, so only a program can delete them.")
     } else {
         found
     };
-    let found = found.naming([&partition.topic]).figure("topic", &partition.topic);
-    let found = found.figure("partition", partition.partition).figure("consumed", consumed);
-    let found = found.figures([("time_to_loss_ms", time)]).figures([("needed", needed)]);
-    Some(limits.into_iter().fold(found, |found, (_, setting)| found.setting(setting)))
+    let found = found.with_names([&partition.topic]).with_figure("topic", &partition.topic);
+    let found = found.with_figure("partition", partition.partition).with_figure("consumed", consumed);
+    let found = found.with_known_figures([("time_to_loss_ms", time)]).with_known_figures([("needed", needed)]);
+    Some(limits.into_iter().fold(found, |found, (_, setting)| found.with_setting(setting)))
 }
 
-/// The settings that may delete records of this partition, with the values that would keep them until the lag is gone.
-/// Each comes with its words. A setting without a limit deletes nothing, so raising it would not help.
-fn limits(case: &Case<'_>, partition: &PartitionView) -> Vec<(String, Setting)> {
-    let wait = if let Drain::In(time) = case.predicted.drain { Some(time) } else { None };
+/// Returns each retention setting that may delete this partition's records, with a phrase for it and the value that
+/// would keep the records until the lag is gone. An unlimited setting deletes nothing, so it is left out.
+fn retention_settings_to_raise(case: &Case<'_>, partition: &PartitionView) -> Vec<(String, Setting)> {
+    let wait = if let Drain::In(time) = case.forecast.drain { Some(time) } else { None };
     // Without the topic's configuration, each limit is unknown.
-    let known = case.around.retention.iter().find(|(topic, _)| *topic == partition.topic);
+    let known = case.context.retention.iter().find(|(topic, _)| *topic == partition.topic);
     let Retention { time, size, segment } = known.map(|(_, retention)| *retention).unwrap_or_default();
     let mut limits = Vec::new();
     if time != Limit::Unlimited {
         // The oldest unread record is as old as retention allows, and waits until the lag is gone.
         let now = time.value().map(Duration::from_millis);
-        let value = now.zip(wait).map(|(now, wait)| longer_than(now + wait));
-        let setting = value.map_or_else(|| Setting::named("retention.ms"), |to| Setting::longer("retention.ms", to));
-        limits.push((raised("retention.ms", value.map(duration), now.map(duration)), setting.now(time.value())));
+        let value = now.zip(wait).map(|(now, wait)| timeout_with_margin(now + wait));
+        let setting = value.map_or_else(
+            || Setting::without_value("retention.ms"),
+            |to| Setting::at_least_duration("retention.ms", to),
+        );
+        limits.push((
+            describe_raise("retention.ms", value.map(duration), now.map(duration)),
+            setting.with_current_value(time.value()),
+        ));
     }
     if size != Limit::Unlimited {
         let now = size.value();
         // How many times as many records the log would hold by then.
-        let held = retained_records(partition).filter(|held| *held > 0);
-        let more = wait.and_then(|wait| Some(1.0 + partition.input()? * wait.as_secs_f64() / held? as f64));
-        let value =
-            now.zip(segment.value()).zip(more).map(|((now, segment), more)| round(1.2 * more * (now + segment) as f64));
-        let setting =
-            value.map_or_else(|| Setting::named("retention.bytes"), |to| Setting::at_least("retention.bytes", &to));
+        let retained = retained_records(partition).filter(|retained| *retained > 0);
+        let more = wait.and_then(|wait| Some(1.0 + partition.input_rate()? * wait.as_secs_f64() / retained? as f64));
+        let value = now
+            .zip(segment.value())
+            .zip(more)
+            .map(|((now, segment), more)| round_up_to_two_digits(1.2 * more * (now + segment) as f64));
+        let setting = value
+            .map_or_else(|| Setting::without_value("retention.bytes"), |to| Setting::at_least("retention.bytes", &to));
         let bytes = |bytes: u64| format!("{}B", count(bytes));
-        limits.push((raised("retention.bytes", value.map(bytes), now.map(bytes)), setting.now(now)));
+        limits.push((
+            describe_raise("retention.bytes", value.map(bytes), now.map(bytes)),
+            setting.with_current_value(now),
+        ));
     }
     limits
 }
 
-/// Such as `retention.ms to 9h (now 6h)`.
-fn raised(name: &str, to: Option<String>, now: Option<String>) -> String {
+/// Formats a setting with its new and current values, such as `retention.ms to 9h (now 6h)`.
+fn describe_raise(name: &str, to: Option<String>, now: Option<String>) -> String {
     let to = to.map_or_else(String::new, |to| format!(" to {to}"));
     let now = now.map_or_else(String::new, |now| format!(" (now {now})"));
     format!("{name}{to}{now}")
 }
 
-/// The value, rounded up to two digits.
-fn round(value: f64) -> u64 {
+/// Rounds up to two significant digits: 1,234 becomes 1,300.
+fn round_up_to_two_digits(value: f64) -> u64 {
     let step = 10_f64.powf(value.max(10.0).log10().floor() - 1.0);
     ((value / step).ceil() * step) as u64
 }
@@ -218,13 +234,14 @@ fn round(value: f64) -> u64 {
 pub(crate) const OPEN_TRANSACTION: Remedy = Remedy {
     name: "open_transaction",
     source: "KIP-664",
-    evidence: Evidence::Facts,
-    answers: Answers::Only(&[&rules::OPEN_TRANSACTION]),
+    requires: RequiredData::Facts,
+    addresses: AddressedRules::Only(&[&rules::OPEN_TRANSACTION]),
     #[cfg(test)]
     docs: "A transaction has been open for longer than `--time-lag`. The coordinator ends it after the producer's \
-           timeout, by default 15 min at most. Until then the command shows the producer. Later it aborts the \
-           transaction, which loses its records: run it only if the check, `find-hanging`, lists the transaction. \
-           Figures: `topic`, `partition`, `open_ms`, `start_offset`. Settings: `transaction.timeout.ms`.",
+           timeout, by default 15 min at most. Until then, the advised command only shows the producer. After 15 min, \
+           the advised command aborts the transaction, which loses its records. Run that command only if \
+           `find-hanging` lists the transaction. Figures: `topic`, `partition`, `open_ms`, `start_offset`. Settings: \
+           `transaction.timeout.ms`.",
 };
 
 pub(in crate::cause) fn open_transaction(case: &Case<'_>) -> Option<Found> {
@@ -235,10 +252,11 @@ pub(in crate::cause) fn open_transaction(case: &Case<'_>) -> Option<Found> {
     }
     let name = partition.name();
     let (number, start) = (partition.partition.to_string(), offset.to_string());
-    let place = ["--topic", partition.topic.raw(), "--partition", &number];
-    let tool =
-        |arguments: &[&str], more: &[&str]| case.command("kafka-transactions.sh", &[arguments, &place, more].concat());
-    let may_hang = open_for > LONGEST_TRANSACTION;
+    let location = ["--topic", partition.topic.raw(), "--partition", &number];
+    let tool = |arguments: &[&str], more: &[&str]| {
+        case.kafka_tool_command("kafka-transactions.sh", &[arguments, &location, more].concat())
+    };
+    let may_hang = open_for > DEFAULT_MAX_TRANSACTION_TIMEOUT;
     let (text, first_command) = if may_hang {
         (format!("Check whether the transaction at offset {offset} of {name} hangs"), tool(&["find-hanging"], &[]))
     } else {
@@ -247,14 +265,15 @@ pub(in crate::cause) fn open_transaction(case: &Case<'_>) -> Option<Found> {
     let action = format!("{text}.");
     let caution = if may_hang { ABORT_CAUTION } else { "" };
     // No name is shortened and no full stop follows, so that the command can be copied.
-    let text =
-        first_command.as_ref().map_or_else(|| format!("{text}{caution}."), |it| format!("{text}{caution}: {it}"));
+    let text = first_command
+        .as_ref()
+        .map_or_else(|| format!("{text}{caution}."), |command| format!("{text}{caution}: {command}"));
     let (check_command, command) =
         if may_hang { (first_command, tool(&["abort"], &["--start-offset", &start])) } else { (None, first_command) };
     let why = Some(format!("A transaction has been open at offset {offset} of {name} for {}", duration(open_for)));
-    let found = Found { secondary: finding.severity > Severity::Warn, why, text, ..Found::new(action) };
-    let found = found.checked_by(check_command).command(command).figure("topic", &partition.topic);
-    let found = found.figure("partition", partition.partition).figure("open_ms", open_for);
-    let found = found.figure("start_offset", offset);
-    Some(found.setting(Setting::named("transaction.timeout.ms")))
+    let found = Found { is_secondary: finding.severity > Severity::Warn, why, text, ..Found::new(action) };
+    let found = found.with_check_command(check_command).with_command(command).with_figure("topic", &partition.topic);
+    let found = found.with_figure("partition", partition.partition).with_figure("open_ms", open_for);
+    let found = found.with_figure("start_offset", offset);
+    Some(found.with_setting(Setting::without_value("transaction.timeout.ms")))
 }

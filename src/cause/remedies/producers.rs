@@ -1,6 +1,6 @@
-//! Trouble that is not the consumers': nothing arrives for them to read.
+//! The remedy for a group that receives no records, which points to the producers.
 
-use crate::cause::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, Remedy};
+use crate::cause::{AddressedRules, CONSUMER_GROUPS, Case, Found, Remedy, RequiredData};
 use crate::model::figures::{duration, rate};
 use crate::rank::{Severity, Verdict};
 use crate::verdict::rules;
@@ -8,8 +8,8 @@ use crate::verdict::rules;
 pub(crate) const NO_INPUT: Remedy = Remedy {
     name: "no_input",
     source: CONSUMER_GROUPS,
-    evidence: Evidence::Facts,
-    answers: Answers::Only(&[&rules::NO_INPUT]),
+    requires: RequiredData::Facts,
+    addresses: AddressedRules::Only(&[&rules::NO_INPUT]),
     #[cfg(test)]
     docs: "A topic that was busy receives nothing, or the group has had no input for longer than its `max-silence`. \
            Figures: `topic`, `before` (records per second), if lagtop saw the input stop.",
@@ -29,8 +29,8 @@ pub(in crate::cause) fn no_input(case: &Case<'_>) -> Option<Found> {
         return Some(Found::because(why, "Check the producers of its topics"));
     };
     let has_others = case.partitions.iter().any(|partition| partition.topic != stop.topic);
-    let place = if has_others { format!(" in {}", stop.topic) } else { String::new() };
-    let why = format!("No input{place} for {}; it was {}", duration(stop.lasting), rate(stop.before));
+    let in_topic = if has_others { format!(" in {}", stop.topic) } else { String::new() };
+    let why = format!("No input{in_topic} for {}; it was {}", duration(stop.lasting), rate(stop.before));
     let found = Found::because(why, format!("Check the producers of {}{unless}", stop.topic));
-    Some(found.figure("topic", &stop.topic).figure("before", stop.before).naming([&stop.topic]))
+    Some(found.with_figure("topic", &stop.topic).with_figure("before", stop.before).with_names([&stop.topic]))
 }

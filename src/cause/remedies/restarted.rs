@@ -1,8 +1,9 @@
-//! Members that have started, and cannot work yet or not for long: they restore their state, or fence each other.
+//! Remedies for members that have just started and cannot work: they restore their state, or fence each other.
 
 use std::time::Duration;
 
-use crate::cause::{Answers, Case, Evidence, Found, Remedy, STUCK_RECORD, Setting};
+use super::offsets::STUCK_RECORD;
+use crate::cause::{AddressedRules, Case, Found, Remedy, RequiredData, Setting};
 use crate::model::GroupKind;
 use crate::model::figures::{and_more, duration};
 use crate::rank::Severity;
@@ -10,31 +11,40 @@ use crate::rebalances::{GroupEventKind, IdleReason};
 use crate::tuning::{COMMIT_GRACE, CRASH_LOOP_OWNERS, LEAST_PATIENCE};
 use crate::verdict::rules;
 
-/// A rollout and its rollback replace a member twice. Kubernetes restarts a failing pod at least every 5 min.
-const REPLACED_AGAIN_AND_AGAIN: (usize, Duration) = (4, Duration::from_secs(900));
+/// How often a static member must be replaced before lagtop suspects a shared instance id. A rollout and its rollback
+/// replace a member only twice.
+const MIN_STATIC_REPLACEMENTS: usize = 4;
+/// How far back lagtop counts the replacements of a static member. Kubernetes restarts a failing pod at least every
+/// 5 min, so four restarts fit into this time.
+const REPLACEMENT_COUNT_WINDOW: Duration = Duration::from_secs(900);
 
 pub(crate) const RESTORING: Remedy = Remedy {
     name: "restoring",
     source: "KIP-441",
-    evidence: Evidence::Facts,
-    answers: Answers::Any,
+    requires: RequiredData::Facts,
+    addresses: AddressedRules::Any,
     #[cfg(test)]
-    docs: "A new member of a Kafka Streams application has not committed a late partition, or has no active task yet. It \
-           may be restoring its state stores or warming up, and a restart can begin that again. Not after three owners at \
-           one offset, nor if the commit was stuck before the restart. Figures: `partitions`.",
+    docs: "A new member of a Kafka Streams application has not committed a late partition, or has no active task yet. \
+           It may be restoring its state stores or warming up, and a restart could make it start over. The remedy \
+           does not apply if three owners have stopped at the same offset, or if the commit was already stuck before \
+           the member started. Figures: `partitions`.",
 };
 
-pub(in crate::cause) fn restoring(case: &Case<'_>) -> Option<Found> {
+pub(in crate::cause) fn wait_for_state_restore(case: &Case<'_>) -> Option<Found> {
     let is_behind = case.is_behind() || case.has_stopped();
     if !(case.framework.has_standbys || case.kind == GroupKind::Streams)
         || !is_behind
-        || case.around.was_stuck_before_handover
+        || case.context.was_stuck_before_handover
         || case.judgement.severity > Severity::Warn
     {
         return None;
     }
-    let late = case.partitions.iter().filter(|row| row.owner.is_some() && row.age() > case.thresholds.time_lag);
-    let waiting: Vec<_> = late.filter(|row| (1..CRASH_LOOP_OWNERS).contains(&row.signs.new_owners.into())).collect();
+    let late = case
+        .partitions
+        .iter()
+        .filter(|partition| partition.owner.is_some() && partition.oldest_record_age() > case.thresholds.time_lag);
+    let waiting: Vec<_> =
+        late.filter(|partition| (1..CRASH_LOOP_OWNERS).contains(&partition.signs.new_owners.into())).collect();
     let why = if let Some(first) = waiting.first() {
         format!(
             "It may be restoring its state: a new member has not committed {}{}",
@@ -46,29 +56,35 @@ pub(in crate::cause) fn restoring(case: &Case<'_>) -> Option<Found> {
         let warming = case.members.iter().find(|member| match member.idle {
             Some(IdleReason::NoActiveTask { warmup, .. }) => warmup,
             Some(IdleReason::MoreMembersThanTasks { .. }) | None => false,
-            Some(_) => case.scale_out().is_some(),
+            Some(_) => case.last_scale_out().is_some(),
         });
-        format!("{} may be warming up: it has no active task yet", warming.filter(|_| case.is_behind())?.name())
+        if !case.is_behind() {
+            return None;
+        }
+        format!("{} may be warming up: it has no active task yet", warming?.name())
     };
     let found =
         Found::because(why, "Search its log for \"Restoration in progress\", and wait: a restart can begin that again");
-    let found = found.adding("If nothing is being restored, search the log for an error.").or_else(&STUCK_RECORD);
-    Some(found.naming(waiting.first().map(|row| &row.topic)).figure("partitions", waiting.len()))
+    let found = found
+        .with_sentence("If nothing is being restored, search the log for an error.")
+        .with_alternative(&STUCK_RECORD);
+    Some(found.with_names(waiting.first().map(|partition| &partition.topic)).with_figure("partitions", waiting.len()))
 }
 
 pub(crate) const SHARED_INSTANCE_ID: Remedy = Remedy {
     name: "shared_instance_id",
     source: "KIP-345",
-    evidence: Evidence::Facts,
-    answers: Answers::Any,
+    requires: RequiredData::Facts,
+    addresses: AddressedRules::Any,
     #[cfg(test)]
-    docs: "One static member was replaced four times in 15 min, and that goes on. Two processes with one instance id fence \
-           each other like that. Not if a commit has stood still since the first time, which points to a record. \
-           Figures: `instance_id`, `restarts`. Settings: `group.instance.id`.",
+    docs: "One static member was replaced four times in 15 min, and is still being replaced. Two processes with the \
+           same instance id fence each other in this way. The remedy does not apply if a commit has stood still since \
+           the first replacement, because that points to a bad record. Figures: `instance_id`, `restarts`. Settings: \
+           `group.instance.id`.",
 };
 
 pub(in crate::cause) fn shared_instance_id(case: &Case<'_>) -> Option<Found> {
-    let (least, window) = REPLACED_AGAIN_AND_AGAIN;
+    let (least, window) = (MIN_STATIC_REPLACEMENTS, REPLACEMENT_COUNT_WINDOW);
     let restarts = case.rebalances.side.iter().filter_map(|event| match &event.what {
         GroupEventKind::StaticRestarted(Some(who)) => Some((who.instance_id.as_ref()?, case.now.since(event.wall))),
         _ => None,
@@ -78,13 +94,18 @@ pub(in crate::cause) fn shared_instance_id(case: &Case<'_>) -> Option<Found> {
         restarts.filter(|(other, ago)| *other == id && *ago <= window).map(|(_, ago)| ago).collect();
     let goes_on = calm <= LEAST_PATIENCE.max(times.get(least - 1)?.saturating_sub(calm));
     let first = *times.last()?;
-    let stopped_before = case.partitions.iter().any(|row| row.signs.stalled_for + COMMIT_GRACE >= first);
+    let stopped_before = case.partitions.iter().any(|partition| partition.signs.stalled_for + COMMIT_GRACE >= first);
     if !goes_on || stopped_before || case.finding(&rules::NO_MEMBERS).is_some() {
         return None;
     }
     let setting = case.client.dialect().instance_id?;
     let why = format!("Probably a shared instance id: {id} was replaced {} times in {}", times.len(), duration(first));
     let found = Found::because(why, format!("Search the logs for \"fenced\", and give each process its own {setting}"));
-    let found = found.adding("If no member was fenced, one process keeps crashing.").naming([id]);
-    Some(found.figure("instance_id", id).figure("restarts", times.len()).setting(Setting::named(setting)))
+    let found = found.with_sentence("If no member was fenced, one process keeps crashing.").with_names([id]);
+    Some(
+        found
+            .with_figure("instance_id", id)
+            .with_figure("restarts", times.len())
+            .with_setting(Setting::without_value(setting)),
+    )
 }

@@ -1,11 +1,12 @@
-//! After a disturbance, offsets and speeds prove nothing until the members have committed again. A member in its first
-//! batch looks like one that hangs, and a rate that includes the pause like that of a slow one.
+//! After a disturbance such as a rebalance, offsets and speeds prove nothing until the members have committed again. A
+//! member in its first batch seems to hang, and a rate that includes the pause makes a member seem slow. A group has
+//! "settled" once those commits have arrived.
 
 use std::time::Duration;
 
 use crate::cause::case::speeds::lacks_capacity;
 use crate::cause::what_changed::WhatChanged;
-use crate::cause::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, Provenance, Remedy};
+use crate::cause::{AddressedRules, CONSUMER_GROUPS, Case, Found, Provenance, Remedy, RequiredData};
 use crate::model::figures::{duration, plural};
 use crate::rank::Severity;
 use crate::rebalances::{Change, GroupEventKind, Rebalance};
@@ -13,6 +14,7 @@ use crate::tuning::{COMMIT_GRACE, COMPLETE, MAX_GAP_WITHIN_ROLLOUT, PAGES_AFTER,
 use crate::verdict::rules;
 use crate::view::GroupView;
 
+/// An event that makes a group's offsets and rates unreliable for a while.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Disturbance {
     SharedCause,
@@ -25,7 +27,8 @@ pub(crate) enum Disturbance {
 }
 
 impl Disturbance {
-    /// What holds a group up now, and will leave no trace in its view.
+    /// Returns the shared cause or open transaction that blocks the group now. The caller must remember it, because the
+    /// group's view keeps no trace of it once it ends.
     pub(crate) fn of(group: &GroupView) -> Option<Self> {
         if group.shared_cause().is_some_and(|cause| cause.clears_consumers()) {
             return Some(Self::SharedCause);
@@ -35,29 +38,29 @@ impl Disturbance {
     }
 }
 
-/// The last disturbance and how long ago it was, unless the group has settled since.
-pub(in crate::cause) fn unsettled(case: &Case<'_>) -> Option<(Duration, Disturbance)> {
-    *case.unsettled.get_or_init(|| open_disturbances(case).min())
+/// Returns how long ago the group's last disturbance was, and its kind. `None` if the group has settled since.
+pub(in crate::cause) fn pending_disturbance(case: &Case<'_>) -> Option<(Duration, Disturbance)> {
+    *case.pending_disturbance.get_or_init(|| unsettled_disturbances(case).min())
 }
 
-/// Each disturbance that the group has not settled from, and how long ago it was.
-fn open_disturbances(case: &Case<'_>) -> impl Iterator<Item = (Duration, Disturbance)> {
+/// Returns each disturbance that the group has not settled from yet, with how long ago it was.
+fn unsettled_disturbances(case: &Case<'_>) -> impl Iterator<Item = (Duration, Disturbance)> {
     let history = &case.rebalances;
     let restart = history.side.iter().find(|event| matches!(event.what, GroupEventKind::StaticRestarted(_)));
     let disturbances = [
         // While a shared cause lasts, it decides itself what may be said beside it.
-        case.around.disturbed.filter(|_| case.shared_cause().is_none()),
+        if case.shared_cause().is_none() { case.context.disturbed } else { None },
         case.what_changed()
             .and_then(WhatChanged::lost_coordinator)
             .map(|lost| (lost.began, Disturbance::LostCoordinator { broker: lost.broker })),
         // Rates that include an outage, and what the producers sent after it, show neither input nor capacity.
-        case.around
+        case.context
             .cluster
             .outages
             .last()
             .map(|outage| (outage.until, Disturbance::Outage { lasted: outage.lasted() })),
         restart.map(|event| (event.wall, Disturbance::Restart)),
-        history.list.first().map(|last| (case.now.minus(age(case, last)), Disturbance::Rebalance)),
+        history.list.first().map(|last| (case.now.minus(time_since_rebalance(case, last)), Disturbance::Rebalance)),
         history.ongoing.as_ref().map(|ongoing| (case.now.minus(ongoing.lasting), Disturbance::OngoingRebalance)),
     ];
     let all = disturbances.into_iter().flatten().map(|(at, what)| (case.now.since(at), what));
@@ -70,17 +73,19 @@ fn has_settled_since(case: &Case<'_>, ago: Duration) -> bool {
         return true;
     }
     let have_committed = || {
-        let measured = case.owners(|row| row.signs.new_owners == 0 && row.signs.silent < ago && row.output().is_some());
-        case.owners(|row| case.is_unusual(row)).is_subset(&measured)
+        let measured = case.owners_where(|partition| {
+            partition.signs.new_owners == 0 && partition.signs.silent < ago && partition.output_rate().is_some()
+        });
+        case.owners_where(|row| case.has_unusual_backlog(row)).is_subset(&measured)
     };
     ago >= COMPLETE && case.rebalances.ongoing.is_none() && have_committed()
 }
 
-/// Whether the member that is furthest from catching up was there before the last rebalance, and so still has the
-/// capacity that was measured. Its new partitions and their input are facts.
-pub(in crate::cause) fn bottleneck_has_survived(case: &Case<'_>) -> bool {
+/// Whether the member that is furthest from catching up was already in the group before the last rebalance. If so, its
+/// measured capacity is still valid, and lagtop need not wait to name the cause.
+pub(in crate::cause) fn bottleneck_predates_rebalance(case: &Case<'_>) -> bool {
     // An outage spoils the measured speeds, even if a rebalance has followed it.
-    if open_disturbances(case).any(|(_, what)| !matches!(what, Disturbance::Rebalance | Disturbance::Restart)) {
+    if unsettled_disturbances(case).any(|(_, what)| !matches!(what, Disturbance::Rebalance | Disturbance::Restart)) {
         return false;
     }
     // New partitions have no input rate for some seconds. Until then, no option has a forecast.
@@ -89,51 +94,52 @@ pub(in crate::cause) fn bottleneck_has_survived(case: &Case<'_>) -> bool {
     }
     // After a deployment or a switch of the assignor, every member is a new one.
     let has_replaced_all = |change: &Change| change.replaces_all() || change.assignor.is_some();
-    if case.tried().any(|change| has_replaced_all(change) && case.now.since(change.ended) < PATIENCE) {
+    if case.changes_during_incident().any(|change| has_replaced_all(change) && case.now.since(change.ended) < PATIENCE)
+    {
         return false;
     }
     let Some(bottleneck) = case.drains.and_then(|drains| case.members.get(drains.last?)) else { return false };
-    let recent = case.rebalances.list.iter().take_while(|rebalance| age(case, rebalance) < COMPLETE);
+    let recent = case.rebalances.list.iter().take_while(|rebalance| time_since_rebalance(case, rebalance) < COMPLETE);
     let is_new = recent.flat_map(|rebalance| &rebalance.joined.list).any(|joined| joined.id == bottleneck.id);
     bottleneck.capacity.is_some() && !is_new && lacks_capacity(case)
 }
 
-/// Whether someone may be in the middle of a cure, which a second step would only disturb. A new assignor takes effect
-/// with the last restart of a rollout, and the members of a scale-out join within seconds of each other.
+/// Whether a rollout or a scale-out may still be in progress, which further advice would only disturb. A new assignor
+/// takes effect with the last restart of a rollout, and the members of a scale-out join within seconds of each other.
 pub(in crate::cause) fn may_be_rolling_out(case: &Case<'_>) -> bool {
-    if open_disturbances(case).any(|(_, what)| what == Disturbance::Restart) {
+    if unsettled_disturbances(case).any(|(_, what)| what == Disturbance::Restart) {
         return true;
     }
     case.rebalances.list.iter().any(|rebalance| {
-        let ago = age(case, rebalance);
+        let ago = time_since_rebalance(case, rebalance);
         match rebalance.gone.count {
             0 => ago <= COMMIT_GRACE,
-            _ if follows_trouble(case, ago) => ago <= MAX_GAP_WITHIN_ROLLOUT,
+            _ if was_already_in_trouble(case, ago) => ago <= MAX_GAP_WITHIN_ROLLOUT,
             // A restart from before the trouble is no cure, but its member may be about to come back.
             _ => ago <= COMPLETE,
         }
     })
 }
 
-fn age(case: &Case<'_>, rebalance: &Rebalance) -> Duration {
+fn time_since_rebalance(case: &Case<'_>, rebalance: &Rebalance) -> Duration {
     case.now.since(rebalance.ended.minus(case.rebalances.clock_ahead.unwrap_or_default()))
 }
 
-/// Whether the group was already in trouble this long ago.
-fn follows_trouble(case: &Case<'_>, ago: Duration) -> bool {
-    case.incident().is_some_and(|incident| ago < case.around.at.since(incident.began))
+/// Whether the group's open incident began more than `ago` before now.
+fn was_already_in_trouble(case: &Case<'_>, ago: Duration) -> bool {
+    case.incident().is_some_and(|incident| ago < case.context.at.since(incident.began))
 }
 
-/// The advice to wait after an event. What came after the oldest late record did not make it late, so the event goes
-/// into the step, and not into Why.
-fn waiting_after(case: &Case<'_>, event: String, ago: Duration, action: &str) -> Found {
-    let step = format!("{action} ({})", lower_first(&event));
-    let found = Found::because(event, action).figure("ago_ms", ago);
+/// Creates the advice to wait after `event`. If the group was behind before the event, the event is not the cause, so
+/// it appears in the `Do` line and not in the `Why` line.
+fn advice_to_wait_after(case: &Case<'_>, event: String, ago: Duration, action: &str) -> Found {
+    let step = format!("{action} ({})", lowercase_first_letter(&event));
+    let found = Found::because(event, action).with_figure("ago_ms", ago);
     let was_behind = case.is_behind() && case.time_lag.at_least() > Some(ago + COMMIT_GRACE);
-    if was_behind || follows_trouble(case, ago) { Found { why: None, action: step, ..found } } else { found }
+    if was_behind || was_already_in_trouble(case, ago) { Found { why: None, action: step, ..found } } else { found }
 }
 
-fn lower_first(sentence: &str) -> String {
+fn lowercase_first_letter(sentence: &str) -> String {
     let mut characters = sentence.chars();
     characters.next().into_iter().flat_map(char::to_lowercase).chain(characters).collect()
 }
@@ -141,12 +147,13 @@ fn lower_first(sentence: &str) -> String {
 pub(crate) const AWAIT_EFFECT: Remedy = Remedy {
     name: "await_effect",
     source: CONSUMER_GROUPS,
-    evidence: Evidence::Facts,
-    answers: Answers::Any,
+    requires: RequiredData::Facts,
+    addresses: AddressedRules::Any,
     #[cfg(test)]
-    docs: "The group has not [settled](#three-rules) yet. Or members were added or replaced, or the assignor changed, less than 5 min ago, and the throughput since \
-           is not known yet. Another assignor also gets that time if the group reads more than it receives. New members without partitions are no change. \
-           Figures: `ago_ms`, `cause` (the remedy whose cause has outlasted the change).",
+    docs: "The group has not [settled](#three-rules) yet. Or members were added or replaced, or the assignor changed, \
+           less than 5 min ago, and the throughput since is not known yet. After a change of the assignor, lagtop \
+           waits the full 5 min if the group reads more than it receives. New members without partitions do not count \
+           as a change. Figures: `ago_ms`, `cause` (the remedy whose cause has outlasted the change).",
 };
 
 pub(in crate::cause) fn await_commits(case: &Case<'_>) -> Option<Found> {
@@ -155,7 +162,7 @@ pub(in crate::cause) fn await_commits(case: &Case<'_>) -> Option<Found> {
     if !is_about_commits || case.rebalances.frequency.storm.is_some() || case.judgement.severity > Severity::Warn {
         return None;
     }
-    let (ago, disturbance) = unsettled(case)?;
+    let (ago, disturbance) = pending_disturbance(case)?;
     let what = match disturbance {
         Disturbance::SharedCause => "A shared cause ended",
         Disturbance::Transaction => "A transaction that held it ended",
@@ -169,19 +176,22 @@ pub(in crate::cause) fn await_commits(case: &Case<'_>) -> Option<Found> {
     let event = format!("{what} {} ago", duration(ago));
     let found = match disturbance {
         Disturbance::Outage { .. } | Disturbance::Restart | Disturbance::Rebalance | Disturbance::OngoingRebalance => {
-            waiting_after(case, event, ago, action)
+            advice_to_wait_after(case, event, ago, action)
         }
         // These have made the backlog that is left.
-        _ => Found::because(event, action).figure("ago_ms", ago),
+        _ => Found::because(event, action).with_figure("ago_ms", ago),
     };
     Some(Found { provenance: Some(Provenance::Observed), ..found })
 }
 
 pub(in crate::cause) fn await_effect(case: &Case<'_>) -> Option<Found> {
-    let change = case.tried().next().filter(|_| case.speeds.is_too_slow)?;
+    if !case.speeds.is_too_slow {
+        return None;
+    }
+    let change = case.changes_during_incident().next()?;
     let (what, ago) = (change.describe("to"), case.now.since(change.ended));
     // New members without partitions change nothing.
-    let has_effect = change.replaced > 0 || change.assignor.is_some() || case.owners_added(change).is_some();
+    let has_effect = change.replaced > 0 || change.assignor.is_some() || case.owner_count_increase(change).is_some();
     if !has_effect || ago >= PATIENCE || change.members.1 < change.members.0 {
         return None;
     }
@@ -197,5 +207,5 @@ pub(in crate::cause) fn await_effect(case: &Case<'_>) -> Option<Found> {
         (0, started) => format!("{} started {} ago", plural(started, "member"), duration(ago)),
         _ => format!("Changed {} ago: {what}", duration(ago)),
     };
-    Some(waiting_after(case, why, ago, action))
+    Some(advice_to_wait_after(case, why, ago, action))
 }

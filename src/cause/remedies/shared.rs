@@ -1,25 +1,27 @@
-//! A cause that the group shares with others, or that is the cluster's.
+//! The remedy for a fault that affects several groups or the whole cluster.
 
-use super::offsets::{PAST_END, SKIPPED_RECORDS};
+use super::offsets::{PAST_END, SKIPPED_RECORDS, STUCK_RECORD};
 use super::partitions::{NO_LEADER, RETENTION};
+use super::stopped::{NO_CONSUMERS, SILENT_MEMBERS};
 use crate::cause::shared_cause::Fault;
-use crate::cause::{Answers, Case, Evidence, Found, NO_CONSUMERS, Remedy, SILENT_MEMBERS, STUCK_RECORD};
+use crate::cause::{AddressedRules, Case, Found, Remedy, RequiredData};
 use crate::model::Name;
 use crate::model::figures::capital;
 
 pub(crate) const SHARED_CAUSE: Remedy = Remedy {
     name: "shared_cause",
     source: "Kafka documentation, Operations",
-    evidence: Evidence::Facts,
-    answers: Answers::Any,
+    requires: RequiredData::Facts,
+    addresses: AddressedRules::Any,
     #[cfg(test)]
-    docs: "The group has a [shared cause](shared-causes.md). That answers any verdict. If brokers are at fault or many \
-           groups have stopped, no change to the consumers is advised. If that is only inferred, the member or offset that \
-           stands still is named after it, without a restart or a reset. Figures: `shared_cause`, `subject`, `groups`.",
+    docs: "The group has a [shared cause](shared-causes.md). This remedy comes first, whatever the verdict. If \
+           brokers are at fault or many groups have stopped, no change to the consumers is advised. If the shared \
+           cause is only inferred, lagtop also names the member or offset that stands still, but offers no restart or \
+           reset. Figures: `shared_cause`, `subject`, `groups`.",
 };
 
-/// What remains of a piece of advice if a shared cause clears the consumers.
-pub(in crate::cause) fn beside_shared_cause(case: &Case<'_>, remedy: &Remedy, found: Found) -> Option<Found> {
+/// Drops or qualifies a group's own advice if a shared cause shows that its consumers are probably not at fault.
+pub(in crate::cause) fn adjust_for_shared_cause(case: &Case<'_>, remedy: &Remedy, found: Found) -> Option<Found> {
     let Some(shared) = case.shared_cause().filter(|shared| shared.clears_consumers()) else { return Some(found) };
     let is_among = |remedies: &[Remedy]| remedies.iter().any(|other| other.name == remedy.name);
     // A guess must not hide which member or offset stands still.
@@ -33,7 +35,7 @@ pub(in crate::cause) fn beside_shared_cause(case: &Case<'_>, remedy: &Remedy, fo
 
 pub(in crate::cause) fn shared_cause(case: &Case<'_>) -> Option<Found> {
     let shared = case.shared_cause()?;
-    let subject = Some(shared.subject()).filter(|it| !it.is_empty());
+    let subject = Some(shared.subject()).filter(|subject| !subject.is_empty());
     let found = Found::because(capital(&shared.to_string()), shared.action());
     let found = match &shared.fault {
         Fault::Replicas(fault) => {
@@ -42,12 +44,12 @@ pub(in crate::cause) fn shared_cause(case: &Case<'_>) -> Option<Found> {
                 [] => "--under-replicated-partitions",
                 _ => "--under-min-isr-partitions",
             };
-            found.checked_by(case.command("kafka-topics.sh", &["--describe", filter]))
+            found.with_check_command(case.kafka_tool_command("kafka-topics.sh", &["--describe", filter]))
         }
-        Fault::InputJump { topic } => found.naming([topic]).explained_by(case.more_input()),
-        Fault::SameOffset { topic, .. } => found.naming([topic]),
+        Fault::InputJump { topic } => found.with_names([topic]).with_triggering_event(case.input_increase()),
+        Fault::SameOffset { topic, .. } => found.with_names([topic]),
         _ => found,
     };
-    let found = found.figure("shared_cause", &Name::new(shared.name())).figure("groups", shared.groups);
-    Some(found.figures([("subject", subject.as_ref())]))
+    let found = found.with_figure("shared_cause", &Name::new(shared.name())).with_figure("groups", shared.groups);
+    Some(found.with_known_figures([("subject", subject.as_ref())]))
 }

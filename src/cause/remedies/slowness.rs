@@ -1,56 +1,66 @@
-//! Members that got slower: all of them, since a deployment, one of them, or at some records.
+//! Remedies for members that got slower: all at once, after a deployment, a single member, or only on certain records.
 
 use std::collections::BTreeSet;
 
+use super::capacity::MORE_MEMBERS;
+use super::partitions::HOT_PARTITION;
 use crate::assign::client::Client;
-use crate::cause::case::speeds::{Reference, Shift, Slowdown, lacks_capacity};
-use crate::cause::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, HOT_PARTITION, MORE_MEMBERS, Remedy};
+use crate::cause::case::speeds::{RateChange, Slowdown, SlownessEvidence, lacks_capacity};
+use crate::cause::{AddressedRules, CONSUMER_GROUPS, Case, Found, Remedy, RequiredData};
 use crate::evidence::Drain;
-use crate::model::figures::rate;
-use crate::model::figures::{and_more, duration};
+use crate::model::figures::{and_more, duration, rate};
 use crate::plan;
 use crate::rebalances::Change;
 use crate::tuning::{MEASURABLE_GROWTH, OUTPUT_FELL_CLEARLY, RATE_ROSE, SCALES, SLOWER};
 
-fn fell(Shift { before, now }: Shift) -> String {
+fn describe_fall(RateChange { before, now }: RateChange) -> String {
     format!("fell from {} to {}", rate(before), rate(now))
 }
 
-fn with_output(found: Found, output: Option<Shift>) -> Found {
-    found.figures([("output_before", output.map(|it| it.before)), ("output", output.map(|it| it.now))])
+fn with_throughput_figures(found: Found, output: Option<RateChange>) -> Found {
+    found.with_known_figures([
+        ("output_before", output.map(|rates| rates.before)),
+        ("output", output.map(|rates| rates.now)),
+    ])
 }
 
 pub(crate) const SLOW_DEPLOYMENT: Remedy = Remedy {
     name: "slow_deployment",
     source: CONSUMER_GROUPS,
-    evidence: Evidence::Rates,
-    answers: Answers::Slowness(&[]),
+    requires: RequiredData::Rates,
+    addresses: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "All members were replaced within 15 min before the incident, or with a clear fall of the throughput once the \
-           lag was growing. Not if they have been faster since, or if the throughput rose with the input. A rollback is \
-           only advised if the throughput fell, and only as a question if nothing shows that it was a deployment. Figures: `ago_ms`, `output_before`, `output`.",
+    docs: "All members were replaced within 15 min before the incident, or they were replaced while the lag was \
+           growing and the throughput then fell clearly. The remedy does not apply if the new members have been \
+           faster at some time, or if the throughput rose with the input. lagtop advises a rollback only if the \
+           throughput fell. If nothing shows that the replacement was a deployment, lagtop asks you to check that \
+           first. Figures: `ago_ms`, `output_before`, `output`.",
 };
 
 pub(in crate::cause) fn slow_deployment(case: &Case<'_>) -> Option<Found> {
     let speeds = &case.speeds;
-    let last = case.changes.iter().rfind(|change| change.replaces_all()).filter(|_| speeds.is_too_slow)?;
-    let output = last.before.zip(last.after).map(|(before, now)| Shift { before, now });
+    if !speeds.is_too_slow {
+        return None;
+    }
+    let last = case.changes.iter().rfind(|change| change.replaces_all())?;
+    let output = last.before.zip(last.after).map(|(before, now)| RateChange { before, now });
     let output = output.filter(|output| output.now < OUTPUT_FELL_CLEARLY * output.before);
     // A deployment during the incident did not begin it, and is only blamed for making it worse.
     // The same holds if the lag grew before it, and records only became late afterwards.
-    let fits = if last.is_in_open_incident || case.grew_before(last) {
+    let fits = if last.is_in_open_incident || case.lag_grew_before(last) {
         output.is_some()
     } else {
-        last.precedes_open_incident && !speeds.follows_input
+        last.precedes_open_incident && !speeds.throughput_rose_with_input
     };
     // Members that have been faster since they were deployed clear their version.
-    let were_faster = 2 * speeds.behind().filter(|owner| owner.has_slowed()).count() > speeds.behind().count();
+    let were_faster =
+        2 * speeds.owners_behind().filter(|owner| owner.has_slowed()).count() > speeds.owners_behind().count();
     // All members run the new version, so it cannot be what sets one of them apart.
-    let is_one_of_many = speeds.alone_behind().is_some() && case.predicted.slow_member.is_some();
+    let is_one_of_many = speeds.only_owner_behind().is_some() && case.forecast.slow_member.is_some();
     if !fits || were_faster || is_one_of_many {
         return None;
     }
-    let (output, ago) = (output.or(speeds.fall), case.now.since(last.ended));
+    let (output, ago) = (output.or(speeds.throughput_fall), case.now.since(last.ended));
     let event = last.as_noun();
     let roll_back = if last.is_deployment() {
         "Roll back the deployment"
@@ -58,39 +68,41 @@ pub(in crate::cause) fn slow_deployment(case: &Case<'_>) -> Option<Found> {
         "Check whether that was a deployment, and roll it back"
     };
     let found = match output {
-        Some(output) => {
-            Found::because(format!("Throughput {} with {event} {} ago", fell(output), duration(ago)), roll_back)
-                .adding(&format!(
-                    "If the old version is as slow, check the database or API behind it, or {}.",
-                    case.quota()
-                ))
-                .or_else(&SHARED_LIMIT)
-        }
+        Some(output) => Found::because(
+            format!("Throughput {} with {event} {} ago", describe_fall(output), duration(ago)),
+            roll_back,
+        )
+        .with_sentence(&format!(
+            "If the old version is as slow, check the database or API behind it, or {}.",
+            case.describe_quota()
+        ))
+        .with_alternative(&SHARED_LIMIT),
         None => Found::because(
             format!("It fell behind after {event} {} ago", duration(ago)),
             "Compare its time per record with the old version's, and roll back if it rose",
         )
-        .adding("If it is the same, add members.")
-        .or_else(&MORE_MEMBERS),
+        .with_sentence("If it is the same, add members.")
+        .with_alternative(&MORE_MEMBERS),
     };
-    Some(with_output(found.figure("ago_ms", ago), output))
+    Some(with_throughput_figures(found.with_figure("ago_ms", ago), output))
 }
 
 pub(crate) const SHARED_LIMIT: Remedy = Remedy {
     name: "shared_limit",
     source: CONSUMER_GROUPS,
-    evidence: Evidence::Rates,
-    answers: Answers::Slowness(&[]),
+    requires: RequiredData::Rates,
+    addresses: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "Several members got slower together, or a new member is as slow as the one that it replaced. Or the members \
-           grew by a third or more, each got slower, and the total followed by less than a third of that growth. \
-           Figures: `members_before`, `members`, `output_before`, `output`.",
+    docs: "Several members got slower together, or a new member is as slow as the one that it replaced. The remedy \
+           also applies if the number of members grew by a third or more, but the throughput grew by less than a \
+           third as much despite a backlog. For example, twice the members read only 20 % more. Figures: \
+           `members_before`, `members`, `output_before`, `output`.",
 };
 
-fn shared_limit(case: &Case<'_>, evidence: &str, output: Option<Shift>) -> Found {
-    let action = format!("Check the database or API behind the group, or {}", case.quota());
+fn shared_limit_advice(case: &Case<'_>, evidence: &str, output: Option<RateChange>) -> Found {
+    let action = format!("Check the database or API behind the group, or {}", case.describe_quota());
     let found = Found::because(format!("Probably a shared limit: {evidence}"), action);
-    with_output(found, output).checked_by(case.quota_command())
+    with_throughput_figures(found, output).with_check_command(case.quota_command())
 }
 
 pub(in crate::cause) fn does_not_scale(case: &Case<'_>) -> Option<Found> {
@@ -99,12 +111,12 @@ pub(in crate::cause) fn does_not_scale(case: &Case<'_>) -> Option<Found> {
     let is_under_backlog =
         |change: &&Change| change.is_in_open_incident || rise.is_some_and(|rise| rise.began < change.began);
     let mut tried = case.changes.iter().rev().take_while(is_under_backlog).filter(|change| change.members.0 > 0);
-    let (change, (from, to)) = tried.find_map(|change| Some((change, case.owners_added(change)?)))?;
-    let (output, growth) = (Shift { before: change.before?, now: change.after? }, to as f64 / from as f64 - 1.0);
+    let (change, (from, to)) = tried.find_map(|change| Some((change, case.owner_count_increase(change)?)))?;
+    let (output, growth) = (RateChange { before: change.before?, now: change.after? }, to as f64 / from as f64 - 1.0);
     // A member that is as fast as before, beside others with little to do, shows a skew.
     let fastest = case.speeds.owners.iter().filter_map(|owner| owner.speed).fold(0.0, f64::max);
     let is_slower = fastest < f64::midpoint(output.before / from as f64, output.before / to as f64);
-    let busy = case.owners(|row| row.has_backlog() && !case.may_wait(row)).len();
+    let busy = case.owners_where(|partition| partition.has_backlog() && !case.may_delay_on_purpose(partition)).len();
     // Members without a backlog read no more than arrives, so their number proves nothing.
     let are_busy = busy > from || (is_slower && busy > 1 && 2 * busy >= from);
     let has_scaled = output.now >= output.before * (1.0 + SCALES * growth);
@@ -113,143 +125,170 @@ pub(in crate::cause) fn does_not_scale(case: &Case<'_>) -> Option<Found> {
     }
     let more = if output.now > RATE_ROSE * output.before { "little more" } else { "no more" };
     let evidence = format!("{to} members read {more} than {from} did ({})", rate(output.now));
-    let found = shared_limit(case, &evidence, Some(output)).figure("members_before", from).figure("members", to);
+    let found = shared_limit_advice(case, &evidence, Some(output))
+        .with_figure("members_before", from)
+        .with_figure("members", to);
     if case.client == Client::Sarama {
         let other =
             "If those are fine, speed up the handlers: sarama runs one for each partition, whatever the members.";
-        return Some(found.adding(other).or_else(&HOT_PARTITION));
+        return Some(found.with_sentence(other).with_alternative(&HOT_PARTITION));
     }
-    Some(found.adding("If those are fine, its records cost more.").or_else(&COSTLY_RECORDS))
+    Some(found.with_sentence("If those are fine, its records cost more.").with_alternative(&COSTLY_RECORDS))
 }
 
-pub(in crate::cause) fn slower_for_all(case: &Case<'_>) -> Option<Found> {
+pub(in crate::cause) fn all_members_slowed(case: &Case<'_>) -> Option<Found> {
     let found = match case.speeds.slowdown? {
-        Slowdown::All(output) => shared_limit(
+        Slowdown::All(output) => shared_limit_advice(
             case,
             &format!("all members slowed together, from {} to {}", rate(output.before), rate(output.now)),
             Some(output),
         ),
         // The rows for one slow member come first, and decline only after a replacement.
-        Slowdown::One { .. } => {
-            shared_limit(case, "a new member was as slow as the one that it replaced", case.speeds.fall)
-        }
+        Slowdown::One { .. } => shared_limit_advice(
+            case,
+            "a new member was as slow as the one that it replaced",
+            case.speeds.throughput_fall,
+        ),
     };
-    Some(found.adding("If those are fine, add members.").or_else(&MORE_MEMBERS))
+    Some(found.with_sentence("If those are fine, add members.").with_alternative(&MORE_MEMBERS))
 }
 
 pub(crate) const COSTLY_RECORDS: Remedy = Remedy {
     name: "costly_records",
     source: CONSUMER_GROUPS,
-    evidence: Evidence::Rates,
-    answers: Answers::Slowness(&[]),
+    requires: RequiredData::Rates,
+    addresses: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "A member is slow, and the time between its commits shows that one partition's records take twice as long as \
-           its others, or the former owner of that partition was as slow. Or the owners of one topic are all behind \
-           and slow, and the other members keep up. Figures: `topic`, `partition`, `capacity`.",
+    docs: "A member is slow because of one partition. Either its commits show that this partition's records take \
+           twice as long as the others, or the partition's former owner was just as slow. The remedy also applies if \
+           the owners of one topic are all behind and slow, and the other members keep up. Figures: `topic`, \
+           `partition`, `capacity`.",
 };
 
-/// Several members are not slow by chance if they are exactly the owners of one topic.
+/// Blames a topic's records if the slow members are exactly the owners of that topic, which is unlikely to be chance.
 pub(in crate::cause) fn costly_topic(case: &Case<'_>) -> Option<Found> {
-    let late = case.owners(|row| row.has_backlog() && row.age() > case.thresholds.time_lag);
+    let late = case
+        .owners_where(|partition| partition.has_backlog() && partition.oldest_record_age() > case.thresholds.time_lag);
     let others = case.speeds.owners.iter().filter(|owner| late.len() > 1 && !late.contains(&owner.member));
     let others = others.map(|owner| owner.output).reduce(f64::max)?;
     let mut topics = case.partitions.chunk_by(|a, b| a.topic == b.topic);
-    let rows = topics.find(|rows| rows.iter().filter_map(|row| row.owner).collect::<BTreeSet<_>>() == late)?;
-    let (topic, speed) = (&rows[0].topic, f64::from(rows.iter().filter_map(|row| row.rates.slowest).reduce(f32::max)?));
+    let rows =
+        topics.find(|rows| rows.iter().filter_map(|partition| partition.owner).collect::<BTreeSet<_>>() == late)?;
+    let (topic, speed) =
+        (&rows[0].topic, f64::from(rows.iter().filter_map(|partition| partition.rates.slowest).reduce(f32::max)?));
     let why = format!(
         "Records of {topic} probably cost more: its owners slow to {}, others read {}",
         rate(speed),
         rate(others)
     );
     let found = Found::because(why, "Give that topic consumers of its own, or find what makes its records slow");
-    (speed < SLOWER * others).then(|| found.naming([topic]).figure("topic", topic).figure("capacity", speed))
+    (speed < SLOWER * others)
+        .then(|| found.with_names([topic]).with_figure("topic", topic).with_figure("capacity", speed))
 }
 
-/// A member that is slow because of what it reads.
+/// Blames one partition's records if they are the reason why its owner is slow.
 pub(in crate::cause) fn costly_partition(case: &Case<'_>) -> Option<Found> {
     let Slowdown::One { member, speed, .. } = case.speeds.slowdown? else { return None };
-    let owned = || case.partitions.iter().filter(|row| row.owner == Some(member) && row.has_backlog());
-    let measured = case.around.costly.iter().filter_map(|(topic, partition, speed)| {
-        Some((owned().find(|row| (&row.topic, row.partition) == (topic, *partition))?, *speed))
+    let owned =
+        || case.partitions.iter().filter(|partition| partition.owner == Some(member) && partition.has_backlog());
+    let measured = case.context.costly_partitions.iter().filter_map(|(topic, partition, speed)| {
+        Some((owned().find(|candidate| (&candidate.topic, candidate.partition) == (topic, *partition))?, *speed))
     });
     // A partition that was slow under its former owner, too, has taken the slowness with it.
     let was_as_slow = |before: f32| case.speeds.owners.len() > 1 && SLOWER * f64::from(before) <= speed;
-    let moved = owned().filter(|row| row.rates.slowest_before.is_some_and(was_as_slow)).max_by_key(|row| row.age());
+    let moved = owned()
+        .filter(|partition| partition.rates.slowest_before.is_some_and(was_as_slow))
+        .max_by_key(|partition| partition.oldest_record_age());
     let (row, speed) = measured.min_by(|a, b| a.1.total_cmp(&b.1)).or(moved.map(|row| (row, speed)))?;
     let why = format!("Records of {} probably cost more than others: they are read at {}", row.name(), rate(speed));
-    let found = Found::because(why, "Find what makes those records slow, or spread their keys").naming([&row.topic]);
-    let found = found.adding("If they cost as much as ever, replace their consumer.").or_else(&SLOW_MEMBER);
-    Some(found.figure("partition", row.partition).figure("topic", &row.topic).figure("capacity", speed))
+    let found =
+        Found::because(why, "Find what makes those records slow, or spread their keys").with_names([&row.topic]);
+    let found =
+        found.with_sentence("If they cost as much as ever, replace their consumer.").with_alternative(&SLOW_MEMBER);
+    Some(found.with_figure("partition", row.partition).with_figure("topic", &row.topic).with_figure("capacity", speed))
 }
 
 pub(crate) const SLOW_MEMBER: Remedy = Remedy {
     name: "slow_member",
     source: CONSUMER_GROUPS,
-    evidence: Evidence::Rates,
-    answers: Answers::Slowness(&[]),
+    requires: RequiredData::Rates,
+    addresses: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "One member is slow beside its peers. Not \
-           for a member that has just replaced another. Look at its host first. Stop it without a replacement only if \
-           the others have capacity to spare. Figures: `member`, `client_id`, `host`, `capacity`, `peer_rate`, \
-           `drain_without_ms`.",
+    docs: "One member is much slower than its peers, and has not just replaced another member. Look at its host \
+           first. Stop it without a replacement only if the others have capacity to spare. Figures: `member`, \
+           `client_id`, `host`, `capacity`, `peer_rate`, `drain_without_ms`.",
 };
 
-fn beside(reference: Reference) -> String {
+fn describe_comparison(reference: SlownessEvidence) -> String {
     match reference {
-        Reference::Peers(peers) if peers.peer_measured => format!("the others {}", rate(peers.peer_rate)),
-        Reference::Peers(peers) => format!("the others at least {}", rate(peers.peer_rate)),
-        Reference::Past(before) => format!("and has kept up with {} before", rate(before)),
-        Reference::Output(output) => format!("and the group's throughput {}", fell(output)),
+        SlownessEvidence::Peers(peers) if peers.peer_measured => format!("the others {}", rate(peers.peer_rate)),
+        SlownessEvidence::Peers(peers) => format!("the others at least {}", rate(peers.peer_rate)),
+        SlownessEvidence::Past(before) => format!("and has kept up with {} before", rate(before)),
+        SlownessEvidence::Output(output) => format!("and the group's throughput {}", describe_fall(output)),
     }
 }
 
-/// Only a faster peer and a second partition point to the member. Without the one a database would slow it just the
-/// same, and without the other its records would.
-pub(in crate::cause) fn slower_without_witness(case: &Case<'_>) -> Option<Found> {
+/// Reports a slow member whose cause is ambiguous. Without a faster peer, a slow database would look the same. Without
+/// a second busy partition, costly records would look the same.
+pub(in crate::cause) fn ambiguous_slow_member(case: &Case<'_>) -> Option<Found> {
     let Slowdown::One { member, speed, reference } = case.speeds.slowdown? else { return None };
     let alternative = match reference {
-        _ if case.tried().any(|change| change.replaced == 1) => return None,
-        Reference::Peers(_) => case.sole_partition(member).map(|_| &COSTLY_RECORDS)?,
-        Reference::Past(_) | Reference::Output(_) => &SHARED_LIMIT,
+        _ if case.changes_during_incident().any(|change| change.replaced == 1) => return None,
+        SlownessEvidence::Peers(_) if case.only_busy_partition(member).is_some() => &COSTLY_RECORDS,
+        SlownessEvidence::Peers(_) => return None,
+        SlownessEvidence::Past(_) | SlownessEvidence::Output(_) => &SHARED_LIMIT,
     };
-    let label = case.label(Some(member));
-    let why = format!("{label} reads {}, {}", rate(speed), beside(reference));
-    let action = format!("Take thread dumps of {}: it, its records or what it calls got slower", case.located(member));
-    Some(case.unless_throttled(Found::because(why, action).naming([&label]).either(&SLOW_MEMBER, alternative)))
+    let label = case.member_name(Some(member));
+    let why = format!("{label} reads {}, {}", rate(speed), describe_comparison(reference));
+    let action = format!(
+        "Take thread dumps of {}: it, its records or what it calls got slower",
+        case.member_name_with_host(member)
+    );
+    Some(case.with_quota_hint(
+        Found::because(why, action).with_names([&label]).with_cause_and_alternative(&SLOW_MEMBER, alternative),
+    ))
 }
 
 pub(in crate::cause) fn slow_member(case: &Case<'_>) -> Option<Found> {
     let slowdown = case.speeds.slowdown?;
-    let Slowdown::One { member, speed, reference: reference @ Reference::Peers(peers) } = slowdown else { return None };
-    let label = case.label(Some(member));
+    let Slowdown::One { member, speed, reference: reference @ SlownessEvidence::Peers(peers) } = slowdown else {
+        return None;
+    };
+    let label = case.member_name(Some(member));
     // Another replacement only helps if it is of another member, and the rest can handle their input.
     let is_spent = |change: &Change| {
-        let rebalances = case.rebalances.list.iter().filter(|it| (change.began..=change.ended).contains(&it.began));
-        let is_newcomer = rebalances.flat_map(|it| &it.joined.list).any(|new| new.id == case.members[member].id);
+        let rebalances =
+            case.rebalances.list.iter().filter(|rebalance| (change.began..=change.ended).contains(&rebalance.began));
+        let is_newcomer =
+            rebalances.flat_map(|rebalance| &rebalance.joined.list).any(|new| new.id == case.members[member].id);
         change.replaced == 1 && (is_newcomer || !peers.peers_keep_up)
     };
-    if case.tried().any(is_spent) {
+    if case.changes_during_incident().any(is_spent) {
         return None;
     }
-    let why = format!("Probably a slow member: {label} reads {}, {}", rate(speed), beside(reference));
-    let who = format!("{}{}", case.located(member), and_more(peers.also_slow));
+    let why = format!("Probably a slow member: {label} reads {}, {}", rate(speed), describe_comparison(reference));
+    let who = format!("{}{}", case.member_name_with_host(member), and_more(peers.also_slow));
     let found = Found::because(why, format!("Check or replace {who}"))
-        .adding("If its replacement is as slow, the cause is in the records.")
-        .or_else(&COSTLY_RECORDS);
+        .with_sentence("If its replacement is as slow, the cause is in the records.")
+        .with_alternative(&COSTLY_RECORDS);
     let (id, host) = (case.members.get(member), case.host(member));
     let found = case
-        .before_restart(found)
-        .naming([&label])
-        .figures([("member", id.map(|it| &it.id)), ("client_id", id.map(|it| &it.client_id)), ("host", host.as_ref())])
-        .figure("capacity", speed)
-        .figure("peer_rate", peers.peer_rate);
+        .with_restart_warning(found)
+        .with_names([&label])
+        .with_known_figures([
+            ("member", id.map(|member| &member.id)),
+            ("client_id", id.map(|member| &member.client_id)),
+            ("host", host.as_ref()),
+        ])
+        .with_figure("capacity", speed)
+        .with_figure("peer_rate", peers.peer_rate);
     let rows = case.basis.as_ref().map(|basis| basis.slow_member_options(&peers)).unwrap_or_default();
-    let without = rows.iter().find(|row| matches!(row.change, plan::Change::Without(_)));
-    let found = Found { row: rows.first().map(|replace| replace.change.clone()), ..found };
-    Some(match without.map(|row| row.drain.drain).unwrap_or_default() {
-        drain @ Drain::In(time) if !matches!(case.predicted.drain, Drain::In(now) if now <= time) => {
-            found.adding(&format!("Without it, the lag drains in {drain}.")).figure("drain_without_ms", time)
-        }
+    let without = rows.iter().find(|option| matches!(option.change, plan::Change::Without(_)));
+    let found = Found { advised_option: rows.first().map(|replace| replace.change.clone()), ..found };
+    Some(match without.map(|option| option.drain.drain).unwrap_or_default() {
+        drain @ Drain::In(time) if !matches!(case.forecast.drain, Drain::In(now) if now <= time) => found
+            .with_sentence(&format!("Without it, the lag drains in {drain}."))
+            .with_figure("drain_without_ms", time),
         _ => found,
     })
 }

@@ -1,10 +1,12 @@
-//! Where to look if no remedy explains a verdict.
+//! The advice for trouble whose cause is unknown or ambiguous: what lagtop saw, and what to check next.
 
 use std::sync::Arc;
 
-use crate::cause::case::absences::short_lived;
-use crate::cause::case::speeds::{Shift, is_overloaded};
-use crate::cause::{Answers, CONSUMER_GROUPS, Case, Evidence, Found, Remedy, SILENT_MEMBERS, STUCK_RECORD};
+use super::offsets::STUCK_RECORD;
+use super::stopped::SILENT_MEMBERS;
+use crate::cause::case::absences::host_of_short_lived_members;
+use crate::cause::case::speeds::{RateChange, is_overloaded};
+use crate::cause::{AddressedRules, CONSUMER_GROUPS, Case, Found, Remedy, RequiredData};
 use crate::model::GroupKind;
 use crate::model::figures::{count, duration, plural, rate};
 use crate::rank::{Severity, Verdict};
@@ -12,7 +14,7 @@ use crate::rebalances::{CauseKind, Rebalance};
 use crate::tuning::MOSTLY_SILENT;
 use crate::view;
 
-/// The first step for any verdict that is trouble.
+/// The generic first step for a verdict whose cause is unknown. `None` for the verdicts that are no trouble.
 pub(crate) fn place_to_look(verdict: Verdict) -> Option<&'static str> {
     Some(match verdict {
         Verdict::Stalled | Verdict::Stopped => "Check the consumers' logs for the partitions that stand still",
@@ -28,28 +30,32 @@ pub(crate) fn place_to_look(verdict: Verdict) -> Option<&'static str> {
 pub(crate) const WHERE_TO_LOOK: Remedy = Remedy {
     name: "where_to_look",
     source: CONSUMER_GROUPS,
-    evidence: Evidence::Facts,
-    answers: Answers::Any,
+    requires: RequiredData::Facts,
+    addresses: AddressedRules::Any,
     #[cfg(test)]
-    docs: "The severity is warn or critical, and nothing points to one cause. It says what was seen, and where a cause may \
-           show: the host of members that stay for seconds, or the locks of a share group. Figures: `cause`, `member`.",
+    docs: "The severity is warn or critical, and nothing points to one cause. The advice says what lagtop saw, and \
+           where to look next. For example, it names a host whose members leave again within seconds, or the record \
+           locks of a share group. Figures: `cause`, `member`.",
 };
 
 pub(in crate::cause) fn where_to_look(case: &Case<'_>) -> Option<Found> {
     let judgement = &case.judgement;
-    let place = place_to_look(judgement.verdict).filter(|_| judgement.severity <= Severity::Warn)?;
-    let place = place_for_these_members(case).unwrap_or_else(|| place.to_owned());
+    if judgement.severity > Severity::Warn {
+        return None;
+    }
+    let action = place_to_look(judgement.verdict)?;
+    let action = more_specific_action(case).unwrap_or_else(|| action.to_owned());
     let rates = case.rates.consumed.zip(case.rates.written);
     let seen =
         rates.map(|(read, input)| format!(" It reads {}; {} arrive.", rate(read.per_second), rate(input.per_second)));
-    let found = Found { text: format!("Cause unknown.{} {place}.", seen.unwrap_or_default()), ..Found::new(place) };
-    let found = if judgement.verdict == Verdict::Rewound { found } else { case.unless_throttled(found) };
-    let status = case.framework.status(&case.id);
-    Some(status.into_iter().fold(found, |found, status| found.adding(&format!("Begin with {status}."))))
+    let found = Found { text: format!("Cause unknown.{} {action}.", seen.unwrap_or_default()), ..Found::new(action) };
+    let found = if judgement.verdict == Verdict::Rewound { found } else { case.with_quota_hint(found) };
+    let status = case.framework.status_location(&case.id);
+    Some(status.into_iter().fold(found, |found, status| found.with_sentence(&format!("Begin with {status}."))))
 }
 
-/// A nearer place to look, by what is known about the members.
-fn place_for_these_members(case: &Case<'_>) -> Option<String> {
+/// A more specific first step than the generic one, if the group's kind or its rebalances suggest one.
+fn more_specific_action(case: &Case<'_>) -> Option<String> {
     if case.kind == GroupKind::Share && (case.has_stopped() || case.judgement.verdict == Verdict::Lagging) {
         // Records whose lock has expired are delivered again, so the members work and the group gets nowhere.
         return Some(
@@ -61,19 +67,20 @@ fn place_for_these_members(case: &Case<'_>) -> Option<String> {
         && case.simple
         && row.commit.is_none()
     {
-        // A consumer that assigns itself is not told about added partitions.
+        // A consumer that assigns its own partitions does not learn of added ones.
         return Some(format!("Check whether its consumers are assigned {}, which has no commit", row.name()));
     }
     if case.judgement.verdict != Verdict::Rebalancing {
         return None;
     }
-    if let Some((host, members)) = short_lived(case, case.now) {
+    if let Some((host, members)) = host_of_short_lived_members(case, case.now) {
         let host = view::host(host)?;
         return Some(format!(
             "Look for a health check or a crash loop on {host}: {members} members from there stayed for seconds"
         ));
     }
-    let recent = case.rebalances.list.iter().take_while(|it| case.now.since(it.ended) <= case.storm.window);
+    let recent =
+        case.rebalances.list.iter().take_while(|rebalance| case.now.since(rebalance.ended) <= case.storm.window);
     // Polls miss a member that comes and goes between two of them.
     if !recent.clone().all(|rebalance| rebalance.log.is_some() && rebalance.gone.count == 0) {
         return None;
@@ -88,34 +95,39 @@ fn place_for_these_members(case: &Case<'_>) -> Option<String> {
     case.rebalances.ongoing.is_none().then(|| "No member left, so check what was added or reconfigured".to_owned())
 }
 
-/// A member that commits nothing has no speed. It would pass for the slowest one, although it may hang.
-pub(in crate::cause) fn silence(case: &Case<'_>) -> Option<Found> {
-    let member = case.speeds.alone_behind().filter(|owner| case.members[owner.member].capacity.is_none())?.member;
-    let owned = || case.partitions.iter().filter(|row| row.owner == Some(member) && row.input() > Some(0.0));
-    let lasting = owned().map(|row| row.signs.silent).min()?;
-    let is_silent =
-        owned().all(|row| lasting >= row.age().mul_f64(MOSTLY_SILENT)) || owned().all(|row| row.output() == Some(0.0));
+/// Reports the only lagging member if it commits nothing. Such a member has no measured speed, and would be mistaken
+/// for a slow member although it may hang.
+pub(in crate::cause) fn lone_silent_member(case: &Case<'_>) -> Option<Found> {
+    let member = case.speeds.only_owner_behind().filter(|owner| case.members[owner.member].capacity.is_none())?.member;
+    let owned = || {
+        case.partitions.iter().filter(|partition| partition.owner == Some(member) && partition.input_rate() > Some(0.0))
+    };
+    let lasting = owned().map(|partition| partition.signs.silent).min()?;
+    let is_silent = owned().all(|partition| lasting >= partition.oldest_record_age().mul_f64(MOSTLY_SILENT))
+        || owned().all(|partition| partition.output_rate() == Some(0.0));
     if !is_silent
-        || owned().any(|row| !row.has_backlog())
-        || !case.is_watched
+        || owned().any(|partition| !partition.has_backlog())
+        || !case.is_watched_long_enough
         || case.judgement.severity > Severity::Warn
     {
         return None;
     }
-    let label = case.label(Some(member));
+    let label = case.member_name(Some(member));
     let why = format!("{label} has committed nothing for {}", duration(lasting));
     let action = format!("Take a thread dump of {label}: it hangs, waits at a record, or is in a long batch");
-    let found = Found::because(why, action).either(&SILENT_MEMBERS, &STUCK_RECORD).naming([&label]);
-    let found = case.unless_throttled(found);
-    Some(found.figures([("member", case.members.get(member).map(|who| &who.id))]))
+    let found =
+        Found::because(why, action).with_cause_and_alternative(&SILENT_MEMBERS, &STUCK_RECORD).with_names([&label]);
+    let found = case.with_quota_hint(found);
+    Some(found.with_known_figures([("member", case.members.get(member).map(|who| &who.id))]))
 }
 
-/// Members that lack capacity, but may also have got slower. New members or keys would cure only the first.
+/// Reports members that lack capacity but may also have slowed down. More members or other keys would cure only the
+/// overload, so the advice is to check the time per record first.
 pub(in crate::cause) fn overload_or_slowdown(case: &Case<'_>) -> Option<Found> {
     if !is_overloaded(case) || case.judgement.severity > Severity::Warn {
         return None;
     }
-    let why = if let Some(Shift { before, now }) = case.speeds.shortfall() {
+    let why = if let Some(RateChange { before, now }) = case.speeds.lost_speed() {
         format!("Members that are behind read {}, and have kept up with {}", rate(now), rate(before))
     } else if case.is_unevenly_assigned() {
         // Other members have room, whether or not the new version is slower.
@@ -124,22 +136,23 @@ pub(in crate::cause) fn overload_or_slowdown(case: &Case<'_>) -> Option<Found> {
         let deployment = case
             .changes
             .last()
-            .filter(|change| change.replaces_all() && change.precedes_open_incident && !case.grew_before(change))?;
-        let load = if case.more_input().is_some() { "Its input rose" } else { "More arrives than it reads" };
+            .filter(|change| change.replaces_all() && change.precedes_open_incident && !case.lag_grew_before(change))?;
+        let load = if case.input_increase().is_some() { "Its input rose" } else { "More arrives than it reads" };
         let also = if deployment.is_deployment() { "it was also deployed" } else { "all members also left and joined" };
         format!("{load}, but {also} {} ago", duration(case.now.since(deployment.ended)))
     };
     let found = Found::because(why, "Check whether a record takes longer than before");
-    Some(found.adding("If not, it needs more members or another assignment."))
+    Some(found.with_sentence("If not, it needs more members or another assignment."))
 }
 
-/// Some members are behind and others are not, and the cure depends on records that the group may never read.
-pub(in crate::cause) fn unknown_start(case: &Case<'_>) -> Option<Found> {
+/// Asks for the group's `auto.offset.reset` if only some members are behind. The cure then depends on partitions
+/// without a commit, whose records the group may never read.
+pub(in crate::cause) fn unknown_start_offset(case: &Case<'_>) -> Option<Found> {
     let is_uneven = case.speeds.owners.iter().any(|owner| !owner.is_behind);
-    if is_uneven && case.judgement.severity <= Severity::Warn { ask_for_start(case) } else { None }
+    if is_uneven && case.judgement.severity <= Severity::Warn { ask_for_offset_reset(case) } else { None }
 }
 
-pub(super) fn ask_for_start(case: &Case<'_>) -> Option<Found> {
+pub(super) fn ask_for_offset_reset(case: &Case<'_>) -> Option<Found> {
     let (partitions, records) = case.possible_backlog()?;
     let why = format!(
         "It may or may not read {} records in {} without a commit",

@@ -1,5 +1,5 @@
-//! The rules that find shared causes. Apart from what Metadata shows, each needs trouble that began together, and
-//! contrast: something comparable that is well.
+//! The rules that find shared causes. Unless the metadata shows the fault, a rule needs groups whose trouble began
+//! together, and a healthy broker, host or group to compare them with.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -7,328 +7,386 @@ use std::time::Duration;
 use super::{Fault, ReplicaFault, SharedCause};
 use crate::model::{At, Name};
 
-/// Trouble began together if it began this close: a session timeout. The longer ago, the less exactly that is known.
-const TOGETHER: (Duration, Duration) = (Duration::from_secs(45), Duration::from_secs(180));
-/// Trouble follows a place that has this share of it, unless chance puts it there more often than `BY_CHANCE`.
-const CONCENTRATED: f64 = 0.8;
-const BY_CHANCE: f64 = 0.05;
-/// Fewer groups that stop together are probably one application.
-const MIN_STANDSTILL: usize = 3;
-/// Groups on this many topics do not stop within [`AT_ONCE`] by chance, however many others go on.
-const MANY_TOPICS: usize = 5;
+/// The trouble of two groups always counts as simultaneous if it began within this time, which is one session timeout.
+const MIN_ONSET_TOLERANCE: Duration = Duration::from_secs(45);
+/// The largest gap between two onsets that still counts as simultaneous. Older onsets are known less exactly, so the
+/// tolerance grows with their age up to this limit.
+const MAX_ONSET_TOLERANCE: Duration = Duration::from_secs(180);
+/// The fraction of all affected partitions, groups or members that one broker or host must have to be blamed.
+const MIN_TROUBLE_CONCENTRATION: f64 = 0.8;
+/// A broker or host is blamed only if chance alone would concentrate the trouble there with at most this probability.
+const MAX_COINCIDENCE_PROBABILITY: f64 = 0.05;
+/// The fewest groups that must stop together to count as a general standstill. Fewer are probably one application.
+const MIN_STANDSTILL_GROUPS: usize = 3;
+/// If groups on this many different topics stop within [`SUDDEN_STOP_WINDOW`], that is no coincidence, however many
+/// other groups keep running.
+const MIN_SUDDEN_STOP_TOPICS: usize = 5;
 /// Stops this close together count as simultaneous: clients commit every 5 s by default.
-const AT_ONCE: Duration = Duration::from_secs(10);
-/// A group on a quiet topic shows a fault only with its next record. One that stops even later has its own cause.
-const LATEST_JOIN: Duration = Duration::from_secs(600);
+const SUDDEN_STOP_WINDOW: Duration = Duration::from_secs(10);
+/// How long after a fault began a group may stop and still be attributed to the fault. A group on a quiet topic only
+/// shows the fault when its next record arrives.
+const MAX_ONSET_DELAY: Duration = Duration::from_secs(600);
 
+/// What troubled groups may have in common: a partition leader, a coordinator, or a consumer host.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Axis {
+pub(crate) enum CommonFactor {
     Leader,
     Coordinator,
     Host,
 }
 
-/// Where a partition, a group or a member is.
+/// A broker that leads a partition or coordinates a group, or a host that runs a member.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Place {
+pub(crate) enum Location {
     Broker(i32),
     Host(Name),
 }
 
-/// What the commits of a whole group do.
+/// Whether a group's committed offsets are advancing.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum Commits {
+pub(crate) enum CommitProgress {
     #[default]
     Move,
-    /// None was seen to move, but lagtop has only just begun to watch.
+    /// lagtop has seen no commit advance, but has only just begun to watch.
     Unseen,
     StandStill,
 }
 
-/// A partition whose records wait.
+/// A partition with records that are not being read in time.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Affected {
+pub(crate) struct AffectedPartition {
     pub topic: Name,
     pub partition: i32,
-    /// `None` if it has no leader.
+    /// The broker id of the partition's leader. `None` if the partition has no leader.
     pub leader: Option<i32>,
-    /// Its commit, if that stands still.
-    pub stopped_at: Option<i64>,
+    /// The partition's committed offset, if that offset has stopped advancing.
+    pub stopped_at_offset: Option<i64>,
 }
 
-/// What is wrong with a group. Its records need not be late yet, because groups do not become late at the same moment.
+/// The signs of trouble in one group. Its records need not be late yet, because groups with one cause do not all become
+/// late at the same moment.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[allow(clippy::struct_excessive_bools)] // each is a fact of its own
 pub(crate) struct Symptoms {
-    /// It is a warning or critical, and its verdict says that consumption has stopped.
+    /// The group's severity is warn or critical.
     pub is_in_trouble: bool,
-    pub is_proven_stop: bool,
-    /// All that is wrong with it is that a topic is under `min.insync.replicas`.
+    /// The group is in trouble, and its verdict says that consumption has stopped.
+    pub has_provably_stopped: bool,
+    /// The group's only problem is that one of its topics is under `min.insync.replicas`.
     pub is_starved: bool,
     pub onset: Option<At>,
-    pub commits: Commits,
-    /// It has members, or lost them only after its commits stood still.
+    pub commits: CommitProgress,
+    /// The group has members, or lost them only after its commits had stopped.
     pub has_members: bool,
-    /// Its lag rose because its input did.
+    /// The group's lag rose because its input rose.
     pub has_more_input: bool,
     pub coordinator: Option<i32>,
-    pub partitions: Vec<Affected>,
-    /// The leader of each partition that it reads well.
-    pub well_leaders: Vec<i32>,
-    /// The host of each member with an affected partition, and of each other one.
+    pub partitions: Vec<AffectedPartition>,
+    /// The broker id of the leader of each partition that the group reads without trouble.
+    pub healthy_leaders: Vec<i32>,
+    /// The host of each member that owns an affected partition.
     pub hosts: Vec<Name>,
-    pub well_hosts: Vec<Name>,
+    /// The host of each member that owns partitions, none of which is affected.
+    pub healthy_hosts: Vec<Name>,
 }
 
-/// The groups that consume and have no symptoms. A pass over them is only made when a rule needs the contrast.
-pub(crate) trait Peers {
-    fn groups(&self) -> usize;
+/// The healthy, consuming groups that the rules compare the troubled groups with. They are counted only if a rule asks.
+pub(crate) trait HealthyPeers {
+    fn group_count(&self) -> usize;
 
-    /// How many of their partitions, of them, or of their members are in each place.
-    fn places(&self, axis: Axis) -> &BTreeMap<Place, usize>;
+    /// For each broker or host, counts the healthy partitions that it leads, groups that it coordinates, or members
+    /// that it runs, depending on `axis`.
+    fn counts_by_location(&self, factor: CommonFactor) -> &BTreeMap<Location, usize>;
 }
 
-/// A group's index among those with symptoms.
-type Patient<'a> = (usize, &'a Symptoms);
+/// A group's index in the list of groups with symptoms, and its symptoms.
+type TroubledGroup<'a> = (usize, &'a Symptoms);
 
-/// The causes, each with the indexes of its groups. A group has one cause at most.
+/// Finds the shared causes, each with the indexes into `symptoms` of the groups that it affects. A group has at most
+/// one cause.
 pub(crate) fn find(
     replicas: ReplicaFault,
     symptoms: &[&Symptoms],
-    peers: &impl Peers,
+    peers: &impl HealthyPeers,
     now: At,
 ) -> Vec<(SharedCause, Vec<usize>)> {
-    let mut search = Search { open: symptoms.iter().copied().enumerate().collect(), found: Vec::new() };
-    let moving = || peers.groups() + symptoms.iter().filter(|it| it.commits == Commits::Move).count();
+    let mut search = CauseSearch { unexplained: symptoms.iter().copied().enumerate().collect(), found: Vec::new() };
+    let moving = || peers.group_count() + symptoms.iter().filter(|group| group.commits == CommitProgress::Move).count();
     search.blame_replicas(replicas, moving);
-    let mut by_onset: Vec<Patient<'_>> = search.remaining().filter(|(_, it)| it.onset.is_some()).collect();
-    by_onset.sort_by_key(|(_, it)| it.onset);
-    let is_together = |(_, a): &Patient<'_>, (_, b): &Patient<'_>| {
-        a.onset.zip(b.onset).is_some_and(|(a, b)| b.since(a) <= (now.since(a) / 20).clamp(TOGETHER.0, TOGETHER.1))
+    let mut by_onset: Vec<TroubledGroup<'_>> =
+        search.unexplained_groups().filter(|(_, group)| group.onset.is_some()).collect();
+    by_onset.sort_by_key(|(_, group)| group.onset);
+    let is_together = |(_, a): &TroubledGroup<'_>, (_, b): &TroubledGroup<'_>| {
+        a.onset
+            .zip(b.onset)
+            .is_some_and(|(a, b)| b.since(a) <= (now.since(a) / 20).clamp(MIN_ONSET_TOLERANCE, MAX_ONSET_TOLERANCE))
     };
     for wave in by_onset.chunk_by(is_together).filter(|wave| wave.len() > 1) {
-        search.blame_input(wave);
-        for axis in [Axis::Leader, Axis::Coordinator, Axis::Host] {
-            search.blame_place(wave, axis, peers);
+        search.blame_input_jump(wave);
+        for factor in [CommonFactor::Leader, CommonFactor::Coordinator, CommonFactor::Host] {
+            search.blame_broker_or_host(wave, factor, peers);
         }
         search.blame_standstill(wave, moving);
     }
-    search.blame_records();
+    search.blame_bad_record();
     search.found
 }
 
-struct Search<'a> {
-    /// The groups without a cause so far.
-    open: BTreeMap<usize, &'a Symptoms>,
+struct CauseSearch<'a> {
+    /// The groups that have no cause yet, by their index.
+    unexplained: BTreeMap<usize, &'a Symptoms>,
     found: Vec<(SharedCause, Vec<usize>)>,
 }
 
-impl<'a> Search<'a> {
-    fn remaining(&self) -> impl Iterator<Item = Patient<'a>> {
-        self.open.iter().map(|(index, symptoms)| (*index, *symptoms))
+impl<'a> CauseSearch<'a> {
+    fn unexplained_groups(&self) -> impl Iterator<Item = TroubledGroup<'a>> {
+        self.unexplained.iter().map(|(index, symptoms)| (*index, *symptoms))
     }
 
-    /// The groups of a wave that have no cause yet, and of which this holds.
-    fn among(&self, wave: &[Patient<'a>], holds: impl Fn(&Symptoms) -> bool) -> Vec<Patient<'a>> {
-        wave.iter().copied().filter(|(index, it)| self.open.contains_key(index) && holds(it)).collect()
+    /// The groups in `wave` that have no cause yet and satisfy the predicate. A wave is a set of groups whose trouble
+    /// began together.
+    fn unexplained_among(
+        &self,
+        wave: &[TroubledGroup<'a>],
+        predicate: impl Fn(&Symptoms) -> bool,
+    ) -> Vec<TroubledGroup<'a>> {
+        wave.iter().copied().filter(|(index, group)| self.unexplained.contains_key(index) && predicate(group)).collect()
     }
 
-    /// The groups of which this holds, from the start of a wave on. A quiet topic takes a while to show a fault.
-    fn since(&self, wave: &[Patient<'a>], holds: impl Fn(&Symptoms) -> bool) -> Vec<Patient<'a>> {
+    /// The groups without a cause that satisfy the predicate, and whose trouble began with `wave` or up to
+    /// [`MAX_ONSET_DELAY`] later.
+    fn unexplained_since_wave(
+        &self,
+        wave: &[TroubledGroup<'a>],
+        predicate: impl Fn(&Symptoms) -> bool,
+    ) -> Vec<TroubledGroup<'a>> {
         let Some(start) = wave.first().and_then(|(_, first)| first.onset) else { return Vec::new() };
-        let is_in_time = |onset: At| (start..=start.plus(LATEST_JOIN)).contains(&onset);
-        self.remaining().filter(|(_, it)| it.onset.is_some_and(is_in_time) && holds(it)).collect()
+        let is_in_time = |onset: At| (start..=start.plus(MAX_ONSET_DELAY)).contains(&onset);
+        self.unexplained_groups().filter(|(_, group)| group.onset.is_some_and(is_in_time) && predicate(group)).collect()
     }
 
-    fn blame(&mut self, fault: Fault, groups: &[Patient<'a>]) {
-        let began = groups.iter().filter_map(|(_, it)| it.onset).min();
+    fn record_cause(&mut self, fault: Fault, groups: &[TroubledGroup<'a>]) {
+        let began = groups.iter().filter_map(|(_, group)| group.onset).min();
         let indexes: Vec<usize> =
-            groups.iter().filter_map(|(index, _)| self.open.remove(index).and(Some(*index))).collect();
+            groups.iter().filter_map(|(index, _)| self.unexplained.remove(index).and(Some(*index))).collect();
         self.found.push((SharedCause { fault, groups: indexes.len(), began }, indexes));
     }
 
-    /// If the minimum of in-sync replicas is unknown, a lost replica explains a stop of most groups.
+    /// Attributes groups to missing replicas. If `min.insync.replicas` is unknown, a lost replica is blamed for failing
+    /// commits only if most groups have stopped.
     fn blame_replicas(&mut self, mut fault: ReplicaFault, moving: impl Fn() -> usize) {
         let is_known = fault.refuses_commits();
-        let is_blocked = |it: &Symptoms| {
-            it.has_members && (it.commits == Commits::StandStill || (is_known && it.commits == Commits::Unseen))
+        let is_blocked = |group: &Symptoms| {
+            group.has_members
+                && (group.commits == CommitProgress::StandStill
+                    || (is_known && group.commits == CommitProgress::Unseen))
         };
-        let blocked: Vec<&Symptoms> = self.open.values().copied().filter(|it| is_blocked(it)).collect();
-        let is_certain_or_likely = is_known || is_likely_refusal(&fault, &blocked, moving);
+        let blocked: Vec<&Symptoms> = self.unexplained.values().copied().filter(|group| is_blocked(group)).collect();
+        let is_certain_or_likely = is_known || are_commits_likely_refused(&fault, &blocked, moving);
         fault.blocked = if is_certain_or_likely { blocked.len() } else { 0 };
-        let leaderless = |it: &'a Symptoms| it.partitions.iter().filter(|partition| partition.leader.is_none());
-        fault.leaderless = distinct(self.remaining().flat_map(|(_, it)| leaderless(it)));
-        let suffers = |it: &'a Symptoms| {
-            it.is_starved || (fault.blocked > 0 && is_blocked(it)) || leaderless(it).next().is_some()
+        let leaderless = |group: &'a Symptoms| group.partitions.iter().filter(|partition| partition.leader.is_none());
+        fault.leaderless =
+            count_distinct_partitions(self.unexplained_groups().flat_map(|(_, group)| leaderless(group)));
+        let suffers = |group: &'a Symptoms| {
+            group.is_starved || (fault.blocked > 0 && is_blocked(group)) || leaderless(group).next().is_some()
         };
-        let groups: Vec<_> = self.remaining().filter(|(_, it)| suffers(it)).collect();
+        let groups: Vec<_> = self.unexplained_groups().filter(|(_, group)| suffers(group)).collect();
         // One group says for itself that it lacks a leader.
-        if fault.is_fault() || groups.len() > 1 {
-            self.blame(Fault::Replicas(fault), &groups);
+        if fault.is_worth_reporting() || groups.len() > 1 {
+            self.record_cause(Fault::Replicas(fault), &groups);
         }
     }
 
-    fn blame_input(&mut self, wave: &[Patient<'a>]) {
-        let mut readers: BTreeMap<&Name, Vec<Patient<'a>>> = BTreeMap::new();
-        for patient in self.among(wave, |it| it.has_more_input) {
-            for same in patient.1.partitions.chunk_by(|a, b| a.topic == b.topic) {
-                readers.entry(&same[0].topic).or_default().push(patient);
+    fn blame_input_jump(&mut self, wave: &[TroubledGroup<'a>]) {
+        let mut readers: BTreeMap<&Name, Vec<TroubledGroup<'a>>> = BTreeMap::new();
+        for troubled in self.unexplained_among(wave, |group| group.has_more_input) {
+            for same in troubled.1.partitions.chunk_by(|a, b| a.topic == b.topic) {
+                readers.entry(&same[0].topic).or_default().push(troubled);
             }
         }
         for (topic, groups) in readers {
-            let groups = self.among(&groups, |it| it.is_in_trouble);
+            let groups = self.unexplained_among(&groups, |group| group.is_in_trouble);
             if groups.len() > 1 {
-                self.blame(Fault::InputJump { topic: topic.clone() }, &groups);
+                self.record_cause(Fault::InputJump { topic: topic.clone() }, &groups);
             }
         }
     }
 
-    fn blame_place(&mut self, wave: &[Patient<'a>], axis: Axis, peers: &impl Peers) {
-        let wave = self.among(wave, |it| !it.has_more_input);
-        let Some(place) = concentration(&wave, axis, peers) else { return };
-        let is_there = |it: &Symptoms| it.places(axis).contains(&place);
-        let is_only_there = |it: &Symptoms| is_there(it) && it.places(axis).iter().all(|other| *other == place);
-        let groups: BTreeMap<usize, &Symptoms> =
-            self.among(&wave, is_there).into_iter().chain(self.since(&wave, is_only_there)).collect();
-        let fault = match (axis, &place) {
-            (_, Place::Host(host)) => Fault::Host { host: host.clone() },
-            (Axis::Leader, &Place::Broker(broker)) => {
-                Fault::Leader { broker, partitions: distinct(groups.values().flat_map(|it| it.led_by(broker))) }
-            }
-            (_, &Place::Broker(broker)) => Fault::Coordinator { broker },
+    fn blame_broker_or_host(&mut self, wave: &[TroubledGroup<'a>], factor: CommonFactor, peers: &impl HealthyPeers) {
+        let wave = self.unexplained_among(wave, |group| !group.has_more_input);
+        let Some(location) = location_with_most_trouble(&wave, factor, peers) else { return };
+        let is_there = |group: &Symptoms| group.suspect_locations(factor).contains(&location);
+        let is_only_there = |group: &Symptoms| {
+            is_there(group) && group.suspect_locations(factor).iter().all(|other| *other == location)
         };
-        self.blame(fault, &groups.into_iter().collect::<Vec<_>>());
+        let groups: BTreeMap<usize, &Symptoms> = self
+            .unexplained_among(&wave, is_there)
+            .into_iter()
+            .chain(self.unexplained_since_wave(&wave, is_only_there))
+            .collect();
+        let fault = match (factor, &location) {
+            (_, Location::Host(host)) => Fault::Host { host: host.clone() },
+            (CommonFactor::Leader, &Location::Broker(broker)) => Fault::Leader {
+                broker,
+                partitions: count_distinct_partitions(
+                    groups.values().flat_map(|group| group.partitions_led_by(broker)),
+                ),
+            },
+            (_, &Location::Broker(broker)) => Fault::Coordinator { broker },
+        };
+        self.record_cause(fault, &groups.into_iter().collect::<Vec<_>>());
     }
 
-    fn blame_standstill(&mut self, wave: &[Patient<'a>], moving: impl Fn() -> usize) {
-        let has_stopped = |it: &Symptoms| it.has_members && it.commits == Commits::StandStill;
-        let stopped = self.among(wave, has_stopped);
-        let is_proven = stopped.iter().any(|(_, it)| it.is_proven_stop);
-        let is_most = || stopped.len() >= MIN_STANDSTILL && are_unrelated(&stopped) && stopped.len() > moving();
-        if is_proven && (is_sudden(&stopped) || is_most()) {
-            let groups = self.since(&stopped, has_stopped);
-            self.blame(Fault::Standstill { active: groups.len() + moving() }, &groups);
+    fn blame_standstill(&mut self, wave: &[TroubledGroup<'a>], moving: impl Fn() -> usize) {
+        let has_stopped = |group: &Symptoms| group.has_members && group.commits == CommitProgress::StandStill;
+        let stopped = self.unexplained_among(wave, has_stopped);
+        let is_proven = stopped.iter().any(|(_, group)| group.has_provably_stopped);
+        let is_most =
+            || stopped.len() >= MIN_STANDSTILL_GROUPS && span_several_topics(&stopped) && stopped.len() > moving();
+        if is_proven && (is_sudden_mass_stop(&stopped) || is_most()) {
+            let groups = self.unexplained_since_wave(&stopped, has_stopped);
+            self.record_cause(Fault::Standstill { active: groups.len() + moving() }, &groups);
         }
     }
 
-    /// Groups that stopped while they were caught up agree in all their commits, so only a single match counts.
-    fn blame_records(&mut self) {
-        let mut readers: BTreeMap<_, Vec<Patient<'a>>> = BTreeMap::new();
-        for patient in self.remaining().filter(|(_, it)| it.has_members) {
-            patient.1.stops().for_each(|stop| readers.entry(stop).or_default().push(patient));
+    /// Blames a single record if several groups stop at its offset. Groups that stopped while caught up agree in all
+    /// their commits, so a group counts only if exactly one of its offsets matches.
+    fn blame_bad_record(&mut self) {
+        let mut readers: BTreeMap<_, Vec<TroubledGroup<'a>>> = BTreeMap::new();
+        for troubled in self.unexplained_groups().filter(|(_, group)| group.has_members) {
+            troubled.1.stopped_offsets().for_each(|stop| readers.entry(stop).or_default().push(troubled));
         }
         readers.retain(|_, groups| groups.len() > 1);
         for (&(topic, partition, offset), groups) in &readers {
-            let groups = self.among(groups, |it| it.stops().filter(|stop| readers.contains_key(stop)).count() == 1);
-            if groups.len() > 1 && groups.iter().any(|(_, it)| it.is_proven_stop) {
-                self.blame(Fault::SameOffset { topic: topic.clone(), partition, offset }, &groups);
+            let groups = self.unexplained_among(groups, |group| {
+                group.stopped_offsets().filter(|stop| readers.contains_key(stop)).count() == 1
+            });
+            if groups.len() > 1 && groups.iter().any(|(_, group)| group.has_provably_stopped) {
+                self.record_cause(Fault::SameOffset { topic: topic.clone(), partition, offset }, &groups);
             }
         }
     }
 }
 
 /// Whether missing replicas of `__consumer_offsets` probably keep these groups from committing.
-fn is_likely_refusal(fault: &ReplicaFault, blocked: &[&Symptoms], moving: impl Fn() -> usize) -> bool {
-    if fault.commits_are_safe || fault.brokers().0.is_empty() {
+fn are_commits_likely_refused(fault: &ReplicaFault, blocked: &[&Symptoms], moving: impl Fn() -> usize) -> bool {
+    if fault.commits_are_safe || fault.brokers_to_repair().0.is_empty() {
         return false;
     }
     // Commits stop at once when a broker dies, and the controller takes some seconds to fence it.
     let stopped_with_broker = |group: &&&Symptoms| {
-        group.onset.zip(fault.down_since).is_none_or(|(onset, lost)| lost.since(onset) <= TOGETHER.1)
+        group.onset.zip(fault.down_since).is_none_or(|(onset, lost)| lost.since(onset) <= MAX_ONSET_TOLERANCE)
     };
     let witnesses = blocked.iter().filter(stopped_with_broker).count();
     // With `--group`, one group that hangs is all groups.
-    witnesses > 1 && witnesses > moving() && blocked.iter().any(|group| group.is_proven_stop)
+    witnesses > 1 && witnesses > moving() && blocked.iter().any(|group| group.has_provably_stopped)
 }
 
 /// Whether groups on many different topics stopped within seconds. `stopped` is sorted by onset.
-fn is_sudden(stopped: &[Patient<'_>]) -> bool {
+fn is_sudden_mass_stop(stopped: &[TroubledGroup<'_>]) -> bool {
     let mut topics = BTreeSet::new();
     let of_own_topic =
-        stopped.iter().filter(|(_, group)| group.partitions.first().is_some_and(|it| topics.insert(&it.topic)));
+        stopped.iter().filter(|(_, group)| group.partitions.first().is_some_and(|first| topics.insert(&first.topic)));
     let onsets: Vec<At> = of_own_topic.filter_map(|(_, group)| group.onset).collect();
-    onsets.windows(MANY_TOPICS).any(|run| run[MANY_TOPICS - 1].since(run[0]) <= AT_ONCE)
+    onsets
+        .windows(MIN_SUDDEN_STOP_TOPICS)
+        .any(|run| run[MIN_SUDDEN_STOP_TOPICS - 1].since(run[0]) <= SUDDEN_STOP_WINDOW)
 }
 
-/// Whether all the trouble is in members on one host, while members on other hosts are well. An assignor can give such a
-/// member exactly the partitions of one leader, and one hung pod is the simpler cause.
-fn is_one_host(groups: &[Patient<'_>]) -> bool {
+/// Whether all affected members run on one host, while members on other hosts are healthy. An assignor can give such a
+/// member exactly the partitions of one leader, and one hung pod is then a simpler cause than the broker.
+fn is_one_host(groups: &[TroubledGroup<'_>]) -> bool {
     let hosts: BTreeSet<&Name> = groups.iter().flat_map(|(_, group)| &group.hosts).collect();
-    let well: BTreeSet<&Name> = groups.iter().flat_map(|(_, group)| &group.well_hosts).collect();
+    let well: BTreeSet<&Name> = groups.iter().flat_map(|(_, group)| &group.healthy_hosts).collect();
     // Behind a NAT address, all members seem to be on one host. One member of each group may still be one pod.
-    let is_one_member = |(_, group): &Patient<'_>| group.hosts.len() == 1 && !group.well_hosts.is_empty();
+    let is_one_member = |(_, group): &TroubledGroup<'_>| group.hosts.len() == 1 && !group.healthy_hosts.is_empty();
     hosts.len() == 1 && !well.is_empty() && (hosts.is_disjoint(&well) || groups.iter().all(is_one_member))
 }
 
-/// The place that the trouble of a wave follows.
-fn concentration(wave: &[Patient<'_>], axis: Axis, peers: &impl Peers) -> Option<Place> {
-    let mut troubled: BTreeMap<Place, usize> = BTreeMap::new();
-    wave.iter().flat_map(|(_, it)| it.places(axis)).for_each(|place| *troubled.entry(place).or_default() += 1);
+/// The broker or host on which the trouble of these groups is concentrated, if chance is unlikely to explain that.
+fn location_with_most_trouble(
+    wave: &[TroubledGroup<'_>],
+    factor: CommonFactor,
+    peers: &impl HealthyPeers,
+) -> Option<Location> {
+    let mut troubled: BTreeMap<Location, usize> = BTreeMap::new();
+    wave.iter()
+        .flat_map(|(_, group)| group.suspect_locations(factor))
+        .for_each(|location| *troubled.entry(location).or_default() += 1);
     let all: usize = troubled.values().sum();
-    let (place, there) = troubled.into_iter().max_by_key(|(_, count)| *count)?;
-    let involved: Vec<_> = wave.iter().copied().filter(|(_, it)| it.places(axis).contains(&place)).collect();
-    let is_trouble =
-        involved.iter().any(|(_, it)| it.is_in_trouble && (axis != Axis::Coordinator || it.is_proven_stop));
-    if (there as f64) < CONCENTRATED * all as f64 || involved.len() < 2 || !is_trouble {
+    let (location, there) = troubled.into_iter().max_by_key(|(_, count)| *count)?;
+    let involved: Vec<_> =
+        wave.iter().copied().filter(|(_, group)| group.suspect_locations(factor).contains(&location)).collect();
+    let is_trouble = involved
+        .iter()
+        .any(|(_, group)| group.is_in_trouble && (factor != CommonFactor::Coordinator || group.has_provably_stopped));
+    if (there as f64) < MIN_TROUBLE_CONCENTRATION * all as f64 || involved.len() < 2 || !is_trouble {
         return None;
     }
-    if axis == Axis::Leader && is_one_host(&involved) {
+    if factor == CommonFactor::Leader && is_one_host(&involved) {
         return None;
     }
-    let own: Vec<Place> = wave.iter().flat_map(|(_, it)| it.well_places(axis)).collect();
-    let (own_there, others) = (own.iter().filter(|it| **it == place).count(), peers.places(axis));
-    let well_there = own_there + others.get(&place).copied().unwrap_or(0);
+    let own: Vec<Location> = wave.iter().flat_map(|(_, group)| group.healthy_locations(factor)).collect();
+    let (own_there, others) =
+        (own.iter().filter(|other| **other == location).count(), peers.counts_by_location(factor));
+    let well_there = own_there + others.get(&location).copied().unwrap_or(0);
     // A broker may fail only some clients. Readers of one partition are one witness against it.
-    let (witnesses, spared) = match (axis, &place) {
-        (Axis::Leader, Place::Broker(id)) => (distinct(involved.iter().flat_map(|(_, it)| it.led_by(*id))), own_there),
-        _ => (if are_unrelated(&involved) { involved.len() } else { 1 }, well_there),
+    let (witnesses, spared) = match (factor, &location) {
+        (CommonFactor::Leader, Location::Broker(id)) => {
+            (count_distinct_partitions(involved.iter().flat_map(|(_, group)| group.partitions_led_by(*id))), own_there)
+        }
+        _ => (if span_several_topics(&involved) { involved.len() } else { 1 }, well_there),
     };
     let (size, total) = (there + well_there, all + own.len() + others.values().sum::<usize>());
     let chance: f64 = (1..witnesses).map(|drawn| (size - drawn) as f64 / (total - drawn) as f64).product();
-    (there > spared && chance <= BY_CHANCE).then_some(place)
+    (there > spared && chance <= MAX_COINCIDENCE_PROBABILITY).then_some(location)
 }
 
 /// Whether the groups have trouble in more than one topic.
-fn are_unrelated(groups: &[Patient<'_>]) -> bool {
-    let mut topics = groups.iter().flat_map(|(_, it)| &it.partitions).map(|it| &it.topic);
+fn span_several_topics(groups: &[TroubledGroup<'_>]) -> bool {
+    let mut topics = groups.iter().flat_map(|(_, group)| &group.partitions).map(|partition| &partition.topic);
     topics.next().is_some_and(|first| topics.any(|topic| topic != first))
 }
 
-fn distinct<'a>(partitions: impl Iterator<Item = &'a Affected>) -> usize {
-    partitions.map(|it| (&it.topic, it.partition)).collect::<BTreeSet<_>>().len()
+fn count_distinct_partitions<'a>(partitions: impl Iterator<Item = &'a AffectedPartition>) -> usize {
+    partitions.map(|affected| (&affected.topic, affected.partition)).collect::<BTreeSet<_>>().len()
 }
 
 impl Symptoms {
-    fn led_by(&self, broker: i32) -> impl Iterator<Item = &Affected> {
-        self.partitions.iter().filter(move |it| it.leader == Some(broker))
+    fn partitions_led_by(&self, broker: i32) -> impl Iterator<Item = &AffectedPartition> {
+        self.partitions.iter().filter(move |partition| partition.leader == Some(broker))
     }
 
-    fn stops(&self) -> impl Iterator<Item = (&Name, i32, i64)> {
-        self.partitions.iter().filter_map(|it| Some((&it.topic, it.partition, it.stopped_at?)))
+    fn stopped_offsets(&self) -> impl Iterator<Item = (&Name, i32, i64)> {
+        self.partitions
+            .iter()
+            .filter_map(|affected| Some((&affected.topic, affected.partition, affected.stopped_at_offset?)))
     }
 
-    /// Where its trouble is. A broker stops no group that has no members, and a coordinator stops all of its commits.
-    fn places(&self, axis: Axis) -> Vec<Place> {
-        match axis {
-            Axis::Host => self.hosts.iter().cloned().map(Place::Host).collect(),
+    /// The brokers or hosts that could be causing this group's trouble. No broker stops a group without members, and a
+    /// faulty coordinator stops all commits of a group.
+    fn suspect_locations(&self, factor: CommonFactor) -> Vec<Location> {
+        match factor {
+            CommonFactor::Host => self.hosts.iter().cloned().map(Location::Host).collect(),
             _ if !self.has_members => Vec::new(),
-            Axis::Leader => self.partitions.iter().filter_map(|it| it.leader).map(Place::Broker).collect(),
-            Axis::Coordinator => self
-                .coordinator
-                .filter(|_| self.commits == Commits::StandStill)
-                .map(Place::Broker)
-                .into_iter()
-                .collect(),
+            CommonFactor::Leader => {
+                self.partitions.iter().filter_map(|partition| partition.leader).map(Location::Broker).collect()
+            }
+            CommonFactor::Coordinator if self.commits == CommitProgress::StandStill => {
+                self.coordinator.map(Location::Broker).into_iter().collect()
+            }
+            CommonFactor::Coordinator => Vec::new(),
         }
     }
 
-    fn well_places(&self, axis: Axis) -> Vec<Place> {
-        match axis {
-            Axis::Host => self.well_hosts.iter().cloned().map(Place::Host).collect(),
-            Axis::Leader => self.well_leaders.iter().copied().map(Place::Broker).collect(),
-            Axis::Coordinator => {
-                self.coordinator.filter(|_| self.commits == Commits::Move).map(Place::Broker).into_iter().collect()
+    fn healthy_locations(&self, factor: CommonFactor) -> Vec<Location> {
+        match factor {
+            CommonFactor::Host => self.healthy_hosts.iter().cloned().map(Location::Host).collect(),
+            CommonFactor::Leader => self.healthy_leaders.iter().copied().map(Location::Broker).collect(),
+            CommonFactor::Coordinator if self.commits == CommitProgress::Move => {
+                self.coordinator.map(Location::Broker).into_iter().collect()
             }
+            CommonFactor::Coordinator => Vec::new(),
         }
     }
 }

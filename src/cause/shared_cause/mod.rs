@@ -1,6 +1,8 @@
-//! What several groups suffer from: the stage between verdicts and advice. It changes no severity.
+//! Faults that affect several groups at once. lagtop searches for them after the verdicts and before the advice, and
+//! they change no group's severity.
 //!
-//! This file has the causes and their sentences. `find` has the rules, which read only the [`Symptoms`] of each group.
+//! This file has the causes and their sentences. `symptoms` reduces each group to its [`Symptoms`], `find` has the
+//! rules that compare them, and `search` runs those rules after each poll.
 
 mod find;
 pub(crate) mod search;
@@ -12,21 +14,21 @@ use std::fmt;
 
 use crate::model::figures::{and_more, plural};
 use crate::model::{At, Name, OFFSETS_TOPIC, Tense};
-pub(crate) use find::{Affected, Axis, Commits, Peers, Place, Symptoms, find};
+pub(crate) use find::{AffectedPartition, CommitProgress, CommonFactor, HealthyPeers, Location, Symptoms, find};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct SharedCause {
     pub fault: Fault,
-    /// How many groups suffer from it.
+    /// The number of groups that the fault affects.
     pub groups: usize,
-    /// When the first of them began to, if that is known.
+    /// When the first group was affected, if that is known.
     pub began: Option<At>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Fault {
     Replicas(ReplicaFault),
-    /// The trouble is in these partitions, which one broker leads.
+    /// The affected partitions all have `broker` as their leader. `partitions` counts them.
     Leader {
         broker: i32,
         partitions: usize,
@@ -37,7 +39,8 @@ pub(crate) enum Fault {
     Host {
         host: Name,
     },
-    /// Many of the `active` groups have stopped, and nothing points to Kafka.
+    /// Many groups stopped together, and no single broker or host explains it. `active` counts the stopped groups and
+    /// those that still commit.
     Standstill {
         active: usize,
     },
@@ -49,34 +52,37 @@ pub(crate) enum Fault {
         partition: i32,
         offset: i64,
     },
-    /// The address leads to a cluster with another id.
+    /// The bootstrap address now leads to a cluster with another cluster id.
     AnotherCluster {
         from: Name,
         to: Name,
     },
 }
 
-/// What Metadata shows. One lost broker causes all of it, so it is one fault.
+/// The replica problems that the cluster's metadata shows. They count as one fault, because one lost broker can cause
+/// all of them.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct ReplicaFault {
-    /// Brokers that have replicas, and are not in the cluster.
+    /// The ids of the brokers that have replicas, but are missing from the cluster.
     pub down: Vec<i32>,
-    /// Brokers that are up, and out of sync in `__consumer_offsets`.
+    /// The ids of the brokers that are up, but whose replicas of `__consumer_offsets` are out of sync.
     pub out_of_sync: Vec<i32>,
     /// Topics with partitions under `min.insync.replicas`, sorted.
     pub under_min_isr: Vec<Name>,
     pub leaderless: usize,
-    /// The `min.insync.replicas` of `__consumer_offsets` is known, and met despite all that.
+    /// `__consumer_offsets` is known to still meet its `min.insync.replicas`, so commits succeed despite the missing
+    /// replicas.
     pub commits_are_safe: bool,
-    /// When the first broker of `down` was lost, if lagtop saw each of them go.
+    /// When the first broker in `down` was lost. `None` unless lagtop saw each of those brokers disappear.
     pub down_since: Option<At>,
-    /// How many groups have members and commit nothing.
+    /// The number of groups that have members, but cannot commit because of the missing replicas.
     pub blocked: usize,
 }
 
 impl ReplicaFault {
-    /// Whether it is a fault even if no group suffers. A replica that is only out of sync is none.
-    pub(crate) fn is_fault(&self) -> bool {
+    /// Whether these replica problems are worth reporting even if no group is affected. A replica that is only out of
+    /// sync is not.
+    pub(crate) fn is_worth_reporting(&self) -> bool {
         !self.down.is_empty() || !self.under_min_isr.is_empty() || self.blocked > 0
     }
 
@@ -84,29 +90,30 @@ impl ReplicaFault {
         self.under_min_isr.iter().any(|topic| topic.raw() == OFFSETS_TOPIC)
     }
 
-    /// Under the minimum, Kafka holds the high watermark, whatever the producers' `acks` are.
+    /// The topics under `min.insync.replicas`, except `__consumer_offsets`. Their readers get no new records, because
+    /// Kafka stops advancing the high watermark, whatever the producers' `acks` are.
     fn starved_topics(&self) -> impl Iterator<Item = &Name> {
         self.under_min_isr.iter().filter(|topic| topic.raw() != OFFSETS_TOPIC)
     }
 
-    /// The brokers to repair, and whether they are down.
-    fn brokers(&self) -> (&[i32], bool) {
+    /// The ids of the brokers to repair, and whether those brokers are down (true) or only out of sync (false).
+    fn brokers_to_repair(&self) -> (&[i32], bool) {
         if self.down.is_empty() { (&self.out_of_sync, false) } else { (&self.down, true) }
     }
 
     fn action(&self) -> String {
-        let first = match self.brokers() {
+        let first = match self.brokers_to_repair() {
             ([], _) => "Check the brokers' logs for failed disks and replicas".to_owned(),
-            (ids, true) => format!("Bring back {}", brokers(ids)),
-            (ids, false) => format!("Check the disk and the network of {}", brokers(ids)),
+            (ids, true) => format!("Bring back {}", describe_brokers(ids)),
+            (ids, false) => format!("Check the disk and the network of {}", describe_brokers(ids)),
         };
         if self.blocked > 0 { format!("{first}. Restart no consumer: it may fail to rejoin") } else { first }
     }
 
     fn words(&self, tense: Tense) -> String {
-        let (ids, are_down) = self.brokers();
+        let (ids, are_down) = self.brokers_to_repair();
         let state = if are_down { "down" } else { "out of sync" };
-        let lost = (!ids.is_empty()).then(|| format!("{} {} {state}", brokers(ids), tense.be(ids.len())));
+        let lost = (!ids.is_empty()).then(|| format!("{} {} {state}", describe_brokers(ids), tense.be(ids.len())));
         let commits = if self.refuses_commits() {
             let (is, fail) = (tense.be(1), tense.verb("fail", "failed"));
             Some(format!("{OFFSETS_TOPIC} {is} under min.insync.replicas, so commits {fail}"))
@@ -128,24 +135,24 @@ impl ReplicaFault {
     }
 }
 
-fn brokers(ids: &[i32]) -> String {
+fn describe_brokers(ids: &[i32]) -> String {
     let named: Vec<String> = ids.iter().take(5).map(i32::to_string).collect();
     let noun = if ids.len() == 1 { "broker" } else { "brokers" };
     format!("{noun} {}{}", named.join(", "), and_more(ids.len() - named.len()))
 }
 
 impl SharedCause {
-    /// A fault that no group suffers from.
+    /// Wraps a fault of the cluster that affects no group so far.
     pub(crate) fn of_cluster(fault: Fault) -> Self {
         Self { fault, groups: 0, began: None }
     }
 
-    /// The name in JSON, in metrics and in the manual.
+    /// The name of this kind of cause in JSON, in metrics and in the manual.
     pub(crate) fn name(&self) -> &'static str {
         match &self.fault {
-            Fault::Replicas(it) if it.refuses_commits() || it.blocked > 0 => "commits_fail",
-            Fault::Replicas(it) if it.leaderless > 0 => "no_leader",
-            Fault::Replicas(it) if !it.under_min_isr.is_empty() => "under_min_isr",
+            Fault::Replicas(replicas) if replicas.refuses_commits() || replicas.blocked > 0 => "commits_fail",
+            Fault::Replicas(replicas) if replicas.leaderless > 0 => "no_leader",
+            Fault::Replicas(replicas) if !replicas.under_min_isr.is_empty() => "under_min_isr",
             Fault::Replicas(_) => "broker_down",
             Fault::Leader { .. } => "leader",
             Fault::Coordinator { .. } => "coordinator",
@@ -157,30 +164,33 @@ impl SharedCause {
         }
     }
 
-    /// The broker, host, topic or partition that it is about. Empty for the whole cluster.
+    /// The broker, host, topic or partition that is at fault. Empty if the cause concerns the whole cluster.
     pub(crate) fn subject(&self) -> Name {
         match &self.fault {
-            Fault::Replicas(it) if !it.brokers().0.is_empty() => brokers(it.brokers().0).into(),
-            Fault::Leader { broker, .. } | Fault::Coordinator { broker } => brokers(&[*broker]).into(),
+            Fault::Replicas(replicas) if !replicas.brokers_to_repair().0.is_empty() => {
+                describe_brokers(replicas.brokers_to_repair().0).into()
+            }
+            Fault::Leader { broker, .. } | Fault::Coordinator { broker } => describe_brokers(&[*broker]).into(),
             Fault::Host { host: name } | Fault::InputJump { topic: name } => name.clone(),
             Fault::SameOffset { topic, partition, .. } => format!("{}-{partition}", topic.raw()).into(),
             Fault::Replicas(_) | Fault::Standstill { .. } | Fault::AnotherCluster { .. } => Name::default(),
         }
     }
 
-    /// Whether both are the same fault at two times.
+    /// Whether this cause and `earlier` are the same fault, seen at two different times.
     pub(crate) fn continues(&self, earlier: &Self) -> bool {
         matches!((&self.fault, &earlier.fault), (Fault::Replicas(_), Fault::Replicas(_)))
             || (self.name() == earlier.name()
                 && self.subject() == earlier.subject()
-                && self.offset() == earlier.offset())
+                && self.stuck_offset() == earlier.stuck_offset())
     }
 
-    fn offset(&self) -> Option<i64> {
+    fn stuck_offset(&self) -> Option<i64> {
         if let Fault::SameOffset { offset, .. } = self.fault { Some(offset) } else { None }
     }
 
-    /// Whether it follows from a coincidence among groups, and not from what Metadata or offsets show.
+    /// Whether lagtop only infers this cause from groups that failed together, and does not see it in metadata or
+    /// offsets.
     pub(crate) fn is_inferred(&self) -> bool {
         match &self.fault {
             Fault::Replicas(fault) => fault.blocked > 0 && !fault.refuses_commits(),
@@ -193,12 +203,12 @@ impl SharedCause {
         matches!(self.fault, Fault::Replicas(_) | Fault::Leader { .. } | Fault::Coordinator { .. })
     }
 
-    /// Whether the consumers are probably fine, so that no change to them helps.
+    /// Whether the fault probably lies outside the consumers, so that changing or restarting them would not help.
     pub(crate) fn clears_consumers(&self) -> bool {
         self.is_of_brokers() || matches!(self.fault, Fault::Standstill { .. })
     }
 
-    /// What to do, without a full stop.
+    /// The next step for the user, as a sentence without a full stop.
     pub(crate) fn action(&self) -> String {
         match &self.fault {
             Fault::Replicas(fault) => fault.action(),
@@ -217,13 +227,14 @@ impl SharedCause {
         }
     }
 
-    /// The cause with its evidence, in lower case and without a full stop.
+    /// Describes the cause and its evidence, in lower case and without a full stop.
     pub(crate) fn words(&self, tense: Tense) -> String {
         let groups = self.groups;
         match &self.fault {
             Fault::Replicas(fault) => fault.words(tense),
             Fault::Leader { broker, partitions } => format!(
-                "probably broker {broker}: it {} the {partitions} partitions in which {groups} groups fell behind together",
+                "probably broker {broker}: it {} the {partitions} partitions in which {groups} groups fell behind \
+                 together",
                 tense.verb("leads", "led")
             ),
             Fault::Coordinator { broker } => format!(

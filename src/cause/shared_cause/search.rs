@@ -7,50 +7,52 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::cause;
-use crate::cause::shared_cause::{Axis, Commits, Fault, Peers, Place, ReplicaFault, SharedCause, Symptoms, symptoms};
+use super::{
+    CommitProgress, CommonFactor, Fault, HealthyPeers, Location, ReplicaFault, SharedCause, Symptoms, symptoms,
+};
+use crate::cause::is_new_cluster;
 use crate::cause::what_changed::{BrokerHistory, BrokerState, Outage};
 use crate::model::{At, Missing, Name, Problem, ReplicaProblem, Scope, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::rebalances::{GroupEvent, GroupEventKind};
 use crate::tuning::EVENT_AFTER;
-use crate::view;
-use crate::view::{GroupView, View};
+use crate::view::{self, GroupView, View};
 
-/// To either side of a group's onset.
+/// Trouble that begins within this time before or after a group's own trouble counts as "in the same minute".
 const MAX_ONSET_DISTANCE: Duration = Duration::from_secs(30);
 
+/// The state of the search for shared causes, which is kept from poll to poll.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct SharedCauses {
     symptoms: BTreeMap<Name, Symptoms>,
-    /// The cause of each group that has one.
-    of_groups: BTreeMap<Name, Arc<SharedCause>>,
-    known: Vec<Known>,
+    /// The shared cause of each affected group, by group id.
+    cause_by_group: BTreeMap<Name, Arc<SharedCause>>,
+    tracked: Vec<TrackedCause>,
     pub brokers: BrokerHistory,
-    /// When the trouble of each group began, at the last search. Sorted by time.
+    /// When the trouble of each group began, with the group id, as of the last search. Sorted by time.
     onsets: Vec<(At, Name)>,
 }
 
-/// A cause that holds, or did a moment ago.
+/// A shared cause that is active, or that ended too recently to be reported as over.
 #[derive(Debug, Clone)]
-struct Known {
+struct TrackedCause {
     cause: Arc<SharedCause>,
     first_seen: At,
-    /// As it was when the most groups suffered from it.
+    /// The cause as it was when it affected the most groups.
     peak: Arc<SharedCause>,
-    /// The first search that did not find it any more.
+    /// The time of the first search that no longer found the cause.
     missing_since: Option<At>,
-    /// Its name in the last event.
-    reported: Option<&'static str>,
+    /// The name under which the cause was last reported in an event. `None` if it has not been reported yet.
+    reported_name: Option<&'static str>,
 }
 
 impl SharedCauses {
-    /// Takes in a group that was just judged, and gives it the cause that it had at the last search. Symptoms stay while
-    /// it cannot be read.
+    /// Records the symptoms of a group that has just got its verdict, and gives the group its cause from the last
+    /// search. A troubled group keeps its old symptoms while its verdict is unknown.
     pub(crate) fn observe(&mut self, group: &mut GroupView, now: At, started: Option<Wall>) {
         match symptoms::of(group, now, started) {
             Some(mut symptoms) => {
-                let has_stopped = |it: &Symptoms| it.commits == Commits::StandStill;
+                let has_stopped = |candidate: &Symptoms| candidate.commits == CommitProgress::StandStill;
                 let before =
                     self.symptoms.get(&group.id).filter(|before| has_stopped(before) && has_stopped(&symptoms));
                 symptoms.has_members |= before.is_some_and(|before| before.has_members);
@@ -62,13 +64,13 @@ impl SharedCauses {
                 return;
             }
         }
-        group.set_shared_cause(self.of_groups.get(&group.id).cloned());
+        group.set_shared_cause(self.cause_by_group.get(&group.id).cloned());
     }
 
-    /// Drops the causes of groups that are no longer watched, without the event that says that they are over.
+    /// Forgets the shared causes of groups that lagtop no longer watches, without reporting those causes as over.
     pub(crate) fn forget_causes_of(&mut self, groups: &BTreeSet<Name>) {
-        for cause in groups.iter().filter_map(|id| self.of_groups.get(id)) {
-            self.known.retain(|known| !cause.continues(&known.cause));
+        for cause in groups.iter().filter_map(|id| self.cause_by_group.get(id)) {
+            self.tracked.retain(|tracked| !cause.continues(&tracked.cause));
         }
     }
 
@@ -82,7 +84,8 @@ impl SharedCauses {
         Some((1 + others.count(), *first))
     }
 
-    /// Searches, and updates the groups of the view. Returns the events.
+    /// Searches for shared causes, and sets each group's cause in the view. Returns an event for each cause or outage
+    /// that began or ended.
     pub(crate) fn search(&mut self, view: &mut View) -> Vec<GroupEvent> {
         let index = |view: &View, id: &Name| view.groups.binary_search_by(|group| group.id.cmp(id)).ok();
         self.symptoms.retain(|id, _| index(view, id).is_some());
@@ -91,26 +94,27 @@ impl SharedCauses {
         self.onsets = in_trouble.filter_map(|(id, symptoms)| Some((symptoms.onset?, id.clone()))).collect();
         self.onsets.sort_unstable_by_key(|(at, _)| *at);
         let (ids, symptoms): (Vec<&Name>, Vec<&Symptoms>) = self.symptoms.iter().unzip();
-        let peers = WellGroups { view, unwell: &self.symptoms, groups: OnceCell::new(), places: Default::default() };
+        let peers =
+            HealthyGroups { view, troubled: &self.symptoms, groups: OnceCell::new(), locations: Default::default() };
         let found = super::find(replicas, &symptoms, &peers, view.now);
-        let before = std::mem::take(&mut self.of_groups);
-        for known in &mut self.known {
-            known.missing_since.get_or_insert(view.now);
+        let before = std::mem::take(&mut self.cause_by_group);
+        for tracked in &mut self.tracked {
+            tracked.missing_since.get_or_insert(view.now);
         }
         for (cause, groups) in found {
-            let cause = remember(&mut self.known, cause, view.now);
-            self.of_groups.extend(groups.into_iter().map(|group| (ids[group].clone(), Arc::clone(&cause))));
+            let cause = track_cause(&mut self.tracked, cause, view.now);
+            self.cause_by_group.extend(groups.into_iter().map(|group| (ids[group].clone(), Arc::clone(&cause))));
         }
-        for id in before.keys().chain(self.of_groups.keys()) {
-            let cause = self.of_groups.get(id);
+        for id in before.keys().chain(self.cause_by_group.keys()) {
+            let cause = self.cause_by_group.get(id);
             if let Some(index) = index(view, id).filter(|index| view.groups[*index].shared_cause() != cause) {
                 Arc::make_mut(&mut view.groups[index]).set_shared_cause(cause.cloned());
             }
         }
-        self.observe_connection(view).into_iter().chain(self.events(view)).collect()
+        self.observe_connection(view).into_iter().chain(self.report_cause_changes(view)).collect()
     }
 
-    /// Notes whether the cluster answers. Returns the event of an outage that has begun or ended.
+    /// Records whether the cluster answers lagtop. Returns an event if an outage has just begun or ended.
     fn observe_connection(&mut self, view: &View) -> Option<GroupEvent> {
         let started = view.started?;
         // A broker that refuses the login is up.
@@ -133,21 +137,24 @@ impl SharedCauses {
         ReplicaFault { down_since: first_loss.map(|wall| started.when(wall)), ..fault }
     }
 
-    /// A cause is an event once it has held for a moment, when it gets another name, and when it has been gone as long.
-    fn events(&mut self, view: &View) -> Vec<GroupEvent> {
+    /// Returns an event for each cause that has lasted for [`EVENT_AFTER`], has changed its name, or has been gone for
+    /// that long.
+    fn report_cause_changes(&mut self, view: &View) -> Vec<GroupEvent> {
         let mut events = Vec::new();
         let mut report = |at: At, cause: &SharedCause, has_ended| {
             let what = GroupEventKind::of_shared_cause(cause.name(), &cause.to_string(), has_ended);
             events.extend(view.wall(at).map(|wall| GroupEvent { group: Name::default(), wall, log: None, what }));
         };
-        self.known.retain_mut(|Known { cause, first_seen, missing_since, reported, .. }| {
+        self.tracked.retain_mut(|TrackedCause { cause, first_seen, missing_since, reported_name, .. }| {
             let has_held = |since: &At| view.now.since(*since) >= EVENT_AFTER;
             let ended = missing_since.filter(has_held);
-            if let Some(at) = ended.filter(|_| reported.is_some()) {
+            if let Some(at) = ended
+                && reported_name.is_some()
+            {
                 report(at, cause, true);
-            } else if missing_since.is_none() && has_held(first_seen) && *reported != Some(cause.name()) {
-                report(if reported.is_some() { view.now } else { *first_seen }, cause, false);
-                *reported = Some(cause.name());
+            } else if missing_since.is_none() && has_held(first_seen) && *reported_name != Some(cause.name()) {
+                report(if reported_name.is_some() { view.now } else { *first_seen }, cause, false);
+                *reported_name = Some(cause.name());
             }
             ended.is_none()
         });
@@ -155,80 +162,83 @@ impl SharedCauses {
     }
 }
 
-/// Notes that a cause holds now. It keeps its beginning, which each poll estimates a little differently.
-fn remember(known: &mut Vec<Known>, mut cause: SharedCause, now: At) -> Arc<SharedCause> {
-    if let Some(known) = known.iter_mut().find(|known| cause.continues(&known.cause)) {
-        cause.began = known.cause.began.or(cause.began);
-        (known.cause, known.missing_since) = (Arc::new(cause), None);
-        if known.cause.groups > known.peak.groups {
-            known.peak = Arc::clone(&known.cause);
+/// Records that a cause is active now. A known cause keeps its start time, because each poll estimates that time a
+/// little differently.
+fn track_cause(tracked: &mut Vec<TrackedCause>, mut cause: SharedCause, now: At) -> Arc<SharedCause> {
+    if let Some(tracked) = tracked.iter_mut().find(|tracked| cause.continues(&tracked.cause)) {
+        cause.began = tracked.cause.began.or(cause.began);
+        (tracked.cause, tracked.missing_since) = (Arc::new(cause), None);
+        if tracked.cause.groups > tracked.peak.groups {
+            tracked.peak = Arc::clone(&tracked.cause);
         }
-        return Arc::clone(&known.cause);
+        return Arc::clone(&tracked.cause);
     }
     let cause = Arc::new(cause);
-    known.push(Known {
+    tracked.push(TrackedCause {
         cause: Arc::clone(&cause),
         first_seen: now,
         peak: Arc::clone(&cause),
         missing_since: None,
-        reported: None,
+        reported_name: None,
     });
     cause
 }
 
-struct WellGroups<'a> {
+struct HealthyGroups<'a> {
     view: &'a View,
-    unwell: &'a BTreeMap<Name, Symptoms>,
+    troubled: &'a BTreeMap<Name, Symptoms>,
     groups: OnceCell<Vec<&'a GroupView>>,
-    /// By [`Axis`].
-    places: [OnceCell<BTreeMap<Place, usize>>; 3],
+    /// The cached counts of healthy partitions, groups or members for each broker or host, indexed by [`CommonFactor`].
+    locations: [OnceCell<BTreeMap<Location, usize>>; 3],
 }
 
-impl<'a> WellGroups<'a> {
-    fn all(&self) -> &[&'a GroupView] {
-        let consumes = |it: &&GroupView| symptoms::is_read(it.rates.consumed, it.time_lag);
+impl<'a> HealthyGroups<'a> {
+    fn healthy_groups(&self) -> &[&'a GroupView] {
+        let consumes = |group: &&GroupView| symptoms::is_read(group.rates.consumed, group.time_lag);
         let groups = self.view.groups.iter().map(Arc::as_ref).filter(consumes);
-        self.groups.get_or_init(|| groups.filter(|it| !self.unwell.contains_key(&it.id)).collect())
+        self.groups.get_or_init(|| groups.filter(|group| !self.troubled.contains_key(&group.id)).collect())
     }
 }
 
-impl Peers for WellGroups<'_> {
-    fn groups(&self) -> usize {
-        self.all().len()
+impl HealthyPeers for HealthyGroups<'_> {
+    fn group_count(&self) -> usize {
+        self.healthy_groups().len()
     }
 
-    fn places(&self, axis: Axis) -> &BTreeMap<Place, usize> {
-        self.places[axis as usize].get_or_init(|| {
-            let mut places = BTreeMap::new();
-            let mut count = |place: Place| *places.entry(place).or_default() += 1;
-            for group in self.all() {
-                match axis {
-                    Axis::Leader => group.partition_leaders().map(Place::Broker).for_each(&mut count),
-                    Axis::Coordinator => group.coordinator.into_iter().map(Place::Broker).for_each(&mut count),
-                    Axis::Host => {
+    fn counts_by_location(&self, factor: CommonFactor) -> &BTreeMap<Location, usize> {
+        self.locations[factor as usize].get_or_init(|| {
+            let mut locations = BTreeMap::new();
+            let mut count = |location: Location| *locations.entry(location).or_default() += 1;
+            for group in self.healthy_groups() {
+                match factor {
+                    CommonFactor::Leader => group.partition_leaders().map(Location::Broker).for_each(&mut count),
+                    CommonFactor::Coordinator => {
+                        group.coordinator.into_iter().map(Location::Broker).for_each(&mut count);
+                    }
+                    CommonFactor::Host => {
                         let hosts = group.member_summaries().filter_map(|member| view::host(member.host));
-                        hosts.map(Place::Host).for_each(&mut count);
+                        hosts.map(Location::Host).for_each(&mut count);
                     }
                 }
             }
-            places
+            locations
         })
     }
 }
 
 impl View {
-    /// What several groups suffer from, and what is wrong with the cluster. The gravest comes first.
+    /// The faults that affect several groups or the whole cluster, the most serious first.
     pub(crate) fn shared_causes(&self) -> Vec<Arc<SharedCause>> {
         let mut causes: Vec<Arc<SharedCause>> = Vec::new();
         for cause in self.groups.iter().filter_map(|group| group.shared_cause()) {
-            if !causes.iter().any(|known| Arc::ptr_eq(known, cause) || cause.continues(known)) {
+            if !causes.iter().any(|tracked| Arc::ptr_eq(tracked, cause) || cause.continues(tracked)) {
                 causes.push(Arc::clone(cause));
             }
         }
         let has_replicas = causes.iter().any(|cause| matches!(cause.fault, Fault::Replicas(_)));
-        let replicas = (!has_replicas).then(|| self.replica_fault()).filter(ReplicaFault::is_fault);
-        let switched = self.switched.as_ref().filter(|_| cause::is_new_cluster(self));
-        let another = switched.map(|it| Fault::AnotherCluster { from: it.from.clone(), to: it.to.clone() });
+        let replicas = (!has_replicas).then(|| self.replica_fault()).filter(ReplicaFault::is_worth_reporting);
+        let switched = if is_new_cluster(self) { self.switched.as_ref() } else { None };
+        let another = switched.map(|switch| Fault::AnotherCluster { from: switch.from.clone(), to: switch.to.clone() });
         causes.extend(
             replicas.map(Fault::Replicas).into_iter().chain(another).map(SharedCause::of_cluster).map(Arc::new),
         );
@@ -239,12 +249,13 @@ impl View {
     /// The brokers that have replicas of the groups' topics or of `__consumer_offsets`, and are not in the cluster.
     pub(crate) fn missing_brokers(&self) -> BTreeSet<i32> {
         // The rack of a broker that is down is never certain.
-        let replicas = self.topics.values().flat_map(|it| it.last_seen.iter().chain(&it.unknown).chain(&it.inferred));
+        let replicas =
+            self.topics.values().flat_map(|topic| topic.last_seen.iter().chain(&topic.unknown).chain(&topic.inferred));
         let is_down = |id: &i32| !self.cluster.nodes.is_empty() && !self.cluster.nodes.contains_key(id);
-        replicas.copied().chain(self.out_of_sync()).filter(is_down).collect()
+        replicas.copied().chain(self.out_of_sync_brokers()).filter(is_down).collect()
     }
 
-    fn out_of_sync(&self) -> impl Iterator<Item = i32> {
+    fn out_of_sync_brokers(&self) -> impl Iterator<Item = i32> {
         let kinds = [ReplicaProblem::OutOfSync, ReplicaProblem::SpareOutOfSync];
         kinds.into_iter().flat_map(|kind| self.replica_problems(kind)).filter_map(|scope| match scope {
             Scope::Broker(id) => Some(*id),
@@ -253,13 +264,16 @@ impl View {
     }
 
     fn replica_problems(&self, kind: ReplicaProblem) -> impl Iterator<Item = &Scope> {
-        self.problems.iter().filter(move |it| ReplicaProblem::of(&it.missing) == Some(kind)).map(|it| &it.scope)
+        self.problems
+            .iter()
+            .filter(move |problem| ReplicaProblem::of(&problem.missing) == Some(kind))
+            .map(|problem| &problem.scope)
     }
 
     fn replica_fault(&self) -> ReplicaFault {
         ReplicaFault {
             down: self.missing_brokers().into_iter().collect(),
-            out_of_sync: self.out_of_sync().filter(|id| self.cluster.nodes.contains_key(id)).collect(),
+            out_of_sync: self.out_of_sync_brokers().filter(|id| self.cluster.nodes.contains_key(id)).collect(),
             under_min_isr: self.problems.iter().filter_map(Problem::starved_topic).cloned().collect(),
             commits_are_safe: self.replica_problems(ReplicaProblem::SpareOutOfSync).next().is_some(),
             ..ReplicaFault::default()
@@ -273,9 +287,11 @@ impl SharedCauses {
         &self.brokers.troubles.outages
     }
 
-    /// The shared causes that hold and have lasted for long enough to be an event, each with when it was first seen.
+    /// The active shared causes that have lasted long enough to be reported, each with the time when lagtop first saw
+    /// it.
     pub(crate) fn confirmed_causes(&self) -> impl Iterator<Item = (At, &Arc<SharedCause>)> {
-        let confirmed = self.known.iter().filter(|known| known.reported.is_some() && known.missing_since.is_none());
-        confirmed.map(|known| (known.first_seen, &known.peak))
+        let confirmed =
+            self.tracked.iter().filter(|tracked| tracked.reported_name.is_some() && tracked.missing_since.is_none());
+        confirmed.map(|tracked| (tracked.first_seen, &tracked.peak))
     }
 }

@@ -1,8 +1,8 @@
-//! From a group's view to the symptoms that the search for shared causes reads.
+//! Reduces a group's view to the symptoms that the search for shared causes compares.
 
 use std::collections::BTreeSet;
 
-use super::{Affected, Commits, Symptoms};
+use super::{AffectedPartition, CommitProgress, Symptoms};
 use crate::assessment::Ground;
 use crate::cause::lag_rise::RiseCause;
 use crate::evidence::{PartitionLag, Rate, TimeLag};
@@ -10,10 +10,10 @@ use crate::model::{At, Name, Wall};
 use crate::rank::{Severity, Verdict};
 use crate::tuning::OVERTAKEN_BY;
 use crate::verdict::rules;
-use crate::view::host;
-use crate::view::{GroupView, PartitionView};
+use crate::view::{GroupView, PartitionView, host};
 
-/// `None` for a group that is well. `started` is our wall clock at the stream's time 0.
+/// Returns the group's symptoms, or `None` if the group is healthy. `started` is the wall-clock time at which the
+/// stream began.
 pub(crate) fn of(group: &GroupView, now: At, started: Option<Wall>) -> Option<Symptoms> {
     if group.assessment().ground == Ground::Starved {
         return Some(Symptoms { is_starved: true, ..Symptoms::default() });
@@ -22,64 +22,65 @@ pub(crate) fn of(group: &GroupView, now: At, started: Option<Wall>) -> Option<Sy
     if !may_wait || group.is_dormant() || group.judgement.verdict == Verdict::CatchingUp {
         return None;
     }
-    let (affected, others): (Vec<_>, Vec<_>) = group.partitions.iter().partition(|it| is_affected(it));
+    let (affected, others): (Vec<_>, Vec<_>) = group.partitions.iter().partition(|partition| is_affected(partition));
     affected.first()?;
     let is_in_trouble = group.judgement.severity <= Severity::Warn;
-    let is_proven_stop =
+    let has_provably_stopped =
         is_in_trouble && matches!(group.judgement.verdict, Verdict::Stopped | Verdict::Stalled | Verdict::Rebalancing);
     let opened = group.incident().map(|incident| incident.began);
     // A group that was late before it stood still may only be in a long batch.
-    let stopped = affected.iter().filter_map(|it| stopped_since(it, now)).min();
-    let stopped = stopped.filter(|at| is_proven_stop || opened.is_none_or(|opened| opened >= *at));
-    let rise = group.lag_rise.as_ref().filter(|_| stopped.is_none() && !is_proven_stop);
+    let stopped = affected.iter().filter_map(|partition| stopped_since(partition, now)).min();
+    let stopped = stopped.filter(|at| has_provably_stopped || opened.is_none_or(|opened| opened >= *at));
+    let rise = if stopped.is_none() && !has_provably_stopped { group.lag_rise.as_ref() } else { None };
     let commits = match group.last_commit_age >= OVERTAKEN_BY {
-        true if is_proven_stop || stopped.is_some() => Commits::StandStill,
-        _ if group.partitions.iter().any(|it| it.signs.has_moved) => Commits::Move,
-        _ => Commits::Unseen,
+        true if has_provably_stopped || stopped.is_some() => CommitProgress::StandStill,
+        _ if group.partitions.iter().any(|partition| partition.signs.has_moved) => CommitProgress::Move,
+        _ => CommitProgress::Unseen,
     };
-    let (hosts, well_hosts) = hosts(group, &affected);
-    let partitions = affected.iter().map(|it| Affected {
-        topic: it.topic.clone(),
-        partition: it.partition,
-        leader: it.leader,
-        stopped_at: it.commit.filter(|_| stands_still(it)),
+    let (hosts, healthy_hosts) = affected_and_healthy_hosts(group, &affected);
+    let partitions = affected.iter().map(|partition| AffectedPartition {
+        topic: partition.topic.clone(),
+        partition: partition.partition,
+        leader: partition.leader,
+        stopped_at_offset: if is_commit_stalled(partition) { partition.commit } else { None },
     });
     Some(Symptoms {
         is_in_trouble,
-        is_proven_stop,
+        has_provably_stopped,
         is_starved: false,
-        onset: stopped.or_else(|| Some(started?.when(rise.filter(|it| it.before.is_some())?.began))),
+        onset: stopped.or_else(|| Some(started?.when(rise.filter(|rise| rise.before.is_some())?.began))),
         commits,
         // A consumer that assigns itself is no member, and depends on the brokers like one.
         has_members: !group.members.is_empty() || group.simple,
-        has_more_input: rise.is_some_and(|it| matches!(it.cause, RiseCause::InputUp | RiseCause::Burst)),
+        has_more_input: rise.is_some_and(|rise| matches!(rise.cause, RiseCause::InputUp | RiseCause::Burst)),
         coordinator: group.coordinator,
         partitions: partitions.collect(),
-        well_leaders: others
+        healthy_leaders: others
             .iter()
-            .filter(|it| is_read(it.rates.consumed, it.time_lag))
-            .filter_map(|it| it.leader)
+            .filter(|partition| is_read(partition.rates.consumed, partition.time_lag))
+            .filter_map(|partition| partition.leader)
             .collect(),
         hosts,
-        well_hosts,
+        healthy_hosts,
     })
 }
 
-/// Whether a monitor that has watched for longer could find symptoms in a group. In a preview, the age of records that arrived
-/// since its last sample is unknown. Those are young, so only an unknown lag counts.
+/// Whether this group, which comes from a quick preview, could show symptoms to a monitor that has watched for longer.
+/// A preview does not know the age of the records since its last sample. Those records are young, so an unknown age
+/// does not count, but an unknown lag does.
 pub(crate) fn may_have_any(group: &GroupView) -> bool {
     group.time_lag.at_least() >= Some(OVERTAKEN_BY)
         || group.totals.at_least()
         || group.assessment().ground == Ground::Starved
 }
 
-/// Whether records are being read. A first look has no rates, but a young lag shows it, too.
+/// Whether records are being consumed. The first poll has no rates yet, so a young lag also counts as evidence.
 pub(crate) fn is_read(consumed: Option<Rate>, age: TimeLag) -> bool {
     consumed.is_some_and(|rate| rate.per_second > 0.0)
         || matches!(age, TimeLag::Known { time, .. } if time < OVERTAKEN_BY)
 }
 
-fn stands_still(partition: &PartitionView) -> bool {
+fn is_commit_stalled(partition: &PartitionView) -> bool {
     partition.signs.stalled_for >= OVERTAKEN_BY && !partition.rates.in_flight && !partition.signs.in_turn
 }
 
@@ -92,31 +93,36 @@ fn is_affected(partition: &PartitionView) -> bool {
     let is_late = severity <= Severity::Warn
         && verdict != Verdict::Rewound
         && partition.time_lag.at_least() >= Some(OVERTAKEN_BY);
-    let waits = is_late || (stands_still(partition) && partition.signs.run_period.is_none());
+    let waits = is_late || (is_commit_stalled(partition) && partition.signs.run_period.is_none());
     matches!(partition.lag, PartitionLag::NoLeader) || (waits && partition.leader.is_some())
 }
 
-/// If its commit has not moved since lagtop began to watch, the age of its oldest record shows when it stopped.
+/// When the partition's commit stopped advancing. If it has not moved since lagtop began to watch, the age of the
+/// oldest unread record gives the time.
 fn stopped_since(partition: &PartitionView, now: At) -> Option<At> {
     match partition.time_lag {
-        _ if partition.signs.has_moved => stands_still(partition).then(|| now.minus(partition.signs.stalled_for)),
+        _ if partition.signs.has_moved => is_commit_stalled(partition).then(|| now.minus(partition.signs.stalled_for)),
         TimeLag::Known { time, .. } => Some(now.minus(time)),
         _ => None,
     }
 }
 
-/// The hosts of the members with an affected partition, and of the others. A group without members has its last ones.
-fn hosts(group: &GroupView, affected: &[&PartitionView]) -> (Vec<Name>, Vec<Name>) {
+/// Returns the hosts of the members with an affected partition, and the hosts of the other active members. For an empty
+/// group, the members that left last count as affected.
+fn affected_and_healthy_hosts(group: &GroupView, affected: &[&PartitionView]) -> (Vec<Name>, Vec<Name>) {
     if group.members.is_empty() {
-        let last = group.rebalances.list.iter().find(|it| it.gone.count > 0);
-        return (last.iter().flat_map(|it| &it.gone.list).filter_map(|it| host(&it.who.host)).collect(), Vec::new());
+        let last = group.rebalances.list.iter().find(|rebalance| rebalance.gone.count > 0);
+        return (
+            last.iter().flat_map(|rebalance| &rebalance.gone.list).filter_map(|gone| host(&gone.who.host)).collect(),
+            Vec::new(),
+        );
     }
-    let owners: BTreeSet<usize> = affected.iter().filter_map(|it| it.owner).collect();
+    let owners: BTreeSet<usize> = affected.iter().filter_map(|partition| partition.owner).collect();
     let of = |is_affected: bool| {
-        let members = group.members.iter().enumerate().filter(|(_, it)| !it.is_idle());
+        let members = group.members.iter().enumerate().filter(|(_, member)| !member.is_idle());
         members
             .filter(|(index, _)| owners.contains(index) == is_affected)
-            .filter_map(|(_, it)| host(&it.host))
+            .filter_map(|(_, member)| host(&member.host))
             .collect()
     };
     (of(true), of(false))

@@ -9,38 +9,38 @@ const NOW: At = At(600_000);
 /// Well groups, each with one partition on each broker. They are spread over the coordinators and the hosts.
 struct Well {
     groups: usize,
-    places: [BTreeMap<Place, usize>; 3],
+    locations: [BTreeMap<Location, usize>; 3],
 }
 
-impl Peers for Well {
-    fn groups(&self) -> usize {
+impl HealthyPeers for Well {
+    fn group_count(&self) -> usize {
         self.groups
     }
 
-    fn places(&self, axis: Axis) -> &BTreeMap<Place, usize> {
-        &self.places[axis as usize]
+    fn counts_by_location(&self, factor: CommonFactor) -> &BTreeMap<Location, usize> {
+        &self.locations[factor as usize]
     }
 }
 
 fn well(groups: usize, brokers: &[i32], hosts: &[&str]) -> Well {
-    let each = |count: usize| brokers.iter().map(|id| (Place::Broker(*id), count)).collect();
-    let hosts = hosts.iter().map(|host| (Place::Host(Name::new(*host)), groups / hosts.len())).collect();
-    Well { groups, places: [each(groups), each(groups / brokers.len()), hosts] }
+    let each = |count: usize| brokers.iter().map(|id| (Location::Broker(*id), count)).collect();
+    let hosts = hosts.iter().map(|host| (Location::Host(Name::new(*host)), groups / hosts.len())).collect();
+    Well { groups, locations: [each(groups), each(groups / brokers.len()), hosts] }
 }
 
 /// A group that stopped at this second in the partitions of its own topic that these brokers lead.
 fn stopped(number: usize, second: i64, leaders: &[i32]) -> Symptoms {
-    let partitions = leaders.iter().zip(0..).map(|(leader, partition)| Affected {
+    let partitions = leaders.iter().zip(0..).map(|(leader, partition)| AffectedPartition {
         topic: format!("t{number}").into(),
         partition,
         leader: Some(*leader),
-        stopped_at: Some(100),
+        stopped_at_offset: Some(100),
     });
     Symptoms {
         is_in_trouble: true,
-        is_proven_stop: true,
+        has_provably_stopped: true,
         onset: Some(At(1000 * second)),
-        commits: Commits::StandStill,
+        commits: CommitProgress::StandStill,
         has_members: true,
         coordinator: Some(number as i32 % 3 + 1),
         partitions: partitions.collect(),
@@ -51,8 +51,8 @@ fn stopped(number: usize, second: i64, leaders: &[i32]) -> Symptoms {
 
 /// The same in a part of its partitions. It reads those of the other brokers.
 fn stalled(number: usize, second: i64, leader: i32) -> Symptoms {
-    let well_leaders = (1..=3).filter(|id| *id != leader).collect();
-    Symptoms { commits: Commits::Move, well_leaders, ..stopped(number, second, &[leader]) }
+    let healthy_leaders = (1..=3).filter(|id| *id != leader).collect();
+    Symptoms { commits: CommitProgress::Move, healthy_leaders, ..stopped(number, second, &[leader]) }
 }
 
 fn groups(count: usize, group: impl Fn(usize) -> Symptoms) -> Vec<Symptoms> {
@@ -74,19 +74,20 @@ const NONE: [&str; 0] = [];
 #[test]
 fn one_leader_needs_other_brokers_one_moment_and_several_partitions() {
     let three = well(6, &[1, 2, 3], &["a", "b"]);
-    assert_eq!(causes(&groups(4, |it| stalled(it, 500 + it as i64, 2)), &three), ["leader broker 2 4"]);
-    assert_eq!(causes(&groups(4, |it| stalled(it, 100 * it as i64, 2)), &three), NONE, "they only overlap");
-    assert_eq!(causes(&groups(4, |it| stalled(it, 500, it as i32 % 2 + 1)), &three), NONE);
-    assert_eq!(causes(&groups(2, |it| stalled(it, 500, 2)), &three), NONE, "that may be chance");
-    let alone = groups(9, |it| Symptoms { well_leaders: vec![2], ..stalled(it, 500, 2) });
+    assert_eq!(causes(&groups(4, |number| stalled(number, 500 + number as i64, 2)), &three), ["leader broker 2 4"]);
+    assert_eq!(causes(&groups(4, |number| stalled(number, 100 * number as i64, 2)), &three), NONE, "they only overlap");
+    assert_eq!(causes(&groups(4, |number| stalled(number, 500, number as i32 % 2 + 1)), &three), NONE);
+    assert_eq!(causes(&groups(2, |number| stalled(number, 500, 2)), &three), NONE, "that may be chance");
+    let alone = groups(9, |number| Symptoms { healthy_leaders: vec![2], ..stalled(number, 500, 2) });
     assert_eq!(causes(&alone, &well(6, &[2], &["a"])), NONE);
-    let on_time = groups(4, |it| Symptoms { is_in_trouble: false, is_proven_stop: false, ..stalled(it, 560, 2) });
+    let on_time =
+        groups(4, |number| Symptoms { is_in_trouble: false, has_provably_stopped: false, ..stalled(number, 560, 2) });
     assert_eq!(causes(&on_time, &three), NONE);
 }
 
 #[test]
 fn a_quiet_topic_joins_later_but_older_trouble_keeps_its_own_cause() {
-    let mut all = groups(4, |it| stalled(it, 300, 2));
+    let mut all = groups(4, |number| stalled(number, 300, 2));
     all.extend([stalled(4, 550, 2), stalled(5, 10, 2), stalled(6, 550, 1)]);
     let found = find(ReplicaFault::default(), &all.iter().collect::<Vec<_>>(), &well(6, &[1, 2, 3], &["a"]), NOW);
     assert!(matches!(&found[..], [(_, groups)] if *groups == [0, 1, 2, 3, 4]), "{found:?}");
@@ -94,14 +95,14 @@ fn a_quiet_topic_joins_later_but_older_trouble_keeps_its_own_cause() {
 
 #[test]
 fn a_coordinator_is_blamed_only_if_most_of_its_groups_stop() {
-    let all = groups(4, |it| Symptoms { coordinator: Some(3), ..stopped(it, 500, &[1, 2, 3]) });
+    let all = groups(4, |number| Symptoms { coordinator: Some(3), ..stopped(number, 500, &[1, 2, 3]) });
     assert_eq!(causes(&all, &well(8, &[1, 2], &["a"])), ["coordinator broker 3 4"]);
     assert_eq!(causes(&all, &well(30, &[1, 2, 3], &["a"])), NONE);
 }
 
 #[test]
 fn one_host_means_nothing_behind_a_nat() {
-    let all = groups(3, |it| Symptoms { hosts: vec!["x".into()], ..stopped(it, 500, &[1, 2, 3]) });
+    let all = groups(3, |number| Symptoms { hosts: vec!["x".into()], ..stopped(number, 500, &[1, 2, 3]) });
     assert_eq!(causes(&all, &well(12, &[1, 2, 3], &["a", "b", "c"])), ["host x 3"]);
     assert_eq!(causes(&all, &well(12, &[1, 2, 3], &["x"])), NONE);
 }
@@ -109,10 +110,10 @@ fn one_host_means_nothing_behind_a_nat() {
 #[test]
 fn one_member_of_each_group_is_no_proof_against_a_leader_behind_a_nat() {
     let with_members = |affected| {
-        groups(4, |it| Symptoms {
+        groups(4, |number| Symptoms {
             hosts: vec!["x".into(); affected],
-            well_hosts: vec!["x".into()],
-            ..stalled(it, 500, 2)
+            healthy_hosts: vec!["x".into()],
+            ..stalled(number, 500, 2)
         })
     };
     assert_eq!(causes(&with_members(1), &well(12, &[1, 2, 3], &["x"])), NONE);
@@ -121,21 +122,22 @@ fn one_member_of_each_group_is_no_proof_against_a_leader_behind_a_nat() {
 
 #[test]
 fn a_standstill_needs_most_groups_at_one_time_or_many_within_seconds() {
-    let at = |second: fn(usize) -> i64| groups(5, |it| stopped(it, second(it), &[1, 2, 3]));
+    let at = |second: fn(usize) -> i64| groups(5, |number| stopped(number, second(number), &[1, 2, 3]));
     assert_eq!(causes(&at(|_| 500), &well(3, &[1, 2, 3], &["a"])), ["standstill  5"]);
-    let shut_down = groups(5, |it| Symptoms { has_members: false, ..stopped(it, 500, &[1, 2, 3]) });
+    let shut_down = groups(5, |number| Symptoms { has_members: false, ..stopped(number, 500, &[1, 2, 3]) });
     assert_eq!(causes(&shut_down, &well(3, &[1, 2, 3], &["a"])), NONE);
-    assert_eq!(causes(&at(|it| 400 + 20 * it as i64), &well(6, &[1, 2, 3], &["a"])), NONE);
-    assert_eq!(causes(&at(|it| 500 + it as i64), &well(600, &[1, 2, 3], &["a"])), ["standstill  5"]);
-    let then_one_more = at(|it| if it < 4 { 0 } else { 7200 });
+    assert_eq!(causes(&at(|number| 400 + 20 * number as i64), &well(6, &[1, 2, 3], &["a"])), NONE);
+    assert_eq!(causes(&at(|number| 500 + number as i64), &well(600, &[1, 2, 3], &["a"])), ["standstill  5"]);
+    let then_one_more = at(|number| if number < 4 { 0 } else { 7200 });
     assert_eq!(causes(&then_one_more, &well(3, &[1, 2, 3], &["a"])), ["standstill  4"]);
-    assert_eq!(causes(&at(|it| 100 * it as i64), &well(3, &[1, 2, 3], &["a"])), NONE);
+    assert_eq!(causes(&at(|number| 100 * number as i64), &well(3, &[1, 2, 3], &["a"])), NONE);
 }
 
 #[test]
 fn a_lost_broker_explains_a_stop_of_most_groups_and_a_missed_minimum_any() {
     let down = ReplicaFault { down: vec![3], ..ReplicaFault::default() };
-    let (one, five) = (groups(1, |it| stopped(it, 500, &[1])), groups(5, |it| stopped(it, 500, &[1, 2])));
+    let (one, five) =
+        (groups(1, |number| stopped(number, 500, &[1])), groups(5, |number| stopped(number, 500, &[1, 2])));
     let others = well(3, &[1, 2], &["a"]);
     assert_eq!(causes_with(down.clone(), &five, &others), ["commits_fail broker 3 5"]);
     assert_eq!(causes_with(down.clone(), &one, &others), ["broker_down broker 3 0"]);
@@ -157,14 +159,17 @@ fn a_lost_broker_explains_a_stop_of_most_groups_and_a_missed_minimum_any() {
 #[test]
 fn readers_of_one_topic_share_a_jump_of_its_input() {
     let readers = |has_more_input| {
-        let mut reader = Symptoms { is_proven_stop: false, has_more_input, ..stalled(0, 500, 1) };
-        reader.partitions[0].stopped_at = None;
+        let mut reader = Symptoms { has_provably_stopped: false, has_more_input, ..stalled(0, 500, 1) };
+        reader.partitions[0].stopped_at_offset = None;
         [reader.clone(), reader]
     };
     let others = well(6, &[1, 2, 3], &["a"]);
     assert_eq!(causes(&readers(true), &others), ["input_jump t0 2"]);
     assert_eq!(causes(&readers(false), &others), NONE);
-    assert_eq!(causes(&groups(4, |it| Symptoms { has_more_input: true, ..stalled(it, 500, 1) }), &others), NONE);
+    assert_eq!(
+        causes(&groups(4, |number| Symptoms { has_more_input: true, ..stalled(number, 500, 1) }), &others),
+        NONE
+    );
 }
 
 #[test]
@@ -172,7 +177,7 @@ fn readers_share_a_record_only_if_they_stop_at_one_offset() {
     let others = well(6, &[1, 2, 3], &["a"]);
     let mut readers = [stalled(0, 100, 1), stalled(0, 500, 1)];
     assert_eq!(causes(&readers, &others), ["same_offset t0-0 2"]);
-    readers[1].partitions[0].stopped_at = Some(101);
+    readers[1].partitions[0].stopped_at_offset = Some(101);
     assert_eq!(causes(&readers, &others), NONE);
     assert_eq!(causes(&groups(2, |_| stopped(0, 500, &[1, 2, 3])), &others), NONE, "both were caught up");
 }

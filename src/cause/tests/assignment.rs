@@ -22,7 +22,8 @@ fn a_skewed_lag_needs_another_assignment() {
     );
     scene.plan = None;
     scene.rows = vec![PlanOption { moves: 2, ..row(plan::Change::Assignor(Assignor::LagBalanced, 1), seconds(160)) }];
-    let expected = "Apply the lag-balanced plan with lagtop's Java assignor and add 1 member: drains in 2m40s (now never), \
+    let expected = "Apply the lag-balanced plan with lagtop's Java assignor and add 1 member: drains in 2m40s (now \
+    never), \
                     2 moves.";
     assert_eq!(scene.says("skewed_lag").unwrap(), expected);
     let command = "lagtop plan -b b:9092 -g 'my group' --members +1 --format properties";

@@ -250,7 +250,7 @@ fn a_new_owner_is_not_blamed_for_the_silence_before_it() {
 /// The cause and its alternative in the first piece of advice.
 fn causes(scene: &Scene) -> [String; 2] {
     let first = &scene.advice()[0];
-    let figure = |name| match first.found.figures.iter().find(|(it, _)| *it == name) {
+    let figure = |name| match first.found.figures.iter().find(|(key, _)| *key == name) {
         Some((_, Figure::Name(remedy))) => remedy.to_string(),
         _ => first.remedy.to_owned(),
     };

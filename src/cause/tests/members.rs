@@ -58,7 +58,8 @@ fn a_slow_member_is_named_instead_of_asking_for_more() {
     scene.double_partitions();
     assert_eq!(
         scene.says("slow_member").unwrap(),
-        "Probably a slow member: a reads 4/s, the others at least 8/s. Check or replace a on 10.0.0.7. If its replacement is as slow, the cause is in the records."
+        "Probably a slow member: a reads 4/s, the others at least 8/s. Check or replace a on 10.0.0.7. If its \
+         replacement is as slow, the cause is in the records."
     );
     assert_eq!(scene.remedies(), ["slow_member"]);
 }

@@ -14,13 +14,13 @@ use std::time::Duration;
 use clap::Parser;
 
 use super::lag_rise::LagRise;
+use super::setting::timeout_with_margin;
 use super::*;
 use crate::assign::Assignor;
+use crate::assign::client::Client;
 use crate::evidence::{Direction, Drain, LagTotals, PartitionLag, TimeLag};
-use crate::model::{FetchQuota, MemberLog, TopicSet};
-use crate::model::{GroupKind, Wall};
-use crate::plan::{self, Options, Outcome, PlanOption};
-use crate::plan::{Needed, SlowMember};
+use crate::model::{FetchQuota, GroupKind, MemberLog, TopicSet, Wall, millis};
+use crate::plan::{self, Needed, Options, Outcome, PlanOption, SlowMember};
 use crate::rank::{Severity, Verdict};
 use crate::rebalances::{
     Change, DepartedMember, DepartureCause, DepartureEvidence, MemberIdentity, Members, Rebalance, Summary,
@@ -29,7 +29,6 @@ use crate::released::advice::{Member, Partition, Plan, REMEDIES, Situation, UNSE
 use crate::tuning::COMPLETE;
 use crate::verdict::{Finding, Judgement, Reason};
 use crate::view::GroupView;
-
 const NOW: i64 = 100 * 3_600_000;
 
 fn seconds(seconds: u64) -> Duration {
@@ -90,10 +89,10 @@ struct Backlog {
 }
 
 impl Context {
-    fn apply(&self, group: &mut GroupView, around: &mut Surroundings) {
+    fn apply(&self, group: &mut GroupView, context: &mut Surroundings) {
         (group.id, group.changes, group.lag_rise) = (self.group.clone(), self.changes.clone(), self.lag_rise.clone());
         group.lazy_advice.consumers.named = self.named;
-        (around.bootstrap, around.fetch_quotas) = (Some("b:9092".into()), Arc::clone(&self.fetch_quotas));
+        (context.bootstrap, context.fetch_quotas) = (Some("b:9092".into()), Arc::clone(&self.fetch_quotas));
         let [rebalance_timeout_ms, session_timeout_ms] =
             [self.rebalance_timeout, self.session_timeout].map(|time| Some(millis(time?) as i32));
         for (index, member) in group.members.iter_mut().enumerate() {
@@ -110,7 +109,7 @@ impl Context {
             (row.signs.silent, row.signs.new_owners) = (backlog.silent, backlog.new_owners);
             row.rates.slowest_before = backlog.slowest_before;
             if let Some(speed) = backlog.costly_speed {
-                around.costly = [(row.topic.clone(), row.partition, speed)].into();
+                context.costly_partitions = [(row.topic.clone(), row.partition, speed)].into();
             }
         }
     }
@@ -206,11 +205,11 @@ impl Scene {
             plan: self.plan.clone(),
             planner: self,
         };
-        let (mut group, mut around) = (situation.to_view(), situation.surroundings());
-        self.context.apply(&mut group, &mut around);
+        let (mut group, mut context) = (situation.to_view(), situation.surroundings());
+        self.context.apply(&mut group, &mut context);
         let options = Options::of_rows([situation.rows(), self.rows.clone()].concat(), situation.drain_within);
-        let predicted = Prospects { drain: self.drain, options: &options, slow_member: self.slow_member };
-        let all = Case::new(&group, &around, self.context.client, predicted, self).advise();
+        let forecast = Prospects { drain: self.drain, options: &options, slow_member: self.slow_member };
+        let all = Case::new(&group, &context, self.context.client, forecast, self).advise();
         for (_, action) in all.iter().map(|advice| advice.brief(ToString::to_string)) {
             assert!(!action.contains(". ") && action.len() <= 2 * 74, "not one sentence of two lines: {action}");
         }
@@ -226,9 +225,9 @@ impl Scene {
     #[track_caller]
     fn says(&self, remedy: &str) -> Option<String> {
         let given = self.advice().into_iter().find(|advice| advice.remedy == remedy)?;
-        let row = REMEDIES.iter().find(|it| it.name == remedy)?.docs;
-        let named =
-            given.found.settings.iter().map(|setting| setting.name).filter(|_| self.context.client == Client::Java);
+        let row = REMEDIES.iter().find(|known| known.name == remedy)?.docs;
+        let settings = if self.context.client == Client::Java { &given.found.settings[..] } else { &[] };
+        let named = settings.iter().map(|setting| setting.name);
         for name in given.found.figures.iter().map(|(name, _)| *name).filter(|name| *name != "alternative").chain(named)
         {
             assert!(row.contains(&format!("`{name}`")), "{name} is not in the row of {remedy}: {row}");
@@ -266,7 +265,7 @@ fn the_manual_has_a_section_for_each_remedy() {
 
 #[test]
 fn some_settings_cannot_be_seen() {
-    assert!(UNSEEN.into_iter().all(|setting| !Setting::named(setting).is_seen()));
+    assert!(UNSEEN.into_iter().all(|setting| !Setting::without_value(setting).is_seen()));
 }
 
 #[test]
@@ -288,13 +287,16 @@ fn what_follows_from_rates_waits_until_they_are_known() {
 #[test]
 fn values_are_longer_than_what_was_observed_and_round() {
     let cases = [(0, 0), (41, 50), (52, 90), (372, 450), (600, 720), (25_200, 32_400)];
-    assert_eq!(cases.map(|(observed, _)| longer_than(seconds(observed)).as_secs()), cases.map(|(_, value)| value));
+    assert_eq!(
+        cases.map(|(observed, _)| timeout_with_margin(seconds(observed)).as_secs()),
+        cases.map(|(_, value)| value)
+    );
 }
 
 #[test]
 fn screens_may_shorten_names() {
     let name = Name::new("payments-of-the-whole-world");
-    let advice = Advice { remedy: "", source: "", found: Found::new(format!("{name}-3 is hot")).naming([&name]) };
+    let advice = Advice { remedy: "", source: "", found: Found::new(format!("{name}-3 is hot")).with_names([&name]) };
     assert_eq!(advice.shortened(|name| name.raw()[..8].to_owned()), "payments-3 is hot");
 }
 

@@ -1,5 +1,5 @@
-//! When brokers were lost, slow or all unreachable, and which of them coordinated a group. Metadata only shows the present:
-//! seconds after a failover, nothing in it connects a group to the broker that stopped it.
+//! When brokers were lost, slow or all unreachable, and which of them coordinated a group. Metadata only shows the
+//! present: seconds after a failover, nothing in it connects a group to the broker that stopped it.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -10,31 +10,32 @@ use crate::model::Wall;
 use crate::rebalances::DepartureCause;
 use crate::tuning::EVENT_AFTER;
 
-/// An overloaded broker answers some requests in time, so lagtop sees it as slow only now and then.
-pub(super) const SLOW_BROKER_PAUSE: Duration = Duration::from_secs(180);
-/// The rebalance history that advice reads is as long.
-const KEPT_FOR: Duration = Duration::from_secs(3600);
+/// The longest gap between two sightings of a slow or lost broker that still count as one episode. An overloaded broker
+/// answers some requests in time, so only some polls see it as slow.
+pub(super) const MAX_GAP_IN_BROKER_TROUBLE: Duration = Duration::from_secs(180);
+/// How long lagtop remembers broker trouble. This matches the hour of rebalance history that advice reads.
+const BROKER_HISTORY_RETENTION: Duration = Duration::from_secs(3600);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum BrokerState {
-    /// It has replicas, and is not in the cluster.
+    /// The broker has replicas assigned to it, but is missing from the cluster's metadata.
     Lost,
-    /// It took seconds to answer lagtop.
+    /// The broker took seconds to answer lagtop.
     Slow,
 }
 
-/// A time in which a broker was lost or slow.
+/// A period in which one broker was lost or slow.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct BrokerTrouble {
     pub broker: i32,
     pub state: BrokerState,
     pub began: Wall,
     pub last_seen: Wall,
-    /// The part of that time in which each poll saw it so.
+    /// The total time between `began` and `last_seen` in which consecutive polls saw the broker in this state.
     pub seen_for: Duration,
 }
 
-/// What went wrong with the cluster in the last hour, oldest first.
+/// The broker failures and cluster outages of the last hour, each list oldest first.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ClusterTroubles {
     pub brokers: Vec<BrokerTrouble>,
@@ -42,14 +43,14 @@ pub(crate) struct ClusterTroubles {
 }
 
 impl ClusterTroubles {
-    /// Whether a member that was gone at this time may have lost its session with the brokers. A frozen coordinator answers
-    /// no heartbeat, and its successor waits a session timeout for the members that it took over.
-    pub(crate) fn explain(&self, departure: DepartureCause, time: Wall) -> bool {
+    /// Whether a broker failure may explain why a member left its group at `time`. A frozen coordinator answers no
+    /// heartbeats, and its successor waits a session timeout for the members that it took over.
+    pub(crate) fn may_explain_departure(&self, departure: DepartureCause, time: Wall) -> bool {
         let is_near = |trouble: &BrokerTrouble| {
             let span = trouble.began.minus(FAILOVER_TIME)..=trouble.began.plus(2 * FAILOVER_TIME);
             trouble.state == BrokerState::Lost && span.contains(&time)
         };
-        let follows_outage = self.outages.iter().any(|outage| outage.reaches(time));
+        let follows_outage = self.outages.iter().any(|outage| outage.may_have_caused(time));
         match departure {
             DepartureCause::Left => false,
             // A failover takes seconds. Only an outage keeps a member from committing for a whole poll interval.
@@ -62,26 +63,26 @@ impl ClusterTroubles {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct BrokerHistory {
     pub troubles: Arc<ClusterTroubles>,
-    seen_up: BTreeSet<i32>,
+    brokers_ever_seen_up: BTreeSet<i32>,
     last_poll: Option<Wall>,
 }
 
 impl BrokerHistory {
-    /// Takes in a poll: the brokers that are up, and those in trouble.
+    /// Records the result of one poll: the brokers that are up, and the brokers that are lost or slow.
     pub(crate) fn observe(
         &mut self,
         up: impl Iterator<Item = i32>,
         in_trouble: impl Iterator<Item = (i32, BrokerState)>,
         now: Wall,
     ) {
-        self.seen_up.extend(up);
+        self.brokers_ever_seen_up.extend(up);
         let last_poll = self.last_poll.replace(now);
         // A broker that was down from the first poll on may have been down for days. Its loss has no time.
-        for (broker, state) in in_trouble.filter(|(broker, _)| self.seen_up.contains(broker)) {
+        for (broker, state) in in_trouble.filter(|(broker, _)| self.brokers_ever_seen_up.contains(broker)) {
             let troubles = &mut Arc::make_mut(&mut self.troubles).brokers;
             let earlier = troubles.iter_mut().rfind(|trouble| (trouble.broker, trouble.state) == (broker, state));
             match earlier {
-                Some(trouble) if now.since(trouble.last_seen) <= SLOW_BROKER_PAUSE => {
+                Some(trouble) if now.since(trouble.last_seen) <= MAX_GAP_IN_BROKER_TROUBLE => {
                     if last_poll == Some(trouble.last_seen) {
                         trouble.seen_for += now.since(trouble.last_seen);
                     }
@@ -98,15 +99,21 @@ impl BrokerHistory {
                 }
             }
         }
-        let is_kept = |trouble: &BrokerTrouble| now.since(trouble.last_seen) <= KEPT_FOR;
+        let is_kept = |trouble: &BrokerTrouble| now.since(trouble.last_seen) <= BROKER_HISTORY_RETENTION;
         if !self.troubles.brokers.iter().all(is_kept) {
             Arc::make_mut(&mut self.troubles).brokers.retain(is_kept);
         }
     }
 
-    /// Takes in since when no broker has answered, if none does. Returns an outage that has just begun or ended.
+    /// Records whether the cluster answers. `lost_since` is when it stopped answering, or `None` if it answers. Returns
+    /// the outage if one has just begun or ended.
     pub(crate) fn observe_connection(&mut self, lost_since: Option<Wall>, now: Wall) -> Option<Outage> {
-        if self.troubles.outages.first().is_some_and(|oldest| now.since(oldest.until) > KEPT_FOR && oldest.is_over) {
+        if self
+            .troubles
+            .outages
+            .first()
+            .is_some_and(|oldest| now.since(oldest.until) > BROKER_HISTORY_RETENTION && oldest.is_over)
+        {
             Arc::make_mut(&mut self.troubles).outages.remove(0);
         }
         if self.troubles.outages.last().is_some_and(|last| !last.is_over) {
@@ -116,7 +123,7 @@ impl BrokerHistory {
         }
         // One failed request is no outage, and neither is a cluster that lagtop has never reached.
         let began = lost_since?;
-        if now.since(began) < EVENT_AFTER || self.seen_up.is_empty() {
+        if now.since(began) < EVENT_AFTER || self.brokers_ever_seen_up.is_empty() {
             return None;
         }
         let outage = Outage { began, until: now, is_over: false };
@@ -124,23 +131,23 @@ impl BrokerHistory {
         Some(outage)
     }
 
-    /// When the last loss of a broker began, if lagtop saw that.
+    /// When the broker was last lost, if lagtop saw it disappear.
     pub(crate) fn lost_at(&self, broker: i32) -> Option<Wall> {
         let is_its_loss = |trouble: &&BrokerTrouble| (trouble.broker, trouble.state) == (broker, BrokerState::Lost);
         self.troubles.brokers.iter().rfind(is_its_loss).map(|trouble| trouble.began)
     }
 }
 
-/// A group's coordinator, and the one before it.
+/// The broker ids of a group's current coordinator and of its previous coordinator.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Coordinators {
     current: Option<i32>,
-    /// With the time at which it was replaced.
+    /// The broker id of the previous coordinator, and when that broker was replaced.
     former: Option<(i32, Wall)>,
 }
 
 impl Coordinators {
-    /// During a failover no coordinator is known, which changes nothing.
+    /// Records the group's current coordinator. `None`, as during a failover, keeps the last known coordinator.
     pub(crate) fn observe(&mut self, coordinator: Option<i32>, now: Wall) {
         if coordinator.is_some() && coordinator != self.current {
             self.former = self.current.map(|former| (former, now));
@@ -148,7 +155,7 @@ impl Coordinators {
         }
     }
 
-    pub(super) fn at(self, time: Wall) -> Option<i32> {
+    pub(super) fn broker_at(self, time: Wall) -> Option<i32> {
         match self.former {
             Some((former, replaced)) if time <= replaced => Some(former),
             _ => self.current,

@@ -1,7 +1,7 @@
-//! What changed around an open incident: one list of observations.
+//! Builds the timeline of observed events around a group's open incident.
 //!
-//! Nothing here is inferred from speeds, and nothing decides the cause.
-//! It reads the results of `rebalances`, `changes` and `lag_rise`, and the history in `brokers`.
+//! Nothing here is inferred from speeds, and nothing here decides the cause. The inputs are the `rebalances` stage, the
+//! sibling modules `changes` and `lag_rise`, and the broker history in `brokers`.
 
 mod brokers;
 mod of_group;
@@ -20,27 +20,32 @@ use crate::model::figures::{count, duration, plural, rate};
 use crate::model::{Name, Tense, Wall};
 use crate::rebalances::{Change, DepartureCause, GroupEvent, GroupEventKind, MemberIdentity, Summary};
 use crate::tuning::{CHANGE_LEAD, LONG_REBALANCE, PAGES_AFTER, RATE_ROSE};
-use brokers::SLOW_BROKER_PAUSE;
+use brokers::MAX_GAP_IN_BROKER_TROUBLE;
 pub(crate) use brokers::{BrokerHistory, BrokerState, BrokerTrouble, ClusterTroubles, Coordinators};
 pub(crate) use of_group::of_group;
 pub(crate) use outage::Outage;
 
-/// A longer list would not be read.
+/// How many events the timeline lists before it drops those that cannot explain the trouble. Nobody reads a longer
+/// list.
 const MAX_OBSERVATIONS: usize = 8;
-/// A frozen broker is fenced after 9 s, its clients give up after 30 to 45 s, and lagtop notices both a poll later.
+/// How long a broker failover takes to show. A frozen broker is fenced after 9 s, its clients give up after 30 to 45 s,
+/// and lagtop notices both a poll later.
 pub(crate) const FAILOVER_TIME: Duration = Duration::from_secs(60);
-/// After the brokers are back, members rejoin within [`FAILOVER_TIME`], and their rates take two more minutes to show.
+/// How long a group may take to recover once the brokers are back. Members rejoin within [`FAILOVER_TIME`], and their
+/// rates take two more minutes to measure.
 pub(crate) const RECOVERY_TIME: Duration = Duration::from_secs(180);
-/// A broker that is slow for less may just have collected its garbage.
-const LONGEST_BLIP: Duration = Duration::from_secs(30);
-/// The members that remain take over a small backlog first, and the lag needs some commits to show a rise.
-const RISE_AFTER_DEPARTURE: Duration = Duration::from_secs(180);
+/// A broker that is slow for less than this time may just have paused for garbage collection.
+const MAX_BRIEF_BROKER_SLOWNESS: Duration = Duration::from_secs(30);
+/// How long after members left the lag may begin to rise, and still be blamed on their departure. The remaining members
+/// absorb a small backlog first, and a rise takes several commits to show.
+const MAX_RISE_DELAY_AFTER_DEPARTURE: Duration = Duration::from_secs(180);
 
+/// The timeline of observed events around a group's open incident.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct WhatChanged {
-    /// Oldest first.
+    /// The observed events, oldest first.
     pub list: Vec<Observation>,
-    /// The records that retention or a reset made the group pass over during the incident.
+    /// The number of records that the group skipped during the incident, because of retention or an offset reset.
     pub lost: u64,
 }
 
@@ -48,7 +53,7 @@ pub(crate) struct WhatChanged {
 pub(crate) struct Observation {
     pub at: Wall,
     pub what: Observed,
-    /// By its kind and its time, it could account for the trouble as it is now.
+    /// The kind and the time of this event make it a possible cause of the group's current trouble.
     pub fits: bool,
 }
 
@@ -58,17 +63,17 @@ pub(crate) enum Observed {
         change: Change,
         are_static: bool,
     },
-    /// A rebalance that is no routine one any more. Only KIP-848 shows whom it waits for.
+    /// A rebalance that is taking unusually long. Only KIP-848 groups show which member the rebalance waits for.
     Rebalancing {
         lasting: Duration,
         at_least: bool,
         waits_for: Option<Name>,
     },
-    /// Members left at the end of their poll interval, or were removed at the end of a rebalance.
+    /// Members exceeded their poll interval, or were removed because they missed a rebalance.
     Evicted {
         members: usize,
     },
-    /// Partitions were added, commits moved back or leapt, or a static member went or came.
+    /// Partitions were added, commits moved back or skipped records, or a static member left or restarted.
     Event(Arc<GroupEvent>),
     Burst {
         records: u64,
@@ -77,7 +82,7 @@ pub(crate) enum Observed {
         before: f64,
         now: f64,
     },
-    /// No record has arrived since. `before` is the rate until then.
+    /// The group's topics stopped receiving records. `before` is the earlier input in records per second.
     InputStopped {
         before: f64,
     },
@@ -90,16 +95,17 @@ pub(crate) enum Observed {
     OtherGroups(usize),
 }
 
-/// What a broker was to the group when its trouble began.
+/// The role that a broker had for the group when the broker failed or became slow.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum BrokerRole {
     Coordinator,
     Leader,
 }
 
-/// A group with an open incident.
-pub(crate) struct Evidence<'a> {
-    /// When its records began to wait: where the lag left its floor, or else one limit before the incident opened.
+/// The facts about a group with an open incident from which its timeline is built.
+pub(crate) struct IncidentFacts<'a> {
+    /// When the group's records began to wait: the start of the lag's rise, or else `--time-lag` before the incident
+    /// opened.
     pub onset: Wall,
     pub opened: Wall,
     pub now: Wall,
@@ -112,15 +118,15 @@ pub(crate) struct Evidence<'a> {
     pub cluster: &'a ClusterTroubles,
     pub coordinators: Coordinators,
     pub leaders: &'a [i32],
-    /// When its input stopped, and the records per second before.
+    /// When the group's input stopped, and the input before that in records per second.
     pub input_stop: Option<(Wall, f64)>,
-    /// The other groups that got into trouble in the same minute, and when the first of them did.
+    /// How many other groups got into trouble in the same minute, and when the first of them did.
     pub other_groups: Option<(usize, Wall)>,
     pub name_of: &'a dyn Fn(&MemberIdentity) -> Name,
 }
 
 impl WhatChanged {
-    pub(crate) fn of(evidence: &Evidence<'_>) -> Self {
+    pub(crate) fn of(evidence: &IncidentFacts<'_>) -> Self {
         let mut list = evidence.observations();
         list.sort_by_key(|observation| observation.at);
         let mut surplus = list.len().saturating_sub(MAX_OBSERVATIONS);
@@ -129,15 +135,15 @@ impl WhatChanged {
             surplus -= usize::from(is_dropped);
             !is_dropped
         });
-        Self { list, lost: evidence.lost() }
+        Self { list, lost: evidence.lost_records() }
     }
 
-    /// Whether it lost its coordinator, alone or with the whole cluster.
+    /// Whether the group lost its coordinator, either as a single broker or in an outage of the whole cluster.
     pub(crate) fn has_lost_coordinator(&self) -> bool {
         self.lost_coordinator().is_some() || self.list.iter().any(|seen| matches!(seen.what, Observed::Outage(_)))
     }
 
-    /// The last coordinator that it lost.
+    /// The latest loss of a broker that was the group's coordinator.
     pub(crate) fn lost_coordinator(&self) -> Option<BrokerTrouble> {
         self.list.iter().rev().find_map(|observation| match observation.what {
             Observed::Broker { trouble, role: Some(BrokerRole::Coordinator) } if trouble.state == BrokerState::Lost => {
@@ -148,25 +154,27 @@ impl WhatChanged {
     }
 }
 
-impl Evidence<'_> {
+impl IncidentFacts<'_> {
     fn observations(&self) -> Vec<Observation> {
         let since = self.onset.minus(CHANGE_LEAD);
         let changes = self.changes.iter().filter(|change| change.ended >= since);
-        let members =
-            changes.map(|it| (it.began, Observed::Members { change: it.clone(), are_static: self.are_static }));
+        let members = changes
+            .map(|change| (change.began, Observed::Members { change: change.clone(), are_static: self.are_static }));
         let brokers =
             self.cluster.brokers.iter().filter(|trouble| trouble.last_seen >= self.onset.minus(FAILOVER_TIME));
-        let brokers = brokers.map(|it| (it.began, Observed::Broker { trouble: *it, role: self.role_of(it) }));
+        let brokers = brokers
+            .map(|trouble| (trouble.began, Observed::Broker { trouble: *trouble, role: self.broker_role(trouble) }));
         let outages = self.cluster.outages.iter().filter(|outage| outage.until >= self.onset.minus(FAILOVER_TIME));
         let outages = outages.map(|outage| (outage.began, Observed::Outage(*outage)));
         let others = self.other_groups.map(|(groups, began)| (began, Observed::OtherGroups(groups)));
         let stop = self.input_stop.map(|(at, before)| (at, Observed::InputStopped { before }));
-        let single = [self.rebalance(), self.evictions(since), self.input(), stop, others].into_iter().flatten();
-        let all = members.chain(brokers).chain(outages).chain(single).chain(self.events(since));
-        all.map(|(at, what)| Observation { at, fits: self.fits(&what), what }).collect()
+        let single =
+            [self.long_rebalance(), self.evictions(since), self.input_change(), stop, others].into_iter().flatten();
+        let all = members.chain(brokers).chain(outages).chain(single).chain(self.newest_event_of_each_kind(since));
+        all.map(|(at, what)| Observation { at, fits: self.could_explain_trouble(&what), what }).collect()
     }
 
-    fn lost(&self) -> u64 {
+    fn lost_records(&self) -> u64 {
         // A skip can be what opens an incident, and has the time of its commit.
         let since = self.opened.minus(PAGES_AFTER);
         let records = |event: &Arc<GroupEvent>| match event.what {
@@ -176,12 +184,13 @@ impl Evidence<'_> {
         self.rebalances.side.iter().filter(|event| event.wall >= since).map(records).fold(0, u64::saturating_add)
     }
 
-    fn rebalance(&self) -> Option<(Wall, Observed)> {
+    fn long_rebalance(&self) -> Option<(Wall, Observed)> {
         let ongoing = self.rebalances.ongoing.as_ref()?;
         if ongoing.lasting <= LONG_REBALANCE && !(ongoing.at_least && self.is_rebalancing_verdict) {
             return None;
         }
-        let waits_for = ongoing.waits_for.iter().find(|member| !member.settled).map(|it| (self.name_of)(&it.who));
+        let waits_for =
+            ongoing.waits_for.iter().find(|member| !member.settled).map(|member| (self.name_of)(&member.who));
         let what = Observed::Rebalancing { lasting: ongoing.lasting, at_least: ongoing.at_least, waits_for };
         Some((self.now.minus(ongoing.lasting), what))
     }
@@ -194,11 +203,12 @@ impl Evidence<'_> {
         Some((*times.iter().min()?, Observed::Evicted { members: times.len() }))
     }
 
-    fn input(&self) -> Option<(Wall, Observed)> {
+    fn input_change(&self) -> Option<(Wall, Observed)> {
         let rise = self.lag_rise?;
         let what = match rise.cause {
             RiseCause::Burst => Observed::Burst { records: rise.arrived() },
-            // Against a small deficit, a rise from 20.0/s to 20.4/s counts as a part of it. Nobody would call it a change.
+            // Against a small deficit, a rise from 20.0/s to 20.4/s counts as a part of it. Nobody would call it a
+            // change.
             RiseCause::Both if rise.during.input < RATE_ROSE * rise.before?.input => return None,
             RiseCause::InputUp | RiseCause::Both => {
                 Observed::InputRose { before: rise.before?.input, now: rise.during.input }
@@ -208,8 +218,9 @@ impl Evidence<'_> {
         Some((rise.began, what))
     }
 
-    /// The newest event of each kind. Late commits can move offsets back every few seconds.
-    fn events(&self, since: Wall) -> impl Iterator<Item = (Wall, Observed)> {
+    /// The newest group event of each kind. Older ones are left out, because late commits can move offsets back every
+    /// few seconds.
+    fn newest_event_of_each_kind(&self, since: Wall) -> impl Iterator<Item = (Wall, Observed)> {
         use GroupEventKind::{CommitsBack, Metadata, Skipped, StaticAway, StaticRestarted, TopicLeft};
         let is_change = |event: &&Arc<GroupEvent>| {
             matches!(
@@ -224,20 +235,22 @@ impl Evidence<'_> {
         };
         let mut kinds = BTreeSet::new();
         let recent = self.rebalances.side.iter().filter(move |event| event.wall >= since).filter(is_change);
-        recent.filter(move |event| kinds.insert(event.what.name())).map(|it| (it.wall, Observed::Event(Arc::clone(it))))
+        recent
+            .filter(move |event| kinds.insert(event.what.name()))
+            .map(|event| (event.wall, Observed::Event(Arc::clone(event))))
     }
 
-    fn role_of(&self, trouble: &BrokerTrouble) -> Option<BrokerRole> {
+    fn broker_role(&self, trouble: &BrokerTrouble) -> Option<BrokerRole> {
         // lagtop may see the new coordinator before it sees that the old one is gone.
-        if self.coordinators.at(trouble.began.minus(FAILOVER_TIME)) == Some(trouble.broker) {
+        if self.coordinators.broker_at(trouble.began.minus(FAILOVER_TIME)) == Some(trouble.broker) {
             return Some(BrokerRole::Coordinator);
         }
         self.leaders.contains(&trouble.broker).then_some(BrokerRole::Leader)
     }
 
-    fn fits(&self, what: &Observed) -> bool {
+    fn could_explain_trouble(&self, what: &Observed) -> bool {
         match what {
-            Observed::Broker { trouble, role } => role.is_some_and(|role| self.is_due_to(trouble, role)),
+            Observed::Broker { trouble, role } => role.is_some_and(|role| self.is_caused_by_broker(trouble, role)),
             Observed::Outage(outage) => self.has_suffered_from(outage),
             Observed::Members { change, .. } => self.lacks_members_since(change),
             Observed::Rebalancing { .. } | Observed::Burst { .. } | Observed::InputRose { .. } => true,
@@ -250,56 +263,59 @@ impl Evidence<'_> {
         }
     }
 
-    fn is_due_to(&self, trouble: &BrokerTrouble, role: BrokerRole) -> bool {
+    fn is_caused_by_broker(&self, trouble: &BrokerTrouble, role: BrokerRole) -> bool {
         let began_within = |after: Duration| trouble.began <= self.onset.plus(after);
         let was_seen_within = |time: Duration| self.now.since(trouble.last_seen) <= time;
         match trouble.state {
-            // Another replica leads within seconds. Only a lost coordinator costs sessions and a rebalance. A group that
-            // ran well for a while after the loss has got over it.
+            // Another replica leads within seconds. Only a lost coordinator costs sessions and a rebalance. A group
+            // that ran well for a while after the loss has got over it.
             BrokerState::Lost => {
                 let is_at_onset = self.onset <= trouble.began.plus(FAILOVER_TIME) && began_within(FAILOVER_TIME);
-                let has_cost_sessions = self.has_cost_sessions(trouble.began, trouble.began);
-                role == BrokerRole::Coordinator && was_seen_within(FAILOVER_TIME) && (is_at_onset || has_cost_sessions)
+                let has_rebalanced_after_failure = self.has_rebalanced_after_failure(trouble.began, trouble.began);
+                role == BrokerRole::Coordinator
+                    && was_seen_within(FAILOVER_TIME)
+                    && (is_at_onset || has_rebalanced_after_failure)
             }
             // A consumer that commits each record feels a slow broker before lagtop's own requests take seconds.
             BrokerState::Slow => {
                 // But blips of seconds explain nothing that began minutes before them.
-                let is_blip = trouble.seen_for < LONGEST_BLIP;
+                let is_blip = trouble.seen_for < MAX_BRIEF_BROKER_SLOWNESS;
                 self.lag_rise.is_some_and(|rise| rise.cause == RiseCause::OutputDown)
-                    && began_within(if is_blip { FAILOVER_TIME } else { SLOW_BROKER_PAUSE })
-                    && was_seen_within(SLOW_BROKER_PAUSE)
+                    && began_within(if is_blip { FAILOVER_TIME } else { MAX_GAP_IN_BROKER_TROUBLE })
+                    && was_seen_within(MAX_GAP_IN_BROKER_TROUBLE)
             }
         }
     }
 
-    /// Only lagtop's own connection may have failed, so the group must show that it was hit: by a lag that rose without
-    /// more input, or by a rebalance.
+    /// Whether the outage affected the group: its lag rose without more input, or it rebalanced. This needs evidence,
+    /// because only lagtop's own connection may have failed.
     fn has_suffered_from(&self, outage: &Outage) -> bool {
         self.lag_rise.is_some_and(|rise| rise.cause == RiseCause::Outage(*outage))
-            || self.has_cost_sessions(outage.began, outage.until)
+            || self.has_rebalanced_after_failure(outage.began, outage.until)
     }
 
-    /// Whether a rebalance began between these times or soon after, and not long ago. That gives even a group that was in
-    /// trouble before a new cause.
-    fn has_cost_sessions(&self, from: Wall, until: Wall) -> bool {
+    /// Whether a recent broker failure that lasted from `from` to `until` was followed by a rebalance. Such a failure
+    /// is a new cause even for a group that was already in trouble.
+    fn has_rebalanced_after_failure(&self, from: Wall, until: Wall) -> bool {
         let ongoing = self.rebalances.ongoing.as_ref().map(|ongoing| self.now.minus(ongoing.lasting));
         let mut starts = self.rebalances.list.iter().map(|rebalance| rebalance.began).chain(ongoing);
         self.now.since(until) <= RECOVERY_TIME
             && starts.any(|began| (from..=until.plus(FAILOVER_TIME)).contains(&began))
     }
 
-    /// Whether members left as the lag began to rise, and are still missing. Those that leave later are an effect of the
-    /// trouble, or were stopped to cure it, unless none is left.
+    /// Whether `change` removed members just as the lag began to rise, and they are still missing. Members that leave
+    /// later are an effect of the trouble or an attempt to cure it, unless no member is left.
     fn lacks_members_since(&self, change: &Change) -> bool {
         let (before, after) = change.members;
         let is_input = self.lag_rise.is_some_and(|rise| matches!(rise.cause, RiseCause::Burst | RiseCause::InputUp));
-        let is_at_onset = change.began <= self.opened && self.onset <= change.ended.plus(RISE_AFTER_DEPARTURE);
+        let is_at_onset =
+            change.began <= self.opened && self.onset <= change.ended.plus(MAX_RISE_DELAY_AFTER_DEPARTURE);
         after < before && self.members <= after && (self.members == 0 || (is_at_onset && !is_input))
     }
 }
 
 impl Observed {
-    /// The name in JSON.
+    /// The name of this kind of event in JSON.
     pub(crate) fn name(&self) -> &'static str {
         match self {
             Self::Members { .. } => "members",
@@ -316,7 +332,8 @@ impl Observed {
         }
     }
 
-    /// Only a rebalance can still be under way. All else has happened, and reads the same in both tenses.
+    /// Describes the event in the given tense. Only a rebalance can still be in progress, so all other events read the
+    /// same in both tenses.
     pub(crate) fn words(&self, tense: Tense) -> String {
         match (self, tense) {
             (Self::Rebalancing { lasting, waits_for, .. }, Tense::Past) => {
@@ -328,7 +345,7 @@ impl Observed {
     }
 }
 
-/// In lower case, without its time and without a full stop.
+/// Describes the event in lower case, without its time and without a full stop.
 impl fmt::Display for Observed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -1,5 +1,5 @@
-//! A time in which no broker answered lagtop. From outside, a cluster that is down looks like a connection that is, so
-//! the words claim only that it was unreachable.
+//! A period in which no broker answered lagtop. lagtop cannot distinguish a cluster that is down from a broken
+//! connection, so its messages only say that the cluster was unreachable.
 
 use std::fmt;
 use std::time::Duration;
@@ -8,38 +8,39 @@ use super::FAILOVER_TIME;
 use crate::model::Wall;
 use crate::model::figures::duration;
 
-/// Producers reconnect within 10 s (librdkafka's `reconnect.backoff.max.ms`), and then send what they have buffered.
-const PRODUCER_CATCH_UP: Duration = Duration::from_secs(15);
+/// How long after an outage producers take to send their buffered records. They reconnect within 10 s (librdkafka's
+/// `reconnect.backoff.max.ms`).
+const PRODUCER_CATCH_UP_TIME: Duration = Duration::from_secs(15);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Outage {
     pub began: Wall,
-    /// The first poll that was answered again or, until then, the newest one.
+    /// When a broker first answered again. While the outage lasts, this is the time of the latest poll.
     pub until: Wall,
     pub is_over: bool,
 }
 
 impl Outage {
-    /// The name of its events, which are those of a shared cause.
+    /// The name under which an outage appears in events. Outages are reported like shared causes.
     pub(crate) const NAME: &str = "unreachable";
 
     pub(crate) fn lasted(&self) -> Duration {
         self.until.since(self.began)
     }
 
-    /// Whether something that began at this time may be its work. Brokers stop to serve some seconds before lagtop
-    /// notices, and afterwards the coordinator waits a session timeout for the members that it knew.
-    pub(crate) fn reaches(&self, time: Wall) -> bool {
+    /// Whether the outage may have caused something that began at `time`. Brokers stop serving some seconds before
+    /// lagtop notices, and afterwards the coordinator waits a session timeout for its former members.
+    pub(crate) fn may_have_caused(&self, time: Wall) -> bool {
         (self.began.minus(FAILOVER_TIME / 2)..=self.until.plus(FAILOVER_TIME)).contains(&time)
     }
 
-    /// When the records that producers held back during it have arrived.
-    pub(crate) fn caught_up_at(&self) -> Wall {
-        self.until.plus(PRODUCER_CATCH_UP)
+    /// The time by which producers have sent the records that they buffered during the outage.
+    pub(crate) fn producers_caught_up_at(&self) -> Wall {
+        self.until.plus(PRODUCER_CATCH_UP_TIME)
     }
 }
 
-/// In lower case, without a full stop.
+/// Describes the outage in lower case, without a full stop.
 impl fmt::Display for Outage {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.is_over {

@@ -32,7 +32,7 @@ impl Scene {
         for (coordinator, at) in [(Some(2), -900), (None, 5), (Some(3), 10)] {
             coordinators.observe(coordinator, second(at));
         }
-        WhatChanged::of(&Evidence {
+        WhatChanged::of(&IncidentFacts {
             onset: second(0),
             opened: second(120),
             now: second(300),
